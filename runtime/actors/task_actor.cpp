@@ -74,6 +74,21 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     });
   }
 
+  void complete(CheckpointId checkpoint) {
+    with_task([&](Task& task) {
+      if (publish(task, checkpoint)) return publishing_.clear();
+      if (publishing_.size() > 1) publishing_.pop_back();
+      publishing_.push_back(checkpoint);
+    });
+  }
+
+  void wake() {
+    with_task([&](Task& task) {
+      task.on_wake();
+      while (!publishing_.empty() && publish(task, publishing_.front())) publishing_.erase(publishing_.begin());
+    });
+  }
+
   void go() {
     running_ = true;
     schedule();
@@ -143,6 +158,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});
   }
   Waker waker() override {
+    waker_taken_ = true;
     return [handle = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(handle, message::Wake{}); };
   }
 
@@ -151,6 +167,15 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   const TaskWiring& wiring() const { return options_.plan->tasks[options_.number]; }
   /// All of them while they are opened.
   std::string_view crash_site() const noexcept override { return task_ ? task_->running_operator() : operators_; }
+
+  /// An operator that asks for a waker within on_complete publishes on another thread, and is called again after each wake until it no
+  /// longer asks. Only then does the job hear of it, so that it does not end with rows unpublished.
+  bool publish(Task& task, CheckpointId checkpoint) {
+    waker_taken_ = false;
+    task.on_complete(checkpoint);
+    if (!waker_taken_) completed(checkpoint);
+    return !waker_taken_;
+  }
 
   /// For a task of another worker. A message that is too long would break the connection, in each attempt anew.
   wire::EncodedItem encoded(const ChannelEnd& end, const Element& element) const {
@@ -241,6 +266,9 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   std::size_t storing_bytes_ = 0;  // on their way to the writer
   std::vector<Parcel> parcels_;    // for each link that was used; empty between two messages
   std::uint64_t runs_ = 0;
+
+  std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
+  bool waker_taken_ = false;
 };
 
 }  // namespace
@@ -255,14 +283,9 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Run&) { shell->run(); },
       [shell](const message::Tick& tick) { shell->tick(tick.due); },
       [shell](const message::Taken& taken) { shell->taken(taken.bytes); },
-      [shell](const message::Wake&) { shell->with_task([](Task& task) { task.on_wake(); }); },
+      [shell](const message::Wake&) { shell->wake(); },
       [shell](const message::Trigger& trigger) { shell->with_task([&](Task& task) { task.on_trigger(trigger.barrier); }); },
-      [shell](const message::Complete& complete) {
-        shell->with_task([&](Task& task) {
-          task.on_complete(complete.checkpoint);
-          shell->completed(complete.checkpoint);
-        });
-      },
+      [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },
       [shell](message::Setup& setup) { shell->setup(setup); },
       [shell](const message::Steer& steer) {
