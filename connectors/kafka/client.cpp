@@ -11,6 +11,8 @@ namespace {
 
 constexpr int kScramWorks = 0x020601ff;  // the first librdkafka whose SCRAM Kafka 4 takes
 
+constexpr Duration kRefusedPatience{1'500};  // when every broker has refused the connection: time for a few more tries
+
 class ClientSettings {
  public:
   ClientSettings() : settings_(rd_kafka_conf_new()) {}
@@ -114,7 +116,8 @@ void KafkaClient::note(int code, const char* reason) {
     return;
   }
   reason_ = plain(reason);
-  refused_ = code == RD_KAFKA_RESP_ERR__AUTHENTICATION;
+  // A connection that breaks during the login has the same code, and one of librdkafka's own errors as its reason.
+  refused_ = code == RD_KAFKA_RESP_ERR__AUTHENTICATION && reason_.find("Local: ") == std::string::npos;
 }
 
 Result<std::int32_t> KafkaClient::partitions(const std::string& topic, Duration patience) {
@@ -128,10 +131,10 @@ Result<std::int32_t> KafkaClient::partitions(const std::string& topic, Duration 
         rd_kafka_metadata(handle_.get(), 0, handle.get(), &found, static_cast<int>(std::clamp<std::int64_t>(left.count(), 1, 500)));
     hear();
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      if (refused() || left.count() <= 0) return Error{problem()};
+      if (refused() || left.count() <= 0 || (lost() && patience - left >= kRefusedPatience)) return Error{problem()};
       continue;
     }
-    const std::unique_ptr<const struct rd_kafka_metadata, kafka::Destroyer<rd_kafka_metadata_destroy>> owned(found);
+    const kafka::Metadata owned(found);
     {
       const std::lock_guard lock(mutex_);
       reason_.clear();

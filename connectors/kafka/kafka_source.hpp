@@ -16,23 +16,13 @@
 #include <vector>
 
 #include <weir/connectors/batch_room.hpp>
-#include <weir/connectors/row_format.hpp>
+#include <weir/connectors/message_format.hpp>
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/message.hpp>
 #include <weir/kafka/partition_reader.hpp>
 #include <weir/kafka/topic_reader.hpp>
 
 namespace weir {
-
-/// How the values of messages are read. Csv: fields in the record's order, without a header.
-struct KafkaValueFormat {
-  RowFormat format = RowFormat::Json;
-  char delimiter = ',';                    // of CSV
-  std::optional<TimeUnit> time_unit = {};  // of times that are numbers; see time_numbers.hpp
-};
-
-/// A parser of one partition's values. Throws PermanentFailure when they cannot be of that format.
-std::unique_ptr<RowParser> make_value_parser(std::string partition, const ValueType& value, const KafkaValueFormat& format);
 
 namespace detail {
 
@@ -59,7 +49,7 @@ class KafkaPartition final : public SplitReader<T> {
 template <class T>
 class KafkaSource final : public Source<T>, public TopicReader {
  public:
-  KafkaSource(KafkaReading reading, KafkaValueFormat format) : TopicReader(std::move(reading)), format_(format) {}
+  KafkaSource(KafkaReading reading, MessageFormat format) : TopicReader(std::move(reading)), format_(format) {}
 
   std::vector<std::string> discover() override { return find_partitions(); }
   std::optional<Duration> rediscover() const override {
@@ -67,14 +57,14 @@ class KafkaSource final : public Source<T>, public TopicReader {
   }
   std::size_t concurrent_splits() const override { return kAllPartitions; }
   std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    auto parser = make_value_parser(split, value_type<typename KafkaValue<T>::type>(), format_);
+    auto parser = make_message_parser(split, value_type<typename KafkaValue<T>::type>(), format_);
     return std::make_unique<KafkaPartition<T>>(open_partition(split, from, std::move(parser), context));
   }
 
  private:
   static constexpr std::size_t kAllPartitions = 1 << 20;
 
-  KafkaValueFormat format_;
+  MessageFormat format_;
 };
 
 }  // namespace detail
@@ -102,7 +92,7 @@ struct Kafka {
 
   std::unique_ptr<Source<T>> make() const {
     KafkaReading reading{{brokers, security, settings}, topic, group, start, end, look_every, errors, detail::KafkaValue<T>::whole};
-    return std::make_unique<detail::KafkaSource<T>>(std::move(reading), KafkaValueFormat{format, delimiter, time_unit});
+    return std::make_unique<detail::KafkaSource<T>>(std::move(reading), MessageFormat{format, delimiter, time_unit});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

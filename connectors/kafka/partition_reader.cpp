@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-#include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/message_format.hpp>
 #include <weir/kafka/library.hpp>
 
 namespace weir {
@@ -13,15 +13,6 @@ kafka::Places place_of(const PartitionOptions& options, std::int64_t offset) {
   kafka::Places place(rd_kafka_topic_partition_list_new(1));
   rd_kafka_topic_partition_list_add(place.get(), options.topic.c_str(), options.partition)->offset = offset;
   return place;
-}
-
-/// A value as a container that holds it, for parsers, which add to containers.
-ValueType slot_of(const ValueType& value) {
-  ValueType slot;
-  slot.kind = Kind::Optional;
-  slot.element = &value;
-  slot.add_element = [](void* container, void* context, bool (*fill)(void*, void*)) { return fill(context, container); };
-  return slot;
 }
 
 std::vector<std::pair<std::string, std::string>> headers_of(const rd_kafka_message_t& message) {
@@ -128,18 +119,9 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
 void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {
   const bool deletes = message.payload == nullptr;
   if (deletes && !options_.whole_messages) return;
-  const auto offset = static_cast<std::uint64_t>(message.offset);
-  Row row{std::string_view(static_cast<const char*>(message.payload), message.len), {offset, offset}};
-  row.not_utf8 = !is_ascii(row.text) && !is_utf8(row.text);
-  auto error = options_.whole_messages ? read_whole(message, row, type, records) : parser_->parse(row, type, records);
-  if (!error) return;
-  if (error->line != offset) {  // a value of several lines, which were counted from the offset on
-    const std::string line = std::to_string(error->line - offset + 1);
-    error->message.replace(0, name_.size() + 1 + std::to_string(error->line).size(),
-                           name_ + ":" + std::to_string(offset) + ", line " + line);
-    error->line = offset;
-  }
-  bad_rows_.handle(row, *error);
+  const Row row = message_row({static_cast<const char*>(message.payload), message.len}, static_cast<std::uint64_t>(message.offset));
+  const auto error = options_.whole_messages ? read_whole(message, row, type, records) : parser_->parse(row, type, records);
+  if (error) bad_rows_.handle(row, *error);
 }
 
 /// Makes a KafkaMessage of it.

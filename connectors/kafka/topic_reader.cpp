@@ -4,7 +4,6 @@
 #include <charconv>
 #include <chrono>
 
-#include <weir/connectors/warning.hpp>
 #include <weir/kafka/library.hpp>
 #include <weir/kafka/partition_reader.hpp>
 
@@ -58,12 +57,13 @@ void TopicReader::begin(OperatorContext& context, std::vector<std::string> known
   std::int32_t partitions = ask_partitions(continued);
   if (partitions > 0 && !continued) starts_ = start_offsets(partitions);
   if (partitions > 0 && reading_.end == KafkaEnd::Now) ends_ = offsets_at(partitions, RD_KAFKA_OFFSET_END);
+  ServerWait wait(context);
   if (partitions < 0) {
-    warn(context.name(), client_->problem() + "; waiting for it");
+    wait.begin(client_->problem());
     for (const std::string& split : known) partitions = std::max(partitions, static_cast<std::int32_t>(number_of(split)) + 1);
   }
   partitions_ = partitions;
-  watch_ = std::thread([this, source = context.name()] { watch(source); });
+  watch_ = std::thread([this, wait] { watch(wait); });
 }
 
 /// Less than 0: the cluster is away, and the job can wait.
@@ -149,25 +149,17 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
   return std::make_unique<PartitionReader>(*client_, split, std::move(options), from, std::move(parser), context);
 }
 
-void TopicReader::watch(const std::string& source) {
+void TopicReader::watch(ServerWait wait) {
   const auto now = std::chrono::steady_clock::now;
-  bool away = false;
-  auto away_since = now();
   auto next_look = now();
   std::unique_lock lock(mutex_);
   while (!stop_.wait_for(lock, kPause, [&] { return stopping_; })) {
     lock.unlock();
-    if (away || client_->lost() || now() >= next_look) {
+    if (wait.waiting() || client_->lost() || now() >= next_look) {
       const auto partitions = client_->partitions(reading_.topic, kPatience);
       if (partitions && *partitions > partitions_) partitions_ = *partitions;
-      if (partitions && away) {
-        const auto time = std::chrono::duration_cast<std::chrono::seconds>(now() - away_since);
-        warn(source, "Kafka at " + reading_.cluster.brokers + " is back after " + std::to_string(time.count()) + " s; reading goes on");
-      } else if (!partitions && !away) {
-        warn(source, partitions.error().message + "; waiting for it, nothing is lost");
-        away_since = now();
-      }
-      away = !partitions;
+      if (partitions) wait.end();
+      else wait.begin(partitions.error().message);
       next_look = now() + reading_.look_every;
     }
     lock.lock();

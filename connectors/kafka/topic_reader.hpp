@@ -19,6 +19,7 @@
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/server_wait.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/kafka/client.hpp>
 
@@ -88,7 +89,7 @@ class TopicReader : public LogSplits {
   Offsets start_offsets(std::int32_t partitions) const;
   Offsets offsets_at(std::int32_t partitions, std::int64_t time) const;
   Offsets committed_offsets(std::int32_t partitions) const;
-  void watch(const std::string& source);
+  void watch(ServerWait wait);
 
   const KafkaReading reading_;
   std::unique_ptr<KafkaClient> client_;

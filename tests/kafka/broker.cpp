@@ -1,7 +1,6 @@
 #include "kafka/broker.hpp"
 
 #include <cstdlib>
-#include <fstream>
 #include <stdexcept>
 #include <thread>
 
@@ -20,68 +19,38 @@ namespace {
 
 constexpr std::chrono::minutes kPatience(3);  // machines of tests may be slow
 
-struct Jars {
-  std::string folder;
-  std::string why_not;
-};
-
-const Jars& jars() {
-  static const Jars found = [] {
-    const TemporaryDirectory directory;
-    Process script("/bin/bash", {WEIR_SOURCE_DIR "/tests/kafka/broker_jars.sh"}, directory / "said");
-    const auto status = script.wait_for(kPatience);
-    std::string said = content_of(directory / "said");
-    if (said.ends_with('\n')) said.pop_back();
-    if (status == 0) return Jars{said, {}};
-    return Jars{{}, said.empty() ? "the Kafka broker could not be fetched in time" : said};
-  }();
-  return found;
-}
-
-std::vector<std::string> java(std::vector<std::string> arguments) {
-  // A small heap and the quick compiler: a test's broker has little to do and should be there soon.
-  std::vector<std::string> all = {
-      "java", "-Xmx256m",          "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-      "-cp",  jars().folder + "/*"};
-  all.insert(all.end(), arguments.begin(), arguments.end());
-  return all;
-}
-
 }  // namespace
 
-const std::string& why_no_broker() { return jars().why_not; }
+const std::string& why_no_broker() {
+  static const std::string why = []() -> std::string {
+    const TemporaryDirectory directory;
+    Process script("/bin/bash", {WEIR_SOURCE_DIR "/tests/kafka/broker_jars.sh"}, directory / "said");
+    if (script.wait_for(kPatience) == 0) return {};
+    const std::string said = content_of(directory / "said");
+    return said.empty() ? "the Kafka broker could not be fetched in time" : said;
+  }();
+  return why;
+}
 
-Broker::Broker(std::vector<std::string> settings) : port_(free_port()) {
-  const std::uint16_t controller = free_port();
-  const std::string data = (directory_ / "data").string();
-  std::ofstream properties(directory_ / "server.properties");
-  properties << "process.roles=broker,controller\nnode.id=1\n"
-             << "controller.quorum.voters=1@127.0.0.1:" << controller << "\ncontroller.listener.names=CONTROLLER\n"
-             << "listeners=PLAINTEXT://127.0.0.1:" << port_ << ",CONTROLLER://127.0.0.1:" << controller << '\n'
-             << "advertised.listeners=PLAINTEXT://127.0.0.1:" << port_ << "\nlog.dirs=" << data
-             << '\n'
-             // One broker has one copy of everything.
-             << "offsets.topic.replication.factor=1\noffsets.topic.num.partitions=1\ntransaction.state.log.replication.factor=1\n"
-             << "transaction.state.log.min.isr=1\ntransaction.state.log.num.partitions=1\n"
-             << "share.coordinator.state.topic.replication.factor=1\nshare.coordinator.state.topic.min.isr=1\n"
-             << "group.initial.rebalance.delay.ms=0\n"
-             // One that was killed is let in again after this time.
-             << "broker.session.timeout.ms=1000\nbroker.heartbeat.interval.ms=250\n"
-             << "auto.create.topics.enable=false\nlog.retention.ms=-1\n";
-  for (const std::string& setting : settings) properties << setting << '\n';
-  properties.close();
-
-  Process format(
-      "/usr/bin/env",
-      java({"kafka.tools.StorageTool", "format", "--config", directory_ / "server.properties", "--cluster-id", "d2Vpci10ZXN0LWJyb2tlcg"}),
-      directory_ / "format.log");
-  if (format.wait_for(kPatience) != 0) throw std::runtime_error("no room for a broker: " + content_of(directory_ / "format.log"));
+Broker::Broker(std::vector<std::string> settings, const std::optional<LoginListener>& login) : port_(free_port()) {
+  const std::string controller = std::to_string(free_port());
+  if (login) {
+    const std::string both = "PLAINTEXT://" + address() + ",LOGIN://127.0.0.1:";
+    settings.push_back("listeners=" + both + std::to_string(login->port) + ",CONTROLLER://127.0.0.1:" + controller);
+    settings.push_back("advertised.listeners=" + both + std::to_string(login->advertised_port));
+    settings.push_back("listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:" + login->protocol);
+    settings.emplace_back("sasl.enabled.mechanisms=PLAIN");
+    settings.push_back("listener.name.login.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required " +
+                       ("user_weir=\"" + std::string(kBrokerPassword) + "\";"));
+  }
+  arguments_ = {WEIR_SOURCE_DIR "/tests/kafka/broker.sh", directory_.path(), std::to_string(port_), controller};
+  arguments_.insert(arguments_.end(), settings.begin(), settings.end());
   start();
 }
 
 void Broker::start() {
   while (answers()) std::this_thread::sleep_for(std::chrono::milliseconds(20));  // one that was killed holds its port for a moment
-  process_ = std::make_unique<Process>("/usr/bin/env", java({"kafka.Kafka", directory_ / "server.properties"}), directory_ / "log");
+  process_ = std::make_unique<Process>("/bin/bash", arguments_, directory_ / "log");
   const auto until = std::chrono::steady_clock::now() + kPatience;
   while (!answers()) {
     if (process_->wait_for(std::chrono::milliseconds(50)) || std::chrono::steady_clock::now() > until)

@@ -15,10 +15,19 @@ namespace weir::testing {
 /// Why no broker can run on this machine; empty when it can. Fetches the broker if need be.
 const std::string& why_no_broker();
 
+inline constexpr const char* kBrokerPassword = "open-sesame";
+
+/// A second listener, where the user "weir" logs in with kBrokerPassword.
+struct LoginListener {
+  std::string protocol;  // SASL_PLAINTEXT or SASL_SSL
+  std::uint16_t port = 0;
+  std::uint16_t advertised_port = 0;
+};
+
 class Broker {
  public:
   /// `settings`: further lines of its server.properties. Returns when it answers.
-  explicit Broker(std::vector<std::string> settings = {});
+  explicit Broker(std::vector<std::string> settings = {}, const std::optional<LoginListener>& login = {});
   Broker(const Broker&) = delete;
   Broker& operator=(const Broker&) = delete;
 
@@ -37,6 +46,7 @@ class Broker {
 
   TemporaryDirectory directory_;
   std::uint16_t port_;
+  std::vector<std::string> arguments_;
   std::unique_ptr<Process> process_;
 };
 

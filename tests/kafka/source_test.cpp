@@ -6,6 +6,7 @@
 #include <weir/kafka/kafka.hpp>
 #include <weir/weir.hpp>
 
+#include "contract/failure_of.hpp"
 #include "kafka/broker.hpp"
 #include "kafka/copy_run.hpp"
 #include "kafka/topic.hpp"
@@ -17,6 +18,7 @@ using weir::testing::Broker;
 using weir::testing::check_copied;
 using weir::testing::commit_offset;
 using weir::testing::content_of;
+using weir::testing::failure_of;
 using weir::testing::free_port;
 using weir::testing::numbered;
 using weir::testing::start_copy;
@@ -51,19 +53,6 @@ std::vector<T> read_all(Kafka<T> source) {
   return records.records();
 }
 
-/// What the job says, behind the operator's name.
-std::string failure_of(const std::function<void()>& call) {
-  try {
-    call();
-  } catch (const std::exception& failure) {
-    const std::string text = failure.what();
-    const std::string before = " failed: ";
-    const auto at = text.find(before);
-    return at == std::string::npos ? text : text.substr(at + before.size());
-  }
-  return "no failure";
-}
-
 }  // namespace
 
 TEST_CASE("a topic is read once through a kill, a broker that restarts, new partitions and other parallelism") {
@@ -93,7 +82,7 @@ TEST_CASE("a topic is read once through a kill, a broker that restarts, new part
   check_copied(directory.path(), 9'000);
   const std::string printed = content_of(directory / "printed");
   CHECK_MESSAGE(printed.find("events: warning: cannot reach Kafka at " + own.address() + ": ") != std::string::npos, printed);
-  CHECK_MESSAGE(printed.find("events: warning: Kafka at " + own.address() + " is back") != std::string::npos, printed);
+  CHECK_MESSAGE(printed.find("events: warning: the server is back") != std::string::npos, printed);
 }
 
 TEST_CASE("records are values in JSON, CSV or text, or whole messages") {

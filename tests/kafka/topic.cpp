@@ -1,7 +1,10 @@
 #include "kafka/topic.hpp"
 
+#include <algorithm>
 #include <array>
+#include <map>
 #include <memory>
+#include <set>
 #include <stdexcept>
 
 #include <weir/kafka/library.hpp>
@@ -14,7 +17,7 @@ namespace {
 constexpr int kPatienceMs = 120'000;
 
 struct Destroy {
-  void operator()(rd_kafka_t* client) const { rd_kafka_destroy(client); }
+  void operator()(rd_kafka_t* client) const { rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); }
 };
 using Client = std::unique_ptr<rd_kafka_t, Destroy>;
 
@@ -33,6 +36,10 @@ Client connect(rd_kafka_type_t type, const std::string& broker, const std::strin
     set("group.id", group.c_str());
     set("enable.auto.commit", "false");
     set("enable.partition.eof", "true");
+    set("isolation.level", "read_committed");
+    set("fetch.wait.max.ms", "5");
+  } else {
+    set("max.in.flight", "1");  // keeps the order when a partition that was just made refuses the first messages
   }
   Client client(rd_kafka_new(type, settings, text.data(), text.size()));
   require(client != nullptr, text.data());
@@ -97,6 +104,8 @@ void Broker::grow(const std::string& topic, int partitions) const {
 
 void write_topic(const std::string& broker, const std::string& topic, const std::vector<TestMessage>& messages) {
   const Client client = connect(RD_KAFKA_PRODUCER, broker);
+  const kafka::Topic known(rd_kafka_topic_new(client.get(), topic.c_str(), nullptr));
+  partitions_of(client.get(), topic);  // otherwise the first message may wait a second for them
   for (const TestMessage& message : messages) {
     rd_kafka_headers_t* headers = rd_kafka_headers_new(message.headers.size());
     for (const auto& [name, value] : message.headers)
@@ -120,21 +129,29 @@ void write_topic(const std::string& broker, const std::string& topic, const std:
 
 std::vector<TestMessage> read_topic(const std::string& broker, const std::string& topic) {
   const Client client = connect(RD_KAFKA_CONSUMER, broker);
+  const kafka::Topic known(rd_kafka_topic_new(client.get(), topic.c_str(), nullptr));
   const int partitions = partitions_of(client.get(), topic);
+  const kafka::Places places(rd_kafka_topic_partition_list_new(partitions));
+  for (int partition = 0; partition < partitions; ++partition)
+    rd_kafka_topic_partition_list_add(places.get(), topic.c_str(), partition)->offset = 0;
+  rd_kafka_assign(client.get(), places.get());
   std::vector<TestMessage> messages;
-  for (int partition = 0; partition < partitions; ++partition) {
-    const kafka::Places places(rd_kafka_topic_partition_list_new(1));
-    rd_kafka_topic_partition_list_add(places.get(), topic.c_str(), partition)->offset = RD_KAFKA_OFFSET_BEGINNING;
-    rd_kafka_assign(client.get(), places.get());
-    while (true) {
-      const kafka::Message message(rd_kafka_consumer_poll(client.get(), kPatienceMs));
-      require(message != nullptr, "the broker does not answer");
-      if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF && message->partition == partition) break;
-      if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-      messages.push_back({text_of(message->payload, message->len), text_of(message->key, message->key_len),
-                          rd_kafka_message_timestamp(message.get(), nullptr), headers_of(*message), partition, message->offset});
+  std::map<int, std::int64_t> ends;
+  for (std::set<int> ended; std::ssize(ended) < partitions;) {
+    const kafka::Message message(rd_kafka_consumer_poll(client.get(), kPatienceMs));
+    require(message != nullptr, "the broker does not answer");
+    if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+      // A commit is answered before its partitions know of it, so a transaction that is open here is waited for.
+      std::int64_t first = 0;
+      std::int64_t end = 0;
+      rd_kafka_get_watermark_offsets(client.get(), topic.c_str(), message->partition, &first, &end);
+      if (message->offset >= ends.try_emplace(message->partition, end).first->second) ended.insert(message->partition);
     }
+    if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    messages.push_back({text_of(message->payload, message->len), text_of(message->key, message->key_len),
+                        rd_kafka_message_timestamp(message.get(), nullptr), headers_of(*message), message->partition, message->offset});
   }
+  std::ranges::stable_sort(messages, {}, &TestMessage::partition);
   return messages;
 }
 

@@ -1,0 +1,121 @@
+#include <weir/connectors/message_format.hpp>
+
+#include <algorithm>
+
+#include <weir/connectors/text_scan.hpp>
+
+namespace weir {
+namespace {
+
+class TextParser final : public RowParser {
+ public:
+  std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
+    type.add(records, [&](void* text) {
+      type.element->set_text(text, row.text);
+      return true;
+    });
+    return std::nullopt;
+  }
+};
+
+/// A parser of files counts the lines within a row on from the row's own. Here that would name another message.
+template <class Parser>
+class NumberedParser final : public RowParser {
+ public:
+  template <class Options>
+  NumberedParser(std::string place, const ValueType& value, const Options& options)
+      : place_(std::move(place)), parser_(place_, value, options) {}
+
+  std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
+    auto error = parser_.parse(row, type, records);
+    const std::uint64_t number = row.begin.line;
+    if (error && error->line != number) {
+      error->message.replace(0, place_.size() + 1 + std::to_string(error->line).size(),
+                             place_ + ":" + std::to_string(number) + ", line " + std::to_string(error->line - number + 1));
+      error->line = number;
+    }
+    return error;
+  }
+  std::string take_warning() override { return parser_.take_warning(); }
+
+ private:
+  std::string place_;
+  Parser parser_;
+};
+
+bool fits_csv(const ValueType& value) {
+  return value.kind == Kind::Record && std::ranges::all_of(value.parts, [](const ValuePart& part) { return is_plain(*part.type); });
+}
+
+CsvOptions csv_options(const MessageFormat& format) {
+  const CsvOptions options{.delimiter = format.delimiter, .header = CsvHeader::None, .times = format.times, .time_unit = format.time_unit};
+  require_usable(options);
+  return options;
+}
+
+}  // namespace
+
+std::unique_ptr<RowParser> make_message_parser(std::string place, const ValueType& value, const MessageFormat& format) {
+  switch (format.format) {
+    case RowFormat::Json:
+      return std::make_unique<NumberedParser<JsonRowParser>>(std::move(place), value, JsonOptions{.time_unit = format.time_unit});
+    case RowFormat::Csv:
+      if (!fits_csv(value))
+        throw PermanentFailure("records of " + place + " cannot be read from CSV, which has columns for plain fields only; read json");
+      return std::make_unique<NumberedParser<CsvRowParser>>(std::move(place), value, csv_options(format));
+    case RowFormat::Text: break;
+  }
+  if (value.kind != Kind::Text) throw PermanentFailure("records of " + place + " are not text; read json or csv");
+  return std::make_unique<TextParser>();
+}
+
+Row message_row(std::string_view bytes, std::uint64_t number) {
+  return {.text = bytes, .begin = {number, number}, .not_utf8 = !is_ascii(bytes) && !is_utf8(bytes)};
+}
+
+ValueType slot_of(const ValueType& value) {
+  ValueType slot;
+  slot.kind = Kind::Optional;
+  slot.element = &value;
+  slot.add_element = [](void* container, void* context, bool (*fill)(void*, void*)) { return fill(context, container); };
+  return slot;
+}
+
+MessageEncoder::MessageEncoder(const ValueType& value, const MessageFormat& format)
+    : type_(&value), format_(format.format), csv_(csv_options(format)) {
+  if (format_ == RowFormat::Csv && !fits_csv(value))
+    throw PermanentFailure("the records cannot be written as csv: CSV has columns for plain fields only; write json");
+  if (format_ == RowFormat::Text && value.kind != Kind::Text)
+    throw PermanentFailure("the records cannot be written as text: they are not text; write json or csv");
+}
+
+void MessageEncoder::append(std::string& out, const void* value) const {
+  switch (format_) {
+    case RowFormat::Json: append_json(out, *type_, value, csv_.times); break;
+    case RowFormat::Text: out += type_->text(value); break;
+    case RowFormat::Csv: append_csv(out, *type_, value, csv_); out.pop_back();  // the line end
+  }
+}
+
+bool is_plain(const ValueType& type) {
+  if (type.kind == Kind::Optional) return is_plain(*type.element);
+  return type.kind != Kind::Record && type.kind != Kind::Tuple && type.kind != Kind::List && type.kind != Kind::Map;
+}
+
+const ValuePart& field_named(const ValueType& record, std::string_view name) {
+  std::string names;
+  for (const ValuePart& part : record.parts) {
+    if (part.name == name) return part;
+    names.append(names.empty() ? "; they have " : ", ").append(part.name);
+  }
+  throw PermanentFailure("the records have no field " + quoted_excerpt(name) + (record.kind == Kind::Record ? names : ""));
+}
+
+void append_bare(std::string& out, const ValueType& type, const void* value) {
+  if (type.kind == Kind::Optional) type.each(value, [&](const void* present) { append_bare(out, *type.element, present); });
+  else if (type.kind == Kind::Text) out += type.text(value);
+  else if (type.kind == Kind::Time) append_time(out, *static_cast<const EventTime*>(value), TimeStyle::Iso);
+  else append_json(out, type, value, TimeStyle::Iso);
+}
+
+}  // namespace weir

@@ -1,0 +1,54 @@
+// What a connector implements to write to a server exactly once; staged_sink.hpp does the rest.
+//
+// Each start of a sink's task opens a lane with a random name and numbers the rows it stages there, parcel by parcel. The server keeps a
+// marker per lane: the number of the last parcel it has. Rows and marker go in by one transaction, so after any failure the marker tells
+// whether the rows are there. Since a lane is never continued by another start, no number is used twice, even when a job starts over or
+// goes back to an old savepoint.
+//
+// A publisher is made, used and destroyed on the sink's own thread, and may block. It reports trouble by throwing:
+//
+//   Failure           waiting may help. The message has address and cause. The publisher is destroyed and a new one tries again
+//   PermanentFailure  a wrong password, a missing table, a row that the server will never take. The job fails
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <weir/connectors/tcp_socket.hpp>
+
+namespace weir {
+
+/// The rows of one transaction.
+struct Parcel {
+  std::string lane;          // 32 hexadecimal digits
+  std::uint64_t after = 0;   // the lane's marker before these rows; 0: it has none yet
+  std::uint64_t number = 0;  // the marker with them
+  std::string rows;          // as the sink encoded them, one after the other
+};
+
+class Publisher {
+ public:
+  virtual ~Publisher() = default;
+
+  /// In one transaction: unless the lane's marker is greater than `parcel.after`, writes the rows and sets the marker to `parcel.number`.
+  /// Returns the marker as it is afterwards. A server without transactions writes the rows and returns `parcel.number`: at least once.
+  virtual std::uint64_t publish(const Parcel& parcel) = 0;
+
+  /// Whether the marker of a lane that another task publishes has reached `number`. Newer rows wait for that, so that the rows of a key
+  /// stay in order when the key moves to another task.
+  virtual bool has_reached(const std::string& /*lane*/, std::uint64_t /*number*/) { return true; }
+};
+
+struct PublisherContext {
+  const StopSignal& stop;          // raised when the task ends; every wait should then end soon, by throwing Failure
+  std::string sink;                // its name in the pipeline
+  std::vector<std::string> lanes;  // that this task has rows of, or will have, in the order in which it publishes them
+};
+
+/// Connects and checks that the table or topic exists. Should give up within eight seconds.
+using ConnectPublisher = std::function<std::unique_ptr<Publisher>(const PublisherContext&)>;
+
+}  // namespace weir

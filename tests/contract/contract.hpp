@@ -1,0 +1,70 @@
+// What every connector to a server promises, tested once for all of them. A connector supplies an adapter to its real server and a job
+// (contract_job.hpp), which runs as a process of its own and reaches the server through a Relay:
+//
+//   TEST_CASE("the sink keeps the contract") { check_sink_contract(server(), {.job = "kafka_contract", .password = "secret"}); }
+//
+// Each clause is a doctest subcase, so the test case is entered once per clause: keep the server in a static. `--subcase='*killed*'` runs
+// one clause, and WEIR_SEED chooses other moments for kills and cuts.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "contract/contract_row.hpp"
+#include "contract/relay.hpp"
+
+namespace weir::testing {
+
+/// A place is a topic, table, queue or folder; its name has letters, digits and underscores. The adapter goes past the relay.
+class ContractServer {
+ public:
+  virtual ~ContractServer() = default;
+
+  virtual Relay& relay() = 0;
+  /// SIGKILL.
+  virtual void kill() = 0;
+  /// With the data it had. Returns when it answers.
+  virtual void start() = 0;
+
+  virtual void create(const std::string& place) = 0;
+  /// For sources. Returns when the server has the rows for good.
+  virtual void put(const std::string& place, const std::vector<ContractRow>& rows) = 0;
+  /// For sinks: all rows that another client has found there so far.
+  virtual std::vector<ContractRow> get(const std::string& place) = 0;
+
+  /// Makes the server refuse rows for lack of room, until make_room(). False: this server has no such state.
+  virtual bool fill(const std::string& /*place*/) { return false; }
+  virtual void make_room(const std::string& /*place*/) {}
+};
+
+enum class Delivery : std::uint8_t { ExactlyOnce, AtLeastOnce };
+
+struct ContractTerms {
+  std::string job;                        // the program, from tests/jobs
+  std::vector<std::string> options = {};  // further ones of the job's own
+  Delivery delivery = Delivery::ExactlyOnce;
+  std::string password = {};       // empty: the server asks for none
+  bool places_must_exist = true;   // false: the server makes them when they are first used
+  bool keeps_order = false;        // of the rows of a key, in what get() returns or the source reads
+  bool goes_back = true;           // a source can read again from a savepoint that later checkpoints have passed
+  int kills = 4;                   // and as many broken connections
+  std::chrono::seconds outage{0};  // how long the server stays away once the job has noticed; a minute in the long set
+};
+
+/// The terms for the long set.
+inline ContractTerms at_length(ContractTerms terms) {
+  terms.kills = 20;
+  terms.outage = std::chrono::minutes(1);
+  return terms;
+}
+
+void check_sink_contract(ContractServer& server, const ContractTerms& terms);
+void check_source_contract(ContractServer& server, const ContractTerms& terms);
+
+/// For adapters whose messages are JSON. Reading throws Failure on anything else.
+std::string json_of(const ContractRow& row);
+ContractRow row_of_json(std::string_view json);
+
+}  // namespace weir::testing

@@ -1,0 +1,13 @@
+// Kafka's source and sink in the job of the contract test.
+#include <weir/kafka/kafka.hpp>
+
+#include "contract/contract_job.hpp"
+
+WEIR_JOB(kafka_contract) {
+  const weir::testing::ContractJob job(pipeline, options);
+  const weir::KafkaSecurity security{.user = "weir", .password = job.password};
+  if (job.reads())
+    return job.read(weir::Kafka<weir::testing::ContractRow>{.brokers = job.address(), .topic = job.place, .security = security});
+  job.write(
+      weir::KafkaTopic{.brokers = job.address(), .topic = job.place, .key = "key", .security = security, .buffer_bytes = job.buffer_bytes});
+}

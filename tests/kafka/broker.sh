@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# usage: broker.sh DIRECTORY PORT CONTROLLER_PORT [SETTING=VALUE...]
+# Becomes a Kafka broker on loopback, for tests, demos and benchmarks. The same directory again goes on with its topics.
+set -euo pipefail
+jars=$(bash "$(dirname "${BASH_SOURCE[0]}")/broker_jars.sh") || { echo "$jars"; exit 3; }
+cd "$1"
+cat >server.properties <<END
+process.roles=broker,controller
+node.id=1
+controller.quorum.voters=1@127.0.0.1:$3
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://127.0.0.1:$2,CONTROLLER://127.0.0.1:$3
+advertised.listeners=PLAINTEXT://127.0.0.1:$2
+log.dirs=$PWD/data
+# One broker has one copy of everything.
+offsets.topic.replication.factor=1
+offsets.topic.num.partitions=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+transaction.state.log.num.partitions=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
+group.initial.rebalance.delay.ms=0
+# A broker that was killed is let in again after this time.
+broker.session.timeout.ms=1000
+broker.heartbeat.interval.ms=250
+auto.create.topics.enable=false
+log.retention.ms=-1
+log.cleaner.dedupe.buffer.size=8388608
+END
+printf '%s\n' "${@:4}" >>server.properties
+
+# A small heap and the quick compiler: this broker has little to do and should be there soon.
+java=(java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$jars/*")
+[[ -d data ]] || "${java[@]}" kafka.tools.StorageTool format --config server.properties --cluster-id d2Vpci10ZXN0LWJyb2tlcg
+exec setpriv --pdeathsig KILL "${java[@]}" kafka.Kafka server.properties

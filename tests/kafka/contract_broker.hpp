@@ -1,0 +1,43 @@
+// A broker for the contract test. Jobs log in by SASL on a listener that is advertised with the relay's address.
+// It has no state of being full: a broker whose disk is full ends, which the contract tests as a crash.
+#pragma once
+
+#include "contract/contract.hpp"
+#include "kafka/broker.hpp"
+#include "kafka/topic.hpp"
+#include "support/loopback_port.hpp"
+
+namespace weir::testing {
+
+class ContractBroker final : public ContractServer {
+ public:
+  static ContractBroker& shared() {
+    static ContractBroker running;
+    return running;
+  }
+  static ContractTerms terms() { return {.job = "kafka_contract", .password = kBrokerPassword, .keeps_order = true}; }
+
+  Relay& relay() override { return relay_; }
+  void kill() override { broker_.kill(); }
+  void start() override { broker_.start(); }
+  void create(const std::string& place) override { broker_.create(place, kPartitions); }
+  void put(const std::string& place, const std::vector<ContractRow>& rows) override {
+    std::vector<TestMessage> messages;
+    for (const ContractRow& row : rows) messages.push_back({.value = json_of(row), .partition = static_cast<int>(row.key % kPartitions)});
+    write_topic(broker_.address(), place, messages);
+  }
+  std::vector<ContractRow> get(const std::string& place) override {
+    std::vector<ContractRow> rows;
+    for (const TestMessage& message : read_topic(broker_.address(), place)) rows.push_back(row_of_json(message.value.value()));
+    return rows;
+  }
+
+ private:
+  static constexpr int kPartitions = 3;
+
+  std::uint16_t port_ = free_port();
+  Relay relay_{port_};
+  Broker broker_{{}, LoginListener{"SASL_PLAINTEXT", port_, relay_.port()}};
+};
+
+}  // namespace weir::testing
