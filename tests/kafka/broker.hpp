@@ -24,16 +24,24 @@ struct LoginListener {
   std::uint16_t advertised_port = 0;
 };
 
+struct BrokerOptions {
+  std::vector<std::string> settings = {};  // further lines of its server.properties
+  std::optional<LoginListener> login = {};
+  /// The controller is a process of its own and outlives a kill of the broker. For kills during transactions: a lone node of Kafka 4.4.0
+  /// with both roles can come back, log a commit as complete without telling the partitions, and so block their readers for good.
+  bool controller_apart = false;
+};
+
 class Broker {
  public:
-  /// `settings`: further lines of its server.properties. Returns when it answers.
-  explicit Broker(std::vector<std::string> settings = {}, const std::optional<LoginListener>& login = {});
+  /// Returns when it answers.
+  explicit Broker(BrokerOptions options = {});
   Broker(const Broker&) = delete;
   Broker& operator=(const Broker&) = delete;
 
   /// "127.0.0.1:PORT", the same after a restart.
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
-  void kill() { process_->kill(); }
+  void kill();
   void start();
 
   /// Makes a topic.
@@ -47,6 +55,8 @@ class Broker {
   TemporaryDirectory directory_;
   std::uint16_t port_;
   std::vector<std::string> arguments_;
+  std::chrono::steady_clock::time_point killed_;
+  std::unique_ptr<Process> controller_;
   std::unique_ptr<Process> process_;
 };
 

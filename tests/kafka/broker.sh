@@ -21,8 +21,8 @@ transaction.state.log.num.partitions=1
 share.coordinator.state.topic.replication.factor=1
 share.coordinator.state.topic.min.isr=1
 group.initial.rebalance.delay.ms=0
-# A broker that was killed is let in again after this time.
-broker.session.timeout.ms=1000
+# A broker that was killed is let in again after this time. With less, a busy machine gets a live one shut out.
+broker.session.timeout.ms=2000
 broker.heartbeat.interval.ms=250
 auto.create.topics.enable=false
 log.retention.ms=-1

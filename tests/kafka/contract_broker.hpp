@@ -37,7 +37,7 @@ class ContractBroker final : public ContractServer {
 
   std::uint16_t port_ = free_port();
   Relay relay_{port_};
-  Broker broker_{{}, LoginListener{"SASL_PLAINTEXT", port_, relay_.port()}};
+  Broker broker_{BrokerOptions{.login = LoginListener{"SASL_PLAINTEXT", port_, relay_.port()}, .controller_apart = true}};
 };
 
 }  // namespace weir::testing

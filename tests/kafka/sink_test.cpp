@@ -42,7 +42,7 @@ struct SecuredBroker {
   int topics = 0;
   TemporaryDirectory files;
   std::uint16_t port = free_port();
-  Broker broker{make_certificate(), LoginListener{"SASL_SSL", port, port}};
+  Broker broker{BrokerOptions{make_certificate(), LoginListener{"SASL_SSL", port, port}}};
 };
 
 SecuredBroker& secured() {
