@@ -27,7 +27,9 @@ RUN apt-get update && \
       libcpp-httplib0.11 \
       libfmt9 \
       liblmdb0 \
+      libpq5 \
       libraft2 \
+      librdkafka1 \
       libspdlog1.10 \
       libssl3 \
       libstdc++6 \

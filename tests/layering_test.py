@@ -31,7 +31,7 @@ FOLDERS = {
 }
 # Each connector to another system, and the header of its client library, which its sources include, and its own library.hpp, which is not
 # installed.
-CONNECTORS = {"kafka": "librdkafka/"}
+CONNECTORS = {"kafka": "librdkafka/", "postgres": "libpq-fe.h"}
 STACK = ["base", "record", "state", "dataflow", "graph", "coordination", "wire", "actors", "node", "cli"]
 ALLOWED = {layer: set(STACK[: STACK.index(layer) + 1]) for layer in STACK}
 for side in ("operators", "connectors"):

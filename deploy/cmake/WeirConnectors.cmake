@@ -2,9 +2,10 @@
 # the client library of its system: where that is missing the connector is left out, and a job that does not name a connector neither
 # links nor needs its client. Used in Weir's own tree and by find_package(Weir).
 
-set_property(GLOBAL PROPERTY WEIR_CONNECTORS kafka)
+set_property(GLOBAL PROPERTY WEIR_CONNECTORS kafka postgres)
 # Of each its client's pkg-config module, and Debian's package of that.
 set_property(GLOBAL PROPERTY WEIR_CLIENT_kafka rdkafka librdkafka-dev)
+set_property(GLOBAL PROPERTY WEIR_CLIENT_postgres libpq libpq-dev)
 
 # weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client library is there.
 function(weir_find_client name)

@@ -1,0 +1,217 @@
+#include <weir/postgres/connection.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+
+#include <libpq-fe.h>
+#include <poll.h>
+
+namespace weir::postgres {
+namespace {
+
+constexpr Duration kConnectPatience{8'000};   // a wrong address is told within ten seconds
+constexpr std::size_t kCopyBytes = 64 << 10;  // of one message; libpq would buffer any amount
+
+// Values have one text form, whatever the server's defaults are, and the server notices a client whose machine is gone.
+constexpr const char* kSession =
+    "SET DateStyle = ISO; SET TimeZone = 'UTC'; SET extra_float_digits = 3; "
+    "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3";
+
+/// Encloses a text in `quote`, and doubles each of the `special` characters in it.
+std::string enclosed(std::string_view text, char quote, std::string_view special) {
+  std::string out(1, quote);
+  for (const char c : text) {
+    if (c == '\0') throw PermanentFailure("PostgreSQL: a name or text has a zero byte");
+    out.append(special.find(c) == std::string_view::npos ? 1 : 2, c);
+  }
+  return out + quote;
+}
+
+/// The string is never quoted in a message, since it may hold a password.
+void require_usable(const std::string& connection) {
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> options(PQconninfoParse(connection.c_str(), nullptr), PQconninfoFree);
+  if (!options || connection.empty())
+    throw PermanentFailure("PostgreSQL: .connection must be like \"host=db dbname=shop user=weir\" or \"postgresql://weir@db/shop\"");
+  for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
+    if (option->val != nullptr && std::string_view(option->keyword).ends_with("password"))
+      throw PermanentFailure("PostgreSQL: .connection has a password, which others may see; give it as .password = Secret::file(…)");
+  }
+}
+
+/// By SQLSTATE: connection, deadlock, resources, shutdown, disk; read-only, idle for too long, in use, locked.
+bool may_pass(std::string_view state) {
+  constexpr std::array kPassing{"08", "40", "53", "57", "58", "25006", "25P03", "55006", "55P03"};
+  return std::ranges::any_of(kPassing, [&](const char* begin) { return state.starts_with(begin); });
+}
+
+std::string or_empty(const char* text) { return text == nullptr ? "" : text; }
+
+Tuple tuple_of(const PGresult* result, int row) {
+  Tuple tuple(static_cast<std::size_t>(PQnfields(result)));
+  for (int column = 0; auto& value : tuple) {
+    if (PQgetisnull(result, row, column) == 0) value = PQgetvalue(result, row, column);
+    ++column;
+  }
+  return tuple;
+}
+
+}  // namespace
+
+std::string quote_name(std::string_view name) { return enclosed(name, '"', "\""); }
+
+std::string quote_text(std::string_view text) { return "E" + enclosed(text, '\'', "'\\"); }
+
+std::string quote_table(std::string_view table) {
+  const auto dot = table.find('.');
+  return dot == std::string_view::npos ? quote_name(table) : quote_name(table.substr(0, dot)) + "." + quote_name(table.substr(dot + 1));
+}
+
+std::string quote_names(const std::vector<std::string>& names) {
+  std::string list;
+  for (const std::string& name : names) list += (list.empty() ? "" : ", ") + quote_name(name);
+  return list;
+}
+
+void Connection::Release::operator()(pg_conn* connection) const { PQfinish(connection); }
+void Connection::Release::operator()(pg_result* result) const { PQclear(result); }
+
+Connection::Connection(const Server& server, const StopSignal& stop, Mode mode) : stop_(stop), silence_(kConnectPatience) {
+  start(server, mode);
+  for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK; step = PQconnectPoll(handle_.get())) {
+    title_ = "PostgreSQL at " + or_empty(PQhost(handle_.get())) + ":" + or_empty(PQport(handle_.get()));
+    if (PQstatus(handle_.get()) == CONNECTION_BAD) fail_unreachable();
+    if (!await(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, silence_)) fail_unreachable("it does not answer");
+  }
+  PQsetnonblocking(handle_.get(), 1);
+  run(kSession);
+  silence_.reset();
+}
+
+Connection::~Connection() = default;
+
+void Connection::start(const Server& server, Mode mode) {
+  require_usable(server.connection);
+  const std::string password = server.password.read("the password for PostgreSQL");
+  // The user's string overrides what stands before it. Quoting relies on UTF-8.
+  const std::vector<std::pair<const char*, const char*>> settings{{"application_name", "weir"},
+                                                                  {"keepalives_idle", "10"},
+                                                                  {"keepalives_interval", "5"},
+                                                                  {"keepalives_count", "3"},
+                                                                  {"dbname", server.connection.c_str()},
+                                                                  {"password", password.c_str()},
+                                                                  {"client_encoding", "UTF8"},
+                                                                  {"replication", mode == Mode::Replication ? "database" : ""},
+                                                                  {nullptr, nullptr}};
+  std::vector<const char*> names;
+  std::vector<const char*> values;
+  for (const auto& [name, value] : settings) {
+    names.push_back(name);
+    values.push_back(value);
+  }
+  handle_.reset(PQconnectStartParams(names.data(), values.data(), 1));
+  if (!handle_) throw std::bad_alloc();
+  const auto ignore = [](void*, const char*) {};
+  PQsetNoticeProcessor(handle_.get(), ignore, nullptr);
+}
+
+/// False when the time is up.
+bool Connection::await(short events, std::optional<Duration> patience) {
+  std::array<pollfd, 2> watched{{{PQsocket(handle_.get()), events, 0}, {stop_.descriptor(), POLLIN, 0}}};
+  if (watched[0].fd < 0) fail_unreachable();
+  while (poll(watched.data(), watched.size(), patience ? static_cast<int>(patience->count()) : -1) < 0 && errno == EINTR) {}
+  if (watched[1].revents != 0) fail_unreachable("the task ends");
+  return watched[0].revents != 0;
+}
+
+void Connection::exchange(short events) {
+  if (!await(events, silence_)) fail_unreachable("it does not answer");
+  if (PQconsumeInput(handle_.get()) == 0) fail_unreachable();
+}
+
+void Connection::flush() {
+  while (const int unsent = PQflush(handle_.get())) {
+    if (unsent < 0) fail_unreachable();
+    exchange(POLLIN | POLLOUT);
+  }
+}
+
+void Connection::take_results(const std::function<void(Tuple)>& take) {
+  flush();
+  while (true) {
+    while (PQisBusy(handle_.get()) != 0) exchange(POLLIN);
+    const std::unique_ptr<pg_result, Release> result(PQgetResult(handle_.get()));
+    if (!result) return;
+    const ExecStatusType status = PQresultStatus(result.get());
+    if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) fail(*result);
+    if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH) return;
+    for (int row = 0; take && row < PQntuples(result.get()); ++row) take(tuple_of(result.get(), row));
+  }
+}
+
+std::vector<Tuple> Connection::run(const std::string& sql) {
+  if (PQsendQuery(handle_.get(), sql.c_str()) == 0) fail_unreachable();
+  std::vector<Tuple> rows;
+  take_results([&](Tuple row) { rows.push_back(std::move(row)); });
+  return rows;
+}
+
+void Connection::each_row(const std::string& sql, const std::function<void(Tuple)>& take) {
+  if (PQsendQuery(handle_.get(), sql.c_str()) == 0) fail_unreachable();
+  PQsetSingleRowMode(handle_.get());
+  take_results(take);
+}
+
+std::string Connection::find_table(const std::string& table) {
+  if (table.empty()) throw PermanentFailure("PostgreSQL: no table is named; set .table");
+  const auto number = run("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid").at(0).at(0);
+  if (!number) throw PermanentFailure(title_ + " has no table '" + table + "'; create it or correct its name");
+  return *number;
+}
+
+void Connection::copy_in(const std::string& sql, std::string_view rows) {
+  run(sql);
+  for (std::size_t at = 0; at < rows.size(); at += kCopyBytes) send(rows.substr(at, kCopyBytes));
+  if (PQputCopyEnd(handle_.get(), nullptr) != 1) fail_unreachable();
+  take_results({});
+}
+
+void Connection::send(std::string_view message) {
+  if (PQputCopyData(handle_.get(), message.data(), static_cast<int>(message.size())) != 1) fail_unreachable();
+  flush();
+}
+
+std::optional<std::string> Connection::receive(Duration patience) {
+  while (true) {
+    char* bytes = nullptr;
+    const int size = PQgetCopyData(handle_.get(), &bytes, 1);
+    const std::unique_ptr<char, decltype(&PQfreemem)> owned(bytes, PQfreemem);
+    if (size > 0) return std::string(bytes, static_cast<std::size_t>(size));
+    if (size == -1) take_results({});
+    if (size < 0) fail_unreachable("it has ended the stream of changes");
+    if (!await(POLLIN, patience)) return std::nullopt;
+    if (PQconsumeInput(handle_.get()) == 0) fail_unreachable();
+  }
+}
+
+void Connection::fail(const pg_result& result) const {
+  const char* state = PQresultErrorField(&result, PG_DIAG_SQLSTATE);
+  if (state == nullptr) fail_unreachable();
+  std::string text = title_ + ": " + or_empty(PQresultErrorField(&result, PG_DIAG_MESSAGE_PRIMARY));
+  if (const char* detail = PQresultErrorField(&result, PG_DIAG_MESSAGE_DETAIL)) text.append(": ").append(detail);
+  std::ranges::replace(text, '\n', ' ');
+  if (may_pass(state)) throw Failure(text);
+  throw PermanentFailure(text);
+}
+
+/// Without a reason it gives libpq's, less the address and the advice around it.
+void Connection::fail_unreachable(const std::string& reason) const {
+  std::string text = reason.empty() ? PQerrorMessage(handle_.get()) : reason;
+  text.resize(std::min(text.size(), text.find('\n')));
+  for (const std::string_view before : {" failed: ", "FATAL:  "}) {
+    if (const auto at = text.find(before); at != std::string::npos) text.erase(0, at + before.size());
+  }
+  throw Failure("cannot reach " + title_ + ": " + text);
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,7 @@
+// All that a pipeline needs to read and write PostgreSQL.
+#pragma once
+
+#include <weir/postgres/postgres_changes.hpp>
+#include <weir/postgres/postgres_lookup.hpp>
+#include <weir/postgres/postgres_query.hpp>
+#include <weir/postgres/postgres_table.hpp>

@@ -1,0 +1,82 @@
+// Looks up a row of a table for each record, by key and with a cache, as a call for Stream::async:
+//
+//   const PostgresLookup<Customer> customers{.connection = "host=db dbname=shop", .table = "customers", .key = "id"};
+//   orders.async<Sale>("customer", customers.join(&Order::customer, [](const Order& order, const Customer* customer) {
+//     return Sale{order.amount, customer ? customer->country : "unknown"};
+//   }));
+//
+// Each task has a connection and a cache of its own, and asks for all keys that are waiting in one query. While the server is away, records
+// wait. A record gets the row as it is at that moment, or was up to `cache_for` ago, so a replay may give another result.
+#pragma once
+
+#include <weir/base/exception_text.hpp>
+#include <weir/dataflow/operator_metrics.hpp>
+#include <weir/postgres/columns.hpp>
+
+namespace weir {
+namespace postgres {
+
+struct LookupOptions {
+  Server server;
+  std::string table;
+  std::string key;
+  std::size_t cache_rows = 0;
+  Duration cache_for{0};
+  const ValueType* row = nullptr;
+  std::shared_ptr<void> (*make_row)() = nullptr;  // owned by the cache and by the calls that use the row
+};
+
+/// A lookup without its types. A copy has its own connection and cache, which it opens when it is first used. One thread calls it.
+class RowFinder {
+ public:
+  /// Gets the row, null if there is none, or why it cannot be read. Called at once or on the finder's thread.
+  using Found = std::function<void(const Result<const void*>&)>;
+
+  explicit RowFinder(LookupOptions options);
+  RowFinder(const RowFinder& other) : RowFinder(other.options_) {}
+  RowFinder& operator=(const RowFinder&) = delete;
+  ~RowFinder();
+
+  void find(std::optional<std::string> key, Found found);
+
+ private:
+  class Running;
+
+  LookupOptions options_;
+  OperatorMetrics* metrics_;  // of the operator that this copy was made for
+  std::unique_ptr<Running> running_;
+};
+
+}  // namespace postgres
+
+template <class T>
+struct PostgresLookup {
+  std::string connection = {};  // libpq's: "host=db dbname=shop user=weir", or a URI
+  Secret password = {};
+  std::string table = {};            // or "schema.table"; may be a view
+  std::string key = {};              // a column whose values are unique
+  std::size_t cache_rows = 100'000;  // per task, keys without a row included; the least recently used go first
+  Duration cache_for{60'000};
+
+  /// `key_of(record)` is the key, and `combine(record, const T* row)` the result; `row` is null if there is none. Each call of `combine` works
+  /// on its own copy of it, on any thread.
+  template <class KeyOf, class Combine>
+  auto join(KeyOf key_of, Combine combine) const {
+    const auto make_row = []() -> std::shared_ptr<void> { return std::make_shared<T>(); };
+    postgres::RowFinder finder({{connection, password}, table, key, cache_rows, cache_for, &value_type<T>(), make_row});
+    return [finder, key_of, combine](const auto& record, auto reply) mutable {
+      const auto& wanted = std::invoke(key_of, record);
+      const auto found = [record, reply, combine](const Result<const void*>& row) {
+        if (!row) return reply.fail(row.error().message);
+        try {
+          reply(combine(record, static_cast<const T*>(*row)));
+        } catch (...) {
+          reply.fail(current_exception_text());
+        }
+      };
+      finder.find(postgres::column_text(value_type<std::decay_t<decltype(wanted)>>(), &wanted), found);
+    };
+  }
+};
+
+}  // namespace weir

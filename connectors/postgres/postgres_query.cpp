@@ -1,0 +1,89 @@
+#include <weir/postgres/postgres_query.hpp>
+
+#include <weir/base/hash.hpp>
+#include <weir/postgres/feed.hpp>
+
+namespace weir::postgres {
+namespace {
+
+/// A position has the hash of the rows before it as its offset, and their number.
+SplitPosition behind(const SplitPosition& position, const Tuple& row) {
+  constexpr std::uint64_t kOdd = 0x9e3779b97f4a7c15;  // makes the order count
+  auto hash = static_cast<std::uint64_t>(position.offset);
+  for (const auto& column : row) hash = hash * kOdd + (column ? hash_bytes(*column) : 1);
+  return {static_cast<std::int64_t>(hash), position.record + 1};
+}
+
+class QueryRows final : public Rows {
+ public:
+  QueryRows(QueryOptions options, const ValueType& row) : options_(std::move(options)), row_(row) {
+    const std::string query = options_.query.substr(0, options_.query.find_last_not_of("; \t\r\n") + 1);
+    if (query.empty()) throw PermanentFailure("PostgreSQL: there is no query; set .query");
+    sql_ = "SELECT " + quote_names(column_names(row)) + " FROM (" + query + "\n) weir_query";
+  }
+
+  void open(const SplitPosition& from, OperatorContext& context) override {
+    read_ = fetched_ = from;
+    records_ = std::make_unique<RecordMaker>(kQuerySplit, row_, options_.errors, context);
+    feed_ = std::make_unique<Feed<Fetched>>(context, [this](Feed<Fetched>& feed) { fetch(feed); });
+  }
+
+  ReadResult read(const ValueType& type, void* records, std::size_t max_records) override {
+    for (; max_records > 0; --max_records) {
+      const Fetched* next = feed_->next();
+      if (!next) break;
+      read_ = next->behind;
+      type.add(records, [&](void* row) { return records_->fill(row, next->row, read_.record); });
+    }
+    records_->flush();
+    if (max_records == 0) return ReadResult::more();
+    return feed_->ended() ? ReadResult::end() : ReadResult{ReadResult::State::Wait, {}};
+  }
+
+  SplitPosition position() const override { return read_; }
+
+ private:
+  struct Fetched {
+    Tuple row;
+    SplitPosition behind;
+  };
+
+  void fetch(Feed<Fetched>& feed) {
+    Connection server(options_.server, feed.stop());
+    // The job sets the pace, and a scan begins at the table's first row each time.
+    server.run("SET default_transaction_read_only = on; SET statement_timeout = 0; SET synchronize_seqscans = off");
+    SplitPosition at;
+    const auto require_same_rows = [&] {
+      if (at == fetched_) return;
+      throw PermanentFailure(server.title() + ": the query was interrupted and now begins with other rows; give it an ORDER BY over rows " +
+                             "that do not change, and start over; rows read: " + std::to_string(fetched_.record));
+    };
+    server.each_row(sql_, [&](Tuple row) {
+      feed.reached();
+      at = behind(at, row);
+      if (at.record == fetched_.record) require_same_rows();
+      if (at.record <= fetched_.record) return;
+      const std::size_t bytes = bytes_of(row);
+      feed.push({std::move(row), at}, bytes);
+      fetched_ = at;
+    });
+    feed.reached();
+    require_same_rows();
+  }
+
+  const QueryOptions options_;
+  const ValueType& row_;
+  std::string sql_;
+  SplitPosition read_;     // by the task
+  SplitPosition fetched_;  // by the feed's thread
+  std::unique_ptr<RecordMaker> records_;
+  std::unique_ptr<Feed<Fetched>> feed_;
+};
+
+}  // namespace
+
+std::unique_ptr<Rows> query_rows(QueryOptions options, const ValueType& row) {
+  return std::make_unique<QueryRows>(std::move(options), row);
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,45 @@
+// Reads the result of a query, each field from the column of its name, and ends:
+//
+//   pipeline.source("shops", PostgresQuery<Shop>{.connection = "host=db dbname=shop", .query = "SELECT * FROM shops ORDER BY id"})
+//
+// Guarantee: exactly once, or the job fails. After an interruption the query runs again, and the rows that were read before are passed
+// over. A checkpoint has their number and their hash, so a result that now begins with other rows is noticed. For a table that changes
+// meanwhile use PostgresChanges.
+#pragma once
+
+#include <weir/postgres/row_source.hpp>
+
+namespace weir {
+namespace postgres {
+
+struct QueryOptions {
+  Server server;
+  std::string query;
+  BadRowOptions errors;
+};
+
+inline constexpr const char* kQuerySplit = "query";
+
+std::unique_ptr<Rows> query_rows(QueryOptions options, const ValueType& row);
+
+}  // namespace postgres
+
+template <class T>
+struct PostgresQuery {
+  using Record = T;
+  using Rejected = BadRow;
+  static constexpr bool has_event_time = false;
+
+  std::string connection = {};  // libpq's: "host=db dbname=shop user=weir", or a URI
+  Secret password = {};
+  std::string query = {};
+  BadRowOptions errors = {};
+
+  std::unique_ptr<Source<T>> make() const {
+    auto rows = postgres::query_rows({{connection, password}, query, errors}, value_type<T>());
+    return std::make_unique<postgres::RowSource<T>>(postgres::kQuerySplit, std::move(rows));
+  }
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+};
+
+}  // namespace weir

@@ -1,0 +1,73 @@
+// The typed shell around the two sources. Each has one split, which the first task reads.
+#pragma once
+
+#include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/batch_room.hpp>
+#include <weir/dataflow/log_splits.hpp>
+#include <weir/postgres/columns.hpp>
+
+namespace weir::postgres {
+
+/// A source without its record type. Lives in the task's thread.
+class Rows {
+ public:
+  virtual ~Rows() = default;
+  /// Called in every task.
+  virtual void declare_state(OperatorContext&) {}
+  virtual void open(const SplitPosition& from, OperatorContext& context) = 0;
+  /// Adds to `records`, a container of type `type`.
+  virtual ReadResult read(const ValueType& type, void* records, std::size_t max_records) = 0;
+  virtual SplitPosition position() const = 0;
+};
+
+/// Roughly, in memory.
+std::size_t bytes_of(const Tuple& tuple);
+
+/// Makes records of tuples, and treats a tuple that does not fit like a bad row of a file.
+class RecordMaker {
+ public:
+  RecordMaker(std::string split, const ValueType& row, const BadRowOptions& errors, OperatorContext& context)
+      : split_(std::move(split)), parser_(row), bad_rows_(split_, errors, context) {}
+
+  /// False for a bad row, which messages call by its `number`.
+  bool fill(void* row, const Tuple& tuple, std::int64_t number);
+  void flush() { bad_rows_.flush(); }
+
+ private:
+  std::string split_;
+  TupleParser parser_;
+  BadRowHandler bad_rows_;
+};
+
+template <class T>
+class RowSource final : public Source<T>, public LogSplits {
+ public:
+  RowSource(std::string split, std::unique_ptr<Rows> rows) : split_(std::move(split)), rows_(std::move(rows)) {}
+
+  void begin(OperatorContext& context, std::vector<std::string>) override { rows_->declare_state(context); }
+  std::uint64_t number_of(const std::string&) const override { return 0; }
+  SplitPosition start_of(const std::string&) const override { return {}; }
+  std::vector<std::string> discover() override { return {split_}; }
+  std::unique_ptr<SplitReader<T>> open(const std::string&, const SplitPosition& from, OperatorContext& context) override {
+    rows_->open(from, context);
+    return std::make_unique<Reader>(*rows_);
+  }
+
+ private:
+  class Reader final : public SplitReader<T> {
+   public:
+    explicit Reader(Rows& rows) : rows_(rows) {}
+    ReadResult read(Batch<T>& batch, std::size_t max_records) override {
+      return rows_.read(value_type<std::vector<T>>(), &batch.records.own(), batch_room<T>(max_records));
+    }
+    SplitPosition position() const override { return rows_.position(); }
+
+   private:
+    Rows& rows_;
+  };
+
+  std::string split_;
+  std::unique_ptr<Rows> rows_;
+};
+
+}  // namespace weir::postgres

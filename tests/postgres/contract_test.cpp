@@ -1,0 +1,15 @@
+#include <doctest/doctest.h>
+
+#include "postgres/contract_database.hpp"
+
+using weir::testing::ContractDatabase;
+
+TEST_CASE("the PostgreSQL sink keeps the contract") {
+  ContractDatabase server;
+  check_sink_contract(server, ContractDatabase::sink_terms());
+}
+
+TEST_CASE("change capture keeps the contract") {
+  ContractDatabase server;
+  check_source_contract(server, ContractDatabase::source_terms());
+}
