@@ -9,8 +9,15 @@ file(GLOB_RECURSE nested_files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURC
 set(folders ${nested_files})
 list(TRANSFORM folders REPLACE "/.*" "")
 list(REMOVE_DUPLICATES folders)
+list(REMOVE_ITEM folders servers)
 foreach(name IN LISTS folders)
   set(sources ${nested_files})
   list(FILTER sources INCLUDE REGEX "^${name}/")
   weir_add_job(${name} ${sources})
 endforeach()
+
+# servers/ has the jobs that need connectors.
+if(TARGET Weir::kafka AND TARGET Weir::postgres)
+  weir_add_job(auction_bids servers/auction_bids.cpp nexmark/channels.cpp nexmark/generator.cpp nexmark/noise.cpp CONNECTORS kafka postgres)
+  weir_add_job(order_changes servers/order_changes.cpp CONNECTORS kafka postgres)
+endif()

@@ -108,6 +108,13 @@ if(WEIR_BUILD_TESTS)
     endforeach()
   endforeach()
 
+  # The examples that join Kafka and PostgreSQL.
+  if(TARGET auction_bids)
+    weir_add_tests(servers TIMEOUT 1200 LINK Weir::kafka PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
+    target_sources(servers PRIVATE kafka/broker.cpp kafka/topic.cpp)
+    add_dependencies(servers weir auction_bids auction_bids_bundle order_changes)
+  endif()
+
   weir_add_tests(unit TIMEOUT 120 LINK CAF::core)
   file(GLOB_RECURSE property_sources CONFIGURE_DEPENDS "property/*.cpp")
   if(property_sources)
