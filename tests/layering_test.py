@@ -40,6 +40,11 @@ for side in ("operators", "connectors"):
 for connector in CONNECTORS:
     FOLDERS[connector] = f"connectors/{connector}"
     ALLOWED[connector] = ALLOWED["connectors"] | {connector}
+# Some connectors share a base.
+for base, users in {"objects": ("s3", "hdfs"), "queues": ("redis", "mqtt", "rabbitmq")}.items():
+    for connector in (base, *users):
+        FOLDERS[connector] = f"connectors/{connector}"
+        ALLOWED[connector] = ALLOWED["connectors"] | {base, connector}
 ALLOWED["testing"] = ALLOWED["coordination"] | {"operators", "testing"}
 # The cluster's log knows nothing of jobs; only what runs a cluster knows the log.
 ALLOWED["consensus"] = ALLOWED["state"] | {"consensus"}
@@ -57,8 +62,13 @@ THIRD_PARTY = {
     "capnp/": {"record", "state", "wire", "consensus"},
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
-    "nlohmann/": {"connectors", "node", "cli"},
-    "openssl/": {"actors", "node"},
+    "nlohmann/": {"connectors", "hdfs", "node", "cli"},
+    "openssl/": {"actors", "node", "queues", "s3"},
+    "curl/": {"objects"},
+    "tinyxml2.h": {"s3"},
+    "hiredis/": {"redis"},
+    "amqp": {"rabbitmq"},
+    "rabbitmq-c/": {"rabbitmq"},
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "xxhash.h": {"base"},

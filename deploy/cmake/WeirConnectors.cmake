@@ -7,10 +7,14 @@ set_property(GLOBAL PROPERTY WEIR_CONNECTORS kafka postgres)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_kafka rdkafka librdkafka-dev)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_postgres libpq libpq-dev)
 
+# objects and queues are what several connectors share, and come with them. A connector's modules include those of its base.
+set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS)
+
 # weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client library is there.
 function(weir_find_client name)
   get_property(client GLOBAL PROPERTY WEIR_CLIENT_${name})
   list(GET client 0 module)
+  separate_arguments(module)
   find_package(PkgConfig QUIET)
   if(PkgConfig_FOUND)
     pkg_check_modules(weir_${name}_client QUIET IMPORTED_TARGET GLOBAL ${module})
@@ -25,6 +29,7 @@ function(weir_require_connectors job)
     endif()
     get_property(known GLOBAL PROPERTY WEIR_CONNECTORS)
     if(NOT name IN_LIST known)
+      list(REMOVE_ITEM known objects queues)
       list(JOIN known ", " known)
       message(FATAL_ERROR "${job}: there is no connector '${name}'; there are: ${known}")
     endif()

@@ -11,9 +11,15 @@ function(weir_add_job name)
   add_executable(${name} ${job_UNPARSED_ARGUMENTS})
   target_link_libraries(${name} PRIVATE Weir::weir)
   set(connectors "")  # without the layers below them
+  set(clients "")
   foreach(connector IN LISTS job_CONNECTORS)
     target_link_libraries(${name} PRIVATE Weir::${connector})
-    list(APPEND connectors $<TARGET_FILE:Weir::${connector}> PkgConfig::weir_${connector}_client)
+    get_property(base GLOBAL PROPERTY WEIR_BASE_${connector})
+    foreach(library IN ITEMS ${connector} ${base})
+      list(REMOVE_ITEM connectors $<TARGET_FILE:Weir::${library}>)  # a base must stand behind all that use it
+      list(APPEND connectors $<TARGET_FILE:Weir::${library}>)
+      list(APPEND clients PkgConfig::weir_${library}_client)
+    endforeach()
   endforeach()
   target_compile_options(${name} PRIVATE -fPIC)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -24,7 +30,7 @@ function(weir_add_job name)
 
   add_library(${name}_bundle MODULE $<TARGET_OBJECTS:${name}>)
   target_link_libraries(${name}_bundle PRIVATE
-    $<FILTER:$<TARGET_PROPERTY:${name},LINK_LIBRARIES>,EXCLUDE,^Weir::> ${connectors})
+    $<FILTER:$<TARGET_PROPERTY:${name},LINK_LIBRARIES>,EXCLUDE,^Weir::> ${connectors} ${clients})
   # Functions of the job are its own, even when a library of the process has some of the same name.
   target_link_options(${name}_bundle PRIVATE LINKER:-Bsymbolic-functions)
   set_target_properties(${name}_bundle PROPERTIES

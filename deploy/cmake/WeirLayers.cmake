@@ -81,7 +81,12 @@ function(weir_add_connector name)
     message(STATUS "Weir: no connector ${name}; it needs ${package}")
     return()
   endif()
-  weir_add_layer(${name} connectors/${name} ON connectors PRIVATE PkgConfig::weir_${name}_client APART)
+  get_property(base GLOBAL PROPERTY WEIR_BASE_${name})
+  weir_add_layer(${name} connectors/${name} ON connectors ${base} PRIVATE PkgConfig::weir_${name}_client
+    HEADERS nlohmann_json::nlohmann_json APART)
+  if(base)  # it mostly waits for its server, and compiles faster so
+    target_compile_options(weir_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endif()
   set_property(GLOBAL APPEND PROPERTY WEIR_BUILT_CONNECTORS ${name})
   set_target_properties(weir_${name} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
