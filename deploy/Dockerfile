@@ -25,6 +25,7 @@ RUN apt-get update && \
       libcaf-io0.17 \
       libcapnp-0.9.2 \
       libcpp-httplib0.11 \
+      libcurl4 \
       libfmt9 \
       liblmdb0 \
       libpq5 \
@@ -34,6 +35,7 @@ RUN apt-get update && \
       libssl3 \
       libstdc++6 \
       libtcmalloc-minimal4 \
+      libtinyxml2-9 \
       libxxhash0 && \
     rm -rf /var/lib/apt/lists/*
 

@@ -1,0 +1,143 @@
+#include <weir/objects/http_client.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+
+#include <curl/curl.h>
+
+namespace weir {
+namespace {
+
+constexpr long kConnectSeconds = 5;                // a host that is gone does not answer at all
+constexpr long kSilentSeconds = 60;                // after which a connection is taken for dead
+constexpr int kPollMs = 1'000;                     // libcurl looks at its timeouts between two waits
+constexpr std::size_t kMostBodyBytes = 256 << 20;  // far more than any block or page that is asked for
+
+bool is_unreserved(char byte) {
+  return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') || (byte >= '0' && byte <= '9') ||
+         std::string_view("-._~").find(byte) != std::string_view::npos;
+}
+
+std::size_t take_body(char* bytes, std::size_t, std::size_t count, void* target) {
+  auto& body = *static_cast<std::string*>(target);
+  if (body.size() + count > kMostBodyBytes) return 0;
+  body.append(bytes, count);
+  return count;
+}
+
+std::string header_of(CURL* transfer, const char* name) {
+  curl_header* header = nullptr;
+  return curl_easy_header(transfer, name, 0, CURLH_HEADER, -1, &header) == CURLHE_OK ? header->value : "";
+}
+
+using HeaderList = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
+
+HeaderList header_list(const StoreRequest& request, const std::string& server) {
+  HeaderList list(curl_slist_append(nullptr, "Expect:"), curl_slist_free_all);  // saves a round trip before each body
+  for (const std::string& header : request.headers) {
+    if (std::ranges::any_of(header, [](unsigned char byte) { return byte < ' '; }))
+      throw PermanentFailure("a control character cannot be sent to " + server + " in the header " + header.substr(0, header.find(':')));
+    curl_slist_append(list.get(), header.c_str());
+  }
+  return list;
+}
+
+void describe(CURL* transfer, const StoreRequest& request) {
+  curl_easy_reset(transfer);
+  curl_easy_setopt(transfer, CURLOPT_URL, request.url.c_str());
+  curl_easy_setopt(transfer, CURLOPT_PROTOCOLS_STR, "http,https");
+  curl_easy_setopt(transfer, CURLOPT_PATH_AS_IS, 1L);  // ".." may be part of an object's name
+  curl_easy_setopt(transfer, CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  curl_easy_setopt(transfer, CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(transfer, CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
+  curl_easy_setopt(transfer, CURLOPT_LOW_SPEED_LIMIT, 1L);
+  curl_easy_setopt(transfer, CURLOPT_LOW_SPEED_TIME, kSilentSeconds);
+  curl_easy_setopt(transfer, CURLOPT_TIMEOUT_MS, static_cast<long>(request.limit.count()));
+  if (request.method == "HEAD") curl_easy_setopt(transfer, CURLOPT_NOBODY, 1L);
+  if (request.method == "PUT" || request.method == "POST") {
+    curl_easy_setopt(transfer, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+    curl_easy_setopt(transfer, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());
+  }
+}
+
+}  // namespace
+
+struct StoreHttpClient::Handles {
+  /// Unlike curl_easy_perform, this ends at once when the signal is raised.
+  CURLcode perform(const StopSignal& stop) const {
+    curl_multi_add_handle(pool.get(), transfer.get());
+    int running = 0;
+    while (stop.sleep(Duration(0)) && curl_multi_perform(pool.get(), &running) == CURLM_OK && running > 0) {
+      curl_waitfd stopped{stop.descriptor(), CURL_WAIT_POLLIN, 0};
+      curl_multi_poll(pool.get(), &stopped, 1, kPollMs, nullptr);
+    }
+    const CURLMsg* done = curl_multi_info_read(pool.get(), &running);
+    const CURLcode result = done != nullptr ? done->data.result : CURLE_ABORTED_BY_CALLBACK;
+    curl_multi_remove_handle(pool.get(), transfer.get());
+    return result;
+  }
+
+  std::array<char, CURL_ERROR_SIZE> error{};
+  std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> transfer{curl_easy_init(), curl_easy_cleanup};  // first: it sets libcurl up
+  std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> pool{curl_multi_init(), curl_multi_cleanup};
+};
+
+StoreHttpClient::StoreHttpClient(std::string server, std::string authorities, const StopSignal& stop)
+    : server_(std::move(server)), authorities_(std::move(authorities)), stop_(stop), handles_(std::make_unique<Handles>()) {
+  if (!handles_->transfer || !handles_->pool) throw Failure("libcurl cannot make a client of " + server_);
+}
+
+StoreHttpClient::~StoreHttpClient() = default;
+
+StoreAnswer StoreHttpClient::send(const StoreRequest& request) {
+  CURL* transfer = handles_->transfer.get();
+  const HeaderList headers = header_list(request, server_);
+  StoreAnswer answer;
+  describe(transfer, request);
+  curl_easy_setopt(transfer, CURLOPT_HTTPHEADER, headers.get());
+  curl_easy_setopt(transfer, CURLOPT_WRITEFUNCTION, take_body);
+  curl_easy_setopt(transfer, CURLOPT_WRITEDATA, &answer.body);
+  curl_easy_setopt(transfer, CURLOPT_ERRORBUFFER, handles_->error.data());
+  if (!authorities_.empty()) {
+    curl_easy_setopt(transfer, CURLOPT_CAINFO, authorities_.c_str());
+    curl_easy_setopt(transfer, CURLOPT_CAPATH, nullptr);
+  }
+  if (const CURLcode result = handles_->perform(stop_); result != CURLE_OK) {
+    long code = 0;
+    curl_easy_getinfo(transfer, CURLINFO_OS_ERRNO, &code);
+    std::string cause = handles_->error.front() != '\0' ? handles_->error.data() : curl_easy_strerror(result);
+    if (result == CURLE_COULDNT_CONNECT && code != 0) cause = std::strerror(static_cast<int>(code));
+    throw Failure("cannot reach " + server_ + ": " + cause);
+  }
+  curl_off_t length = -1;
+  curl_easy_getinfo(transfer, CURLINFO_RESPONSE_CODE, &answer.status);
+  curl_easy_getinfo(transfer, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+  answer.length = length;
+  answer.tag = header_of(transfer, "ETag");
+  answer.location = header_of(transfer, "Location");
+  return answer;
+}
+
+std::string percent_encoded(std::string_view text, std::string_view kept) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string encoded;
+  for (const char byte : text) {
+    const auto value = static_cast<unsigned char>(byte);
+    if (is_unreserved(byte) || kept.find(byte) != std::string_view::npos) encoded += byte;
+    else encoded += {'%', kDigits[value / 16], kDigits[value % 16]};
+  }
+  return encoded;
+}
+
+HttpOrigin http_origin(std::string_view text, const std::string& option) {
+  if (text.ends_with('/')) text.remove_suffix(1);
+  for (const std::string_view scheme : {"http://", "https://"}) {
+    if (!text.starts_with(scheme)) continue;
+    const std::string host(text.substr(scheme.size()));
+    if (!host.empty() && percent_encoded(host, ":[]") == host) return {std::string(scheme), host};
+  }
+  throw PermanentFailure(option + " must be http://HOST:PORT or https://HOST:PORT, without a user, a password or a path");
+}
+
+}  // namespace weir

@@ -1,0 +1,47 @@
+// The thread of a source's task that talks to an object store: it fetches the blocks that readers ask for, in turn, and lists the objects
+// when new ones are followed. All functions are for the task's thread, and throw what has ended the other.
+#pragma once
+
+#include <deque>
+
+#include <weir/connectors/server_thread.hpp>
+#include <weir/objects/object_source.hpp>
+
+namespace weir {
+
+struct ObjectBlock {
+  std::string split;
+  std::uint64_t offset = 0;
+  std::optional<std::uint64_t> object_bytes = {};  // found out with an object's first block
+  std::string bytes = {};
+  bool fetched = false;
+};
+
+/// Owned by the reader that asked for it, and by the fetcher until it is fetched.
+using SharedBlock = std::shared_ptr<ObjectBlock>;
+
+class ObjectFetcher {
+ public:
+  /// Lists the objects. A job that continues makes do with the `known` ones while the server is away. `reading` must outlive this.
+  ObjectFetcher(const ObjectReading& reading, std::vector<std::string> known, OperatorContext& context);
+
+  /// Sorted.
+  std::vector<std::string> splits() const;
+  SharedBlock fetch(ObjectBlock wanted);
+  /// The task is woken when this becomes true. From then on the block is the reader's alone.
+  bool has_fetched(const ObjectBlock& block) const;
+
+ private:
+  void serve();
+  void look();
+  void load(ObjectBlock& block);
+
+  const ObjectReading& reading_;
+  std::unique_ptr<ObjectStore> store_;
+  std::chrono::steady_clock::time_point next_look_;
+  std::vector<std::string> splits_;
+  std::deque<SharedBlock> wanted_;
+  ServerThread thread_;
+};
+
+}  // namespace weir

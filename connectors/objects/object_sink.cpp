@@ -1,0 +1,104 @@
+#include <weir/objects/object_sink.hpp>
+
+#include <algorithm>
+
+#include <weir/dataflow/snapshot_context.hpp>
+#include <weir/objects/object_names.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::size_t kMostRestBytes = 32 << 20;   // of a task; every checkpoint has them
+constexpr std::uint64_t kMostPartBytes = 1 << 30;  // HDFS wants the names of all pieces in one URL
+constexpr Duration kLookEvery{250};                // for parts that are old enough, and whether the thread has failed
+
+}  // namespace
+
+ObjectParts::ObjectParts(ObjectWriting writing, const ValueType& record) : writing_(std::move(writing)), encoder_(record, writing_.format) {
+  if (!is_visible_path(writing_.prefix) || writing_.prefix.find('/') != std::string::npos)
+    throw PermanentFailure(quoted_excerpt(writing_.prefix) +
+                           " cannot be the prefix of part files: it must be a name that begins with neither . nor _");
+  if (writing_.roll_bytes > kMostPartBytes)
+    throw PermanentFailure("roll_bytes may be 1 GiB at the most, not " + std::to_string(writing_.roll_bytes));
+  if (!writing_.directory.empty() && !writing_.directory.ends_with('/')) writing_.directory += '/';
+  if (writing_.format.format == RowFormat::Csv) header_ = csv_header(record, {});
+}
+
+ObjectParts::~ObjectParts() = default;
+
+void ObjectParts::open(OperatorContext& context) {
+  context_ = &context;
+  stored_ = &context.state().list<StoredObject>("objects", ChunkKind::Split);
+  uploader_ = std::make_unique<ObjectUploader>(writing_.server, writing_.directory, std::exchange(*stored_, {}), context);
+  context.wake_at(context.now() + kLookEvery);
+}
+
+void ObjectParts::write(const std::string& partition, const void* record) {
+  auto found = open_.find(partition);
+  if (found == open_.end()) found = open_part(partition);
+  OpenPart& open = found->second;
+  rest_bytes_ -= open.rest.size();
+  encoder_.append(open.rest, record);
+  open.rest += '\n';
+  for (; open.rest.size() >= kObjectPieceBytes; open.piece_bytes += kObjectPieceBytes) {
+    std::string piece = std::exchange(open.rest, open.rest.substr(kObjectPieceBytes));
+    piece.resize(kObjectPieceBytes);
+    uploader_->add(*open.part, std::move(piece));
+  }
+  rest_bytes_ += open.rest.size();
+  if (open.piece_bytes + open.rest.size() >= writing_.roll_bytes) close(found);
+  if (rest_bytes_ > kMostRestBytes) close(std::ranges::max_element(open_, {}, [](const auto& entry) { return entry.second.rest.size(); }));
+}
+
+ObjectParts::OpenParts::iterator ObjectParts::open_part(const std::string& partition) {
+  if (!partition.empty() && !is_visible_path(partition))
+    throw PermanentFailure(quoted_excerpt(partition) +
+                           " cannot be a partition: it must be a relative path, and no part of it may begin with . or _");
+  const auto now = std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch());
+  const RowFormat format = writing_.format.format;
+  std::string name = writing_.directory + partition + (partition.empty() ? "" : "/") + writing_.prefix +
+                     utc_text(EventTime{now.count()}, "-%Y%m%dT%H%M%S-") + random_name() + ".";
+  name += format == RowFormat::Text ? "txt" : name_of(format);
+  rest_bytes_ += header_.size();
+  return open_.emplace(partition, OpenPart{&uploader_->open(std::move(name)), context_->now(), header_}).first;
+}
+
+ObjectParts::OpenParts::iterator ObjectParts::close(OpenParts::iterator part) {
+  OpenPart& open = part->second;
+  rest_bytes_ -= open.rest.size();
+  if (!open.rest.empty()) uploader_->add(*open.part, std::move(open.rest));
+  uploader_->close(*open.part);
+  return open_.erase(part);
+}
+
+void ObjectParts::close_all() {
+  while (!open_.empty()) close(open_.begin());
+}
+
+void ObjectParts::on_processing_time(ProcessingTime now) {
+  uploader_->has_room();  // throws if the thread has failed
+  for (auto part = open_.begin(); part != open_.end();)
+    part = now - part->second.since >= writing_.roll_after ? close(part) : std::next(part);
+  context_->wake_at(now + kLookEvery);
+}
+
+void ObjectParts::before_snapshot(CheckpointId checkpoint) {
+  const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
+  if (context_->last_snapshot() || (snapshot != nullptr && snapshot->is_savepoint())) close_all();
+  else on_processing_time(context_->now());
+  std::map<std::string_view, std::string_view> rests;  // by the name of their part
+  for (const auto& [partition, open] : open_) rests.emplace(open.part->upload.name, open.rest);
+  *stored_ = uploader_->snapshot(checkpoint);
+  for (StoredObject& stored : *stored_) {
+    if (const std::string_view rest = rests[stored.upload.name]; !rest.empty()) stored.pieces.emplace_back(rest);
+  }
+}
+
+void ObjectParts::on_complete(CheckpointId checkpoint) {
+  stored_->clear();
+  uploader_->release(checkpoint);
+  // Asking for a waker here tells the task that publishing goes on. It calls again when it is woken.
+  if (!uploader_->has_published(checkpoint)) context_->waker();
+}
+
+}  // namespace weir

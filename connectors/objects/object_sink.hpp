@@ -1,0 +1,123 @@
+// Writes part files to an object store, from all tasks side by side. S3Files and HdfsFiles are this description.
+//
+//   name := directory "/" (partition "/")? prefix "-" time "-" random "." format      time: when the part was begun, in UTC
+//
+// Guarantee: exactly once. A part goes up in pieces that no reader sees. A checkpoint has the receipts of these pieces and the rows that
+// are in no piece yet. A part is closed when it is large or old enough, with a savepoint, and when the job ends; it appears when the
+// checkpoint that covers its last row is complete. A restore closes every part where the checkpoint has it, and completes those that are
+// not there yet. Without checkpoints parts appear when the job has ended.
+//
+// No name is used twice and nothing is ever removed, so a job that starts over adds its parts to those of earlier runs.
+#pragma once
+
+#include <map>
+
+#include <weir/connectors/file_sink.hpp>
+#include <weir/connectors/message_format.hpp>
+#include <weir/objects/object_uploader.hpp>
+
+namespace weir {
+
+/// The options of an ObjectSink, which explains them.
+struct ObjectWriting {
+  ObjectServer server;
+  std::string directory;
+  std::string prefix;
+  MessageFormat format;
+  std::uint64_t roll_bytes = 0;
+  Duration roll_after{0};
+};
+
+/// The open parts of one task, whatever its records are. Lives in the task's thread.
+class ObjectParts {
+ public:
+  ObjectParts(ObjectWriting writing, const ValueType& record);
+  ~ObjectParts();
+
+  void open(OperatorContext& context);
+  void write(const std::string& partition, const void* record);
+  bool accepts() const { return uploader_->has_room(); }
+  void on_processing_time(ProcessingTime now);
+  void before_snapshot(CheckpointId checkpoint);
+  void on_complete(CheckpointId checkpoint);
+  void close_all();
+
+ private:
+  struct OpenPart {
+    ObjectUploader::Part* part;
+    ProcessingTime since;
+    std::string rest;               // the rows that are in no piece yet
+    std::uint64_t piece_bytes = 0;  // of those that are
+  };
+  using OpenParts = std::map<std::string, OpenPart>;  // by partition
+
+  OpenParts::iterator open_part(const std::string& partition);
+  OpenParts::iterator close(OpenParts::iterator part);
+
+  ObjectWriting writing_;
+  MessageEncoder encoder_;
+  std::string header_;
+  OperatorContext* context_ = nullptr;
+  std::vector<StoredObject>* stored_ = nullptr;
+  OpenParts open_;
+  std::size_t rest_bytes_ = 0;  // of all open parts
+  std::unique_ptr<ObjectUploader> uploader_;
+};
+
+namespace detail {
+
+template <class T, BucketFunction<T> Partition>
+class ObjectWriter final : public SinkWriter<T> {
+ public:
+  ObjectWriter(ObjectWriting writing, Partition partition)
+      : parts_(std::move(writing), value_type<T>()), partition_(std::move(partition)) {}
+
+  void open(OperatorContext& context) override { parts_.open(context); }
+  void write(Batch<T>& batch) override {
+    for (std::size_t i = 0; i < batch.records.size(); ++i) {
+      const T& record = batch.records[i];
+      if constexpr (std::is_invocable_v<const Partition&, const T&>) parts_.write(std::invoke(partition_, record), &record);
+      else parts_.write(partition_(record, batch.times[i]), &record);
+    }
+  }
+  bool accepts() const override { return parts_.accepts(); }
+  void on_processing_time(ProcessingTime now) override { parts_.on_processing_time(now); }
+  void before_snapshot(CheckpointId checkpoint) override { parts_.before_snapshot(checkpoint); }
+  void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
+  void finish() override { parts_.close_all(); }
+
+ private:
+  ObjectParts parts_;
+  const Partition partition_;
+};
+
+}  // namespace detail
+
+template <class Server, class Partition = OneBucket>
+struct ObjectSink {
+  static constexpr bool may_refuse = true;
+
+  Server server = {};
+  std::string directory = {};
+  std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
+  std::string prefix = "part";
+  std::uint64_t roll_bytes = 128 << 20;  // 1 GiB at the most
+  Duration roll_after{60'000};           // since the part was begun
+  TimeStyle times = TimeStyle::Iso;
+  Partition partition = {};
+
+  /// `partition_of(record)` or `partition_of(record, event_time)` names the folder below `directory`: "day=2015-07-15".
+  template <class Function>
+  ObjectSink<Server, Function> partitioned_by(Function partition_of) const {
+    return {server, directory, format, prefix, roll_bytes, roll_after, times, std::move(partition_of)};
+  }
+
+  template <class T>
+  std::unique_ptr<SinkWriter<T>> make() const {
+    const MessageFormat rows{.format = format.value_or(kUsualFormat<T>), .times = times};
+    return std::make_unique<detail::ObjectWriter<T, Partition>>(
+        ObjectWriting{object_server(server), directory, prefix, rows, roll_bytes, roll_after}, partition);
+  }
+};
+
+}  // namespace weir

@@ -1,0 +1,94 @@
+// Reads the objects of a store as a file source reads files. S3<T> and Hdfs<T> are this description.
+//
+// Guarantee: exactly once, as long as objects do not change. Every object is a split, read by the task that its name decides, and
+// checkpoints keep byte and line. A task opens its objects in the order of their names. Hidden ones are left out: object_names.hpp.
+#pragma once
+
+#include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/file_set.hpp>
+#include <weir/connectors/message_format.hpp>
+#include <weir/connectors/untyped_reader.hpp>
+#include <weir/dataflow/log_splits.hpp>
+#include <weir/objects/object_store.hpp>
+
+namespace weir {
+
+/// The options of an ObjectSource, which explains them.
+struct ObjectReading {
+  ObjectServer server;
+  std::string path;
+  std::string names;
+  MessageFormat format;
+  CsvHeader header = CsvHeader::Present;
+  std::optional<Duration> look_every;  // empty: new objects are not followed
+  BadRowOptions errors;
+  std::size_t side_by_side = 1;
+};
+
+class ObjectFetcher;
+
+/// The objects of a source, whatever its records are. Lives in the task's thread.
+class ObjectSplits : public LogSplits {
+ public:
+  explicit ObjectSplits(ObjectReading reading);
+  ~ObjectSplits() override;
+
+  void begin(OperatorContext& context, std::vector<std::string> known) override;
+  std::uint64_t number_of(const std::string& split) const override;
+  SplitPosition start_of(const std::string&) const override { return {}; }
+
+ protected:
+  const ObjectReading& reading() const { return reading_; }
+  std::vector<std::string> found() const;
+  std::unique_ptr<UntypedReader> open_object(const std::string& split, const SplitPosition& from, const ValueType& record);
+
+ private:
+  const ObjectReading reading_;
+  OperatorContext* context_ = nullptr;
+  std::unique_ptr<ObjectFetcher> fetcher_;
+};
+
+namespace detail {
+
+template <class T>
+class TypedObjects final : public Source<T>, public ObjectSplits {
+ public:
+  using ObjectSplits::ObjectSplits;
+
+  std::vector<std::string> discover() override { return found(); }
+  std::optional<Duration> rediscover() const override { return reading().look_every; }
+  std::size_t concurrent_splits() const override { return reading().side_by_side; }
+  std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext&) override {
+    return std::make_unique<TypedReader<T>>(open_object(split, from, value_type<T>()));
+  }
+};
+
+}  // namespace detail
+
+template <class T, class Server>
+struct ObjectSource {
+  using Record = T;
+  using Rejected = BadRow;
+  static constexpr bool has_event_time = false;
+
+  Server server = {};
+  std::string path = {};    // S3: what the keys begin with. HDFS: a file, or a folder with all that is below it
+  std::string names = "*";  // a pattern as in a shell, for the last part of a name: "*.csv"
+  RowFormat format = kUsualFormat<T>;
+  Follow follow = Follow::No;
+  Duration look_every{10'000};  // for new objects, when they are followed
+  BadRowOptions errors = {};
+  char delimiter = ',';  // this and the header: of CSV
+  CsvHeader header = CsvHeader::Present;
+  std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
+  std::size_t side_by_side = 4;            // objects of a task that are open at a time
+
+  std::unique_ptr<Source<T>> make() const {
+    const auto every = follow == Follow::NewFiles ? std::optional(look_every) : std::nullopt;
+    return std::make_unique<detail::TypedObjects<T>>(
+        ObjectReading{object_server(server), path, names, {format, delimiter, time_unit}, header, every, errors, side_by_side});
+  }
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+};
+
+}  // namespace weir

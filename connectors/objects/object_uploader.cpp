@@ -1,0 +1,141 @@
+#include <weir/objects/object_uploader.hpp>
+
+#include <algorithm>
+
+namespace weir {
+namespace {
+
+constexpr std::size_t kMostHeldBytes = 2 * kObjectPieceBytes;  // one piece is on its way while the next one waits
+constexpr Duration kIdle{60'000};                              // between two wakes of a thread that has nothing to do
+
+}  // namespace
+
+ObjectUploader::ObjectUploader(const ObjectServer& server, std::string folder, std::vector<StoredObject> restored, OperatorContext& context)
+    : root_(server.root), folder_(std::move(folder)), thread_(context) {
+  store_ = server.open(thread_.stop());
+  for (StoredObject& stored : restored) {
+    if (stored.root != root_)
+      throw PermanentFailure("the checkpoint has rows for " + stored.root + ", not for " + root_ +
+                             "; give the sink another name to write there");
+    Part& part = parts_.emplace_back(Part{.upload = std::move(stored.upload), .closed = true, .restored = true, .checkpoint = 1});
+    for (std::string& piece : stored.pieces) add(part, std::move(piece));
+  }
+  thread_.start([this] { serve(); });
+}
+
+ObjectUploader::Part& ObjectUploader::open(std::string name) {
+  const auto lock = thread_.lock();
+  return parts_.emplace_back(Part{.upload = {std::move(name)}});
+}
+
+void ObjectUploader::add(Part& part, std::string piece) {
+  const auto lock = thread_.lock();
+  held_bytes_ += piece.size();
+  part.pieces.push_back(std::move(piece));
+  thread_.notify();
+}
+
+void ObjectUploader::close(Part& part) {
+  const auto lock = thread_.lock();
+  part.closed = true;
+}
+
+std::vector<StoredObject> ObjectUploader::snapshot(CheckpointId checkpoint) {
+  const auto lock = thread_.lock();
+  std::vector<StoredObject> stored;
+  for (Part& part : parts_) {
+    if (part.closed && part.checkpoint == 0) part.checkpoint = checkpoint;
+    stored.push_back({root_, part.upload, {part.pieces.begin(), part.pieces.end()}});
+  }
+  return stored;
+}
+
+void ObjectUploader::release(CheckpointId checkpoint) {
+  const auto lock = thread_.lock();
+  released_ = std::max(released_, checkpoint);
+  thread_.notify();
+}
+
+bool ObjectUploader::has_room() const {
+  const auto lock = thread_.lock();
+  return !thread_.checking() && held_bytes_ < kMostHeldBytes;
+}
+
+bool ObjectUploader::has_published(CheckpointId checkpoint) const {
+  const auto lock = thread_.lock();
+  return !thread_.checking() && std::ranges::none_of(parts_, [&](const Part& part) { return part.is_covered_by(checkpoint); });
+}
+
+/// A few small parts wait here for their checkpoint, so that a crash leaves no unfinished uploads of them.
+std::list<ObjectUploader::Part>::iterator ObjectUploader::next_work() {
+  const auto due = std::ranges::find_if(parts_, [&](const Part& part) { return part.is_covered_by(released_); });
+  if (due != parts_.end() || held_bytes_ < kObjectPieceBytes) return due;
+  return std::ranges::find_if(parts_, [](const Part& part) { return !part.restored && !part.pieces.empty(); });
+}
+
+void ObjectUploader::serve() {
+  if (!checked_) {
+    store_->check(folder_);
+    checked_ = true;
+    thread_.answered();
+  }
+  for (auto lock = thread_.lock(); thread_.await(lock, kIdle, [&] { return next_work() != parts_.end(); });) {
+    const auto part = next_work();
+    if (part == parts_.end()) continue;
+    const bool due = part->is_covered_by(released_);
+    lock.unlock();
+    if (due) publish(part);
+    else send_piece(*part);
+    thread_.answered();
+    lock.lock();
+  }
+}
+
+void ObjectUploader::begin_upload(Part& part) {
+  if (!part.upload.id.empty()) return;
+  std::string id = store_->begin(part.upload.name);
+  const auto lock = thread_.lock();
+  part.upload.id = std::move(id);
+}
+
+void ObjectUploader::send_piece(Part& part) {
+  begin_upload(part);
+  auto lock = thread_.lock();
+  const std::string_view piece = part.pieces.front();
+  lock.unlock();
+  std::string tag = store_->add(part.upload, piece);
+  lock.lock();
+  part.upload.tags.push_back(std::move(tag));
+  part.upload.bytes += piece.size();
+  held_bytes_ -= piece.size();
+  part.pieces.pop_front();
+}
+
+/// No other part has this name, so an object of that name shows that an earlier try has succeeded.
+void ObjectUploader::publish(std::list<Part>::iterator part) {
+  const std::string& name = part->upload.name;
+  try {
+    if (!store_->size(name)) complete(*part);
+  } catch (const PermanentFailure& refusal) {
+    const char* advice = "; if it was published and has been removed since, put an empty one in its place";
+    // A process that was taken for dead may have completed it meanwhile.
+    if (!store_->size(name)) throw PermanentFailure(std::string(refusal.what()) + (part->restored ? advice : ""));
+  }
+  store_->tidy(name);
+  const auto lock = thread_.lock();
+  for (const std::string& piece : part->pieces) held_bytes_ -= piece.size();
+  parts_.erase(part);
+}
+
+/// Every try sends the remaining pieces again: a process that was taken for dead may have replaced the last one with a longer one.
+void ObjectUploader::complete(Part& part) {
+  begin_upload(part);
+  ObjectUpload upload = part.upload;
+  for (const std::string& piece : part.pieces) {
+    upload.tags.push_back(store_->add(upload, piece));
+    upload.bytes += piece.size();
+  }
+  store_->complete(upload);
+}
+
+}  // namespace weir

@@ -1,0 +1,54 @@
+#include <weir/s3/signature.hpp>
+
+#include <array>
+
+#include <openssl/hmac.h>
+#include <openssl/sha.h>
+
+namespace weir {
+namespace {
+
+using Digest = std::array<unsigned char, SHA256_DIGEST_LENGTH>;
+
+std::string hexadecimal(const Digest& digest) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text;
+  for (const unsigned char byte : digest) text += {kDigits[byte / 16], kDigits[byte % 16]};
+  return text;
+}
+
+Digest keyed_hash(const auto& key, std::string_view text) {
+  Digest digest{};
+  HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+       digest.data(), nullptr);
+  return digest;
+}
+
+}  // namespace
+
+std::string s3_content_hash(std::string_view bytes) {
+  Digest digest{};
+  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), digest.data());
+  return hexadecimal(digest);
+}
+
+std::string s3_authorization(const S3Signer& signer, const S3SignedParts& request) {
+  std::string names;
+  std::string canonical = request.method + "\n" + request.path + "\n" + request.query + "\n";
+  for (const auto& [name, value] : request.headers) {
+    names.append(names.empty() ? "" : ";").append(name);
+    canonical.append(name).append(":").append(value).append("\n");
+  }
+  canonical += "\n" + names + "\n" + request.headers.at("x-amz-content-sha256");
+
+  const std::string& time = request.headers.at("x-amz-date");
+  const std::string day = time.substr(0, time.find('T'));
+  const std::string scope = day + "/" + signer.region + "/s3/aws4_request";
+  Digest key = keyed_hash("AWS4" + signer.secret_key, day);
+  for (const char* part : {signer.region.c_str(), "s3", "aws4_request"}) key = keyed_hash(key, part);
+  const Digest signature = keyed_hash(key, "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + s3_content_hash(canonical));
+  return "AWS4-HMAC-SHA256 Credential=" + signer.access_key + "/" + scope + ",SignedHeaders=" + names +
+         ",Signature=" + hexadecimal(signature);
+}
+
+}  // namespace weir

@@ -1,0 +1,30 @@
+// Signs requests to S3 by AWS Signature Version 4. libcurl can do that too, but its releases differ in how they encode paths and queries.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace weir {
+
+struct S3Signer {
+  std::string access_key;
+  std::string secret_key;
+  std::string region;
+};
+
+/// The parts of a request that are signed, as they are sent.
+struct S3SignedParts {
+  std::string method;
+  std::string path;                            // encoded
+  std::string query;                           // encoded, and sorted by name
+  std::map<std::string, std::string> headers;  // by lower-case name; host, x-amz-date and x-amz-content-sha256 are among them
+};
+
+/// The value of the header Authorization.
+std::string s3_authorization(const S3Signer& signer, const S3SignedParts& request);
+
+/// The value of the header x-amz-content-sha256.
+std::string s3_content_hash(std::string_view bytes);
+
+}  // namespace weir
