@@ -27,6 +27,7 @@ RUN apt-get update && \
       libcpp-httplib0.11 \
       libcurl4 \
       libfmt9 \
+      libhiredis0.14 \
       liblmdb0 \
       libpq5 \
       libraft2 \

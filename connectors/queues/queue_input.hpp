@@ -1,0 +1,64 @@
+// What a connector implements to read a queue: one connection to its server. queue_source.hpp does the rest.
+//
+// A queue that keeps its messages gives each one a place, and is read on behind the place that a checkpoint has: exactly once. A queue that
+// forgets them is told which ones a complete checkpoint covers, and sends the others again: at least once.
+//
+// An input lives on the source's own thread and may block. When it throws Failure it is destroyed, and a new one tries again.
+// PermanentFailure fails the job.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/connectors/tcp_socket.hpp>
+#include <weir/record/record.hpp>
+
+namespace weir {
+
+/// Where a message stands in its queue.
+struct QueuePlace {
+  std::uint64_t offset = 0;
+  std::optional<std::uint64_t> sequence = {};  // among the messages of one offset, where a queue has such
+  std::uint64_t count = 0;                     // of the messages up to here, where offsets do not tell that
+};
+WEIR_RECORD(QueuePlace, offset, sequence, count);
+
+struct QueueMessage {
+  std::string bytes;
+  std::string topic = {};
+  std::optional<QueuePlace> place = {};
+  std::string problem = {};  // why it is a bad row, if the input knows that already
+};
+
+/// How long receive() may wait where acknowledgements have to be sent in between.
+inline constexpr Duration kReceiveLimit{50};
+/// Neither MQTT nor AMQP can ask for more messages that are not acknowledged.
+inline constexpr std::uint16_t kMostUnacknowledged = 65'535;
+
+class QueueInput {
+ public:
+  virtual ~QueueInput() = default;
+
+  /// The place behind which reading begins, if the input has chosen it.
+  virtual std::optional<QueuePlace> start() const { return std::nullopt; }
+  /// The next messages, about a megabyte at the most; none if none come soon.
+  virtual std::vector<QueueMessage> receive() = 0;
+  /// Called about once a second in place of receive() while the job takes no messages.
+  virtual void keep_alive() {}
+  /// The server may forget the first `count` messages of this connection.
+  virtual void acknowledge(std::uint64_t /*count*/) {}
+};
+
+struct QueueStart {
+  const StopSignal& stop;            // raised when the task ends
+  std::string source;                // its name in the pipeline
+  std::optional<QueuePlace> behind;  // of the last message that was received
+  bool again = false;                // the job has been connected before, in this process or another
+};
+
+using ConnectQueueInput = std::function<std::unique_ptr<QueueInput>(const QueueStart&)>;
+
+}  // namespace weir

@@ -1,0 +1,48 @@
+// Writing to a server that confirms messages but has no transactions, as MQTT and RabbitMQ do. A connector implements one connection, and
+// gets the two halves of a staged sink (staged_sink.hpp) from here. Rows count as published when all of them are confirmed: at least once.
+//
+//   row := topic:field payload:field        see staged_fields.hpp
+#pragma once
+
+#include <weir/connectors/staged_sink.hpp>
+#include <weir/queues/topic_message.hpp>
+
+namespace weir {
+
+/// The server holds messages back for now and will confirm them later. Unlike other failures this keeps the connection.
+class ServerBusy : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+/// Lives on the sink's own thread and may block. Throws as a Publisher does.
+class QueueOutput {
+ public:
+  virtual ~QueueOutput() = default;
+
+  /// Whether another message may be sent before more are confirmed.
+  virtual bool has_room() = 0;
+  virtual void send(std::string_view topic, std::string_view payload) = 0;
+  /// Waits for a while. Returns how many more messages are confirmed, of the oldest on and without gaps.
+  virtual std::size_t await_confirmations() = 0;
+  /// After so long without messages the server may have given the connection up.
+  virtual Duration idle_limit() const = 0;
+};
+
+using ConnectQueueOutput = std::function<std::unique_ptr<QueueOutput>(const StopSignal&)>;
+
+struct QueueWriting {
+  std::string topic;
+  QueueRecord record;
+  ConnectQueueOutput connect;
+  std::size_t buffer_bytes = kStagedBytes;
+};
+
+/// For one task.
+StagingOptions confirmed_staging(QueueWriting writing);
+
+/// Appends a row to staged rows.
+using StageMessage = std::function<void(std::string& rows, const void* record)>;
+StageMessage message_stager(std::string topic, const QueueRecord& record);
+
+}  // namespace weir

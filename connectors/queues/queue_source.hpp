@@ -1,0 +1,66 @@
+// The source of Redis, MQTT and RabbitMQ. A queue is one split, so one task reads it, in order. A message is one record, and a bad one is
+// treated like a bad row of a file: "bids:1042:7: …" is byte 7 of the message at that place, or of the 1042nd where there are no places.
+// What a connector supplies: queue_input.hpp.
+#pragma once
+
+#include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/untyped_reader.hpp>
+#include <weir/dataflow/log_splits.hpp>
+#include <weir/queues/queue_input.hpp>
+#include <weir/queues/topic_message.hpp>
+
+namespace weir {
+
+enum class Acknowledging : std::uint8_t { No, AfterCheckpoints };
+
+struct QueueReading {
+  std::string queue;  // for messages and checkpoints
+  ConnectQueueInput connect;
+  QueueRecord record;
+  BadRowOptions errors;
+  Acknowledging acknowledging = Acknowledging::No;
+};
+
+class QueueInbox;
+
+/// The queue of a source, whatever its records are. Lives in the task's thread.
+class QueueSplit : public LogSplits {
+ public:
+  explicit QueueSplit(QueueReading reading);
+  ~QueueSplit() override;
+
+  void begin(OperatorContext& context, std::vector<std::string> known) override;
+  std::uint64_t number_of(const std::string&) const override { return 0; }
+  SplitPosition start_of(const std::string&) const override { return {}; }
+
+ protected:
+  const std::string& queue() const { return reading_.queue; }
+  std::unique_ptr<UntypedReader> open_queue(const SplitPosition& from);
+
+ private:
+  class Reader;
+
+  void on_snapshot(SnapshotMode mode);
+
+  const QueueReading reading_;
+  OperatorContext* context_ = nullptr;
+  std::vector<QueuePlace>* place_ = nullptr;  // state: of the last message that was read, if it has one
+  std::uint64_t read_ = 0;                    // messages since the task began
+  std::uint64_t frozen_ = 0;                  // that count at the last snapshot
+  std::uint64_t acknowledged_ = 0;
+  bool warned_ = false;
+  std::unique_ptr<QueueInbox> inbox_;
+};
+
+template <class T>
+class QueueSource final : public Source<T>, public QueueSplit {
+ public:
+  using QueueSplit::QueueSplit;
+
+  std::vector<std::string> discover() override { return {queue()}; }
+  std::unique_ptr<SplitReader<T>> open(const std::string&, const SplitPosition& from, OperatorContext&) override {
+    return std::make_unique<TypedReader<T>>(open_queue(from));
+  }
+};
+
+}  // namespace weir

@@ -1,0 +1,13 @@
+// The source and sink of Redis in the job of the contract test.
+#include <weir/redis/redis.hpp>
+
+#include "contract/contract_job.hpp"
+
+using weir::testing::ContractRow;
+
+WEIR_JOB(redis_contract) {
+  const weir::testing::ContractJob job(pipeline, options);
+  const weir::QueueServer server{.address = job.address(), .password = job.password};
+  if (job.reads()) return job.read(weir::RedisEntries<ContractRow>{.server = server, .stream = job.place});
+  job.write(weir::RedisStream{.server = server, .stream = job.place, .buffer_bytes = job.buffer_bytes});
+}

@@ -1,0 +1,116 @@
+#include <doctest/doctest.h>
+
+#include <weir/operators/changelog.hpp>
+#include <weir/redis/redis.hpp>
+
+#include "contract/driven.hpp"
+#include "redis/server.hpp"
+
+namespace weir::testing {
+
+using Words = TestRedis::Words;
+
+struct Total {
+  std::string shop;
+  std::string day;
+  std::optional<double> sum;
+  friend bool operator==(const Total&, const Total&) = default;
+};
+WEIR_RECORD(Total, shop, day, sum);
+
+struct WithRedis {
+  TestRedis& redis = TestRedis::shared();
+  QueueServer server = redis.by_tls();
+};
+
+TEST_CASE_FIXTURE(WithRedis, "hashes and keys follow changing rows and expire") {
+  using Changed = Change<Total>;
+  const std::vector changes{Changed::insert({"a:b", "c", 1}), Changed::insert({"gone", "c", 2}),
+                            Changed::update({"a:b", "c", 1}, {"a:b", "c", {}}), Changed::remove({"gone", "c", 2}),
+                            Changed::insert({"a", "b:c", 2.5})};
+  const auto write = [&](const auto& sink) {
+    DrivenSink<Changed>(sink).publish(changes).await([&] { return redis.ask({"EXISTS", sink.prefix + "a:b:c"}) == Words{"1"}; });
+    CHECK(redis.ask({"KEYS", sink.prefix + "*"}).size() == 2);
+    CHECK((redis.ask({"TTL", sink.prefix + "a:b:c"}) != Words{"-1"}) == sink.expire_after.has_value());
+  };
+  write(RedisHashes{.server = server, .prefix = "hash \r\n", .key = {"shop", "day"}, .expire_after = std::chrono::days(1)});
+  CHECK(redis.ask({"HGETALL", "hash \r\na\\:b:c"}) == Words{"shop", "a:b", "day", "c"});
+  CHECK(redis.ask({"HGET", "hash \r\na:b:c", "sum"}) == Words{"2.5"});
+  write(RedisKeys{.server = server, .prefix = "whole:", .key = {"shop", "day"}});
+  CHECK(redis.ask({"GET", "whole:a:b:c"}) == Words{R"({"shop":"a","day":"b:c","sum":2.5})"});
+  write(RedisKeys{.server = server, .prefix = "sum:", .key = {"shop", "day"}, .value = "sum", .expire_after = std::chrono::days(1)});
+  CHECK(redis.ask({"GET", "sum:a:b:c"}) == Words{"2.5"});
+}
+
+TEST_CASE_FIXTURE(WithRedis, "rows that Redis has refused are written after the cause is removed") {
+  redis.ask({"SET", "taken:1", "text"});
+  const RedisHashes hashes{.server = server, .prefix = "taken:", .key = {"n"}};
+  DrivenSink<ContractRow> first(hashes);
+  first.write(contract_rows(0, 3));
+  const Stored stored = first.snapshot();
+  WEIR_CHECK_REFUSED("WRONGTYPE", first.publish({}).await_failure());
+  WEIR_CHECK_REFUSED("has a string, not a stream",
+                     DrivenSink<ContractRow>(RedisStream{.server = server, .stream = "taken:1"}).await_failure());
+  redis.ask({"DEL", "taken:1"});
+  DrivenSink<ContractRow>(hashes, stored).await([&] { return redis.ask({"KEYS", "taken:*"}).size() == 3; });
+}
+
+TEST_CASE_FIXTURE(WithRedis, "a subscriber gets what is published to the channels of its pattern") {
+  DrivenSource subscriber(RedisMessages<TopicMessage<std::string>>{.server = server, .channels = "news.*"});
+  eventually("the subscription", [&] { return redis.ask({"PUBSUB", "NUMPAT"}) == Words{"1"}; });
+  const std::string bytes("\0\xff\r\n", 4);
+  DrivenSink<TopicMessage<std::string>> publisher(RedisChannel{.server = server, .channel = "new"});
+  publisher.publish({{"s.a", bytes}, {"t", "other"}, {"s.b", ""}});
+  const auto got = subscriber.read(2);
+  CHECK(Words{got[0].topic, got[0].value, got[1].topic, got[1].value} == Words{"news.a", bytes, "news.b", ""});
+}
+
+TEST_CASE_FIXTURE(WithRedis, "a stream may be trimmed up to a job's place and not beyond") {
+  const RedisEntries<ContractRow> entries{.server = server, .stream = "trimmed"};
+  redis.put("trimmed", contract_rows(0, 10));
+  redis.ask({"XTRIM", "trimmed", "MAXLEN", "8"});
+  DrivenSource first(entries);
+  CHECK(first.read(3) == contract_rows(2, 5));
+  const Stored stored = first.snapshot();
+  redis.ask({"XTRIM", "trimmed", "MAXLEN", "5"});
+  redis.fill({});  // a full server can still be read
+  CHECK(DrivenSource(entries, stored).read(5) == contract_rows(5, 10));
+  redis.make_room({});
+  redis.ask({"XTRIM", "trimmed", "MAXLEN", "3"});
+  WEIR_CHECK_REFUSED("has removed 2 entries that were not read", DrivenSource(entries, stored).read());
+  redis.ask({"DEL", "trimmed"});
+  WEIR_CHECK_REFUSED("the stream was deleted", DrivenSource(entries, stored).read());
+}
+
+TEST_CASE_FIXTURE(WithRedis, "a job may begin at the end of a stream that has whole records in a field") {
+  const RedisStream stream{
+      .server = server, .database = 3, .stream = "whole", .field = "row", .format = RowFormat::Csv, .keep_entries = 200};
+  redis.ask({"SELECT", "3"});
+  DrivenSink<ContractRow> sink(stream);
+  sink.publish(contract_rows(0, 1'000)).await([&] { return redis.ask({"EXISTS", "whole"}) == Words{"1"}; });
+  CHECK(std::stoi(redis.ask({"XLEN", "whole"})[0]) < 400);
+  redis.ask({"SELECT", "0"});
+  DrivenSource source(RedisEntries<ContractRow>{server, 3, "whole", "row", RowFormat::Csv, RedisStart::End});
+  eventually("the reader", [&] { return redis.ask({"CLIENT", "LIST"})[0].find("flags=b db=3") != std::string::npos; });
+  sink.publish(contract_rows(1'000, 1'002));
+  CHECK(source.read(2) == contract_rows(1'000, 1'002));
+}
+
+TEST_CASE_FIXTURE(WithRedis, "a bad entry is named by its ID or skipped") {
+  redis.ask({"XADD", "bad", "17-3", "shop", "a", "day", "b", "sum", "much"});
+  redis.ask({"XADD", "bad", "17-4", "shop", "a"});
+  redis.ask({"XADD", "bad", "18-0", "day", "", "other", "x", "shop", "c"});
+  RedisEntries<Total> entries{.server = server, .stream = "bad"};
+  WEIR_CHECK_REFUSED("bad:17-3:9: 'much' is not a number", DrivenSource(entries).read());
+  entries.errors = {BadRows::Skip, std::make_shared<BadRowCount>()};
+  CHECK(DrivenSource(entries).read(1) == std::vector<Total>{{"c", "", {}}});
+  CHECK(entries.errors.count->value() == 2);
+}
+
+TEST_CASE_FIXTURE(WithRedis, "a server whose certificate is a stranger's or for another name is refused") {
+  SUBCASE("stranger") { server.authorities.clear(); }
+  SUBCASE("name") { server.address.replace(0, server.address.find(':'), "localhost"); }
+  WEIR_CHECK_REFUSED("its certificate is not trusted", DrivenSource(RedisEntries<Total>{.server = server, .stream = "any"}).read());
+}
+
+}  // namespace weir::testing
