@@ -1,0 +1,128 @@
+#include <weir/mqtt/mqtt.hpp>
+
+#include <algorithm>
+#include <deque>
+
+#include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/warning.hpp>
+#include <weir/mqtt/connection.hpp>
+
+namespace weir::mqtt {
+namespace {
+
+constexpr std::size_t kBatchBytes = 256 << 10;     // received or sent at a time
+constexpr std::uint16_t kMostUnconfirmed = 1'000;  // their receipts fit into any socket's buffer, so the broker never waits to send them
+
+Hello hello_of(const Subscription& subscription) {
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(subscription.keep_session).count();
+  return {subscription.client_id, static_cast<std::uint32_t>(std::clamp<std::int64_t>(seconds, 0, UINT32_MAX))};
+}
+
+class Subscriber final : public QueueInput {
+ public:
+  Subscriber(const Subscription& subscription, const QueueStart& start)
+      : filter_(subscription.filter), connection_(subscription.server, hello_of(subscription), start.stop) {
+    if (start.again && !connection_.welcome().has_session)
+      warn(start.source, connection_.name() + " has kept no session for '" + subscription.client_id + "'; messages may be lost");
+    // The answer comes behind the messages that the session has kept.
+    connection_.send(subscribe_packet(filter_));
+  }
+
+  std::vector<QueueMessage> receive() override {
+    keep_alive();
+    std::vector<QueueMessage> messages;
+    for (std::size_t bytes = 0; bytes < kBatchBytes;) {
+      const std::optional<Packet> packet = connection_.next(messages.empty() ? kReceiveLimit : Duration(0));
+      if (!packet) break;
+      bytes += packet->bytes;
+      if (packet->type == Type::Subscribed) check(connection_.read(read_receipt, *packet).reason);
+      if (packet->type != Type::Publish) continue;
+      const Publication publication = connection_.read(read_publication, *packet);
+      messages.push_back({std::string(publication.payload), std::string(publication.topic)});
+      ++received_;
+      if (publication.id != 0) owed_.push_back({received_, publication.id});
+    }
+    return messages;
+  }
+
+  void keep_alive() override { connection_.keep_alive(); }
+  void acknowledge(std::uint64_t count) override {
+    std::string packets;
+    for (; !owed_.empty() && owed_.front().count <= count; owed_.pop_front()) packets += published_packet(owed_.front().id);
+    connection_.send(packets);
+  }
+
+ private:
+  struct Owed {
+    std::uint64_t count;  // of the messages up to this one
+    std::uint16_t id;
+  };
+
+  void check(std::uint8_t granted) const {
+    if (granted >= kFirstError) connection_.refused("the subscription to " + quoted_excerpt(filter_), granted);
+    if (granted == 0)
+      throw PermanentFailure(connection_.name() + " grants only QoS 0, which may lose messages, for " + quoted_excerpt(filter_));
+  }
+
+  const std::string filter_;
+  Connection connection_;
+  std::uint64_t received_ = 0;
+  std::deque<Owed> owed_;
+};
+
+class TopicOutput final : public QueueOutput {
+ public:
+  TopicOutput(const QueueServer& server, MqttRetain retain, const StopSignal& stop) : connection_(server, {}, stop), retain_(retain) {}
+
+  bool has_room() override {
+    return unsent_.size() < kBatchBytes && unconfirmed_.size() < std::min(kMostUnconfirmed, connection_.welcome().most_in_flight);
+  }
+
+  void send(std::string_view topic, std::string_view payload) override {
+    const auto is_forbidden = [](unsigned char byte) { return byte == '+' || byte == '#' || byte < ' '; };
+    if (topic.empty() || !is_utf8(topic) || std::ranges::any_of(topic, is_forbidden))
+      throw PermanentFailure("a topic of MQTT must be text without + and #, not " + quoted_excerpt(topic));
+    id_ = static_cast<std::uint16_t>(id_ % kMostInFlight + 1);
+    const std::string packet = publish_packet({topic, payload, id_, retain_ == MqttRetain::Last});
+    if (const std::uint32_t most = connection_.welcome().most_packet_bytes; packet.size() > most)
+      throw PermanentFailure(connection_.name() + " takes packets of " + std::to_string(most) + " bytes, not of " +
+                             std::to_string(packet.size()));
+    unsent_ += packet;
+    unconfirmed_.push_back(id_);
+  }
+
+  std::size_t await_confirmations() override {
+    connection_.send(std::exchange(unsent_, {}));
+    const Packet packet = connection_.expect(kAnswerLimit);
+    if (packet.type != Type::Published) return 0;
+    const Receipt receipt = connection_.read(read_receipt, packet);
+    if (receipt.reason >= kFirstError) connection_.refused("a message", receipt.reason);
+    if (const auto sent = std::ranges::find(unconfirmed_, receipt.id); sent != unconfirmed_.end()) *sent = 0;
+    std::size_t confirmed = 0;
+    for (; !unconfirmed_.empty() && unconfirmed_.front() == 0; ++confirmed) unconfirmed_.pop_front();
+    return confirmed;
+  }
+
+  Duration idle_limit() const override { return connection_.idle_limit(); }
+
+ private:
+  Connection connection_;
+  const MqttRetain retain_;
+  std::uint16_t id_ = 0;  // of the last message
+  std::string unsent_;
+  std::deque<std::uint16_t> unconfirmed_;  // their ids; 0: confirmed before an older one
+};
+
+}  // namespace
+
+ConnectQueueInput subscriber(Subscription subscription) {
+  if (subscription.client_id.empty())
+    throw PermanentFailure("MQTT: set .client_id to a name of this source's own, under which the broker keeps its messages");
+  return [subscription = std::move(subscription)](const QueueStart& start) { return std::make_unique<Subscriber>(subscription, start); };
+}
+
+ConnectQueueOutput publisher(QueueServer server, MqttRetain retain) {
+  return [server = std::move(server), retain](const StopSignal& stop) { return std::make_unique<TopicOutput>(server, retain, stop); };
+}
+
+}  // namespace weir::mqtt

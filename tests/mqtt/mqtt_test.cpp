@@ -1,0 +1,42 @@
+#include <doctest/doctest.h>
+
+#include <weir/mqtt/mqtt.hpp>
+
+#include "contract/queue_checks.hpp"
+#include "mqtt/server.hpp"
+
+namespace weir::testing {
+
+using Said = TopicMessage<std::string>;
+
+struct WithMosquitto {
+  TestMosquitto& broker = TestMosquitto::shared();
+  QueueServer server = broker.by_tls();
+};
+
+TEST_CASE_FIXTURE(WithMosquitto, "MQTT hears of exactly the messages that a complete checkpoint covers") {
+  check_acknowledgements(broker, "covered", Mqtt<ContractRow>{.server = server, .topic = "covered", .client_id = "covered"});
+}
+
+TEST_CASE_FIXTURE(WithMosquitto, "records choose and learn their topics and a retained one comes to a later subscriber") {
+  const std::string large(300'000, 'x');
+  DrivenSink<Said> sink(MqttTopic{.server = server, .topic = "rooms/", .retain = MqttRetain::Last});
+  sink.publish({{"küche/1", large}});
+  CHECK(output_of(broker.tool({"mosquitto_sub", "-t", "rooms/#", "-C", "1", "-v"})) == "rooms/küche/1 " + large);
+  const Said got = DrivenSource(Mqtt<Said>{.server = server, .topic = "rooms/+/1", .client_id = "rooms"}).read(1)[0];
+  CHECK(got.topic == "rooms/küche/1");
+  CHECK(got.value == large);
+  WEIR_CHECK_REFUSED("; its topic is 'rooms/küche/1'",
+                     DrivenSource(Mqtt<ContractRow>{.server = server, .topic = "rooms/#", .client_id = "bad"}).read());
+}
+
+TEST_CASE_FIXTURE(WithMosquitto, "what the broker will never take fails the job") {
+  const auto publish = [&](const Said& said) { DrivenSink<Said>(MqttTopic{.server = server}).publish({said}).await_failure(); };
+  WEIR_CHECK_REFUSED("refuses a message: not authorized", publish({"forbidden", "x"}));
+  WEIR_CHECK_REFUSED("without + and #, not 'a/#'", publish({"a/#", "x"}));
+  WEIR_CHECK_REFUSED("takes packets of 1000000 bytes", publish({"a", std::string(1'000'000, 'x')}));
+  WEIR_CHECK_REFUSED("set .client_id", Mqtt<Said>{.server = server, .topic = "a"}.make());
+  WEIR_CHECK_REFUSED("refuses", DrivenSource(Mqtt<Said>{.server = server, .topic = "a/#/b", .client_id = "wrong"}).read());
+}
+
+}  // namespace weir::testing
