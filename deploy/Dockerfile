@@ -30,6 +30,7 @@ RUN apt-get update && \
       libhiredis0.14 \
       liblmdb0 \
       libpq5 \
+      librabbitmq4 \
       libraft2 \
       librdkafka1 \
       libspdlog1.10 \

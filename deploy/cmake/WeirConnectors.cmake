@@ -8,17 +8,19 @@ set_property(GLOBAL PROPERTY WEIR_CLIENT_kafka rdkafka librdkafka-dev)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_postgres libpq libpq-dev)
 
 # objects and queues are what several connectors share, and come with them. A connector's modules include those of its base.
-set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS objects s3 hdfs queues redis mqtt)
+set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS objects s3 hdfs queues redis mqtt rabbitmq)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_objects libcurl libcurl4-openssl-dev)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_s3 "libcurl libcrypto tinyxml2" "libcurl4-openssl-dev libssl-dev libtinyxml2-dev")
 set_property(GLOBAL PROPERTY WEIR_CLIENT_hdfs libcurl libcurl4-openssl-dev)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_queues openssl libssl-dev)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_redis "hiredis openssl" "libhiredis-dev libssl-dev")
 set_property(GLOBAL PROPERTY WEIR_CLIENT_mqtt openssl libssl-dev)
+set_property(GLOBAL PROPERTY WEIR_CLIENT_rabbitmq "librabbitmq openssl" "librabbitmq-dev libssl-dev")
 set_property(GLOBAL PROPERTY WEIR_BASE_s3 objects)
 set_property(GLOBAL PROPERTY WEIR_BASE_hdfs objects)
 set_property(GLOBAL PROPERTY WEIR_BASE_redis queues)
 set_property(GLOBAL PROPERTY WEIR_BASE_mqtt queues)
+set_property(GLOBAL PROPERTY WEIR_BASE_rabbitmq queues)
 
 # weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client library is there.
 function(weir_find_client name)

@@ -1,0 +1,74 @@
+// All that a pipeline needs to read and write RabbitMQ, by AMQP 0-9-1. Queues and exchanges must exist.
+//
+//   const QueueServer broker{.address = "localhost:5672", .user = "weir", .password = Secret::environment("RABBIT_PASSWORD")};
+//   pipeline.source("bids", RabbitStream<Bid>{.server = broker, .queue = "bids"})
+//       .sink("copy", RabbitExchange{.server = broker, .exchange = "auctions", .routing_key = "bids"});
+#pragma once
+
+#include <weir/queues/queue_output.hpp>
+#include <weir/queues/queue_server.hpp>
+#include <weir/queues/queue_source.hpp>
+
+namespace weir {
+namespace rabbitmq {
+
+struct VirtualHost {
+  QueueServer server;
+  std::string name;
+};
+
+ConnectQueueInput consumer(VirtualHost host, std::string queue, Acknowledging acknowledging);
+
+/// Records are T, or TopicMessage<T> with their routing key.
+template <class T, Acknowledging When>
+struct Consumed {
+  using Record = T;
+  using Rejected = BadRow;
+  static constexpr bool has_event_time = false;
+
+  QueueServer server = {};
+  std::string virtual_host = "/";
+  std::string queue = {};
+  std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
+  BadRowOptions errors = {};
+  std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
+
+  std::unique_ptr<Source<T>> make() const {
+    return std::make_unique<QueueSource<T>>(
+        QueueReading{queue, consumer({server, virtual_host}, queue, When), queue_record<T>(format, time_unit), errors, When});
+  }
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
+};
+
+}  // namespace rabbitmq
+
+/// Reads a stream queue from its first message. Guarantee: exactly once; checkpoints keep the offset.
+template <class T>
+using RabbitStream = rabbitmq::Consumed<T, Acknowledging::No>;
+
+/// Reads a classic or quorum queue. Guarantee: at least once; a message is acknowledged when a complete checkpoint covers it.
+template <class T>
+using RabbitQueue = rabbitmq::Consumed<T, Acknowledging::AfterCheckpoints>;
+
+/// Publishes persistent messages when their checkpoint is complete. Guarantee: at least once; they are kept until the broker has confirmed
+/// them. A message that no queue takes fails the job.
+struct RabbitExchange {
+  static constexpr bool may_refuse = true;
+
+  QueueServer server = {};
+  std::string virtual_host = "/";
+  std::string exchange = {};                // empty: the routing key names a queue
+  std::string routing_key = {};             // the topic of a TopicMessage is appended to it
+  std::optional<RowFormat> format = {};     // empty: text for std::string, otherwise JSON
+  std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
+
+  template <class T>
+  std::unique_ptr<SinkWriter<T>> make() const {
+    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format)));
+  }
+
+ private:
+  StagingOptions staging(const QueueRecord& record) const;
+};
+
+}  // namespace weir
