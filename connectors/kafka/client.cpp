@@ -9,7 +9,8 @@
 namespace weir {
 namespace {
 
-constexpr int kScramWorks = 0x020601ff;  // the first librdkafka whose SCRAM Kafka 4 takes
+constexpr int kScramWorks = 0x020601ff;       // the first librdkafka whose SCRAM Kafka 4 takes
+constexpr int kHasQueueBackoff = 0x020200ff;  // the first with fetch.queue.backoff.ms
 
 constexpr Duration kRefusedPatience{1'500};  // when every broker has refused the connection: time for a few more tries
 
@@ -24,6 +25,13 @@ class ClientSettings {
   }
   void set_if_any(const std::string& name, const std::string& value) {
     if (!value.empty()) set(name, value);
+  }
+  std::string value_of(const char* name) const {
+    std::size_t size = 0;  // with the zero byte
+    if (rd_kafka_conf_get(settings_.get(), name, nullptr, &size) != RD_KAFKA_CONF_OK || size == 0) return {};
+    std::string value(size - 1, '\0');
+    rd_kafka_conf_get(settings_.get(), name, value.data(), &size);
+    return value;
   }
   rd_kafka_conf_t* get() { return settings_.get(); }
   rd_kafka_conf_t* release() { return settings_.release(); }
@@ -86,9 +94,12 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
   settings.set("log.connection.close", "false");
   settings.set("socket.keepalive.enable", "true");
   settings.set("reconnect.backoff.max.ms", "1000");  // so that a broker that is back is noticed soon
+  if (role == Role::Reader && rd_kafka_version() >= kHasQueueBackoff) settings.set("fetch.queue.backoff.ms", "10");
   secure(settings, cluster.security);
   for (const auto& [name, value] : own) settings.set(name, value);
   for (const auto& [name, value] : cluster.settings) settings.set(name, value);
+  user_ = settings.value_of("sasl.username");
+  password_ = settings.value_of("sasl.password");
   rd_kafka_conf_set_opaque(settings.get(), this);
   rd_kafka_conf_set_error_cb(
       settings.get(), [](rd_kafka_t*, int code, const char* reason, void* self) { static_cast<KafkaClient*>(self)->note(code, reason); });
@@ -104,6 +115,12 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
 }
 
 KafkaClient::~KafkaClient() = default;
+
+/// Older versions have no call for this, but setting the credentials, here to what they are, wakes the threads that fetch.
+void KafkaClient::fetch_on() {
+  if (rd_kafka_version() >= kHasQueueBackoff) return;
+  const kafka::Fault ignored(rd_kafka_sasl_set_credentials(handle_.get(), user_.c_str(), password_.c_str()));
+}
 
 void KafkaClient::hear() {
   while (rd_kafka_poll(handle_.get(), 0) > 0) {}

@@ -33,6 +33,9 @@ class KafkaClient {
   /// How many partitions a topic has; 0: there is no such topic. Waits for the answer; the error says why none came.
   Result<std::int32_t> partitions(const std::string& topic, Duration patience);
 
+  /// Tells a reader that its queues have room. Otherwise it fetches nothing for a second after one was full.
+  void fetch_on();
+
   /// Why the cluster does not answer, as far as that is known: "cannot reach Kafka at localhost:9092: Connection refused".
   std::string problem() const;
   /// Whether no broker could be reached since the last answer.
@@ -50,6 +53,8 @@ class KafkaClient {
 
   const std::string brokers_;
   const bool scram_;
+  std::string user_;
+  std::string password_;
   mutable std::mutex mutex_;
   std::string reason_;  // of the last connection that failed
   bool refused_ = false;

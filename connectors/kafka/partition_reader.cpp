@@ -9,6 +9,9 @@
 namespace weir {
 namespace {
 
+constexpr std::size_t kRoomBytes = 1 << 20;  // taken from a queue before the client is told: about one fetch
+constexpr std::size_t kMessageBytes = 100;   // counted for each message besides, since a queue also limits their number
+
 kafka::Places place_of(const PartitionOptions& options, std::int64_t offset) {
   kafka::Places place(rd_kafka_topic_partition_list_new(1));
   rd_kafka_topic_partition_list_add(place.get(), options.topic.c_str(), options.partition)->offset = offset;
@@ -80,26 +83,18 @@ PartitionReader::PartitionReader(KafkaClient& client, std::string name, Partitio
       waker_(context.waker()),
       queue_(std::make_unique<Queue>(*this, next_ < 0 ? RD_KAFKA_OFFSET_BEGINNING : next_)) {}
 
-PartitionReader::~PartitionReader() = default;
+PartitionReader::~PartitionReader() {
+  for (rd_kafka_message_t* message : std::span(messages_).subspan(next_message_)) rd_kafka_message_destroy(message);
+}
 
 SplitPosition PartitionReader::position() const { return {next_ + 1, std::max<std::int64_t>(next_, 0)}; }
 
 ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
   if (at_end()) return ReadResult::end();
-  messages_.resize(max_records);
-  const auto count = rd_kafka_consume_batch_queue(queue_->handle.get(), 0, messages_.data(), max_records);
-  if (count <= 0) return {ReadResult::State::Wait, {}};
-  const std::span messages(messages_.data(), static_cast<std::size_t>(count));
-  // All are given back, whatever is thrown.
-  struct GiveBack {
-    std::span<rd_kafka_message_t*> messages;
-    ~GiveBack() {
-      for (rd_kafka_message_t* message : messages) rd_kafka_message_destroy(message);
-    }
-  } const give_back{messages};
-
-  for (const rd_kafka_message_t* message : messages) {
-    if (at_end()) break;
+  if (next_message_ == messages_.size() && !take_messages(max_records)) return {ReadResult::State::Wait, {}};
+  for (; next_message_ < messages_.size() && max_records > 0 && !at_end(); --max_records) {
+    const kafka::Message message(messages_[next_message_++]);
+    room_bytes_ += message->len + kMessageBytes;
     if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       take_event(*message);
       continue;
@@ -114,6 +109,18 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
   }
   bad_rows_.flush();
   return at_end() ? ReadResult::end() : ReadResult::more();
+}
+
+bool PartitionReader::take_messages(std::size_t most) {
+  messages_.resize(most);
+  const auto count = rd_kafka_consume_batch_queue(queue_->handle.get(), 0, messages_.data(), most);
+  messages_.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
+  next_message_ = 0;
+  if (room_bytes_ >= kRoomBytes) {
+    room_bytes_ = 0;
+    client_.fetch_on();
+  }
+  return count > 0;
 }
 
 void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {

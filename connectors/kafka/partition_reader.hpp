@@ -42,6 +42,7 @@ class PartitionReader {
   struct Queue;
 
   bool at_end() const { return options_.end && next_ >= *options_.end; }
+  bool take_messages(std::size_t most);
   void add(const rd_kafka_message_s& message, const ValueType& type, void* records);
   std::optional<FormatError> read_whole(const rd_kafka_message_s& message, const Row& row, const ValueType& type, void* records);
   void take_event(const rd_kafka_message_s& event);
@@ -52,8 +53,10 @@ class PartitionReader {
   const std::string source_;
   std::unique_ptr<RowParser> parser_;
   BadRowHandler bad_rows_;
-  std::int64_t next_;  // offset; negative: the beginning
-  std::vector<rd_kafka_message_s*> messages_;
+  std::int64_t next_;                          // offset; negative: the beginning
+  std::vector<rd_kafka_message_s*> messages_;  // taken from the queue; owned from next_message_ on
+  std::size_t next_message_ = 0;
+  std::size_t room_bytes_ = 0;  // read since the client was last told
   Waker waker_;
   std::unique_ptr<Queue> queue_;
 };
