@@ -45,6 +45,7 @@ public final class Nexmark {
       files to read, with commas between them. Says after each what it gave and took.
         --state-dir  takes checkpoints, to there
         --output     writes the result as CSV; of rows that replace each other the last
+        --brokers    instead of a query: counts the bids of the Kafka topic that each line names
       queries: %s""";
 
   private static final WatermarkStrategy<Event> EVENT_TIME =
@@ -56,7 +57,7 @@ public final class Nexmark {
   public static void main(String[] arguments) throws Exception {
     ParameterTool options = ParameterTool.fromArgs(arguments);
     Query query = Query.ALL.get(options.get("query", ""));
-    if (query == null) {
+    if (query == null && !options.has("brokers")) {
       System.err.println(USAGE.formatted(String.join(" ", Query.ALL.keySet())));
       System.exit(2);
     }
@@ -74,6 +75,11 @@ public final class Nexmark {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         StreamExecutionEnvironment environment =
             StreamExecutionEnvironment.createLocalEnvironment(parallelism, configuration);
+        if (options.has("brokers")) {
+          count(KafkaBids.counts(environment, options.get("brokers"), line));
+          System.out.println(run(environment, flink));
+          continue;
+        }
         Source<Event, ?, ?> source = source(options.get("events", "generated"), line, parallelism);
         DataStream<Event> events = environment.fromSource(source, EVENT_TIME, "events");
         DataStream<? extends Record> rows = query.rows().apply(new Site(events));
