@@ -146,7 +146,7 @@ void StagedSink::end_batch() {
 
 bool StagedSink::accepts() const {
   const Outbox::Status status = opened_->outbox.status();
-  if (status.checking) return false;
+  if (status.checking || (options_.can_encode && !options_.can_encode())) return false;
   if (status.bytes + pieces_bytes_ + rows_.size() < options_.buffer_bytes) return true;
   return !status.due && context_->now() >= next_batch_;
 }

@@ -29,7 +29,8 @@ struct StagingOptions {
   std::function<void(std::string& rows, const void* record)> encode;
   ConnectPublisher connect;
   std::size_t buffer_bytes = kStagedBytes;
-  std::size_t parcel_bytes = 4 << 20;  // about the most for one transaction, so that a slow server finishes it before any timeout
+  std::size_t parcel_bytes = 4 << 20;     // about the most for one transaction, so that a slow server finishes it before any timeout
+  std::function<bool()> can_encode = {};  // where encode() needs something that connect() fetches; records wait for it
 };
 
 /// A StagedWriter without its record type. Lives in the task's thread.

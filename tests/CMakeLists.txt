@@ -108,9 +108,10 @@ if(WEIR_BUILD_TESTS)
     endforeach()
   endforeach()
 
-  # The examples that join Kafka and PostgreSQL.
-  if(TARGET auction_bids)
-    weir_add_tests(servers TIMEOUT 1200 LINK Weir::kafka PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
+  # What needs Kafka together with another server.
+  if(TARGET auction_bids AND TARGET Weir::avro)
+    weir_add_tests(servers TIMEOUT 1200
+      LINK weir_contract Weir::kafka Weir::avro PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
     target_sources(servers PRIVATE kafka/broker.cpp kafka/topic.cpp)
     add_dependencies(servers weir auction_bids auction_bids_bundle order_changes)
   endif()

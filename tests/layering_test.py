@@ -41,7 +41,7 @@ for connector in CONNECTORS:
     FOLDERS[connector] = f"connectors/{connector}"
     ALLOWED[connector] = ALLOWED["connectors"] | {connector}
 # Some connectors share a base.
-for base, users in {"objects": ("s3", "hdfs"), "queues": ("redis", "mqtt", "rabbitmq")}.items():
+for base, users in {"objects": ("s3", "hdfs", "avro"), "queues": ("redis", "mqtt", "rabbitmq")}.items():
     for connector in (base, *users):
         FOLDERS[connector] = f"connectors/{connector}"
         ALLOWED[connector] = ALLOWED["connectors"] | {base, connector}
@@ -62,7 +62,7 @@ THIRD_PARTY = {
     "capnp/": {"record", "state", "wire", "consensus"},
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
-    "nlohmann/": {"connectors", "hdfs", "node", "cli"},
+    "nlohmann/": {"avro", "connectors", "hdfs", "node", "cli"},
     "openssl/": {"actors", "node", "queues", "s3"},
     "curl/": {"objects"},
     "tinyxml2.h": {"s3"},

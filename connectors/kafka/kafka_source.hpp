@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <weir/connectors/batch_room.hpp>
+#include <weir/connectors/message_codec.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/message.hpp>
@@ -49,7 +50,8 @@ class KafkaPartition final : public SplitReader<T> {
 template <class T>
 class KafkaSource final : public Source<T>, public TopicReader {
  public:
-  KafkaSource(KafkaReading reading, MessageFormat format) : TopicReader(std::move(reading)), format_(format) {}
+  KafkaSource(KafkaReading reading, MessageFormat format, SharedCodec codec)
+      : TopicReader(std::move(reading)), format_(format), codec_(std::move(codec)) {}
 
   std::vector<std::string> discover() override { return find_partitions(); }
   std::optional<Duration> rediscover() const override {
@@ -57,7 +59,8 @@ class KafkaSource final : public Source<T>, public TopicReader {
   }
   std::size_t concurrent_splits() const override { return kAllPartitions; }
   std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    auto parser = make_message_parser(split, value_type<typename KafkaValue<T>::type>(), format_);
+    auto parser =
+        codec_ ? codec_->make_parser(split, context) : make_message_parser(split, value_type<typename KafkaValue<T>::type>(), format_);
     return std::make_unique<KafkaPartition<T>>(open_partition(split, from, std::move(parser), context));
   }
 
@@ -65,6 +68,7 @@ class KafkaSource final : public Source<T>, public TopicReader {
   static constexpr std::size_t kAllPartitions = 1 << 20;
 
   MessageFormat format_;
+  SharedCodec codec_;
 };
 
 }  // namespace detail
@@ -80,6 +84,7 @@ struct Kafka {
   std::string brokers = {};  // one or more to begin with, as host:port,host:port
   std::string topic = {};
   RowFormat format = is_text ? RowFormat::Text : RowFormat::Json;
+  SharedCodec codec = {};  // in place of a format: avro(…)
   KafkaStart start = KafkaStart::beginning();
   KafkaEnd end = KafkaEnd::Never;
   std::string group = {};  // for KafkaStart::committed()
@@ -92,7 +97,7 @@ struct Kafka {
 
   std::unique_ptr<Source<T>> make() const {
     KafkaReading reading{{brokers, security, settings}, topic, group, start, end, look_every, errors, detail::KafkaValue<T>::whole};
-    return std::make_unique<detail::KafkaSource<T>>(std::move(reading), MessageFormat{format, delimiter, time_unit});
+    return std::make_unique<detail::KafkaSource<T>>(std::move(reading), MessageFormat{format, delimiter, time_unit}, codec);
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

@@ -19,6 +19,7 @@ class MessageStager {
         encoder_(value, {.format = options.format.value_or(value.kind == Kind::Text ? RowFormat::Text : RowFormat::Json),
                          .delimiter = options.delimiter,
                          .times = options.times}),
+        codec_(options.codec ? options.codec->make_encoder(options.topic, value) : nullptr),
         partitioning_(options.partitioning) {
     if (message_ != nullptr && !options.key.empty()) throw PermanentFailure("Kafka: a KafkaMessage has its own key; leave out .key");
     if (message_ == nullptr && partitioning_ == KafkaPartitioning::Given)
@@ -39,7 +40,14 @@ class MessageStager {
     }
   }
 
+  const std::shared_ptr<CodecEncoder>& codec() const { return codec_; }
+
  private:
+  void encode(std::string& rows, const void* value) const {
+    if (codec_) codec_->append(rows, value);
+    else encoder_.append(rows, value);
+  }
+
   /// A field that is absent if the value is.
   template <class Append>
   static void stage_value(std::string& rows, const ValueType& type, const void* value, Append append) {
@@ -56,14 +64,14 @@ class MessageStager {
   void stage_plain(std::string& rows, const void* record) const {
     if (key_ != nullptr) stage_key(rows, *key_, record);
     else stage_field(rows, std::nullopt);
-    stage_field_by(rows, [&] { encoder_.append(rows, record); });
+    stage_field_by(rows, [&] { encode(rows, record); });
     stage_field(rows, "");
   }
 
   void stage_message(std::string& rows, const void* record) const {
     const std::vector<ValuePart>& parts = message_->parts;  // in the order in which KafkaMessage names them
     stage_key(rows, parts[0], record);
-    stage_value(rows, *parts[1].type, parts[1].of(record), [&](const void* value) { encoder_.append(rows, value); });
+    stage_value(rows, *parts[1].type, parts[1].of(record), [&](const void* value) { encode(rows, value); });
     stage_field_by(rows, [&] {
       stage_number(rows, std::max<std::int64_t>(0, static_cast<const EventTime*>(parts[2].of(record))->ms));
       stage_number(rows, partitioning_ == KafkaPartitioning::Given ? load<std::int32_t>(parts[4].of(record)) : -1);
@@ -77,6 +85,7 @@ class MessageStager {
   const ValueType* message_;  // null when records are plain values
   const ValuePart* key_ = nullptr;
   MessageEncoder encoder_;
+  std::shared_ptr<CodecEncoder> codec_;  // owned with the sink's thread, which prepares it; may be null
   KafkaPartitioning partitioning_;
   std::size_t limit_bytes_ = kUsualMessageLimit;
 };
@@ -101,9 +110,13 @@ StagingOptions KafkaTopic::staging(const ValueType& record, const ValueType& val
     if (settings.contains(own)) throw PermanentFailure("Kafka setting " + own + ": the sink sets it itself; leave it out");
   }
   const KafkaWriting writing{{brokers, security, settings}, topic, markers, codec_of(compression)};
-  return {.encode = MessageStager(*this, record, value),
-          .connect = [writing](const PublisherContext& context) { return connect_to_topic(writing, context); },
-          .buffer_bytes = buffer_bytes};
+  const MessageStager stager(*this, record, value);
+  const auto connect = [writing, encoder = stager.codec()](const PublisherContext& context) {
+    if (encoder) encoder->prepare(context.stop);
+    return connect_to_topic(writing, context);
+  };
+  const auto can_encode = [encoder = stager.codec()] { return !encoder || encoder->ready(); };
+  return {.encode = stager, .connect = connect, .buffer_bytes = buffer_bytes, .can_encode = can_encode};
 }
 
 }  // namespace weir

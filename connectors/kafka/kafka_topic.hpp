@@ -9,6 +9,7 @@
 // Records are values, or KafkaMessage<T> with key, headers and time (message.hpp).
 #pragma once
 
+#include <weir/connectors/message_codec.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/staged_sink.hpp>
 #include <weir/kafka/cluster.hpp>
@@ -29,6 +30,7 @@ struct KafkaTopic {
   std::string brokers = {};  // one or more to begin with, as host:port,host:port
   std::string topic = {};
   std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
+  SharedCodec codec = {};                // in place of a format: avro(…)
   std::string key = {};                  // the field of the record that becomes the message's key
   KafkaPartitioning partitioning = KafkaPartitioning::ByKey;
   KafkaCompression compression = KafkaCompression::Lz4;

@@ -78,6 +78,7 @@ PartitionReader::PartitionReader(KafkaClient& client, std::string name, Partitio
       options_(std::move(options)),
       source_(context.name()),
       parser_(std::move(parser)),
+      codec_(dynamic_cast<CodecParser*>(parser_.get())),
       bad_rows_(name_, options_.errors, context),
       next_(from.offset - 1),
       waker_(context.waker()),
@@ -93,6 +94,10 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
   if (at_end()) return ReadResult::end();
   if (next_message_ == messages_.size() && !take_messages(max_records)) return {ReadResult::State::Wait, {}};
   for (; next_message_ < messages_.size() && max_records > 0 && !at_end(); --max_records) {
+    if (!can_parse(*messages_[next_message_])) {
+      bad_rows_.flush();
+      return {ReadResult::State::Wait, {}};
+    }
     const kafka::Message message(messages_[next_message_++]);
     room_bytes_ += message->len + kMessageBytes;
     if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
@@ -121,6 +126,11 @@ bool PartitionReader::take_messages(std::size_t most) {
     client_.fetch_on();
   }
   return count > 0;
+}
+
+bool PartitionReader::can_parse(const rd_kafka_message_t& message) {
+  return codec_ == nullptr || message.err != RD_KAFKA_RESP_ERR_NO_ERROR ||
+         codec_->ready({static_cast<const char*>(message.payload), message.len});
 }
 
 void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include <weir/connectors/bad_rows.hpp>
-#include <weir/connectors/format.hpp>
+#include <weir/connectors/message_codec.hpp>
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/client.hpp>
 
@@ -43,6 +43,7 @@ class PartitionReader {
 
   bool at_end() const { return options_.end && next_ >= *options_.end; }
   bool take_messages(std::size_t most);
+  bool can_parse(const rd_kafka_message_s& message);
   void add(const rd_kafka_message_s& message, const ValueType& type, void* records);
   std::optional<FormatError> read_whole(const rd_kafka_message_s& message, const Row& row, const ValueType& type, void* records);
   void take_event(const rd_kafka_message_s& event);
@@ -52,6 +53,7 @@ class PartitionReader {
   const PartitionOptions options_;
   const std::string source_;
   std::unique_ptr<RowParser> parser_;
+  CodecParser* codec_;  // the parser, if it may have to wait
   BadRowHandler bad_rows_;
   std::int64_t next_;                          // offset; negative: the beginning
   std::vector<rd_kafka_message_s*> messages_;  // taken from the queue; owned from next_message_ on

@@ -22,6 +22,11 @@ set_property(GLOBAL PROPERTY WEIR_BASE_redis queues)
 set_property(GLOBAL PROPERTY WEIR_BASE_mqtt queues)
 set_property(GLOBAL PROPERTY WEIR_BASE_rabbitmq queues)
 
+# A format for Kafka's messages. It asks its registry with the HTTP client of objects.
+set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS avro)
+set_property(GLOBAL PROPERTY WEIR_CLIENT_avro libcurl libcurl4-openssl-dev)
+set_property(GLOBAL PROPERTY WEIR_BASE_avro objects)
+
 # weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client library is there.
 function(weir_find_client name)
   get_property(client GLOBAL PROPERTY WEIR_CLIENT_${name})
