@@ -1,26 +1,12 @@
 #include <weir/postgres/postgres_changes.hpp>
 
+#include <weir/connectors/snapshot_watch.hpp>
 #include <weir/postgres/capture.hpp>
 
 namespace weir::postgres {
 namespace {
 
 constexpr std::size_t kLongestName = 63;  // bytes; the server's limit
-
-/// State without content, which tells its owner of snapshots.
-class SnapshotWatch final : public Table {
- public:
-  explicit SnapshotWatch(std::function<void(SnapshotMode)> frozen) : frozen_(std::move(frozen)) {}
-
-  void freeze(SnapshotMode mode) override { frozen_(mode); }
-  bool write_some(std::size_t, const ChunkSink&) override { return true; }
-  void discard() override {}
-  void restore(const StateChunk&) override {}
-  std::size_t memory_bytes() const override { return 0; }
-
- private:
-  std::function<void(SnapshotMode)> frozen_;
-};
 
 class ChangedRows final : public Rows {
  public:
