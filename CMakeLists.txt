@@ -60,7 +60,7 @@ endforeach()
 weir_split_layer(coordination JOBS checkpoint_coordinator deal_rows job_supervisor restore)
 weir_split_layer(wire ON coordination_cluster JOBS frame message)
 weir_split_layer(actors ON wire_cluster consensus
-  JOBS attempt embedded_job hang_guard job_actor link_actor remote_messages stored_state task_actor writer_actor)
+  JOBS attempt credit_wait embedded_job hang_guard job_actor link_actor remote_messages stand_in stored_state task_actor writer_actor)
 weir_split_layer(node ON actors_cluster
   JOBS api_types child_process command_line embedded_run job_plan local_run nearest_word operator_report output_claims output_files program
     progress_report run_program state_directory usage_text)

@@ -1,7 +1,7 @@
 // One record in, any number out, at the record's event time.
 //
-// However many results a batch of records has, they do not pile up: while downstream has no room, the next record waits. What one call of
-// the function emits does wait in memory, so that a record which stands for a billion is better made into many that stand for fewer.
+// However many results a batch of records has, they do not pile up: while downstream has no room, the next record waits. A call that
+// emits more than 65,536 results without room waits in the middle. No checkpoint completes until it returns.
 #pragma once
 
 #include <weir/operators/emitter.hpp>

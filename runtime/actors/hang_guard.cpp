@@ -14,10 +14,12 @@ std::int64_t steady_ns() {
 
 }  // namespace
 
+void CallCell::begin() { began_ns.store(steady_ns(), std::memory_order_release); }
+
 CallScope::CallScope(CallCell& cell) : cell_(cell) {
   give_signal_stack();
   cell_.thread.store(::pthread_self(), std::memory_order_relaxed);
-  cell_.began_ns.store(steady_ns(), std::memory_order_release);
+  cell_.begin();
 }
 
 HangGuard::HangGuard(Duration limit, Hung hung) : limit_(limit), hung_(std::move(hung)) {

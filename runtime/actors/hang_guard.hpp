@@ -22,6 +22,9 @@ namespace weir {
 struct CallCell {
   std::atomic<std::int64_t> began_ns{0};  // of the steady clock; 0: none is under way
   std::atomic<pthread_t> thread{};        // that makes it
+
+  /// The call's time counts from now.
+  void begin();
 };
 
 /// A call is under way as long as this lives.

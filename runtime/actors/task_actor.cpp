@@ -8,6 +8,7 @@
 
 #include <weir/actors/alarms.hpp>
 #include <weir/actors/bounded_stream.hpp>
+#include <weir/actors/credit_wait.hpp>
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/base/clock.hpp>
@@ -66,12 +67,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   }
 
   void credit(const message::Credit& credit) {
-    with_task([&](Task& task) {
-      const auto& edges = wiring().receivers;
-      const bool exists = credit.edge < edges.size() && credit.channel < edges[credit.edge].size();
-      if (!exists) throw Failure("credit for channel " + std::to_string(credit.channel) + " of output " + std::to_string(credit.edge) + ", which does not exist");
-      task.on_grant(credit.edge, credit.channel, credit.grant);
-    });
+    with_task([&](Task&) { take(credit); });
   }
 
   void complete(CheckpointId checkpoint) {
@@ -102,9 +98,10 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     guarded([&] {
       const std::int64_t start = ticks_ns();
       const bool more = task_->run(kStepsPerRun);
-      report(ticks_ns() - start);
+      report(ticks_ns() - start - std::exchange(waited_ns_, 0));
       if (more) schedule();
     });
+    credit_wait_.reset();
   }
 
   void tick(ProcessingTime due) {
@@ -128,6 +125,16 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     const message::TaskPeer& peer = (*peers_)[end.task];
     if (peer.remote) return send_away(peer, wire::encode_credit(end.task, end.edge, end.channel, grant));
     self_->send(peer.actor, message::Credit{end.edge, end.channel, grant});
+  }
+  bool await_credit() override {
+    for (Parcel& parcel : parcels_) hand_over(parcel);
+    if (!credit_wait_) credit_wait_.emplace(self_, cell().call);
+    report(0);
+    const std::int64_t start = ticks_ns();
+    const std::vector<message::Credit> credits = credit_wait_->next();
+    waited_ns_ += ticks_ns() - start;
+    for (const message::Credit& credit : credits) take(credit);
+    return !credits.empty();
   }
   void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
     const NodeId id = options_.plan->vertices[wiring().vertex].nodes[node];
@@ -175,6 +182,15 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     task.on_complete(checkpoint);
     if (!waker_taken_) completed(checkpoint);
     return !waker_taken_;
+  }
+
+  void take(const message::Credit& credit) {
+    const auto& edges = wiring().receivers;
+    const bool exists = credit.edge < edges.size() && credit.channel < edges[credit.edge].size();
+    if (!exists)
+      throw Failure("credit for channel " + std::to_string(credit.channel) + " of output " + std::to_string(credit.edge) +
+                    ", which does not exist");
+    task_->on_grant(credit.edge, credit.channel, credit.grant);
   }
 
   /// For a task of another worker. A message that is too long would break the connection, in each attempt anew.
@@ -269,6 +285,8 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
   bool waker_taken_ = false;
+  std::optional<CreditWait> credit_wait_;  // once a call of this run has had to wait,
+  std::int64_t waited_ns_ = 0;             // and for how long in all
 };
 
 }  // namespace

@@ -130,7 +130,10 @@ bool Task::run(std::size_t steps) {
   const std::int64_t start = lap_ns_ = environment_.ticks_ns();
   for (std::size_t taken = 0; taken < steps; ++taken) {
     const std::int64_t before = lap_ns_;
-    if (!step()) {
+    overdrawn_ = 0;
+    const bool stepped = step();
+    overdrawn_.reset();
+    if (!stepped) {
       flush();
       return false;
     }

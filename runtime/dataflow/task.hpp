@@ -37,6 +37,9 @@ class TaskEnvironment {
   virtual ~TaskEnvironment() = default;
   virtual void send(std::uint32_t edge, std::uint32_t channel, Element element) = 0;
   virtual void grant(std::uint32_t channel, const Grant& grant) = 0;
+  /// In the middle of an operator's call that emits very much: blocks until it has called on_grant(). False when it cannot wait any
+  /// longer; the results then wait in memory.
+  virtual bool await_credit() { return false; }
   virtual void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) = 0;
   /// Whether more may be stored now; if not, the task is run again when that has changed. Frozen state waits meanwhile; what
   /// was recorded of channels is stored all the same.
@@ -210,6 +213,7 @@ class Task {
   void enter(std::uint32_t node);
   void deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input);
   void emit(std::uint32_t node, std::uint32_t port, BatchPtr batch);
+  void make_room();
   void postpone(std::uint32_t node, BatchPtr batch, std::size_t first, std::uint32_t input);
   bool is_postponed(std::uint32_t node) const;
   void resume_postponed();
@@ -274,6 +278,7 @@ class Task {
   Origin origin_;
   TaskMetrics metrics_;
   std::deque<Postponed> postponed_;  // in the order in which operators get it
+  std::optional<std::size_t> overdrawn_;  // records that this step emitted without room; empty where the task must not wait
 };
 
 }  // namespace weir

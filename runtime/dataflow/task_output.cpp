@@ -5,6 +5,13 @@
 #include <utility>
 
 namespace weir {
+namespace {
+
+// Records that one step may emit without room before it waits for credit in the middle of a call. Barriers cannot pass such a wait, so it
+// is far more than an ordinary batch becomes.
+constexpr std::size_t kOverdraft = 1 << 16;
+
+}  // namespace
 
 /// From here on, what fails is the operator's, and in no record that it got.
 void Task::enter(std::uint32_t node) {
@@ -30,6 +37,7 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
   if (!batch->origin.split) batch->origin = origin_;
   else if (node == 0 && source_) origin_ = batch->origin;
   if (source_) was_finished_ = false;
+  if (overdrawn_ && (blocked() || !postponed_.empty()) && (*overdrawn_ += batch->size()) > kOverdraft) make_room();
   const auto& targets = ports[port];
   for (std::size_t i = 0; i < targets.size(); ++i) {
     BatchPtr part = i + 1 == targets.size() ? std::move(batch) : batch->type().copy(*batch);
@@ -41,6 +49,17 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
     }
   }
   active_ = node;
+}
+
+/// Waits until all that was emitted has left, also through operators further down the chain that gave some of it back.
+void Task::make_room() {
+  const Origin origin = origin_;
+  while (blocked() || !postponed_.empty()) {
+    overdrawn_ = 0;
+    if (!blocked()) resume_postponed();
+    else if (!environment_.await_credit()) break;
+  }
+  origin_ = origin;
 }
 
 void Task::postpone(std::uint32_t node, BatchPtr batch, std::size_t first, std::uint32_t input) {

@@ -52,6 +52,7 @@ void Task::on_abandoned(CheckpointId checkpoint) {
 
 void Task::snapshot(const Barrier& barrier) {
   const std::int64_t start = environment_.ticks_ns();
+  overdrawn_.reset();  // a grant would find the snapshot half made
   deliver_fused();
   while (!postponed_.empty()) resume_postponed();  // of records that were restored a moment ago
   barrier_since_.reset();
