@@ -65,6 +65,8 @@ weir_split_layer(node ON actors_cluster
   JOBS api_types child_process command_line embedded_run job_plan local_run nearest_word operator_report output_claims output_files program
     progress_report run_program state_directory usage_text)
 
+target_compile_options(weir_actors_cluster PRIVATE $<$<CONFIG:Release>:-O1>)  # no record passes through it
+
 add_executable(weir runtime/cli/main.cpp)
 target_link_libraries(weir PRIVATE weir_cli Weir::weir)
 weir_hold_runtime(weir)

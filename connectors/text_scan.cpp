@@ -37,12 +37,13 @@ bool is_utf8(std::string_view text) {
 
 bool is_ascii(std::string_view text) {
   std::uint64_t all = 0;
-  for (; text.size() >= sizeof all; text.remove_prefix(sizeof all)) {
+  const std::size_t words = text.size() / sizeof all;
+  for (std::size_t i = 0; i < words; ++i) {  // counted, so that the compiler makes vector instructions of it
     std::uint64_t word = 0;
-    std::memcpy(&word, text.data(), sizeof word);
+    std::memcpy(&word, text.data() + i * sizeof word, sizeof word);
     all |= word;
   }
-  for (const char c : text) all |= static_cast<unsigned char>(c);
+  for (const char c : text.substr(words * sizeof all)) all |= static_cast<unsigned char>(c);
   return (all & 0x8080808080808080) == 0;
 }
 

@@ -22,9 +22,10 @@ class AssignEventTime final : public WatermarkMaker {
     EventTime greatest = split.second.greatest;
     std::size_t start = 0;
     const T* const records = in.records.data();
+    for (std::size_t i = 0; sizeof(T) > kLine && i < std::min(kAhead, in.records.size()); ++i) prefetch(records + i);
     for (std::size_t i = 0; i < in.records.size(); ++i) {
       // Often the first to read records, which may come from far away; how far ahead is not critical.
-      if (i + kAhead < in.records.size()) __builtin_prefetch(records + i + kAhead);
+      if (i + kAhead < in.records.size()) prefetch(records + i + kAhead);
       const EventTime time = std::invoke(time_of_, in.records[i]);
       in.times[i] = time;
       if (time.ms <= bound(greatest).ms) {
@@ -44,7 +45,14 @@ class AssignEventTime final : public WatermarkMaker {
   }
 
  private:
-  static constexpr std::size_t kAhead = 64;  // records
+  static constexpr std::size_t kLine = 64;                            // bytes of a cache line
+  static constexpr std::size_t kAhead = sizeof(T) > kLine ? 16 : 64;  // records
+
+  /// The beginning of a large record lies in two lines.
+  [[gnu::always_inline]] static void prefetch(const T* record) {
+    __builtin_prefetch(record);
+    if constexpr (sizeof(T) > kLine) __builtin_prefetch(reinterpret_cast<const char*>(record) + kLine);
+  }
 
   EventTime time_of_first(const AnyBatch& batch) const override {
     return std::invoke(time_of_, static_cast<const Batch<T>&>(batch).records[0]);

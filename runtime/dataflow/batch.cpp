@@ -31,7 +31,14 @@ std::vector<std::uint32_t> prepare_parts(const AnyBatch& from, const std::vector
 }
 
 void deal_times(const AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to) {
-  for (std::size_t i = 0; i < targets.size(); ++i) to[targets[i]]->times.push_back(from.times[i]);
+  std::vector<EventTime*> next(to.size());
+  for (std::size_t part = 0; part < to.size(); ++part) {
+    std::vector<EventTime>& times = to[part]->times;
+    const std::size_t before = times.size();
+    times.resize(to[part]->size());  // the records are there already
+    next[part] = times.data() + before;
+  }
+  for (std::size_t i = 0; i < targets.size(); ++i) *next[targets[i]]++ = from.times[i];
 }
 
 void write_rest(const AnyBatch& batch, Columns& block, std::size_t origin) {

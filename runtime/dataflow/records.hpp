@@ -55,18 +55,19 @@ class Records {
   /// Deals the records out: part p gets those i for which targets[i] is p, counts[p] in all. Leaves none behind.
   std::vector<Records> deal(const std::vector<std::uint32_t>& targets, const std::vector<std::uint32_t>& counts) {
     std::vector<Records> dealt(counts.size());
+    std::vector<std::uint32_t*> next(counts.size());  // pick of each part; null: it gets the records themselves
     for (std::size_t part = 0; part < counts.size(); ++part) {
       if (counts[part] == targets.size()) {  // all of them
         dealt[part] = std::exchange(*this, {});
         return dealt;
       }
       if (few(counts[part])) dealt[part].own_.reserve(counts[part]);
-      else dealt[part].picks_.reserve(counts[part]);
+      else dealt[part].picks_.resize(counts[part]);
+      if (!dealt[part].picks_.empty()) next[part] = dealt[part].picks_.data();
     }
     for (std::size_t i = 0; i < targets.size(); ++i) {
-      Records& part = dealt[targets[i]];
-      if (few(counts[targets[i]])) part.own_.push_back(take(i));
-      else part.picks_.push_back(place(i));
+      if (std::uint32_t*& pick = next[targets[i]]) *pick++ = place(i);
+      else dealt[targets[i]].own_.push_back(take(i));
     }
     if (!owner_) release();
     for (Records& part : dealt) {
