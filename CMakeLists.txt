@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(Weir VERSION 0.3.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
+project(Weir VERSION 0.4.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/deploy/cmake")
 include(GNUInstallDirs)
@@ -45,6 +45,7 @@ weir_add_layer(operators operators ON graph)
 weir_add_layer(connectors connectors ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)
 weir_add_layer(cli runtime/cli ON node_cluster HEADERS CLI11::CLI11 Httplib::httplib APART)
+weir_add_layer(admin runtime/admin ON cli PRIVATE Httplib::httplib APART)
 weir_add_umbrella(operators connectors node testing)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 foreach(connector IN LISTS connectors)
@@ -52,16 +53,17 @@ foreach(connector IN LISTS connectors)
 endforeach()
 
 # What happens a few times a second is optimised less, since that takes a third of its time to compile.
-foreach(layer coordination consensus node cli)
+foreach(layer coordination consensus node cli admin)
   target_compile_options(weir_${layer} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 
 # Of the layers that run clusters the program of a job needs a third, and is built without the rest.
-weir_split_layer(coordination JOBS checkpoint_coordinator deal_rows job_supervisor restore)
+weir_split_layer(coordination JOBS checkpoint_coordinator copy_rounds deal_rows handover job_supervisor restore)
 weir_split_layer(wire ON coordination_cluster JOBS frame message)
 weir_split_layer(actors ON wire_cluster consensus
-  JOBS attempt credit_wait embedded_job hang_guard job_actor link_actor remote_messages stand_in stored_state task_actor writer_actor)
-weir_split_layer(node ON actors_cluster
+  JOBS attempt credit_wait embedded_change embedded_job hang_guard job_actor link_actor remote_messages stand_in stored_state task_actor
+    writer_actor)
+weir_split_layer(node ON actors_cluster operators connectors
   JOBS api_types child_process command_line embedded_run job_plan local_run nearest_word operator_report output_claims output_files program
     progress_report run_program state_directory usage_text)
 

@@ -18,6 +18,7 @@ template <class T>
 struct Collection {
   using Record = T;
   static constexpr bool has_event_time = false;
+  static constexpr bool rereadable = true;
   std::shared_ptr<const std::vector<T>> records;  // shared by all tasks
   std::size_t splits = 1;
 

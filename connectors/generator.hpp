@@ -32,6 +32,7 @@ namespace weir {
 template <class T>
 struct Generate {
   using Record = T;
+  static constexpr bool rereadable = true;
 
   std::function<T(std::int64_t number)> record = {};  // this one ...
   /// ... or this one; `due` counts from 1970 in processing time.

@@ -48,6 +48,7 @@ std::exception_ptr ServerWait::keep_trying(const StopSignal& stop, const std::fu
 }
 
 void ServerWait::report(const std::string& why) {
+  if (metrics_ != nullptr) metrics_->show_wait(why);
   if (why.empty()) {
     causes_.clear();
     const auto time = std::chrono::duration_cast<std::chrono::seconds>(std::chrono::steady_clock::now() - since_);

@@ -7,6 +7,7 @@
 #include <weir/base/text.hpp>
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/late_publishing.hpp>
 
 namespace weir {
 namespace {
@@ -167,8 +168,7 @@ void StagedSink::before_snapshot(CheckpointId checkpoint) {
 void StagedSink::on_complete(CheckpointId checkpoint) {
   opened_->outbox.release(checkpoint);
   const Outbox::Status status = opened_->outbox.status();
-  // Asking for a waker here tells the task that publishing goes on. It calls again when it is woken, which the outbox sees to.
-  if (status.checking || (status.due && *status.due <= checkpoint)) context_->waker();
+  if (status.checking || (status.due && *status.due <= checkpoint)) still_publishing(*context_);
 }
 
 }  // namespace weir

@@ -46,6 +46,8 @@ class KeyedBroadcastProcess final : public KeyedFunction<KeyOfResult<T, KeyOf>, 
   }
 
  private:
+  bool opens_ahead() const override { return false; }  // the function may read broadcast state when it is opened
+
   void open_function(F& function, KeyedState& state) override {
     if constexpr (Opens<F, KeyedState, BroadcastState>) {
       BroadcastState shared(this->context().state());

@@ -29,6 +29,7 @@ class Deduplicate final : public ContextOperator {
   Deduplicate(KeyOf key_of, Keep keep, const StateOptions& options)
       : key_of_(std::move(key_of)), keep_(keep), time_to_live_(options) {}
 
+  bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     seen_ = &context.state().table<K, Kept<EventTime>>("seen");

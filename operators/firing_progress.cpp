@@ -7,6 +7,11 @@ namespace weir {
 void FiringProgress::open(OperatorContext& context) {
   stored_ = &context.state().list<FiredUpTo>("fired", ChunkKind::Union);
   ownership_ = context.state().scope().ownership;
+  read();
+}
+
+void FiringProgress::read() {
+  restored_.clear();
   for (const FiredUpTo& row : *stored_) {
     if (row.first_group < ownership_.range.end && ownership_.range.first < row.end_group) restored_.push_back(row);
   }

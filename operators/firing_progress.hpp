@@ -31,6 +31,8 @@ class FiringProgress {
  public:
   /// Declares the state; reads what earlier tasks left for this one's groups.
   void open(OperatorContext& context);
+  /// Reads it again, when a later checkpoint was restored.
+  void read();
 
   /// Where the run restored from had got with all of this task's keys; empty when it had not begun.
   std::optional<EventTime> resumed() const;

@@ -38,6 +38,11 @@ class KeyedFunction : public ContextOperator {
     }
   }
 
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    if constexpr (HasTimer<F, K>) timers_.catch_up();
+  }
+
   Progress on_watermark(EventTime time) override { return fire(TimeDomain::Event, time.ms); }
 
   Progress on_processing_time(ProcessingTime now) override {

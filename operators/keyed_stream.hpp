@@ -116,8 +116,8 @@ auto Stream<T>::key_by(F key_of) const {
   static_assert(valid, "key_by: give a member or a function of one record that returns a comparable Record, such as an id or a string");
   if constexpr (valid) {
     Routing by_key{Routing::Kind::Key, [key_of](const EdgeShape& shape) {
-                     return [key_of, groups = shape.key_groups](std::uint32_t) {
-                       return std::make_unique<KeyPartitioner<T, F>>(key_of, groups);
+                     return [key_of, shape](std::uint32_t) {
+                       return std::make_unique<KeyPartitioner<T, F>>(key_of, shape.key_groups, shape.cuts);
                      };
                    }};
     return KeyedStream<T, F>(routed(std::move(by_key)), key_of);

@@ -23,6 +23,7 @@ class Materialize final : public ContextOperator {
 
   explicit Materialize(KeyOf key_of) : key_of_(std::move(key_of)) {}
 
+  bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     emitter_.open(context);

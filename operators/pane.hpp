@@ -105,12 +105,15 @@ class FixedPanes {
   void erase(const K& key, const Window& id) { table_->erase({key, id}); }
 
   /// Calls visit(key, window, id, pane) for all.
-  template <class Visit>
-  void for_each(Visit&& visit) const {
-    table_->for_each([&](const Scoped<K, Window>& at, const P& pane) { visit(at.key, at.scope, at.scope, pane); });
-  }
+  void for_each(auto visit) const { table_->for_each(by_pane(visit)); }
+  /// The same, and for those that are restored later.
+  void follow(auto visit) { table_->follow(by_pane(visit)); }
 
  private:
+  static auto by_pane(auto visit) {
+    return [visit](const Scoped<K, Window>& at, const P& pane) { visit(at.key, at.scope, at.scope, pane); };
+  }
+
   StateTable<Scoped<K, Window>, P>* table_ = nullptr;
 };
 
@@ -161,14 +164,16 @@ class SessionPanes {
     if (sessions.empty()) table_->erase(key);
   }
 
-  template <class Visit>
-  void for_each(Visit&& visit) const {
-    table_->for_each([&](const K& key, const Sessions<P>& sessions) {
-      for (const auto& [id, session] : sessions) visit(key, session.window, id, session.pane);
-    });
-  }
+  void for_each(auto visit) const { table_->for_each(by_pane(visit)); }
+  void follow(auto visit) { table_->follow(by_pane(visit)); }
 
  private:
+  static auto by_pane(auto visit) {
+    return [visit](const K& key, const Sessions<P>& sessions) {
+      for (const auto& [id, session] : sessions) visit(key, session.window, id, session.pane);
+    };
+  }
+
   static PaneAt<P> at(Session<P>& session) { return {&session.pane, session.window, session.id}; }
 
   /// From the first session that touches a window to behind the last.

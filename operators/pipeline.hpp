@@ -50,6 +50,12 @@ class SourceStream : public Stream<T> {
 template <class S>
 concept TimelessSource = requires { requires !S::has_event_time; };
 
+/// A source that new code may read beside the old, as a shadow: it gets the same records, and takes none away.
+template <class S>
+concept RereadableSource = FileReading<S> || requires {
+  requires S::rereadable;
+};
+
 /// Owns the graph that its streams refer to: neither copied nor moved.
 class Pipeline {
  public:
@@ -73,6 +79,7 @@ class Pipeline {
           add_node(graph_, GraphNode::Kind::Source, "source", options, [source] { return std::make_unique<ReadSplits>(source.make()); });
       if constexpr (FileReading<S>) graph_.nodes[node].reads = source.reads();
       if constexpr (TimelessSource<S>) graph_.nodes[node].times = GraphNode::Times::None;
+      graph_.nodes[node].rereadable = RereadableSource<S>;
       if constexpr (RejectingSource<S>) {
         using Made = SourceStream<T, typename S::Rejected>;
         return Made(Stream<T>(graph_, node, 0), source.emits_rejected() ? Made::Bad::Emitted : Made::Bad::Dropped);

@@ -19,6 +19,7 @@ class RollingAggregate final : public ContextOperator {
 
   RollingAggregate(KeyOf key_of, A aggregate) : key_of_(std::move(key_of)), aggregate_(std::move(aggregate)) {}
 
+  bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     table_ = &context.state().table<K, Accumulator>("accumulator");
@@ -58,6 +59,7 @@ class RollingReduce final : public ContextOperator {
 
   RollingReduce(KeyOf key_of, F combine) : key_of_(std::move(key_of)), combine_(std::move(combine)) {}
 
+  bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     table_ = &context.state().table<K, std::optional<T>>("value");

@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 #include <cstdint>
+#include <cstring>
 #include <limits>
 #include <utility>
 #include <vector>
@@ -13,6 +14,8 @@
 #include <weir/record/codec.hpp>
 
 namespace weir {
+
+bool same_bytes(const Columns& a, const Columns& b);
 
 /// N neighbouring slices, a power of two; those that have records are present.
 template <class Accumulator, unsigned N>
@@ -29,6 +32,20 @@ struct SliceChunk<Accumulator, 1> {
   static constexpr std::uint32_t present = 1;
   std::array<Accumulator, 1> slices{};
 };
+
+/// Whether two accumulators are stored alike. They need not have an ==, and one that they have may leave fields out.
+template <class Accumulator>
+bool stored_alike(const Accumulator& a, const Accumulator& b) {
+  if constexpr (std::is_trivially_copyable_v<Accumulator>) {
+    if (std::memcmp(&a, &b, sizeof a) == 0) return true;  // NOLINT(bugprone-suspicious-memory-comparison): a difference decides nothing
+  }
+  const auto stored = [](const Accumulator& one) {
+    Columns block(Codec<Accumulator>::columns);
+    Codec<Accumulator>::write(block, 0, one);
+    return block;
+  };
+  return same_bytes(stored(a), stored(b));
+}
 
 /// A chunk of a key of sliding windows, with what sliding_keys.hpp keeps there. That is no state: it is not stored, and may
 /// change without an edit of the entry.

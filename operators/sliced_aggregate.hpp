@@ -36,6 +36,9 @@ class SlicedAggregate final : public ContextOperator, SlicedWindows<KeyOfResult<
     late_.open_late(context);
   }
 
+  bool opens_ahead() const override { return true; }
+  void catch_up() override { windows_->catch_up(); }
+
   void process(BatchPtr batch, std::uint32_t) override {
     auto& in = batch_of<T>(*batch);
     const T* records = in.records.data();

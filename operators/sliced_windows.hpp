@@ -44,6 +44,8 @@ class SlicedWindows {
 
   virtual ~SlicedWindows() = default;
   virtual void open(OperatorContext& context, Receiver& receiver) = 0;
+  /// See Operator.
+  virtual void catch_up() = 0;
 
   /// Finds where records with these keys and times are to be added, in order; at most kLookups of them. nullptr: see find_late().
   virtual void find(const KeyRow<K>& keys, std::span<const EventTime> times, Accumulator** found) = 0;

@@ -48,6 +48,19 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
     slices_.chunks().for_each([this](const Bucket& bucket) {
       bucket.for_each([&](const Entry& entry) { note(bucket.number(), entry, hash_of(entry.key)); });
     });
+    slices_.chunks().restore_by([this](std::int64_t number, const K& key, Chunk& chunk) { restore(number, key, chunk); });
+  }
+
+  /// Slides on to the last window that has fired for all keys, without firing: the first one to fire then costs what any does.
+  void catch_up() override {
+    progress_.read();
+    const auto resumed = progress_.resumed();
+    if (!resumed) return;
+    fired_for_some_ = progress_.furthest();
+    fired_for_all_ = *resumed;
+    const EventTime limit = *resumed - Duration(1);
+    resume_at_ = grid().last_end_before(limit);
+    while (slide_to(limit) == Progress::More) {}
   }
 
   void find(const KeyRow<K>& keys, std::span<const EventTime> times, Accumulator** found) override {
@@ -81,8 +94,10 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
     });
   }
 
-  Progress on_watermark(EventTime watermark) override {
-    const EventTime limit = WindowGrid::clamp(watermark) + Duration(1);  // windows that end here or before are over
+  Progress on_watermark(EventTime watermark) override { return slide_to(WindowGrid::clamp(watermark) + Duration(1)); }
+
+  /// Windows that end at `limit` or before are over.
+  Progress slide_to(EventTime limit) {
     std::size_t budget = kFiringStep;
     Progress progress = Progress::Done;
     while (progress == Progress::Done && begin_window(limit)) {
@@ -120,7 +135,8 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   }
 
  private:
-  using Buffer = SliceBuffer<K, M, LinkedChunk<Accumulator, N>>;
+  using Chunk = LinkedChunk<Accumulator, N>;
+  using Buffer = SliceBuffer<K, M, Chunk>;
   using Bucket = typename Buffer::Bucket;
   using Entry = typename Buffer::Entry;
   using Keys = SlidingKeys<K, M, N>;
@@ -153,6 +169,26 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
       last_fresh_ = &fresh_[number];
     }
     last_fresh_->push_back({key_hash, &entry});
+  }
+
+  /// A chunk of a later checkpoint keeps the links of the one it replaces. Slices that a window has seen change by late records only,
+  /// and go the way of these.
+  void restore(std::int64_t number, const K& key, SliceChunk<Accumulator, N>& chunk) {
+    const bool seen = number * N < open_from_;
+    std::size_t endless = std::numeric_limits<std::size_t>::max();
+    if (seen) take_before(open_from_, endless);
+    const std::uint64_t hash = hash_of(key);
+    const auto [entry, fresh] = slices_.chunks().edit(slices_.chunks().bucket(number), key, {hash, SlotIndex::kNone});
+    bool late = false;
+    for (unsigned i = 0; i < N && number * N + i < open_from_; ++i) {
+      const bool had = !fresh && (entry.value.present >> i & 1);
+      if (chunk.present >> i & 1) late |= !had || !stored_alike(entry.value.slices[i], chunk.slices[i]);
+    }
+    static_cast<SliceChunk<Accumulator, N>&>(entry.value) = std::move(chunk);
+    if (fresh && !seen) note(number, entry, hash);
+    if (!seen) return;
+    if (fresh) keys_.add(entry.key, hash, number, entry.value);
+    if (late && grid().last_end(number * N + (N - 1)) > end_ && keys_.change(entry.value.key)) changed_.push_back(entry.value.key);
   }
 
   // --- windows that are over ---
@@ -279,7 +315,7 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   }
 
   Progress fire(std::size_t& budget) {
-    while (cursor_ < keys_.members().size()) {
+    while (end_ >= fired_for_all_ && cursor_ < keys_.members().size()) {
       if (budget == 0 || context_->output_full()) return Progress::More;
       const std::size_t end = end_of_lot(std::min(budget, kFiringCheck));
       budget -= std::min(budget, end - cursor_);
@@ -367,6 +403,7 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   EventTime closed_;                         // windows that end here or before have fired
   EventTime resume_at_ = EventTime::min();
   EventTime fired_for_some_ = EventTime::min();  // windows that end before this had fired for some keys in the run before
+  EventTime fired_for_all_ = EventTime::min();
 };
 
 /// Windows of many slices share entries of state.

@@ -54,6 +54,17 @@ void refuse_moved(const std::string& source, FollowedSplits& files, const Splits
   }
 }
 
+/// Names that differ in their last number alone, such as part-0.csv and part-1.csv, get numbers that differ by as much: tasks get them in turn.
+std::uint64_t number_of(std::string_view name) {
+  constexpr std::string_view kDigits = "0123456789";
+  const std::size_t end = name.find_last_of(kDigits) + 1;
+  const std::size_t begin = name.substr(0, end).find_last_not_of(kDigits) + 1;
+  std::uint64_t number = 0;
+  if (std::from_chars(name.data() + begin, name.data() + end, number).ec != std::errc()) return hash_bytes(name);
+  if (end - begin == name.size()) return number;
+  return number + hash_join(hash_bytes(name.substr(0, begin)), hash_bytes(name.substr(end)));
+}
+
 bool in_one_place(const SplitRecord& record, const FoundSplit& now) { return record.device == now.device && record.inode == now.inode; }
 
 }  // namespace
@@ -111,10 +122,8 @@ std::string TaskSplits::id_of(const std::string& name, std::uint64_t device, std
 }
 
 bool TaskSplits::mine(const std::string& id) const {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(id.data(), id.data() + id.size(), number);
-  if (const LogSplits* log = log_of(source_)) number = log->number_of(id);
-  else if (error != std::errc() || end != id.data() + id.size()) number = hash_bytes(id);
+  const LogSplits* log = log_of(source_);
+  const std::uint64_t number = log != nullptr ? log->number_of(id) : number_of(id);
   return number % context_->parallelism() == context_->task();
 }
 

@@ -39,7 +39,7 @@ class TimerQueue {
 
   void open(OperatorState& state, const std::string& name) {
     timers_ = &state.table<Scoped<K, std::int64_t>, Nothing>(name);
-    rebuild();
+    timers_->follow([this](const Scoped<K, std::int64_t>& at, Nothing) { enqueue(at); });
   }
 
   /// Whether it was not set before.
@@ -94,8 +94,9 @@ class TimerQueue {
 
   void rebuild() {
     queue_ = {};
-    timers_->for_each([&](const Scoped<K, std::int64_t>& at, Nothing) { queue_.push({at.scope, hash_of(at.key), at.key}); });
+    timers_->for_each([&](const Scoped<K, std::int64_t>& at, Nothing) { enqueue(at); });
   }
+  void enqueue(const Scoped<K, std::int64_t>& at) { queue_.push({at.scope, hash_of(at.key), at.key}); }
 
   StateTable<Scoped<K, std::int64_t>, Nothing>* timers_ = nullptr;
   std::vector<Lookup> keys_;
@@ -114,6 +115,9 @@ class TimerService {
     processing_.open(context.state(), "timers:processing");
     wake();
   }
+
+  /// More timers were restored.
+  void catch_up() { wake(); }
 
   void set(const K& key, std::uint64_t hash, EventTime time) {
     if (context_->watermark() != EventTime::max()) event_.set(key, hash, time.ms);

@@ -55,6 +55,7 @@ class TopN final : public ContextOperator {
 
   TopN(KeyOf key_of, std::size_t n, F before) : key_of_(std::move(key_of)), n_(n), before_(std::move(before)) {}
 
+  bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     emitter_.open(context);

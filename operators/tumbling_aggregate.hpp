@@ -36,6 +36,13 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
     receiver_ = &receiver;
     slices_.open(context);
     progress_.open(context);
+    catch_up();
+  }
+
+  void catch_up() override {
+    progress_.read();
+    pending_.clear();
+    newest_pending_.reset();
     if (const auto resumed = progress_.resumed()) {
       close(*resumed - Duration(1));
       mixed_until_ = slices_.grid().slice_of(slices_.grid().last_end_before(progress_.furthest()));
@@ -108,8 +115,10 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
   }
 
   void restore(const Bucket& bucket) {
+    if (!retains() || bucket.number() >= mixed_until_) return pending(bucket.number());
+    if (bucket.number() < open_from_) return;
     bool unfired = false;
-    bucket.for_each([&](const Entry& entry) { unfired |= !retains() || !has_fired(hash_of(entry.key), bucket.number()); });
+    bucket.for_each([&](const Entry& entry) { unfired |= !has_fired(hash_of(entry.key), bucket.number()); });
     if (unfired) pending(bucket.number());
   }
   /// Whether the run restored from has fired a key's window.

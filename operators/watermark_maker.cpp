@@ -1,8 +1,16 @@
 #include <weir/operators/watermark_maker.hpp>
 
 namespace weir {
+namespace {
+
+void read_live(EventTimeOptions& options) {
+  if (options.live_out_of_orderness) options.out_of_orderness = std::max(Duration(0), (*options.live_out_of_orderness)());
+}
+
+}  // namespace
 
 void WatermarkMaker::open(OperatorContext& context) {
+  read_live(options_);
   ContextOperator::open(context);
   stored_ = &context.state().list<SplitProgress>("progress", ChunkKind::Union);
   emitted_ = &context.state().list<EventTime>("watermark", ChunkKind::Union);
@@ -90,6 +98,7 @@ void WatermarkMaker::before_snapshot(CheckpointId) {
 }
 
 SplitTimes::Entry& WatermarkMaker::split_of(const AnyBatch& batch) {
+  read_live(options_);
   SplitTimes::Entry& split = open_split(by_split_ && batch.origin.split ? *batch.origin.split : std::string());
   splits_.answer(split, context().now());
   return split;

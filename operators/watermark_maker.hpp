@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/graph/live.hpp>
 #include <weir/operators/split_times.hpp>
 #include <weir/operators/typed_operator.hpp>
 
@@ -29,6 +30,8 @@ struct EventTimeOptions {
   Duration out_of_orderness{0};             // how far records may lag behind the greatest time seen
   std::optional<Duration> idle_after = {};  // processing time without a record; empty: never idle
   std::optional<Duration> max_drift = {};   // event time by which a split may be ahead of others; empty: any
+  /// In the place of out_of_orderness, to be set while the job runs. When it grows the watermark waits; it never goes back.
+  std::optional<Live<Duration>> live_out_of_orderness = {};
 };
 
 struct SplitProgress {

@@ -39,11 +39,17 @@ class WindowCore : public ContextOperator {
     body_.open(context);
     progress_.open(context);
     out_.open(context);
-    if (const auto resumed = progress_.resumed()) watermark_ = *resumed;
-    panes_.for_each([&](const K& key, const Window& window, const Window& id, const PaneState& pane) {
+    panes_.follow([this](const K& key, const Window& window, const Window& id, const PaneState& pane) {
       if (const EventTime due = event_due(window, pane); due != EventTime::max()) event_timers_.add(due.ms, key, id);
       if (const auto due = processing_due(window, pane); due != ProcessingTime::max()) processing_timers_.add(due.ms, key, id);
     });
+    catch_up();
+  }
+
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    progress_.read();
+    if (const auto resumed = progress_.resumed()) watermark_ = *resumed;
     wake();
   }
 

@@ -153,6 +153,10 @@ class BucketTable final : public Table {
     buckets_.erase(found);
   }
 
+  /// For an owner that points into entries: what is restored later is given to `put`, which edits the table. Tombstones are passed over,
+  /// since the owner drops buckets itself.
+  void restore_by(std::function<void(Number, const K&, V&)> put) { put_ = std::move(put); }
+
   void freeze(SnapshotMode mode) override {
     WEIR_CHECK(tracking_ == Tracking::On, "a table without tracking cannot be frozen:", rows_.table());
     WEIR_CHECK(!writing_, "a table was frozen before its last snapshot was written:", rows_.table());
@@ -183,8 +187,11 @@ class BucketTable final : public Table {
 
   void restore(const StateChunk& chunk) override {
     const auto put = [this](const Place& place, V value) {
-      if (ownership_.owns(group_hash(place))) put_restored(place, std::move(value));
+      if (!ownership_.owns(group_hash(place))) return;
+      if (put_) put_(place.scope, place.key, value);
+      else put_restored(place, std::move(value));
     };
+    if (put_ && chunk.kind == ChunkKind::Tombstones) return;
     rows_.read(chunk, put, [this](const Place& place) { forget(place); });
   }
 
@@ -281,6 +288,7 @@ class BucketTable final : public Table {
   SnapshotRows<Place, V> rows_;
   KeyOwnership ownership_;
   Tracking tracking_;
+  std::function<void(Number, const K&, V&)> put_;
   std::map<Number, std::unique_ptr<Bucket>> buckets_;
   std::array<Bucket*, 8> recent_{};               // by number: bucket() without a search
   std::vector<std::unique_ptr<Bucket>> spare_;    // empty, for their memory

@@ -158,6 +158,16 @@ class ChainTable : public Table {
     marks_.restored(place.mark());
   }
 
+  /// While restoring: calls take(place) for all entries of a row, which is then left without its part.
+  template <class Take>
+  void take_all(std::uint32_t slot, Take&& take) {
+    const KeyRows::Row row = rows_->row(slot);
+    row.get(part_).entries.for_each(take);
+    size_ -= row.get(part_).entries.size();
+    std::destroy_at(&row.get(part_));
+    row.mark(part_) = 0;
+  }
+
   /// A snapshot says that an entry was erased.
   void forget(std::uint32_t slot, const typename Head::Scope& scope) {
     if (!has(slot)) return;

@@ -5,13 +5,10 @@ namespace weir {
 void KeyedState::opened(const Schema& key) {
   if (cells_.empty()) return;
   const std::string shape = key_shape(key);
-  auto& stored = context_.state().list<std::string>("~key", ChunkKind::Union);
-  for (const std::string& before : stored) {
-    if (before == shape) continue;
-    throw Failure("operator '" + context_.state().scope().operator_name + "' was keyed by " + before + " and is now keyed by " + shape +
+  if (const auto before = context_.state().label("~key", shape)) {
+    throw Failure("operator '" + context_.state().scope().operator_name + "' was keyed by " + *before + " and is now keyed by " + shape +
                   ": its state cannot be restored; give it another name to start anew");
   }
-  stored = {shape};
 }
 
 }  // namespace weir

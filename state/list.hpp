@@ -47,7 +47,8 @@ class ListTable final : public ChainTable<ListHead<T>> {
   }
 
   /// Makes the lists, once all chunks have been read: their elements come in any order.
-  void finish_restore() {
+  void finish_restore() override {
+    take_back_changed();
     std::stable_sort(rows_.begin(), rows_.end(),
                      [](const Row& a, const Row& b) { return std::tie(a.slot, a.number) < std::tie(b.slot, b.number); });
     for (auto row = rows_.begin(); row != rows_.end();) {
@@ -70,6 +71,16 @@ class ListTable final : public ChainTable<ListHead<T>> {
     std::optional<Kept<T>> element;  // none: it was erased
   };
 
+  /// A list that was made before and has changed since is made anew: its elements go before the rows that were read.
+  void take_back_changed() {
+    std::vector<Row> before;
+    for (const Row& row : rows_) {
+      if (!this->has(row.slot)) continue;
+      this->take_all(row.slot, [&](auto place) { before.push_back({row.slot, ListHead<T>::scope_of(place), std::move(place.entry())}); });
+    }
+    rows_.insert(rows_.begin(), std::make_move_iterator(before.begin()), std::make_move_iterator(before.end()));
+  }
+
   std::vector<Row> rows_;  // read and not yet in lists
 };
 
@@ -77,9 +88,7 @@ template <class T>
 class ListCell final : public StateCell {
  public:
   ListCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<ListTable<T>>(name)) {
-    table_.finish_restore();
-  }
+      : expiry_(context, options), table_(context.table<ListTable<T>>(name)) {}
 
   void add(T value) { table_.added(table_.make().entries.add({std::move(value), expiry_.deadline()})); }
 

@@ -45,6 +45,11 @@ class ListState final : public Table {
     }
   }
 
+  void forget_items() override {
+    items.clear();
+    seen_ = 0;
+  }
+
   std::size_t memory_bytes() const override { return items.capacity() * sizeof(T); }
 
  private:

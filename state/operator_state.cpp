@@ -9,17 +9,41 @@ void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table
   if (tables_.contains(name)) {
     throw Failure("operator '" + scope_.operator_name + "' declares state '" + name + "' twice; rename one");
   }
-  for (StateChunk& chunk : restored_) {
-    if (chunk.table != name) continue;
-    try {
-      table->restore(chunk);
-    } catch (const Failure& failure) {
-      throw Failure("operator '" + scope_.operator_name + "': " + failure.what());
-    }
-    chunk.block = Columns();
-  }
-  std::erase_if(restored_, [&](const StateChunk& chunk) { return chunk.table == name; });
   tables_.emplace(name, std::move(table));
+  for (StateChunk& chunk : std::exchange(restored_, {})) restore(std::move(chunk));
+  end_round();
+}
+
+std::optional<std::string> OperatorState::label(const std::string& name, const std::string& text) {
+  const std::vector<std::string> stored = std::exchange(list<std::string>(name, ChunkKind::Union), {text});
+  labels_.insert(name);
+  const auto other = std::ranges::find_if(stored, [&](const std::string& before) { return before != text; });
+  return other == stored.end() ? std::nullopt : std::optional(*other);
+}
+
+void OperatorState::begin_round() {
+  std::erase_if(restored_, [](const StateChunk& chunk) { return !is_keyed(chunk.kind); });
+  for (auto& [name, table] : tables_) {
+    if (!labels_.contains(name)) table->forget_items();
+  }
+}
+
+void OperatorState::restore(StateChunk chunk) {
+  has_restored_ = true;
+  const auto found = tables_.find(chunk.table);
+  if (found == tables_.end()) return restored_.push_back(std::move(chunk));
+  if (labels_.contains(chunk.table)) return;
+  if (restoring_ != found->second.get()) end_round();  // tables share rows: one at a time may have some half made
+  restoring_ = found->second.get();
+  try {
+    restoring_->restore(chunk);
+  } catch (const Failure& failure) {
+    throw Failure("operator '" + scope_.operator_name + "': " + failure.what());
+  }
+}
+
+void OperatorState::end_round() {
+  if (Table* table = std::exchange(restoring_, nullptr)) table->finish_restore();
 }
 
 std::vector<std::string> OperatorState::unclaimed() const {

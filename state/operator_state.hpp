@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,6 +49,10 @@ class OperatorState {
     return add(name, std::make_unique<ListState<T>>(name, kind, scope_.task, scope_.parallelism)).items;
   }
 
+  /// Declares a text that says how other state is to be read, such as the size of windows. Returns what the checkpoint has instead, if
+  /// that differs.
+  std::optional<std::string> label(const std::string& name, const std::string& text);
+
   /// Declares state that is neither, under the name it writes into its chunks.
   template <class Made>
   Made& declare(const std::string& name, std::unique_ptr<Made> made) { return add(name, std::move(made)); }
@@ -59,6 +65,14 @@ class OperatorState {
   /// Names of stored tables that nothing declared. Call after the operator was opened.
   std::vector<std::string> unclaimed() const;
   void drop_unclaimed() { restored_.clear(); }
+
+  // A successor is restored in rounds, each from a later checkpoint: begin_round (restore)* end_round.
+
+  /// Forgets all lists, of which each checkpoint has the whole.
+  void begin_round();
+  /// Applies a chunk to its table, or keeps it until that is declared. Throws Failure when it cannot be read.
+  void restore(StateChunk chunk);
+  void end_round();
 
   void freeze(SnapshotMode mode);
   /// True once every table has written its frozen content.
@@ -82,6 +96,8 @@ class OperatorState {
   std::vector<StateChunk> restored_;
   bool has_restored_;
   std::map<std::string, std::unique_ptr<Table>> tables_;
+  std::set<std::string> labels_;  // names of tables
+  Table* restoring_ = nullptr;    // got the last chunk, and has not been told to finish
 };
 
 }  // namespace weir

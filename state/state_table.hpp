@@ -98,6 +98,12 @@ class StateTable final : public Table {
     slots_.for_each([&](const Entry& entry) { visit(entry.key, entry.value); });
   }
 
+  /// The same, and also for every entry that is restored later: for what an operator builds from its state.
+  void follow(std::function<void(const K&, const V&)> visit) {
+    for_each(visit);
+    follower_ = std::move(visit);
+  }
+
   void freeze(SnapshotMode mode) override {
     SlotMarks& marks = slots_.marks();
     WEIR_CHECK(marks.tracking(), "a table without tracking cannot be frozen:", rows_.table());
@@ -131,6 +137,7 @@ class StateTable final : public Table {
       if (!made) touch(slot);
       slots_.at(slot).value = std::move(value);
       slots_.marks().restored(slot);
+      if (follower_) follower_(key, slots_.at(slot).value);
     };
     rows_.read(chunk, put, [this](const K& key) { erase(key); });
   }
@@ -165,6 +172,7 @@ class StateTable final : public Table {
   SnapshotRows<K, V> rows_;
   KeyOwnership ownership_;
   EntrySlots<K, V> slots_;
+  std::function<void(const K&, const V&)> follower_;
 };
 
 }  // namespace weir

@@ -31,6 +31,9 @@ enum class ChunkKind : std::uint8_t {
   Own,         // a Split list of the very task that it is given to, which keeps all items: never stored
 };
 
+/// Keyed chunks add up from snapshot to snapshot; those of a list are all of it each time.
+constexpr bool is_keyed(ChunkKind kind) { return kind == ChunkKind::Entries || kind == ChunkKind::Tombstones; }
+
 /// A piece of a snapshot: rows of the stated schema.
 struct StateChunk {
   std::string table;
@@ -55,6 +58,10 @@ class Table {
 
   /// Applies a chunk of an earlier snapshot. Throws Failure when its rows cannot be read as this table's.
   virtual void restore(const StateChunk& chunk) = 0;
+  /// No more chunks come for now: what restore() has only collected goes to its place.
+  virtual void finish_restore() {}
+  /// The chunks of a later snapshot are about to come: a list forgets its items.
+  virtual void forget_items() {}
 
   virtual std::size_t memory_bytes() const = 0;
 };

@@ -25,6 +25,7 @@ FOLDERS = {
     "actors": "runtime/actors",
     "node": "runtime/node",
     "cli": "runtime/cli",
+    "admin": "runtime/admin",
     "testing": "runtime/testing",
     "operators": "operators",
     "connectors": "connectors",
@@ -50,6 +51,9 @@ ALLOWED["testing"] = ALLOWED["coordination"] | {"operators", "testing"}
 ALLOWED["consensus"] = ALLOWED["state"] | {"consensus"}
 for user in ("actors", "node", "cli"):
     ALLOWED[user] = ALLOWED[user] | {"consensus"}
+# A node attaches sinks to running jobs; Admin builds pipelines.
+ALLOWED["node"] = ALLOWED["node"] | {"operators", "connectors"}
+ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
 
 # The one header that gathers what a pipeline author includes.
 UMBRELLA = "operators/weir.hpp"

@@ -79,6 +79,7 @@ struct Kafka {
   using Record = T;
   using Rejected = BadRow;
   static constexpr bool has_event_time = false;
+  static constexpr bool rereadable = true;
   static constexpr bool is_text = std::is_same_v<typename detail::KafkaValue<T>::type, std::string>;
 
   std::string brokers = {};  // one or more to begin with, as host:port,host:port

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/objects/object_names.hpp>
 
@@ -97,8 +98,7 @@ void ObjectParts::before_snapshot(CheckpointId checkpoint) {
 void ObjectParts::on_complete(CheckpointId checkpoint) {
   stored_->clear();
   uploader_->release(checkpoint);
-  // Asking for a waker here tells the task that publishing goes on. It calls again when it is woken.
-  if (!uploader_->has_published(checkpoint)) context_->waker();
+  if (!uploader_->has_published(checkpoint)) still_publishing(*context_);
 }
 
 }  // namespace weir

@@ -31,15 +31,22 @@ foreach(connector IN LISTS weir_built_connectors)
   install(EXPORT WeirConnector_${connector} FILE WeirConnector_${connector}.cmake NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
   add_dependencies(packaged weir_${connector})
 endforeach()
+# Weir::admin by itself, too: it speaks HTTP, and is found where cpp-httplib is.
+weir_install_layer(admin WeirAdmin)
+install(TARGETS weir_cli weir_node_cluster weir_actors_cluster weir_wire_cluster weir_coordination_cluster EXPORT WeirAdmin
+  ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
+install(EXPORT WeirAdmin NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
+add_dependencies(packaged weir_admin)
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/WeirConfig.cmake.in"
   "${PROJECT_BINARY_DIR}/WeirConfig.cmake" INSTALL_DESTINATION "${weir_package_dir}")
-write_basic_package_version_file("${PROJECT_BINARY_DIR}/WeirConfigVersion.cmake" COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file("${PROJECT_BINARY_DIR}/WeirConfigVersion.cmake" COMPATIBILITY SameMajorVersion)
 install(FILES
   "${PROJECT_BINARY_DIR}/WeirConfig.cmake"
   "${PROJECT_BINARY_DIR}/WeirConfigVersion.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/WeirConnectors.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/WeirJobs.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindCAF.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindHttplib.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindLMDB.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindRaft.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindTCMalloc.cmake"

@@ -27,7 +27,7 @@ namespace weir {
 ActorProcessConfig::ActorProcessConfig(const ActorProcessOptions& options) {
   const std::uint32_t threads = options.threads > 0 ? options.threads : std::max(1U, std::thread::hardware_concurrency());
   set("scheduler.max-threads", static_cast<std::size_t>(threads));
-  set("scheduler.max-throughput", std::size_t{32});  // messages before another actor gets its turn
+  set("scheduler.max-throughput", std::size_t{6});   // messages before another actor gets its turn; a task's may take 2 ms each
   set("scheduler.policy", caf::atom("sharing"));     // beats stealing on few cores
   set("middleman.enable-automatic-connections", false);
   set("middleman.heartbeat-interval", std::chrono::duration_cast<caf::timespan>(options.heartbeat));

@@ -11,35 +11,83 @@ namespace {
 
 // What may wait for the checkpoint writer, of all tasks together: more than one of its transactions, so that it never idles.
 constexpr std::size_t kStoringBytes = 64 << 20;
+constexpr std::size_t kClusterStoringBytes = 16 << 20;  // the thread that sends them also sends the job's records
 constexpr std::size_t kLeastStoringBytes = 1 << 20;  // of a task: two chunks
-
-message::Setup make_setup(const Plan& plan, std::uint32_t number, RestoredTask restored) {
-  auto nodes = std::make_shared<std::vector<TaskNode>>(plan.make_nodes(number));
-  auto inputs = std::make_shared<std::vector<TaskInput>>(plan.make_inputs(number));
-  for (std::size_t i = 0; i < restored.nodes.size(); ++i) (*nodes)[i].restored = std::move(restored.nodes[i]);
-  for (std::size_t i = 0; i < restored.inputs.size(); ++i) (*inputs)[i].restored = std::move(restored.inputs[i]);
-  return {nullptr, std::move(nodes), std::move(inputs), {}};
-}
 
 }  // namespace
 
 Attempt::Attempt(caf::event_based_actor* supervisor, AttemptOptions options) : supervisor_(supervisor), options_(std::move(options)) {}
 
-void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common) {
-  const auto count = static_cast<std::size_t>(std::count(here.begin(), here.end(), true));
+void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before) {
+  common_ = common;
+  const std::size_t together = options_.id.job == 0 ? kStoringBytes : kClusterStoringBytes;
+  storing_bytes_ = std::max(kLeastStoringBytes, together / std::max<std::size_t>(1, std::count(here.begin(), here.end(), true)));
+  const auto same = before.plan ? options_.plan->same_tasks(*before.plan) : std::vector<std::optional<std::uint32_t>>(here.size());
   tasks_.resize(here.size());
+  fresh_.resize(here.size());
   for (std::uint32_t task = 0; task < here.size(); ++task) {
-    if (here[task]) tasks_[task] = spawn(task, common, count);
+    if (!here[task]) continue;
+    if (same[task] && before.tasks[*same[task]]) {
+      tasks_[task] = staying_.emplace_back(before.tasks[*same[task]]);
+      continue;
+    }
+    fresh_[task] = true;
+    tasks_[task] = supervisor_->spawn<caf::monitored>(task_actor, options_of(task));
+    alive_.insert(tasks_[task].address());
   }
 }
 
+void Attempt::follow(const Manifest& manifest) {
+  followed_ = round_begins_ = true;
+  pieces_ = rounds_.round(manifest);
+  if (std::count(fresh_.begin(), fresh_.end(), true) == 0) pieces_.clear();
+}
+
+void Attempt::preload(const StoredJob& piece) {
+  auto restored = restore_tasks(*options_.plan, piece);
+  pieces_.pop_front();
+  for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
+    if (!fresh_[task]) continue;
+    for (const auto& chunks : restored[task].nodes) {
+      for (const StateChunk& chunk : chunks) preloaded_bytes_ += chunk.block.size_bytes();
+    }
+    ++preloading_;
+    supervisor_->send(tasks_[task],
+                      message::Preload{std::make_shared<TaskChunks>(std::move(restored[task].nodes)), round_begins_, pieces_.empty()});
+  }
+  round_begins_ = false;
+}
+
+void Attempt::adopt() {
+  for (const caf::actor& actor : std::exchange(staying_, {})) {
+    supervisor_->monitor(actor);
+    alive_.insert(actor.address());
+  }
+}
+
+message::Setup Attempt::make_setup(std::uint32_t task, RestoredTask restored) const {
+  message::Setup setup;
+  setup.inputs = std::make_shared<std::vector<TaskInput>>(options_.plan->make_inputs(task));
+  for (std::size_t i = 0; i < restored.inputs.size(); ++i) (*setup.inputs)[i].restored = std::move(restored.inputs[i]);
+  if (!fresh_[task]) {
+    setup.stays = options_of(task);
+  } else if (followed_) {
+    setup.rest = std::make_shared<TaskChunks>(std::move(restored.nodes));
+  } else {
+    setup.nodes = std::make_shared<std::vector<TaskNode>>(options_.plan->make_nodes(task));
+    for (std::size_t i = 0; i < restored.nodes.size(); ++i) (*setup.nodes)[i].restored = std::move(restored.nodes[i]);
+  }
+  return setup;
+}
+
 void Attempt::connect(const StoredJob& stored, const std::vector<caf::actor>& links, std::optional<ProcessingTime> before) {
+  adopt();
   const Plan& plan = *options_.plan;
   auto restored = restore_tasks(plan, stored);
   std::vector<message::Setup> setups(tasks_.size());
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
     if (!tasks_[task]) continue;
-    setups[task] = make_setup(plan, task, std::move(restored[task]));
+    setups[task] = make_setup(task, std::move(restored[task]));
     const auto& senders = plan.tasks[task].senders;
     for (std::size_t channel = 0; channel < senders.size(); ++channel) (*setups[task].inputs)[channel].remote = !tasks_[senders[channel].task];
   }
@@ -50,7 +98,7 @@ void Attempt::connect(const StoredJob& stored, const std::vector<caf::actor>& li
   for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
     if (!tasks_[task]) continue;
     setups[task].peers = peers;
-    setups[task].before = before;
+    if (fresh_[task]) setups[task].before = before;  // one that stays opens nothing
     supervisor_->send(tasks_[task], std::move(setups[task]));
   }
 }
@@ -60,29 +108,64 @@ void Attempt::connect(message::TooLate late, ProcessingTime before) {
   supervisor_->send(tasks_.at(late.task), std::move(late.setup));
 }
 
-caf::actor Attempt::spawn(std::uint32_t task, const TaskOptions& common, std::size_t of) {
+TaskActorOptions Attempt::options_of(std::uint32_t task) const {
   const TaskWiring& wiring = options_.plan->tasks[task];
   TaskActorOptions options;
   options.number = task;
   options.attempt = options_.id.attempt;
-  options.plan = options_.plan.get();
+  options.plan = options_.plan;
   options.clock = options_.clock;
   options.board = options_.board;
   options.job = caf::actor_cast<caf::actor>(supervisor_);
   options.writer = options_.writer;
-  options.storing_bytes = std::max(kLeastStoringBytes, kStoringBytes / of);
-  options.task = common;
+  options.storing_bytes = storing_bytes_;
+  options.task = common_;
   options.task.attempt = options_.id;
   options.task.task = wiring.index;
   options.task.parallelism = options_.plan->vertices[wiring.vertex].parallelism;
-  auto actor = supervisor_->spawn<caf::monitored>(task_actor, std::move(options));
-  alive_.insert(actor.address());
-  return actor;
+  options.task.key_groups = options_.plan->options.key_groups;
+  options.task.drop_state = options_.plan->options.drop_state;
+  options.task.cuts = options_.plan->ranges(wiring.vertex).cuts;
+  return options;
 }
 
 void Attempt::kill() {
   for (const caf::actor& actor : tasks_) {
-    if (actor) supervisor_->send_exit(actor, caf::exit_reason::kill);
+    if (actor && alive_.contains(actor.address())) supervisor_->send_exit(actor, caf::exit_reason::kill);
+  }
+}
+
+void Attempt::retire(const std::vector<caf::actor>& staying) {
+  for (const caf::actor& actor : staying) {
+    supervisor_->demonitor(actor);
+    alive_.erase(actor.address());
+  }
+  for (const caf::actor& actor : tasks_) {
+    if (actor && alive_.contains(actor.address())) supervisor_->send(actor, message::Retire{});
+  }
+}
+
+void Attempt::steer(const wire::Steer& steer, JsonOfBatch json) {
+  const Plan& plan = *options_.plan;
+  for (const LiveOption& option : plan.live) {
+    if (const auto text = steer.options.find(option.name); text != steer.options.end()) option.set(text->second);
+  }
+  for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
+    if (!tasks_[task]) continue;
+    const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
+    // Each task has its share of a rate.
+    const auto share = [&](const std::map<std::string, double>& rates, NodeId node) {
+      const auto rate = rates.find(plan.graph.nodes[node].name);
+      return rate == rates.end() ? std::nullopt : std::optional(rate->second / vertex.parallelism);
+    };
+    message::Steer told{share(steer.limits, vertex.nodes.front()), Duration(static_cast<std::int64_t>(steer.alignment_limit_ms)), {}, json};
+    for (std::uint32_t index = 0; index < vertex.nodes.size(); ++index) {
+      const GraphNode& node = plan.graph.nodes[vertex.nodes[index]];
+      const RowWatch::Wanted wanted{node.name, share(steer.taps, vertex.nodes[index]).value_or(0),
+                                    steer.sample && node.kind == GraphNode::Kind::Sink};
+      if (wanted.rate > 0 || wanted.sampled) told.watched[index] = wanted;
+    }
+    supervisor_->send(tasks_[task], std::move(told));
   }
 }
 

@@ -2,6 +2,11 @@
 // checkpoint holds for them. An attempt is over when all of its actors are down; the next one starts only then, so that no two
 // work at the same time.
 //
+// An attempt that changes the job is spawned while the one before runs. Tasks that would be the same stay: it takes their actors over.
+// The others are successors, which follow checkpoints until it is connected.
+//
+//   spawn (follow (piece preload on_preloaded*)+)* connect
+//
 // Belongs to the actor that supervises it, whose thread it uses and which hears of actors that are down. Actors refer to the
 // plan and the clock, which outlive them all. connect() throws what making operators throws; kill() then ends what was spawned.
 #pragma once
@@ -19,7 +24,9 @@
 #include <weir/actors/messages.hpp>
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/coordination/copy_rounds.hpp>
 #include <weir/dataflow/task.hpp>
+#include <weir/wire/worker_messages.hpp>
 
 namespace weir {
 
@@ -31,6 +38,12 @@ struct AttemptOptions {
   caf::actor writer;                 // may be null
 };
 
+/// The tasks of the attempt before, in this process and of the same code.
+struct Predecessors {
+  std::shared_ptr<const Plan> plan;  // shared with them; null: there are none
+  std::vector<caf::actor> tasks;
+};
+
 class Attempt {
  public:
   Attempt(caf::event_based_actor* supervisor, AttemptOptions options);
@@ -38,13 +51,35 @@ class Attempt {
   Attempt& operator=(const Attempt&) = delete;
 
   /// Spawns the tasks for which `here` is true. `common` holds what all tasks have in common.
-  void spawn(const std::vector<bool>& here, const TaskOptions& common);
+  void spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before = {});
+
+  /// Begins a round of copying.
+  void follow(const Manifest& manifest);
+  /// What is to be read next and given to preload(); null when the round is over.
+  const Manifest* piece() const { return pieces_.empty() ? nullptr : &pieces_.front(); }
+  void preload(const StoredJob& piece);
+  /// Whether all successors have taken the piece in.
+  bool on_preloaded() { return --preloading_ == 0; }
+  /// What connect() needs of a checkpoint.
+  Manifest rest(const Manifest& manifest) const { return rounds_.rest(manifest); }
+  std::uint64_t preloaded_bytes() const { return preloaded_bytes_; }
+  /// Of all tasks of the plan: whether it is here and needs stored state.
+  const std::vector<bool>& fresh() const { return fresh_; }
+  /// The predecessors that it keeps.
+  const std::vector<caf::actor>& staying() const { return staying_; }
+  /// From now on they are its own, and end with it. connect() does this at the latest.
+  void adopt();
+
   /// Sets them up; each of them says Ready. `links` is, for each task of the plan that is not here, the link to where it is. A task that
   /// does not come to it before the given reading of the steady clock says TooLate instead.
   void connect(const StoredJob& stored, const std::vector<caf::actor>& links = {}, std::optional<ProcessingTime> before = {});
   /// Sets one up that was too late.
   void connect(message::TooLate late, ProcessingTime before);
   void kill();
+  /// Lets go of the tasks that stay; each of the others says Retired, and counts as down then.
+  void retire(const std::vector<caf::actor>& staying);
+  /// `json` is needed for taps and samples.
+  void steer(const wire::Steer& steer, JsonOfBatch json = nullptr);
 
   template <class Message>
   void tell_all(const Message& message) {
@@ -54,6 +89,7 @@ class Attempt {
   }
 
   std::uint64_t number() const { return options_.id.attempt; }
+  const std::shared_ptr<const Plan>& plan() const { return options_.plan; }
   /// Of all tasks of the plan; null where they are not here.
   const std::vector<caf::actor>& tasks() const { return tasks_; }
   /// Whether what is being handled came from this task of this attempt.
@@ -63,12 +99,23 @@ class Attempt {
   bool gone() const { return alive_.empty(); }
 
  private:
-  caf::actor spawn(std::uint32_t task, const TaskOptions& common, std::size_t of);
+  TaskActorOptions options_of(std::uint32_t task) const;
+  message::Setup make_setup(std::uint32_t task, RestoredTask restored) const;
 
   caf::event_based_actor* supervisor_;
   AttemptOptions options_;
   std::vector<caf::actor> tasks_;
   std::set<caf::actor_addr> alive_;
+  TaskOptions common_;
+  std::size_t storing_bytes_ = 0;  // of each task
+  std::vector<bool> fresh_;
+  std::vector<caf::actor> staying_;  // until they are adopted
+  CopyRounds rounds_;
+  std::deque<Manifest> pieces_;  // of the round under way
+  bool followed_ = false;
+  bool round_begins_ = false;
+  std::size_t preloading_ = 0;  // tasks
+  std::uint64_t preloaded_bytes_ = 0;
 };
 
 }  // namespace weir

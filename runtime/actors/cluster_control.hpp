@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -10,24 +11,47 @@
 #include <vector>
 
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/coordination/key_balance.hpp>
 #include <weir/coordination/membership.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/wire/control.hpp>
 
 namespace weir {
 
+/// The latest rows of a stream that somebody looks at.
+struct LiveTap {
+  double rate = 0;       // rows a second
+  ProcessingTime until;  // when it is closed, unless it is asked for again
+  std::deque<std::string> rows;
+  std::uint64_t next = 0;  // rows so far
+};
+
 /// What is known of a job beyond its record while it runs.
 struct LiveJob {
   std::string phase;                        // "taking over", "waiting for slots", "starting", "running", "restarting", "stopping",
                                             // "ending", "writing the savepoint"
   std::string why;                          // it waits or restarts; empty: nothing is wrong
-  std::string changing;                     // of the change under way: "preparing", "switching", "settling"; empty: it has not begun
+  std::string changing;                     // of the change under way: as api::ChangeInfo has it; empty: it has not begun
   std::vector<ClusterNodeId> slots;         // that it takes: the node of each; none while it waits for some
   std::optional<JobShape> shape;            // once a worker has planned it
   std::map<std::uint32_t, wire::TaskFigures> figures;  // by task
   std::vector<ClusterNodeId> node_of_task;
   std::int64_t checkpoint_took_ms = 0;      // the last one
   std::vector<std::string> last_lines;      // of the worker that ended last without being told to
+  std::map<std::string, LiveTap> taps = {};  // by operator
+  std::string advice = {};                   // of the autoscaler; empty: it has not seen enough
+
+  KeyLoads key_loads() const {
+    KeyLoads all;
+    for (const auto& [task, figure] : figures) {
+      for (const auto& [vertex, bins] : figure.key_loads) {
+        std::vector<std::uint64_t>& sum = all[vertex];
+        sum.resize(bins.size());
+        for (std::size_t bin = 0; bin < bins.size(); ++bin) sum[bin] += bins[bin];
+      }
+    }
+    return all;
+  }
 
   JobTotals totals() const {
     JobTotals sum;
@@ -75,6 +99,8 @@ class ClusterControl {
   virtual const LiveJob* live(JobId job) const = 0;
   /// The node of each slot if the job, which runs, were changed so. An Error when too few are free.
   virtual Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const = 0;
+  /// Has up to `rate` rows a second of an operator's stream come to the job's taps, for the next few seconds.
+  virtual void tap(JobId job, const std::string& stream, double rate) = 0;
   /// Has a node hand over what it runs, and end.
   virtual void end_node(ClusterNodeId node) = 0;
   /// Of the logs of all nodes: debug, info, warning or error.

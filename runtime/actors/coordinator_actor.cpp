@@ -135,6 +135,9 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
     proposed_.emplace(number, std::move(done));
     options_.propose({options_.self.node.id, number, std::move(command)});
   }
+  void tap(JobId job, const std::string& stream, double rate) override {
+    if (leading_) leading_->tap(job, stream, rate);
+  }
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const override {
     return leading_ ? leading_->would_take(job, step) : Error{"this node does not lead"};
   }

@@ -12,6 +12,7 @@
 
 #include <caf/all.hpp>
 
+#include <weir/actors/embedded_change.hpp>
 #include <weir/actors/job_actor.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/writer_actor.hpp>
@@ -119,6 +120,20 @@ const Plan& EmbeddedJob::plan() const { return *parts_->plan; }
 void EmbeddedJob::stop() { caf::anon_send(parts_->job, message::StopJob{}); }
 
 void EmbeddedJob::take_savepoint(const std::filesystem::path& directory) { caf::anon_send(parts_->job, message::TakeSavepoint{directory}); }
+
+Result<Replanned> EmbeddedJob::replan(Plan plan, PlanCode code) {
+  const message::Replan replan{std::make_shared<const Plan>(std::move(plan)), code};
+  auto done = replan.done->get_future();
+  caf::anon_send(parts_->job, replan);
+  return done.get();
+}
+
+void EmbeddedJob::steer(wire::Steer steer, std::optional<Duration> checkpoint_interval) {
+  const message::SteerJob told{std::move(steer), checkpoint_interval};
+  auto done = told.done->get_future();
+  caf::anon_send(parts_->job, told);
+  done.get();
+}
 
 std::optional<JobOutcome> EmbeddedJob::wait_for(Duration limit) {
   constexpr Duration kForEver = 24h * 36'500;  // the library counts nanoseconds, of which there are 292 years

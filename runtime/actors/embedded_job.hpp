@@ -15,6 +15,7 @@
 #include <weir/coordination/job_supervisor.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/wire/worker_messages.hpp>
 
 namespace weir {
 
@@ -32,6 +33,14 @@ struct EmbeddedJobOptions {
   std::function<void(const std::string&)> inform = [](const std::string&) {};  // likewise
 };
 
+/// Whether a plan was made from the same graph as the one before, so that tasks can stay.
+enum class PlanCode : std::uint8_t { Same, New };
+
+struct Replanned {
+  Duration pause{0};
+  std::uint64_t moved_bytes = 0;
+};
+
 class EmbeddedJob {
  public:
   /// `store` may be null: then nothing survives the process, and restarts begin at the beginning. Holds its checkpoints already:
@@ -42,6 +51,7 @@ class EmbeddedJob {
   EmbeddedJob(const EmbeddedJob&) = delete;
   EmbeddedJob& operator=(const EmbeddedJob&) = delete;
 
+  /// Of the plan that it began with.
   const JobBoard& board() const;
   const Plan& plan() const;
 
@@ -50,6 +60,10 @@ class EmbeddedJob {
   /// Has a savepoint written to a directory at which nothing is yet, and runs on; what becomes of it is told to inform or warn. One at
   /// a time. Needs a store.
   void take_savepoint(const std::filesystem::path& directory);
+  /// Goes on by another plan; blocks until it does. An Error says why it goes on as before. One at a time. Needs a store.
+  Result<Replanned> replan(Plan plan, PlanCode code);
+  /// Returns when tasks have been told; it holds for later attempts too.
+  void steer(wire::Steer steer, std::optional<Duration> checkpoint_interval);
   /// The outcome, or nothing when it is not there within `limit`.
   std::optional<JobOutcome> wait_for(Duration limit);
 

@@ -9,6 +9,7 @@
 
 #include <weir/actors/alarms.hpp>
 #include <weir/actors/attempt.hpp>
+#include <weir/actors/embedded_change.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/version.hpp>
@@ -33,6 +34,8 @@ class Job {
     try {
       act();
       carry_out();
+      with_change([&] { change_->pursue(newest_ ? &*newest_ : nullptr); });
+      carry_out();
     } catch (const std::exception& exception) {
       supervisor_.fail(exception_text(exception));
       carry_out();
@@ -55,8 +58,39 @@ class Job {
     if (sent_by(ready.task)) supervisor_.ready(ready.task, steady_now());
   }
   void on_failed(const message::Failed& failed) {
-    if (sent_by(failed.task)) supervisor_.failed(failed.failure, steady_now());
+    const bool of_change = change_ && (change_->next() ? change_->next()->sent_by(failed.task) && !sent_by(failed.task)
+                                                       : change_->switched() && sent_by(failed.task));
+    if (of_change) undo_change(weir::describe(failed.failure));
+    else if (sent_by(failed.task)) supervisor_.failed(failed.failure, steady_now());
   }
+
+  void on_replan(const message::Replan& replan) {
+    if (supervisor_.phase() == Phase::Ended) return replan.done->set_value(Error{"the job has ended"});
+    const auto spawn = [this](const message::Replan& wanted) {
+      auto next = make_attempt(supervisor_.reserve_attempt(), wanted.plan);
+      spawn_tasks(*next, wanted.code == PlanCode::Same ? Predecessors{attempt_->plan(), attempt_->tasks()} : Predecessors{});
+      return next;
+    };
+    change_.emplace(EmbeddedChange::Job{self_, supervisor_, options_.writer, spawn}, replan);
+  }
+  void on_piece(const message::PieceRead& read) {
+    with_change([&] { change_->on_piece(read); });
+  }
+  void on_preloaded(const message::Preloaded& preloaded) {
+    with_change([&] { change_->on_preloaded(preloaded); });
+  }
+  void on_retired(const message::Retired& retired) {
+    if (sent_by(retired.task) && attempt_->on_down(attempt_->tasks()[retired.task].address()) && attempt_->gone())
+      supervisor_.gone(steady_now());
+  }
+  void on_steer(const message::SteerJob& told) {
+    supervisor_.set_interval(told.checkpoint_interval, steady_now());
+    attempt_->steer(told.steer);
+    steer_ = told.steer;
+    steer_->options.clear();  // they are set, and another plan has its own
+    told.done->set_value();
+  }
+
   void on_finished(const message::Finished& finished) {
     if (sent_by(finished.task)) supervisor_.finished(finished.task, steady_now());
   }
@@ -89,7 +123,7 @@ class Job {
     }
     const auto task = attempt_ ? attempt_->on_down(down.source) : std::nullopt;
     if (!task) return;
-    supervisor_.lost({options_.plan->task_name(*task), "", "its actor ended: " + to_string(down.reason)}, steady_now());
+    supervisor_.lost({attempt_->plan()->task_name(*task), "", "its actor ended: " + to_string(down.reason)}, steady_now());
     if (attempt_->gone()) supervisor_.gone(steady_now());
   }
 
@@ -137,7 +171,7 @@ class Job {
   void on_published(const message::Completed& completed) {
     if (!savepoint_ || savepoint_->writing || savepoint_->checkpoint == 0 || completed.checkpoint < savepoint_->checkpoint) return;
     savepoint_->published.insert(completed.task);
-    if (savepoint_->published.size() < options_.plan->tasks.size()) return;
+    if (savepoint_->published.size() < attempt_->plan()->tasks.size()) return;
     savepoint_->writing = true;
     self_->send(options_.writer, message::WriteSavepoint{savepoint_->checkpoint, savepoint_->directory});
   }
@@ -149,6 +183,29 @@ class Job {
 
   bool sent_by(std::uint32_t task) const { return attempt_ && attempt_->sent_by(task); }
 
+  /// What `act` throws costs the change, not the job.
+  template <class Act>
+  void with_change(Act&& act) {
+    try {
+      if (change_) act();
+    } catch (const std::exception& exception) {
+      undo_change(exception_text(exception));
+    }
+  }
+  void undo_change(const std::string& why) {
+    if (change_->switched()) supervisor_.moves("it goes on as before", steady_now());
+    end_change(Error{why});
+  }
+  void end_change(const Result<void>& result) {
+    if (change_) change_->end(result, *attempt_);
+    change_.reset();
+  }
+
+  std::unique_ptr<Attempt> make_attempt(std::uint64_t number, const std::shared_ptr<const Plan>& plan) {
+    auto board = plan == options_.plan ? options_.board : std::make_shared<JobBoard>(plan->tasks.size());
+    return std::make_unique<Attempt>(self_, AttemptOptions{{0, number}, plan, options_.clock, std::move(board), options_.writer});
+  }
+
   /// Effects may lead to more of them, such as the end of an attempt that has no actors yet.
   void carry_out() {
     for (JobEffects effects = supervisor_.take_effects(); !effects.empty(); effects = supervisor_.take_effects()) {
@@ -157,15 +214,19 @@ class Job {
   }
 
   void carry_out(const effect::Begin& begin) {
-    attempt_ = std::make_unique<Attempt>(
-        self_, AttemptOptions{{0, begin.attempt}, options_.plan, options_.clock, options_.board, options_.writer});
+    const bool changes = change_ && change_->switched();
+    attempt_ = changes ? std::move(change_->next()) : make_attempt(begin.attempt, plan_);
+    supervisor_.take_shape(JobShape::of(*attempt_->plan()));
     isolating_ = begin.isolating;
-    if (options_.writer) self_->send(options_.writer, message::Begin{begin.attempt});
+    const auto rest = changes ? std::optional(attempt_->rest(*newest_)) : std::nullopt;
+    if (options_.writer) self_->send(options_.writer, message::Begin{begin.attempt, attempt_->plan(), rest});
     else deploy(initial_state());
   }
   void carry_out(const effect::Go& go) {
     if (go.restored_from != 0) attempt_->tell_all(message::Complete{go.restored_from});
+    if (steer_) attempt_->steer(*steer_);
     attempt_->tell_all(message::Go{});
+    if (change_) change_->on_go();
     if (savepoint_) savepoint_->published.clear();
     if (savepoint_ && savepoint_->checkpoint > go.restored_from) savepoint_->checkpoint = 0;  // it did not become complete
     take_savepoint();
@@ -174,10 +235,16 @@ class Job {
     const Barrier& barrier = trigger.barrier;
     const bool wanted = barrier.mode == Barrier::Mode::Savepoint && barrier.afterwards == Barrier::Afterwards::GoOn;
     if (savepoint_ && wanted) savepoint_->checkpoint = barrier.checkpoint;
+    if (change_) change_->on_trigger(barrier, *attempt_);
     attempt_->tell_all(message::Trigger{barrier});
   }
   void carry_out(effect::Commit& commit) {
     commit.manifest.completed_ms = options_.clock->now().ms;
+    newest_ = commit.manifest;
+    if (change_ && change_->switched()) {  // from here on the old plan may not be able to read the newest checkpoint
+      plan_ = change_->plan();
+      end_change({});
+    }
     self_->send(options_.writer, message::Commit{std::make_shared<Manifest>(std::move(commit.manifest))});
   }
   void carry_out(const effect::Complete& complete) {
@@ -191,12 +258,20 @@ class Job {
   }
   void carry_out(const effect::GiveUp& given_up) {
     attempt_->tell_all(message::Abandon{given_up.checkpoint});
+    newest_.reset();
+    if (change_) undo_change("a checkpoint failed: " + given_up.why);
     if (options_.writer) self_->send(options_.writer, message::GiveUp{attempt_->number(), given_up.checkpoint});
     if (savepoint_ && savepoint_->checkpoint == given_up.checkpoint) on_savepoint_written({savepoint_->directory, given_up.why});
     take_savepoint();
   }
   void carry_out(const effect::Kill&) {
-    attempt_->kill();
+    if (change_ && change_->switched() && change_->next()) {
+      attempt_->retire(change_->next()->staying());
+      change_->next()->adopt();
+    } else {
+      end_change(Error{"the job ended or failed first"});
+      attempt_->kill();
+    }
     if (attempt_->gone()) supervisor_.gone(steady_now());
   }
   void carry_out(const effect::Warn& warn) { options_.job.warn(warn.text); }
@@ -204,6 +279,7 @@ class Job {
   void carry_out(const effect::Restarting&) { options_.board->restarts.fetch_add(1); }
   void carry_out(const effect::Ended& ended) {
     outcome_ = ended.outcome;
+    end_change(Error{"the job ended first"});
     end();
   }
   /// A savepoint that is being written at that moment is waited for.
@@ -239,15 +315,18 @@ class Job {
     move_paths(stored);
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);
     if (stored.manifest) options_.job.inform("continuing from " + describe(*stored.manifest) + " in " + stored.place);
+    if (change_ && change_->switched()) return with_change([&] { attempt_->connect(stored.job); });
+    spawn_tasks(*attempt_, {});
+    attempt_->connect(stored.job);
+  }
+
+  void spawn_tasks(Attempt& attempt, const Predecessors& before) const {
     TaskOptions common;
-    common.key_groups = options_.plan->options.key_groups;
-    common.drop_state = options_.plan->options.drop_state;
     common.checkpointed = static_cast<bool>(options_.writer);
     common.isolating = isolating_;
     common.alignment_limit = options_.job.alignment_limit;
     common.credit = options_.job.credit;
-    attempt_->spawn(std::vector<bool>(options_.plan->tasks.size(), true), common);
-    attempt_->connect(stored.job);
+    attempt.spawn(std::vector<bool>(attempt.plan()->tasks.size(), true), common, before);
   }
 
   void arm() {
@@ -266,6 +345,10 @@ class Job {
   std::optional<Savepoint> savepoint_;
   std::optional<JobOutcome> outcome_;  // once it has ended, until that is told
   Alarms alarms_;
+  std::shared_ptr<const Plan> plan_ = options_.plan;  // after the last change that is done
+  std::optional<Manifest> newest_;                    // the checkpoint of this run that was committed last, or is being
+  std::optional<EmbeddedChange> change_;
+  std::optional<wire::Steer> steer_;
 };
 
 template <class Message>
@@ -287,6 +370,9 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
       handler(job, &Job::on_completed),      handler(job, &Job::on_tick),
       handler(job, &Job::on_stop),           handler(job, &Job::on_quit),
       handler(job, &Job::on_take_savepoint), handler(job, &Job::on_savepoint_written),
+      handler(job, &Job::on_replan),         handler(job, &Job::on_piece),
+      handler(job, &Job::on_preloaded),      handler(job, &Job::on_retired),
+      handler(job, &Job::on_steer),
   };
 }
 

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -28,7 +29,7 @@ class OperatorBoard {
     std::vector<OperatorFigures> all;
     for (const auto& one : operators_) {
       OperatorFigures figures = one->figures();
-      if (figures.late || !figures.metrics.empty()) all.push_back(std::move(figures));
+      if (figures.late || !figures.metrics.empty() || !figures.waits.empty()) all.push_back(std::move(figures));
     }
     return all;
   }
@@ -36,6 +37,30 @@ class OperatorBoard {
  private:
   mutable std::mutex mutex_;
   std::vector<std::shared_ptr<const OperatorMetrics>> operators_;  // owned with the task, which may be gone
+};
+
+/// The records that a task has sent of late, by the vertex that got them and by bin of key groups. Any thread.
+class KeyLoadBoard {
+ public:
+  void add(std::uint32_t vertex, const std::vector<std::uint32_t>& loads) {
+    if (loads.empty()) return;
+    const std::lock_guard lock(mutex_);
+    std::vector<std::uint64_t>& bins = loads_[vertex];
+    bins.resize(loads.size());
+    for (std::size_t bin = 0; bin < bins.size(); ++bin) bins[bin] += loads[bin];
+  }
+  /// Each look lets the past fade by a sixteenth.
+  std::map<std::uint32_t, std::vector<std::uint64_t>> look() {
+    const std::lock_guard lock(mutex_);
+    for (auto& [vertex, bins] : loads_) {
+      for (std::uint64_t& bin : bins) bin -= bin / 16;
+    }
+    return loads_;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::map<std::uint32_t, std::vector<std::uint64_t>> loads_;
 };
 
 struct TaskCell {
@@ -52,6 +77,7 @@ struct TaskCell {
   std::atomic<std::int64_t> watermark_ms{EventTime::min().ms};
   std::atomic<bool> blocked{false};
   OperatorBoard operators;
+  KeyLoadBoard key_loads;
 };
 
 struct JobBoard {

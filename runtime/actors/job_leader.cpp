@@ -167,6 +167,10 @@ Result<std::vector<ClusterNodeId>> JobLeader::would_take(JobId job, const PlanSt
   return run->second->would_take(step);
 }
 
+void JobLeader::tap(JobId job, const std::string& stream, double rate) {
+  if (const auto run = runs_.find(job); run != runs_.end()) run->second->tap(stream, rate);
+}
+
 /// One that makes no sense must not keep this node from leading the others.
 void JobLeader::run_or_warn(JobId job) {
   try {

@@ -68,6 +68,7 @@ class JobLeader final : private JobRunEnvironment {
   const LiveJob* live(JobId job) const;
   /// As ClusterControl has it.
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const;
+  void tap(JobId job, const std::string& stream, double rate);
 
  private:
   /// The savepoint that is being made of an ended job's checkpoint, and who wait for it.

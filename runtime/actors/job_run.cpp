@@ -91,6 +91,10 @@ void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
     take_from_prepared(from, packet);
     return carry_out();
   }
+  const bool stray = packet.attempt > attempt_ || (packet.attempt == attempt_ && workers_.on(from) == nullptr);
+  if (stray && alive) {  // prepared for a change, by a leader before this one
+    environment_.send(from, message::make_packet(job_, packet.attempt, wire::KillWorker{packet.attempt}));
+  }
   if (packet.attempt != attempt_) return;  // of an attempt that is over (I10)
   const bool gone = packet.kind == name_of<wire::WorkerGone>();
   if (begin_at_) return gone ? on_gone_before_next(from) : void();
@@ -131,7 +135,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) {
     supervisor_.published(known(m.task), m.checkpoint, now);
     on_published(m);
-    if (prepared_) switches_from_newest();
+    if (prepared_ && !supervisor_.owes()) pursue_change();
   });
   message::on<wire::TaskStored>(packet, [&](const wire::TaskStored& m) {
     supervisor_.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now);
@@ -146,7 +150,9 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
   });
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
     for (const wire::TaskFigures& task : m.tasks) live_.figures[known(task.task)] = task;
+    on_figures();
   });
+  message::on<SeenRows>(packet, [&](const SeenRows& rows) { on_seen(rows); });
 }
 
 void JobRun::on_node_gone(ClusterNodeId node, const std::string& why) {
@@ -219,7 +225,7 @@ void JobRun::carry_out(const effect::Inform& news) {
 }
 
 void JobRun::carry_out(const effect::Restarting&) {
-  show("restarting", live_.why);
+  if (!switches_) show("restarting", live_.why);
 }
 
 void JobRun::show(std::string phase, std::string why) {

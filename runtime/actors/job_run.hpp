@@ -22,10 +22,13 @@
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/remote_messages.hpp>
 #include <weir/coordination/attempt_workers.hpp>
+#include <weir/coordination/autoscaler.hpp>
 #include <weir/coordination/departures.hpp>
 #include <weir/coordination/failed_disks.hpp>
+#include <weir/coordination/handover.hpp>
 #include <weir/coordination/job_supervisor.hpp>
 #include <weir/coordination/placement.hpp>
+#include <weir/coordination/shadow_trial.hpp>
 
 namespace weir {
 
@@ -80,6 +83,8 @@ class JobRun {
   void on_change();
   /// The node of each slot if it were changed so. An Error when too few are free.
   Result<std::vector<ClusterNodeId>> would_take(const PlanStep& step) const;
+  /// See ClusterControl.
+  void tap(const std::string& stream, double rate);
   /// Whether something of it runs on a node, or its newest checkpoint may have copies there that are not to be missed.
   bool needs(ClusterNodeId node) const;
   void tick();
@@ -97,11 +102,23 @@ class JobRun {
     CheckpointId newest_used = 0;
   };
 
-  /// Workers for the attempt that a change needs, which load the job while the one before still runs.
+  /// Workers for the attempt that a change needs, which load the job and its state while the one before still runs.
   struct Prepared {
     std::uint64_t attempt = 0;
     std::vector<ClusterNodeId> slots;
-    std::map<ClusterNodeId, wire::WorkerUp> up;
+    Handover handover;
+    bool shadow = false;  // they only run beside the job, to be compared with it
+    std::map<ClusterNodeId, wire::WorkerUp> up = {};
+    std::map<ClusterNodeId, std::uint64_t> caught_up = {};  // in this round, and with how many bytes in all
+    std::optional<ShadowTrial> trial = {};                  // once the shadow is deployed
+    std::size_t unready = 0;                                // its tasks
+  };
+
+  /// What is known of the job's first pending change.
+  struct Pursued {
+    std::uint64_t change = 0;
+    std::uint32_t failures = 0;  // to prepare it
+    bool compared = false;       // its shadow agreed
   };
 
   // What happens.
@@ -128,6 +145,8 @@ class JobRun {
   void spread_bundle();
   void on_worker_up(ClusterNodeId from, const wire::WorkerUp& up);
   void deploy();
+  /// For the first of these workers, from the newest checkpoint.
+  wire::Deploy deploy_message(const AttemptWorkers& workers, const std::vector<ClusterNodeId>& node_of_task) const;
   void carry_out(const effect::Go& go);
   void carry_out(const effect::Kill& kill);
   void kill(const AttemptWorker& worker);
@@ -140,10 +159,12 @@ class JobRun {
   void carry_out(effect::Commit& commit);
   void carry_out(const effect::Complete& complete);
   void carry_out(const effect::GiveUp& given_up);
+  void keep_parts();
   std::set<ClusterNodeId> staying() const;
   bool is_to_move() const;
   bool all_released() const;
   void prepare_to_move();
+  void move_off();
 
   // A savepoint after which the job runs on: job_run_savepoint.cpp.
   bool wants_savepoint() const;
@@ -158,28 +179,41 @@ class JobRun {
   JobPlan plan() const;
   PlacementRequest placement(const JobPlan& plan) const;
   void steer();
+  wire::Steer steer_message(const JobPlan& plan) const;
   Result<std::vector<ClusterNodeId>> find_slots();
   bool tries_change() const;
   bool has_change_due() const;
   std::uint64_t change_to_try() const;
   void pursue_change();
   void pursue_change_after_checkpoint();
-  void prepare_workers(std::vector<ClusterNodeId> slots);
-  void take_from_prepared(ClusterNodeId from, const message::Packet& packet);
-  void drop_prepared();
-  void drop_prepared_on(ClusterNodeId node);
-  bool is_prepared() const;
-  bool start_prepared();
   wire::StartWorker start_message(const JobPlan& plan) const;
-  bool switches_from_newest();
-  void preparing_failed(const std::string& why);
-  void move_off(const std::string& why);
   void goes_again();
   bool give_up_change(const std::string& why);
   void end_change(std::uint64_t change, const std::string& why);
   void forget_shape_of_others();
   enum class FailedBy : std::uint8_t { Code, Surroundings, Nature };
   void failed(FailedBy by, const TaskFailure& failure);
+
+  // The workers that are prepared for a change, until they take over: job_run_handover.cpp.
+  void prepare_workers(std::vector<ClusterNodeId> slots);
+  void take_from_prepared(ClusterNodeId from, const message::Packet& packet);
+  void hand_over();
+  enum class Deploying : std::uint8_t { Ahead, ForGood };
+  void deploy_prepared(Deploying how);
+  void switch_over();
+  void release();
+  void drop_prepared();
+  void drop_prepared_on(ClusterNodeId node);
+  bool start_prepared();
+  void preparing_failed(const std::string& why);
+
+  // Taps, shadows and the autoscaler: job_run_watch.cpp.
+  void on_seen(const SeenRows& rows);
+  void on_figures();
+  void start_shadow();
+  void take_from_shadow(ClusterNodeId from, const message::Packet& packet);
+  void judge_shadow();
+  void autoscale();
 
   // The end: job_run_end.cpp.
   void carry_out(const effect::Ended& ended);
@@ -205,6 +239,11 @@ class JobRun {
     }
   }
   template <NamedRecord M>
+  void tell_prepared(const M& content) {
+    const message::Packet packet = message::make_packet(job_, prepared_->attempt, content);
+    for (const AttemptWorker& worker : AttemptWorkers(prepared_->slots)) environment_.send(worker.node, packet);
+  }
+  template <NamedRecord M>
   void tell_nodes(const M& content) {
     const message::Packet packet = message::make_packet(job_, attempt_, content);
     for (const ClusterNodeId node : environment_.nodes_up()) environment_.send(node, packet);
@@ -219,10 +258,13 @@ class JobRun {
   bool to_be_placed_ = false;
   std::uint64_t change_ = 0;               // the pending one that this attempt tries; 0: none
   std::uint64_t shape_of_ = 0;             // the same when the job's shape became known
-  CheckpointId exact_ = 0;                 // the newest one that overtook nothing: a change may begin with it
   std::uint64_t undone_attempt_ = 0;       // that tried a change which came to nothing
   std::uint64_t ended_change_ = 0;         // the log was told to end
-  std::uint32_t failures_to_prepare_ = 0;  // checkpoints that the change was to begin with
+  Pursued pursued_;
+  std::optional<std::uint64_t> moved_bytes_;                                         // for the change that this attempt tries
+  enum class Vacating : std::uint8_t { No, Asked, Tried } vacating_ = Vacating::No;  // nodes that are to end, by a change
+  Autoscaler autoscaler_;
+  ProcessingTime autoscale_at_;
   std::optional<Prepared> prepared_;
   bool switches_ = false;                       // to the plan of the pending change, with the next attempt
   std::optional<ProcessingTime> stands_still_;  // since when, because it changes or moves

@@ -12,6 +12,9 @@ void JobRun::carry_out(const effect::Begin& begin) {
   workers_ = {};
   live_.figures.clear();
   published_.clear();
+  vacating_ = Vacating::No;
+  autoscaler_.restart();
+  live_.advice.clear();
   place();
 }
 
@@ -33,7 +36,7 @@ void JobRun::place() {
   }
   live_.slots = std::move(placed).or_throw();
   workers_ = AttemptWorkers(live_.slots);  // from now on: what becomes of a node before its worker is started counts, too
-  show("starting");
+  if (!prepared_) show("starting");
   log(command::BeginAttempt{job_, attempt_, live_.slots, supervisor_.checkpoints().newest_used(), change_}, [this](const Logged& applied) {
     if (applied) start_workers();
     else failed(FailedBy::Surroundings, {"", "", applied.error().message});  // such as a node that was forgotten meanwhile
@@ -42,7 +45,8 @@ void JobRun::place() {
 
 void JobRun::start_workers() {
   if (supervisor_.phase() != JobSupervisor::Phase::Beginning) return end_if_gone();
-  tell_nodes(wire::RewindParts{newest_manifest(), retained()});
+  // After a switch there is nothing to rewind, and the job would wait for the disks.
+  if (!prepared_) tell_nodes(wire::RewindParts{newest_manifest(), retained()});
   const std::set<ClusterNodeId> up = environment_.nodes_up();
   // A node that was away while an older attempt was given up may have a worker of it. Nodes that come later hear it, too.
   const message::Packet over = message::make_packet(job_, attempt_ - 1, wire::KillWorker{});
@@ -62,7 +66,11 @@ wire::StartWorker JobRun::start_message(const JobPlan& plan) const {
           spec.key_groups,
           static_cast<std::uint64_t>(plan.alignment_limit.count()),
           plan.drop_state,
-          plan.operators};
+          plan.operators,
+          false,
+          0,
+          plan.cuts,
+          plan.branches};
 }
 
 /// To as many nodes as keep copies of a checkpoint: those with workers have it already, or fetch it to run; a job that waits has none.
@@ -93,15 +101,8 @@ void JobRun::deploy() {
   if (supervisor_.phase() != JobSupervisor::Phase::Beginning) return;
   const JobRecord& job = record();
   live_.node_of_task = nodes_of_tasks(*live_.shape, live_.slots);
-  wire::Deploy deploy;
-  for (const AttemptWorker& worker : workers_) deploy.workers.push_back(worker.address);
-  for (const ClusterNodeId node : live_.node_of_task) {
-    deploy.worker_of_task.push_back(workers_.number_on(node));
-  }
+  wire::Deploy deploy = deploy_message(workers_, live_.node_of_task);
   deploy.isolating = isolating_;
-  deploy.moved = job.spec.moved;
-  if (job.manifests.empty()) deploy.savepoint = job.spec.from_savepoint;
-  else deploy.manifest = newest_manifest();
   supervisor_.restored(job.newest_checkpoint());
   if (job.newest_checkpoint() != 0) environment_.inform(job_, "continuing from checkpoint " + std::to_string(job.newest_checkpoint()));
   for (const AttemptWorker& worker : workers_) {
@@ -110,10 +111,22 @@ void JobRun::deploy() {
   }
 }
 
+wire::Deploy JobRun::deploy_message(const AttemptWorkers& workers, const std::vector<ClusterNodeId>& node_of_task) const {
+  const JobRecord& job = record();
+  wire::Deploy deploy;
+  for (const AttemptWorker& worker : workers) deploy.workers.push_back(worker.address);
+  for (const ClusterNodeId node : node_of_task) deploy.worker_of_task.push_back(workers.number_on(node));
+  deploy.moved = job.spec.moved;
+  if (job.manifests.empty()) deploy.savepoint = job.spec.from_savepoint;
+  else deploy.manifest = newest_manifest();
+  return deploy;
+}
+
 void JobRun::carry_out(const effect::Go& go) {
   show("running");
   steer();
   tell_workers(wire::Go{go.restored_from});
+  if (change_ != 0) keep_parts();
   goes_again();
   prepare_to_move();
   take_savepoint();
@@ -138,7 +151,9 @@ void JobRun::tell_last_lines(const wire::WorkerGone& gone) {
 
 void JobRun::carry_out(const effect::Kill&) {
   to_be_placed_ = false;
-  if (!switches_) drop_prepared();
+  if (switches_) return tell_workers(wire::Retire{});
+  if (prepared_) stands_still_.reset();
+  preparing_failed("the job failed while it was prepared");
   show("stopping");
   for (const AttemptWorker& worker : workers_) {
     if (!worker.gone) kill(worker);

@@ -1,4 +1,4 @@
-// A change that a running attempt cannot take in: a checkpoint that overtakes nothing, then the next attempt begins from it under the new
+// A change that a running attempt cannot take in: tasks hold at a checkpoint, then the next attempt begins from it under the new
 // plan, and its first checkpoint makes that the job's. If the attempt fails before, the one after it runs under the old plan.
 #include <weir/actors/job_run.hpp>
 
@@ -30,6 +30,7 @@ std::uint64_t JobRun::change_to_try() const {
   const bool due = has_change_due() && job.pending.front().attempt == 0 && job.wish == JobWish::Run;
   // A job that begins anew anyway, perhaps again and again, is mended by new code.
   const bool mends = due && job.pending.front().step.options_are_read == PlanStep::Read::Anew;
+  if (due && job.pending.front().step.shadow && !switches_) return 0;  // it is to be compared first
   return due && (switches_ || to_be_placed_ || mends) ? job.pending.front().id : 0;
 }
 
@@ -56,6 +57,7 @@ Result<std::vector<ClusterNodeId>> JobRun::would_take(const PlanStep& step) cons
 
 /// Where the attempt that begins now runs; workers that are there already count first.
 Result<std::vector<ClusterNodeId>> JobRun::find_slots() {
+  if (change_ == 0) drop_prepared();  // the job is to stop
   PlacementRequest request = placement(plan());
   if (prepared_ && prepared_->slots.size() == request.slots) {
     for (std::uint32_t slot = 0; slot < request.slots; ++slot) request.wanted[slot] = prepared_->slots[slot];
@@ -67,17 +69,26 @@ Result<std::vector<ClusterNodeId>> JobRun::find_slots() {
 
 void JobRun::on_change() {
   if (taking_over_ || begin_at_) return;  // it is looked at when that is done
-  if (supervisor_.phase() == JobSupervisor::Phase::Running) steer();
+  steer();
   pursue_change();
+  prepare_to_move();
   carry_out();
 }
 
 void JobRun::steer() {
+  if (supervisor_.phase() != JobSupervisor::Phase::Running) return;
   const JobPlan now = plan();
   supervisor_.set_interval(now.checkpoint_interval, environment_.now());
-  wire::Steer told{now.options, now.limits, static_cast<std::uint64_t>(now.alignment_limit.count())};
-  for (const std::string& source : now.paused) told.limits[source] = 0;
-  tell_workers(told);
+  tell_workers(steer_message(now));
+  const bool shadowed = prepared_ && prepared_->trial && prepared_->unready == 0 && has_change_due();
+  if (shadowed) tell_prepared(steer_message(after(now, record().pending.front().step)));
+}
+
+wire::Steer JobRun::steer_message(const JobPlan& plan) const {
+  wire::Steer told{plan.options, plan.rates(), static_cast<std::uint64_t>(plan.alignment_limit.count())};
+  for (const auto& [stream, tap] : live_.taps) told.taps[stream] = tap.rate;
+  told.sample = prepared_ && prepared_->trial;
+  return told;
 }
 
 /// Does what is next for the change that is under way, if there is one.
@@ -87,10 +98,7 @@ void JobRun::pursue_change() {
   if (to_be_placed_) return place();
   if (!has_change_due() || job.wish != JobWish::Run || job.ending != 0) return;
   if (supervisor_.phase() != JobSupervisor::Phase::Running) return;
-  if (prepared_) {
-    if (is_prepared() && !switches_from_newest()) supervisor_.checkpoint(environment_.now(), Barrier::Mode::Savepoint);
-    return;
-  }
+  if (prepared_) return hand_over();
   const PendingChange& due = job.pending.front();
   auto slots = would_take(due.step);
   if (!slots) return end_change(due.id, slots.error().message);
@@ -98,95 +106,14 @@ void JobRun::pursue_change() {
   prepare_workers(std::move(slots).or_throw());
 }
 
-/// What takes time and disturbs nobody comes first: a process on each node that has loaded the job. So code that cannot be loaded, or
-/// makes no plan, is refused before anything stops.
-void JobRun::prepare_workers(std::vector<ClusterNodeId> slots) {
-  const JobRecord& job = record();
-  failures_to_prepare_ = 0;
-  prepared_ = Prepared{supervisor_.reserve_attempt(), std::move(slots), {}};
-  wire::StartWorker start = start_message(after(job.plan, job.pending.front().step));
-  start.ahead = true;
-  const message::Packet packet = message::make_packet(job_, prepared_->attempt, start);
-  for (const AttemptWorker& worker : AttemptWorkers(prepared_->slots)) environment_.send(worker.node, packet);
-}
-
-bool JobRun::is_prepared() const { return prepared_ && prepared_->up.size() == AttemptWorkers(prepared_->slots).size(); }
-
-void JobRun::take_from_prepared(ClusterNodeId from, const message::Packet& packet) {
-  std::string why;
-  message::on<wire::WorkerUp>(packet, [&](const wire::WorkerUp& m) { prepared_->up.insert_or_assign(from, m); });
-  message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) { why = m.message; });
-  message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
-    if (!m.expected || prepared_->attempt == attempt_) return void(why = "a worker ended: " + m.how);
-    constexpr Duration kRetry{1000};
-    drop_prepared();  // its node is to end, or had one of a leader before
-    move_again_ = environment_.now() + kRetry;
-  });
-  if (why.empty()) return prepared_ && !switches_ ? pursue_change() : void();
-  const bool begun = prepared_->attempt == attempt_;
-  drop_prepared();
-  if (begun) return failed(FailedBy::Surroundings, {"", "", why});
-  if (!switches_ && has_change_due()) end_change(record().pending.front().id, why);
-}
-
-void JobRun::drop_prepared() {
-  const auto dropped = std::exchange(prepared_, std::nullopt);
-  if (!dropped) return;
-  const message::Packet packet = message::make_packet(job_, dropped->attempt, wire::KillWorker{dropped->attempt});
-  for (const AttemptWorker& worker : AttemptWorkers(dropped->slots)) environment_.send(worker.node, packet);
-}
-
-/// Of a node that is gone, or to which words may be lost.
-void JobRun::drop_prepared_on(ClusterNodeId node) {
-  if (!prepared_ || AttemptWorkers(prepared_->slots).on(node) == nullptr) return;
-  drop_prepared();
-  if (!switches_) pursue_change();
-}
-
-/// Whether the workers of the attempt that begins are there already.
-bool JobRun::start_prepared() {
-  const auto ready = std::exchange(prepared_, std::nullopt);
-  if (!ready) return false;
-  for (const auto& [node, up] : ready->up) on_worker_up(node, up);
-  return true;
-}
-
 /// A checkpoint is complete, so perhaps the change that was tried is done, or the next one may begin.
 void JobRun::pursue_change_after_checkpoint() {
   if (change_ != 0 && !tries_change()) {
     change_ = shape_of_ = 0;
+    moved_bytes_.reset();
     live_.changing.clear();
   }
   pursue_change();
-}
-
-/// Whether the newest checkpoint is one to switch with, and not another one is to be taken. Code that is gone publishes nothing any more:
-/// what an upgrade takes the place of publishes first what the checkpoint covers, and no other one begins meanwhile.
-bool JobRun::switches_from_newest() {
-  const bool ready = has_change_due() && is_prepared() && change_ == 0 && exact_ != 0 && record().newest_checkpoint() == exact_;
-  if (!ready || supervisor_.phase() != JobSupervisor::Phase::Running) return false;
-  const PendingChange& due = record().pending.front();
-  if (!due.step.bundle.empty() && supervisor_.owes()) {
-    supervisor_.set_interval(std::nullopt, environment_.now());
-    return true;
-  }
-  live_.changing = "switching";
-  switches_ = true;
-  stands_still_ = environment_.now();
-  supervisor_.moves_to(prepared_->attempt, "change " + std::to_string(due.id) + " (" + due.what + ")", environment_.now());
-  return true;
-}
-
-/// The checkpoint that it was to begin with came to nothing.
-void JobRun::preparing_failed(const std::string& why) {
-  if (!is_prepared() || !has_change_due() || ++failures_to_prepare_ < record().spec.restart.attempts) return;
-  end_change(record().pending.front().id, "no checkpoint could be taken to begin it with: " + why);
-}
-
-/// Nobody asked for it, so it is noted once it has happened.
-void JobRun::move_off(const std::string& why) {
-  stands_still_ = environment_.now();
-  supervisor_.moves(why + "; it moves", environment_.now());
 }
 
 /// After whatever made it stand still.
@@ -220,7 +147,7 @@ void JobRun::end_change(std::uint64_t change, const std::string& why) {
   switches_ = false;
   stands_still_.reset();
   environment_.warn(job_, "change " + std::to_string(change) + " came to nothing: " + why);
-  supervisor_.set_interval(record().plan.checkpoint_interval, environment_.now());
+  moved_bytes_.reset();
   ended_change_ = change;
   environment_.propose(command::EndChange{job_, change, why, environment_.wall_clock_ms()},
                        [this, alive = std::weak_ptr(alive_)](const Logged& applied) {

@@ -82,6 +82,7 @@ void JobRun::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   for (const std::uint32_t task : taken.finished) supervisor_.finished(task, environment_.now());
   show("running");
   steer();
+  tell_workers(wire::Release{taken.newest_used});  // they may hold for a change, which is prepared anew
   prepare_to_move();
   take_savepoint();
   pursue_change();

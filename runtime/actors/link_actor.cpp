@@ -65,7 +65,7 @@ class Link {
     const caf::actor& task = (*options_.tasks)[item.task];
     if (item.kind == wire::FrameItem::Kind::Credit) {
       const Grant grant{static_cast<std::uint32_t>(item.number), static_cast<std::uint32_t>(item.second)};
-      self_->send(task, message::Credit{item.edge, item.channel, grant});
+      self_->send(task, message::Credit{item.edge, item.channel, grant, options_.attempt});
     } else {
       self_->send(task, message::Arrived{item, frame, blob});
     }

@@ -16,8 +16,10 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 
 #include <weir/actors/stored_state.hpp>
+#include <weir/actors/task_actor.hpp>
 #include <weir/coordination/checkpoint_coordinator.hpp>
 #include <weir/coordination/restart_policy.hpp>
+#include <weir/dataflow/row_watch.hpp>
 #include <weir/dataflow/task.hpp>
 #include <weir/state/manifest.hpp>
 
@@ -35,7 +37,21 @@ struct Setup {
   std::shared_ptr<std::vector<TaskNode>> nodes;    // for the receiver alone to move from
   std::shared_ptr<std::vector<TaskInput>> inputs;
   std::optional<ProcessingTime> before;            // of the steady clock: later is too late
+  std::shared_ptr<TaskChunks> rest = {};           // in the place of nodes, for a successor: what it lacks of their state
+  std::optional<TaskActorOptions> stays = {};      // in the place of nodes, for a task of the attempt before: what it is from now on
 };
+/// A piece of a round (copy_rounds.hpp) for a successor, which the first one makes. Answered by Preloaded.
+struct Preload {
+  std::shared_ptr<TaskChunks> chunks;  // for the receiver alone to move from
+  bool first = false;                  // of its round
+  bool last = false;
+};
+struct Release {
+  CheckpointId checkpoint;
+};
+/// Answered by Retired.
+struct Retire {};
+struct Dispose {};
 struct Go {};
 struct Deliver {
   std::uint32_t channel;
@@ -45,6 +61,7 @@ struct Credit {
   std::uint32_t edge;
   std::uint32_t channel;
   Grant grant;
+  std::uint64_t attempt;  // a task that stays may get some for channels that it no longer has
 };
 struct Trigger {
   Barrier barrier;
@@ -59,6 +76,8 @@ struct Abandon {
 struct Steer {
   std::optional<double> limit;  // of the task's source, as Task::limit_source has it
   Duration alignment_limit;
+  std::map<std::uint32_t, RowWatch::Wanted> watched = {};
+  JsonOfBatch json = nullptr;
 };
 struct Run {};
 struct Tick {
@@ -72,6 +91,15 @@ struct Taken {
 // From a task to its job.
 struct Ready {
   std::uint32_t task;
+};
+struct Preloaded {
+  std::uint32_t task;
+};
+struct Retired {
+  std::uint32_t task;
+};
+struct Seen {
+  SeenRows rows;
 };
 /// It came to its setup after `before`, and did nothing yet; it may be sent it again.
 struct TooLate {
@@ -93,6 +121,13 @@ struct Completed {
 // To the checkpoint writer.
 struct Begin {
   std::uint64_t attempt;  // of the sender, which gets the answers
+  std::shared_ptr<const Plan> plan = {};  // of that attempt; null: as before
+  std::optional<Manifest> rest = {};      // what is to be read, if not all of the newest checkpoint
+};
+/// Answered by PieceRead.
+struct ReadPiece {
+  std::uint64_t attempt;  // that it is for
+  Manifest piece;
 };
 struct StoreChunk {
   std::uint64_t attempt;
@@ -124,6 +159,10 @@ struct WriteSavepoint {
 struct NewestRead {
   std::uint64_t attempt;
   std::shared_ptr<StoredState> state;
+};
+struct PieceRead {
+  std::uint64_t attempt;
+  std::shared_ptr<Result<StoredState>> state;
 };
 struct Stored {
   std::uint64_t attempt;
@@ -161,6 +200,15 @@ struct Quit {};
 }  // namespace weir::message
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Setup)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Preload)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Preloaded)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Release)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Retire)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Retired)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Dispose)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Seen)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::ReadPiece)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::PieceRead)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Go)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Steer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Deliver)

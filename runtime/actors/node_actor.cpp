@@ -108,8 +108,7 @@ class Node {
   }
 
   void on_worker_ended(const message::WorkerEnded& ended) {
-    const wire::WorkerGone gone = workers_.on_ended(ended.end);
-    to_leader(std::make_shared<Packet>(message::make_packet(ended.end.job, ended.end.attempt, gone)));
+    for (Packet& gone : workers_.on_ended(ended.end)) to_leader(std::make_shared<Packet>(std::move(gone)));
   }
 
   void on_to_node(const message::ToNode& to) {
@@ -406,6 +405,9 @@ class Node {
   void from_worker(const Packet& packet, const caf::strong_actor_ptr& sender) {
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
     if (wire::is_for_leader(packet.kind)) return to_leader(std::make_shared<Packet>(packet));
+    if (packet.kind != name_of<wire::Retired>() || !workers_.has(packet)) return;
+    workers_.on_retired(packet);
+    gone(packet);
   }
 
   void to_leader(std::shared_ptr<Packet> packet) {

@@ -1,5 +1,6 @@
 #include <weir/actors/node_workers.hpp>
 
+#include <algorithm>
 #include <set>
 
 #include <caf/all.hpp>
@@ -13,6 +14,7 @@ namespace {
 
 constexpr Duration kHelloWithin{30'000};
 constexpr Duration kAheadFor{600'000};  // as long as a checkpoint may take, after which a change begins
+constexpr Duration kLinger{200};        // of a process whose worker has retired: to free its memory is work that the switch can do without
 constexpr std::int64_t kSecond = 1000;  // ms; a worker that runs says something twice in each
 
 /// Why a worker whose connection is lost is of no use.
@@ -43,7 +45,36 @@ void NodeWorkers::start(JobId job, std::uint64_t attempt, wire::StartWorker star
 
 void NodeWorkers::launch(const Key& key, OneWorker& worker) {
   worker.started = steady_now();
-  services_.start_worker(key.first, key.second, worker.start.name);
+  const auto host = workers_.find({key.first, worker.start.within});
+  if (host == workers_.end() || !host->second.handle || host->second.to_end) {
+    worker.process = key.second;
+    return services_.start_worker(key.first, key.second, worker.start.name);
+  }
+  worker.process = host->second.process;
+  node_->send(host->second.handle, message::make_packet(key.first, worker.start.within, wire::SpawnWorker{key.second}));
+}
+
+bool NodeWorkers::has(const message::Packet& packet) const {
+  const auto found = workers_.find({packet.job, packet.attempt});
+  return found != workers_.end() && !found->second.retired;
+}
+
+bool NodeWorkers::shares_process(const Key& key) const {
+  return std::ranges::any_of(workers_, [&, process = workers_.at(key).process](const auto& other) {
+    return other.first.first == key.first && other.first != key && other.second.process == process && !other.second.to_end;
+  });
+}
+
+/// One that is only ahead leaves the running job its process. If it has not said hello yet, it is told then.
+void NodeWorkers::stop(const Key& key, OneWorker& worker) {
+  if (worker.retired) return;
+  if (!worker.start.ahead || !shares_process(key)) return services_.kill_worker(key.first, worker.process);
+  if (worker.handle) node_->send(worker.handle, message::make_packet(key.first, key.second, wire::Retire{}));
+}
+
+void NodeWorkers::forget(const Key& key) {
+  auto next = std::move(workers_.extract(key).mapped().next);
+  if (next) workers_.try_emplace(key, OneWorker{std::move(*next), nullptr});
 }
 
 void NodeWorkers::start_those_due(JobId job) {
@@ -61,21 +92,23 @@ void NodeWorkers::end(JobId job, std::uint64_t first, std::uint64_t up_to) {
   for (auto worker = workers_.lower_bound({job, first});
        worker != workers_.end() && worker->first.first == job && worker->first.second <= up_to;) {
     worker->second.to_end = true;
-    if (worker->second.started) services_.kill_worker(job, (worker++)->first.second);
-    else worker = workers_.erase(worker);
+    if (worker->second.started) stop(worker->first, worker->second);
+    worker = worker->second.started ? std::next(worker) : workers_.erase(worker);
   }
 }
 
 void NodeWorkers::tick(ProcessingTime now) {
   for (auto& [key, worker] : workers_) {
-    const bool in_vain = worker.start.ahead && !worker.given_up && now - *worker.started > kAheadFor;
+    if (worker.retired && now - *worker.retired >= kLinger) services_.kill_worker(key.first, worker.process);
+    const bool in_vain = worker.start.ahead && !worker.given_up && now - std::max(*worker.started, worker.heard) > kAheadFor;
     if (in_vain) {  // who started it may lead no more
       worker.given_up = worker.to_end = true;
-      services_.kill_worker(key.first, key.second);
+      stop(key, worker);
     }
     if (!worker.started || worker.handle || worker.given_up || now - *worker.started < kHelloWithin) continue;
     worker.given_up = true;
-    services_.kill_worker(key.first, key.second, "it did not come up within " + to_text(kHelloWithin) + "; is --worker-memory enough for it?");
+    services_.kill_worker(key.first, worker.process,
+                          "it did not come up within " + to_text(kHelloWithin) + "; is --worker-memory enough for it?");
   }
 }
 
@@ -99,14 +132,15 @@ void NodeWorkers::on_hello(const message::Packet& packet, const caf::actor& work
   found->second.handle = worker;
   found->second.heard = steady_now();
   node_->monitor(worker);
+  if (found->second.to_end) return stop(found->first, found->second);
   const wire::StartWorker& start = found->second.start;
   const auto file = services_.bundle_file(start.bundle);
   if (!file) {
     services_.log(NodeServices::Level::Error, file.error().message);
-    return services_.kill_worker(packet.job, packet.attempt, file.error().message);
+    return services_.kill_worker(packet.job, found->second.process, file.error().message);
   }
-  const wire::Assign assign{file->string(),           start.options,    start.parallelism, start.key_groups, host_,
-                            start.alignment_limit_ms, start.drop_state, start.operators};
+  const wire::Assign assign{file->string(),   start.options,   start.parallelism, start.key_groups, host_,       start.alignment_limit_ms,
+                            start.drop_state, start.operators, start.cuts,        start.branches,   start.shadow};
   node_->send(worker, message::make_packet(packet.job, packet.attempt, assign));
 }
 
@@ -120,31 +154,46 @@ bool NodeWorkers::hear(const message::Packet& packet, const caf::node_id& proces
 void NodeWorkers::pass_on(const message::Packet& packet) {
   const auto found = workers_.find({packet.job, packet.attempt});
   if (found == workers_.end() || !found->second.handle) return;
-  found->second.start.ahead = false;  // it is needed
+  if (packet.kind == name_of<wire::Deploy>() && !found->second.start.shadow) found->second.start.ahead = false;  // it is needed
   node_->send(found->second.handle, packet);
 }
 
-wire::WorkerGone NodeWorkers::on_ended(const WorkerEnd& end) {
-  const auto found = workers_.find({end.job, end.attempt});
-  const bool expected = found != workers_.end() && found->second.to_end;
-  if (found != workers_.end()) {
-    auto next = std::move(found->second.next);
-    workers_.erase(found);
-    if (next) workers_.try_emplace({end.job, end.attempt}, OneWorker{std::move(*next), nullptr});
+void NodeWorkers::on_retired(const message::Packet& packet) {
+  const Key key{packet.job, packet.attempt};
+  OneWorker& worker = workers_.at(key);
+  worker.to_end = true;
+  worker.retired = steady_now();
+  if (!shares_process(key)) return;
+  node_->demonitor(worker.handle);
+  node_->send_exit(worker.handle, caf::exit_reason::kill);
+  forget(key);
+  start_those_due(key.first);
+}
+
+std::vector<message::Packet> NodeWorkers::on_ended(const WorkerEnd& end) {
+  std::map<std::uint64_t, bool> expected;  // by attempt
+  for (const auto& [key, worker] : workers_) {
+    if (key.first == end.job && worker.process == end.attempt) expected[key.second] = worker.to_end;
   }
+  for (const auto& [attempt, was_told] : expected) forget({end.job, attempt});
+  if (expected.empty()) expected[end.attempt] = false;  // it could not be started
   start_those_due(end.job);
   const EventTime at{SystemClock().now().ms / kSecond * kSecond};
-  const std::string whose = "attempt " + std::to_string(end.attempt) + ", " + to_text(at) + ": the worker on node '" + name_ + "'";
-  wire::WorkerGone gone{end.how, {whose + " ended: " + end.how}, expected, end.cause == WorkerEnd::Cause::Itself};
-  gone.last_lines.insert(gone.last_lines.end(), end.last_lines.begin(), end.last_lines.end());
-  return gone;
+  std::vector<message::Packet> packets;
+  for (const auto& [attempt, was_told] : expected) {
+    const std::string whose = "attempt " + std::to_string(attempt) + ", " + to_text(at) + ": the worker on node '" + name_ + "'";
+    wire::WorkerGone gone{end.how, {whose + " ended: " + end.how}, was_told, end.cause == WorkerEnd::Cause::Itself};
+    gone.last_lines.insert(gone.last_lines.end(), end.last_lines.begin(), end.last_lines.end());
+    packets.push_back(message::make_packet(end.job, attempt, gone));
+  }
+  return packets;
 }
 
 /// A worker that does not speak any more is of no use, whatever its process does.
 void NodeWorkers::on_down(const caf::node_id& process) {
   const ProcessingTime now = steady_now();
   for (const auto& [key, worker] : workers_) {
-    if (worker.handle && worker.handle.node() == process) services_.kill_worker(key.first, key.second, silence(now - worker.heard));
+    if (worker.handle && worker.handle.node() == process) services_.kill_worker(key.first, worker.process, silence(now - worker.heard));
   }
 }
 

@@ -1,4 +1,7 @@
 // A node's workers: which were started, which have said hello, which are to end. Part of the node's actor, whose thread it uses.
+//
+// A process is known by the attempt for which it was started. The worker of an attempt that changes the job may live in the process of the
+// one before; a process ends with the last of its workers, or when one that runs is killed.
 #pragma once
 
 #include <map>
@@ -32,7 +35,7 @@ class NodeWorkers {
   /// Ends all workers.
   void end_all();
   /// Whether there is one for the packet's job and attempt, or is to be.
-  bool has(const message::Packet& packet) const { return workers_.contains({packet.job, packet.attempt}); }
+  bool has(const message::Packet& packet) const;
 
   /// Ends those that were started and have not said hello for too long, or that were there ahead and are not needed any more.
   void tick(ProcessingTime now);
@@ -42,8 +45,9 @@ class NodeWorkers {
   bool hear(const message::Packet& packet, const caf::node_id& process);
   /// To the worker that the packet is for, if it is there.
   void pass_on(const message::Packet& packet);
-  /// What to tell the leader; the first of the last lines says whose they are, and how it ended.
-  wire::WorkerGone on_ended(const WorkerEnd& end);
+  void on_retired(const message::Packet& packet);
+  /// What to tell the leader of each worker that the process had; the first of the last lines says whose they are, and how it ended.
+  std::vector<message::Packet> on_ended(const WorkerEnd& end);
   void on_down(const caf::node_id& process);
 
  private:
@@ -56,10 +60,16 @@ class NodeWorkers {
     ProcessingTime heard = {};                   // the last word of it, from its hello on
     bool given_up = false;                       // it never said hello, or was ahead in vain
     std::optional<wire::StartWorker> next = {};  // in the place of one that a leader before this one had started ahead
+    std::uint64_t process = 0;
+    std::optional<ProcessingTime> retired = {};  // as the last one of its process
   };
 
   void end(JobId job, std::uint64_t first, std::uint64_t up_to);
   void launch(const Key& key, OneWorker& worker);
+  /// Whether its process has another worker that is to go on.
+  bool shares_process(const Key& key) const;
+  void stop(const Key& key, OneWorker& worker);
+  void forget(const Key& key);
   void start_those_due(JobId job);
 
   caf::event_based_actor* node_;

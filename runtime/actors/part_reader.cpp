@@ -24,14 +24,14 @@ PartReader::PartReader(Manifest manifest, const Plan& plan, const std::vector<bo
 }
 
 bool PartReader::wanted(const OperatorParts& op, const PartReference& part, const Plan& plan, const std::vector<bool>& here) const {
-  if (part.kind != ChunkKind::Entries && part.kind != ChunkKind::Tombstones) return true;
+  if (!is_keyed(part.kind)) return true;
   bool known = false;
   for (std::uint32_t task = 0; task < plan.tasks.size(); ++task) {
     const Vertex& vertex = plan.vertices[plan.tasks[task].vertex];
     const bool runs_it = std::any_of(vertex.nodes.begin(), vertex.nodes.end(), [&](NodeId node) { return plan.graph.nodes[node].name == op.name; });
     if (!runs_it) continue;
     known = true;
-    const KeyGroupRange mine = groups_of_task(plan.tasks[task].index, vertex.parallelism, plan.options.key_groups);
+    const KeyGroupRange mine = plan.groups_of(task);
     if (here[task] && part.groups.first < mine.end && mine.first < part.groups.end) return true;
   }
   return !known;  // so that its operator is missed by name

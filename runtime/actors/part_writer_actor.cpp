@@ -16,6 +16,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kRequestBytes = 8 << 20;  // of parts that go to the store together
+constexpr std::size_t kLeastRequestBytes = 512 << 10;  // while none is under way; less than any task may have waiting here
 constexpr std::size_t kLargestPart = BoundedStream::kLongestMessage - 2 * kRequestBytes;  // in one message with others
 
 class PartWriter {
@@ -40,15 +41,14 @@ class PartWriter {
       self_->send(task, message::Taken{held});
       return fail("table '" + chunk.table + "' of " + options_.plan->task_name(store.task) + ": " + bytes.error().message);
     }
-    const KeyGroupRange groups =
-        groups_of_task(wiring.index, options_.plan->vertices[wiring.vertex].parallelism, options_.plan->options.key_groups);
+    const KeyGroupRange groups = options_.plan->groups_of(store.task);
     wire::TaskStored& stored = stored_[store.task];
     stored.parts.push_back({checkpoint_, store.node, wiring.index, sequence_, chunk.table, static_cast<std::uint8_t>(chunk.kind), chunk.schema,
                             chunk.block.rows, bytes->size(), groups.first, groups.end});
     waiting_bytes_ += bytes->size();
     waiting_.push_back({checkpoint_, store.node, wiring.index, sequence_++, std::string(as_text(*bytes))});
     held_.emplace_back(task, held);
-    if (waiting_bytes_ >= kRequestBytes) flush();
+    flush_if_due();
   }
 
   void done(const message::SnapshotDone& done) {
@@ -79,6 +79,7 @@ class PartWriter {
     release(request.held);
     if (request.checkpoint != checkpoint_ || failed_) return;
     if (!answer->error.empty()) return fail(answer->error, answer->node);
+    flush_if_due();
     // A task's parts may be spread over several requests, which are answered in any order.
     for (const std::uint32_t task : request.done) ended_.insert(task);
     for (auto task = ended_.begin(); task != ended_.end();) {
@@ -151,6 +152,10 @@ class PartWriter {
   /// Whatever still comes in answer is ignored.
   void release_requests() {
     for (const auto& [number, request] : std::exchange(requests_, {})) release(request.held);
+  }
+
+  void flush_if_due() {
+    if (waiting_bytes_ >= (requests_.empty() ? kLeastRequestBytes : kRequestBytes)) flush();
   }
 
   void flush() {

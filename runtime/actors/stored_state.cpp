@@ -8,10 +8,11 @@
 namespace weir {
 namespace {
 
-StoredTask& task_of(StoredOperator& op, std::uint32_t task) {
+StoredTask& task_of(StoredOperator& op, const PartReference& part) {
+  const std::uint32_t task = part.chunk.task;
   const auto found = std::find_if(op.tasks.begin(), op.tasks.end(), [&](const StoredTask& t) { return t.task == task; });
   if (found != op.tasks.end()) return *found;
-  op.tasks.push_back({task, {}});
+  op.tasks.push_back({task, {}, part.groups});
   return op.tasks.back();
 }
 
@@ -60,7 +61,7 @@ Result<StoredJob> assemble(const Manifest& manifest, const ReadChunk& read) {
     for (const PartReference& part : stored.parts) {
       auto block = read(part.chunk);
       if (!block) return block.error();
-      if (*block) task_of(op, part.chunk.task).chunks.push_back({part.table, part.kind, part.schema, std::move(**block)});
+      if (*block) task_of(op, part).chunks.push_back({part.table, part.kind, part.schema, std::move(**block)});
     }
   }
   return job;

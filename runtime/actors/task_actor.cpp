@@ -15,15 +15,17 @@
 #include <weir/base/crash_note.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
+#include <weir/dataflow/late_publishing.hpp>
 
 namespace weir {
 namespace {
 
 constexpr std::size_t kStepsPerRun = 16;  // batches between two looks at the mailbox
 constexpr std::uint64_t kRunsPerStateSample = 64;
+constexpr std::chrono::milliseconds kDisposeAfter(200);  // freeing a retired task's state is work that the switch can do without
 constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
-class TaskShell final : public TaskEnvironment, private CrashSite {
+class TaskShell final : public TaskEnvironment, public LatePublishing, private CrashSite {
  public:
   TaskShell(caf::event_based_actor* self, TaskActorOptions options)
       : self_(self), options_(std::move(options)), operators_(options_.plan->name(wiring().vertex)) {}
@@ -35,10 +37,54 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     peers_ = setup.peers;
     const CrashNote note(*this);
     guarded([&] {
-      task_ = std::make_unique<Task>(options_.task, std::move(*setup.nodes), std::move(*setup.inputs),
-                                     options_.plan->make_outputs(options_.number), *this);
+      if (setup.stays) stay(std::move(*setup.stays));
+      std::vector<TaskOutput> outputs = options_.plan->make_outputs(options_.number);
+      if (setup.nodes)
+        task_ = std::make_unique<Task>(options_.task, std::move(*setup.nodes), std::move(*setup.inputs), std::move(outputs), *this);
+      else if (setup.rest) task_->take_over(std::move(*setup.rest), std::move(*setup.inputs), std::move(outputs));
+      else task_->rewire(options_.plan->make_ports(options_.number), std::move(*setup.inputs), std::move(outputs));
       cell().operators.show(task_->operator_metrics());
       self_->send(options_.job, message::Ready{options_.number});
+    });
+  }
+
+  void preload(const message::Preload& piece) {
+    if (failed_) return;
+    const auto stand_in = StandIn::start(self_->system());  // this may take long, and the job runs on
+    const CrashNote note(*this);
+    guarded([&] {
+      if (!task_) {
+        make_successor(std::move(*piece.chunks));
+      } else {
+        if (piece.first) task_->begin_round();
+        task_->restore(std::move(*piece.chunks));
+      }
+      if (piece.last) task_->catch_up();
+      self_->send(options_.job, message::Preloaded{options_.number});
+    });
+  }
+
+  void retire() {
+    failed_ = true;
+    const CallScope call(cell().call);
+    if (task_) task_->retire();
+    self_->send(options_.job, message::Retired{options_.number});
+    self_->delayed_send(self_, kDisposeAfter, message::Dispose{});
+  }
+
+  void dispose() {
+    const auto stand_in = StandIn::start(self_->system());
+    task_.reset();
+    self_->quit();
+  }
+
+  void steer(const message::Steer& steer) {
+    with_task([&](Task& task) {
+      task.limit_source(steer.limit);
+      task.set_alignment_limit(steer.alignment_limit);
+      watch_.want(steer.watched, steer.json);
+      const TaskWatcher see = [this](std::uint32_t node, const AnyBatch& batch) { watch_.see(node, batch, now()); };
+      task.watch(steer.watched.empty() ? nullptr : see);
     });
   }
 
@@ -99,6 +145,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
       const std::int64_t start = ticks_ns();
       const bool more = task_->run(kStepsPerRun);
       report(ticks_ns() - start - std::exchange(waited_ns_, 0));
+      if (watch_.any()) self_->send(options_.job, message::Seen{watch_.take()});
       if (more) schedule();
     });
     credit_wait_.reset();
@@ -124,7 +171,7 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     const ChannelEnd& end = wiring().senders[channel];
     const message::TaskPeer& peer = (*peers_)[end.task];
     if (peer.remote) return send_away(peer, wire::encode_credit(end.task, end.edge, end.channel, grant));
-    self_->send(peer.actor, message::Credit{end.edge, end.channel, grant});
+    self_->send(peer.actor, message::Credit{end.edge, end.channel, grant, options_.attempt});
   }
   bool await_credit() override {
     for (Parcel& parcel : parcels_) hand_over(parcel);
@@ -164,8 +211,8 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     if (!alarms_.set(time)) return;
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});
   }
+  void still_publishing() override { still_publishing_ = true; }
   Waker waker() override {
-    waker_taken_ = true;
     return [handle = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(handle, message::Wake{}); };
   }
 
@@ -175,16 +222,31 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   /// All of them while they are opened.
   std::string_view crash_site() const noexcept override { return task_ ? task_->running_operator() : operators_; }
 
-  /// An operator that asks for a waker within on_complete publishes on another thread, and is called again after each wake until it no
-  /// longer asks. Only then does the job hear of it, so that it does not end with rows unpublished.
+  /// Whether all is published; only then does the job hear of it.
   bool publish(Task& task, CheckpointId checkpoint) {
-    waker_taken_ = false;
+    still_publishing_ = false;
     task.on_complete(checkpoint);
-    if (!waker_taken_) completed(checkpoint);
-    return !waker_taken_;
+    if (!still_publishing_) completed(checkpoint);
+    return !still_publishing_;
+  }
+
+  void make_successor(TaskChunks lists) {
+    const CallScope call(cell().call);
+    std::vector<TaskNode> nodes = options_.plan->make_nodes(options_.number);
+    for (std::size_t index = 0; index < nodes.size(); ++index) nodes[index].restored = std::move(lists[index]);
+    task_ = std::make_unique<Task>(options_.task, std::move(nodes), *this);
+  }
+
+  void stay(TaskActorOptions options) {
+    options_ = std::move(options);
+    running_ = false;
+    parcels_.clear();
+    runs_ = 0;
+    if (failed_) throw Failure("it had failed when the job was changed");
   }
 
   void take(const message::Credit& credit) {
+    if (credit.attempt != options_.attempt) return;
     const auto& edges = wiring().receivers;
     const bool exists = credit.edge < edges.size() && credit.channel < edges[credit.edge].size();
     if (!exists)
@@ -267,11 +329,16 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
     cell.longest_pause_ns.store(metrics.longest_pause_ns, relaxed);
     cell.watermark_ms.store(task_->watermark().ms, relaxed);
     cell.blocked.store(task_->blocked(), relaxed);
-    if (runs_++ % kRunsPerStateSample == 0) cell.state_bytes.store(task_->state_bytes(), relaxed);
+    if (runs_++ % kRunsPerStateSample != 0) return;
+    cell.state_bytes.store(task_->state_bytes(), relaxed);
+    for (std::uint32_t edge = 0; edge < wiring().output_edges.size(); ++edge) {
+      cell.key_loads.add(options_.plan->edges[wiring().output_edges[edge]].to, task_->take_loads(edge));
+    }
   }
 
   caf::event_based_actor* self_;
   TaskActorOptions options_;
+  std::shared_ptr<const Plan> made_by_ = options_.plan;  // operators may refer to their factories
   std::string operators_;  // of the task
   std::shared_ptr<const std::vector<message::TaskPeer>> peers_;
   std::unique_ptr<Task> task_;
@@ -279,12 +346,13 @@ class TaskShell final : public TaskEnvironment, private CrashSite {
   bool failed_ = false;     // nothing touches the task any more
   bool scheduled_ = false;  // a Run is on its way
   Alarms alarms_;
+  RowWatch watch_;
   std::size_t storing_bytes_ = 0;  // on their way to the writer
   std::vector<Parcel> parcels_;    // for each link that was used; empty between two messages
   std::uint64_t runs_ = 0;
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
-  bool waker_taken_ = false;
+  bool still_publishing_ = false;
   std::optional<CreditWait> credit_wait_;  // once a call of this run has had to wait,
   std::int64_t waited_ns_ = 0;             // and for how long in all
 };
@@ -306,12 +374,11 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Complete& complete) { shell->complete(complete.checkpoint); },
       [shell](const message::Abandon& abandon) { shell->with_task([&](Task& task) { task.on_abandoned(abandon.checkpoint); }); },
       [shell](message::Setup& setup) { shell->setup(setup); },
-      [shell](const message::Steer& steer) {
-        shell->with_task([&](Task& task) {
-          task.limit_source(steer.limit);
-          task.set_alignment_limit(steer.alignment_limit);
-        });
-      },
+      [shell](const message::Steer& steer) { shell->steer(steer); },
+      [shell](const message::Preload& piece) { shell->preload(piece); },
+      [shell](const message::Release& release) { shell->with_task([&](Task& task) { task.release(release.checkpoint); }); },
+      [shell](const message::Retire&) { shell->retire(); },
+      [shell](const message::Dispose&) { shell->dispose(); },
       [shell](const message::Go&) { shell->go(); },
   };
 }

@@ -19,7 +19,7 @@ namespace weir {
 struct TaskActorOptions {
   std::uint32_t number = 0;             // of all tasks of the plan
   std::uint64_t attempt = 0;            // to which the task belongs
-  const Plan* plan = nullptr;           // outlives the actor
+  std::shared_ptr<const Plan> plan;     // shared by the tasks of an attempt
   const Clock* clock = nullptr;         // outlives the actor
   std::shared_ptr<JobBoard> board;      // shared with whoever watches the job
   TaskOptions task;

@@ -11,6 +11,7 @@
 #include <weir/actors/part_reader.hpp>
 #include <weir/actors/part_writer_actor.hpp>
 #include <weir/actors/remote_messages.hpp>
+#include <weir/actors/worker_door.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
@@ -23,6 +24,10 @@ namespace weir {
 namespace {
 
 struct ReportFigures {};
+/// From the next worker in this process: the tasks that it takes over.
+struct KeepTasks {
+  std::vector<caf::actor> tasks;
+};
 struct ReportLink {
   std::uint32_t peer;
   std::string why;
@@ -33,6 +38,7 @@ struct ReportLink {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::ReportFigures)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::ReportLink)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::KeepTasks)
 
 namespace weir {
 namespace {
@@ -62,13 +68,18 @@ class Worker {
   }
 
   void on_packet(const message::Packet& packet) {
+    if (retiring_) return;
     if (packet.kind == name_of<wire::LinkHello>()) return on_link_hello(packet);
     if (packet.job != options_.job || packet.attempt != options_.attempt) return;
     if (self_->current_sender() != options_.node) return on_node_answer(packet);
     message::on<wire::Assign>(packet, [&](const auto& m) { on_assign(m); });
     message::on<wire::Deploy>(packet, [&](const auto& m) { on_deploy(m); });
+    message::on<wire::Follow>(packet, [&](const auto& m) { on_follow(m.deploy); });
+    message::on<wire::SpawnWorker>(packet, [&](const auto& m) { spawn_next(m.attempt); });
+    message::on<wire::Release>(packet, [&](const auto& m) { attempt_->tell_all(message::Release{m.checkpoint}); });
+    message::on<wire::Retire>(packet, [&](const auto&) { retire(); });
     message::on<wire::Open>(packet, [&](const auto&) { on_open(); });
-    message::on<wire::Steer>(packet, [&](const auto& m) { on_steer(m); });
+    message::on<wire::Steer>(packet, [&](const auto& m) { attempt_->steer(m, options_.json); });
     message::on<wire::Go>(packet, [&](const auto& m) { on_go(m); });
     message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m); });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
@@ -92,6 +103,17 @@ class Worker {
     ready_.push_back(ready.task);
     tell_ready();
   }
+  void on_preloaded(const message::Preloaded&) {
+    if (attempt_->on_preloaded() && !retiring_) copy_on();
+  }
+  void on_keep(const KeepTasks& keep) {
+    if (self_->current_sender() == next_) staying_ = keep.tasks;
+  }
+  void on_retired(const message::Retired& retired) {
+    attempt_->on_down(attempt_->tasks()[retired.task].address());
+    end_if_retired();
+  }
+  void on_seen(const message::Seen& seen) { tell_node(seen.rows); }
   /// Others took long to open, or this process was stopped.
   void on_too_late(const message::TooLate& late) {
     late_.push_back(late);
@@ -115,10 +137,10 @@ class Worker {
   void on_report_link(const ReportLink& lost) { fail("the link to worker " + std::to_string(lost.peer + 1) + " failed: " + lost.why); }
 
   void on_figures() {
-    if (!board_) return;
+    if (!board_ || retiring_) return;
     wire::Figures figures;
     for (std::uint32_t task = 0; task < here_.size(); ++task) {
-      if (here_[task]) figures.tasks.push_back(figures_of(task));
+      if (here_[task] && deployed_) figures.tasks.push_back(figures_of(task));
     }
     tell_node(figures);
     self_->delayed_send(self_, kFiguresEvery, ReportFigures{});
@@ -129,16 +151,20 @@ class Worker {
       options_.ended();
       return self_->quit();
     }
+    if (next_ && down.source == next_.address()) return staying_.clear();
     if (writer_ && down.source == writer_.address()) return fail("its checkpoint writer ended: " + to_string(down.reason));
     const auto task = attempt_ ? attempt_->on_down(down.source) : std::nullopt;
+    if (task) end_if_retired();
     if (task) tell_failure(wire::TaskFailed{*task, plan_->task_name(*task), "", "its actor ended: " + to_string(down.reason), false});
   }
 
  private:
   wire::TaskFigures figures_of(std::uint32_t task) const {
-    const TaskCell& cell = board_->tasks[task];
+    TaskCell& cell = board_->tasks[task];
+    const auto ran_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(steady_now() - began_).count());
     return {task,         cell.records_in,       cell.records_out, cell.records_read, cell.records_written, cell.records_dropped,
-            cell.busy_ns, cell.longest_pause_ns, cell.state_bytes, cell.watermark_ms, cell.blocked,         cell.operators.figures()};
+            cell.busy_ns, cell.longest_pause_ns, cell.state_bytes, cell.watermark_ms, cell.blocked,         cell.operators.figures(),
+            ran_ns,       cell.key_loads.look()};
   }
 
   template <NamedRecord M>
@@ -149,6 +175,7 @@ class Worker {
   /// A leader that comes later must hear it too.
   template <NamedRecord M>
   void tell_failure(const M& content) {
+    if (retiring_) return;
     failure_ = message::make_packet(options_.job, options_.attempt, content);
     self_->send(options_.node, *failure_);
   }
@@ -163,16 +190,62 @@ class Worker {
     if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true});
     plan_ = std::move(plan).or_throw();
     alignment_limit_ = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms));
-    const std::uint16_t port = options_.network->listen(caf::actor_cast<caf::actor>(self_), Address{assign.host, 0}).or_throw();
-    tell_node(wire::WorkerUp{to_text(Address{assign.host, port}), wire::encode(JobShape::of(*plan_))});
+    shadow_ = assign.shadow;
+    self_->send(options_.door, message::ExpectCallers{});
+    if (options_.address.empty()) {
+      options_.address = to_text(Address{assign.host, options_.network->listen(options_.door, Address{assign.host, 0}).or_throw()});
+    }
+    tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_))});
+  }
+
+  void spawn_next(std::uint64_t attempt) {
+    WorkerOptions next = options_;
+    next.attempt = attempt;
+    next.spawned_by = caf::actor_cast<caf::actor>(self_);
+    if (attempt_) next.predecessors = {plan_, attempt_->tasks()};
+    next_ = self_->spawn<caf::monitored>(worker_actor, std::move(next));
+    staying_.clear();
+  }
+
+  void retire() {
+    retiring_ = true;
+    if (attempt_) attempt_->retire(staying_);
+    end_if_retired();
+  }
+
+  /// The node ends this actor, or its process.
+  void end_if_retired() {
+    if (!retiring_ || (attempt_ && !attempt_->gone())) return;
+    tell_node(wire::Retired{});
+    for (const auto& [peer, link] : links_) self_->send_exit(link, caf::exit_reason::kill);
+    if (writer_) self_->send_exit(writer_, caf::exit_reason::kill);
+  }
+
+  void on_follow(const wire::Deploy& deploy) {
+    set_up(deploy);
+    attempt_->follow(read_manifest());
+    copy_on();
+  }
+
+  void copy_on() {
+    if (const Manifest* piece = attempt_->piece()) return read(*piece);
+    tell_node(wire::CaughtUp{newest_checkpoint_, attempt_->preloaded_bytes()});
   }
 
   void on_deploy(const wire::Deploy& deploy) {
-    if (!plan_ || deploy_) throw Failure("told to deploy out of turn");
+    set_up(deploy);
+    deployed_ = true;
+    restore();
+  }
+
+  /// Tasks and links, unless they are there.
+  void set_up(const wire::Deploy& deploy) {
+    if (!plan_ || deployed_ || reader_) throw Failure("told to deploy out of turn");
     if (deploy.worker_of_task.size() != plan_->tasks.size() || deploy.self >= deploy.workers.size()) {
       throw Failure("the plan has " + std::to_string(plan_->tasks.size()) + " tasks here and " + std::to_string(deploy.worker_of_task.size()) + " at the leader");
     }
     deploy_ = deploy;
+    if (attempt_) return;
     for (const std::uint32_t worker : deploy.worker_of_task) here_.push_back(worker == deploy.self);
     board_ = std::make_shared<JobBoard>(plan_->tasks.size());
     for (std::uint32_t task = 0; task < here_.size(); ++task) {
@@ -180,8 +253,7 @@ class Worker {
     }
     spawn_tasks();
     link_up();
-    restore();
-    self_->delayed_send(self_, kFiguresEvery, ReportFigures{});
+    self_->delayed_send(self_, kFiguresEvery, ReportFigures{});  // also while it follows: a leader that does not need it ends it
   }
 
   void spawn_tasks() {
@@ -190,12 +262,11 @@ class Worker {
     writer_ = self_->spawn<caf::monitored>(part_writer_actor, std::move(writer));
     attempt_ = std::make_unique<Attempt>(self_, AttemptOptions{{options_.job, options_.attempt}, plan_, options_.clock, board_, writer_});
     TaskOptions common;
-    common.key_groups = plan_->options.key_groups;
-    common.drop_state = plan_->options.drop_state;
     common.checkpointed = true;
     common.isolating = deploy_->isolating;
     common.alignment_limit = alignment_limit_;
-    attempt_->spawn(here_, common);
+    attempt_->spawn(here_, common, std::exchange(options_.predecessors, {}));
+    if (const caf::actor before = std::exchange(options_.spawned_by, nullptr)) self_->send(before, KeepTasks{attempt_->staying()});
   }
 
   /// Of two workers the one with the lower number calls.
@@ -235,13 +306,24 @@ class Worker {
     for (const std::uint32_t task : std::exchange(ready_, {})) tell_node(wire::TaskReady{task, newest_checkpoint_});
   }
 
-  void restore() {
-    if (!deploy_->manifest.empty()) {
-      Manifest manifest = decode_manifest(as_span(deploy_->manifest)).or_throw();
-      newest_checkpoint_ = manifest.checkpoint;
-      reader_ = std::make_unique<PartReader>(std::move(manifest), *plan_, here_);
-      return read_on();
+  /// A shadow's sinks have nothing to publish.
+  Manifest read_manifest() {
+    Manifest manifest = decode_manifest(as_span(deploy_->manifest)).or_throw();
+    newest_checkpoint_ = manifest.checkpoint;
+    for (OperatorParts& op : manifest.operators) {
+      const auto is_sink = [&](const GraphNode& node) { return node.name == op.name && node.kind == GraphNode::Kind::Sink; };
+      if (shadow_ && std::ranges::any_of(plan_->graph.nodes, is_sink)) op.parts.clear();
     }
+    return manifest;
+  }
+
+  void read(Manifest manifest) {
+    reader_ = std::make_unique<PartReader>(std::move(manifest), *plan_, attempt_->fresh());
+    read_on();
+  }
+
+  void restore() {
+    if (!deploy_->manifest.empty()) return read(attempt_->rest(read_manifest()));
     if (deploy_->savepoint.empty()) {
       stored_.emplace();
       return ask_to_open();
@@ -272,9 +354,19 @@ class Worker {
   void read_on() {
     if (const auto request = reader_->next()) return tell_node(*request);
     if (!reader_->complete()) throw Failure("the stores left out parts of the checkpoint");
-    stored_ = reader_->job().or_throw();
-    reader_.reset();
+    StoredJob stored = std::exchange(reader_, nullptr)->job().or_throw();
+    if (!deployed_) return preload(stored);
+    stored_ = std::move(stored);
     ask_to_open();
+  }
+
+  /// State that does not fit the plan would not the next time either.
+  void preload(const StoredJob& piece) {
+    try {
+      attempt_->preload(piece);
+    } catch (const Failure& failure) {
+      tell_failure(wire::WorkerFailed{failure.what(), true});
+    }
   }
 
   void ask_to_open() {
@@ -300,20 +392,6 @@ class Worker {
   void on_report() {
     tell_node(wire::WorkerReport{running_, plan_ ? wire::encode(JobShape::of(*plan_)) : "", {finished_.begin(), finished_.end()}, newest_checkpoint_});
     if (failure_) self_->send(options_.node, *failure_);
-  }
-
-  void on_steer(const wire::Steer& steer) {
-    for (const LiveOption& option : plan_->live) {
-      if (const auto text = steer.options.find(option.name); text != steer.options.end()) option.set(text->second);
-    }
-    for (std::uint32_t task = 0; task < here_.size(); ++task) {
-      if (!here_[task]) continue;
-      const Vertex& vertex = plan_->vertices[plan_->tasks[task].vertex];
-      const auto limit = steer.limits.find(plan_->graph.nodes[vertex.nodes.front()].name);
-      message::Steer told{{}, Duration(static_cast<std::int64_t>(steer.alignment_limit_ms))};
-      if (limit != steer.limits.end()) told.limit = limit->second / vertex.parallelism;  // each task reads its share
-      self_->send(attempt_->tasks()[task], told);
-    }
   }
 
   void on_go(const wire::Go& go) {
@@ -361,6 +439,12 @@ class Worker {
   std::set<std::uint32_t> finished_;     // tasks
   CheckpointId newest_checkpoint_ = 0;   // that it was told to take; before the first, that it continues from
   CheckpointId last_checkpoint_ = 0;     // that the job is to end with
+  ProcessingTime began_ = steady_now();
+  bool shadow_ = false;
+  bool deployed_ = false;  // before, it only follows
+  bool retiring_ = false;
+  caf::actor next_;                  // the worker that it has spawned last,
+  std::vector<caf::actor> staying_;  // and the tasks that this keeps
 };
 
 template <class Message>
@@ -376,11 +460,11 @@ caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options) 
   self->set_down_handler([worker](const caf::down_msg& down) { worker->guarded([&] { worker->on_down(down); }); });
   worker->start();
   return {
-      handler(worker, &Worker::on_packet),    handler(worker, &Worker::on_connected), handler(worker, &Worker::on_ready),
-      handler(worker, &Worker::on_failed),    handler(worker, &Worker::on_finished),  handler(worker, &Worker::on_completed),
-      handler(worker, &Worker::on_too_late),
-      handler(worker, &Worker::on_link_lost), handler(worker, &Worker::on_linked),    handler(worker, &Worker::on_report_link),
-      [worker](ReportFigures) { worker->on_figures(); },
+      handler(worker, &Worker::on_packet),   handler(worker, &Worker::on_connected),   handler(worker, &Worker::on_ready),
+      handler(worker, &Worker::on_failed),   handler(worker, &Worker::on_finished),    handler(worker, &Worker::on_completed),
+      handler(worker, &Worker::on_too_late), handler(worker, &Worker::on_preloaded),   handler(worker, &Worker::on_keep),
+      handler(worker, &Worker::on_retired),  handler(worker, &Worker::on_seen),        handler(worker, &Worker::on_link_lost),
+      handler(worker, &Worker::on_linked),   handler(worker, &Worker::on_report_link), [worker](ReportFigures) { worker->on_figures(); },
   };
 }
 

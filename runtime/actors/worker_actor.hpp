@@ -6,6 +6,10 @@
 //   Open: set up tasks -> TaskReady, once all links stand
 //   Go, Trigger, Complete, GiveUp go to the tasks; what they say goes to the leader
 //
+// When the job is changed, the worker of the next attempt is there ahead, in the same process unless the code is new:
+//
+//   Follow: link up, fill successors from a checkpoint -> CaughtUp        to the one before it: Retire -> Retired
+//
 // A worker does not try again: what goes wrong here ends the attempt, and with it this process.
 #pragma once
 
@@ -18,6 +22,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include <weir/actors/actor_network.hpp>
+#include <weir/actors/attempt.hpp>
 #include <weir/actors/hang_guard.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/graph/plan.hpp>
@@ -38,6 +43,13 @@ struct WorkerOptions {
   std::function<Result<std::shared_ptr<const Plan>>(const wire::Assign&)> load;
   /// Called once: nothing is left to do, since the daemon is gone.
   std::function<void()> ended;
+  JsonOfBatch json = nullptr;
+  caf::actor door;  // of the process: worker_door.hpp
+
+  // Of a worker that another one starts in its process.
+  std::string address;  // where the door listens
+  caf::actor spawned_by;
+  Predecessors predecessors;
 };
 
 caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options);

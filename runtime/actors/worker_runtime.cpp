@@ -3,11 +3,13 @@
 #include <cstdlib>
 #include <future>
 #include <iostream>
+#include <mutex>
 
 #include <caf/all.hpp>
 
 #include <weir/actors/actor_process.hpp>
 #include <weir/actors/worker_actor.hpp>
+#include <weir/actors/worker_door.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/coordination/membership.hpp>
 
@@ -21,6 +23,7 @@ Result<void> run_worker(WorkerRuntimeOptions options) {
   auto node = network.connect(options.node);
   if (!node) return node.error();
   std::promise<void> ended;
+  std::once_flag once;
   WorkerOptions worker;
   worker.job = options.job;
   worker.attempt = options.attempt;
@@ -31,7 +34,9 @@ Result<void> run_worker(WorkerRuntimeOptions options) {
   worker.hang_timeout = options.hang_timeout;
   worker.hung = std::move(options.hung);
   worker.load = std::move(options.load);
-  worker.ended = [&ended] { ended.set_value(); };
+  worker.json = options.json;
+  worker.door = system.spawn(worker_door);
+  worker.ended = [&] { std::call_once(once, [&] { ended.set_value(); }); };
   system.spawn(worker_actor, std::move(worker));
   ended.get_future().wait();
   // What its tasks are at is of no use to anyone, and waiting for them could take for ever.

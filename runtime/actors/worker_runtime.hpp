@@ -23,6 +23,7 @@ struct WorkerRuntimeOptions {
   HangGuard::Hung hung;           // what to do about one
   /// Loads the job's code and plans it.
   std::function<Result<std::shared_ptr<const Plan>>(const wire::Assign&)> load;
+  JsonOfBatch json = nullptr;
 };
 
 /// Runs tasks for the daemon until that goes away. Usually it ends this process before. An Error when it cannot be reached.

@@ -20,17 +20,21 @@ class Writer {
     job_ = caf::actor_cast<caf::actor>(self_->current_sender());
     attempt_ = begin.attempt;
     start(0);
-    auto state = load_newest(*options_.store);
+    if (begin.plan) options_.plan = (plan_ = begin.plan).get();
+    auto state = begin.rest ? load(*options_.store, *begin.rest) : load_newest(*options_.store);
     if (!state) return fail(state.error().message);
     // What came after the checkpoint restored from belongs to a history that is given up.
     if (auto dropped = drop_after(state->manifest ? state->manifest->checkpoint : 0); !dropped) return fail(dropped.error().message);
     self_->send(job_, message::NewestRead{attempt_, std::make_shared<StoredState>(std::move(state).or_throw())});
   }
 
+  void read(const message::ReadPiece& read) {
+    self_->send(job_, message::PieceRead{read.attempt, std::make_shared<Result<StoredState>>(load(*options_.store, read.piece))});
+  }
+
   void add(const message::StoreChunk& store) {
     if (!accept(store.attempt, store.checkpoint)) return;
     const TaskWiring& wiring = options_.plan->tasks[store.task];
-    const std::uint32_t parallelism = options_.plan->vertices[wiring.vertex].parallelism;
     const StateChunk& chunk = *store.chunk;
     auto bytes = pack(chunk.block);
     if (!bytes) return fail("table '" + chunk.table + "' of " + options_.plan->task_name(store.task) + ": " + bytes.error().message);
@@ -40,7 +44,7 @@ class Writer {
     part.kind = chunk.kind;
     part.schema = chunk.schema;
     part.rows = chunk.block.rows;
-    part.groups = groups_of_task(wiring.index, parallelism, options_.plan->options.key_groups);
+    part.groups = options_.plan->groups_of(store.task);
     part.bytes = bytes->size();
     waiting_bytes_ += bytes->size();
     waiting_.push_back({part.chunk, std::move(bytes).or_throw()});
@@ -141,6 +145,7 @@ class Writer {
 
   caf::event_based_actor* self_;
   WriterOptions options_;
+  std::shared_ptr<const Plan> plan_;  // of the attempt, whose tasks share it
   caf::actor job_;
   std::uint64_t attempt_ = 0;
   CheckpointId checkpoint_ = 0;  // being written
@@ -160,6 +165,7 @@ caf::behavior writer_actor(caf::event_based_actor* self, WriterOptions options) 
   auto writer = std::make_shared<Writer>(self, std::move(options));
   return {
       [writer](const message::Begin& begin) { writer->guarded([&] { writer->begin(begin); }); },
+      [writer](const message::ReadPiece& read) { writer->read(read); },
       [writer](const message::StoreChunk& store) {
         writer->guarded([&] { writer->add(store); });
         writer->release(store);

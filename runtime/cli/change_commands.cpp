@@ -1,5 +1,5 @@
 // What people change about a job while it runs: `weir rescale`, `move`, `rebalance`, `upgrade`, `set`, `pause`, `resume`, `limit`, `tune`,
-// and `changes`, which lists it all.
+// `attach`, `detach`, `autoscale`; `changes`, which lists it all, and `tap`.
 #include <weir/cli/invocation.hpp>
 
 #include <algorithm>
@@ -36,6 +36,10 @@ struct ChangeLine {
   std::vector<std::string> drop_state;
   bool detach = false;
   api::ChangeRequest request;
+  std::string shadow;
+  std::uint32_t most_tasks = kMaxKeyGroups;
+  api::TapRequest tap;
+  std::uint64_t rows = std::numeric_limits<std::uint64_t>::max();  // after which a tap ends
 };
 
 std::string milliseconds(std::int64_t ms) { return to_text(Duration(ms)); }
@@ -47,19 +51,6 @@ std::string outcome(const api::ChangeInfo& change) {
   return change.status + (stood_still ? ", the job stood still for " + milliseconds(*change.pause_ms) : "");
 }
 
-/// What has become of a change once it is over.
-api::ChangeInfo wait_for(ApiClient& client, const std::string& path, api::ChangeInfo change) {
-  constexpr auto kLook = std::chrono::milliseconds(50);
-  while (!change.ended_ms) {
-    std::this_thread::sleep_for(kLook);
-    const auto list = answer<api::ChangeList>(client.get(path)).changes;
-    const auto found = std::ranges::find(list, change.id, &api::ChangeInfo::id);
-    if (found == list.end()) throw Failure("the cluster does not remember change " + std::to_string(change.id) + " any more");
-    change = *found;
-  }
-  return change;
-}
-
 void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeRequest& request, ApiClient& client) {
   const std::string path = job_path(client, line.job) + "/changes";
   auto change = answer<api::ChangeInfo>(client.post(path, api::to_json(request)));
@@ -68,6 +59,8 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
   if (change.status == "undone") invocation.status = kFailed;
   if (invocation.json) {
     std::cout << api::to_json(change) << '\n';
+  } else if (request.dry_run && !change.message.empty()) {
+    std::cout << printable(change.message) << '\n';
   } else if (request.dry_run) {
     const std::string where = change.nodes.empty() ? "without a restart" : "with its slots on " + joined(change.nodes, ", ");
     std::cout << printable(change.what + " is possible, " + where) << '\n';
@@ -141,11 +134,34 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ApiClient& client) {
     throw Misuse("BUNDLE or --set is wanted: what is to be otherwise");
   request.options = parse_settings(line.settings);
   request.unset = line.unset;
+  if (!line.shadow.empty()) request.shadow_ms = time_of("--shadow", line.shadow);
   if (!line.drop_state.empty()) request.drop_state = line.drop_state;
   request.restart = line.bundle.empty();
   if (request.restart) return;
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
   request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
+}
+
+/// A file is named as the one who types sees it.
+std::string sink_of(const std::string& word) {
+  return word.empty() || word.find("://") != std::string::npos ? word : std::filesystem::absolute(word).lexically_normal().string();
+}
+
+void autoscale(api::ChangeRequest& request, ChangeLine& line, ApiClient&) {
+  const std::string word = !line.words.empty() ? line.words.front() : request.dry_run ? "on" : "";
+  if (word != "on" && word != "off") throw Misuse("on, off or --dry-run is wanted");
+  request.autoscale = word == "on" ? line.most_tasks : 0;
+}
+
+void tap(const Invocation& invocation, ChangeLine& line) {
+  constexpr auto kLook = std::chrono::milliseconds(100);
+  ApiClient client(invocation.connection);
+  const std::string path = job_path(client, line.job) + "/tap";
+  for (; line.rows > 0 && std::cout.flush(); std::this_thread::sleep_for(kLook)) {
+    const auto seen = answer<api::TapRows>(client.post(path, api::to_json(line.tap)));
+    line.tap.from = seen.next;
+    for (auto row = seen.rows.begin(); row != seen.rows.end() && line.rows > 0; ++row, --line.rows) std::cout << *row << '\n';
+  }
 }
 
 using Fill = std::function<void(api::ChangeRequest&, ChangeLine&, ApiClient&)>;
@@ -200,6 +216,8 @@ void add_upgrade(Commands& commands) {
       ->option_text("NAME=VALUE")
       ->expected(1)
       ->take_all();
+  command->add_option("--shadow", line->shadow, "run it beside the job for so long first, and only switch if its sinks get the same rows")
+      ->option_text("TIME");
   command->add_option("--unset", line->unset, "an option that the new code no longer has; may be repeated")
       ->option_text("NAME")
       ->expected(1)
@@ -208,6 +226,26 @@ void add_upgrade(Commands& commands) {
       ->option_text("NAME")
       ->expected(1)
       ->take_all();
+}
+
+void add_branches(Commands& commands, Invocation& invocation) {
+  const auto& line = commands.line();
+  CLI::App* attach =
+      commands.add("attach", "Has a running job write one of its streams as JSON lines, too",
+                   [](auto& request, ChangeLine& said, ApiClient&) { request.attach[sink_of(said.words.back())] = said.words.front(); });
+  attach->add_option("BRANCH", line->words, "an operator's name, and a new file or tcp://HOST:PORT")
+      ->option_text("STREAM SINK")
+      ->expected(2)
+      ->required();
+  CLI::App* detach = commands.add("detach", "Takes a sink that was attached away again",
+                                  [](auto& request, ChangeLine& said, ApiClient&) { request.detach = {sink_of(said.words.front())}; });
+  detach->add_option("SINK", line->words, "as it was attached")->expected(1)->required();
+
+  CLI::App* tapped = commands.add_plain("tap", "Prints some of the records that pass on a stream, as JSON lines");
+  tapped->add_option("STREAM", line->tap.stream, "an operator's name: what it emits, or what a sink gets")->required();
+  tapped->add_option("--rate", line->tap.rate, "rows a second, at the most")->option_text("N [20]");
+  tapped->add_option("--rows", line->rows, "end after so many")->option_text("N");
+  tapped->callback([&invocation, line] { tap(invocation, *line); });
 }
 
 }  // namespace
@@ -236,9 +274,18 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
       ->expected(2)
       ->required();
 
-  commands.add("rebalance", "Spreads a job's slots evenly over the nodes again",
-               [](auto& request, ChangeLine&, ApiClient&) { request.rebalance = true; });
+  commands
+      .add("rebalance", "Spreads a job's slots evenly over the nodes again",
+           [](auto& request, ChangeLine&, ApiClient&) { request.rebalance = !request.spread_keys; })
+      ->add_flag("--keys", commands.line()->request.spread_keys, "instead spread its hot keys over its tasks");
   add_upgrade(commands);
+  add_branches(commands, invocation);
+
+  CLI::App* scaled = commands.add("autoscale", "Lets a job choose its numbers of tasks, and spread its hot keys, by its load", autoscale);
+  words(scaled, "SWITCH", "not needed with --dry-run, which says what it would do now and why")->option_text("on|off")->expected(1);
+  scaled->add_option("--most", commands.line()->most_tasks, "tasks of an operator; without it, as many as there are slots")
+      ->option_text("N")
+      ->check(CLI::Range(1U, kMaxKeyGroups));
 
   CLI::App* set = commands.add("set", "Sets options of a running job that its author declared live",
                                [](auto& request, ChangeLine& line, ApiClient&) { request.options = parse_settings(line.words); });

@@ -32,7 +32,9 @@ class AttemptWorkers {
     const auto found = std::find_if(workers_.begin(), workers_.end(), [&](const AttemptWorker& worker) { return worker.node == node; });
     return found == workers_.end() ? nullptr : &*found;
   }
-  std::uint32_t number_on(ClusterNodeId node) { return static_cast<std::uint32_t>(on(node) - workers_.data()); }
+  std::uint32_t number_on(ClusterNodeId node) const {
+    return static_cast<std::uint32_t>(std::ranges::find(workers_, node, &AttemptWorker::node) - workers_.begin());
+  }
 
   bool all_up() const {
     return std::none_of(workers_.begin(), workers_.end(), [](const AttemptWorker& worker) { return worker.address.empty(); });

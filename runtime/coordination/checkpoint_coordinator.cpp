@@ -6,8 +6,6 @@
 namespace weir {
 namespace {
 
-bool is_keyed(const PartReference& part) { return part.kind == ChunkKind::Entries || part.kind == ChunkKind::Tombstones; }
-
 /// Within one snapshot tombstones are applied before entries: a key erased and put again is there.
 void append_in_order(std::vector<PartReference>& chain, const std::vector<PartReference>& parts) {
   for (const PartReference& part : parts) {
@@ -25,6 +23,7 @@ CheckpointCoordinator::CheckpointCoordinator(const JobShape& shape, CheckpointOp
 
 void CheckpointCoordinator::start(CheckpointId newest, std::uint64_t attempt, ProcessingTime now) {
   running_ = true;
+  followed_ = false;
   attempt_ = attempt;
   pending_.reset();
   complete_ = newest;
@@ -47,14 +46,14 @@ void CheckpointCoordinator::stop() {
 }
 
 std::optional<Barrier> CheckpointCoordinator::tick(ProcessingTime now) {
-  if (!running_ || pending_ || !due_ || now < *due_) return std::nullopt;
+  if (!running_ || pending_ || followed_ || !due_ || now < *due_) return std::nullopt;
   return trigger(Barrier::Mode::Aligned, now);
 }
 
 std::optional<Barrier> CheckpointCoordinator::trigger(Barrier::Mode mode, ProcessingTime now, Barrier::Afterwards afterwards) {
   if (!running_ || pending_) return std::nullopt;
-  const bool full = std::exchange(full_required_, false) || wants_full();
-  const CheckpointId parent = parent_usable_ && !full ? complete_ : 0;
+  const CheckpointId parent = next_is_full() ? 0 : complete_;
+  full_required_ = false;
   pending_ = Pending{{++last_id_, parent, mode, afterwards}, now, {}, false};
   if (options_.interval) due_ = now + *options_.interval;
   return pending_->barrier;
@@ -99,7 +98,7 @@ std::optional<ProcessingTime> CheckpointCoordinator::next_event() const {
   if (!running_) return std::nullopt;
   if (pending_ && pending_->committing) return std::nullopt;
   if (pending_) return pending_->since + options_.timeout;
-  return due_;
+  return followed_ ? std::nullopt : due_;
 }
 
 CheckpointCoordinator::Chains CheckpointCoordinator::extended_chains() const {
@@ -113,7 +112,8 @@ CheckpointCoordinator::Chains CheckpointCoordinator::extended_chains() const {
     for (const auto& [owner, earlier] : chains_) {
       if (owner.first != task) continue;
       std::vector<PartReference> chain;
-      std::copy_if(earlier.begin(), earlier.end(), std::back_inserter(chain), is_keyed);
+      std::copy_if(earlier.begin(), earlier.end(), std::back_inserter(chain),
+                   [](const PartReference& part) { return is_keyed(part.kind); });
       auto& later = chains[owner];
       chain.insert(chain.end(), later.begin(), later.end());
       later = std::move(chain);

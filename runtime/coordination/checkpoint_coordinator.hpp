@@ -51,6 +51,10 @@ class CheckpointCoordinator {
   void skip_to(CheckpointId used) { last_id_ = std::max(last_id_, used); }
   /// The next checkpoint builds on none: what its parents left may be lost.
   void require_full() { full_required_ = true; }
+  /// While successors follow the checkpoints, none comes by itself, and none is full that need not be.
+  enum class Followed : std::uint8_t { No, Yes };
+  void set_followed(Followed followed) { followed_ = followed == Followed::Yes; }
+  bool next_is_full() const { return !parent_usable_ || full_required_ || (!followed_ && wants_full()); }
   /// The time between two checkpoints from now on; empty: none comes by itself.
   void set_interval(std::optional<Duration> interval, ProcessingTime now);
   /// The attempt is over, or its last checkpoint is complete.
@@ -97,6 +101,7 @@ class CheckpointCoordinator {
   CheckpointId last_id_ = 0;
   CheckpointId complete_ = 0;
   bool full_required_ = false;
+  bool followed_ = false;
   bool parent_usable_ = false;  // whether tasks of this attempt froze for complete_
   std::optional<ProcessingTime> due_;
   std::optional<Pending> pending_;

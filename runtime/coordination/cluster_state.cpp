@@ -204,6 +204,7 @@ Result<Applied> ClusterState::on(const command::BeginAttempt& begin) {
   if (changes) job.pending.front().attempt = begin.attempt;
   else if (!job.pending.empty() && job.pending.front().attempt != 0)
     end_first_change(job, {.ended_ms = job.pending.front().asked_ms, .undone = "its first attempt failed"});
+  if (changes) job.changed_attempts += begin.attempt - job.attempt;
   job.attempt = begin.attempt;
   job.slots = begin.slots;
   job.checkpoints_used = std::max(job.checkpoints_used, begin.checkpoints_used);
@@ -225,7 +226,9 @@ Result<Applied> ClusterState::on(const command::CommitCheckpoint& commit) {
   }
   if (!job.pending.empty() && job.pending.front().attempt == manifest.attempt) {
     job.plan = after(std::move(job.plan), job.pending.front().step);
-    end_first_change(job, {.ended_ms = manifest.completed_ms, .pause_ms = commit.pause_ms, .moved_bytes = bytes_of(job.manifests)});
+    end_first_change(job, {.ended_ms = manifest.completed_ms,
+                           .pause_ms = commit.pause_ms,
+                           .moved_bytes = commit.moved_bytes.value_or(bytes_of(job.manifests))});
   }
   job.manifests.insert(job.manifests.begin(), manifest);
   if (job.manifests.size() > job.spec.retained) job.manifests.resize(job.spec.retained);

@@ -110,9 +110,11 @@ struct JobRecord {
 
   /// 0: none is complete.
   CheckpointId newest_checkpoint() const { return manifests.empty() ? 0 : manifests.front().checkpoint; }
+  std::uint64_t changed_attempts = 0;  // numbers of attempts that changes took
+
   bool ended() const { return outcome.has_value(); }
-  /// Attempts after the first.
-  std::uint64_t restarts() const { return attempt == 0 ? 0 : attempt - 1; }
+  /// Attempts after the first, other than for changes.
+  std::uint64_t restarts() const { return attempt == 0 ? 0 : attempt - 1 - changed_attempts; }
 
   friend bool operator==(const JobRecord&, const JobRecord&) = default;
 };
@@ -144,6 +146,7 @@ struct CommitCheckpoint {
   Manifest manifest;
   Barrier::Afterwards afterwards = Barrier::Afterwards::GoOn;
   std::optional<std::int64_t> pause_ms = {};  // how long the job stood still for the change that is done with it
+  std::optional<std::uint64_t> moved_bytes = {};  // state that its new tasks took over; empty: all there was
 
   friend bool operator==(const CommitCheckpoint&, const CommitCheckpoint&) = default;
 };

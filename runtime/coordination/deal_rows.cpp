@@ -126,19 +126,19 @@ class Rows {
 
 }  // namespace
 
-std::vector<StateChunk> deal_rows(const StateChunk& chunk, std::uint32_t parallelism, std::uint32_t key_groups) {
+std::vector<StateChunk> deal_rows(const StateChunk& chunk, const KeyRanges& ranges) {
   const Schema schema = parse_schema(chunk.schema).or_throw();
   const bool entries = chunk.kind == ChunkKind::Entries;
   if (entries && (schema.kind != Kind::Tuple || schema.fields.size() != 2)) return {};
   const Schema& key = entries ? schema.fields.front().second : schema;
   std::vector<StateChunk> dealt;
-  for (std::uint32_t task = 0; task < parallelism; ++task) {
+  for (std::uint32_t task = 0; task < ranges.tasks; ++task) {
     dealt.push_back({chunk.table, chunk.kind, chunk.schema, Columns(chunk.block.columns.size())});
   }
   Rows keys(chunk.block, schema);
   Rows rows(chunk.block, schema);
   for (std::uint32_t row = 0; row < chunk.block.rows; ++row) {
-    Columns& owned = dealt[task_of_group(key_group_of(keys.group_hash(key), key_groups), parallelism, key_groups)].block;
+    Columns& owned = dealt[ranges.task_of(key_group_of(keys.group_hash(key), ranges.groups))].block;
     rows.copy(schema, 0, owned);
     ++owned.rows;
   }

@@ -6,12 +6,13 @@
 #include <cstdint>
 #include <vector>
 
+#include <weir/state/key_ranges.hpp>
 #include <weir/state/table.hpp>
 
 namespace weir {
 
-/// The rows of a chunk of Entries or Tombstones that each of `parallelism` tasks owns, in order. Empty when it is not a chunk of
+/// The rows of a chunk of Entries or Tombstones that each task owns, in order. Empty when it is not a chunk of
 /// keyed rows.
-std::vector<StateChunk> deal_rows(const StateChunk& chunk, std::uint32_t parallelism, std::uint32_t key_groups);
+std::vector<StateChunk> deal_rows(const StateChunk& chunk, const KeyRanges& ranges);
 
 }  // namespace weir

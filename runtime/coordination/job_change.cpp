@@ -10,9 +10,15 @@ std::uint32_t JobPlan::slots() const {
   return most;
 }
 
+std::map<std::string, double> JobPlan::rates() const {
+  std::map<std::string, double> all = limits;
+  for (const std::string& source : paused) all[source] = 0;
+  return all;
+}
+
 bool PlanStep::is_live() const {
-  const bool moves = parallelism || !operators.empty() || !places.empty() || spread == Spread::Anew;
-  return bundle.empty() && drop_state.empty() && options_are_read == Read::Live && !moves;
+  const bool moves = parallelism || !operators.empty() || !places.empty() || spread != Spread::AsItIs || !cuts.empty();
+  return !is_upgrade() && drop_state.empty() && branches.empty() && !moves;
 }
 
 JobPlan after(JobPlan plan, const PlanStep& step) {
@@ -28,6 +34,15 @@ JobPlan after(JobPlan plan, const PlanStep& step) {
     plan.operators.clear();
   }
   for (const auto& [name, tasks] : step.operators) plan.operators[name] = tasks;
+  for (const auto& [name, cuts] : step.cuts) plan.cuts[name] = cuts;
+  // Ranges are cut for a number of tasks, and alike for all operators that are joined.
+  if (step.parallelism || step.is_upgrade()) plan.cuts.clear();
+  for (const auto& [name, tasks] : step.operators) plan.cuts.erase(name);
+  for (const auto& [sink, stream] : step.branches) {
+    plan.branches.erase(sink);
+    if (stream) plan.branches[sink] = *stream;
+  }
+  plan.autoscale = step.autoscale.value_or(plan.autoscale);
   if (step.spread == PlanStep::Spread::Anew) plan.places.clear();
   for (const auto& [slot, node] : step.places) plan.places[slot] = node;
   for (const auto& [source, rate] : step.limits) {

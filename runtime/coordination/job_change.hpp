@@ -35,9 +35,14 @@ struct JobPlan {
   std::set<std::string> paused;                    // sources
   std::optional<Duration> checkpoint_interval;
   Duration alignment_limit{1000};
+  std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // as PlanOptions has them
+  std::map<std::string, std::string> branches = {};             // sinks that were attached, and the stream that each reads
+  std::uint32_t autoscale = 0;                                  // the most tasks that it gives an operator by itself; 0: it does not
 
   /// That it takes on the cluster's nodes: a slot has one task of each operator, and the last ones fewer.
   std::uint32_t slots() const;
+  /// Of sources that are limited or paused: records a second.
+  std::map<std::string, double> rates() const;
 
   friend bool operator==(const JobPlan&, const JobPlan&) = default;
 };
@@ -51,12 +56,23 @@ struct PlanStep {
   std::optional<std::uint32_t> parallelism;                   // of the job: of all operators that the author gave none
   std::map<std::string, std::uint32_t> operators;             // of these
   std::map<std::uint32_t, ClusterNodeId> places;
-  enum class Spread : std::uint8_t { AsItIs, Anew } spread = Spread::AsItIs;    // Anew: no slot stays where it was moved by hand
+  enum class Spread : std::uint8_t {
+    AsItIs,
+    Anew,    // no slot stays where it was moved by hand
+    Vacate,  // only off nodes that are to end
+  } spread = Spread::AsItIs;
   enum class Read : std::uint8_t { Live, Anew } options_are_read = Read::Live;  // Anew: by code that starts
   std::map<std::string, std::optional<double>> limits;                          // none: as fast as it can
   std::map<std::string, bool> paused;                                           // false: it goes on
   std::optional<Duration> checkpoint_interval;
   std::optional<Duration> alignment_limit;
+  std::map<std::string, std::vector<std::uint32_t>> cuts = {};
+  std::map<std::string, std::optional<std::string>> branches = {};  // none: it is detached
+  std::optional<std::uint32_t> autoscale = {};
+  std::optional<Duration> shadow = {};  // for how long new code is compared with the old first
+
+  /// Whether the job's pipeline is built anew, so that no task stays.
+  bool is_upgrade() const { return !bundle.empty() || options_are_read == Read::Anew; }
 
   /// Whether a running attempt takes all of it in: options must be live ones then, which whoever asks has checked.
   bool is_live() const;
@@ -65,6 +81,14 @@ struct PlanStep {
 };
 
 JobPlan after(JobPlan plan, const PlanStep& step);
+
+/// A step, and what it is in words.
+struct ProposedChange {
+  std::string what;
+  PlanStep step = {};
+
+  void say(const std::string& more) { what += (what.empty() ? "" : ", ") + more; }
+};
 
 /// A change that is not over. A job's first one is under way, the others wait for it.
 struct PendingChange {

@@ -164,9 +164,9 @@ void JobSupervisor::tick(ProcessingTime now) {
   if (const auto barrier = coordinator_.tick(now)) trigger(*barrier, now);
 }
 
-void JobSupervisor::checkpoint(ProcessingTime now, Barrier::Mode mode) {
+void JobSupervisor::checkpoint(ProcessingTime now, Barrier::Mode mode, Barrier::Afterwards afterwards) {
   if (phase_ != Phase::Running || ending()) return;
-  if (const auto barrier = coordinator_.trigger(mode, now)) trigger(*barrier, now);
+  if (const auto barrier = coordinator_.trigger(mode, now, afterwards)) trigger(*barrier, now);
 }
 
 void JobSupervisor::stop(ProcessingTime now) {

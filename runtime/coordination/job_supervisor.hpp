@@ -154,7 +154,9 @@ class JobSupervisor {
   void tick(ProcessingTime now);
 
   /// Takes a checkpoint now, unless one is under way or the job is about to end. In Mode::Savepoint it is full and exact.
-  void checkpoint(ProcessingTime now, Barrier::Mode mode = Barrier::Mode::Aligned);
+  void checkpoint(ProcessingTime now, Barrier::Mode mode = Barrier::Mode::Aligned,
+                  Barrier::Afterwards afterwards = Barrier::Afterwards::GoOn);
+  void set_followed(CheckpointCoordinator::Followed followed) { coordinator_.set_followed(followed); }
   /// The time between two checkpoints from now on.
   void set_interval(std::optional<Duration> interval, ProcessingTime now) { coordinator_.set_interval(interval, now); }
 
@@ -178,6 +180,8 @@ class JobSupervisor {
   std::uint64_t attempt() const { return attempt_; }
   bool running(std::uint64_t attempt) const { return phase_ == Phase::Running && attempt == attempt_; }
   bool stop_requested() const { return stop_requested_; }
+  /// Whether the next checkpoint is the last one.
+  bool ending() const { return all_finished() || stop_requested_; }
   /// Whether a part of what the newest complete checkpoint covers may not be published.
   bool owes() const { return keeps() && (newest_ != settled_ || committing_ != 0); }
   const JobShape& shape() const { return shape_; }
@@ -189,8 +193,6 @@ class JobSupervisor {
   bool keeps() const { return options_.keeps == SupervisorOptions::Keeps::Checkpoints; }
   bool wants_savepoint() const { return options_.last_checkpoint == ManifestKind::Savepoint; }
   bool all_finished() const { return finished_.size() == shape_.tasks.size(); }
-  /// Whether the next checkpoint is the last one.
-  bool ending() const { return all_finished() || stop_requested_; }
 
   void begin_attempt();
   void complete(CheckpointId checkpoint, ProcessingTime now);

@@ -93,8 +93,20 @@ class Restorer {
     if (stored_.operators.size() != plan_.graph.nodes.size()) return false;
     return std::all_of(plan_.vertices.begin(), plan_.vertices.end(), [&](const Vertex& vertex) {
       return std::all_of(vertex.nodes.begin(), vertex.nodes.end(),
-                         [&](NodeId node) { return old_parallelism(node) == vertex.parallelism; });
+                         [&](NodeId node) { return runs_as_before(node, static_cast<std::uint32_t>(&vertex - plan_.vertices.data())); });
     });
+  }
+
+  /// As many tasks, with the same keys.
+  bool runs_as_before(NodeId node, std::uint32_t vertex) const {
+    const KeyRanges ranges = plan_.ranges(vertex);
+    if (old_parallelism(node) != ranges.tasks) return false;
+    const StoredOperator& op = stored_.operators.at(plan_.graph.nodes[node].name);
+    return std::ranges::all_of(op.tasks, [&](const StoredTask& task) { return old_groups(op, task) == ranges.of(task.task); });
+  }
+
+  KeyGroupRange old_groups(const StoredOperator& op, const StoredTask& task) const {
+    return task.groups.value_or(groups_of_task(task.task, op.parallelism, stored_.key_groups));
   }
 
   std::vector<StateChunk> state_of(NodeId node, const TaskWiring& wiring) {
@@ -104,18 +116,19 @@ class Restorer {
     const StoredOperator& op = found->second;
     const bool head = plan_.vertices[wiring.vertex].nodes.front() == node;
     const std::uint32_t parallelism = plan_.vertices[wiring.vertex].parallelism;
-    const KeyGroupRange mine = groups_of_task(wiring.index, parallelism, plan_.options.key_groups);
+    const KeyRanges ranges = plan_.ranges(wiring.vertex);
+    const KeyGroupRange mine = ranges.of(wiring.index);
     for (const StoredTask& task : op.tasks) {
-      const KeyGroupRange theirs = groups_of_task(task.task, op.parallelism, stored_.key_groups);
+      const KeyGroupRange theirs = old_groups(op, task);
       const bool overlaps = theirs.first < mine.end && mine.first < theirs.end;
       for (const StateChunk& chunk : task.chunks) {
         if (chunk.kind == ChunkKind::InFlight) continue;
         if (chunk.table == kTaskTable && (!head || (unchanged_ && task.task != wiring.index))) continue;
-        const bool keyed = chunk.kind == ChunkKind::Entries || chunk.kind == ChunkKind::Tombstones;
+        const bool keyed = is_keyed(chunk.kind);
         const bool kept = chunk.kind == ChunkKind::Split && op.parallelism == parallelism;
         if ((keyed && !overlaps) || (kept && task.task != wiring.index)) continue;
         if (keyed && parallelism > op.parallelism) {
-          chunks.push_back(share_of(wiring.index, parallelism, chunk));
+          chunks.push_back(share_of(wiring.index, ranges, chunk));
           continue;
         }
         chunks.push_back(copy(chunk));
@@ -126,9 +139,9 @@ class Restorer {
   }
 
   /// What a new task gets of a chunk of which others get something too. To be asked for once.
-  StateChunk share_of(std::uint32_t task, std::uint32_t parallelism, const StateChunk& chunk) {
+  StateChunk share_of(std::uint32_t task, const KeyRanges& ranges, const StateChunk& chunk) {
     const auto [dealt, first] = dealt_.try_emplace(&chunk);
-    if (first) dealt->second = deal_rows(chunk, parallelism, plan_.options.key_groups);
+    if (first) dealt->second = deal_rows(chunk, ranges);
     return dealt->second.empty() ? copy(chunk) : std::move(dealt->second[task]);
   }
 
@@ -154,8 +167,7 @@ class Restorer {
     Element element = in_flight_element(chunk, *graph_edge.type);
     if (!is_batch(element) && !unchanged_) return;
     const std::uint32_t senders = plan_.vertices[edge.from].parallelism;
-    const std::uint32_t receivers = plan_.vertices[edge.to].parallelism;
-    if (senders == old_parallelism(graph_edge.from) && receivers == old_parallelism(graph_edge.to)) {
+    if (senders == old_parallelism(graph_edge.from) && runs_as_before(graph_edge.to, edge.to)) {
       channel(edge, label.sender, label.receiver).push_back(std::move(element));
     } else {
       reroute(edge, label.sender % senders, std::move(std::get<BatchPtr>(element)));

@@ -32,6 +32,7 @@ namespace weir {
 struct StoredTask {
   std::uint32_t task = 0;
   std::vector<StateChunk> chunks;  // oldest first, in the order in which to apply them
+  std::optional<KeyGroupRange> groups = {};  // that it owned; empty: an equal share
 };
 
 struct StoredOperator {

@@ -33,12 +33,19 @@ struct Barrier {
     Savepoint,    // always aligned and full
   };
   /// What the job does once the checkpoint is complete.
-  enum class Afterwards : std::uint8_t { GoOn, End };
+  enum class Afterwards : std::uint8_t {
+    GoOn,
+    End,
+    Hold,  // every task stands still at the barrier, so that the job can be changed there
+  };
 
   CheckpointId checkpoint = 0;
   CheckpointId parent = 0;  // the last complete checkpoint, which a delta may build on; 0: none
   Mode mode = Mode::Aligned;
   Afterwards afterwards = Afterwards::GoOn;
+
+  /// Whether it never overtakes, and tasks other than those that took it may go on from its checkpoint.
+  bool exact() const { return mode == Mode::Savepoint || afterwards == Afterwards::Hold; }
 };
 
 /// Nothing follows.

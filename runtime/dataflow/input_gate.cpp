@@ -15,6 +15,12 @@ InputGate::InputGate(std::vector<InputChannel> channels, Recorder recorder)
   }
 }
 
+void InputGate::continue_from(const InputGate& before) {
+  joint_ = before.joint_;
+  idle_reported_ = before.idle_reported_;
+  reported_ = before.reported_;
+}
+
 void InputGate::enqueue(std::uint32_t index, Element element) {
   Channel& channel = channels_[index];
   if (channel.recording != 0) {
@@ -240,7 +246,7 @@ std::optional<Barrier> InputGate::waiting() const {
 
 std::optional<Barrier> InputGate::overtake() {
   auto barrier = waiting();
-  if (!barrier || barrier->mode == Barrier::Mode::Savepoint) return std::nullopt;
+  if (!barrier || barrier->exact()) return std::nullopt;
   for (const Channel& channel : channels_) {
     if (channel.spec.copies() && !channel.ended && channel.reached < barrier->checkpoint) {
       return std::nullopt;

@@ -101,6 +101,8 @@ class InputGate {
   EventTime watermark() const { return joint_; }
   /// Continues from a restored watermark.
   void restore_watermark(EventTime time) { joint_ = time; }
+  /// Takes the place of a gate with other channels, all of them empty.
+  void continue_from(const InputGate& before);
   /// The channel that holds the joint watermark back, and how far it is; empty when none is active.
   std::optional<std::pair<std::uint32_t, EventTime>> holding() const;
 

@@ -107,6 +107,12 @@ class Operator {
   /// it returns.
   virtual void open(OperatorContext& context) = 0;
 
+  /// Whether the operator may be opened while the one whose place it takes still works. It must touch nothing outside then, and take in
+  /// state that is restored after open(). Other operators are opened, with all their state, while the job stands still.
+  virtual bool opens_ahead() const { return false; }
+  /// Of an operator that was opened ahead: its state is now that of a later checkpoint. Emits nothing.
+  virtual void catch_up() {}
+
   virtual void process(BatchPtr batch, std::uint32_t input) = 0;
 
   /// The watermark of all inputs together has reached `time`. Called again with the same time while More. Afterwards the

@@ -33,6 +33,7 @@ void add_task(std::vector<OperatorFigures>& job, const std::vector<OperatorFigur
   for (const OperatorFigures& one : task) {
     auto sum = std::ranges::find(job, one.name, &OperatorFigures::name);
     if (sum == job.end()) sum = job.insert(sum, {one.name, {}, {}});
+    if (sum->waits.empty()) sum->waits = one.waits;
     if (one.late) sum->late = sum->late.value_or(0) + *one.late;
     for (const MetricFigures& metric : one.metrics) {
       const auto found = std::ranges::find_if(sum->metrics, [&](const MetricFigures& known) { return same(known, metric); });
@@ -101,9 +102,14 @@ bool OperatorMetrics::drop_late(std::uint32_t port, std::size_t records) {
   return true;
 }
 
+void OperatorMetrics::show_wait(std::string why) {
+  const std::lock_guard lock(mutex_);
+  waits_ = std::move(why);
+}
+
 OperatorFigures OperatorMetrics::figures() const {
   const std::lock_guard lock(mutex_);
-  OperatorFigures now{name_, {}, {}};
+  OperatorFigures now{name_, {}, {}, waits_};
   if (!late_ports_.empty()) now.late = late_.load(std::memory_order_relaxed);
   for (const auto& metric : metrics_) now.metrics.push_back(metric->figures());
   return now;

@@ -41,8 +41,9 @@ struct OperatorFigures {
   std::string name;
   std::optional<std::uint64_t> late;  // records that came too late and that nobody reads; absent where none can be late
   std::vector<MetricFigures> metrics;
+  std::string waits = {};  // why it cannot go on, such as a server that is away; empty: it can
 };
-WEIR_RECORD(OperatorFigures, name, late, metrics);
+WEIR_RECORD(OperatorFigures, name, late, metrics, waits);
 
 /// Adds what the operators of a task show, the `index`th of its kind, to what those of a job do: counts and histograms are summed, gauges
 /// stay apart.
@@ -87,6 +88,9 @@ class OperatorMetrics {
   /// Counts records that nobody reads if they came too late; false otherwise.
   bool drop_late(std::uint32_t port, std::size_t records);
 
+  /// Shows why the operator cannot go on; empty: it can again. Any thread.
+  void show_wait(std::string why);
+
   OperatorFigures figures() const;
 
  private:
@@ -96,6 +100,7 @@ class OperatorMetrics {
   std::vector<std::uint32_t> late_ports_;
   std::atomic<std::uint64_t> late_{0};
   std::string problem_;
+  std::string waits_;
   bool shared_ = false;
 };
 

@@ -37,6 +37,7 @@ class OutputEdge {
   /// Whether the checkpoint's barrier still waits for credit on some channel.
   bool holds(CheckpointId checkpoint) const;
   bool broadcasts() const { return partitioner_->broadcasts(); }
+  std::vector<std::uint32_t> take_loads() { return partitioner_->take_loads(); }
 
   void grant(std::uint32_t channel, const Grant& grant);
   /// Sends partial batches, as far as there is credit.

@@ -67,6 +67,25 @@ class Broadcast final : public Partitioner {
 
 }  // namespace
 
+std::optional<std::uint32_t> GroupPartitioner::whole(std::uint32_t channels) {
+  return channels == 1 ? std::optional<std::uint32_t>(0) : std::nullopt;
+}
+
+std::vector<std::uint32_t> GroupPartitioner::take_loads() { return std::exchange(loads_, std::vector<std::uint32_t>(loads_.size())); }
+
+void GroupPartitioner::to_channels(std::span<std::uint32_t> targets, std::uint32_t channels) {
+  const std::uint32_t shift = bin_shift(ranges_.groups);
+  if (std::exchange(ranges_.tasks, channels) != channels) {
+    owners_.resize(ranges_.groups);
+    for (KeyGroup group = 0; group < ranges_.groups; ++group) owners_[group] = static_cast<std::uint16_t>(ranges_.task_of(group));
+    loads_.resize(((ranges_.groups - 1) >> shift) + 1);
+  }
+  for (std::uint32_t& target : targets) {
+    ++loads_[target >> shift];
+    target = owners_[target];
+  }
+}
+
 PartitionerFactory forward_partitioner() {
   return [](std::uint32_t sender) { return std::make_unique<Fixed>(sender); };
 }

@@ -6,10 +6,11 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include <weir/dataflow/batch.hpp>
-#include <weir/state/key_group.hpp>
+#include <weir/state/key_ranges.hpp>
 
 namespace weir {
 
@@ -23,29 +24,52 @@ class Partitioner {
   virtual void route(const AnyBatch& batch, std::uint32_t channels, std::vector<std::uint32_t>& targets) = 0;
   /// Whether every channel gets a copy.
   virtual bool broadcasts() const { return false; }
+  /// Of a partitioner by key: the records of each bin of key groups since the last call; see bin_shift().
+  virtual std::vector<std::uint32_t> take_loads() { return {}; }
 };
 
 using PartitionerFactory = std::function<std::unique_ptr<Partitioner>(std::uint32_t sender)>;
 
+/// What a KeyPartitioner does whatever the records are.
+class GroupPartitioner : public Partitioner {
+ public:
+  /// `cuts` as KeyRanges has them.
+  GroupPartitioner(std::uint32_t groups, std::vector<KeyGroup> cuts) : ranges_{0, groups, std::move(cuts)} {}
+
+  std::optional<std::uint32_t> whole(std::uint32_t channels) override;
+  std::vector<std::uint32_t> take_loads() override;
+
+ protected:
+  std::uint32_t groups() const { return ranges_.groups; }
+  /// Replaces each key group by the channel of its owner.
+  void to_channels(std::span<std::uint32_t> targets, std::uint32_t channels);
+
+ private:
+  KeyRanges ranges_;
+  std::vector<std::uint16_t> owners_;  // by group
+  std::vector<std::uint32_t> loads_;   // by bin
+};
+
 /// Record i to the owner of its key's group.
 template <class T, class KeyOf>
-class KeyPartitioner final : public Partitioner {
+class KeyPartitioner final : public GroupPartitioner {
  public:
-  KeyPartitioner(KeyOf key_of, std::uint32_t groups) : key_of_(std::move(key_of)), groups_(groups) {}
+  KeyPartitioner(KeyOf key_of, std::uint32_t groups, std::vector<KeyGroup> cuts = {})
+      : GroupPartitioner(groups, std::move(cuts)), key_of_(std::move(key_of)) {}
 
-  std::optional<std::uint32_t> whole(std::uint32_t channels) override {
-    return channels == 1 ? std::optional<std::uint32_t>(0) : std::nullopt;
-  }
   void route(const AnyBatch& batch, std::uint32_t channels, std::vector<std::uint32_t>& targets) override {
+    targets.resize(targets.size() + batch.size());
+    const std::span<std::uint32_t> added = std::span(targets).last(batch.size());
+    std::uint32_t* next = added.data();
     for (const T& record : static_cast<const Batch<T>&>(batch).records) {
       const std::uint64_t hash = hash_of<std::decay_t<std::invoke_result_t<KeyOf&, const T&>>>(std::invoke(key_of_, record));
-      targets.push_back(task_of_group(key_group_of(hash, groups_), channels, groups_));
+      *next++ = key_group_of(hash, groups());
     }
+    to_channels(added, channels);
   }
 
  private:
   KeyOf key_of_;
-  std::uint32_t groups_;
 };
 
 /// Record i to channel choose(record, channels) modulo the number of channels.

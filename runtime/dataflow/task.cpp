@@ -20,23 +20,20 @@ TaskNode make_node(std::string name, const OperatorFactory& make) {
   return node;
 }
 
-Task::Task(TaskOptions options, std::vector<TaskNode> nodes, std::vector<TaskInput> inputs,
-           std::vector<TaskOutput> outputs, TaskEnvironment& environment)
-    : options_(options),
-      environment_(environment),
-      nodes_(std::move(nodes)),
-      input_specs_(std::move(inputs)),
-      output_specs_(std::move(outputs)),
-      gate_(
-          [this] {
-            std::vector<InputChannel> channels;
-            for (const TaskInput& input : input_specs_) channels.push_back(input.channel);
-            return channels;
-          }(),
-          [this](std::uint32_t channel, const Element& element) {
-            if (!options_.checkpointed || !belongs_to_state(element)) return;
-            recorded_.push_back(in_flight_chunk("in:" + input_specs_[channel].label, element));
-          }) {
+Task::Task(TaskOptions options, std::vector<TaskNode> nodes, std::vector<TaskInput> inputs, std::vector<TaskOutput> outputs,
+           TaskEnvironment& environment)
+    : options_(std::move(options)), environment_(environment), nodes_(std::move(nodes)) {
+  connect_inputs(std::move(inputs));
+  connect_outputs(std::move(outputs));
+  make_contexts();
+  restore_meta();
+  for (std::uint32_t index = 0; index < nodes_.size(); ++index) open(index);
+  restore_channels();
+}
+
+void Task::connect_outputs(std::vector<TaskOutput> outputs) {
+  output_specs_ = std::move(outputs);
+  edges_.clear();
   CreditOptions sending = options_.credit;
   if (options_.isolating) sending.batch_records = 1;  // until receivers grant more
   for (std::uint32_t index = 0; index < output_specs_.size(); ++index) {
@@ -48,6 +45,19 @@ Task::Task(TaskOptions options, std::vector<TaskNode> nodes, std::vector<TaskInp
                                                     environment_.send(index, channel, std::move(element));
                                                   }));
   }
+}
+
+void Task::connect_inputs(std::vector<TaskInput> inputs) {
+  input_specs_ = std::move(inputs);
+  std::vector<InputChannel> channels;
+  for (const TaskInput& input : input_specs_) channels.push_back(input.channel);
+  InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element) {
+    if (!options_.checkpointed || !belongs_to_state(element)) return;
+    recorded_.push_back(in_flight_chunk("in:" + input_specs_[channel].label, element));
+  });
+  gate.continue_from(gate_);
+  gate_ = std::move(gate);
+  windows_.clear();
   const auto remote = static_cast<std::uint32_t>(std::ranges::count(input_specs_, true, &TaskInput::remote));
   for (const TaskInput& input : input_specs_) {
     CreditOptions credit = options_.credit;
@@ -57,15 +67,14 @@ Task::Task(TaskOptions options, std::vector<TaskNode> nodes, std::vector<TaskInp
     }
     windows_.emplace_back(credit, input.remote ? std::max(credit.window, credit.remote_window / remote) : credit.window);
   }
-  uncredited_.resize(input_specs_.size());
-  poll_records_ = options_.credit.initial_batch();
-  source_ = dynamic_cast<SourceOperator*>(nodes_.front().op.get());
-  open();
+  uncredited_.assign(input_specs_.size(), 0);
 }
 
 Task::~Task() = default;
 
 void Task::on_element(std::uint32_t channel, Element element) {
+  if (inputs_over_ && is_batch(element)) throw Failure("an input that had ended has more records since the job was changed");
+  if (inputs_over_) return;
   if (finished_ && !gate_.recording()) return;  // a barrier that goes round a loop which has ended
   const auto* barrier = std::get_if<Barrier>(&element);
   const auto arrived = barrier ? std::optional<Barrier>(*barrier) : std::nullopt;
@@ -76,7 +85,7 @@ void Task::on_element(std::uint32_t channel, Element element) {
   if (arrived) {
     if (!barrier_since_ && gate_.waiting()) {
       barrier_since_ = environment_.now();
-      if (arrived->mode != Barrier::Mode::Savepoint) environment_.wake_at(*barrier_since_ + options_.alignment_limit);
+      if (!arrived->exact()) environment_.wake_at(*barrier_since_ + options_.alignment_limit);
     }
     if (arrived->mode == Barrier::Mode::Overtaking && postponed_.empty()) {
       if (const auto reported = gate_.overtake()) snapshot(*reported);
@@ -126,14 +135,12 @@ void Task::on_wake() {
 }
 
 bool Task::run(std::size_t steps) {
+  greet_receivers();
   deliver_fused();
   const std::int64_t start = lap_ns_ = environment_.ticks_ns();
   for (std::size_t taken = 0; taken < steps; ++taken) {
     const std::int64_t before = lap_ns_;
-    overdrawn_ = 0;
-    const bool stepped = step();
-    overdrawn_.reset();
-    if (!stepped) {
+    if (!step()) {
       flush();
       return false;
     }
@@ -157,8 +164,17 @@ void Task::flush() {
 }
 
 bool Task::step() {
-  const bool snapshotting = step_snapshot();
-  if (finished_ || blocked()) return snapshotting;
+  const bool wrote = lap_ns_ >= snapshot_due_ns_ && step_snapshot();
+  overdrawn_ = 0;
+  const bool worked = step_work();
+  overdrawn_.reset();
+  if (worked) return true;
+  if (snapshot_) flush();  // results do not wait for it
+  return wrote || step_snapshot();
+}
+
+bool Task::step_work() {
+  if (finished_ || blocked() || holds()) return false;
   if (!postponed_.empty()) {
     resume_postponed();
     act_on_trigger();
@@ -183,8 +199,8 @@ bool Task::step() {
     return true;
   }
   if (held_probe_ && send_probe()) return true;
-  if (finishing_) return step_finish() || snapshotting;
-  return (source_ ? step_source() : step_gate()) || snapshotting;
+  if (finishing_) return step_finish();
+  return source_ ? step_source() : step_gate();
 }
 
 void Task::limit_source(std::optional<double> rate) {

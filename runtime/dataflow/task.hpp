@@ -11,6 +11,11 @@
 // trigger; state is frozen; the barrier is forwarded; the frozen state is written between batches; when it is
 // written, the barrier has left on every channel and no channel is recorded any more, snapshot_done is called (I5).
 //
+// When a job is changed (task_change.cpp) all its tasks hold at a barrier. A task that stays is then rewired; one that does not retires,
+// and a successor, which was filled from earlier checkpoints, takes over.
+//
+//   successor := (begin_round restore* catch_up)+ take_over
+//
 // At the head of a loop (a task with feedback channels) the end is found by probes: see loop_end.hpp.
 #pragma once
 
@@ -101,6 +106,7 @@ struct TaskOptions {
   Duration alignment_limit{1000};    // after which a barrier overtakes
   CreditOptions credit;
   std::vector<std::string> drop_state;  // as PlanOptions has it
+  std::vector<KeyGroup> cuts = {};      // as KeyRanges has them
 };
 
 /// The table, among the state of a task's head, that holds the task's own. No operator's name for a table begins so.
@@ -129,6 +135,13 @@ struct TaskMetrics {
   std::uint64_t longest_pause_ns = 0;   // the longest single step of a snapshot
 };
 
+/// Stored state for each operator of a task.
+using TaskChunks = std::vector<std::vector<StateChunk>>;
+/// Where each port of each operator of a task leads.
+using TaskPorts = std::vector<std::vector<std::vector<PortTarget>>>;
+/// Sees what an operator of a task emits on its first port, and what a sink gets.
+using TaskWatcher = std::function<void(std::uint32_t node, const AnyBatch& batch)>;
+
 class Task {
  public:
   /// `nodes` in topological order; the first one is the head, which gets the inputs. Opens all operators; throws what
@@ -136,6 +149,21 @@ class Task {
   Task(TaskOptions options, std::vector<TaskNode> nodes, std::vector<TaskInput> inputs, std::vector<TaskOutput> outputs,
        TaskEnvironment& environment);
   ~Task();
+
+  /// A successor: it has no channels yet and does not run. Opens the operators that open ahead, with the lists of the first round.
+  Task(TaskOptions options, std::vector<TaskNode> nodes, TaskEnvironment& environment);
+  void begin_round();
+  void restore(TaskChunks chunks);
+  void catch_up();
+  /// The last round, with what was not restored yet of the checkpoint at which its predecessors hold. Opens the other operators.
+  void take_over(TaskChunks chunks, std::vector<TaskInput> inputs, std::vector<TaskOutput> outputs);
+
+  /// A task that holds gets other channels, and goes on with them when it is run.
+  void rewire(TaskPorts ports, std::vector<TaskInput> inputs, std::vector<TaskOutput> outputs);
+  /// The change for which it holds at this checkpoint, or is about to, is off: it goes on as it is.
+  void release(CheckpointId checkpoint) { released_ = std::max(released_, checkpoint); }
+  /// Closes what its operators have open outside. Afterwards it may only be destroyed, by any thread.
+  void retire();
 
   void on_element(std::uint32_t channel, Element element);
   void on_grant(std::uint32_t edge, std::uint32_t channel, const Grant& grant);
@@ -151,6 +179,11 @@ class Task {
   void limit_source(std::optional<double> rate);
   /// From the next barrier on.
   void set_alignment_limit(Duration limit) { options_.alignment_limit = limit; }
+
+  /// Null: nobody watches.
+  void watch(TaskWatcher watcher) { watcher_ = std::move(watcher); }
+  /// Of an output: see Partitioner.
+  std::vector<std::uint32_t> take_loads(std::uint32_t edge) { return edges_[edge]->take_loads(); }
 
   /// Takes up to `steps` steps. True when there is more to do right away.
   bool run(std::size_t steps);
@@ -189,15 +222,30 @@ class Task {
     std::function<void()> event;
   };
 
-  void open();
+  /// What an operator last said of event time: new channels begin with it.
+  struct TimeSaid {
+    EventTime watermark = EventTime::min();  // before the end of time
+    bool at_end = false;
+    bool idle = false;
+  };
+
+  void connect_inputs(std::vector<TaskInput> inputs);
+  void connect_outputs(std::vector<TaskOutput> outputs);
+  void make_contexts();
+  void open(std::uint32_t node);
+  void refuse_unclaimed(std::uint32_t node);
+  void restore_channels();
+  bool holds() const { return held_at_ > released_; }
+  void greet_receivers();
   void restore_element(std::uint32_t channel, Element element);
   std::vector<BatchPtr> as_processed(BatchPtr batch) const;
-  void take_in_flight(std::uint32_t node);
+  void take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks);
   void deliver_fused();
   void restore_meta();
   void restore_watermark(EventTime time);
   bool step();
   bool step_snapshot();
+  bool step_work();
   bool step_time();
   bool step_finish();
   bool step_source();
@@ -243,7 +291,7 @@ class Task {
   std::vector<TaskInput> input_specs_;
   std::vector<TaskOutput> output_specs_;
   std::vector<std::unique_ptr<Context>> contexts_;
-  InputGate gate_;
+  InputGate gate_{{}, nullptr};
   std::vector<CreditWindow> windows_;
   std::vector<std::uint32_t> uncredited_;  // restored batches still queued per channel
   std::vector<std::unique_ptr<OutputEdge>> edges_;
@@ -279,6 +327,12 @@ class Task {
   TaskMetrics metrics_;
   std::deque<Postponed> postponed_;  // in the order in which operators get it
   std::optional<std::size_t> overdrawn_;  // records that this step emitted without room; empty where the task must not wait
+  std::int64_t snapshot_due_ns_ = 0;      // until then other work goes before the snapshot
+  CheckpointId held_at_ = 0;
+  CheckpointId released_ = 0;
+  bool rewired_ = false;      // and has not run since
+  bool inputs_over_ = false;  // all had ended when it was rewired, so it has kept its gate
+  TaskWatcher watcher_;
 };
 
 }  // namespace weir

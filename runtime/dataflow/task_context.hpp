@@ -3,13 +3,14 @@
 
 #include <optional>
 
+#include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/dataflow/task.hpp>
 
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext, public SnapshotContext {
+class Task::Context final : public OperatorContext, public SnapshotContext, public LatePublishing {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
       : task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
@@ -51,10 +52,14 @@ class Task::Context final : public OperatorContext, public SnapshotContext {
   Waker waker() override { return task_.environment_.waker(); }
   bool aligning() const override { return task_.gate_.aligning(); }
   bool last_snapshot() const override { return task_.last_snapshot_; }
-  bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.mode == Barrier::Mode::Savepoint; }
+  bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.exact(); }
+  void still_publishing() override {
+    if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();
+  }
 
   EventTime watermark_ = EventTime::min();
   std::optional<ProcessingTime> wake_;
+  TimeSaid said_;  // to what reads the operator's outputs
 
  private:
   void end_idleness() {

@@ -23,12 +23,14 @@ void Task::deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   if (is_postponed(node)) return postponed_.push_back({node, input, std::move(batch), {}});
   active_ = node;
   if (nodes_[node].ports.empty()) metrics_.records_written += batch->size();
+  if (watcher_ && nodes_[node].ports.empty()) watcher_(node, *batch);
   nodes_[node].op->process(std::move(batch), input);
 }
 
 void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
   const auto& ports = nodes_[node].ports;
   if (node == 0 && source_) metrics_.records_read += batch->size();
+  if (watcher_ && port == 0) watcher_(node, *batch);
   if (port >= ports.size() || ports[port].empty()) {
     if (!nodes_[node].metrics->drop_late(port, batch->size())) metrics_.records_dropped += batch->size();
     return;
@@ -101,6 +103,10 @@ std::vector<std::uint32_t> Task::targets(std::uint32_t node, PortTarget::Kind ki
 }
 
 void Task::forward_watermark(std::uint32_t node, EventTime time) {
+  TimeSaid& said = contexts_[node]->said_;
+  said.idle = false;
+  if (time == EventTime::max()) said.at_end = true;
+  else said.watermark = std::max(said.watermark, time);
   for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) edges_[edge]->broadcast(Watermark{time});
   for (const std::uint32_t child : targets(node, PortTarget::Kind::Operator)) watermark_reached(child, time);
   active_ = node;
@@ -125,6 +131,7 @@ void Task::watermark_reached(std::uint32_t node, EventTime time) {
 }
 
 void Task::forward_idle(std::uint32_t node) {
+  contexts_[node]->said_.idle = true;
   for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) edges_[edge]->broadcast(Idle{});
   for (const std::uint32_t child : targets(node, PortTarget::Kind::Operator)) idle_reached(child);
 }

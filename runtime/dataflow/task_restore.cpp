@@ -9,28 +9,38 @@ namespace weir {
 
 WEIR_RECORD(TaskMeta, watermark, finished);
 
-void Task::open() {
-  const KeyOwnership ownership{groups_of_task(options_.task, options_.parallelism, options_.key_groups), options_.key_groups};
+void Task::make_contexts() {
+  poll_records_ = options_.credit.initial_batch();
+  source_ = dynamic_cast<SourceOperator*>(nodes_.front().op.get());
+  const KeyOwnership ownership{KeyRanges{options_.parallelism, options_.key_groups, options_.cuts}.of(options_.task), options_.key_groups};
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     TaskNode& node = nodes_[index];
-    take_in_flight(index);
+    take_in_flight(index, node.restored);
     StateScope scope{node.name, options_.task, options_.parallelism, ownership, options_.checkpointed};
     contexts_.push_back(std::make_unique<Context>(*this, index, std::move(scope), std::move(node.restored)));
   }
-  restore_meta();
-  for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
-    active_ = index;
-    const MetricScope scope(nodes_[index].metrics.get());
-    nodes_[index].op->open(*contexts_[index]);
-    nodes_[index].metrics->check();
-    for (const std::string& state : contexts_[index]->state().unclaimed()) {
-      const std::string name = nodes_[index].name + "/" + state;
-      if (std::find(options_.drop_state.begin(), options_.drop_state.end(), name) != options_.drop_state.end()) continue;
-      throw Failure("operator '" + nodes_[index].name + "' no longer has the state '" + state +
-                    "' that the checkpoint holds for it; give it back, or drop it with --drop-state '" + name + "'");
-    }
-    contexts_[index]->state().drop_unclaimed();
+  meta_ = &contexts_.front()->state().list<TaskMeta>(kTaskTable, ChunkKind::Union);
+}
+
+void Task::open(std::uint32_t node) {
+  active_ = node;
+  const MetricScope scope(nodes_[node].metrics.get());
+  nodes_[node].op->open(*contexts_[node]);
+  nodes_[node].metrics->check();
+  refuse_unclaimed(node);
+}
+
+void Task::refuse_unclaimed(std::uint32_t node) {
+  for (const std::string& state : contexts_[node]->state().unclaimed()) {
+    const std::string name = nodes_[node].name + "/" + state;
+    if (std::find(options_.drop_state.begin(), options_.drop_state.end(), name) != options_.drop_state.end()) continue;
+    throw Failure("operator '" + nodes_[node].name + "' no longer has the state '" + state +
+                  "' that the checkpoint holds for it; give it back, or drop it with --drop-state '" + name + "'");
   }
+  contexts_[node]->state().drop_unclaimed();
+}
+
+void Task::restore_channels() {
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
     for (Element& element : std::exchange(input_specs_[channel].restored, {})) restore_element(channel, std::move(element));
   }
@@ -54,8 +64,7 @@ std::vector<BatchPtr> Task::as_processed(BatchPtr batch) const {
 }
 
 /// Records that were in flight to an operator that is now fused with their sender.
-void Task::take_in_flight(std::uint32_t node) {
-  auto& chunks = nodes_[node].restored;
+void Task::take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks) {
   for (const StateChunk& chunk : chunks) {
     if (chunk.kind != ChunkKind::InFlight) continue;
     WEIR_CHECK(node > 0 && nodes_[node].input_type, "in-flight records were restored to the head of a task:", chunk.table);
@@ -76,9 +85,7 @@ void Task::deliver_fused() {
 
 /// The watermark and the end of the run restored from: the least that any task of it had reached.
 void Task::restore_meta() {
-  OperatorState& state = contexts_.front()->state();
-  auto& metas = state.list<TaskMeta>(kTaskTable, ChunkKind::Union);
-  meta_ = &metas;
+  std::vector<TaskMeta>& metas = *meta_;
   if (metas.empty()) return;
   EventTime watermark = EventTime::max();
   was_finished_ = true;

@@ -9,6 +9,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kSnapshotBudget = 2048;  // entries per step: some tens of microseconds
+constexpr std::int64_t kWorkPerSnapshot = 3;   // while there is other work, a snapshot gets a quarter of the task's time
 constexpr Duration kOvertakeAgain{10};          // between two tries: short beside any sensible alignment limit
 
 }  // namespace
@@ -40,6 +41,7 @@ void Task::on_complete(CheckpointId checkpoint) {
 
 void Task::on_abandoned(CheckpointId checkpoint) {
   gate_.abandon(checkpoint);
+  release(checkpoint);
   if (!gate_.waiting()) barrier_since_.reset();
   if (trigger_ && trigger_->checkpoint <= checkpoint) trigger_.reset();
   if (last_frozen_ <= checkpoint) written_at_end_.reset();
@@ -53,6 +55,7 @@ void Task::on_abandoned(CheckpointId checkpoint) {
 void Task::snapshot(const Barrier& barrier) {
   const std::int64_t start = environment_.ticks_ns();
   overdrawn_.reset();  // a grant would find the snapshot half made
+  greet_receivers();
   deliver_fused();
   while (!postponed_.empty()) resume_postponed();  // of records that were restored a moment ago
   barrier_since_.reset();
@@ -68,6 +71,7 @@ void Task::snapshot(const Barrier& barrier) {
   last_snapshot_ = false;
   last_frozen_ = barrier.checkpoint;
   if (barrier.afterwards == Barrier::Afterwards::End) written_at_end_ = metrics_.records_written;
+  if (barrier.afterwards == Barrier::Afterwards::Hold) held_at_ = barrier.checkpoint;
   store_recorded(barrier.checkpoint);
   if (options_.checkpointed) {
     *meta_ = {meta()};
@@ -106,6 +110,7 @@ bool Task::step_snapshot() {
   metrics_.snapshot_ns += spent;
   metrics_.longest_pause_ns = std::max(metrics_.longest_pause_ns, spent);
   snapshot_->written = written;
+  snapshot_due_ns_ = written || spent == 0 ? 0 : start + (1 + kWorkPerSnapshot) * static_cast<std::int64_t>(spent);
   check_snapshot_done();
   return true;
 }
@@ -124,14 +129,14 @@ void Task::overtake_if_due() {
   // Not due, or refused because records are postponed or a broadcast channel still lacks the barrier: ask again later.
   const auto waiting = gate_.waiting();
   if (!waiting) barrier_since_.reset();
-  else if (waiting->mode != Barrier::Mode::Savepoint) {
+  else if (!waiting->exact()) {
     const ProcessingTime due = *barrier_since_ + options_.alignment_limit;
     environment_.wake_at(due > now ? due : now + kOvertakeAgain);
   }
 }
 
 void Task::overtake_downstream_if_due() {
-  if (!snapshot_ || snapshot_->barrier.mode == Barrier::Mode::Savepoint || !barrier_waits_downstream()) return;
+  if (!snapshot_ || snapshot_->barrier.exact() || !barrier_waits_downstream()) return;
   if (environment_.now() < snapshot_->since + options_.alignment_limit) {
     return environment_.wake_at(snapshot_->since + options_.alignment_limit);
   }

@@ -21,6 +21,7 @@ struct EdgeShape {
   std::uint32_t senders = 1;
   std::uint32_t receivers = 1;
   std::uint32_t key_groups = kDefaultKeyGroups;
+  std::vector<KeyGroup> cuts = {};  // of the receivers, as KeyRanges has them
 };
 
 /// How records of an edge reach the receiver's tasks.
@@ -67,6 +68,7 @@ struct GraphNode {
   };
   Times times = Times::Passed;
   std::optional<std::uint32_t> most_parallelism = {};  // more tasks would write one file, or see parts of one whole
+  bool rereadable = false;                             // of a source: a second reader gets the same records, and takes none from the first
 };
 
 struct GraphEdge {

@@ -11,7 +11,7 @@ JobShape JobShape::of(const Plan& plan) {
     made.parallelism = vertex.parallelism;
     for (const NodeId id : vertex.nodes) {
       const GraphNode& node = plan.graph.nodes[id];
-      made.operators.push_back({id, node.name, node.kind, node.most_parallelism.value_or(0)});
+      made.operators.push_back({id, node.name, node.kind, node.most_parallelism.value_or(0), node.parallelism.has_value()});
     }
   }
   for (const PlanEdge& edge : plan.edges) shape.edges.push_back({edge.from, edge.to, plan.graph_edge(edge).routing.kind});
@@ -24,6 +24,17 @@ std::string JobShape::vertex_name(std::uint32_t vertex) const {
   std::string name;
   for (const ShapeOperator& op : vertices[vertex].operators) name += (name.empty() ? "" : " -> ") + op.name;
   return name;
+}
+
+std::set<std::uint32_t> JobShape::joined_to(std::uint32_t vertex) const {
+  std::set<std::uint32_t> all{vertex};
+  for (std::size_t before = 0; before != all.size();) {
+    before = all.size();
+    for (const ShapeEdge& edge : edges) {
+      if (edge.routing == Routing::Kind::Forward && (all.contains(edge.from) || all.contains(edge.to))) all.insert({edge.from, edge.to});
+    }
+  }
+  return all;
 }
 
 std::string JobShape::task_name(std::uint32_t task) const {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ struct ShapeOperator {
   std::string name;
   GraphNode::Kind kind = GraphNode::Kind::Operator;
   std::uint32_t most_parallelism = 0;  // 0: any
+  bool pinned = false;                 // its author gave it a number of tasks
 
   friend bool operator==(const ShapeOperator&, const ShapeOperator&) = default;
 };
@@ -64,6 +66,8 @@ struct JobShape {
   std::string task_name(std::uint32_t task) const;
   /// The names of a vertex's operators, joined: "readings -> event_time -> parse".
   std::string vertex_name(std::uint32_t vertex) const;
+  /// The vertex, and all that forward edges lead to and from: they hand each record to the task of the same number, so they change together.
+  std::set<std::uint32_t> joined_to(std::uint32_t vertex) const;
 
   friend bool operator==(const JobShape&, const JobShape&) = default;
 };

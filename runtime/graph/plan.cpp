@@ -112,7 +112,10 @@ class Planner {
       const std::uint32_t to = vertex_of_[edge.to];
       if (from == to && edge.channel != InputChannel::Kind::Feedback) continue;
       const bool same = plan_.vertices[from].parallelism == plan_.vertices[to].parallelism;
-      if (edge.routing.kind == Routing::Kind::Forward && !same) edge.routing = rebalance_routing();
+      if (edge.routing.kind == Routing::Kind::Forward && !same) {
+        edge.routing = rebalance_routing();
+        plan_.rebalanced.push_back(i);
+      }
       plan_.edges.push_back({i, from, to, edge.routing.kind == Routing::Kind::Forward});
     }
   }
@@ -192,6 +195,12 @@ Plan Plan::make(JobGraph graph, const PlanOptions& options) {
   return plan;
 }
 
+JobGraph Plan::written() const {
+  JobGraph original = graph;
+  for (const std::uint32_t edge : rebalanced) original.edges[edge].routing = forward_routing();
+  return original;
+}
+
 std::string Plan::name(std::uint32_t vertex) const {
   std::string name;
   for (const NodeId node : vertices[vertex].nodes) name += (name.empty() ? "" : " -> ") + graph.nodes[node].name;
@@ -206,26 +215,56 @@ std::string Plan::task_name(std::uint32_t task) const {
 
 EdgeShape Plan::shape(const PlanEdge& edge) const {
   if (edge.one_to_one) return {1, 1, options.key_groups};
-  return {vertices[edge.from].parallelism, vertices[edge.to].parallelism, options.key_groups};
+  return {vertices[edge.from].parallelism, vertices[edge.to].parallelism, options.key_groups, ranges(edge.to).cuts};
+}
+
+KeyRanges Plan::ranges(std::uint32_t vertex) const {
+  KeyRanges ranges{vertices[vertex].parallelism, options.key_groups};
+  const auto cuts = options.cuts.find(graph.nodes[vertices[vertex].nodes.front()].name);
+  if (cuts != options.cuts.end() && cuts->second.size() + 1 == ranges.tasks) ranges.cuts = cuts->second;
+  return ranges;
+}
+
+std::vector<std::optional<std::uint32_t>> Plan::same_tasks(const Plan& before) const {
+  std::vector<std::optional<std::uint32_t>> same(tasks.size());
+  if (std::ranges::count(graph.edges, InputChannel::Kind::Feedback, &GraphEdge::channel) > 0) return same;
+  std::unordered_map<std::string, std::uint32_t> by_name;
+  for (std::uint32_t task = 0; task < before.tasks.size(); ++task) by_name[before.task_name(task)] = task;
+  for (std::uint32_t task = 0; task < tasks.size(); ++task) {
+    const auto found = by_name.find(task_name(task));
+    if (found != by_name.end() && before.groups_of(found->second) == groups_of(task)) same[task] = found->second;
+  }
+  return same;
 }
 
 std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
+  const auto& ids = vertices[tasks[task].vertex].nodes;
+  TaskPorts ports = make_ports(task);
+  std::vector<TaskNode> made;
+  for (std::size_t index = 0; index < ids.size(); ++index) {
+    TaskNode& node = made.emplace_back(make_node(graph.nodes[ids[index]].name, graph.nodes[ids[index]].make));
+    node.ports = std::move(ports[index]);
+    if (index == 0) continue;
+    const GraphEdge& only = *std::ranges::find(graph.edges, ids[index], &GraphEdge::to);
+    node.input_type = only.type;
+    node.input = only.input;
+  }
+  return made;
+}
+
+TaskPorts Plan::make_ports(std::uint32_t task) const {
   const TaskWiring& wiring = tasks[task];
   const auto& ids = vertices[wiring.vertex].nodes;
-  std::vector<TaskNode> made;
-  for (const NodeId id : ids) made.push_back(make_node(graph.nodes[id].name, graph.nodes[id].make));
+  TaskPorts made(ids.size());
   const auto add = [&](const GraphEdge& edge, const PortTarget& target) {
     const auto from = static_cast<std::size_t>(std::find(ids.begin(), ids.end(), edge.from) - ids.begin());
-    auto& ports = made[from].ports;
+    auto& ports = made[from];
     if (ports.size() <= edge.port) ports.resize(edge.port + 1);
     ports[edge.port].push_back(target);
   };
   for (const GraphEdge& edge : graph.edges) {
     const auto to = std::find(ids.begin() + 1, ids.end(), edge.to);
     if (to == ids.end()) continue;  // the head's inputs come through the gate
-    TaskNode& inner = made[static_cast<std::size_t>(to - ids.begin())];
-    inner.input_type = edge.type;
-    inner.input = edge.input;
     add(edge, {PortTarget::Kind::Operator, static_cast<std::uint32_t>(to - ids.begin()), edge.input});
   }
   for (std::uint32_t out = 0; out < wiring.output_edges.size(); ++out) {

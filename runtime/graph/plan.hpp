@@ -21,6 +21,7 @@ struct PlanOptions {
   std::uint32_t key_groups = kDefaultKeyGroups;
   std::vector<std::string> drop_state = {};  // what a checkpoint has and the job no longer does: an operator, or "operator/state"
   std::map<std::string, std::uint32_t> operators = {};  // the parallelism of those that were given one while the job ran
+  std::map<std::string, std::vector<KeyGroup>> cuts = {};  // of operators whose hot keys were moved apart, as KeyRanges has them
 };
 
 /// A chain of fused operators.
@@ -63,9 +64,13 @@ struct Plan {
   std::vector<TaskWiring> tasks;
   std::vector<std::string> labels;  // of the graph's edges: "from.port>to.input", and of equals the second "from.port>to.input#2"
   std::vector<LiveOption> live;     // of the job, for whoever sets them while it runs
+  std::vector<std::uint32_t> rebalanced = {};  // edges of the graph that were written as forward ones
 
   /// Validates and plans. Throws Failure when the graph is at fault.
   static Plan make(JobGraph graph, const PlanOptions& options);
+
+  /// The graph as its author wrote it, to be planned otherwise.
+  JobGraph written() const;
 
   const GraphEdge& graph_edge(const PlanEdge& edge) const { return graph.edges[edge.graph_edge]; }
   const std::string& label(const PlanEdge& edge) const { return labels[edge.graph_edge]; }
@@ -73,9 +78,15 @@ struct Plan {
   std::string name(std::uint32_t vertex) const;
   std::string task_name(std::uint32_t task) const;
   EdgeShape shape(const PlanEdge& edge) const;
+  KeyRanges ranges(std::uint32_t vertex) const;
+  KeyGroupRange groups_of(std::uint32_t task) const { return ranges(tasks[task].vertex).of(tasks[task].index); }
+  /// Of each task the one in an earlier plan of the same code that runs the same operators on the same keys, if there is one. A job with
+  /// a loop has none: records on their way round are in its checkpoint, and only new tasks read them from there.
+  std::vector<std::optional<std::uint32_t>> same_tasks(const Plan& before) const;
 
   /// The parts of a task without stored state, ready for Task's constructor.
   std::vector<TaskNode> make_nodes(std::uint32_t task) const;
+  TaskPorts make_ports(std::uint32_t task) const;
   std::vector<TaskInput> make_inputs(std::uint32_t task) const;
   std::vector<TaskOutput> make_outputs(std::uint32_t task) const;
 

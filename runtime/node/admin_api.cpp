@@ -242,6 +242,9 @@ void try_change(const Asked& asked, const JobRecord& job, const command::ChangeJ
   ClusterState tried = asked.control.state();
   if (const auto applied = tried.apply(change); !applied) return refuse(asked.call, http::kConflict, applied.error().message);
   api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = asked.now.ms};
+  if (const LiveJob* live = asked.control.live(job.id); live != nullptr && change.step.autoscale.value_or(0) > 0) {
+    info.message = live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : live->advice;
+  }
   if (!change.step.is_live()) {
     const auto slots = asked.control.would_take(job.id, change.step);
     if (!slots) return refuse(asked.call, http::kConflict, slots.error().message);
@@ -270,6 +273,28 @@ void change(const Asked& asked) {
   });
 }
 
+void tap(const Asked& asked) {
+  constexpr double kHighestRate = 1000;  // rows a second, all of which go through the leader
+  const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
+  if (!request) return refuse(asked.call, http::kBadRequest, request.error().message);
+  if (!(request->rate > 0 && request->rate <= kHighestRate)) {
+    return refuse(asked.call, http::kBadRequest, "rate: above 0 and up to 1000 rows a second; attach a sink for all of them");
+  }
+  const JobRecord* job = find_job(asked);
+  if (job == nullptr) return;
+  const LiveJob* live = asked.control.live(job->id);
+  if (job->ended() || live == nullptr) return refuse(asked.call, http::kConflict, "job " + std::to_string(job->id) + " does not run");
+  if (!live->shape) return answer(asked, api::TapRows{});
+  if (const auto known = check_operator(request->stream, *job, *live); !known)
+    return refuse(asked.call, http::kConflict, known.error().message);
+  asked.control.tap(job->id, request->stream, request->rate);
+  const auto open = live->taps.find(request->stream);
+  if (open == live->taps.end()) return answer(asked, api::TapRows{});
+  const LiveTap& seen = open->second;
+  const std::uint64_t from = std::clamp<std::uint64_t>(request->from.value_or(seen.next), seen.next - seen.rows.size(), seen.next);
+  answer(asked, api::TapRows{{seen.rows.end() - static_cast<std::ptrdiff_t>(seen.next - from), seen.rows.end()}, seen.next});
+}
+
 struct Route {
   std::string_view method;
   std::string_view path;  // "{id}" stands for a job's number, "{node}" for a node's id
@@ -291,6 +316,7 @@ constexpr std::array kRoutes = {
     Route{"GET", "/api/v1/jobs/{id}/checkpoints", get_checkpoints},
     Route{"GET", "/api/v1/jobs/{id}/changes", get_changes},
     Route{"POST", "/api/v1/jobs/{id}/changes", change},
+    Route{"POST", "/api/v1/jobs/{id}/tap", tap},
     Route{"POST", "/api/v1/jobs/{id}/cancel", cancel},
     Route{"POST", "/api/v1/jobs/{id}/stop", stop},
     Route{"POST", "/api/v1/jobs/{id}/savepoint", savepoint},

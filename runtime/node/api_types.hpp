@@ -247,15 +247,20 @@ struct ChangeRequest {
   std::vector<std::string> writes = {};  // files that the new code writes; the node that takes the request finds them out
   bool alone = false;                    // refused while another change is under way, instead of waiting for it
   bool dry_run = false;                  // only said what would happen
+  bool spread_keys = false;              // hot ranges of keys are moved apart
+  std::map<std::string, std::string> attach = {};  // a sink, as branches.hpp has it, to the operator whose stream it gets
+  std::vector<std::string> detach = {};            // sinks that were attached
+  std::optional<std::uint32_t> autoscale = {};     // the most tasks that the job gives an operator by itself; 0: it does not
+  std::optional<std::uint32_t> shadow_ms = {};     // for how long new code runs beside the old first, and must give the same rows
 };
 WEIR_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited, pause,
-            resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run);
+            resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale, shadow_ms);
 
 struct ChangeInfo {
   std::uint64_t id = 0;  // counts from 1 in a job's life; 0: it was only tried
   std::string what;
-  std::string status;   // waiting, preparing, switching, settling, done, undone; possible: it was only tried
-  std::string message;  // why it is undone
+  std::string status;   // waiting, preparing, copying, shadowing, switching, settling, done, undone; possible: it was only tried
+  std::string message;  // why it is undone; of autoscaling that was only tried, what it would do now
   std::int64_t asked_ms = 0;
   std::optional<std::int64_t> ended_ms = {};
   std::optional<std::int64_t> pause_ms = {};  // how long the job stood still
@@ -269,6 +274,20 @@ struct ChangeList {
   std::vector<ChangeInfo> changes;
 };
 WEIR_RECORD(ChangeList, changes);
+
+/// POST jobs/{id}/tap: opens a tap, or keeps it open for three more seconds.
+struct TapRequest {
+  std::string stream;                      // the name of an operator
+  double rate = 20;                        // rows a second, at the most
+  std::optional<std::uint64_t> from = {};  // `next` of the answer before; absent: from now on
+};
+WEIR_RECORD(TapRequest, stream, rate, from);
+
+struct TapRows {
+  std::vector<std::string> rows;  // each a line of JSON
+  std::uint64_t next = 0;
+};
+WEIR_RECORD(TapRows, rows, next);
 
 /// POST log-level: of all nodes that are up, until they start anew.
 struct LogLevelRequest {

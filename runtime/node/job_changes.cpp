@@ -6,6 +6,7 @@
 #include <set>
 
 #include <weir/base/text.hpp>
+#include <weir/node/branches.hpp>
 #include <weir/node/job_view.hpp>
 #include <weir/node/nearest_word.hpp>
 
@@ -15,7 +16,8 @@ namespace {
 /// Writes the step of a request together, and what it is in words. Throws Failure at the first thing that cannot be.
 class ChangeBuilder {
  public:
-  ChangeBuilder(const JobRecord& job, const ClusterControl& control) : job_(job), control_(control), live_(control.live(job.id)) {
+  ChangeBuilder(const JobRecord& job, const LiveJob* live, std::vector<api::NodeInfo> nodes)
+      : job_(job), live_(live), nodes_(std::move(nodes)) {
     command_.job = job.id;
   }
 
@@ -39,9 +41,25 @@ class ChangeBuilder {
     pause(request.pause, true);
     pause(request.resume, false);
     tune(request);
+    if (request.spread_keys) spread_hot_keys();
+    for (const auto& [sink, stream] : request.attach) attach(sink, stream);
+    for (const std::string& sink : request.detach) detach(sink);
+    if (request.autoscale) autoscale(*request.autoscale);
+    if (request.shadow_ms) shadow(Duration(*request.shadow_ms));
     if (command_.what.empty()) throw Failure("nothing is to change: the request says neither parallelism nor anything else");
     command_.behind = request.alone ? command::ChangeJob::Behind::Nobody : command::ChangeJob::Behind::Others;
     return std::move(command_);
+  }
+
+  std::uint32_t vertex_of(const std::string& name) const {
+    std::vector<std::string> known;
+    for (std::uint32_t vertex = 0; vertex < shape().vertices.size(); ++vertex) {
+      for (const ShapeOperator& one : shape().vertices[vertex].operators) {
+        if (one.name == name) return vertex;
+        known.push_back(one.name);
+      }
+    }
+    refuse_unknown("operator", name, known);
   }
 
  private:
@@ -74,7 +92,7 @@ class ChangeBuilder {
       throw Failure("operator '" + name + "' cannot have parallelism " + std::to_string(tasks) + "; at most " +
                     std::to_string(one.most_parallelism));
     }
-    for (const std::uint32_t together : joined_to(vertex)) {
+    for (const std::uint32_t together : shape().joined_to(vertex)) {
       for (const ShapeOperator& one : shape().vertices[together].operators) {
         if (one.most_parallelism == 0 || tasks <= one.most_parallelism) step().operators[one.name] = tasks;
       }
@@ -82,27 +100,47 @@ class ChangeBuilder {
     say("parallelism of '" + name + "' " + std::to_string(shape().vertices[vertex].parallelism) + " to " + std::to_string(tasks));
   }
 
-  std::uint32_t vertex_of(const std::string& name) const {
-    std::vector<std::string> known;
-    for (std::uint32_t vertex = 0; vertex < shape().vertices.size(); ++vertex) {
-      for (const ShapeOperator& one : shape().vertices[vertex].operators) {
-        if (one.name == name) return vertex;
-        known.push_back(one.name);
-      }
-    }
-    refuse_unknown("operator", name, known);
+  void spread_hot_keys() {
+    const JobShape& planned = shape();
+    auto spread = spread_keys(planned, job_.plan, live_->key_loads());
+    if (!spread) throw Failure("no other ranges of keys would relieve the busiest task, by the records of the last seconds");
+    step().cuts = std::move(spread->step.cuts);
+    say(spread->what);
   }
 
-  /// The vertex, and all that forward edges lead to and from.
-  std::set<std::uint32_t> joined_to(std::uint32_t vertex) const {
-    std::set<std::uint32_t> all{vertex};
-    for (std::size_t before = 0; before != all.size();) {
-      before = all.size();
-      for (const ShapeEdge& edge : shape().edges) {
-        if (edge.routing == Routing::Kind::Forward && (all.contains(edge.from) || all.contains(edge.to))) all.insert({edge.from, edge.to});
-      }
+  void attach(const std::string& sink, const std::string& stream) {
+    const auto& operators = shape().vertices[vertex_of(stream)].operators;
+    if (std::ranges::find(operators, stream, &ShapeOperator::name)->kind == GraphNode::Kind::Sink) {
+      throw Failure("'" + stream + "' is a sink and has no stream; name the operator before it");
     }
-    return all;
+    const auto has_it = [&](const PendingChange& change) { return change.step.branches.contains(sink); };
+    if (job_.plan.branches.contains(sink) || std::ranges::any_of(job_.pending, has_it))
+      throw Failure(sink + " is attached already; detach it first");
+    check_new_branch(sink).or_throw();
+    step().branches[sink] = stream;
+    say("attach " + sink + " to '" + stream + "'");
+  }
+
+  void detach(const std::string& sink) {
+    std::vector<std::string> known;
+    for (const auto& [attached, stream] : job_.plan.branches) known.push_back(attached);
+    if (!job_.plan.branches.contains(sink)) refuse_unknown("attached sink", sink, known);
+    step().branches[sink] = std::nullopt;
+    step().drop_state.push_back(sink);
+    say("detach " + sink);
+  }
+
+  void autoscale(std::uint32_t most) {
+    step().autoscale = most;
+    say(most == 0                      ? "autoscale off"
+        : most >= job_.spec.key_groups ? "autoscale on"
+                                       : "autoscale on, up to " + std::to_string(most) + " tasks");
+  }
+
+  void shadow(Duration length) {
+    if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow needs a bundle or a restart, and a time longer than 0");
+    step().shadow = length;
+    say("after a shadow of " + to_text(length));
   }
 
   void move(const std::string& task, const std::string& node) {
@@ -126,7 +164,7 @@ class ChangeBuilder {
 
   ClusterNodeId node_named(const std::string& name) const {
     std::vector<std::string> known;
-    for (const api::NodeInfo& one : node_list(control_).nodes) {
+    for (const api::NodeInfo& one : nodes_) {
       if (one.name != name && one.id != name) {
         known.push_back(one.name);
         continue;
@@ -207,8 +245,8 @@ class ChangeBuilder {
   }
 
   const JobRecord& job_;
-  const ClusterControl& control_;
   const LiveJob* live_;
+  std::vector<api::NodeInfo> nodes_;
   command::ChangeJob command_;
 };
 
@@ -227,14 +265,28 @@ api::ChangeInfo change_info(const EndedChange& change) {
           .moved_bytes = change.moved_bytes};
 }
 
-}  // namespace
-
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const ClusterControl& control) {
+template <class T, class Make>
+Result<T> or_refusal(Make make) {
   try {
-    return ChangeBuilder(job, control).build(request);
+    return make();
   } catch (const Failure& failure) {
     return Error{failure.what()};
   }
+}
+
+}  // namespace
+
+Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const ClusterControl& control) {
+  return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, control.live(job.id), node_list(control).nodes).build(request); });
+}
+
+Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob& live) {
+  return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, &live, {}).build(request); });
+}
+
+Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live) {
+  const auto vertex = or_refusal<std::uint32_t>([&] { return ChangeBuilder(job, &live, {}).vertex_of(name); });
+  return vertex ? Result<void>() : vertex.error();
 }
 
 api::ChangeList change_list(const JobRecord& job, const LiveJob* live) {

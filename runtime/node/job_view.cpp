@@ -155,9 +155,13 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live) {
   const JobTotals totals = record.ended() || live == nullptr ? record.totals : live->totals();
   info.records_read = totals.records_read;
   info.records_written = totals.records_written;
-  info.operators = operator_list(operators_of(record, live));
+  const std::vector<OperatorFigures> operators = operators_of(record, live);
+  info.operators = operator_list(operators);
   if (live == nullptr) return info;
   if (!record.outcome) info.message = live->why.empty() ? held_back(record.plan) : live->why;
+  for (const OperatorFigures& one : operators) {
+    if (!one.waits.empty()) info.message += (info.message.empty() ? "'" : "; '") + one.name + "' waits: " + one.waits;
+  }
   info.last_lines = live->last_lines;
   return info;
 }

@@ -110,6 +110,14 @@ constexpr std::string_view kDescription = R"json({
           "202": {"description": "it is under way, or waits for another", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/ChangeInfo"}}}},
           "409": {"$ref": "#/components/responses/Conflict"}}}
     },
+    "/api/v1/jobs/{id}/tap": {
+      "post": {"operationId": "tapJob", "tags": ["cluster"], "summary": "Some of the rows that pass on a stream; the tap stays open for three seconds after each request",
+        "parameters": [{"$ref": "#/components/parameters/job"}],
+        "requestBody": {"required": true, "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TapRequest"}}}},
+        "responses": {
+          "200": {"description": "the rows since the request before", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TapRows"}}}},
+          "409": {"$ref": "#/components/responses/Conflict"}}}
+    },
     "/api/v1/jobs/{id}/cancel": {
       "post": {"operationId": "cancelJob", "tags": ["cluster"], "summary": "Ends the job where it is",
         "parameters": [{"$ref": "#/components/parameters/job"}],
@@ -422,7 +430,27 @@ constexpr std::string_view kDescription = R"json({
           "alignment_limit_ms": {"type": "integer", "minimum": 0},
           "writes": {"type": "array", "items": {"type": "string"}, "description": "files that the new code writes; the node that takes the request finds them out"},
           "alone": {"type": "boolean", "description": "refused while another change is under way, instead of waiting for it"},
-          "dry_run": {"type": "boolean", "description": "only say what would happen"}
+          "dry_run": {"type": "boolean", "description": "only say what would happen"},
+          "spread_keys": {"type": "boolean", "description": "hot ranges of keys are moved apart"},
+          "attach": {"type": "object", "additionalProperties": {"type": "string"}, "description": "a sink, which is an absolute path or tcp://HOST:PORT, to the operator whose stream it gets as JSON lines"},
+          "detach": {"type": "array", "items": {"type": "string"}, "description": "sinks that were attached"},
+          "autoscale": {"type": "integer", "minimum": 0, "description": "the most tasks that the job gives an operator by itself; 0: it does not"},
+          "shadow_ms": {"type": "integer", "minimum": 1, "description": "for how long new code runs beside the old first, and must give the same rows"}
+        }
+      },
+      "TapRequest": {
+        "type": "object", "required": ["stream"], "additionalProperties": false,
+        "properties": {
+          "stream": {"type": "string", "description": "the name of an operator"},
+          "rate": {"type": "number", "maximum": 1000, "description": "rows a second, at the most; 20 unless given"},
+          "from": {"type": "integer", "minimum": 0, "description": "next of the answer before; absent: from now on"}
+        }
+      },
+      "TapRows": {
+        "type": "object", "required": ["rows", "next"], "additionalProperties": false,
+        "properties": {
+          "rows": {"type": "array", "items": {"type": "string"}, "description": "each a line of JSON"},
+          "next": {"type": "integer", "minimum": 0}
         }
       },
       "ChangeInfo": {
@@ -430,8 +458,8 @@ constexpr std::string_view kDescription = R"json({
         "properties": {
           "id": {"type": "integer", "minimum": 0, "description": "counts from 1 in a job's life; 0: it was only tried"},
           "what": {"type": "string", "description": "for people"},
-          "status": {"type": "string", "enum": ["waiting", "preparing", "switching", "settling", "done", "undone", "possible"], "description": "possible: it was only tried"},
-          "message": {"type": "string", "description": "why it is undone"},
+          "status": {"type": "string", "enum": ["waiting", "preparing", "copying", "shadowing", "switching", "settling", "done", "undone", "possible"], "description": "possible: it was only tried"},
+          "message": {"type": "string", "description": "why it is undone; of autoscaling that was only tried, what it would do now"},
           "asked_ms": {"type": "integer", "description": "milliseconds since 1970"},
           "ended_ms": {"type": "integer", "description": "milliseconds since 1970"},
           "pause_ms": {"type": "integer", "description": "how long the job stood still"},

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <iostream>
 #include <memory>
+#include <mutex>
 
 #include <execinfo.h>
 #include <unistd.h>
@@ -15,6 +16,8 @@
 #include <weir/actors/worker_runtime.hpp>
 #include <weir/base/crash_note.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/connectors/batch_json.hpp>
+#include <weir/node/branches.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_plan.hpp>
 
@@ -58,16 +61,27 @@ void catch_crashes() {
   for (const int signal : {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL}) ::sigaction(signal, &action, nullptr);
 }
 
-Result<std::shared_ptr<const Plan>> load(const wire::Assign& assign) {
-  try {
-    const auto bundle = LoadedBundle::load(assign.bundle);
-    if (!bundle) return bundle.error();
-    return std::make_shared<const Plan>(
-        plan_job(bundle->job(), assign.options, {assign.parallelism, assign.key_groups, assign.drop_state, assign.operators}));
-  } catch (...) {
-    return Error{current_exception_text()};
+/// The workers of a process have the same code and options. Its pipeline is built once, so that tasks which stay and their new neighbours
+/// share its live options. Any thread.
+class Loader {
+ public:
+  Result<std::shared_ptr<const Plan>> load(const wire::Assign& assign) {
+    try {
+      const std::lock_guard lock(mutex_);
+      const PlanOptions options{assign.parallelism, assign.key_groups, assign.drop_state, assign.operators, assign.cuts};
+      if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle).or_throw().job(), assign.options, options);
+      Plan plan = replanned(*first_, options, assign.branches);
+      if (assign.shadow) make_shadow(plan.graph);
+      return std::make_shared<const Plan>(std::move(plan));
+    } catch (...) {
+      return Error{current_exception_text()};
+    }
   }
-}
+
+ private:
+  std::mutex mutex_;
+  std::optional<Plan> first_;
+};
 
 }  // namespace
 
@@ -82,7 +96,10 @@ int run_worker_process(const WorkerProcessOptions& options) {
     print(line);
     ::pthread_kill(thread, SIGABRT);  // whose backtrace is the one to see
   };
-  const auto ran = run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load});
+  Loader loader;
+  const auto load = [&](const wire::Assign& assign) { return loader.load(assign); };
+  const auto ran =
+      run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch});
   if (ran) return 0;
   std::cerr << kLastWords << ran.error().message << '\n';
   return 1;

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <list>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include <fcntl.h>
@@ -165,17 +166,28 @@ class WorkerProcesses::Thread {
     worker.log_bytes = 0;
   }
 
+  /// Not every attempt has a process, and one may live through many.
+  void remove_old_logs(JobId job) const {
+    const std::string prefix = std::to_string(job) + "-";
+    std::set<std::uint64_t> attempts;
+    std::error_code error;
+    for (std::filesystem::directory_iterator file(options_.logs, error), last; file != last; file.increment(error)) {
+      const std::string name = file->path().filename();
+      if (name.starts_with(prefix)) attempts.insert(std::strtoull(name.c_str() + prefix.size(), nullptr, 10));
+    }
+    for (; attempts.size() > kKeptLogs; attempts.erase(attempts.begin())) {
+      const std::filesystem::path outdated = log_file(job, *attempts.begin());
+      if (std::ranges::count(running_, outdated, &Running::log_file) > 0) continue;
+      for (const auto& file : {outdated, old(outdated), end_file(outdated)}) std::filesystem::remove(file, error);
+    }
+  }
+
   std::string launch(Running& worker, const std::vector<std::string>& command) {
     std::error_code error;
     std::filesystem::create_directories(options_.logs, error);
     worker.log_file = log_file(worker.job, worker.attempt);
     worker.log = open_log(worker.log_file);
-    if (worker.attempt > kKeptLogs) {
-      const std::filesystem::path outdated = log_file(worker.job, worker.attempt - kKeptLogs);
-      std::filesystem::remove(outdated, error);
-      std::filesystem::remove(old(outdated), error);
-      std::filesystem::remove(end_file(outdated), error);
-    }
+    remove_old_logs(worker.job);
     std::array<int, 2> pipe{};
     if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return std::strerror(errno);
     worker.output = Descriptor(pipe[0]);

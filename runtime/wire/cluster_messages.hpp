@@ -23,8 +23,13 @@ struct StartWorker {
   std::vector<std::string> drop_state;
   std::map<std::string, std::uint32_t> operators;  // as PlanOptions has it
   bool ahead = false;                              // at once, beside the worker of the attempt before, whose place it is to take
+  std::uint64_t within = 0;                        // the attempt whose process it shares, if that has one on the node; 0: it gets its own
+  std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // this and the next as JobPlan has them
+  std::map<std::string, std::string> branches = {};
+  bool shadow = false;  // its sinks write nothing
 };
-WEIR_RECORD(StartWorker, name, bundle, holders, options, parallelism, key_groups, alignment_limit_ms, drop_state, operators, ahead);
+WEIR_RECORD(StartWorker, name, bundle, holders, options, parallelism, key_groups, alignment_limit_ms, drop_state, operators, ahead, within,
+            cuts, branches, shadow);
 
 /// Ends the job's workers up to this attempt; answered by WorkerGone for each attempt that has none any more.
 struct KillWorker {

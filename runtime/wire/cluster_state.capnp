@@ -41,6 +41,7 @@ struct CommitCheckpoint {
   manifest @1 :Data;           # as manifest.capnp has it
   last @2 :Bool;               # the job ends with it
   pauseMs @3 :Int64 = -1;      # negative: none is known
+  movedBytes @4 :Int64 = -1;   # likewise
 }
 
 struct Wish {
@@ -109,6 +110,7 @@ struct Job {
   plan @15 :Data;              # this and what follows as job_change.capnp has it; null: as the spec says
   pending @16 :List(Data);
   changes @17 :List(Data);     # newest first
+  changedAttempts @18 :UInt64;
 }
 
 struct LiveSavepoint {

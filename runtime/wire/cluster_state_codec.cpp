@@ -185,6 +185,7 @@ void write(const JobRecord& ours, schema::Job::Builder stored) {
   auto manifests = stored.initManifests(size_of(ours.manifests));
   for (capnp::uint i = 0; i < manifests.size(); ++i) manifests.set(i, data(weir::encode(ours.manifests[i])));
   stored.setEnding(ours.ending);
+  stored.setChangedAttempts(ours.changed_attempts);
   if (ours.outcome) write(*ours.outcome, stored.initOutcome());
   stored.setEndedMs(ours.ended_ms);
   write(ours.totals, stored.initTotals());
@@ -209,6 +210,7 @@ JobRecord read(schema::Job::Reader stored) {
   job.checkpoints_used = stored.getCheckpointsUsed();
   for (const auto manifest : stored.getManifests()) job.manifests.push_back(read_manifest(manifest));
   job.ending = stored.getEnding();
+  job.changed_attempts = stored.getChangedAttempts();
   if (stored.hasOutcome()) job.outcome = read(stored.getOutcome());
   job.ended_ms = stored.getEndedMs();
   job.totals = read(stored.getTotals());
@@ -243,6 +245,7 @@ class CommandWriter {
     commit.setManifest(data(weir::encode(ours.manifest)));
     commit.setLast(ours.afterwards == Afterwards::End);
     commit.setPauseMs(ours.pause_ms.value_or(-1));
+    if (ours.moved_bytes) commit.setMovedBytes(static_cast<std::int64_t>(*ours.moved_bytes));
   }
   void operator()(const command::Wish& ours) {
     auto wish = stored_.initWish();
@@ -301,8 +304,9 @@ command::BeginAttempt read(schema::BeginAttempt::Reader stored) {
 
 command::CommitCheckpoint read(schema::CommitCheckpoint::Reader stored) {
   const std::int64_t pause = stored.getPauseMs();
+  const std::int64_t moved = stored.getMovedBytes();
   return {stored.getJob(), read_manifest(stored.getManifest()), stored.getLast() ? Afterwards::End : Afterwards::GoOn,
-          pause < 0 ? std::nullopt : std::optional(pause)};
+          pause < 0 ? std::nullopt : std::optional(pause), moved < 0 ? std::nullopt : std::optional<std::uint64_t>(moved)};
 }
 
 command::Wish read(schema::Wish::Reader stored) { return {stored.getJob(), read(stored.getWish()), text(stored.getSavepoint())}; }

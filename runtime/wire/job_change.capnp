@@ -17,6 +17,9 @@ struct JobPlan {
   checkpointIntervalMs @8 :Int64 = -1;  # negative: none
   alignmentLimitMs @9 :Int64;
   writes @10 :List(Text);
+  cuts @11 :List(Cuts);
+  branches @12 :List(Setting);
+  autoscale @13 :UInt32;
 }
 
 struct PlanStep {
@@ -33,6 +36,16 @@ struct PlanStep {
   alignmentLimitMs @10 :Int64 = -1;
   writes @11 :List(Text);
   optionsAnew @12 :Bool;       # read by code that starts
+  vacate @13 :Bool;
+  cuts @14 :List(Cuts);
+  branches @15 :List(Setting);  # without a value: detached
+  autoscale @16 :Int64 = -1;    # negative: stays
+  shadowMs @17 :Int64 = -1;     # negative: none
+}
+
+struct Cuts {
+  name @0 :Text;
+  groups @1 :List(UInt32);
 }
 
 struct Number {

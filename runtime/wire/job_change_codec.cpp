@@ -62,16 +62,49 @@ std::map<std::uint32_t, ClusterNodeId> read_places(Places::Reader stored) {
   return ours;
 }
 
+/// A map from names to texts, which may be optional.
+void write_settings(const auto& ours, capnp::List<schema::Setting>::Builder stored) {
+  capnp::uint next = 0;
+  for (const auto& [name, value] : ours) {
+    if (const std::optional<std::string> given = value) stored[next].setValue(text(*given));
+    stored[next++].setName(text(name));
+  }
+}
+
+template <class Map>
+Map read_settings(capnp::List<schema::Setting>::Reader stored) {
+  Map ours;
+  for (const auto one : stored) {
+    auto& value = ours[text(one.getName())];
+    if (one.hasValue()) value = text(one.getValue());
+  }
+  return ours;
+}
+
+void write_cuts(const decltype(JobPlan::cuts)& ours, capnp::List<schema::Cuts>::Builder stored) {
+  capnp::uint next = 0;
+  for (const auto& [name, groups] : ours) {
+    stored[next].setName(text(name));
+    stored[next++].setGroups(kj::arrayPtr(groups.data(), groups.size()));
+  }
+}
+
+decltype(JobPlan::cuts) read_cuts(capnp::List<schema::Cuts>::Reader stored) {
+  decltype(JobPlan::cuts) ours;
+  for (const auto one : stored) {
+    for (const std::uint32_t group : one.getGroups()) ours[text(one.getName())].push_back(group);
+  }
+  return ours;
+}
+
 std::optional<Duration> duration(std::int64_t ms) { return ms < 0 ? std::nullopt : std::optional(Duration(ms)); }
 
 void write(const JobPlan& ours, schema::JobPlan::Builder stored) {
   stored.setBundle(text(ours.bundle));
-  auto options = stored.initOptions(size_of(ours.options));
-  capnp::uint next = 0;
-  for (const auto& [name, value] : ours.options) {
-    options[next].setName(text(name));
-    options[next++].setValue(text(value));
-  }
+  write_settings(ours.options, stored.initOptions(size_of(ours.options)));
+  write_settings(ours.branches, stored.initBranches(size_of(ours.branches)));
+  write_cuts(ours.cuts, stored.initCuts(size_of(ours.cuts)));
+  stored.setAutoscale(ours.autoscale);
   write_texts(ours.drop_state, stored.initDropState(size_of(ours.drop_state)));
   write_texts(ours.writes, stored.initWrites(size_of(ours.writes)));
   stored.setParallelism(ours.parallelism);
@@ -86,7 +119,10 @@ void write(const JobPlan& ours, schema::JobPlan::Builder stored) {
 JobPlan read(schema::JobPlan::Reader stored) {
   JobPlan plan;
   plan.bundle = text(stored.getBundle());
-  for (const auto option : stored.getOptions()) plan.options.insert_or_assign(text(option.getName()), text(option.getValue()));
+  plan.options = read_settings<decltype(plan.options)>(stored.getOptions());
+  plan.branches = read_settings<decltype(plan.branches)>(stored.getBranches());
+  plan.cuts = read_cuts(stored.getCuts());
+  plan.autoscale = stored.getAutoscale();
   plan.drop_state = read_texts(stored.getDropState());
   plan.writes = read_texts(stored.getWrites());
   plan.parallelism = stored.getParallelism();
@@ -101,13 +137,12 @@ JobPlan read(schema::JobPlan::Reader stored) {
 
 void write(const PlanStep& ours, schema::PlanStep::Builder stored) {
   stored.setBundle(text(ours.bundle));
-  auto options = stored.initOptions(size_of(ours.options));
-  capnp::uint next = 0;
-  for (const auto& [name, value] : ours.options) {
-    options[next].setName(text(name));
-    if (value) options[next].setValue(text(*value));
-    ++next;
-  }
+  write_settings(ours.options, stored.initOptions(size_of(ours.options)));
+  write_settings(ours.branches, stored.initBranches(size_of(ours.branches)));
+  write_cuts(ours.cuts, stored.initCuts(size_of(ours.cuts)));
+  if (ours.autoscale) stored.setAutoscale(*ours.autoscale);
+  if (ours.shadow) stored.setShadowMs(ours.shadow->count());
+  stored.setVacate(ours.spread == PlanStep::Spread::Vacate);
   write_texts(ours.drop_state, stored.initDropState(size_of(ours.drop_state)));
   write_texts(ours.writes, stored.initWrites(size_of(ours.writes)));
   stored.setParallelism(ours.parallelism.value_or(0));
@@ -124,15 +159,18 @@ void write(const PlanStep& ours, schema::PlanStep::Builder stored) {
 PlanStep read(schema::PlanStep::Reader stored) {
   PlanStep step;
   step.bundle = text(stored.getBundle());
-  for (const auto option : stored.getOptions()) {
-    step.options[text(option.getName())] = option.hasValue() ? std::optional(text(option.getValue())) : std::nullopt;
-  }
+  step.options = read_settings<decltype(step.options)>(stored.getOptions());
+  step.branches = read_settings<decltype(step.branches)>(stored.getBranches());
+  step.cuts = read_cuts(stored.getCuts());
+  if (stored.getAutoscale() >= 0) step.autoscale = static_cast<std::uint32_t>(stored.getAutoscale());
+  step.shadow = duration(stored.getShadowMs());
   step.drop_state = read_texts(stored.getDropState());
   step.writes = read_texts(stored.getWrites());
   if (stored.getParallelism() != 0) step.parallelism = stored.getParallelism();
   step.operators = read_numbers<decltype(step.operators)>(stored.getOperators(), kTasks);
   step.places = read_places(stored.getPlaces());
   step.spread = stored.getAnew() ? PlanStep::Spread::Anew : PlanStep::Spread::AsItIs;
+  if (stored.getVacate()) step.spread = PlanStep::Spread::Vacate;
   step.options_are_read = stored.getOptionsAnew() ? PlanStep::Read::Anew : PlanStep::Read::Live;
   step.limits =
       read_numbers<decltype(step.limits)>(stored.getLimits(), [](double rate) { return rate < 0 ? std::nullopt : std::optional(rate); });

@@ -37,6 +37,7 @@ struct ShapeOperator {
   name @1 :Text;
   kind @2 :OperatorKind;
   mostParallelism @3 :UInt32;
+  pinned @4 :Bool;
 }
 
 enum OperatorKind {

@@ -20,8 +20,8 @@ ShapeVertex read_vertex(schema::ShapeVertex::Reader stored) {
   ShapeVertex vertex;
   vertex.parallelism = stored.getParallelism();
   for (const auto op : stored.getOperators()) {
-    vertex.operators.push_back(
-        {op.getNode(), text(op.getName()), enumerator(op.getKind(), GraphNode::Kind::Sink, "kind of operator"), op.getMostParallelism()});
+    vertex.operators.push_back({op.getNode(), text(op.getName()), enumerator(op.getKind(), GraphNode::Kind::Sink, "kind of operator"),
+                                op.getMostParallelism(), op.getPinned()});
   }
   return vertex;
 }
@@ -85,6 +85,7 @@ std::string encode(const JobShape& shape) {
       operators[k].setName(text(vertex.operators[k].name));
       operators[k].setKind(static_cast<schema::OperatorKind>(vertex.operators[k].kind));
       operators[k].setMostParallelism(vertex.operators[k].most_parallelism);
+      operators[k].setPinned(vertex.operators[k].pinned);
     }
   }
   auto edges = root.initEdges(size_of(shape.edges));

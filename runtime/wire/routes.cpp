@@ -13,11 +13,13 @@ bool is_one_of(std::string_view kind) {
 
 }  // namespace
 
-bool is_for_worker(std::string_view kind) { return is_one_of<Deploy, Open, Steer, Go, Trigger, Complete, GiveUp>(kind); }
+bool is_for_worker(std::string_view kind) {
+  return is_one_of<Deploy, Open, Steer, Go, Trigger, Complete, GiveUp, Follow, Release, Retire>(kind);
+}
 
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished, WorkerFailed,
-                   WorkerReport, Figures, WorkerGone, SavepointWritten>(kind);
+                   WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows>(kind);
 }
 
 bool is_for_store(std::string_view kind) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/dataflow/operator_metrics.hpp>
+#include <weir/dataflow/row_watch.hpp>
 #include <weir/wire/message.hpp>
 
 namespace weir::wire {
@@ -26,8 +27,21 @@ struct Assign {
   std::uint64_t alignment_limit_ms = 1000;
   std::vector<std::string> drop_state;
   std::map<std::string, std::uint32_t> operators;  // as PlanOptions has it
+  std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // this and the next as JobPlan has them
+  std::map<std::string, std::string> branches = {};
+  bool shadow = false;  // its sinks write nothing
 };
-WEIR_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators);
+WEIR_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators, cuts, branches, shadow);
+
+/// The receiver starts the worker of a later attempt in its own process.
+struct SpawnWorker {
+  std::uint64_t attempt = 0;
+};
+WEIR_RECORD(SpawnWorker, attempt);
+
+/// Answers Retire: none of the worker's tasks does anything any more, but those that stay.
+struct Retired {};
+WEIR_RECORD(Retired);
 
 // ---- worker -> leader, through its node ----
 
@@ -40,6 +54,13 @@ WEIR_RECORD(WorkerUp, address, shape);
 /// The worker has all state. Opening may touch what an attempt that took this one's place uses, so it asks first.
 struct ReadyToOpen {};
 WEIR_RECORD(ReadyToOpen);
+
+/// Answers Follow.
+struct CaughtUp {
+  std::uint64_t checkpoint = 0;
+  std::uint64_t bytes = 0;  // that the worker's successors have got so far
+};
+WEIR_RECORD(CaughtUp, checkpoint, bytes);
 
 struct TaskReady {
   std::uint32_t task = 0;
@@ -129,9 +150,11 @@ struct TaskFigures {
   std::int64_t watermark_ms = 0;
   bool blocked = false;
   std::vector<OperatorFigures> operators;  // those that have something to show
+  std::uint64_t ran_ns = 0;
+  std::map<std::uint32_t, std::vector<std::uint64_t>> key_loads = {};  // what it sent, as KeyLoads has it
 };
 WEIR_RECORD(TaskFigures, task, records_in, records_out, records_read, records_written, records_dropped, busy_ns, longest_pause_ns,
-            state_bytes, watermark_ms, blocked, operators);
+            state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads);
 
 struct Figures {
   std::vector<TaskFigures> tasks;
@@ -159,6 +182,22 @@ struct Deploy {
 };
 WEIR_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved);
 
+/// Before Deploy, while the attempt before still runs: the worker's successors take in the checkpoint that this names.
+struct Follow {
+  Deploy deploy;
+};
+WEIR_RECORD(Follow, deploy);
+
+/// Tasks that hold at this checkpoint, or at one before, go on.
+struct Release {
+  std::uint64_t checkpoint = 0;
+};
+WEIR_RECORD(Release, checkpoint);
+
+/// The worker ends, but not its process, nor the tasks that its successor there keeps. The leader hears WorkerGone.
+struct Retire {};
+WEIR_RECORD(Retire);
+
 struct Go {
   std::uint64_t restored_from = 0;
 };
@@ -169,8 +208,10 @@ struct Steer {
   std::map<std::string, std::string> options;  // live ones
   std::map<std::string, double> limits;        // of sources: records a second, 0 for none; those that are not here have no limit
   std::uint64_t alignment_limit_ms = 1000;
+  std::map<std::string, double> taps = {};  // operators, and rows a second: answered by SeenRows
+  bool sample = false;                      // what sinks get: likewise
 };
-WEIR_RECORD(Steer, options, limits, alignment_limit_ms);
+WEIR_RECORD(Steer, options, limits, alignment_limit_ms, taps, sample);
 
 /// The attempt still is the job's.
 struct Open {};

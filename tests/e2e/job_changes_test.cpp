@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include <weir/node/api_types.hpp>
+#include <weir/admin/admin.hpp>
 
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
@@ -44,6 +44,35 @@ std::uint32_t parallelism_of(Daemons& nodes, std::uint64_t job, const std::strin
   }
   return 0;
 }
+
+/// slow_count on one node, until it is stopped.
+struct Counting {
+  TemporaryDirectory directory;
+  Daemons nodes{directory / "cluster", 1, kNodes};
+  std::uint64_t job = 0;
+  std::string id;
+
+  explicit Counting(const std::vector<std::string>& more = {}) {
+    std::vector<std::string> words = count_job_on("2", "200ms", directory / "out.csv", 1'000'000'000);
+    words.insert(words.end(), more.begin(), more.end());
+    job = nodes.submit("slow_count", words);
+    id = std::to_string(job);
+    nodes.await_checkpoint(job, 0);
+  }
+
+  void run_on(std::uint64_t checkpoints) { nodes.await_checkpoint(job, nodes.status(job).checkpoint + checkpoints); }
+
+  /// It never restarted, and every key's counts are there once.
+  void stop_and_check() {
+    CHECK(read<api::JobInfo>(nodes.ask({"job", id, "--json"})).restarts == 0);
+    Admin::connect(id, {nodes.http(0)})->stop();
+    const std::int64_t rows = testing::read_counts(directory / "out.csv").rows;
+    CHECK(rows > 0);
+    check_counts(directory / "out.csv", rows);
+  }
+};
+
+bool has(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
 
 }  // namespace
 
@@ -100,7 +129,8 @@ TEST_CASE("new code takes over what the old one counted, and code that cannot re
   CHECK_MESSAGE(kept.find("'rows'") != std::string::npos, kept);
   const std::string wrong = nodes.refusal({"upgrade", std::to_string(job), next, "--set", "wrong=true", "--drop-state", "rows"});
   CHECK_MESSAGE(wrong.find("visits") != std::string::npos, wrong);
-  CHECK(nodes.status(job).status != "failed");
+  CHECK_MESSAGE(has(wrong, "count"), wrong);
+  CHECK(nodes.status(job).attempt == 1);  // refused before anything stopped
 
   const api::ChangeInfo done = change(nodes, job, "upgrade", {next, "--drop-state", "rows"});
   CHECK_MESSAGE(done.status == "done", done.message);
@@ -172,4 +202,76 @@ TEST_CASE("what a job cannot be changed to is refused in one line that says what
   CHECK(tried.nodes.size() == 4);
   CHECK(nodes.status(job).attempt == 1);
   nodes.ask({"cancel", id});
+}
+
+TEST_CASE("a tap shows rows of a stream, and an attached sink gets all of them until it is detached") {
+  Counting run;
+  const std::string tapped = run.nodes.ask({"tap", run.id, "file", "--rows", "5"});
+  CHECK(std::ranges::count(tapped, '\n') == 5);
+  CHECK_MESSAGE((tapped.starts_with("{\"key\":") && has(tapped, ",\"count\":")), tapped);
+  CHECK(has(run.nodes.refusal({"tap", run.id, "cuont"}), "did you mean 'count'?"));
+
+  const std::string file = run.directory / "branch.jsonl";
+  CHECK(has(run.nodes.refusal({"attach", run.id, "count", run.directory / "out.csv"}), "exists already"));
+  CHECK(has(run.nodes.refusal({"attach", run.id, "file", file}), "is a sink"));
+  CHECK(has(run.nodes.refusal({"detach", run.id, file}), "has no attached sink"));
+  const api::ChangeInfo attached = change(run.nodes, run.job, "attach", {"count", file});
+  CHECK(attached.moved_bytes == 0);  // all tasks have stayed
+  CHECK(change(run.nodes, run.job, "rescale", {"3"}).status == "done");
+  run.run_on(2);
+  CHECK(change(run.nodes, run.job, "detach", {file}).status == "done");
+  const std::string written = testing::content_of(file);
+  run.run_on(2);
+  run.stop_and_check();
+  CHECK(testing::content_of(file) == written);
+
+  std::map<std::int64_t, std::int64_t> last;
+  std::istringstream lines(written);
+  for (std::string line; std::getline(lines, line);) {
+    const std::int64_t count = std::stoll(line.substr(line.rfind(':') + 1));
+    const auto [before, first] = last.try_emplace(std::stoll(line.substr(line.find(':') + 1)), count);
+    if (!first) REQUIRE(count == ++before->second);
+  }
+  CHECK(last.size() == 100);
+}
+
+TEST_CASE("new code whose shadow gives other rows is refused, and code that gives the same takes over") {
+  Counting run;
+  const std::string differs = run.nodes.refusal({"upgrade", run.id, "--set", "keys=101", "--shadow", "1s"});
+  CHECK_MESSAGE(has(differs, "the shadow differs"), differs);
+  CHECK_MESSAGE(has(differs, "such as {\"key\":100,"), differs);
+  const api::ChangeInfo same =
+      Admin::connect("slow_count", {run.nodes.http(0)})->upgrade(Daemons::bundle("slow_count"), {.shadow_ms = 1000});
+  CHECK_MESSAGE(same.status == "done", same.message);
+  run.stop_and_check();
+  CHECK(testing::read_counts(run.directory / "out.csv").counts.size() == 100);
+}
+
+TEST_CASE("hot ranges of keys are moved apart") {
+  Counting run({"--set", "hot=true"});
+  const auto least_share = [&] {
+    std::vector<std::uint64_t> records;
+    for (; records.empty() || records[0] + records[1] < 20'000; run.run_on(1)) {
+      const auto tasks = read<api::TaskList>(run.nodes.ask({"job", run.id, "--tasks", "--json"})).tasks;
+      records = {tasks.at(2).records_in, tasks.at(3).records_in};
+    }
+    return static_cast<double>(std::ranges::min(records)) / static_cast<double>(records[0] + records[1]);
+  };
+  CHECK(least_share() == 0);
+  const api::ChangeInfo spread = change(run.nodes, run.job, "rebalance", {"--keys"});
+  CHECK_MESSAGE(has(spread.what, "instead of 100%"), spread.what);
+  CHECK(least_share() > 0.4);
+  CHECK(has(run.nodes.refusal({"rebalance", run.id, "--keys"}), "no other ranges of keys"));
+  run.stop_and_check();
+}
+
+TEST_CASE("a job that scales itself gives its busy operator more tasks, and says why") {
+  Counting run({"--set", "work-us=1000"});
+  CHECK(change(run.nodes, run.job, "autoscale", {"on", "--most", "3"}).what == "autoscale on, up to 3 tasks");
+  const auto admin = Admin::connect(run.id, {run.nodes.http(0)});
+  while (parallelism_of(run.nodes, run.job, "count") == 2) run.run_on(1);
+  const std::string why = admin->changes().front().what;
+  CHECK_MESSAGE(why.starts_with("autoscale: parallelism of 'count' 2 to 3 ("), why);
+  admin->change({.options = {{"work-us", "0"}}, .autoscale = 0});
+  run.stop_and_check();
 }

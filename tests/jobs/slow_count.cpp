@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
+#include <thread>
 
 #include <weir/weir.hpp>
 
@@ -30,6 +31,9 @@ WEIR_JOB(slow_count) {
   const auto harm = options.get("harm", {.fallback = "none", .choices = {"none", "crash", "abort", "recursion", "loop", "throw"}});
   const auto harm_at = options.number("harm-at", {.fallback = "1000"});
   const auto say_each = options.live<std::int64_t>("say-each", {.help = "a line of every so many numbers; 0: none", .fallback = "0"});
+  const auto work = options.live<std::int64_t>("work-us", {.help = "for how long each count keeps its task busy", .fallback = "0"});
+  const auto keys = options.number("keys", {.fallback = "100"});
+  const bool hot = options.flag("hot");  // all keys lie in the first quarter of the key groups
 
   weir::Generate<std::int64_t> numbers;
   numbers.record = [](std::int64_t n) { return n; };
@@ -38,7 +42,7 @@ WEIR_JOB(slow_count) {
   numbers.splits = 4;
   pipeline.source("numbers", numbers)
       .map(
-          [harm, harm_at, say_each](std::int64_t n) {
+          [harm, harm_at, say_each, keys, hot](std::int64_t n) {
             if (const std::int64_t each = say_each(); each != 0 && n % each == 0) std::cout << "saw " << n << '\n';
             if (n == harm_at) {
               if (harm == "crash") std::raise(SIGSEGV);
@@ -47,12 +51,15 @@ WEIR_JOB(slow_count) {
               if (harm == "throw") throw std::runtime_error("asked to fail");
               for (volatile bool loops = harm == "loop"; loops;) {}
             }
-            return n % 100;
+            n %= keys;
+            while (hot && weir::key_group_of(weir::hash_of(n), 4) != 0) n += keys;
+            return n;
           },
           {.name = "harm"})
       .key_by([](std::int64_t n) { return n; })
       .count("count")
-      .map([](const auto& row) {
+      .map([work](const auto& row) {
+        if (work() > 0) std::this_thread::sleep_for(std::chrono::microseconds(work()));
         return CountRow{row.key, row.value};
       })
       .global()

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include <weir/coordination/checkpoint_coordinator.hpp>
+#include <weir/coordination/handover.hpp>
 
 #include "sim/random_pipeline.hpp"
 #include "sim/sim_tasks.hpp"
@@ -33,6 +33,7 @@ class SimJob final : public JobSide {
     kills_left_ = pick(4);
     checkpoints_left_ = 30;
     packing_ = pick(4) == 0;
+    changes_left_ = pick(3) == 0 ? 0 : 6;
     for (auto& parallelism : parallelism_) parallelism = 1 + static_cast<std::uint32_t>(pick(4));
   }
 
@@ -57,6 +58,7 @@ class SimJob final : public JobSide {
     part.kind = chunk.kind;
     part.schema = chunk.schema;
     part.rows = chunk.block.rows;
+    part.groups = plan_->groups_of(task);
     part.bytes = chunk.block.size_bytes();
     if (packing_) chunk.block = unpack(pack(chunk.block).or_throw()).or_throw();
     chunks_.insert_or_assign(part.chunk, std::move(chunk));
@@ -80,6 +82,15 @@ class SimJob final : public JobSide {
     StoredParts parts;
   };
 
+  /// One that is prepared while the job runs.
+  struct Change {
+    Parallelism parallelism;
+    std::unique_ptr<Plan> plan = {};
+    std::unique_ptr<Attempt> attempt = {};
+    Handover handover = Handover();
+    CopyRounds rounds = {};
+  };
+
   std::size_t pick(std::size_t choices) { return (*random_)() % choices; }
 
   /// Runs until the job has ended (true) or was killed.
@@ -88,25 +99,97 @@ class SimJob final : public JobSide {
     RandomPipeline pipeline = make_pipeline({seed_, parallelism_, random_, &ledger_});
     expected_ = std::move(pipeline.expected);
     order_matters_ = pipeline.order_matters;
+    change_.reset();
     attempt_.reset();
-    coordinator_.reset();
-    plan_ = std::make_unique<Plan>(Plan::make(std::move(pipeline.graph), {parallelism_[0], key_groups_}));
+    plan_ = std::make_unique<Plan>(Plan::make(std::move(pipeline.graph), {parallelism_[0], key_groups_, {}, {}, cuts_}));
+    attempt_ = std::make_unique<Attempt>(*plan_, attempt_options_, nullptr, *this, clock_, *random_);
+    begin(manifest_.get());
+    while (!ended()) {
+      WEIR_CHECK(++result_.steps < kStepLimit, "the job does not end:\n", attempt_->describe());
+      if (kills_left_ > 0 && pick(kill_every_) == 0) return killed();
+      step();
+    }
+    return true;
+  }
+
+  void begin(const Manifest* to_restore) {
+    result_.stayed += attempt_->start(restored(*plan_, to_restore));
     parts_.clear();
     stored_.clear();
     done_.clear();
     commit_.reset();
     final_ = 0;
     final_told_ = 0;
-    attempt_ = std::make_unique<Attempt>(*plan_, attempt_options_, restored(), *this, clock_, *random_);
     shape_ = JobShape::of(*plan_);
     coordinator_ = std::make_unique<CheckpointCoordinator>(shape_, CheckpointOptions{.interval = {}, .longest_chain = 4}, "test");
     coordinator_->start(ledger_.complete, ++attempts_, clock_);
     if (ledger_.complete != 0) attempt_->order_all(Complete{ledger_.complete});
-    while (!ended()) {
-      WEIR_CHECK(++result_.steps < kStepLimit, "the job does not end:\n", attempt_->describe());
-      if (kills_left_ > 0 && pick(kill_every_) == 0) return killed();
-      step();
+  }
+
+  /// Another parallelism, other ranges of keys, or only tasks that move.
+  bool prepare_change() {
+    --changes_left_;
+    change_ = Change{parallelism_};
+    if (pick(3) != 0) change_->parallelism[pick(3)] = 1 + static_cast<std::uint32_t>(pick(4));
+    JobGraph graph = make_pipeline({seed_, change_->parallelism, random_, &ledger_}).graph;
+    PlanOptions options{change_->parallelism[0], key_groups_};
+    if (const auto step = static_cast<KeyGroup>(pick(12)); step < 4) {
+      for (const GraphNode& node : graph.nodes) {
+        for (KeyGroup task = 1; task < node.parallelism.value_or(options.parallelism); ++task) {
+          options.cuts[node.name].push_back(task * (step + 1) * key_groups_ / 16);
+        }
+      }
     }
+    change_->plan = std::make_unique<Plan>(Plan::make(std::move(graph), options));
+    change_->attempt = std::make_unique<Attempt>(*change_->plan, attempt_options_, attempt_.get(), *this, clock_, *random_);
+    coordinator_->set_followed(CheckpointCoordinator::Followed::Yes);
+    return true;
+  }
+
+  /// False when it has to wait.
+  bool pursue_change() {
+    switch (change_->handover.next(*coordinator_, manifest_.get(), clock_)) {
+      case Handover::Step::Wait: return false;
+      case Handover::Step::Checkpoint: return trigger();
+      case Handover::Step::Copy: return copy();
+      case Handover::Step::Hold: return hold();
+      case Handover::Step::Switch: return pick(10) == 0 ? drop_change() : switch_over();
+      case Handover::Step::StartOver: return drop_change();
+    }
+    return false;
+  }
+
+  bool copy() {
+    std::vector<std::vector<RestoredTask>> pieces;
+    for (const Manifest& piece : change_->rounds.round(*manifest_)) pieces.push_back(restored(*change_->plan, &piece));
+    change_->attempt->follow(std::move(pieces));
+    change_->handover.copied(clock_ + Duration(pick(30)));
+    return true;
+  }
+
+  bool hold() {
+    const Barrier barrier = coordinator_->trigger(Barrier::Mode::Aligned, clock_, Barrier::Afterwards::Hold).value();
+    change_->handover.holds_at(barrier.checkpoint);
+    attempt_->order_all(barrier);
+    return pick(20) != 0 || drop_change();
+  }
+
+  bool switch_over() {
+    parallelism_ = change_->parallelism;
+    cuts_ = change_->plan->options.cuts;
+    old_plans_.push_back(std::exchange(plan_, std::move(change_->plan)));
+    std::swap(attempt_, change_->attempt);
+    const Manifest rest = change_->rounds.rest(*manifest_);
+    begin(&rest);
+    change_.reset();
+    ++result_.changes;
+    return true;
+  }
+
+  bool drop_change() {
+    attempt_->order_all(Release{change_->handover.hold()});
+    coordinator_->set_followed(CheckpointCoordinator::Followed::No);
+    change_.reset();
     return true;
   }
 
@@ -126,25 +209,25 @@ class SimJob final : public JobSide {
     });
     if (in_flight && order_matters_) return;
     parallelism_[pick(3)] = 1 + static_cast<std::uint32_t>(pick(4));
+    cuts_.clear();
     ++result_.rescaled;
   }
 
-  std::vector<RestoredTask> restored() const {
+  std::vector<RestoredTask> restored(const Plan& plan, const Manifest* manifest) const {
     StoredJob stored;
     stored.key_groups = key_groups_;
-    if (manifest_) {
-      for (const OperatorParts& parts : manifest_->operators) {
+    if (manifest != nullptr) {
+      for (const OperatorParts& parts : manifest->operators) {
         StoredOperator& op = stored.operators[parts.name];
         op.parallelism = parts.parallelism;
-        std::map<std::uint32_t, std::vector<StateChunk>> tasks;
         for (const PartReference& part : parts.parts) {
           const StateChunk& chunk = chunks_.at(part.chunk);
-          tasks[part.chunk.task].push_back({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
+          if (op.tasks.empty() || op.tasks.back().task != part.chunk.task) op.tasks.push_back({part.chunk.task, {}, part.groups});
+          op.tasks.back().chunks.push_back({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
         }
-        for (auto& [task, chunks] : tasks) op.tasks.push_back({task, std::move(chunks)});
       }
     }
-    return restore_tasks(*plan_, stored);
+    return restore_tasks(plan, stored);
   }
 
   void step() {
@@ -175,7 +258,9 @@ class SimJob final : public JobSide {
     if (commit_ && pick(3) == 0) return commit();
     if (!stored_.empty() && pick(3) == 0) return take_stored();
     const auto under_way = coordinator_->under_way();
-    if (under_way && !commit_ && under_way != final_ && pick(60) == 0) return give_up(*under_way);
+    if (under_way && !commit_ && under_way != final_ && pick(change_ ? 1000 : 60) == 0) return give_up(*under_way);
+    if (change_ && pursue_change()) return true;
+    if (!change_ && changes_left_ > 0 && final_ == 0 && pick(checkpoint_every_) < 5) return prepare_change();
     if (!under_way && checkpoints_left_ > 0 && pick(checkpoint_every_) < 20) return trigger();
     if (!under_way && final_ == 0 && attempt_->all_finished()) {
       trigger();
@@ -268,6 +353,8 @@ class SimJob final : public JobSide {
   std::size_t kill_every_ = 0;
   std::size_t kills_left_ = 0;
   std::size_t checkpoints_left_ = 0;
+  std::size_t changes_left_ = 0;
+  std::map<std::string, std::vector<KeyGroup>> cuts_;
   bool packing_ = false;
 
   Ledger ledger_;
@@ -281,10 +368,12 @@ class SimJob final : public JobSide {
   std::unique_ptr<Manifest> manifest_;    // of the newest complete checkpoint
   std::uint32_t sequence_ = 0;
 
+  std::vector<std::unique_ptr<Plan>> old_plans_;  // by which tasks that have stayed were made
   std::unique_ptr<Plan> plan_;
   JobShape shape_;
   std::unique_ptr<CheckpointCoordinator> coordinator_;
   std::unique_ptr<Attempt> attempt_;
+  std::optional<Change> change_;
   std::map<std::pair<std::uint32_t, CheckpointId>, StoredParts> parts_;
   std::set<std::pair<std::uint32_t, CheckpointId>> done_;
   std::vector<Stored> stored_;

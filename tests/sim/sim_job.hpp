@@ -17,6 +17,8 @@ struct SimResult {
   std::uint64_t in_flight = 0;  // chunks of channel state in complete checkpoints
   std::uint64_t kills = 0;
   std::uint64_t rescaled = 0;
+  std::uint64_t changes = 0;  // while it ran
+  std::uint64_t stayed = 0;   // tasks, through a change
   std::uint64_t results = 0;  // records that sinks published
 };
 

@@ -9,29 +9,26 @@ namespace weir::sim {
 /// One task, its world, and what is on its way to it.
 class SimTask final : public TaskEnvironment {
  public:
-  SimTask(Attempt& attempt, std::uint32_t number, RestoredTask restored) : attempt_(attempt), number_(number), slow_(attempt.random_() % 5 == 0) {
-    const TaskWiring& wiring = attempt.plan_.tasks[number];
-    arriving_.resize(wiring.senders.size());
-    restored_batches_.resize(wiring.senders.size());
-    for (const auto& receivers : wiring.receivers) granted_.emplace_back(receivers.size());
-    TaskOptions options;
-    options.task = wiring.index;
-    options.parallelism = attempt.plan_.vertices[wiring.vertex].parallelism;
-    options.key_groups = attempt.plan_.options.key_groups;
-    options.checkpointed = true;
-    options.isolating = attempt.options_.isolating;
-    options.alignment_limit = attempt.options_.alignment_limit;
-    options.credit = attempt.options_.credit;
-    auto nodes = attempt.plan_.make_nodes(number);
-    auto inputs = attempt.plan_.make_inputs(number);
-    for (std::size_t i = 0; i < restored.nodes.size(); ++i) nodes[i].restored = std::move(restored.nodes[i]);
-    for (std::size_t i = 0; i < restored.inputs.size(); ++i) {
-      for (const Element& element : restored.inputs[i]) {
-        if (is_batch(element)) restored_batches_[i] += options.isolating ? std::get<BatchPtr>(element)->size() : 1;
-      }
-      inputs[i].restored = std::move(restored.inputs[i]);
-    }
-    task_ = std::make_unique<Task>(options, std::move(nodes), std::move(inputs), attempt.plan_.make_outputs(number), *this);
+  SimTask(Attempt& attempt, std::uint32_t number) : attempt_(&attempt), number_(number), slow_(attempt.random_() % 5 == 0) {}
+
+  void start(RestoredTask restored) {
+    auto inputs = connect(std::move(restored.inputs));
+    auto outputs = attempt_->plan_.make_outputs(number_);
+    if (task_) task_->take_over(std::move(restored.nodes), std::move(inputs), std::move(outputs));
+    else task_ = std::make_unique<Task>(options(), nodes(std::move(restored.nodes)), std::move(inputs), std::move(outputs), *this);
+  }
+  void begin_round(TaskChunks lists) {
+    if (!task_) return void(task_ = std::make_unique<Task>(options(), nodes(std::move(lists)), *this));
+    task_->begin_round();
+    task_->restore(std::move(lists));
+  }
+  /// As that task of the next attempt. Orders come before the switch does; grants that are on their way are lost.
+  void stay(Attempt& attempt, std::uint32_t number) {
+    while (deliver_order()) {}
+    attempt_ = &attempt;
+    number_ = number;
+    scheduled_ = true;
+    task_->rewire(attempt.plan_.make_ports(number), connect({}), attempt.plan_.make_outputs(number));
   }
 
   // What arrives: one thing of the kind chosen by `turn`. False when there is none.
@@ -70,21 +67,22 @@ class SimTask final : public TaskEnvironment {
     orders_.pop_front();
     if (const auto* barrier = std::get_if<Barrier>(&order)) task_->on_trigger(*barrier);
     if (const auto* abandon = std::get_if<Abandon>(&order)) task_->on_abandoned(abandon->checkpoint);
+    if (const auto* release = std::get_if<Release>(&order)) task_->release(release->checkpoint);
     if (const auto* complete = std::get_if<Complete>(&order)) {
       task_->on_complete(complete->checkpoint);
-      attempt_.job_.on_completed(number_, complete->checkpoint);
+      attempt_->job_.on_completed(number_, complete->checkpoint);
     }
     scheduled_ = true;
     return true;
   }
   bool run(Hurry hurry) {
-    if (!scheduled_ || (hurry == Hurry::No && slow_ && attempt_.random_() % 32 != 0)) return false;
-    const bool more = task_->run(1 + attempt_.random_() % 8);
+    if (!scheduled_ || (hurry == Hurry::No && slow_ && attempt_->random_() % 32 != 0)) return false;
+    const bool more = task_->run(1 + attempt_->random_() % 8);
     scheduled_ = std::exchange(may_not_store_, false) || more;
     return true;
   }
   bool tick() {
-    if (!alarm_ || *alarm_ > attempt_.clock_) return false;
+    if (!alarm_ || *alarm_ > attempt_->clock_) return false;
     alarm_.reset();
     task_->on_time();
     scheduled_ = true;
@@ -94,26 +92,24 @@ class SimTask final : public TaskEnvironment {
   // TaskEnvironment
   void send(std::uint32_t edge, std::uint32_t channel, Element element) override {
     const ChannelEnd& end = wiring().receivers[edge][channel];
-    attempt_.tasks_[end.task]->arrive(end.channel, std::move(element));
+    attempt_->tasks_[end.task]->arrive(end.channel, std::move(element));
   }
   void grant(std::uint32_t channel, const Grant& grant) override {
     const ChannelEnd& end = wiring().senders[channel];
-    attempt_.tasks_[end.task]->granted_[end.edge][end.channel].push_back(grant);
+    attempt_->tasks_[end.task]->granted_[end.edge][end.channel].push_back(grant);
   }
   void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
-    attempt_.job_.on_store(number_, checkpoint, node, std::move(chunk));
+    attempt_->job_.on_store(number_, checkpoint, node, std::move(chunk));
   }
   /// Now and then the writer has enough to do; the task runs again soon.
   bool may_store() const override {
-    may_not_store_ = attempt_.random_() % 4 == 0;
+    may_not_store_ = attempt_->random_() % 4 == 0;
     return !may_not_store_;
   }
-  void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) override {
-    attempt_.job_.on_snapshot_done(number_, checkpoint, mode);
-  }
+  void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) override { attempt_->job_.on_snapshot_done(number_, checkpoint, mode); }
   void finished() override {}
-  ProcessingTime now() const override { return attempt_.clock_; }
-  std::int64_t ticks_ns() const override { return ticks_ += static_cast<std::int64_t>(attempt_.random_() % 3'000'000); }
+  ProcessingTime now() const override { return attempt_->clock_; }
+  std::int64_t ticks_ns() const override { return ticks_ += static_cast<std::int64_t>(attempt_->random_() % 3'000'000); }
   /// Like a task's actor: the earliest alarm only; what asked for a later one must ask again.
   void wake_at(ProcessingTime time) override {
     if (!alarm_ || time < *alarm_) alarm_ = time;
@@ -125,27 +121,61 @@ class SimTask final : public TaskEnvironment {
 
   std::string describe() const {
     std::ostringstream text;
-    text << attempt_.plan_.task_name(number_) << (task_->finished() ? " finished" : "") << (task_->blocked() ? " blocked" : "")
+    text << attempt_->plan_.task_name(number_) << (task_->finished() ? " finished" : "") << (task_->blocked() ? " blocked" : "")
          << " watermark " << task_->watermark().ms << " queued";
-    for (std::uint32_t channel = 0; channel < arriving_.size(); ++channel) {
+    for (std::uint32_t channel = 0; channel < std::min(arriving_.size(), task_->gate().channels()); ++channel) {
       text << ' ' << task_->gate().queued_batches(channel) << '+' << arriving_[channel].size();
     }
     return text.str();
   }
 
  private:
-  const TaskWiring& wiring() const { return attempt_.plan_.tasks[number_]; }
+  const TaskWiring& wiring() const { return attempt_->plan_.tasks[number_]; }
+
+  TaskOptions options() const {
+    TaskOptions options;
+    options.task = wiring().index;
+    options.parallelism = attempt_->plan_.vertices[wiring().vertex].parallelism;
+    options.key_groups = attempt_->plan_.options.key_groups;
+    options.cuts = attempt_->plan_.ranges(wiring().vertex).cuts;
+    options.checkpointed = true;
+    options.isolating = attempt_->options_.isolating;
+    options.alignment_limit = attempt_->options_.alignment_limit;
+    options.credit = attempt_->options_.credit;
+    return options;
+  }
+
+  std::vector<TaskNode> nodes(TaskChunks restored) const {
+    auto nodes = attempt_->plan_.make_nodes(number_);
+    for (std::size_t i = 0; i < restored.size(); ++i) nodes[i].restored = std::move(restored[i]);
+    return nodes;
+  }
+
+  std::vector<TaskInput> connect(std::vector<std::vector<Element>> restored) {
+    arriving_ = std::vector<std::deque<Element>>(wiring().senders.size());
+    restored_batches_.assign(wiring().senders.size(), 0);
+    granted_.clear();
+    for (const auto& receivers : wiring().receivers) granted_.emplace_back(receivers.size());
+    auto inputs = attempt_->plan_.make_inputs(number_);
+    for (std::size_t i = 0; i < restored.size(); ++i) {
+      for (const Element& element : restored[i]) {
+        if (is_batch(element)) restored_batches_[i] += attempt_->options_.isolating ? std::get<BatchPtr>(element)->size() : 1;
+      }
+      inputs[i].restored = std::move(restored[i]);
+    }
+    return inputs;
+  }
 
   /// Something is sent to this task: it will get it some time. What is on its way is within the window (I3).
   void arrive(std::uint32_t channel, Element element) {
-    WEIR_CHECK(!ended(channel), "something was sent behind the end of channel", channel, attempt_.plan_.task_name(number_));
+    WEIR_CHECK(!ended(channel), "something was sent behind the end of channel", channel, attempt_->plan_.task_name(number_));
     const bool batch = is_batch(element);
     arriving_[channel].push_back(std::move(element));
-    const PlanEdge& edge = attempt_.plan_.edges[wiring().input_edges[channel]];
-    if (!batch || attempt_.plan_.graph_edge(edge).channel == InputChannel::Kind::Feedback) return;
+    const PlanEdge& edge = attempt_->plan_.edges[wiring().input_edges[channel]];
+    if (!batch || attempt_->plan_.graph_edge(edge).channel == InputChannel::Kind::Feedback) return;
     const auto under_way = static_cast<std::size_t>(std::count_if(arriving_[channel].begin(), arriving_[channel].end(), is_batch));
     const std::size_t queued = task_->gate().queued_batches(channel);
-    WEIR_CHECK(under_way + queued <= attempt_.options_.credit.window + restored_batches_[channel],
+    WEIR_CHECK(under_way + queued <= attempt_->options_.credit.window + restored_batches_[channel],
                "more batches are under way than the window allows:", under_way, queued);
   }
 
@@ -153,7 +183,7 @@ class SimTask final : public TaskEnvironment {
     return !arriving_[channel].empty() && std::holds_alternative<End>(arriving_[channel].back());
   }
 
-  Attempt& attempt_;
+  Attempt* attempt_;
   std::uint32_t number_;
   bool slow_;  // so that those before it run out of credit
   std::vector<std::deque<Element>> arriving_;             // by channel
@@ -169,12 +199,39 @@ class SimTask final : public TaskEnvironment {
   friend class Attempt;
 };
 
-Attempt::Attempt(const Plan& plan, const AttemptOptions& options, std::vector<RestoredTask> restored, JobSide& job,
-                 const ProcessingTime& clock, std::mt19937_64& random)
-    : plan_(plan), options_(options), job_(job), clock_(clock), random_(random) {
+Attempt::Attempt(const Plan& plan, const AttemptOptions& options, Attempt* before, JobSide& job, const ProcessingTime& clock,
+                 std::mt19937_64& random)
+    : plan_(plan), options_(options), job_(job), clock_(clock), random_(random), before_(before) {
+  if (before != nullptr) stays_ = plan.same_tasks(before->plan_);
+  stays_.resize(plan.tasks.size());
   for (std::uint32_t number = 0; number < plan.tasks.size(); ++number) {
-    tasks_.push_back(std::make_unique<SimTask>(*this, number, std::move(restored[number])));
+    if (stays_[number] && random() % 3 == 0) stays_[number].reset();  // it moves to another node
+    tasks_.push_back(stays_[number] ? nullptr : std::make_unique<SimTask>(*this, number));
   }
+}
+
+void Attempt::follow(std::vector<std::vector<RestoredTask>> pieces) {
+  for (std::uint32_t number = 0; number < tasks_.size(); ++number) {
+    if (stays_[number]) continue;
+    SimTask& successor = *tasks_[number];
+    successor.begin_round(std::move(pieces.front()[number].nodes));
+    for (std::size_t piece = 1; piece < pieces.size(); ++piece) successor.task_->restore(std::move(pieces[piece][number].nodes));
+    successor.task_->catch_up();
+  }
+}
+
+std::size_t Attempt::start(std::vector<RestoredTask> restored) {
+  std::size_t stayed = 0;
+  for (std::uint32_t number = 0; number < tasks_.size(); ++number) {
+    if (!stays_[number]) {
+      tasks_[number]->start(std::move(restored[number]));
+      continue;
+    }
+    tasks_[number] = std::move(before_->tasks_[*stays_[number]]);
+    tasks_[number]->stay(*this, number);
+    ++stayed;
+  }
+  return stayed;
 }
 
 Attempt::~Attempt() = default;

@@ -18,7 +18,10 @@ namespace weir::sim {
 /// What the coordinator tells a task.
 struct Complete { CheckpointId checkpoint; };
 struct Abandon { CheckpointId checkpoint; };
-using Order = std::variant<Barrier, Complete, Abandon>;
+struct Release {
+  CheckpointId checkpoint;
+};
+using Order = std::variant<Barrier, Complete, Abandon, Release>;
 
 /// What tasks tell the rest of the job.
 class JobSide {
@@ -43,9 +46,15 @@ class SimTask;
 /// Owns the tasks; refers to the plan, the clock and the random numbers of the job.
 class Attempt {
  public:
-  Attempt(const Plan& plan, const AttemptOptions& options, std::vector<RestoredTask> restored, JobSide& job,
-          const ProcessingTime& clock, std::mt19937_64& random);
+  /// `before`: the attempt that it is to take over from, which lives until start(); or null.
+  Attempt(const Plan& plan, const AttemptOptions& options, Attempt* before, JobSide& job, const ProcessingTime& clock,
+          std::mt19937_64& random);
   ~Attempt();
+
+  /// A round of copying, piece by piece.
+  void follow(std::vector<std::vector<RestoredTask>> pieces);
+  /// Returns how many tasks of the attempt before have stayed.
+  std::size_t start(std::vector<RestoredTask> restored);
 
   /// Each of these does one thing of its kind, chosen at random; false when there is none to do.
   bool deliver_something();
@@ -69,6 +78,8 @@ class Attempt {
   JobSide& job_;
   const ProcessingTime& clock_;
   std::mt19937_64& random_;
+  Attempt* before_;
+  std::vector<std::optional<std::uint32_t>> stays_;  // of each task its number there
   std::vector<std::unique_ptr<SimTask>> tasks_;
 };
 

@@ -22,15 +22,19 @@ TEST_CASE("a random pipeline under a random schedule gives exactly the reference
     total.in_flight += result.in_flight;
     total.kills += result.kills;
     total.rescaled += result.rescaled;
+    total.changes += result.changes;
+    total.stayed += result.stayed;
     total.results += result.results;
     if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault);
   }
   std::cout << seeds.count << " seeds: " << total.steps << " steps, " << total.checkpoints << " checkpoints with " << total.in_flight
-            << " elements in flight, " << total.kills << " kills, " << total.rescaled << " changes of parallelism, "
-            << total.results << " results\n";
+            << " elements in flight, " << total.kills << " kills, " << total.rescaled << " changes of parallelism, " << total.changes
+            << " live changes through which " << total.stayed << " tasks stayed, " << total.results << " results\n";
   if (seeds.replay) return;
   // What is not exercised is not tested.
   CHECK(total.in_flight > seeds.count);
   CHECK(total.kills > seeds.count / 2);
   CHECK(total.rescaled > seeds.count / 10);
+  CHECK(total.changes > seeds.count / 2);
+  CHECK(total.stayed > seeds.count);
 }

@@ -76,6 +76,7 @@ class Daemons {
   void await_up(std::size_t count);
 
   const std::string& address(std::size_t node) const { return nodes_[node].address; }
+  const std::string& http(std::size_t node) const { return nodes_[node].http; }
   const std::filesystem::path& data(std::size_t node) const { return nodes_[node].data; }
   /// Of nodes on which tasks of the job run.
   std::set<std::size_t> nodes_of(std::uint64_t job);

@@ -11,7 +11,7 @@ StateScope scope_of(const DriverOptions& options) {
 }
 
 /// Lists hold no deltas: the last one of each old task counts.
-std::vector<StateChunk> restored_chunks(const std::vector<TaskSnapshot>& stored) {
+std::vector<StateChunk> restored_chunks(std::span<const TaskSnapshot> stored) {
   std::map<std::pair<std::uint32_t, std::string>, const TaskSnapshot*> last;
   for (const TaskSnapshot& snapshot : stored) {
     for (const StateChunk& chunk : snapshot.chunks) last[{snapshot.task, chunk.table}] = &snapshot;
@@ -32,11 +32,27 @@ std::vector<StateChunk> restored_chunks(const std::vector<TaskSnapshot>& stored)
 OperatorDriver::OperatorDriver(const OperatorFactory& make, const DriverOptions& options, const std::vector<TaskSnapshot>& stored)
     : options_(options),
       random_(options.seed),
-      state_(scope_of(options), restored_chunks(stored)),
+      state_(scope_of(options)),
       operator_(make()),
       watermark_(options.watermark),
       now_{options.now_ms} {
-  operator_->open(*this);
+  if (stored.empty() || options.seed % 2 != 0 || !operator_->opens_ahead()) {
+    for (StateChunk& chunk : restored_chunks(stored)) state_.restore(std::move(chunk));
+    operator_->open(*this);
+    return;
+  }
+  for (auto first = stored.begin(), end = first; first != stored.end(); first = end) {
+    end = std::find_if(first + 1, stored.end(), [](const TaskSnapshot& snapshot) { return snapshot.task == 0; });
+    std::vector<StateChunk> chunks = restored_chunks({first, end});
+    const auto keyed = std::stable_partition(chunks.begin(), chunks.end(), [](const StateChunk& chunk) { return !is_keyed(chunk.kind); });
+    const auto restore = [&](StateChunk& chunk) { state_.restore(std::move(chunk)); };
+    state_.begin_round();
+    std::for_each(chunks.begin(), keyed, restore);
+    if (first == stored.begin()) operator_->open(*this);
+    std::for_each(keyed, chunks.end(), restore);
+    state_.end_round();
+    operator_->catch_up();
+  }
 }
 
 Progress OperatorDriver::step_watermark(EventTime time) {

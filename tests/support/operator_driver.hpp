@@ -35,7 +35,8 @@ struct TaskSnapshot {
 
 class OperatorDriver final : public OperatorContext {
  public:
-  /// `stored`: of each old task the last full snapshot and the deltas after it, in order.
+  /// `stored`: of each old task the last full snapshot and the deltas after it, in order. With an even seed an operator
+  /// that opens ahead gets them as a successor does, one checkpoint after the other.
   OperatorDriver(const OperatorFactory& make, const DriverOptions& options, const std::vector<TaskSnapshot>& stored = {});
 
   void process(BatchPtr batch, std::uint32_t input = 0) { operator_->process(std::move(batch), input); }

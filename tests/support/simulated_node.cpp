@@ -200,6 +200,8 @@ bool SimulatedNode::leads(ClusterNodeId node) const {
 void SimulatedNode::from_node(ClusterNodeId from, const message::Packet& packet) {
   if (from != id() && !membership_.member(from)) return;
   if (wire::is_from_leader(packet.kind) && !leads(from)) return;
+  if (is_one_of<wire::Retire>(packet))
+    return end_workers(packet.job, packet.attempt, packet.attempt);  // each has a process of its own here
   if (wire::is_for_worker(packet.kind)) return pass_on(packet);
   if (wire::is_for_leader(packet.kind)) return after(Duration(0), [this, from, packet] { coordinator_.on_packet(from, packet); });
   if (is_one_of<wire::StartWorker>(packet)) return start_worker(packet);
@@ -324,7 +326,7 @@ void SimulatedNode::end_process(Key key, const std::string& how, bool by_itself)
 void SimulatedNode::pass_on(const message::Packet& packet) {
   const auto found = workers_.find({packet.job, packet.attempt});
   if (found == workers_.end() || !found->second.said_hello) return;
-  found->second.start.ahead = false;
+  if (is_one_of<wire::Deploy>(packet)) found->second.start.ahead = false;
   after(Duration(1), [process = std::weak_ptr(found->second.process), packet] {
     if (const auto alive = process.lock()) alive->on_packet(packet);
   });

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <doctest/doctest.h>
+
 #include <weir/base/bytes.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
@@ -45,6 +47,9 @@ void SimulatedWorker::start(const wire::StartWorker& assigned) {
 
 void SimulatedWorker::on_packet(const message::Packet& packet) {
   message::on<wire::Deploy>(packet, [&](const auto& m) { on_deploy(m); });
+  message::on<wire::Follow>(packet,
+                            [&](const auto&) { after(time_.between(1, 40), [](SimulatedWorker& self) { self.tell(wire::CaughtUp{}); }); });
+  message::on<wire::Release>(packet, [&](const auto& m) { released_ = std::max(released_, m.checkpoint); });
   message::on<wire::Open>(packet, [&](const auto&) {
     if (!deployed_ || open_) return;
     open_ = true;
@@ -128,6 +133,8 @@ SimulatedWorker::Task& SimulatedWorker::task(std::uint32_t number) {
 
 void SimulatedWorker::on_trigger(const wire::Trigger& trigger) {
   if (!went_) return;
+  CHECK_MESSAGE(held_ <= std::max(released_, given_up_), "a checkpoint is asked of tasks that hold");
+  if (static_cast<Barrier::Afterwards>(trigger.afterwards) == Barrier::Afterwards::Hold) held_ = trigger.checkpoint;
   triggered_ = std::max(triggered_, trigger.checkpoint);
   for (const Task& one : tasks_) {
     after(time_.between(1, 50), [number = one.number, trigger](SimulatedWorker& self) { self.store(number, trigger); });

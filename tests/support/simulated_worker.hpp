@@ -105,6 +105,8 @@ class SimulatedWorker : public std::enable_shared_from_this<SimulatedWorker> {
   std::vector<std::string> peers_;
   std::vector<Task> tasks_;
   std::uint64_t given_up_ = 0;   // checkpoints up to this one
+  CheckpointId held_ = 0;
+  CheckpointId released_ = 0;
   std::uint64_t restored_from_ = 0;
   std::uint64_t triggered_ = 0;  // or that
   std::optional<message::Packet> failure_;

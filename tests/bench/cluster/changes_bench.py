@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """How much a job's results are late while it is changed, beside stopping it with a savepoint and starting it again.
 
-   tests/bench/cluster/changes_bench.py [--build DIR] [--megabytes N] [--rate N] [--svg FILE] [--json FILE]
+   tests/bench/cluster/changes_bench.py [--build DIR] [--job NAME] [--megabytes N] [--rate N] [--svg FILE] [--json FILE]
 
-Three nodes on loopback run the job large_state, whose records come by the clock. A result's latency counts from when its record was due,
+Three nodes on loopback run a job of tests/jobs whose records come by the clock. A result's latency counts from when its record was due,
 so whatever stands still shows in it. Prints the pause of each change, as `weir changes` has it, and the latency around it; draws the
-latency over time, with the changes marked.
+latency over time, with the changes marked. The windows of hot_items are compared with what they must be.
 """
 import argparse
+import bisect
 import json
 import math
 import sys
@@ -18,30 +19,43 @@ from pathlib import Path
 
 from cluster_bench import Cluster, Progress, await_true
 
-EVERY = 20   # of so many records one is a result
-AROUND = 10  # seconds after a change begins in which its latencies count
+EVERY = 97   # of so many records one is a result
+AROUND = 10  # seconds after a change begins in which its latencies count, unless it takes longer
 
 
 class Latencies(Progress):
     """When each result came, and how long after its record was due, in milliseconds."""
 
-    def __init__(self, rate):
-        self.rate, self.start, self.seen = rate, time.time(), []
+    def __init__(self, rate, past):
+        """Records of `past` seconds are due at once."""
+        self.rate, self.past, self.start = rate, past, time.time()
+        self.seen, self.numbers, self.windows = [], set(), []
         super().__init__()
 
     def _read(self, connection):
         with connection.makefile("rb") as lines:
             for line in lines:
-                number, now = json.loads(line)["number"], time.time()
+                row, now = json.loads(line), time.time() - self.start
+                number = row["number"]
                 with self.lock:
-                    if number > self.newest:
-                        self.newest = number
-                        self.seen.append((now - self.start, (now - self.start - number / self.rate) * 1000))
-                        self.lock.notify_all()
+                    if number < 0:
+                        self.windows.append((-number, row["sum"]))
+                    elif number not in self.numbers:
+                        self.numbers.add(number)
+                        self.seen.append((now, (now + self.past - number / self.rate) * 1000))
 
     def between(self, begin, end):
         with self.lock:
-            return sorted(late for at, late in self.seen if begin <= at < end)
+            seen = self.seen[bisect.bisect(self.seen, (begin,)):bisect.bisect(self.seen, (end,))]
+        return sorted(late for _, late in seen)
+
+    def check_windows(self):
+        """Each has come once, with one bid a second for every auction."""
+        with self.lock:
+            windows = sorted(self.windows)
+        if windows != [(end, min(end, self.past) * self.rate * (self.rate + 1) // 2) for end in range(1, len(windows) + 1)]:
+            sys.exit("the windows are not what they must be")
+        return len(windows)
 
 
 def share(latencies, part):
@@ -77,14 +91,15 @@ def draw(latencies, marks, file):
 
 
 def run(options):
-    latencies = Latencies(options.rate)
+    # In a checkpoint a slice takes 11 bytes, and a key of large_state with 64 bytes of text 130.
+    past = options.megabytes * 1_000_000 // (11 if options.job == "hot_items" else 130) // options.rate
+    own = {"seconds": past, "from": past * options.rate} if options.job == "hot_items" else {"keys": past * options.rate, "bytes": 64}
+    latencies = Latencies(options.rate, past)
     rows, marks = [], []
-    keys = options.megabytes * 1_000_000 // 130  # what a key takes in a checkpoint, with 64 bytes of text
-    with tempfile.TemporaryDirectory() as place, Cluster(options.build, Path(place), 3, ["--slots", "4"]) as cluster:
-        settings = ["--set", f"keys={keys}", "--set", "bytes=64", "--set", f"rate={options.rate}", "--set", f"every={EVERY}", "--set",
-                    f"start={int(latencies.start * 1000)}", "--set", "host=127.0.0.1", "--set", f"port={latencies.port}",
-                    "--checkpoint-interval", "5s"]
-        job = cluster.submit("large_state", *settings, "--parallelism", "2")
+    with tempfile.TemporaryDirectory() as place, Cluster(options.build, Path(place), 3, ["--slots", "4", "--drain-timeout", "5min"]) as cluster:
+        own |= {"rate": options.rate, "every": EVERY, "start": int((latencies.start - past) * 1000), "host": "127.0.0.1", "port": latencies.port}
+        settings = [word for name, value in own.items() for word in ("--set", f"{name}={value}")] + ["--checkpoint-interval", "5s"]
+        job = cluster.submit(options.job, *settings, "--parallelism", "2")
 
         def now():
             return time.time() - latencies.start
@@ -98,24 +113,26 @@ def run(options):
             return newest and newest["bytes"] >= options.megabytes * 900_000
 
         print(f"filling {options.megabytes} MB of state", file=sys.stderr)
-        end = time.monotonic() + keys / options.rate + 120
+        end = time.monotonic() + past + 120
         while not full():
             if time.monotonic() > end:
                 sys.exit("never: the state is as large as wanted")
             time.sleep(0.5)
         await_true("results are on time", settled)
-        time.sleep(5)
-        calm = latencies.between(now() - 5, now())
+        calm_from = now()
+        time.sleep(AROUND)
+        calm = latencies.between(calm_from, now())
 
         def measure(name, act):
             await_true("results are on time", settled, pause=0.5)
             begin = now()
             marks.append((begin, name))
             pause = act()
-            while now() < begin + AROUND:
-                time.sleep(0.1)
-            late = latencies.between(begin, begin + AROUND)
-            rows.append({"change": name, "pause_ms": pause, "p50_ms": share(late, 0.5), "p99_ms": share(late, 0.99), "greatest_ms": late[-1] if late else None})
+            took = now() - begin
+            time.sleep(max(1, AROUND - took))
+            await_true("results come again", lambda: latencies.between(begin + took, now()))
+            late = latencies.between(begin, now())
+            rows.append({"change": name, "pause_ms": pause, "took_s": took, "p50_ms": share(late, 0.5), "p99_ms": share(late, 0.99), "greatest_ms": late[-1] if late else None})
             print(f"  {name}: the job stood still for {pause} ms, p99 {rows[-1]['p99_ms']:.0f} ms", file=sys.stderr)
 
         def changed(*words):
@@ -130,42 +147,46 @@ def run(options):
             cluster.must("drain", "node2")
             cluster.processes[2].wait()
             cluster.processes[2] = None
-            await_true("the move is noted", lambda: cluster.must("changes", job)["changes"][0]["what"].startswith("moved off"))
+            await_true("the move is noted", lambda: cluster.must("changes", job)["changes"][0]["status"] == "done")
             return cluster.must("changes", job)["changes"][0].get("pause_ms")
 
         def stopped_and_started():
             nonlocal job
             begin = time.monotonic()
             cluster.must("savepoint", job, Path(place) / "savepoint", "--wait")
-            job = cluster.submit("large_state", *settings, "--parallelism", "2", "--from-savepoint", Path(place) / "savepoint")
+            job = cluster.submit(options.job, *settings, "--parallelism", "2", "--from-savepoint", Path(place) / "savepoint")
             await_true("the job runs again", lambda: (cluster.job(job) or {}).get("status") == "running")
             return int((time.monotonic() - begin) * 1000)
 
         measure("rescale 2 to 4", changed("rescale", job, "4"))
         measure("rescale 4 to 3", changed("rescale", job, "3"))
-        measure("move", changed("move", job, "0", "node1"))
-        measure("upgrade", changed("upgrade", job, cluster.jobs / "large_state.so"))
-        measure("set", changed("tune", job, "checkpoint-interval=6s"))
+        there = cluster.must("job", job, "--tasks")["tasks"][0]["node"]
+        measure("move", changed("move", job, "0", "node1" if there == "node2" else "node2"))
+        measure("upgrade", changed("upgrade", job, cluster.jobs / f"{options.job}.so"))
+        measure("limit", changed("limit", job, "numbers", "1e9"))
         measure("drain", moved_off)
+        windows = latencies.check_windows()
         measure("savepoint, submit", stopped_and_started)
     if options.svg:
-        draw(latencies.seen, marks, options.svg)
-    return {"megabytes": options.megabytes, "rate": options.rate, "calm_p99_ms": share(calm, 0.99), "changes": rows}
+        draw([(at - calm_from, late) for at, late in latencies.seen if at >= calm_from], [(at - calm_from, name) for at, name in marks], options.svg)
+    return {"megabytes": options.megabytes, "rate": options.rate, "windows": windows, "calm_p99_ms": share(calm, 0.99), "changes": rows}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--build", type=Path, default=Path(__file__).resolve().parents[3] / "build")
-    parser.add_argument("--megabytes", type=int, default=100, help="of keyed state")
+    parser.add_argument("--job", choices=["hot_items", "large_state"], default="hot_items", help="sliding windows, or a keyed function")
+    parser.add_argument("--megabytes", type=int, default=1000, help="of keyed state, as a checkpoint has it")
     parser.add_argument("--rate", type=int, default=50_000, help="records a second")
     parser.add_argument("--svg", type=Path, help="draws the latency over time")
     parser.add_argument("--json", type=Path)
     options = parser.parse_args()
     figures = run(options)
-    print(f"{options.megabytes} MB of state, {options.rate} records a second; before, p99 {figures['calm_p99_ms']:.0f} ms\n")
-    print("| Change | the job stood still | latency, p99 of 10 s | the greatest |\n|---|---|---|---|")
+    print(f"{options.megabytes} MB of state, {options.rate} records a second; before, p99 {figures['calm_p99_ms']:.0f} ms; "
+          f"{figures['windows']} windows are right\n")
+    print("| Change | took | the job stood still | latency meanwhile, p99 | the greatest |\n|---|---|---|---|---|")
     for row in figures["changes"]:
-        print(f"| {row['change']} | {row['pause_ms']} ms | {row['p99_ms']:.0f} ms | {row['greatest_ms'] or float('nan'):.0f} ms |")
+        print(f"| {row['change']} | {row['took_s']:.2f} s | {row['pause_ms']} ms | {row['p99_ms']:.0f} ms | {row['greatest_ms'] or float('nan'):.0f} ms |")
     if options.json:
         options.json.write_text(json.dumps(figures, indent=2) + "\n")
 

@@ -56,3 +56,15 @@ TEST_CASE("an entry that is too large for a message fails its checkpoint, with i
   });
   self->send_exit(writer, caf::exit_reason::user_shutdown);
 }
+
+TEST_CASE("what one task of many may have waiting goes to the store without the others' parts") {
+  caf::actor_system_config config;
+  caf::actor_system system(config);
+  caf::scoped_actor self(system);
+  const auto writer = self->spawn(part_writer_actor, PartWriterOptions{1, 1, one_task(), 64, caf::actor(self)});
+  self->send(writer, message::Keepers{1, {1}});
+  self->send(writer, message::StoreChunk{1, 0, 0, 1, std::make_shared<StateChunk>(chunk_of(1 << 20))});
+  self->receive([](const message::Packet& packet) { CHECK(packet.kind == name_of<wire::StoreParts>()); },
+                caf::after(kPatience) >> [] { FAIL_CHECK("the writer waits for more, and the task for the writer"); });
+  self->send_exit(writer, caf::exit_reason::user_shutdown);
+}

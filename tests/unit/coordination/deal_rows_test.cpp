@@ -51,7 +51,7 @@ void check(Make&& make) {
     std::uint32_t rows = 0;
     for (const StateChunk& chunk : chunks) rows += chunk.block.rows;
     std::vector<std::vector<StateChunk>> dealt;
-    for (const StateChunk& chunk : chunks) dealt.push_back(deal_rows(chunk, parallelism, kDefaultKeyGroups));
+    for (const StateChunk& chunk : chunks) dealt.push_back(deal_rows(chunk, {parallelism, kDefaultKeyGroups}));
     for (std::uint32_t task = 0; task < parallelism; ++task) {
       auto whole = table_of<K>(task, parallelism);
       auto share = table_of<K>(task, parallelism);
@@ -100,5 +100,5 @@ TEST_CASE("rows of a key with a scope, and of functions' state, go to the task o
 
 TEST_CASE("rows without a key are not dealt out") {
   StateChunk chunk{"list", ChunkKind::Entries, "int64", Columns(1)};
-  CHECK(deal_rows(chunk, 2, kDefaultKeyGroups).empty());
+  CHECK(deal_rows(chunk, {2, kDefaultKeyGroups}).empty());
 }

@@ -148,6 +148,8 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<LogLevelRequest>(api);
   agrees_with_description<ChangeRequest>(api);
   agrees_with_description<ChangeInfo>(api);
+  agrees_with_description<TapRequest>(api);
+  agrees_with_description<TapRows>(api);
   agrees_with_description<ChangeList>(api);
   agrees_with_description<BundleInfo>(api);
   agrees_with_description<LogInfo>(api);

@@ -473,5 +473,16 @@ TEST_CASE("idleness from upstream is passed on, and the next record ends it") {
   CHECK(task.take_log<std::int64_t>() == std::vector<std::string>{"100@100", "watermark 99", "idle", "active", "101@101", "watermark 100"});
 }
 
+TEST_CASE("a bound that is set while the job runs counts from the next batch, and the watermark never goes back") {
+  const Live<Duration> bound(10ms);
+  TaskHarness task(assign({.live_out_of_orderness = bound}));
+  task.push<std::int64_t>({{100}});
+  bound.set(50ms);
+  task.push<std::int64_t>({{120}});
+  bound.set(0ms);
+  task.push<std::int64_t>({{130}});
+  CHECK(task.take_log<std::int64_t>() == std::vector<std::string>{"100@100", "watermark 89", "120@120", "130@130", "watermark 129"});
+}
+
 }  // namespace
 }  // namespace weir::testing

@@ -1,0 +1,97 @@
+#include <weir/connectors/batch_json.hpp>
+
+#include <algorithm>
+
+#include <weir/connectors/json_writing.hpp>
+
+namespace weir {
+namespace {
+
+class ColumnsAsJson {
+ public:
+  ColumnsAsJson(const Columns& block, const Schema& schema) : in_(block, bind(schema, schema).or_throw()) {}
+
+  /// The next value of this schema, whose columns begin at `at`.
+  std::string next(const Schema& schema, std::size_t at) {
+    value(schema, at);
+    return std::exchange(out_, {});
+  }
+
+ private:
+  void value(const Schema& schema, std::size_t at) {
+    switch (schema.kind) {
+      case Kind::Record:
+      case Kind::Tuple: return fields(schema, at);
+      case Kind::List:
+      case Kind::Map: return elements(schema, at);
+      case Kind::Optional:
+        return in_.next<std::uint8_t>(at, schema.kind) == 0 ? void(out_ += "null") : value(schema.fields[0].second, at + 1);
+      case Kind::Text: return append_json_text(out_, in_.next_text(at));
+      case Kind::Bool: return scalar(in_.next<std::uint8_t>(at, schema.kind) != 0);
+      case Kind::Time: return scalar(EventTime{in_.next<std::int64_t>(at, schema.kind)});
+      case Kind::Float32: return scalar(in_.next<float>(at, schema.kind));
+      case Kind::Float64: return scalar(in_.next<double>(at, schema.kind));
+      case Kind::Int8: return scalar(in_.next<std::int8_t>(at, schema.kind));
+      case Kind::Int16: return scalar(in_.next<std::int16_t>(at, schema.kind));
+      case Kind::Int32: return scalar(in_.next<std::int32_t>(at, schema.kind));
+      case Kind::Int64:
+      case Kind::Duration: return scalar(in_.next<std::int64_t>(at, schema.kind));
+      case Kind::UInt8: return scalar(in_.next<std::uint8_t>(at, schema.kind));
+      case Kind::UInt16: return scalar(in_.next<std::uint16_t>(at, schema.kind));
+      case Kind::UInt32: return scalar(in_.next<std::uint32_t>(at, schema.kind));
+      case Kind::UInt64: return scalar(in_.next<std::uint64_t>(at, schema.kind));
+    }
+  }
+
+  void scalar(auto one) { detail::append_json(out_, one, TimeStyle::Iso); }
+
+  /// Of a record, a tuple, or one entry of a map.
+  void fields(const Schema& schema, std::size_t at) {
+    const bool named = schema.kind == Kind::Record;
+    out_ += named ? '{' : '[';
+    const char* between = "";
+    for (const auto& [name, field] : schema.fields) {
+      out_ += std::exchange(between, ",");
+      if (named) {
+        append_json_text(out_, name);
+        out_ += ':';
+      }
+      value(field, at);
+      at += column_count(field);
+    }
+    out_ += named ? '}' : ']';
+  }
+
+  void elements(const Schema& schema, std::size_t at) {
+    const Schema& first = schema.fields[0].second;
+    const bool object = schema.kind == Kind::Map && first.kind == Kind::Text;
+    out_ += object ? '{' : '[';
+    const auto size = in_.next<std::uint32_t>(at, schema.kind);
+    for (std::uint32_t i = 0; i < size; ++i) {
+      if (i > 0) out_ += ',';
+      if (schema.kind == Kind::Map && !object) fields(schema, at + 1);
+      else value(first, at + 1);
+      if (!object) continue;
+      out_ += ':';
+      value(schema.fields[1].second, at + 2);
+    }
+    out_ += object ? '}' : ']';
+  }
+
+  Cursors in_;
+  std::string out_;
+};
+
+}  // namespace
+
+std::vector<std::string> json_of_batch(const AnyBatch& batch, std::size_t most) {
+  const Schema row = batch.type().schema();  // (time, record, origin)
+  Columns block(batch.type().columns);
+  batch.type().encode(batch, block);
+  ColumnsAsJson json(block, row);
+  std::vector<std::string> lines(std::min(most, batch.size()));
+  for (std::string& line : lines) line = json.next(row.fields[1].second, 1);
+  return lines;
+}
+
+}  // namespace weir

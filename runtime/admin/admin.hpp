@@ -1,0 +1,66 @@
+// Changes a running job from C++: one on a cluster, or one that it runs in this process. Link Weir::admin.
+//
+//   const auto job = weir::Admin::start("clicks", build, {.parallelism = 2});      // or weir::Admin::connect("clicks")
+//   job->change({.parallelism = 4});
+//   job->change({.options = {{"threshold", "5000"}}});
+//   job->stop();
+//
+// A resource; any thread. Calls block until they are done, and throw Failure with one line when they are refused.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include <weir/graph/options.hpp>
+#include <weir/node/api_types.hpp>
+#include <weir/operators/pipeline.hpp>
+
+namespace weir {
+
+/// The body of a WEIR_JOB.
+using BuildPipeline = std::function<void(Pipeline&, const Options&)>;
+
+struct LocalJob {
+  std::map<std::string, std::string> options = {};
+  std::uint32_t parallelism = 1;
+  std::uint32_t threads = 0;             // 0: one per core
+  std::filesystem::path state_dir = {};  // from whose newest checkpoint it goes on; empty: a temporary one
+  Duration checkpoint_interval{10'000};
+};
+
+/// As the options of the command `weir`.
+struct ClusterAccess {
+  std::string node = "127.0.0.1:7071";
+  std::filesystem::path token_file = {};
+  std::filesystem::path ca = {};
+};
+
+class Admin {
+ public:
+  /// New code: a bundle's file for a job on a cluster, a function for one in this process.
+  using Code = std::variant<std::filesystem::path, BuildPipeline>;
+
+  /// Runs a job in this process, until it ends or its Admin is destroyed.
+  static std::unique_ptr<Admin> start(const std::string& name, BuildPipeline build, const LocalJob& options = {});
+  /// A job on a cluster, by its number or its name.
+  static std::unique_ptr<Admin> connect(const std::string& job, const ClusterAccess& cluster = {});
+  virtual ~Admin() = default;
+
+  /// What became of it: "done", or "undone" with the reason, and then the job goes on as it was.
+  virtual api::ChangeInfo change(const api::ChangeRequest& request) = 0;
+  /// The same with new code; `request` may have options, and state to drop.
+  virtual api::ChangeInfo upgrade(const Code& code, api::ChangeRequest request) = 0;
+  /// Newest first.
+  virtual std::vector<api::ChangeInfo> changes() = 0;
+  /// Ends the job with a last checkpoint, and waits for that.
+  virtual void stop() = 0;
+  /// Until the job has ended. Throws Failure when it failed.
+  virtual void wait() = 0;
+};
+
+}  // namespace weir

@@ -1,0 +1,51 @@
+// Decides how the state of a running job gets to the tasks that are to replace some of its own. A pure state machine, the same for a
+// cluster and for a job in one process: whoever runs the job asks next() whenever something has happened, and does what it says.
+//
+//   handover := Checkpoint? Copy (Checkpoint Copy)* Hold Switch       StartOver at any point
+//
+// Each round copies what has changed during the one before, so rounds get shorter. When they are short, or get no shorter, all tasks
+// hold at one more checkpoint: only its changes are copied while the job stands still.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include <weir/coordination/checkpoint_coordinator.hpp>
+#include <weir/coordination/copy_rounds.hpp>
+
+namespace weir {
+
+class Handover {
+ public:
+  enum class Step : std::uint8_t {
+    Wait,
+    Checkpoint,  // take one
+    Copy,        // successors follow the newest one: answered by copied()
+    Hold,        // take one at which tasks hold: answered by holds_at()
+    Switch,      // they hold at the newest one
+    StartOver,   // with new successors: the newest one does not build on what these have
+  };
+  /// When successors get their state. AtTheSwitch takes no memory for a second copy, and a pause that grows with the state.
+  enum class Copying : std::uint8_t { Ahead, AtTheSwitch };
+
+  explicit Handover(Copying copying = Copying::Ahead) : copying_(copying) {}
+
+  /// `newest` is the job's newest complete checkpoint, or null.
+  Step next(const CheckpointCoordinator& checkpoints, const Manifest* newest, ProcessingTime now);
+  /// All successors have caught up.
+  void copied(ProcessingTime now);
+  /// 0: tasks were released.
+  void holds_at(CheckpointId checkpoint) { hold_ = checkpoint; }
+  CheckpointId hold() const { return hold_; }
+
+ private:
+  Copying copying_;
+  CopyRounds rounds_;
+  CheckpointId followed_ = 0;
+  CheckpointId hold_ = 0;
+  std::optional<ProcessingTime> copies_since_;
+  std::optional<Duration> took_;  // the last round
+  bool close_enough_ = false;
+};
+
+}  // namespace weir

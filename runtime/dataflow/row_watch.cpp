@@ -1,0 +1,57 @@
+#include <weir/dataflow/row_watch.hpp>
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include <weir/base/hash.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::size_t kLongestTapped = 16 << 10;  // bytes of a row, which goes through the leader
+constexpr std::size_t kLongestSampled = 120;      // bytes: it may be shown in a line
+constexpr std::uint64_t kRowsPerLevel = 4096;
+constexpr double kLooks = 20;  // a second, at batches of which only a part is wanted: each is encoded whole
+
+}  // namespace
+
+void RowWatch::want(std::map<std::uint32_t, Wanted> wanted, JsonOfBatch json) {
+  wanted_ = std::move(wanted);
+  json_ = json;
+  if (std::ranges::none_of(wanted_, [](const auto& one) { return one.second.sampled; })) sampled_ = 0;
+}
+
+void RowWatch::see(std::uint32_t node, const AnyBatch& batch, ProcessingTime now) {
+  const auto wanted = wanted_.find(node);
+  if (wanted == wanted_.end() || batch.size() == 0) return;
+  if (wanted->second.rate > 0) tap(wanted->second, allowances_[node], batch, now);
+  if (wanted->second.sampled) sample(wanted->second, batch);
+}
+
+void RowWatch::tap(const Wanted& wanted, Allowance& allowance, const AnyBatch& batch, ProcessingTime now) {
+  const double seconds = std::chrono::duration<double>(now - std::exchange(allowance.at, now)).count();
+  allowance.rows = std::clamp(allowance.rows + seconds * wanted.rate, 0.0, std::max(1.0, wanted.rate));
+  if (allowance.rows < std::clamp(wanted.rate / kLooks, 1.0, static_cast<double>(batch.size()))) return;
+  for (std::string& json : json_(batch, static_cast<std::size_t>(allowance.rows))) {
+    if (json.size() > kLongestTapped) json = "{\"too_long_bytes\":" + std::to_string(json.size()) + "}";
+    seen_.tapped.push_back({wanted.name, std::move(json)});
+    --allowance.rows;
+  }
+}
+
+void RowWatch::sample(const Wanted& wanted, const AnyBatch& batch) {
+  for (const std::string& json : json_(batch, batch.size())) {
+    const std::uint64_t hash = hash_bytes(json);
+    if (std::cmp_less(std::countl_zero(hash), sampled_ / kRowsPerLevel)) continue;
+    seen_.sampled.push_back({wanted.name, json.substr(0, kLongestSampled), hash});
+    ++sampled_;
+  }
+}
+
+SeenRows RowWatch::take() {
+  seen_.level = static_cast<std::uint32_t>(sampled_ / kRowsPerLevel);
+  return std::exchange(seen_, {});
+}
+
+}  // namespace weir

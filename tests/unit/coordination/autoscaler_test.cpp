@@ -1,0 +1,96 @@
+#include <doctest/doctest.h>
+
+#include <random>
+
+#include <weir/coordination/autoscaler.hpp>
+
+using namespace weir;
+
+namespace {
+
+/// A source, and an operator whose tasks can do 1,000 records a second each, on so many cores.
+struct ScaledJob {
+  JobShape shape;
+  JobPlan plan;
+  Autoscaler autoscaler;
+  std::vector<TaskWork> work;
+  std::uint32_t cores = 100;
+  std::vector<std::uint32_t> scaled_to;
+  std::mt19937_64 random{1};
+
+  ScaledJob() {
+    shape.vertices = {{{{0, "read", GraphNode::Kind::Source}}, 1}, {{{1, "score"}}, 1}};
+    shape.edges = {{0, 1, Routing::Kind::Key}};
+    run_with(1);
+  }
+  void run_with(std::uint32_t tasks) {
+    shape.vertices[1].parallelism = tasks;
+    shape.tasks = {{0, 0}};
+    for (std::uint32_t index = 0; index < tasks; ++index) shape.tasks.push_back({1, index});
+    work.assign(shape.tasks.size(), {});
+    autoscaler.restart();
+  }
+  /// The rate wavers by a tenth either way.
+  void run(int windows, double rate) {
+    for (; windows > 0; --windows) {
+      const std::uint32_t tasks = shape.vertices[1].parallelism;
+      const double most = 1000.0 * std::min(tasks, cores);
+      const double done = std::min(most, rate * (0.9 + static_cast<double>(random() % 21) / 100));
+      for (std::size_t task = 0; task < work.size(); ++task) {
+        work[task].ran_ns += 1'000'000'000;
+        work[task].busy_ns += static_cast<std::uint64_t>(task == 0 ? 1e7 : 1e9 * done / most);
+        work[task].records += static_cast<std::uint64_t>(task == 0 ? done : done / tasks);
+      }
+      const auto change = autoscaler.observe({shape, plan, work, {}, 32});
+      if (!change) continue;
+      autoscaler.acted();
+      run_with(scaled_to.emplace_back(change->step.operators.at("score")));
+    }
+  }
+};
+
+}  // namespace
+
+TEST_CASE("the autoscaler follows the load up and down in few steps, and rests in between") {
+  ScaledJob job;
+  job.run(200, 6000);
+  CHECK(job.scaled_to == std::vector<std::uint32_t>{3, 9});
+  job.run(10, 1000);
+  job.run(1, 20'000);
+  job.run(10, 6000);
+  CHECK(job.scaled_to.size() == 2);  // neither a short lull nor a short burst counts
+  job.run(200, 1000);
+  CHECK(job.scaled_to == std::vector<std::uint32_t>{3, 9, 2});
+}
+
+TEST_CASE("the autoscaler stops adding tasks that bring nothing, and leaves alone what the author has fixed") {
+  ScaledJob job;
+  SUBCASE("one core") {
+    job.cores = 1;
+    job.run(100, 6000);
+    CHECK(job.scaled_to == std::vector<std::uint32_t>{3});
+    CHECK(job.autoscaler.advice().ends_with("more tasks brought no more records"));
+  }
+  SUBCASE("fixed") {
+    job.shape.vertices[1].operators[0].pinned = true;
+    job.run(100, 6000);
+    CHECK(job.scaled_to.empty());
+  }
+}
+
+TEST_CASE("balanced ranges of keys are the best there are, and leave no task without a key group") {
+  std::mt19937_64 random(1);
+  for (int round = 0; round < 200; ++round) {
+    std::vector<std::uint64_t> loads(3 + random() % 10);
+    for (std::uint64_t& load : loads) load = random() % 3 == 0 ? random() % 1000 : random() % 2;
+    ++loads[random() % loads.size()];
+    const auto groups = static_cast<std::uint32_t>(loads.size());
+    const KeyRanges found = balanced(loads, {3, groups});
+    REQUIRE(found.cuts.size() == 2);
+    for (std::uint32_t task = 0; task < 3; ++task) CHECK(found.of(task).first < found.of(task).end);
+    for (KeyGroup first = 1; first < groups; ++first) {
+      for (KeyGroup second = first + 1; second < groups; ++second)
+        CHECK(hottest_share(loads, found) <= hottest_share(loads, {3, groups, {first, second}}));
+    }
+  }
+}
