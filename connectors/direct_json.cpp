@@ -248,11 +248,7 @@ class DirectJson::Reading : private JsonValues {
   /// What no field asks for is checked all the same: a row that is no JSON is refused.
   bool skip(int depth) {
     switch (peek()) {
-      case '"': {
-        std::string_view ignored;
-        ++at_;
-        return text(ignored);
-      }
+      case '"': return take('"') && skip_text();
       case 't': return take("true");
       case 'f': return take("false");
       case 'n': return take("null");

@@ -108,13 +108,13 @@ void FileRows::start_at(const FilePosition& position) {
 std::optional<Row> FileRows::next_row() {
   while (true) {
     if (auto row = scanner_->next()) {
-      row->not_utf8 = !ascii_ && !is_utf8(row->text);
+      if (!ascii_) row->not_utf8 = !is_utf8(row->text);
       return row;
     }
     if (at_end_) return std::nullopt;
     block_bytes_ = block_bytes_ == 0 ? kFirstBlockBytes : std::min(4 * block_bytes_, kBlockBytes);
     const std::string_view text = text_.next(block_bytes_);
-    ascii_ = ascii_ && is_ascii(text);
+    if (!parser_->checks_utf8()) ascii_ = ascii_ && is_ascii(text);
     at_end_ = text.empty();
     if (!at_end_) scanner_->feed(text);
     else if (!followed_ || !may_grow(text_.status())) scanner_->finish();  // otherwise half a row waits for its end

@@ -118,6 +118,8 @@ class RowParser {
   virtual std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) = 0;
   /// What people should know of the rows that were read since the last call; mostly nothing.
   virtual std::string take_warning() { return {}; }
+  /// Whether it finds bytes that are no UTF-8 by itself, without Row::not_utf8.
+  virtual bool checks_utf8() const { return false; }
 };
 
 /// What a row parser P reads, as T.

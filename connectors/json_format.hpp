@@ -48,6 +48,7 @@ class JsonRowParser final : public RowParser {
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
   std::string take_warning() override { return std::exchange(warning_, {}); }
+  bool checks_utf8() const override { return true; }
 
  private:
   std::string file_;

@@ -142,6 +142,17 @@ class JsonValues {
     return *at_ == '\\' && unescape(begin, text, ascii);
   }
 
+  /// Checks it and goes behind it. The usual escapes need no copy for that.
+  bool skip_text() {
+    bool ascii = true;
+    const char* at = find_text_end(at_, end_, ascii);
+    while (end_ - at >= 2 && *at == '\\' && kEscaped[static_cast<unsigned char>(at[1])] != '\0') at = find_text_end(at + 2, end_, ascii);
+    std::string_view ignored;
+    if (at == end_ || *at != '"' || !ascii) return text(ignored);
+    at_ = at + 1;
+    return true;
+  }
+
   bool unescape(const char* begin, std::string_view& text, bool ascii) {
     char* to = std::copy(begin, at_, room_);
     while (*at_ == '\\') {

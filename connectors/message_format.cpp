@@ -18,6 +18,11 @@ class TextParser final : public RowParser {
   }
 };
 
+Row checked(Row row) {
+  row.not_utf8 = !is_ascii(row.text) && !is_utf8(row.text);
+  return row;
+}
+
 /// A parser of files counts the lines within a row on from the row's own. Here that would name another message.
 template <class Parser>
 class NumberedParser final : public RowParser {
@@ -27,7 +32,7 @@ class NumberedParser final : public RowParser {
       : place_(std::move(place)), parser_(place_, value, options) {}
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
-    auto error = parser_.parse(row, type, records);
+    auto error = parser_.checks_utf8() ? parser_.parse(row, type, records) : parser_.parse(checked(row), type, records);
     const std::uint64_t number = row.begin.line;
     if (error && error->line != number) {
       error->message.replace(0, place_.size() + 1 + std::to_string(error->line).size(),
@@ -69,9 +74,7 @@ std::unique_ptr<RowParser> make_message_parser(std::string place, const ValueTyp
   return std::make_unique<TextParser>();
 }
 
-Row message_row(std::string_view bytes, std::uint64_t number) {
-  return {.text = bytes, .begin = {number, number}, .not_utf8 = !is_ascii(bytes) && !is_utf8(bytes)};
-}
+Row message_row(std::string_view bytes, std::uint64_t number) { return {.text = bytes, .begin = {number, number}}; }
 
 ValueType slot_of(const ValueType& value) {
   ValueType slot;

@@ -30,6 +30,17 @@ std::vector<std::pair<std::string, std::string>> headers_of(const rd_kafka_messa
   return headers;
 }
 
+/// Another thread made the messages, megabytes ago: their bytes are asked for while those before them are read.
+void prefetch(std::span<rd_kafka_message_t* const> coming) {
+  constexpr std::size_t kAhead = 4;  // messages
+  constexpr std::size_t kLineBytes = 64;
+  constexpr std::size_t kMostBytes = 512;  // beyond them the processor sees the pattern
+  if (coming.size() <= kAhead) return;
+  const rd_kafka_message_t& message = *coming[kAhead];
+  for (std::size_t at = 0; at < std::min(message.len, kMostBytes); at += kLineBytes)
+    __builtin_prefetch(static_cast<const char*>(message.payload) + at);
+}
+
 /// Whether librdkafka goes on by itself.
 bool passes(rd_kafka_resp_err_t error) {
   switch (error) {
@@ -98,6 +109,7 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
       bad_rows_.flush();
       return {ReadResult::State::Wait, {}};
     }
+    prefetch(std::span(messages_).subspan(next_message_));
     const kafka::Message message(messages_[next_message_++]);
     room_bytes_ += message->len + kMessageBytes;
     if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
