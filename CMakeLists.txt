@@ -45,7 +45,7 @@ weir_add_layer(operators operators ON graph)
 weir_add_layer(connectors connectors ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)
 weir_add_layer(cli runtime/cli ON node_cluster HEADERS CLI11::CLI11 Httplib::httplib APART)
-weir_add_layer(admin runtime/admin ON cli PRIVATE Httplib::httplib APART)
+weir_add_layer(admin runtime/admin ON cli PRIVATE Httplib::httplib OpenSSL::SSL APART)
 weir_add_umbrella(operators connectors node testing)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 foreach(connector IN LISTS connectors)
@@ -64,8 +64,8 @@ weir_split_layer(actors ON wire_cluster consensus
   JOBS attempt credit_wait embedded_change embedded_job hang_guard job_actor link_actor remote_messages stand_in stored_state task_actor
     writer_actor)
 weir_split_layer(node ON actors_cluster operators connectors
-  JOBS api_types child_process command_line embedded_run job_plan local_run nearest_word operator_report output_claims output_files program
-    progress_report run_program state_directory usage_text)
+  JOBS api_types child_process command_line embedded_run free_port job_plan local_run nearest_word operator_report output_claims output_files
+    program progress_report run_program state_directory usage_text)
 
 target_compile_options(weir_actors_cluster PRIVATE $<$<CONFIG:Release>:-O1>)  # no record passes through it
 

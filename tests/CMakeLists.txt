@@ -81,9 +81,10 @@ if(WEIR_BUILD_TESTS)
 
   # Jobs that tests submit to clusters: tests/jobs/NAME.cpp, built like any job.
   file(GLOB job_sources CONFIGURE_DEPENDS "jobs/*.cpp")
+  set(slow_count_options ADMIN)
   foreach(source IN LISTS job_sources)
     cmake_path(GET source STEM name)
-    weir_add_job(${name} "${source}")
+    weir_add_job(${name} "${source}" ${${name}_options})
     weir_optimize_test(${name} -O1)
     list(APPEND test_jobs ${name} ${name}_bundle)
   endforeach()

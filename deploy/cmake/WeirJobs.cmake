@@ -1,15 +1,23 @@
-# weir_add_job(<name> <source>... [CONNECTORS <connector>...]): a program that runs the job its sources define, and the same job as a
+# weir_add_job(<name> <source>... [ADMIN] [CONNECTORS <connector>...]): a program that runs the job its sources define, and the same job as a
 # bundle for a cluster, lib/jobs/<name>.so in the build directory. The same call works in Weir's own tree and after find_package(Weir).
 # CONNECTORS names the systems that the job reads or writes, as in CONNECTORS kafka; see WeirConnectors.cmake.
+# ADMIN gives the program the option --admin, with which it takes the commands of `weir`.
 #
 # The sources are compiled once; what is set for the target <name> (definitions, include directories, libraries) goes for both.
 # The bundle holds the job's own code and its connectors: Weir's other code is that of the process that loads it. Static libraries of the job's own must be
 # position independent.
 function(weir_add_job name)
-  cmake_parse_arguments(PARSE_ARGV 1 job "" "" "CONNECTORS")
+  cmake_parse_arguments(PARSE_ARGV 1 job "ADMIN" "" "CONNECTORS")
   weir_require_connectors(${name} ${job_CONNECTORS})
   add_executable(${name} ${job_UNPARSED_ARGUMENTS})
   target_link_libraries(${name} PRIVATE Weir::weir)
+  if(job_ADMIN)
+    if(NOT TARGET Weir::admin)
+      message(FATAL_ERROR "ADMIN of job ${name} needs cpp-httplib; install Debian's package libcpp-httplib-dev")
+    endif()
+    target_link_libraries(${name} PRIVATE Weir::admin)
+    target_link_options(${name} PRIVATE LINKER:--undefined=weir_admin_port)
+  endif()
   set(connectors "")  # without the layers below them
   set(clients "")
   foreach(connector IN LISTS job_CONNECTORS)

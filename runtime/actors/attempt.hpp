@@ -90,6 +90,7 @@ class Attempt {
 
   std::uint64_t number() const { return options_.id.attempt; }
   const std::shared_ptr<const Plan>& plan() const { return options_.plan; }
+  std::shared_ptr<const JobBoard> board() const { return options_.board; }
   /// Of all tasks of the plan; null where they are not here.
   const std::vector<caf::actor>& tasks() const { return tasks_; }
   /// Whether what is being handled came from this task of this attempt.

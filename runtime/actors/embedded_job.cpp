@@ -78,6 +78,8 @@ struct EmbeddedJob::Parts {
 
   std::shared_ptr<const Plan> plan;
   std::shared_ptr<JobBoard> board;
+  std::mutex tasks_mutex;
+  PlannedTasks tasks{plan, board};
   SystemClock clock;
   Outcome outcome;
   caf::actor_system_config config;
@@ -100,6 +102,10 @@ EmbeddedJob::EmbeddedJob(Plan plan, EmbeddedJobOptions options, std::unique_ptr<
   job.board = parts.board;
   job.clock = &parts.clock;
   job.writer = parts.writer;
+  job.began = [&parts](PlannedTasks tasks) {
+    const std::lock_guard lock(parts.tasks_mutex);
+    parts.tasks = std::move(tasks);
+  };
   job.ended = [&outcome = parts.outcome](JobOutcome value) {
     const std::lock_guard lock(outcome.mutex);
     outcome.value = std::move(value);
@@ -116,6 +122,11 @@ EmbeddedJob::~EmbeddedJob() {
 
 const JobBoard& EmbeddedJob::board() const { return *parts_->board; }
 const Plan& EmbeddedJob::plan() const { return *parts_->plan; }
+
+PlannedTasks EmbeddedJob::tasks() const {
+  const std::lock_guard lock(parts_->tasks_mutex);
+  return parts_->tasks;
+}
 
 void EmbeddedJob::stop() { caf::anon_send(parts_->job, message::StopJob{}); }
 

@@ -41,6 +41,12 @@ struct Replanned {
   std::uint64_t moved_bytes = 0;
 };
 
+/// The tasks of one plan, and their figures. Shared with the job, which may have gone on to another plan.
+struct PlannedTasks {
+  std::shared_ptr<const Plan> plan;
+  std::shared_ptr<const JobBoard> board;
+};
+
 class EmbeddedJob {
  public:
   /// `store` may be null: then nothing survives the process, and restarts begin at the beginning. Holds its checkpoints already:
@@ -54,6 +60,8 @@ class EmbeddedJob {
   /// Of the plan that it began with.
   const JobBoard& board() const;
   const Plan& plan() const;
+  /// Of the plan that it has now.
+  PlannedTasks tasks() const;
 
   /// Asks the job to stop; safe from any thread, and more than once.
   void stop();

@@ -226,6 +226,7 @@ class Job {
     if (go.restored_from != 0) attempt_->tell_all(message::Complete{go.restored_from});
     if (steer_) attempt_->steer(*steer_);
     attempt_->tell_all(message::Go{});
+    options_.began({attempt_->plan(), attempt_->board()});
     if (change_) change_->on_go();
     if (savepoint_) savepoint_->published.clear();
     if (savepoint_ && savepoint_->checkpoint > go.restored_from) savepoint_->checkpoint = 0;  // it did not become complete

@@ -20,6 +20,8 @@ struct JobActorOptions {
   const Clock* clock = nullptr;      // outlives the actors
   caf::actor writer;                 // may be null
   std::function<void(JobOutcome)> ended;  // called once
+  /// Called when the tasks of an attempt begin to work.
+  std::function<void(PlannedTasks)> began = [](const PlannedTasks&) {};
 };
 
 caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options);

@@ -10,6 +10,7 @@
 #include <weir/base/moved_paths.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
+#include <weir/node/admin_port.hpp>
 #include <weir/node/nearest_word.hpp>
 #include <weir/node/usage_text.hpp>
 
@@ -30,6 +31,7 @@ struct EngineText {
   bool resume = false;
   bool start_over = false;
   std::vector<std::string> moved;
+  std::optional<std::string> admin;
   bool explain = false;
   std::map<std::string, bool> job_flags;
 };
@@ -75,6 +77,7 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   option("max-failures", run.job.restart.attempts, "N [" + std::to_string(run.job.restart.attempts) + "]",
          "tries at what fails the same way before the job fails")->check(whole_number(1, kMostTries));
   option("restart-delay", text.restart_delay, "TIME [100ms]", "before the first restart; doubles each time");
+  if (weir_admin_port != nullptr) option("admin", text.admin, "HOST:PORT", "take the commands of `weir` there, such as 127.0.0.1:7071");
   flag("explain", text.explain, "print the plan and exit");
   flag("quiet", run.quiet, "print results, warnings and errors only");
   option("stats", run.stats, "FILE", "write the run's figures as JSON");
@@ -127,6 +130,12 @@ void refuse_shared_directories(const RunOptions& run) {
   refuse("--savepoint", run.savepoint, "--from-savepoint", run.from_savepoint);
 }
 
+Address admin_address(const std::string& text) {
+  Address address = option_value("admin", parse_address(text, kHttpPort));
+  if (is_loopback(address)) return address;
+  throw Failure("--admin asks for no token, so it takes an address of loopback such as 127.0.0.1:7071, not " + text);
+}
+
 void resolve(RunOptions& run, const EngineText& text) {
   run.plan.parallelism = text.parallelism.value_or(std::min(cores(), std::max(1U, run.plan.key_groups)));
   if (run.state_dir.empty()) {
@@ -134,7 +143,9 @@ void resolve(RunOptions& run, const EngineText& text) {
     if (text.resume) throw Failure("--resume needs --state-dir: where the checkpoints are");
     if (text.start_over) throw Failure("--start-over needs --state-dir: where the checkpoints are");
     if (!run.savepoint.empty()) throw Failure("--savepoint needs --state-dir: savepoints are made from checkpoints");
+    if (text.admin) throw Failure("--admin needs --state-dir: tasks hand their state over in checkpoints");
   }
+  if (text.admin) run.admin = admin_address(*text.admin);
   refuse_shared_directories(run);
   if (text.resume && text.start_over) throw Failure("--resume continues and --start-over begins anew; give one of them");
   if (!text.moved.empty() && !text.resume && run.from_savepoint.empty())

@@ -15,7 +15,9 @@
 #include <weir/base/ignored_signal.hpp>
 #include <weir/base/terminal.hpp>
 #include <weir/base/version.hpp>
+#include <weir/node/admin_port.hpp>
 #include <weir/node/exit_status.hpp>
+#include <weir/node/free_port.hpp>
 #include <weir/node/operator_report.hpp>
 #include <weir/node/output_claims.hpp>
 #include <weir/node/output_files.hpp>
@@ -172,6 +174,7 @@ int run_embedded(Plan plan, RunOptions options) {
   const IgnoredSignal too_large(SIGXFSZ);
   require_savepoint(name, options);
   require_free(options.savepoint);
+  if (options.admin) check_free(*options.admin, "--admin").or_throw();
   if (!options.stats.empty()) require_own_file(plan.graph, "stats", options.stats);
   const auto log = make_log(name, options);
   const OutputClaims claims(plan.graph);
@@ -192,6 +195,8 @@ int run_embedded(Plan plan, RunOptions options) {
   {
     EmbeddedJob job(std::move(plan), options.job, std::move(store));
     ProgressReport progress(job, options.quiet ? ProgressReport::Show::Nothing : ProgressReport::Show::OnTerminal);
+    const auto port = options.admin ? weir_admin_port()(job, options) : nullptr;
+    if (port) log->info("takes commands at {}", to_text(*options.admin));
     outcome = watch(job, progress, options, *log);
     progress.clear();
     summary = progress.summary(outcome.state);

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include <weir/actors/embedded_job.hpp>
+#include <weir/base/address.hpp>
 #include <weir/node/state_directory.hpp>
 
 namespace weir {
@@ -20,6 +21,7 @@ struct RunOptions {
   std::filesystem::path savepoint;       // where to write one at the end; empty: none
   std::filesystem::path stats;           // where to write figures; empty: nowhere
   bool quiet = false;
+  std::optional<Address> admin = {};  // where it takes commands
 };
 
 /// The exit status: 0 when the job finished, now or before, or was stopped; 1 when it failed. Throws Failure when state or output

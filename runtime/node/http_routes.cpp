@@ -161,6 +161,7 @@ std::optional<HttpAnswer> HttpRoutes::refuse_stranger(const HttpRequest& request
 
 HttpAnswer HttpRoutes::route(const HttpRequest& request) {
   const bool reads = request.method == "GET" || request.method == "HEAD";
+  if (options_.bundles == nullptr && request.path.starts_with(kApi)) return to_leader(request);
   const auto log = job_of_log(request.path);
   if (!log && !request.query.empty()) return http_error(http::kBadRequest, "nothing is wanted behind the '?'");
   const std::string& path = request.path;
@@ -258,6 +259,7 @@ HttpAnswer HttpRoutes::to_leader(const HttpRequest& request) {
   const std::string method = request.method == "HEAD" ? "GET" : request.method;
   constexpr std::array<std::string_view, 3> kMethods = {"GET", "POST", "DELETE"};
   if (std::find(kMethods.begin(), kMethods.end(), method) == kMethods.end()) return wrong_method("GET, POST or DELETE");
+  if (is_upload(request.path)) return ask(method, request.path, "", options_.answer_timeout);  // which says why there are no bundles
   const std::uint64_t bytes = request.head.body_bytes;
   if (bytes != 0 && method != "POST") return http_error(http::kBadRequest, "no body is wanted");
   if (bytes > kMostJsonBytes) return http_error(http::kTooLarge, "a request has at most " + std::to_string(kMostJsonBytes) + " bytes");
@@ -269,6 +271,7 @@ HttpAnswer HttpRoutes::to_leader(const HttpRequest& request) {
     if (!*piece) break;
     body += **piece;
   }
+  if (options_.bundles == nullptr) return ask(method, request.path, std::move(body), options_.answer_timeout);
   if (request.path == kJobs && method == "POST") return submit(std::move(body));
   if (method == "POST" && request.path.starts_with(kJobs) && request.path.ends_with(kChanges)) return change(request.path, std::move(body));
   const bool writes = method == "POST" && request.path.ends_with("/savepoint");

@@ -42,7 +42,7 @@ struct HttpRoutesOptions {
   enum class Names : std::uint8_t { Local, Any } names = Names::Local;
   std::string node;   // this one's name
   std::filesystem::path logs;                            // of workers: <job>-<attempt>.log
-  const BundleStore* bundles = nullptr;                  // outlives the routes
+  const BundleStore* bundles = nullptr;                  // outlives the routes; null: no node, and `ask` answers all of /api
   std::function<void(std::shared_ptr<AdminCall>)> ask;   // the leader
   std::function<void(std::shared_ptr<LogCall>)> gather_logs = {};  // of the other nodes; none: there are no others
   /// What a job does not say, this node's settings do.

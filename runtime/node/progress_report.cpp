@@ -54,7 +54,8 @@ ProgressReport::ProgressReport(const EmbeddedJob& job, Show show)
 
 ProgressReport::Totals ProgressReport::totals() const {
   Totals totals;
-  const JobBoard& board = job_.board();
+  const PlannedTasks tasks = job_.tasks();
+  const JobBoard& board = *tasks.board;
   for (std::size_t task = 0; task < board.task_count; ++task) {
     const TaskCell& cell = board.tasks[task];
     totals.read += cell.records_read.load();
@@ -103,14 +104,15 @@ std::string ProgressReport::summary(JobOutcome::State state) const {
   if (current.dropped > 0) line << ", " << current.dropped << " dropped on outputs that nobody reads";
   if (const auto checkpoints = job_.board().checkpoints.load(); checkpoints > 0) line << ", " << counted(checkpoints, "checkpoint");
   if (const auto restarts = job_.board().restarts.load()) line << ", " << counted(restarts, "restart") << " (records since the last)";
+  if (job_.tasks().plan.get() != &job_.plan()) line << "; records are counted since the last change";
   return line.str();
 }
 
 std::vector<api::OperatorFiguresInfo> ProgressReport::operators() const {
   std::vector<OperatorFigures> all;
-  const JobBoard& board = job_.board();
-  for (std::size_t task = 0; task < board.task_count; ++task)
-    add_task(all, board.tasks[task].operators.figures(), job_.plan().tasks[task].index);
+  const auto [plan, board] = job_.tasks();
+  for (std::size_t task = 0; task < board->task_count; ++task)
+    add_task(all, board->tasks[task].operators.figures(), plan->tasks[task].index);
   return operator_list(all);
 }
 

@@ -45,6 +45,10 @@ python3 -c 'import json; job = json.load(open("described.json")); assert job["na
   fail "the installed weir describes the bundle wrongly"
 ! ldd build/cpu_average | grep -E 'libcrypto|libssl|httplib|tomlplusplus' || fail "a job's program is linked with what only weir uses"
 
+echo 'weir_add_job(changeable cpu_average.cpp ADMIN)' >>CMakeLists.txt
+cmake --build build --target changeable >changeable.log || { cat changeable.log; exit 1; }
+[[ $(build/changeable --help) == *--admin* ]] || fail "a program that asks for ADMIN has no --admin"
+
 # The job that is given other code, and all that is said to a cluster. Where no node runs, whatever makes sense ends with 3.
 cp "$source/examples/monitoring.cpp" .
 eval "$(grep "^echo 'weir_add_job(monitoring " "$source/deploy/savepoints.md")" >monitoring.log || { cat monitoring.log; exit 1; }

@@ -1,12 +1,16 @@
-// A job in the test's own process, changed through weir::Admin.
+// Jobs without a cluster, changed through weir::Admin: in the test's own process, and in a program with --admin.
 #include <doctest/doctest.h>
 
 #include <atomic>
+#include <csignal>
+
+#include <build_paths.hpp>
 
 #include <weir/admin/admin.hpp>
 #include <weir/weir.hpp>
 
 #include "support/count_rows.hpp"
+#include "support/loopback_port.hpp"
 #include "support/temporary_directory.hpp"
 
 using namespace weir;
@@ -93,4 +97,46 @@ TEST_CASE("a job in this process is rescaled and upgraded, and tasks that are no
   job->stop();
   testing::check_counts(counts.directory / "out.csv", counts.seen);  // and no record was processed twice
   CHECK_THROWS_WITH(job->change({.parallelism = 2}), "job 'counts' has ended");
+}
+
+TEST_CASE("a program with --admin takes the commands of weir") {
+  const testing::TemporaryDirectory directory;
+  const std::string address = "127.0.0.1:" + std::to_string(testing::free_port());
+  testing::Process program(
+      WEIR_BIN_DIR "/slow_count",
+      {"--count", "1000000000", "--output", directory / "out.csv", "--state-dir", directory / "state", "--admin", address},
+      directory / "said");
+  while (testing::content_of(directory / "said").find("takes commands") == std::string::npos) REQUIRE_FALSE(program.wait_for(10ms));
+  const auto says = [&](std::vector<std::string> words, const std::string& expected) {
+    words.insert(words.end(), {"--node", address});
+    REQUIRE(testing::Process(WEIR_BIN_DIR "/weir", words, directory / "answer").wait_for(60s));
+    const std::string answer = testing::content_of(directory / "answer");
+    CHECK_MESSAGE(answer.find(expected) != std::string::npos, answer);
+  };
+
+  says({"rescale", "slow_count", "5"}, "done");
+  says({"set", "slow_count", "say-each=10"}, "done");
+  while (testing::content_of(directory / "said").find("saw ") == std::string::npos) REQUIRE_FALSE(program.wait_for(10ms));
+  says({"pause", "slow_count"}, "done");
+  says({"job", "1"}, "'numbers' is paused");
+  says({"rescale", "slow_count", "cuont", "2"}, "did you mean 'count'?");
+  says({"nodes"}, "not a node");
+  says({"upgrade", "1", WEIR_BUNDLE_DIR "/slow_count.so"}, "not a node");
+  CHECK(Admin::connect("slow_count", {.node = address})->changes().size() == 3);
+
+  program.signal(SIGINT);
+  CHECK(program.wait_for(60s) == 0);
+  const std::int64_t rows = testing::read_counts(directory / "out.csv").rows;
+  CHECK(rows > 0);
+  testing::check_counts(directory / "out.csv", rows);
+}
+
+TEST_CASE("--admin is refused where other machines would reach it") {
+  const testing::TemporaryDirectory directory;
+  testing::Process program(
+      WEIR_BIN_DIR "/slow_count",
+      {"--count", "1", "--output", directory / "out.csv", "--state-dir", directory / "state", "--admin", "0.0.0.0:7071"},
+      directory / "said");
+  CHECK(program.wait_for(60s) == 2);
+  CHECK(testing::content_of(directory / "said").find("takes an address of loopback") != std::string::npos);
 }

@@ -1,0 +1,23 @@
+// The HTTP port at which the program of a job takes the commands of `weir`. It would double the size and the libraries of every program,
+// so only those have it that ask for it: weir_add_job(… ADMIN) links runtime/admin/admin_port.cpp, which defines the function below.
+#pragma once
+
+#include <memory>
+
+#include <weir/node/embedded_run.hpp>
+
+namespace weir {
+
+/// Serves until it is destroyed, which must be before its job is.
+class AdminPort {
+ public:
+  virtual ~AdminPort() = default;
+};
+
+/// Throws Failure when it cannot listen at `options.admin`.
+using OpenAdminPort = std::unique_ptr<AdminPort> (*)(EmbeddedJob& job, const RunOptions& options);
+
+}  // namespace weir
+
+/// Null in a program without a port.
+extern "C" [[gnu::weak]] weir::OpenAdminPort weir_admin_port();
