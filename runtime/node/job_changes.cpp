@@ -182,8 +182,15 @@ class ChangeBuilder {
     step().options_are_read = PlanStep::Read::Anew;
     step().writes = request.writes;
     step().drop_state = request.drop_state.value_or(std::vector<std::string>());
-    for (const std::string& name : request.unset) step().options[name] = std::nullopt;
+    for (const std::string& name : request.unset) unset(name);
     say(request.bundle ? "bundle " + request.bundle->substr(0, kShown) : "other options");
+  }
+
+  void unset(const std::string& name) {
+    std::vector<std::string> given;
+    for (const auto& [option, value] : job_.plan.options) given.push_back(option);
+    if (!job_.plan.options.contains(name)) refuse_unknown("given option", name, given);
+    step().options[name] = std::nullopt;
   }
 
   void set(const std::string& name, const std::string& value, PlanStep::Read read) {

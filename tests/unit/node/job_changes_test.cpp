@@ -92,6 +92,7 @@ TEST_CASE("what cannot be is refused with what would do") {
   CHECK(bench.refusal(R"({"options": {"threshold": "high"}})") == "option --threshold: 'high' is not a number");
   CHECK(bench.refusal(R"({"options": {"input": "/b"}})") ==
         "option 'input' is read when the job starts; weir upgrade 1 --set input=VALUE restarts it from its state");
+  CHECK(bench.refusal(R"({"restart": true, "unset": ["inptu"]})") == "job 'wc' has no given option 'inptu'; did you mean 'input'?");
   CHECK(bench.refusal(R"({"moves": {"0": "z"}})") == "there is no node 'z'; there are a");
   CHECK(bench.refusal(R"({"moves": {"9": "a"}})").starts_with("job 'wc' has no task '9'; it has lines -> words (1/2), "));
   CHECK(bench.refusal(R"({"limits": {"lines": 0}})") ==
