@@ -277,7 +277,9 @@ class Job {
   }
   void carry_out(const effect::Warn& warn) { options_.job.warn(warn.text); }
   void carry_out(const effect::Inform& news) { options_.job.inform(news.text); }
-  void carry_out(const effect::Restarting&) { options_.board->restarts.fetch_add(1); }
+  void carry_out(const effect::Restarting&) {
+    if (!change_ || !change_->switched()) options_.board->restarts.fetch_add(1);
+  }
   void carry_out(const effect::Ended& ended) {
     outcome_ = ended.outcome;
     end_change(Error{"the job ended first"});

@@ -35,6 +35,7 @@ void JobRun::on_figures() {
   if (std::erase_if(live_.taps, [&](const auto& tap) { return tap.second.until < environment_.now(); }) > 0) steer();
   judge_shadow();
   autoscale();
+  if (prepared_ && prepared_->handover.hold() != 0) pursue_change();  // a sink may have begun to wait for its server
 }
 
 /// The job holds at the checkpoint from which the shadow begins, so both are sampled from the same row on.

@@ -39,9 +39,10 @@ class ProgramPort final : public AdminPort {
     if (asked == "GET /api/v1/jobs/1/plan") return {http::kOk, api::to_json(changes_.plan())};
     if (asked == "GET /api/v1/jobs/1/changes") return {http::kOk, api::to_json(changes_.list())};
     if (asked == "POST /api/v1/jobs/1/changes") return change(call.body);
-    return http_error(http::kNotFound,
-                      "this is the program of job 1, not a node: it takes jobs, job, changes, rescale, set, pause, resume, limit, tune, "
-                      "attach and detach, and stops on Ctrl-C");
+    return http_error(
+        http::kNotFound,
+        "this is the program of job 1, not a node: it takes jobs, job [--plan], changes, rescale, set, pause, resume, limit, tune, "
+        "attach and detach, and stops on Ctrl-C");
   }
 
   HttpAnswer change(const std::string& body) {

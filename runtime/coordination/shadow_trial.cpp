@@ -8,6 +8,7 @@ namespace weir {
 namespace {
 
 constexpr Duration kPatience{5000};  // for the side that is behind to bring one more row
+constexpr Duration kLongestWait{30'000};  // in all: rows that repeat find a match by chance, however different the code is
 
 }  // namespace
 
@@ -42,7 +43,7 @@ std::optional<ShadowTrial::Verdict> ShadowTrial::verdict(ProcessingTime now) {
   const std::uint64_t unmatched = alone[0] + alone[1];
   if (unmatched == 0) return Verdict{true, "the shadow agrees in all of " + rows};
   if (std::exchange(unmatched_, unmatched) != unmatched) progressed_ = now;
-  if (now < progressed_ + kPatience) return std::nullopt;
+  if (now < std::min(progressed_ + kPatience, end_ + kLongestWait)) return std::nullopt;
   return Verdict{false, "the shadow differs: of " + rows + " only the old code made " + std::to_string(alone[0]) + example[0] +
                             "; only the new code made " + std::to_string(alone[1]) + example[1]};
 }

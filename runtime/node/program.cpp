@@ -47,7 +47,9 @@ int run(int argc, char** argv, const JobDefinition& job) {
       explain(job, line);
       return 0;
     }
-    plan = Plan::make(job.build(Options(line.job_options)), line.run.plan);
+    const Options options(line.job_options);
+    plan = Plan::make(job.build(options), line.run.plan);
+    plan.live = options.live_options();
   } catch (const MissingOption&) {
     return misused(job, missing_options(described, line.job_options) + "; --help lists the options");
   } catch (const Failure& failure) {
