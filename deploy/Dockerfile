@@ -7,10 +7,11 @@
 FROM debian:12 AS build
 WORKDIR /src
 COPY deploy/setup deploy/setup
-RUN bash deploy/setup build
+RUN bash deploy/setup package
 COPY . .
 ARG WEIR_JOBS=
 RUN bash deploy/build --without-tests weir \
+      auction_bids_bundle order_changes_bundle \
       cpu_average_bundle flights_bundle fraud_bundle harness_bundle monitoring_bundle nexmark_bundle testing_bundle word_count_bundle
 
 FROM debian:12-slim
