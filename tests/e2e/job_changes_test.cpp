@@ -239,7 +239,7 @@ TEST_CASE("new code whose shadow gives other rows is refused, and code that give
   Counting run;
   const std::string differs = run.nodes.refusal({"upgrade", run.id, "--set", "keys=101", "--shadow", "1s"});
   CHECK_MESSAGE(has(differs, "the shadow differs"), differs);
-  CHECK_MESSAGE(has(differs, "such as {\"key\":100,"), differs);
+  CHECK_MESSAGE(has(differs, R"(such as {\"key\":100,)"), differs);
   const api::ChangeInfo same =
       Admin::connect("slow_count", {run.nodes.http(0)})->upgrade(Daemons::bundle("slow_count"), {.shadow_ms = 1000});
   CHECK_MESSAGE(same.status == "done", same.message);

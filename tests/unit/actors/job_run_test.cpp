@@ -528,7 +528,7 @@ TEST_CASE("a checkpoint before a move that comes to nothing is tried again") {
   CHECK(bench.cluster.spared() == 1);
   bench.await_attempt(2);
   CHECK(!bench.runs_on(3));
-  CHECK(bench.job().newest_checkpoint() == 2);
+  CHECK(bench.job().newest_checkpoint() == 5);  // the second try, and those of the handover
 }
 
 TEST_CASE("a job that stops while it waits for slots does so once it is known that the log lost its only checkpoint") {
