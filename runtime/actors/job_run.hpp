@@ -256,10 +256,10 @@ class JobRun {
   std::uint64_t attempt_ = 0;
   bool isolating_ = false;
   bool to_be_placed_ = false;
-  std::uint64_t change_ = 0;               // the pending one that this attempt tries; 0: none
-  std::uint64_t shape_of_ = 0;             // the same when the job's shape became known
-  std::uint64_t undone_attempt_ = 0;       // that tried a change which came to nothing
-  std::uint64_t ended_change_ = 0;         // the log was told to end
+  std::uint64_t change_ = 0;          // the pending one that this attempt tries; 0: none
+  std::uint64_t shape_of_ = 0;        // the same when the job's shape became known
+  std::uint64_t undone_attempt_ = 0;  // that tried a change which came to nothing
+  std::uint64_t ended_change_ = 0;    // the log was told to end
   Pursued pursued_;
   std::optional<std::uint64_t> moved_bytes_;                                         // for the change that this attempt tries
   enum class Vacating : std::uint8_t { No, Asked, Tried } vacating_ = Vacating::No;  // nodes that are to end, by a change

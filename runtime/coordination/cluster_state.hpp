@@ -145,7 +145,7 @@ struct CommitCheckpoint {
   JobId job = 0;
   Manifest manifest;
   Barrier::Afterwards afterwards = Barrier::Afterwards::GoOn;
-  std::optional<std::int64_t> pause_ms = {};  // how long the job stood still for the change that is done with it
+  std::optional<std::int64_t> pause_ms = {};      // how long the job stood still for the change that is done with it
   std::optional<std::uint64_t> moved_bytes = {};  // state that its new tasks took over; empty: all there was
 
   friend bool operator==(const CommitCheckpoint&, const CommitCheckpoint&) = default;

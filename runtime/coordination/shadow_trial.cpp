@@ -7,7 +7,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kPatience{5000};  // for the side that is behind to bring one more row
+constexpr Duration kPatience{5000};       // for the side that is behind to bring one more row
 constexpr Duration kLongestWait{30'000};  // in all: rows that repeat find a match by chance, however different the code is
 
 }  // namespace

@@ -325,7 +325,7 @@ class Task {
   std::uint32_t active_ = 0;
   Origin origin_;
   TaskMetrics metrics_;
-  std::deque<Postponed> postponed_;  // in the order in which operators get it
+  std::deque<Postponed> postponed_;       // in the order in which operators get it
   std::optional<std::size_t> overdrawn_;  // records that this step emitted without room; empty where the task must not wait
   std::int64_t snapshot_due_ns_ = 0;      // until then other work goes before the snapshot
   CheckpointId held_at_ = 0;

@@ -20,7 +20,7 @@ struct PlanOptions {
   std::uint32_t parallelism = 1;
   std::uint32_t key_groups = kDefaultKeyGroups;
   std::vector<std::string> drop_state = {};  // what a checkpoint has and the job no longer does: an operator, or "operator/state"
-  std::map<std::string, std::uint32_t> operators = {};  // the parallelism of those that were given one while the job ran
+  std::map<std::string, std::uint32_t> operators = {};     // the parallelism of those that were given one while the job ran
   std::map<std::string, std::vector<KeyGroup>> cuts = {};  // of operators whose hot keys were moved apart, as KeyRanges has them
 };
 

@@ -244,10 +244,10 @@ struct ChangeRequest {
   std::vector<std::string> resume = {};                     // sources
   std::optional<std::uint32_t> checkpoint_interval_ms = {};
   std::optional<std::uint32_t> alignment_limit_ms = {};
-  std::vector<std::string> writes = {};  // files that the new code writes; the node that takes the request finds them out
-  bool alone = false;                    // refused while another change is under way, instead of waiting for it
-  bool dry_run = false;                  // only said what would happen
-  bool spread_keys = false;              // hot ranges of keys are moved apart
+  std::vector<std::string> writes = {};            // files that the new code writes; the node that takes the request finds them out
+  bool alone = false;                              // refused while another change is under way, instead of waiting for it
+  bool dry_run = false;                            // only said what would happen
+  bool spread_keys = false;                        // hot ranges of keys are moved apart
   std::map<std::string, std::string> attach = {};  // a sink, as branches.hpp has it, to the operator whose stream it gets
   std::vector<std::string> detach = {};            // sinks that were attached
   std::optional<std::uint32_t> autoscale = {};     // the most tasks that the job gives an operator by itself; 0: it does not

@@ -26,7 +26,7 @@ struct Assign {
   std::string host;    // to listen on for other workers
   std::uint64_t alignment_limit_ms = 1000;
   std::vector<std::string> drop_state;
-  std::map<std::string, std::uint32_t> operators;  // as PlanOptions has it
+  std::map<std::string, std::uint32_t> operators;               // as PlanOptions has it
   std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // this and the next as JobPlan has them
   std::map<std::string, std::string> branches = {};
   bool shadow = false;  // its sinks write nothing
