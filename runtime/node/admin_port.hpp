@@ -1,4 +1,4 @@
-// The HTTP port at which the program of a job takes the commands of `weir`. It would double the size and the libraries of every program,
+// The HTTP port at which the program of a job takes the commands of `weir`. It brings cpp-httplib and OpenSSL into a program,
 // so only those have it that ask for it: weir_add_job(… ADMIN) links runtime/admin/admin_port.cpp, which defines the function below.
 #pragma once
 
