@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(Weir VERSION 0.4.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
+project(Weir VERSION 0.5.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/deploy/cmake")
 include(GNUInstallDirs)
@@ -61,8 +61,8 @@ endforeach()
 weir_split_layer(coordination JOBS checkpoint_coordinator copy_rounds deal_rows handover job_supervisor restore)
 weir_split_layer(wire ON coordination_cluster JOBS frame message)
 weir_split_layer(actors ON wire_cluster consensus
-  JOBS attempt credit_wait embedded_change embedded_job hang_guard job_actor link_actor remote_messages stand_in stored_state task_actor
-    writer_actor)
+  JOBS attempt credit_wait embedded_change embedded_job hang_guard job_actor link_actor parcels remote_messages stand_in stored_state
+    task_actor writer_actor)
 weir_split_layer(node ON actors_cluster operators connectors
   JOBS api_types child_process command_line embedded_run free_port job_plan local_run nearest_word operator_report output_claims output_files
     program progress_report run_program state_directory usage_text)

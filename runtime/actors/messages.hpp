@@ -53,9 +53,12 @@ struct Release {
 struct Retire {};
 struct Dispose {};
 struct Go {};
+struct Delivery {
+  std::uint32_t channel = 0;
+  Element element;
+};
 struct Deliver {
-  std::uint32_t channel;
-  std::shared_ptr<Element> element;  // for the receiver alone to move from
+  std::shared_ptr<std::vector<Delivery>> parcel;
 };
 struct Credit {
   std::uint32_t edge;

@@ -11,6 +11,7 @@
 #include <weir/actors/credit_wait.hpp>
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
+#include <weir/actors/parcels.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/crash_note.hpp>
 #include <weir/base/exception_text.hpp>
@@ -98,8 +99,10 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
     schedule();
   }
 
-  void deliver(std::uint32_t channel, Element element) {
-    with_task([&](Task& task) { task.on_element(channel, std::move(element)); });
+  void deliver(std::vector<message::Delivery>& parcel) {
+    with_task([&](Task& task) {
+      for (auto& [channel, element] : parcel) task.on_element(channel, std::move(element));
+    });
   }
 
   /// An element from another worker.
@@ -164,17 +167,17 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
   void send(std::uint32_t edge, std::uint32_t channel, Element element) override {
     const ChannelEnd& end = wiring().receivers[edge][channel];
     const message::TaskPeer& peer = (*peers_)[end.task];
-    if (peer.remote) return send_away(peer, encoded(end, element));
-    self_->send(peer.actor, message::Deliver{end.channel, std::make_shared<Element>(std::move(element))});
+    if (peer.remote) return parcels_.add(peer.actor, encoded(end, element));
+    parcels_.add(peer.actor, message::Delivery{end.channel, std::move(element)});
   }
   void grant(std::uint32_t channel, const Grant& grant) override {
     const ChannelEnd& end = wiring().senders[channel];
     const message::TaskPeer& peer = (*peers_)[end.task];
-    if (peer.remote) return send_away(peer, wire::encode_credit(end.task, end.edge, end.channel, grant));
+    if (peer.remote) return parcels_.add(peer.actor, wire::encode_credit(end.task, end.edge, end.channel, grant));
     self_->send(peer.actor, message::Credit{end.edge, end.channel, grant, options_.attempt});
   }
   bool await_credit() override {
-    for (Parcel& parcel : parcels_) hand_over(parcel);
+    parcels_.hand_over();
     if (!credit_wait_) credit_wait_.emplace(self_, cell().call);
     report(0);
     const std::int64_t start = ticks_ns();
@@ -240,7 +243,6 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
   void stay(TaskActorOptions options) {
     options_ = std::move(options);
     running_ = false;
-    parcels_.clear();
     runs_ = 0;
     if (failed_) throw Failure("it had failed when the job was changed");
   }
@@ -255,34 +257,13 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
     task_->on_grant(credit.edge, credit.channel, credit.grant);
   }
 
-  /// For a task of another worker. A message that is too long would break the connection, in each attempt anew.
+  /// For a task of another worker: encoded here, since links and the middleman have all channels to serve.
+  /// A message that is too long would break the connection, in each attempt anew.
   wire::EncodedItem encoded(const ChannelEnd& end, const Element& element) const {
     wire::EncodedItem item = wire::encode_element(end.task, end.channel, element);
     if (item.blob.size() <= kLargestBatch) return item;
     throw Failure("a batch for '" + options_.plan->task_name(end.task) + "' has " + bytes_text(item.blob.size()) + ", and at most " +
                   bytes_text(kLargestBatch) + " go to another worker at once: make its records smaller");
-  }
-
-  /// For the worker at the other end of a link.
-  struct Parcel {
-    caf::actor link;
-    std::vector<wire::EncodedItem> items;
-    std::size_t bytes = 0;
-  };
-
-  /// Encoded here, since links and the middleman have all channels to serve.
-  void send_away(const message::TaskPeer& link, wire::EncodedItem item) {
-    auto parcel = std::ranges::find(parcels_, link.actor, &Parcel::link);
-    if (parcel == parcels_.end()) parcel = parcels_.insert(parcel, Parcel{link.actor, {}, 0});
-    parcel->bytes += item.size_bytes();
-    parcel->items.push_back(std::move(item));
-    if (parcel->bytes >= kLeastFrame) hand_over(*parcel);  // each message may wake a thread, too
-  }
-
-  void hand_over(Parcel& parcel) {
-    if (parcel.items.empty()) return;
-    parcel.bytes = 0;
-    self_->send(parcel.link, message::Outgoing{std::make_shared<std::vector<wire::EncodedItem>>(std::exchange(parcel.items, {}))});
   }
 
   void schedule() {
@@ -296,7 +277,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
   void guarded(Act&& act) {
     try {
       act();
-      for (Parcel& parcel : parcels_) hand_over(parcel);
+      parcels_.hand_over();
     } catch (const PermanentFailure& failure) {
       fail(failure.what(), TaskFailure::Remedy::None);
     } catch (...) {
@@ -348,7 +329,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
   Alarms alarms_;
   RowWatch watch_;
   std::size_t storing_bytes_ = 0;  // on their way to the writer
-  std::vector<Parcel> parcels_;    // for each link that was used; empty between two messages
+  Parcels parcels_{self_};         // empty between two messages
   std::uint64_t runs_ = 0;
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
@@ -363,7 +344,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
   // Owned by the behaviour's handlers; gone when the actor is.
   auto shell = std::make_shared<TaskShell>(self, std::move(options));
   return {
-      [shell](message::Deliver& deliver) { shell->deliver(deliver.channel, std::move(*deliver.element)); },
+      [shell](message::Deliver& deliver) { shell->deliver(*deliver.parcel); },
       [shell](const message::Arrived& arrived) { shell->arrived(arrived); },
       [shell](const message::Credit& credit) { shell->credit(credit); },
       [shell](const message::Run&) { shell->run(); },

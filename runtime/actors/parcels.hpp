@@ -1,0 +1,41 @@
+// Each message to an actor may wake a thread, which costs as much as hundreds of records. So a task gathers what it sends to another task,
+// or to the link to another worker, and hands it over together: when there is enough, and at the latest when its turn ends.
+// Belongs to the task's actor.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include <caf/fwd.hpp>
+
+#include <weir/actors/messages.hpp>
+#include <weir/wire/frame.hpp>
+
+namespace weir {
+
+class Parcels {
+ public:
+  explicit Parcels(caf::event_based_actor* self) : self_(self) {}
+
+  /// For a task of this process. Only batches and watermarks wait.
+  void add(const caf::actor& task, message::Delivery delivery);
+  /// For the worker at the other end of a link.
+  void add(const caf::actor& link, wire::EncodedItem item);
+  void hand_over();
+
+ private:
+  struct ForLink {
+    std::vector<wire::EncodedItem> items;
+    std::size_t bytes = 0;
+  };
+  using ForTask = std::vector<message::Delivery>;
+
+  void hand_over(const caf::actor& task, ForTask& parcel);
+  void hand_over(const caf::actor& link, ForLink& parcel);
+
+  caf::event_based_actor* self_;
+  std::map<caf::actor, ForTask> tasks_;
+  std::map<caf::actor, ForLink> links_;
+};
+
+}  // namespace weir
