@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/connectors/json_usual.hpp>
 #include <weir/connectors/json_values.hpp>
 
 namespace weir {
@@ -39,8 +40,8 @@ struct DirectJson::Place {
 
 class DirectJson::Reading : private JsonValues {
  public:
-  Reading(const Row& row, char* room, TimeNumbers& times, void* record)
-      : JsonValues(row.text, row.behind, room, times), record_(static_cast<std::byte*>(record)) {}
+  Reading(std::string_view row, char* room, TimeNumbers& times, void* record)
+      : JsonValues(row, room, times), record_(static_cast<std::byte*>(record)) {}
 
   /// Reads the row member by member, and notes where its values stand.
   bool look(Place& whole, std::vector<JsonShapes::Found>& found) {
@@ -53,36 +54,55 @@ class DirectJson::Reading : private JsonValues {
 
   /// Reads a row of a shape that was seen before.
   bool follow(const JsonStep* const steps) {
+    const char* at = at_;  // in a register
+    const char* const end = end_;
     for (const JsonStep* step = steps;;) {
       step = steps + step->next;
-      while (!step->before.begins(at_, readable_)) {
+      while (!step->before.begins(at, at + ShortText::kSize)) {
         if (step->other == 0) return false;
         step = steps + step->other;
       }
-      at_ += step->before.size();
-      if (at_ > end_) return false;
-      void* const value = record_ + step->offset;
-      auto* const place = static_cast<Place*>(step->place);
-      switch (step->what) {
-        case JsonStep::What::Simple:
-          if (!simple(*step->type, value)) return false;
-          break;
-        case JsonStep::What::Value:
-          if (!part(*place, value)) return false;
-          break;
-        case JsonStep::What::Object: place->optional->add(value, [](void*) { return true; }); break;
-        case JsonStep::What::Skipped:
-          if (!skip(kDepth)) return false;
-          break;
-        case JsonStep::What::More: break;
-        case JsonStep::What::End: return at_ == end_;
-      }
+      at += step->before.size();
+      if (step->what == JsonStep::What::End) return at == end;
+      if (at > end) return false;
+      const char* const behind = usual_step(*step, at, end);
+      at = behind != nullptr ? behind : any_step(*step, at);
+      if (at == nullptr || at > end) return false;
     }
   }
 
  private:
   static constexpr int kDepth = 64;            // of what no field asks for
   static constexpr std::size_t kForeign = 64;  // members without a field that are remembered
+
+  /// Reads a step's value as json_usual.hpp does.
+  [[gnu::always_inline]] const char* usual_step(const JsonStep& step, const char* at, const char* end) {
+    if (step.what == JsonStep::What::Skipped) return usual_json::skip(at, end);
+    if (step.what != JsonStep::What::Simple) return step.what == JsonStep::What::More ? at : nullptr;
+    void* const value = record_ + step.offset;
+    const Kind kind = step.type->kind;
+    if (kind == Kind::Text) return step.type->is_string ? nullptr : usual_json::read_text(at, end, *static_cast<Text*>(value));
+    if (kind != Kind::Int64 && kind != Kind::Time) return nullptr;
+    const char* const behind = usual_json::skip_number(at);
+    if (behind == nullptr) return nullptr;
+    const std::int64_t number = usual_json::number(at, behind);
+    if (kind == Kind::Time && !times_.is_milliseconds(number)) return nullptr;
+    store(value, number);
+    return behind;
+  }
+
+  /// Returns the end of the step's value, or null to give up.
+  [[gnu::noinline]] const char* any_step(const JsonStep& step, const char* at) {
+    at_ = at;
+    void* const value = record_ + step.offset;
+    auto* const place = static_cast<Place*>(step.place);
+    switch (step.what) {
+      case JsonStep::What::Simple: return simple(*step.type, value) ? at_ : nullptr;
+      case JsonStep::What::Value: return part(*place, value) ? at_ : nullptr;
+      case JsonStep::What::Object: return place->optional->add(value, [](void*) { return true; }) ? at_ : nullptr;
+      default: return skip(kDepth) ? at_ : nullptr;
+    }
+  }
 
   [[gnu::always_inline]] bool part(Place& place, void* value) {
     return place.optional == nullptr ? plain(place, value) : maybe(place, value);
@@ -247,8 +267,15 @@ class DirectJson::Reading : private JsonValues {
 
   /// What no field asks for is checked all the same: a row that is no JSON is refused.
   bool skip(int depth) {
+    if (const char* const behind = usual_json::skip(at_, end_); behind != nullptr && behind <= end_) {
+      at_ = behind;
+      return true;
+    }
     switch (peek()) {
-      case '"': return take('"') && skip_text();
+      case '"': {
+        std::string_view ignored;
+        return take('"') && text(ignored);
+      }
       case 't': return take("true");
       case 'f': return take("false");
       case 'n': return take("null");
@@ -278,16 +305,21 @@ DirectJson& DirectJson::operator=(DirectJson&&) noexcept = default;
 
 bool DirectJson::read(const Row& row, const ValueType& type, void* records, TimeNumbers& times) {
   if (room_.size() < row.text.size() + kTextRoom) room_.resize(2 * row.text.size() + kTextRoom);
+  std::string_view text = row.text;
+  if (row.behind < usual_json::kPadding) {
+    if (padded_.size() < text.size() + usual_json::kPadding) padded_.resize(2 * text.size() + usual_json::kPadding);
+    text = {padded_.data(), text.copy(padded_.data(), text.size())};
+  }
   if (shapes_.useful()) {
-    if (type.add(records, [&](void* record) { return Reading(row, room_.data(), times, record).follow(shapes_.steps()); })) {
+    if (type.add(records, [&](void* record) { return Reading(text, room_.data(), times, record).follow(shapes_.steps()); })) {
       shapes_.familiar();
       return true;
     }
     shapes_.strange();
   }
   found_.clear();
-  if (!type.add(records, [&](void* record) { return Reading(row, room_.data(), times, record).look(*root_, found_); })) return false;
-  shapes_.learn(row.text, found_);
+  if (!type.add(records, [&](void* record) { return Reading(text, room_.data(), times, record).look(*root_, found_); })) return false;
+  shapes_.learn(text, found_);
   return true;
 }
 

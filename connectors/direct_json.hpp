@@ -37,6 +37,7 @@ class DirectJson {
   JsonShapes shapes_;
   std::vector<JsonShapes::Found> found_;  // in a row
   std::vector<char> room_;                // for texts with escapes
+  std::vector<char> padded_;              // for a row behind which too little can be read
 };
 
 }  // namespace weir

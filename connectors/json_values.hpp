@@ -1,8 +1,5 @@
 // Reads the values of a JSON row that hold no others: texts, numbers, times. DirectJson (direct_json.hpp) reads the rest, and says what
 // giving up means: here every function goes on where the one before it stopped, and returns false to give up.
-//
-// A row mostly lies in the middle of a block of its file. So bytes behind it can be looked at, though they never count: that spares the
-// special cases at its end.
 #pragma once
 
 #include <algorithm>
@@ -13,6 +10,7 @@
 #include <string_view>
 
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/json_usual.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/time_numbers.hpp>
 #include <weir/record/value_type.hpp>
@@ -21,9 +19,9 @@ namespace weir {
 
 class JsonValues {
  public:
-  /// `behind` bytes behind the row can be read. `room` has as many bytes as the row, and kTextRoom more.
-  JsonValues(std::string_view row, std::size_t behind, char* room, TimeNumbers& times)
-      : at_(row.data()), end_(row.data() + row.size()), readable_(end_ + behind), room_(room), times_(times) {}
+  /// usual_json::kPadding bytes behind the row can be read. `room` has as many bytes as the row, and kTextRoom more.
+  JsonValues(std::string_view row, char* room, TimeNumbers& times)
+      : at_(row.data()), end_(row.data() + row.size()), room_(room), times_(times) {}
 
  protected:
   char peek() const { return at_ != end_ ? *at_ : '\0'; }
@@ -69,65 +67,16 @@ class JsonValues {
   // Texts.
 
   bool text_value(const ValueType& type, void* value) {
-    if (!take('"')) return false;
-    if (!type.is_string && quick_text(*static_cast<Text*>(value))) return true;
+    const char* const behind = type.is_string ? nullptr : usual_json::read_text(at_, end_, *static_cast<Text*>(value));
+    if (behind != nullptr && behind <= end_) {
+      at_ = behind;
+      return true;
+    }
     std::string_view found;
-    if (!text(found)) return false;
+    if (!take('"') || !text(found)) return false;
     type.set_text(value, found);
     return true;
   }
-
-  /// Reads a text, written at once where it will stay, without surprises: else this does nothing, and text() says more.
-  bool quick_text([[maybe_unused]] Text& value) {
-#ifdef __SSE2__
-    if (readable_ - at_ <= 16) return false;
-    const detail::TextBlock first(at_);
-    const auto size = static_cast<unsigned>(std::countr_zero(first.stops | 1U << 16));
-    if (size > Text::kInside || at_[size] != '"') return quick_long_text(value);
-    if ((first.high & ((1U << size) - 1)) != 0 || at_ + size >= end_) return false;
-    value = Text::inside(at_, size);
-    at_ += size + 1;
-    return true;
-#else
-    return false;
-#endif
-  }
-
-#ifdef __SSE2__
-  bool quick_long_text(Text& value) {
-    char* const begin = Text::room(static_cast<std::size_t>(end_ - at_) + kTextRoom);
-    if (begin == nullptr) return false;
-    char* to = begin;
-    unsigned high = 0;
-    const char* at = at_;
-    for (const char* const last = std::min(end_ - 1, readable_ - 17); at <= last;) {
-      const detail::TextBlock block(at);
-      _mm_storeu_si128(reinterpret_cast<__m128i*>(to), block.bytes);
-      if (block.stops == 0) {
-        high |= block.high;
-        at += 16;
-        to += 16;
-        continue;
-      }
-      const auto plain = static_cast<unsigned>(std::countr_zero(block.stops));
-      high |= block.high & (block.stops - 1);  // what is behind the stop counts only if it is a stop itself
-      at += plain;
-      to += plain;
-      if (*at == '"') {
-        const auto size = static_cast<std::size_t>(to - begin);
-        if (at > last || (high != 0 && !is_utf8({begin, size}))) return false;
-        value = Text::written(begin, size);
-        at_ = at + 1;
-        return true;
-      }
-      const char escaped = *at == '\\' ? kEscaped[static_cast<unsigned char>(at[1])] : '\0';
-      if (escaped == '\0') return false;
-      *to++ = escaped;
-      at += 2;
-    }
-    return false;
-  }
-#endif
 
   /// The text behind an opening quote, in the row itself or, where it has escapes, in `room_`.
   bool text(std::string_view& text) {
@@ -142,23 +91,12 @@ class JsonValues {
     return *at_ == '\\' && unescape(begin, text, ascii);
   }
 
-  /// Checks it and goes behind it. The usual escapes need no copy for that.
-  bool skip_text() {
-    bool ascii = true;
-    const char* at = find_text_end(at_, end_, ascii);
-    while (end_ - at >= 2 && *at == '\\' && kEscaped[static_cast<unsigned char>(at[1])] != '\0') at = find_text_end(at + 2, end_, ascii);
-    std::string_view ignored;
-    if (at == end_ || *at != '"' || !ascii) return text(ignored);
-    at_ = at + 1;
-    return true;
-  }
-
   bool unescape(const char* begin, std::string_view& text, bool ascii) {
     char* to = std::copy(begin, at_, room_);
     while (*at_ == '\\') {
       if (++at_ == end_) return false;
       const char escaped = *at_++;
-      if (const char plain = kEscaped[static_cast<unsigned char>(escaped)]; plain != '\0') *to++ = plain;
+      if (const char plain = usual_json::unescaped(escaped); plain != '\0') *to++ = plain;
       else if (escaped != 'u' || !code_point(to)) return false;
       to = copy_to_text_end(at_, end_, to, ascii);
       if (at_ == end_) return false;
@@ -299,20 +237,8 @@ class JsonValues {
     return true;
   }
 
-  static constexpr std::array<char, 256> kEscaped = [] {  // what a character behind a backslash means, if it is one that has a meaning
-    std::array<char, 256> plain{};
-    for (const char c : {'"', '\\', '/'}) plain[static_cast<unsigned char>(c)] = c;
-    plain['b'] = '\b';
-    plain['f'] = '\f';
-    plain['n'] = '\n';
-    plain['r'] = '\r';
-    plain['t'] = '\t';
-    return plain;
-  }();
-
   const char* at_;
   const char* const end_;
-  const char* const readable_;
   char* const room_;  // for texts with escapes
   TimeNumbers& times_;
 };

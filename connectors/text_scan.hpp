@@ -124,21 +124,27 @@ inline char* copy_to_text_end(const char*& at, const char* end, char* to, bool& 
   return to;
 }
 
+inline constexpr std::uint64_t kEightZeros = 0x3030303030303030;  // "00000000"
+
+/// The number whose digits are the bytes of a word, the lowest first: pairs of digits, then fours, then all eight.
+inline std::uint64_t eight_digits(std::uint64_t word) {
+  word = word * 10 + (word >> 8);
+  return ((word & 0x000000ff000000ff) * 0x000f424000000064 + (word >> 16 & 0x000000ff000000ff) * 0x0000271000000001) >> 32;
+}
+
 /// Goes behind the digits at `at`, puts them behind those of `number`, and returns how many there were. With more than 19 in all,
 /// `number` is undefined.
 inline std::size_t take_digits(const char*& at, const char* end, std::uint64_t& number) {
   const char* const begin = at;
   if constexpr (std::endian::native == std::endian::little) {
-    while (end - at >= 8) {  // in a word: pairs of digits, then fours, then all eight
+    while (end - at >= 8) {
       std::uint64_t word = 0;
       std::memcpy(&word, at, sizeof word);
-      word ^= 0x3030303030303030;
+      word ^= kEightZeros;
       const std::uint64_t others = (word | (word + 0x7676767676767676)) & 0x8080808080808080;
       const auto digits = static_cast<unsigned>(std::countr_zero(others)) / 8;
       if (digits == 0) return static_cast<std::size_t>(at - begin);
-      word <<= 64 - 8 * digits;
-      word = word * 10 + (word >> 8);
-      word = ((word & 0x000000ff000000ff) * 0x000f424000000064 + (word >> 16 & 0x000000ff000000ff) * 0x0000271000000001) >> 32;
+      word = eight_digits(word << (64 - 8 * digits));
       at += digits;
       if (digits < 8) {
         number = number * detail::kPowers[digits] + word;

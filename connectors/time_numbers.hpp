@@ -31,12 +31,12 @@ class TimeNumbers {
  public:
   explicit TimeNumbers(std::optional<TimeUnit> unit = {}) : unit_(unit.value_or(TimeUnit::Milliseconds)), settled_(unit.has_value()) {}
 
-  /// Empty: no time, or in doubt.
-  std::optional<EventTime> read(std::int64_t number) {
-    const bool usual = number >= kUsualFrom && number < kUsualTo;
-    if (unit_ == TimeUnit::Milliseconds && (settled_ || usual)) return EventTime{number};
-    return read_closely(number);
+  /// Whether the number is the time as it stands, beyond doubt.
+  bool is_milliseconds(std::int64_t number) const {
+    return unit_ == TimeUnit::Milliseconds && (settled_ || (number >= kUsualFrom && number < kUsualTo));
   }
+  /// Empty: no time, or in doubt.
+  std::optional<EventTime> read(std::int64_t number) { return is_milliseconds(number) ? EventTime{number} : read_closely(number); }
   /// Only seconds may have a fraction.
   std::optional<EventTime> read(double number);
   /// ISO 8601, forms close to it that other programs write, or a number.

@@ -111,7 +111,7 @@ class ObjectRows final : public UntypedReader {
     block_ = std::exchange(next_, nullptr);
     const std::uint64_t end = block_->offset + block_->bytes.size();
     if (end < block_->object_bytes) next_ = fetcher_.fetch({split_, end, block_->object_bytes});
-    ascii_ = ascii_ && is_ascii(block_->bytes);
+    if (!parser_->checks_utf8()) ascii_ = ascii_ && is_ascii(block_->bytes);
     scanner_->feed(block_->bytes);
   }
 

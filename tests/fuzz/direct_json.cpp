@@ -36,6 +36,14 @@ struct Outer {
 };
 WEIR_RECORD(Outer, id, real, narrow, text, maybe, inner, list, flags, by_text, by_number, pair, side, at, pause);
 
+struct Usual {
+  std::int64_t id = 0;
+  Text name;
+  Text note;
+  EventTime at;
+};
+WEIR_RECORD(Usual, id, name, note, at);
+
 const std::vector<std::string> kRows = {
     R"({"id":9999999999999999999,"real":1.5e3,"narrow":0.1,"text":"a\\b\n\"ü€😀","maybe":null,"inner":{"number":-7,"text":""},)"
     R"("list":[{"number":1,"text":"a long text without any escape"},{"number":0,"text":"b"}],"flags":[true,false],)"
@@ -102,13 +110,26 @@ std::string changed(std::string row, std::mt19937_64& random) {
   return row;
 }
 
+/// Of one shape, with values of every length.
+std::string usual_row(std::mt19937_64& random) {
+  const auto number = [&] { return std::to_string(random() >> (1 + random() % 63)); };
+  const auto text = [&](std::size_t most) {
+    std::string made;
+    for (auto left = random() % most; left > 0; --left) made += random() % 40 == 0 ? R"(\")" : std::string(1, "a !#[]~0"[random() % 8]);
+    return '"' + made + '"';
+  };
+  return R"({"id":)" + number() + R"(,"other":)" + (random() % 2 == 0 ? number() : text(170)) + R"(,"name":)" + text(20) +
+         R"(,"at":1436918400000,"note":)" + text(170) + "}";
+}
+
+template <class T>
 std::optional<std::string> read_generally(const std::string& row) {
   JsonDocument document;
   if (document.parse(row)) return std::nullopt;
   TimeNumbers times(TimeUnit::Milliseconds);
   JsonReading reading(document, times);
-  Outer record;
-  if (!reading.read(0, value_type<Outer>(), &record)) return std::nullopt;
+  T record;
+  if (!reading.read(0, value_type<T>(), &record)) return std::nullopt;
   std::string text;
   detail::append_json(text, record, TimeStyle::Iso);
   return text;
@@ -138,9 +159,34 @@ TEST_CASE("the direct reader of JSON takes no row that the general one refuses, 
     CAPTURE(row);
     std::string text;
     detail::append_json(text, *record, TimeStyle::Iso);
-    const auto expected = read_generally(row);
+    const auto expected = read_generally<Outer>(row);
     REQUIRE(expected.has_value());
     REQUIRE(text == *expected);
   }
   CHECK(taken > 50'000);
+}
+
+TEST_CASE("the same holds among rows of one shape, which are read many bytes at once") {
+  using namespace direct_json_fuzz;
+  DirectJson direct(value_type<Usual>());
+  TimeNumbers times(TimeUnit::Milliseconds);
+  for (std::uint64_t seed = 1; seed <= 100'000; ++seed) {
+    CAPTURE(seed);
+    std::mt19937_64 random(seed);
+    const std::string right = usual_row(random);
+    std::string row = seed % 3 == 0 ? changed(right, random) : right;  // so few that the reader goes on following shapes
+    const std::string block = row + usual_row(random);
+    if (seed % 10 == 0) row.resize(random() % row.size());  // its rest lies behind it
+    CAPTURE(row);
+    const std::vector<char> exact(block.begin(), block.end());
+    const Row cut{.text = {exact.data(), row.size()}, .behind = exact.size() - row.size()};
+    std::optional<Usual> record;
+    if (!direct.read(cut, value_type<std::optional<Usual>>(), &record, times)) {
+      REQUIRE(row != right);
+      continue;
+    }
+    std::string text;
+    detail::append_json(text, *record, TimeStyle::Iso);
+    REQUIRE(text == read_generally<Usual>(row));
+  }
 }
