@@ -147,7 +147,11 @@ class EntrySlots {
   static constexpr std::size_t kFreeAhead = 8;     // free slots are all over the slabs too
   static constexpr std::size_t kAhead = 16;        // look-ups: as long as memory takes, and as many misses as a core can have
 
-  static std::size_t slab_of(std::uint32_t slot) { return static_cast<std::size_t>(std::bit_width(slot / kFirstSlab)); }
+  /// The bit width of slot / kFirstSlab, from the exponent of a double: the instruction for it that every x86 has is slow on AMD's.
+  static std::size_t slab_of(std::uint32_t slot) {
+    constexpr auto kExponent = [](std::uint32_t number) { return std::bit_cast<std::uint64_t>(static_cast<double>(number)) >> 52; };
+    return kExponent(slot | (kFirstSlab - 1)) - kExponent(kFirstSlab - 1);
+  }
   static std::size_t capacity_of(std::size_t slabs) { return slabs == 0 ? 0 : std::size_t{kFirstSlab} << (slabs - 1); }
   static std::size_t size_of(std::size_t slab) { return capacity_of(slab + 1) - capacity_of(slab); }
 

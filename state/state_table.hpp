@@ -64,8 +64,9 @@ class StateTable final : public Table {
   /// The same for a look-up that was prepared.
   V& edit(const K& key, const Lookup& lookup) {
     if (!slots_.holds(lookup.slot, key)) [[unlikely]] return edit(key, lookup.hash);
+    V& value = slots_.at(lookup.slot).value;  // first, while its address is at hand
     touch(lookup.slot);
-    return slots_.at(lookup.slot).value;
+    return value;
   }
 
   void put(const K& key, V value) { edit(key) = std::move(value); }
