@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t kRoomBytes = 1 << 20;  // taken from a queue before the client is told: about one fetch
 constexpr std::size_t kMessageBytes = 100;   // counted for each message besides, since a queue also limits their number
+constexpr std::size_t kTaken = 48;           // messages at once: taking touches each, and so many are still in the cache when they are read
 
 kafka::Places place_of(const PartitionOptions& options, std::int64_t offset) {
   kafka::Places place(rd_kafka_topic_partition_list_new(1));
@@ -103,8 +104,8 @@ SplitPosition PartitionReader::position() const { return {next_ + 1, std::max<st
 
 ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
   if (at_end()) return ReadResult::end();
-  if (next_message_ == messages_.size() && !take_messages(max_records)) return {ReadResult::State::Wait, {}};
-  for (; next_message_ < messages_.size() && max_records > 0 && !at_end(); --max_records) {
+  if (next_message_ == messages_.size() && !take_messages()) return {ReadResult::State::Wait, {}};
+  for (; max_records > 0 && !at_end() && (next_message_ < messages_.size() || take_messages()); --max_records) {
     if (!can_parse(*messages_[next_message_])) {
       bad_rows_.flush();
       return {ReadResult::State::Wait, {}};
@@ -128,9 +129,9 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
   return at_end() ? ReadResult::end() : ReadResult::more();
 }
 
-bool PartitionReader::take_messages(std::size_t most) {
-  messages_.resize(most);
-  const auto count = rd_kafka_consume_batch_queue(queue_->handle.get(), 0, messages_.data(), most);
+bool PartitionReader::take_messages() {
+  messages_.resize(kTaken);
+  const auto count = rd_kafka_consume_batch_queue(queue_->handle.get(), 0, messages_.data(), kTaken);
   messages_.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
   next_message_ = 0;
   if (room_bytes_ >= kRoomBytes) {

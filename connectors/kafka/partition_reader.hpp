@@ -42,7 +42,7 @@ class PartitionReader {
   struct Queue;
 
   bool at_end() const { return options_.end && next_ >= *options_.end; }
-  bool take_messages(std::size_t most);
+  bool take_messages();
   bool can_parse(const rd_kafka_message_s& message);
   void add(const rd_kafka_message_s& message, const ValueType& type, void* records);
   std::optional<FormatError> read_whole(const rd_kafka_message_s& message, const Row& row, const ValueType& type, void* records);

@@ -21,6 +21,7 @@ from peers import JAR, JAVA, ROOT, Failure, build_flink, call
 
 JOB = ROOT / "build/bin/auction_bids"
 CORES = sorted(os.sched_getaffinity(0))
+PARTITIONS = 4
 
 
 def on_core(index, command):
@@ -36,17 +37,28 @@ def start(stack, command, **options):
 def start_broker(stack, work):
     with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
         ports = [one.getsockname()[1], other.getsockname()[1]]
-    command = ["bash", ROOT / "tests/kafka/broker.sh", work, *ports, "auto.create.topics.enable=true", "num.partitions=4"]
+    command = ["bash", ROOT / "tests/kafka/broker.sh", work, *ports, "auto.create.topics.enable=true", f"num.partitions={PARTITIONS}"]
     start(stack, on_core(0, command), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     return f"127.0.0.1:{ports[0]}"
 
 
-def fill(brokers, topic, bids):
+def create(brokers, topic):
     until = time.monotonic() + 180
     while "partition 0" not in subprocess.run(["kcat", "-b", brokers, "-L", "-t", topic], text=True, capture_output=True).stdout:
         if time.monotonic() > until:
             raise Failure("the broker does not start")
-    call([JOB, "--brokers", brokers, "--topic", topic, "--generate", str(bids)])
+
+
+def fill(brokers, topic, bids, producer):
+    """By Weir's sink; with settings of a producer, kcat writes the same messages to the same partitions once more."""
+    first = topic + "-first" if producer else topic
+    for name in {first, topic}:
+        create(brokers, name)
+    call([JOB, "--brokers", brokers, "--topic", first, "--generate", str(bids)])
+    for partition in range(PARTITIONS if producer else 0):
+        kcat = ["kcat", "-b", brokers, "-p", str(partition), "-K", "\t", "-q"]
+        with subprocess.Popen([*kcat, "-C", "-e", "-t", first, "-X", "queued.min.messages=10000000"], stdout=subprocess.PIPE) as reader:
+            call([*kcat, "-P", "-t", topic, *(f"-X{setting}" for setting in producer)], stdin=reader.stdout)
 
 
 def weir(brokers, work):
@@ -89,14 +101,15 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bids", type=int, default=5_000_000, help="in the large topic; the small one has a tenth")
     parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--producer", nargs="+", metavar="NAME=VALUE", help="librdkafka's settings for writing the topics")
     options = parser.parse_args()
     call([ROOT / "deploy/build", "auction_bids"])
     build_flink()
     with ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         brokers = start_broker(stack, work)
-        fill(brokers, "large", options.bids)
-        fill(brokers, "small", options.bids // 10)
+        fill(brokers, "large", options.bids, options.producer)
+        fill(brokers, "small", options.bids // 10, options.producer)
         engines = {"Weir": weir(brokers, work), "Flink": flink(stack, brokers, work)}
         rounds = {name: [] for name in engines}
         for _ in range(options.rounds):
