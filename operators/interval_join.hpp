@@ -59,6 +59,12 @@ class IntervalJoin final : public ContextOperator {
     right_.open(context, "right", -lower_, span, keeps_right(kind_) ? Unmatched::Kept : Unmatched::Dropped);
   }
 
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    left_.catch_up();
+    right_.catch_up();
+  }
+
   void process(BatchPtr batch, std::uint32_t input) override {
     if (input == 0) {
       auto& in = batch_of<A>(*batch);

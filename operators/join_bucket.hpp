@@ -61,6 +61,20 @@ class JoinBucket {
     if (marks.tracking()) marks.add(marks.append());
   }
 
+  /// Adds a record of a checkpoint, which has `number` there; if an earlier checkpoint has brought it, takes what has changed since.
+  /// All of these come before the first add().
+  void restore(std::uint64_t hash, std::uint64_t number, Row&& row) {
+    const auto same = [&](std::uint32_t at) { return numbers_[at] == number && rows_[at].time == row.time && rows_[at].key == row.key; };
+    const auto [at, is_new] = restored_.find_or_add(hash + hash_of(row.time.ms + hash_of(number)), same, [&] { return size(); });
+    if (is_new) {
+      numbers_.push_back(number);
+      add(hash, std::move(row));
+    } else {
+      rows_[at].value.matched = row.value.matched;
+    }
+  }
+  bool is_restored(std::uint32_t row) const { return row < numbers_.size(); }
+
   /// Calls visit(row) with the number of every record of the key within [from, to]: in order of time, and of arrival at one time.
   template <class Visit>
   void for_range(std::uint64_t hash, const K& key, EventTime from, EventTime to, Visit&& visit) {
@@ -101,12 +115,15 @@ class JoinBucket {
     older_.clear();
     ordered_.clear();
     newest_.clear();
+    numbers_ = std::vector<std::uint64_t>();
+    restored_ = {};
   }
 
   /// Whether it is well enough filled that the next one may have its memory.
   bool worth_keeping() const { return older_.size() * 4 > older_.capacity(); }
   std::size_t memory_bytes() const {
-    return rows_.size() * (sizeof(Row) + sizeof(std::uint32_t)) + newest_.memory_bytes() + marks.memory_bytes();
+    return rows_.size() * (sizeof(Row) + sizeof(std::uint32_t)) + newest_.memory_bytes() + marks.memory_bytes() +
+           numbers_.size() * sizeof(std::uint64_t) + restored_.memory_bytes();
   }
 
   SlotMarks marks;           // what snapshots need of each record
@@ -130,6 +147,8 @@ class JoinBucket {
   std::vector<std::uint32_t> older_;  // by row: the next older one of keys with the same hash
   SlotIndex newest_;                  // by hash, the newest row or where its rows are in order
   std::vector<OrderedRows> ordered_;
+  std::vector<std::uint64_t> numbers_;  // by restored row: its number in the checkpoint
+  SlotIndex restored_;                  // those rows by key, time and number
 };
 
 }  // namespace weir

@@ -27,6 +27,8 @@ class JoinBuffer {
     table_ = &context.state().declare(name, std::make_unique<Table>(name, context.state().scope(), width));
     table_->settle();
   }
+  /// Its state is now that of a later checkpoint.
+  void catch_up() { table_->settle(); }
 
   /// `hash` is that of the record's key.
   void add(std::uint64_t hash, Row&& row) { table_->add(hash, std::move(row)); }
@@ -35,6 +37,7 @@ class JoinBuffer {
   template <class Match>
   void for_range(std::uint64_t hash, const K& key, EventTime from, EventTime to, Match&& match) {
     table_->for_range(hash, key, from, to, [&](Bucket& bucket, std::uint32_t row) {
+      if (table_->is_gone(bucket, row)) return;
       if (unmatched_ == Unmatched::Kept) table_->set_matched(bucket, row);
       match(bucket[row].value.record, bucket[row].time);
     });
@@ -49,7 +52,7 @@ class JoinBuffer {
     table_->for_each_until(last, [this](Bucket& bucket) {
       for (; bucket.unseen < bucket.size(); ++bucket.unseen) {
         const Row& row = bucket[bucket.unseen];
-        if (row.value.matched) continue;
+        if (row.value.matched || table_->is_gone(bucket, bucket.unseen)) continue;
         alone_.push_back({row.time, hash_of(row.key), bucket.unseen, &bucket});
         std::push_heap(alone_.begin(), alone_.end(), later);
       }

@@ -52,10 +52,7 @@ class JoinTable final : public Table {
         width_(width) {}
 
   /// `hash` is that of the record's key.
-  void add(std::uint64_t hash, Row&& row) {
-    if (!recent_ || row.time < recent_start_ || row.time - recent_start_ >= width_) find_or_make(row.time);
-    recent_->add(hash, std::move(row));
-  }
+  void add(std::uint64_t hash, Row&& row) { bucket_of(row.time).add(hash, std::move(row)); }
 
   /// Calls visit(bucket, row) for every record of the key within [from, to]: in order of time, and of arrival at one time.
   template <class Visit>
@@ -91,20 +88,19 @@ class JoinTable final : public Table {
     return Progress::Done;
   }
 
-  /// Takes in what was restored. Call once, before all else.
+  /// Whether a later checkpoint than the one that brought the record is done with it. It stays until its bucket goes.
+  bool is_gone(Bucket& bucket, std::uint32_t row) const { return bucket.is_restored(row) && is_gone(bucket[row].key, bucket[row].time); }
+
+  /// Takes in what was restored. Call after each checkpoint that is, before all else.
   void settle() {
-    const std::vector<DoneWith> gone = std::exchange(done_with_.items, {});
+    gone_ = done_with_.items;
     if (!restored_) return;
     std::vector<std::pair<const Place*, const Buffered<T>*>> rows;
     restored_->for_each([&](const Place& at, const Buffered<T>& value) { rows.emplace_back(&at, &value); });
     std::sort(rows.begin(), rows.end(), [](const auto& a, const auto& b) { return a.first->scope < b.first->scope; });
     for (const auto& [at, value] : rows) {
-      const std::uint64_t hash = hash_of(at->key);
-      const KeyGroup group = key_group_of(hash, ownership_.groups);
-      const auto covers = [&, time = at->scope.time](const DoneWith& done) {
-        return done.first_group <= group && group < done.end_group && time <= done.until;
-      };
-      if (std::none_of(gone.begin(), gone.end(), covers)) add(hash, {at->key, at->scope.time, *value});
+      const EventTime time = at->scope.time;
+      if (!is_gone(at->key, time)) bucket_of(time).restore(hash_of(at->key), at->scope.number, {at->key, time, *value});
     }
     restored_.reset();
   }
@@ -149,6 +145,8 @@ class JoinTable final : public Table {
     restored_->restore(chunk);
   }
 
+  void forget_items() override { done_with_.forget_items(); }
+
   std::size_t memory_bytes() const override {
     std::size_t bytes = 0;
     for (const auto& [start, bucket] : buckets_) bytes += bucket->memory_bytes();
@@ -160,6 +158,19 @@ class JoinTable final : public Table {
   using Buckets = std::map<EventTime, std::unique_ptr<Bucket>>;
 
   static constexpr std::size_t kRemovedPerStep = 16'384;  // records: a millisecond where each has texts
+
+  bool is_gone(const K& key, EventTime time) const {
+    return std::any_of(gone_.begin(), gone_.end(), [&](const DoneWith& done) {
+      if (time > done.until) return false;
+      const KeyGroup group = key_group_of(hash_of(key), ownership_.groups);
+      return done.first_group <= group && group < done.end_group;
+    });
+  }
+
+  Bucket& bucket_of(EventTime time) {
+    if (!recent_ || time < recent_start_ || time - recent_start_ >= width_) find_or_make(time);
+    return *recent_;
+  }
 
   void find_or_make(EventTime time) {
     const std::int64_t into = time.ms % width_.count();
@@ -187,7 +198,7 @@ class JoinTable final : public Table {
 
   void write_out(Bucket& bucket, std::uint32_t row) {
     const Row& out = bucket[row];
-    if (out.time > unwanted_until_) rows_.add(Place{out.key, {out.time, row}}, out.value);
+    if (out.time > unwanted_until_ && !is_gone(bucket, row)) rows_.add(Place{out.key, {out.time, row}}, out.value);
     bucket.marks.written(row);
   }
 
@@ -215,6 +226,7 @@ class JoinTable final : public Table {
   std::unique_ptr<Bucket> spare_;    // empty, for its memory
   EventTime done_until_ = EventTime::min();
   std::optional<StateTable<Place, Buffered<T>>> restored_;  // until settle()
+  std::vector<DoneWith> gone_;                              // by the checkpoint that was restored last
 
   bool writing_ = false;
   EventTime next_;             // while writing: the bucket to go on with,
