@@ -119,6 +119,16 @@ class Weir:
         pass
 
 
+class WeirOnOneCore(Weir):
+    """What parallelism 2 is held against: at parallelism 1 a query of several tasks takes more than one core if it may."""
+
+    name = peers_report.ONE_CORE
+
+    def __init__(self, query, source, _parallelism):
+        super().__init__(query, source, 1)
+        self.command = ["taskset", "--cpu-list", str(max(os.sched_getaffinity(0))), *self.command, "--threads", "1"]
+
+
 class Peer:
     """One process that is told what to run."""
 
@@ -216,6 +226,8 @@ def check(query, source, engines):
 def measure(query, source, parallelism, engines, options):
     """Yields the runs of each round."""
     small, large = options.sizes or SIZES[source]
+    if parallelism == 2:
+        engines = [WeirOnOneCore, *engines]
     with ExitStack() as stack:
         running = [stack.enter_context(closing(engine(query, source, parallelism))) for engine in engines]
         for engine in running:

@@ -7,6 +7,7 @@ from statistics import median
 NAMES = {"memory": "From memory", "json": "From JSON lines", "generated": "Generated"}
 ENGINES = ["Weir", "Flink", "timely", "Renoir"]
 WITHOUT_CHECKPOINTS = ["timely", "Renoir"]
+ONE_CORE = "Weir on one core"
 
 
 def nanoseconds(run):
@@ -85,6 +86,20 @@ def rates(results):
     return markdown(["Million events per second, geometric mean", *results.engines], rows)
 
 
+def two_cores(results):
+    """Weir at parallelism 2 beside Flink at the same, and beside itself on one core; geometric means over the queries."""
+    def ratio(figure, source, above, below):
+        pairs = [[results.of(figure, query, source, engine, 2) for engine in (above, below)] for query in results.queries]
+        ratios = [median(a) / median(b) for a, b in pairs if a and b]
+        return f"{geometric_mean(ratios):.2f} ({min(ratios):.1f} to {max(ratios):.1f})" if ratios else ""
+
+    rows = [[NAMES[source], ratio(nanoseconds, source, "Flink", "Weir"), ratio(events_per_second, source, "Weir", ONE_CORE)]
+            for source in results.sources]
+    rows = [row for row in rows if row[-1]]
+    head = ["Parallelism 2, geometric mean (single queries)", "Flink's processor time to Weir's", "Weir's rate to its own on one core"]
+    return markdown(head, rows) if rows else ""
+
+
 STYLE = """
   text { font: 12px system-ui, sans-serif; fill: #1f2328 }
   .small { font-size: 11px; fill: #59636e }
@@ -138,7 +153,7 @@ def chart(results):
 
 def write(runs, directory, measured_with):
     results = Results(runs)
-    tables = "\n".join([*(costs(results, source) for source in results.sources), rates(results)])
+    tables = "\n".join([*(costs(results, source) for source in results.sources), rates(results), two_cores(results)])
     (directory / "peers.md").write_text(f"{measured_with}\n\n{tables}")
     (directory / "peers.svg").write_text(chart(results))
     print(f"\n{tables}\nalso in {directory}: peers.md, peers.svg, runs.jsonl")
