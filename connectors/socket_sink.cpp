@@ -6,6 +6,7 @@
 #include <thread>
 
 #include <weir/connectors/retry.hpp>
+#include <weir/connectors/warning.hpp>
 
 namespace weir {
 
@@ -20,29 +21,48 @@ struct SocketSender::Shared {
   std::size_t bytes = 0;           // of all chunks
   std::string failure;
   bool stopped = false;
+  bool dropping = false;
   std::thread thread;  // not guarded
 
   void run() {
-    try {
-      // Connected before there is anything to send, so that a server that is not there is found out at once.
-      Reconnection connection(options.address, options.retry_for, stop);
-      while (auto socket = connection.next()) {
-        rewind();
-        if (!send_all(*socket, connection)) return;
+    constexpr Duration kBetweenTries{500};  // while rows are dropped
+    const bool drops = options.while_away == WhileAway::Drop;
+    do {
+      try {
+        return serve(drops ? Duration(0) : options.retry_for);
+      } catch (const std::exception& exception) {
+        drops ? drop(exception.what()) : fail(exception.what());
+        waker();
       }
-    } catch (const std::exception& exception) {
-      {
-        const std::lock_guard lock(mutex);
-        failure = exception.what();
-      }
-      waker();
+    } while (drops && stop.sleep(kBetweenTries));
+  }
+
+  /// Until stopped. Connects before there is anything to send, so that a server that is not there is found out at once.
+  void serve(Duration retry_for) {
+    Reconnection connection(options.address, retry_for, stop);
+    while (auto socket = connection.next()) {
+      rewind();
+      if (!send_all(*socket, connection)) return;
     }
+  }
+
+  void fail(const std::string& why) {
+    const std::lock_guard lock(mutex);
+    failure = why;
+  }
+
+  void drop(const std::string& why) {
+    const std::lock_guard lock(mutex);
+    chunks.clear();
+    sent = bytes = 0;
+    if (!std::exchange(dropping, true)) warn("socket sink", why + "; rows are dropped until it listens");
   }
 
   /// On a new connection: back to the beginning of the line that was being sent.
   void rewind() {
     const std::lock_guard lock(mutex);
     sent = line_begin();
+    dropping = false;
   }
 
   std::size_t line_begin() const {
@@ -106,7 +126,7 @@ void SocketSender::add(std::string lines) {
   {
     const std::lock_guard lock(shared_->mutex);
     if (!shared_->failure.empty()) throw Failure(shared_->failure);
-    if (lines.empty()) return;
+    if (lines.empty() || shared_->dropping) return;
     shared_->bytes += lines.size();
     shared_->chunks.push_back(std::move(lines));
   }

@@ -6,7 +6,7 @@
 // are lost, and the row that was being sent is sent again from its beginning. For exactly once use files or a log.
 //
 // When the connection breaks it is made again, with growing waits; when no connection takes anything for `retry_for`, the
-// task fails. A server that ends only what it sends itself is still sent to.
+// task fails, unless `while_away` says otherwise. A server that ends only what it sends itself is still sent to.
 // Every task has a connection of its own.
 #pragma once
 
@@ -19,10 +19,17 @@
 
 namespace weir {
 
+/// What becomes of rows while the server cannot be reached.
+enum class WhileAway : std::uint8_t {
+  Keep,  // for `retry_for`; then the task fails
+  Drop,  // with a warning, for however long
+};
+
 struct SocketSinkOptions {
   TcpAddress address;
   Duration retry_for{30'000};
   std::size_t buffer_bytes = 1 << 20;
+  WhileAway while_away = WhileAway::Keep;
 };
 
 /// The thread that sends, and its buffer. The caller is one thread. The destructor does not wait for what is unsent.
@@ -87,13 +94,14 @@ struct SocketSink {
   TimeStyle times = TimeStyle::Iso;
   Duration retry_for{30'000};
   std::size_t buffer_bytes = 1 << 20;
+  WhileAway while_away = WhileAway::Keep;
 
   static constexpr bool may_refuse = true;
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     if (host.empty() || port == 0) throw Failure("a socket sink needs a host and a port");
-    const SocketSinkOptions options{{host, port}, retry_for, buffer_bytes};
+    const SocketSinkOptions options{{host, port}, retry_for, buffer_bytes, while_away};
     return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
       return std::make_unique<SocketWriter<decltype(made)>>(std::move(made), options);
     });

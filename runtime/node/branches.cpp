@@ -42,7 +42,8 @@ void attach(JobGraph& graph, const std::string& sink, const std::string& stream)
   const Stream<std::string> lines(graph, edge.to, 0);
   if (!sink.starts_with(kTcp)) return lines.sink(sink, RowFile{sink, RowFormat::Text});
   const Address to = parse_address(sink.substr(kTcp.size())).or_throw();
-  lines.sink(sink, SocketSink{.host = to.host, .port = to.port, .format = RowFormat::Text}, {.parallelism = 1});
+  lines.sink(sink, SocketSink{.host = to.host, .port = to.port, .format = RowFormat::Text, .while_away = WhileAway::Drop},
+             {.parallelism = 1});
 }
 
 }  // namespace
