@@ -2,8 +2,8 @@
 
 namespace weir {
 
-JobDefinition define_job(std::string name, BuildFunction build) {
-  return {name, "", [name, build](const Options& options) {
+JobDefinition define_job(std::string name, BuildPipeline build) {
+  return {name, "", [name, build = std::move(build)](const Options& options) {
             Pipeline pipeline(name);
             build(pipeline, options);
             return std::move(pipeline.graph());

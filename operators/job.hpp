@@ -7,6 +7,8 @@
 // A bundle has a mark, which is read before it is loaded, and an entry, which is called afterwards: node/bundle.hpp.
 #pragma once
 
+#include <functional>
+
 #include <weir/graph/bundle_mark.hpp>
 #include <weir/graph/program.hpp>
 #include <weir/operators/pipeline.hpp>
@@ -14,10 +16,12 @@
 namespace weir {
 
 using BuildFunction = void (*)(Pipeline& pipeline, const Options& options);
+/// The body of a WEIR_JOB, or a function like it that has captured something.
+using BuildPipeline = std::function<void(Pipeline&, const Options&)>;
 
 /// The definition of a job built by a function. The function may rename the job with pipeline.rename(): a job's name says
 /// which stored state is its own.
-JobDefinition define_job(std::string name, BuildFunction build);
+JobDefinition define_job(std::string name, BuildPipeline build);
 
 }  // namespace weir
 

@@ -101,6 +101,8 @@ class ClusterControl {
   virtual Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const = 0;
   /// Has up to `rate` rows a second of an operator's stream come to the job's taps, for the next few seconds.
   virtual void tap(JobId job, const std::string& stream, double rate) = 0;
+  /// Gives up the job's first change that is not over. An Error when there is none, or the job has switched to it.
+  virtual Result<void> withdraw(JobId job) = 0;
   /// Has a node hand over what it runs, and end.
   virtual void end_node(ClusterNodeId node) = 0;
   /// Of the logs of all nodes: debug, info, warning or error.

@@ -135,6 +135,7 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
     proposed_.emplace(number, std::move(done));
     options_.propose({options_.self.node.id, number, std::move(command)});
   }
+  Result<void> withdraw(JobId job) override { return leading_ ? leading_->withdraw(job) : Error{"this node does not lead"}; }
   void tap(JobId job, const std::string& stream, double rate) override {
     if (leading_) leading_->tap(job, stream, rate);
   }

@@ -2,7 +2,7 @@
 
 namespace weir {
 
-void EmbeddedChange::pursue(const Manifest* newest) {
+void EmbeddedChange::pursue(const Manifest* newest, const Attempt& running) {
   JobSupervisor& supervisor = job_.supervisor;
   if (switched_ || supervisor.phase() != JobSupervisor::Phase::Running || supervisor.ending()) return;
   if (!next_) next_ = job_.spawn(wanted_);
@@ -15,17 +15,30 @@ void EmbeddedChange::pursue(const Manifest* newest) {
     case Handover::Step::Copy:
       next_->follow(*newest);
       copy_on();
-      return pursue(newest);
+      return pursue(newest, running);
     case Handover::Step::StartOver:
       std::exchange(next_, nullptr)->kill();
       handover_ = Handover();
-      return pursue(newest);
+      return pursue(newest, running);
     case Handover::Step::Switch:
-      if (supervisor.owes()) return;  // a sink may have no successor to publish for it
+      if (supervisor.owes() && !may_switch(running)) return;
       switched_ = true;
       done_.moved_bytes = next_->preloaded_bytes();
       return supervisor.moves_to(next_->number(), "the job is changed", now);
   }
+}
+
+/// Although rows are unpublished. A sink that begins to wait for its server tells nobody, so the job looks again.
+bool EmbeddedChange::may_switch(const Attempt& running) {
+  constexpr Duration kBetweenLooks{100};
+  const JobBoard& board = *running.board();
+  std::vector<OperatorFigures> operators;
+  for (std::uint32_t task = 0; task < board.task_count; ++task) add_task(operators, board.tasks[task].operators.figures(), task);
+  const bool drops = plan()->options.drop_state != running.plan()->options.drop_state;
+  const SinkChange otherwise = wanted_.code == PlanCode::New ? SinkChange::NewCode : SinkChange::None;
+  if (may_switch_unpublished(drops ? SinkChange::StateDropped : otherwise, waits_text(operators)).or_throw()) return true;
+  if (!std::exchange(look_is_due_, true)) job_.self->delayed_send(job_.self, kBetweenLooks, message::LookAtSinks{});
+  return false;
 }
 
 void EmbeddedChange::copy_on() {

@@ -19,6 +19,8 @@ struct Replan {
   PlanCode code = PlanCode::Same;
   std::shared_ptr<std::promise<Result<Replanned>>> done = std::make_shared<std::promise<Result<Replanned>>>();
 };
+/// To itself, while a switch waits for sinks.
+struct LookAtSinks {};
 struct SteerJob {
   wire::Steer steer;
   std::optional<Duration> checkpoint_interval;
@@ -39,8 +41,9 @@ class EmbeddedChange {
 
   EmbeddedChange(Job job, message::Replan wanted) : job_(std::move(job)), wanted_(std::move(wanted)) {}
 
-  /// Takes the next step, if one is due. `newest` is the newest complete checkpoint, or null.
-  void pursue(const Manifest* newest);
+  /// Takes the next step, if one is due. `newest` is the newest complete checkpoint, or null. Throws Failure when it cannot be made.
+  void pursue(const Manifest* newest, const Attempt& running);
+  void on_look() { look_is_due_ = false; }
   void on_trigger(const Barrier& barrier, Attempt& running);
   /// Throws Failure when it could not be read, or does not fit the plan.
   void on_piece(const message::PieceRead& read);
@@ -57,6 +60,7 @@ class EmbeddedChange {
 
  private:
   void copy_on();
+  bool may_switch(const Attempt& running);
   void release(Attempt& running);
 
   Job job_;
@@ -64,6 +68,7 @@ class EmbeddedChange {
   Handover handover_;
   std::unique_ptr<Attempt> next_;
   bool switched_ = false;
+  bool look_is_due_ = false;
   ProcessingTime held_since_;
   Replanned done_;
 };
@@ -71,4 +76,5 @@ class EmbeddedChange {
 }  // namespace weir
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Replan)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::LookAtSinks)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::SteerJob)

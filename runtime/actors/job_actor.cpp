@@ -34,7 +34,7 @@ class Job {
     try {
       act();
       carry_out();
-      with_change([&] { change_->pursue(newest_ ? &*newest_ : nullptr); });
+      with_change([&] { change_->pursue(newest_ ? &*newest_ : nullptr, *attempt_); });
       carry_out();
     } catch (const std::exception& exception) {
       supervisor_.fail(exception_text(exception));
@@ -78,6 +78,9 @@ class Job {
   }
   void on_preloaded(const message::Preloaded& preloaded) {
     with_change([&] { change_->on_preloaded(preloaded); });
+  }
+  void on_look(const message::LookAtSinks&) {
+    with_change([&] { change_->on_look(); });
   }
   void on_retired(const message::Retired& retired) {
     if (sent_by(retired.task) && attempt_->on_down(attempt_->tasks()[retired.task].address()) && attempt_->gone())
@@ -253,6 +256,7 @@ class Job {
       options_.board->checkpoints.fetch_add(1);
       options_.board->last_checkpoint.store(complete.checkpoint);
       options_.board->last_checkpoint_ms.store(complete.took.count());
+      if (newest_) options_.board->manifests.show(*newest_);
     }
     attempt_->tell_all(message::Complete{complete.checkpoint});
     take_savepoint();
@@ -375,7 +379,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
       handler(job, &Job::on_take_savepoint), handler(job, &Job::on_savepoint_written),
       handler(job, &Job::on_replan),         handler(job, &Job::on_piece),
       handler(job, &Job::on_preloaded),      handler(job, &Job::on_retired),
-      handler(job, &Job::on_steer),
+      handler(job, &Job::on_steer),          handler(job, &Job::on_look),
   };
 }
 

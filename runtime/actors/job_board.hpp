@@ -13,6 +13,8 @@
 #include <weir/actors/hang_guard.hpp>
 #include <weir/base/time.hpp>
 #include <weir/dataflow/operator_metrics.hpp>
+#include <weir/state/manifest.hpp>
+#include <weir/wire/worker_messages.hpp>
 
 namespace weir {
 
@@ -63,6 +65,23 @@ class KeyLoadBoard {
   std::map<std::uint32_t, std::vector<std::uint64_t>> loads_;
 };
 
+/// The newest complete checkpoint of this run, if there is one. Any thread.
+class ManifestBoard {
+ public:
+  void show(const Manifest& newest) {
+    const std::lock_guard lock(mutex_);
+    manifests_.assign(1, newest);
+  }
+  std::vector<Manifest> look() const {
+    const std::lock_guard lock(mutex_);
+    return manifests_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::vector<Manifest> manifests_;
+};
+
 struct TaskCell {
   CallCell call;  // of the task
   std::atomic<std::uint64_t> records_in{0};
@@ -78,6 +97,12 @@ struct TaskCell {
   std::atomic<bool> blocked{false};
   OperatorBoard operators;
   KeyLoadBoard key_loads;
+
+  /// Of the task with this number, which has run for so long.
+  wire::TaskFigures figures(std::uint32_t task, std::uint64_t ran_ns) {
+    return {task,        records_in,   records_out, records_read,        records_written, records_dropped, busy_ns, longest_pause_ns,
+            state_bytes, watermark_ms, blocked,     operators.figures(), ran_ns,          key_loads.look()};
+  }
 };
 
 struct JobBoard {
@@ -89,6 +114,7 @@ struct JobBoard {
   std::atomic<std::uint64_t> last_checkpoint{0};  // its id
   std::atomic<std::int64_t> last_checkpoint_ms{0};  // how long it took
   std::atomic<std::uint64_t> restarts{0};
+  ManifestBoard manifests;
 };
 
 }  // namespace weir

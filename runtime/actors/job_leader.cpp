@@ -167,6 +167,12 @@ Result<std::vector<ClusterNodeId>> JobLeader::would_take(JobId job, const PlanSt
   return run->second->would_take(step);
 }
 
+Result<void> JobLeader::withdraw(JobId job) {
+  const auto run = runs_.find(job);
+  if (run == runs_.end()) return Error{"job " + std::to_string(job) + " does not run"};
+  return run->second->withdraw();
+}
+
 void JobLeader::tap(JobId job, const std::string& stream, double rate) {
   if (const auto run = runs_.find(job); run != runs_.end()) run->second->tap(stream, rate);
 }

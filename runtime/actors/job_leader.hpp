@@ -69,6 +69,7 @@ class JobLeader final : private JobRunEnvironment {
   /// As ClusterControl has it.
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const;
   void tap(JobId job, const std::string& stream, double rate);
+  Result<void> withdraw(JobId job);
 
  private:
   /// The savepoint that is being made of an ended job's checkpoint, and who wait for it.

@@ -85,6 +85,7 @@ class JobRun {
   Result<std::vector<ClusterNodeId>> would_take(const PlanStep& step) const;
   /// See ClusterControl.
   void tap(const std::string& stream, double rate);
+  Result<void> withdraw();
   /// Whether something of it runs on a node, or its newest checkpoint may have copies there that are not to be missed.
   bool needs(ClusterNodeId node) const;
   void tick();

@@ -141,6 +141,17 @@ bool JobRun::give_up_change(const std::string& why) {
   return true;
 }
 
+Result<void> JobRun::withdraw() {
+  if (!has_change_due()) return Error{"no change of job " + std::to_string(job_) + " is under way"};
+  const PendingChange& due = record().pending.front();
+  if (switches_ || tries_change() || due.attempt != 0) {
+    return Error{"the job has switched to change " + std::to_string(due.id) + " (" + due.what + "); change it back when that is done"};
+  }
+  end_change(due.id, "it was withdrawn");
+  carry_out();
+  return {};
+}
+
 void JobRun::end_change(std::uint64_t change, const std::string& why) {
   drop_prepared();
   live_.changing.clear();

@@ -15,14 +15,11 @@ constexpr Duration kRetry{1000};
 // Tries at preparing a change. The last one needs no memory for a second copy of the state, and no operator opened twice at once.
 constexpr std::uint32_t kTries = 3;
 
-/// Which operator waits for its server, and why; empty: none.
-std::string server_wait(const LiveJob& live) {
-  for (const auto& [task, figures] : live.figures) {
-    for (const OperatorFigures& one : figures.operators) {
-      if (!one.waits.empty()) return "'" + one.name + "' waits: " + one.waits;
-    }
-  }
-  return "";
+Result<bool> may_switch_unpublished(const PlanStep& step, const LiveJob& live) {
+  std::vector<OperatorFigures> operators;
+  for (const auto& [task, figures] : live.figures) add_task(operators, figures.operators, task);
+  const SinkChange otherwise = step.is_upgrade() ? SinkChange::NewCode : SinkChange::None;
+  return weir::may_switch_unpublished(step.drop_state.empty() ? otherwise : SinkChange::StateDropped, waits_text(operators));
 }
 
 }  // namespace
@@ -112,15 +109,13 @@ void JobRun::deploy_prepared(Deploying how) {
   }
 }
 
-/// Code that is gone publishes nothing any more: a sink that has no successor of its kind publishes first what the checkpoint covers.
-/// A server that is away is not waited for, since the change may correct its address: the rows are state, which the successor gets.
 void JobRun::switch_over() {
   const PendingChange& due = record().pending.front();
   live_.changing = "switching";
-  if ((due.step.is_upgrade() || !due.step.drop_state.empty()) && supervisor_.owes()) {
-    const std::string waits = server_wait(live_);
-    if (waits.empty()) return;
-    if (!due.step.drop_state.empty()) return end_change(due.id, "no state is dropped while rows are unpublished, and " + waits);
+  if (supervisor_.owes()) {
+    const auto may = may_switch_unpublished(due.step, live_);
+    if (!may) return end_change(due.id, may.error().message);
+    if (!*may) return;
   }
   switches_ = true;
   for (const auto& [node, bytes] : prepared_->caught_up) moved_bytes_ = moved_bytes_.value_or(0) + bytes;

@@ -160,11 +160,7 @@ class Worker {
 
  private:
   wire::TaskFigures figures_of(std::uint32_t task) const {
-    TaskCell& cell = board_->tasks[task];
-    const auto ran_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(steady_now() - began_).count());
-    return {task,         cell.records_in,       cell.records_out, cell.records_read, cell.records_written, cell.records_dropped,
-            cell.busy_ns, cell.longest_pause_ns, cell.state_bytes, cell.watermark_ms, cell.blocked,         cell.operators.figures(),
-            ran_ns,       cell.key_loads.look()};
+    return board_->tasks[task].figures(task, static_cast<std::uint64_t>(std::chrono::nanoseconds(steady_now() - began_).count()));
   }
 
   template <NamedRecord M>

@@ -18,12 +18,9 @@
 
 #include <weir/graph/options.hpp>
 #include <weir/node/api_types.hpp>
-#include <weir/operators/pipeline.hpp>
+#include <weir/operators/job.hpp>
 
 namespace weir {
-
-/// The body of a WEIR_JOB.
-using BuildPipeline = std::function<void(Pipeline&, const Options&)>;
 
 struct LocalJob {
   std::map<std::string, std::string> options = {};

@@ -5,6 +5,7 @@
 #include <weir/base/http_status.hpp>
 #include <weir/base/version.hpp>
 #include <weir/node/http_server.hpp>
+#include <weir/node/job_view.hpp>
 
 namespace weir {
 namespace {
@@ -36,21 +37,24 @@ class ProgramPort final : public AdminPort {
     if (asked == "GET /api/v1/version") return {http::kOk, api::to_json(api::VersionInfo{kVersion})};
     if (asked == "GET /api/v1/jobs") return {http::kOk, api::to_json(api::JobList{{changes_.info()}})};
     if (asked == "GET /api/v1/jobs/1") return {http::kOk, api::to_json(changes_.info())};
-    if (asked == "GET /api/v1/jobs/1/plan") return {http::kOk, api::to_json(changes_.plan())};
     if (asked == "GET /api/v1/jobs/1/changes") return {http::kOk, api::to_json(changes_.list())};
     if (asked == "POST /api/v1/jobs/1/changes") return change(call.body);
-    return http_error(
-        http::kNotFound,
-        "this is the program of job 1, not a node: it takes jobs, job [--plan], changes, rescale, set, pause, resume, limit, tune, "
-        "attach and detach, and stops on Ctrl-C");
+    const LiveJob live = changes_.live();
+    if (asked == "GET /api/v1/jobs/1/plan") return {http::kOk, api::to_json(plan_info(&live))};
+    if (asked == "GET /api/v1/jobs/1/tasks") return {http::kOk, api::to_json(task_list(&live))};
+    if (asked == "GET /api/v1/jobs/1/checkpoints") return {http::kOk, api::to_json(checkpoint_list(changes_.record(), &live))};
+    return http_error(http::kNotFound,
+                      "this is the program of job 1, not a node: it takes jobs, job, changes, rescale, set, pause, resume, limit, tune, "
+                      "attach and detach, and stops on Ctrl-C");
   }
 
   HttpAnswer change(const std::string& body) {
+    const auto request = api::from_json<api::ChangeRequest>(body, api::UnknownFields::Refuse);
+    if (!request) return http_error(http::kBadRequest, request.error().message);
     try {
-      const auto request = api::from_json<api::ChangeRequest>(body, api::UnknownFields::Refuse).or_throw();
-      return {request.dry_run ? http::kOk : http::kAccepted, api::to_json(changes_.carry_out(request, nullptr))};
+      return {request->dry_run ? http::kOk : http::kAccepted, api::to_json(changes_.carry_out(*request, nullptr))};
     } catch (const Failure& refusal) {
-      return http_error(http::kBadRequest, refusal.what());
+      return http_error(http::kConflict, refusal.what());
     }
   }
 

@@ -35,18 +35,10 @@ class StatePlace {
   std::string path_;
 };
 
-JobDefinition defined(const std::string& name, BuildPipeline build) {
-  return {name, "", [name, build = std::move(build)](const Options& options) {
-            Pipeline pipeline(name);
-            build(pipeline, options);
-            return std::move(pipeline.graph());
-          }};
-}
-
 class LocalAdmin final : public Admin {
  public:
   LocalAdmin(const std::string& name, BuildPipeline build, const LocalJob& options)
-      : code_(defined(name, std::move(build))), place_(options.state_dir) {
+      : code_(define_job(name, std::move(build))), place_(options.state_dir) {
     EmbeddedJobOptions job;
     job.threads = options.threads;
     job.checkpoint.interval = options.checkpoint_interval;
@@ -70,7 +62,7 @@ class LocalAdmin final : public Admin {
     if (build == nullptr) throw Failure("a job in this process takes its new code as a function, not as a bundle");
     request.restart = true;
     const std::lock_guard lock(code_mutex_);
-    JobDefinition next = defined(code_.name, *build);
+    JobDefinition next = define_job(code_.name, *build);
     api::ChangeInfo change = changes_->carry_out(request, &next);
     if (change.status == "done") code_ = std::move(next);
     return change;

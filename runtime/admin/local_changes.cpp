@@ -65,13 +65,8 @@ LiveJob LocalChanges::live() const {
   LiveJob live;
   live.phase = "running";
   live.shape = JobShape::of(*tasks.plan);
-  for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) {
-    const TaskCell& cell = tasks.board->tasks[task];
-    wire::TaskFigures& figures = live.figures[task];
-    figures.records_read = cell.records_read;
-    figures.records_written = cell.records_written;
-    figures.operators = cell.operators.figures();
-  }
+  for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) live.figures[task] = tasks.board->tasks[task].figures(task, 0);
+  live.checkpoint_took_ms = job_.board().last_checkpoint_ms;
   return live;
 }
 
@@ -80,18 +75,19 @@ api::ChangeList LocalChanges::list() const {
   return change_list(record_, nullptr);
 }
 
+JobRecord LocalChanges::record() const {
+  const std::lock_guard lock(mutex_);
+  JobRecord record = record_;
+  record.manifests = job_.board().manifests.look();
+  return record;
+}
+
 api::JobInfo LocalChanges::info() const {
   const LiveJob now = live();
-  const std::lock_guard lock(mutex_);
-  api::JobInfo info = job_info(record_, &now);
+  api::JobInfo info = job_info(record(), &now);
   info.restarts = job_.board().restarts;
   info.attempt += info.restarts;
   return info;
-}
-
-api::PlanInfo LocalChanges::plan() const {
-  const LiveJob now = live();
-  return plan_info(&now);
 }
 
 }  // namespace weir

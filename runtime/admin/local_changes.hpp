@@ -22,10 +22,11 @@ class LocalChanges {
 
   api::ChangeList list() const;
   api::JobInfo info() const;
-  api::PlanInfo plan() const;
+  /// What a cluster's leader would know of the job.
+  JobRecord record() const;
+  LiveJob live() const;
 
  private:
-  LiveJob live() const;
   api::ChangeInfo note(EndedChange ended, const JobPlan& wanted, const Result<Replanned>& done);
 
   EmbeddedJob& job_;

@@ -1,10 +1,11 @@
 // What people change about a job while it runs: `weir rescale`, `move`, `rebalance`, `upgrade`, `set`, `pause`, `resume`, `limit`, `tune`,
-// `attach`, `detach`, `autoscale`; `changes`, which lists it all, and `tap`.
+// `attach`, `detach`, `autoscale`; `changes`, which lists it all, `withdraw` and `tap`.
 #include <weir/cli/invocation.hpp>
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <functional>
 #include <iostream>
 #include <memory>
@@ -51,6 +52,10 @@ std::string outcome(const api::ChangeInfo& change) {
   return change.status + (stood_still ? ", the job stood still for " + milliseconds(*change.pause_ms) : "");
 }
 
+std::string report(const api::ChangeInfo& change) {
+  return printable("change " + std::to_string(change.id) + ", " + change.what + ": " + outcome(change));
+}
+
 void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeRequest& request, ApiClient& client) {
   const std::string path = job_path(client, line.job) + "/changes";
   auto change = answer<api::ChangeInfo>(client.post(path, api::to_json(request)));
@@ -65,8 +70,16 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
     const std::string where = change.nodes.empty() ? "without a restart" : "with its slots on " + joined(change.nodes, ", ");
     std::cout << printable(change.what + " is possible, " + where) << '\n';
   } else {
-    std::cout << printable("change " + std::to_string(change.id) + ", " + change.what + ": " + outcome(change)) << '\n';
+    std::cout << report(change) << '\n';
   }
+}
+
+void withdraw(Invocation& invocation, const ChangeLine& line) {
+  ApiClient client(invocation.connection);
+  const std::string job = job_path(client, line.job);
+  const api::ChangeInfo change = wait_for(client, job + "/changes", answer<api::ChangeInfo>(client.post(job + "/withdraw")));
+  if (change.status != "undone") invocation.status = kFailed;  // the leader was lost before it had logged that
+  std::cout << (invocation.json ? api::to_json(change) : report(change)) << '\n';
 }
 
 void list_changes(const Invocation& invocation, const ChangeLine& line) {
@@ -108,7 +121,7 @@ void set_limit(api::ChangeRequest& request, const std::string& source, const std
   if (rate == "none") return request.unlimited.push_back(source);
   double number = 0;
   const auto read = std::from_chars(rate.data(), rate.data() + rate.size(), number);
-  if (read.ec != std::errc() || read.ptr != rate.data() + rate.size())
+  if (read.ec != std::errc() || read.ptr != rate.data() + rate.size() || !std::isfinite(number))
     throw Misuse("RATE is records a second, or none, not '" + rate + "'");
   request.limits[source] = number;
 }
@@ -308,6 +321,8 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
 
   CLI::App* changes = commands.add_plain("changes", "Lists what was changed about a job while it ran");
   changes->callback([&invocation, line = commands.line()] { list_changes(invocation, *line); });
+  CLI::App* withdrawn = commands.add_plain("withdraw", "Gives up the change of a job that is under way");
+  withdrawn->callback([&invocation, line = commands.line()] { withdraw(invocation, *line); });
 }
 
 }  // namespace weir::cli

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include <weir/coordination/checkpoint_coordinator.hpp>
 #include <weir/coordination/copy_rounds.hpp>
@@ -47,5 +48,13 @@ class Handover {
   std::optional<Duration> took_;  // the last round
   bool close_enough_ = false;
 };
+
+/// What a change may do to the sinks of a job.
+enum class SinkChange : std::uint8_t { None, NewCode, StateDropped };
+
+/// Whether tasks that hold may give way although sinks have not published all that the checkpoint covers; an Error ends the change.
+/// Code that is gone publishes nothing any more, so it publishes first. A server that is away, as `waits` tells, is not waited for, since
+/// the change may correct its address: the rows are state, which the successor gets.
+Result<bool> may_switch_unpublished(SinkChange change, const std::string& waits);
 
 }  // namespace weir

@@ -29,6 +29,14 @@ const char* name_of(MetricKind kind) {
   return "counter";
 }
 
+std::string waits_text(const std::vector<OperatorFigures>& operators) {
+  std::string text;
+  for (const OperatorFigures& one : operators) {
+    if (!one.waits.empty()) text += (text.empty() ? "'" : "; '") + one.name + "' waits: " + one.waits;
+  }
+  return text;
+}
+
 void add_task(std::vector<OperatorFigures>& job, const std::vector<OperatorFigures>& task, std::uint32_t index) {
   for (const OperatorFigures& one : task) {
     auto sum = std::ranges::find(job, one.name, &OperatorFigures::name);

@@ -49,6 +49,9 @@ WEIR_RECORD(OperatorFigures, name, late, metrics, waits);
 /// stay apart.
 void add_task(std::vector<OperatorFigures>& job, const std::vector<OperatorFigures>& task, std::uint32_t index);
 
+/// "'totals' waits: cannot reach …", of each one that does; empty: none.
+std::string waits_text(const std::vector<OperatorFigures>& operators);
+
 /// Where a metric is counted.
 struct MetricCell {
   /// Takes what is shown of it at the beginning: its name, its kind, its bounds.

@@ -16,7 +16,7 @@ JobShape JobShape::of(const Plan& plan) {
   }
   for (const PlanEdge& edge : plan.edges) shape.edges.push_back({edge.from, edge.to, plan.graph_edge(edge).routing.kind});
   for (const TaskWiring& task : plan.tasks) shape.tasks.push_back({task.vertex, task.index});
-  for (const LiveOption& option : plan.live) shape.live.push_back({option.name, option.kind});
+  for (const LiveOption& option : plan.live) shape.live.push_back({option.name, option.kind, option.choices});
   return shape;
 }
 

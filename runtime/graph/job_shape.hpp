@@ -49,6 +49,7 @@ struct ShapeEdge {
 struct ShapeOption {
   std::string name;
   DeclaredOption::Kind kind = DeclaredOption::Kind::Real;
+  std::vector<std::string> choices = {};  // empty: anything
 
   friend bool operator==(const ShapeOption&, const ShapeOption&) = default;
 };

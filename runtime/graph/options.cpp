@@ -64,10 +64,10 @@ std::string Options::value(const std::string& name, const OptionSpec& spec, Decl
     if (mode_ == Mode::Run) throw MissingOption("option --" + name + " is missing" + (spec.help.empty() ? "" : ": " + spec.help));
     return asked_->placeholders[name] = placeholder(name, spec, kind);
   }
-  const bool allowed = spec.choices.empty() || std::find(spec.choices.begin(), spec.choices.end(), found->second) != spec.choices.end();
+  const Result<void> allowed = check_choice(name, spec.choices, found->second);
   if (allowed) return found->second;
   if (mode_ == Mode::Describe) return spec.choices.front();
-  throw Failure("option --" + name + ": '" + found->second + "' is not one of " + joined(spec.choices, ", "));
+  throw Failure(allowed.error().message);
 }
 
 template <class Parse>
@@ -107,6 +107,11 @@ bool Options::flag(const std::string& name, const std::string& help) const {
 
 DeclaredOption::Kind Options::Asked::declared_kind(const std::string& name) const {
   return std::find_if(declared.begin(), declared.end(), [&](const DeclaredOption& option) { return option.name == name; })->kind;
+}
+
+Result<void> check_choice(const std::string& name, const std::vector<std::string>& choices, const std::string& text) {
+  if (choices.empty() || std::ranges::find(choices, text) != choices.end()) return {};
+  return Error{"option --" + name + ": '" + text + "' is not one of " + joined(choices, ", ")};
 }
 
 Result<void> check_live(const std::string& name, DeclaredOption::Kind kind, const std::string& text) {

@@ -41,10 +41,14 @@ struct LiveOption {
   std::string name;
   DeclaredOption::Kind kind = DeclaredOption::Kind::Real;
   std::function<void(const std::string&)> set;  // throws Failure when the text is not of the kind
+  std::vector<std::string> choices = {};        // empty: anything
 };
 
 /// What is wrong with a text as the value of such an option, if anything is.
 Result<void> check_live(const std::string& name, DeclaredOption::Kind kind, const std::string& text);
+
+/// An Error when there are choices, and the text is none of them.
+Result<void> check_choice(const std::string& name, const std::vector<std::string>& choices, const std::string& text);
 
 /// A required option was not given.
 class MissingOption final : public Failure {
@@ -94,7 +98,7 @@ class Options {
   Live<T> live(const std::string& name, OptionSpec spec = {}) const {
     const Live<T> made(initial<T>(name, spec));
     asked_->live.push_back(
-        {name, asked_->declared_kind(name), [name, made](const std::string& text) { made.set(option_as<T>(name, text)); }});
+        {name, asked_->declared_kind(name), [name, made](const std::string& text) { made.set(option_as<T>(name, text)); }, spec.choices});
     return made;
   }
   /// Whether the user gave it; declares nothing.

@@ -273,6 +273,15 @@ void change(const Asked& asked) {
   });
 }
 
+void withdraw(const Asked& asked) {
+  const JobRecord* job = find_job(asked);
+  if (job == nullptr) return;
+  const std::uint64_t first = job->pending.empty() ? 0 : job->pending.front().id;
+  const auto list = change_list(*job, asked.control.live(job->id)).changes;
+  if (const auto done = asked.control.withdraw(job->id); !done) return refuse(asked.call, http::kConflict, done.error().message);
+  asked.call->answer(http::kAccepted, api::to_json(*std::ranges::find(list, first, &api::ChangeInfo::id)));
+}
+
 void tap(const Asked& asked) {
   constexpr double kHighestRate = 1000;  // rows a second, all of which go through the leader
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
@@ -316,6 +325,7 @@ constexpr std::array kRoutes = {
     Route{"GET", "/api/v1/jobs/{id}/checkpoints", get_checkpoints},
     Route{"GET", "/api/v1/jobs/{id}/changes", get_changes},
     Route{"POST", "/api/v1/jobs/{id}/changes", change},
+    Route{"POST", "/api/v1/jobs/{id}/withdraw", withdraw},
     Route{"POST", "/api/v1/jobs/{id}/tap", tap},
     Route{"POST", "/api/v1/jobs/{id}/cancel", cancel},
     Route{"POST", "/api/v1/jobs/{id}/stop", stop},

@@ -199,6 +199,7 @@ class ChangeBuilder {
       const auto option = std::find_if(live.begin(), live.end(), [&](const ShapeOption& one) { return one.name == name; });
       if (option == live.end()) refuse_option(name);
       if (const auto right = check_live(name, option->kind, value); !right) throw Failure(right.error().message);
+      check_choice(name, option->choices, value).or_throw();
     }
     step().options[name] = value;
     say(name + "=" + value);

@@ -159,9 +159,7 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live) {
   info.operators = operator_list(operators);
   if (live == nullptr) return info;
   if (!record.outcome) info.message = live->why.empty() ? held_back(record.plan) : live->why;
-  for (const OperatorFigures& one : operators) {
-    if (!one.waits.empty()) info.message += (info.message.empty() ? "'" : "; '") + one.name + "' waits: " + one.waits;
-  }
+  if (const std::string waits = waits_text(operators); !waits.empty()) info.message += (info.message.empty() ? "" : "; ") + waits;
   info.last_lines = live->last_lines;
   return info;
 }
@@ -186,7 +184,7 @@ api::PlanInfo plan_info(const LiveJob* live) {
   return plan;
 }
 
-api::TaskList task_list(const LiveJob* live, const ClusterControl& control) {
+api::TaskList task_list(const LiveJob* live) {
   constexpr double kNanosPerMs = 1e6;
   api::TaskList list;
   if (live == nullptr || !live->shape) return list;
@@ -196,7 +194,6 @@ api::TaskList task_list(const LiveJob* live, const ClusterControl& control) {
     task.name = live->shape->task_name(id);
     task.vertex = live->shape->tasks[id].vertex;
     task.index = live->shape->tasks[id].index;
-    if (id < live->node_of_task.size()) task.node = name_of_node(live->node_of_task[id], control);
     if (const auto found = live->figures.find(id); found != live->figures.end()) {
       const wire::TaskFigures& figures = found->second;
       task.records_in = figures.records_in;
@@ -212,6 +209,14 @@ api::TaskList task_list(const LiveJob* live, const ClusterControl& control) {
       task.operators = operator_list(figures.operators);
     }
     list.tasks.push_back(std::move(task));
+  }
+  return list;
+}
+
+api::TaskList task_list(const LiveJob* live, const ClusterControl& control) {
+  api::TaskList list = task_list(live);
+  for (api::TaskInfo& task : list.tasks) {
+    if (task.id < live->node_of_task.size()) task.node = name_of_node(live->node_of_task[task.id], control);
   }
   return list;
 }

@@ -21,6 +21,8 @@ api::JobInfo job_info(const JobRecord& record, const LiveJob* live);
 api::CheckpointList checkpoint_list(const JobRecord& record, const LiveJob* live);
 api::PlanInfo plan_info(const LiveJob* live);
 api::TaskList task_list(const LiveJob* live, const ClusterControl& control);
+/// The same without their nodes.
+api::TaskList task_list(const LiveJob* live);
 /// All that the cluster remembers, by name.
 api::NodeList node_list(const ClusterControl& control);
 

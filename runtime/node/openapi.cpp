@@ -110,6 +110,13 @@ constexpr std::string_view kDescription = R"json({
           "202": {"description": "it is under way, or waits for another", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/ChangeInfo"}}}},
           "409": {"$ref": "#/components/responses/Conflict"}}}
     },
+    "/api/v1/jobs/{id}/withdraw": {
+      "post": {"operationId": "withdrawChange", "tags": ["cluster"], "summary": "Gives up the change that is under way, unless the job has switched to it",
+        "parameters": [{"$ref": "#/components/parameters/job"}],
+        "responses": {
+          "202": {"description": "the change, which is about to be undone", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/ChangeInfo"}}}},
+          "409": {"$ref": "#/components/responses/Conflict"}}}
+    },
     "/api/v1/jobs/{id}/tap": {
       "post": {"operationId": "tapJob", "tags": ["cluster"], "summary": "Some of the rows that pass on a stream; the tap stays open for three seconds after each request",
         "parameters": [{"$ref": "#/components/parameters/job"}],

@@ -16,6 +16,7 @@ struct JobShape {
 struct ShapeOption {
   name @0 :Text;
   kind @1 :OptionKind;
+  choices @2 :List(Text);
 }
 
 enum OptionKind {

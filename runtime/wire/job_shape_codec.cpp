@@ -63,6 +63,7 @@ JobShape read_shape(schema::JobShape::Reader stored) {
   for (const auto task : stored.getTasks()) shape.tasks.push_back({task.getVertex(), task.getIndex()});
   for (const auto option : stored.getLive()) {
     shape.live.push_back({text(option.getName()), enumerator(option.getKind(), DeclaredOption::Kind::Flag, "kind of option")});
+    for (const auto choice : option.getChoices()) shape.live.back().choices.push_back(text(choice));
   }
   check(shape);
   return shape;
@@ -103,6 +104,8 @@ std::string encode(const JobShape& shape) {
   for (capnp::uint i = 0; i < live.size(); ++i) {
     live[i].setName(text(shape.live[i].name));
     live[i].setKind(static_cast<schema::OptionKind>(shape.live[i].kind));
+    auto choices = live[i].initChoices(size_of(shape.live[i].choices));
+    for (capnp::uint choice = 0; choice < choices.size(); ++choice) choices.set(choice, text(shape.live[i].choices[choice]));
   }
   return std::string(as_text(flat_bytes(message)));
 }

@@ -7,6 +7,7 @@
 
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
+#include "support/loopback_server.hpp"
 #include "support/temporary_directory.hpp"
 
 using namespace weir;
@@ -196,6 +197,8 @@ TEST_CASE("what a job cannot be changed to is refused in one line that says what
   says(refusal({"limit", id, "numbers", "-1"}), "must be above 0 records a second; to stop it, pause it");
   says(refusal({"upgrade", id, Daemons::bundle("visits")}), "there is no option");
   says(refusal({"drain", "nowhere"}), "there is no node 'nowhere'");
+  says(refusal({"limit", id, "numbers", "nan"}), "RATE is records a second, or none, not 'nan'");
+  says(refusal({"withdraw", id}), "no change of job " + id + " is under way");
 
   const api::ChangeInfo tried = change(nodes, job, "rescale", {"4", "--dry-run"});
   CHECK(tried.status == "possible");
@@ -245,6 +248,34 @@ TEST_CASE("new code whose shadow gives other rows is refused, and code that give
   CHECK_MESSAGE(same.status == "done", same.message);
   run.stop_and_check();
   CHECK(testing::read_counts(run.directory / "out.csv").counts.size() == 100);
+}
+
+TEST_CASE("a change that is withdrawn makes way for the next one") {
+  Counting run;
+  const auto admin = Admin::connect(run.id, {run.nodes.http(0)});
+  change(run.nodes, run.job, "upgrade", {"--set", "keys=101", "--shadow", "1h", "--detach"});
+  while (admin->changes().front().status != "shadowing") run.run_on(1);
+  CHECK(change(run.nodes, run.job, "rescale", {"3", "--detach"}).status == "waiting");
+  const api::ChangeInfo withdrawn = change(run.nodes, run.job, "withdraw", {});
+  CHECK(withdrawn.id == 1);
+  CHECK(withdrawn.message == "it was withdrawn");
+  while (!admin->changes().front().ended_ms) run.run_on(1);
+  CHECK(parallelism_of(run.nodes, run.job, "count") == 3);
+  run.stop_and_check();
+  CHECK(testing::read_counts(run.directory / "out.csv").counts.size() == 100);
+}
+
+TEST_CASE("a job goes on when nobody listens to an attached sink any more") {
+  Counting run;
+  {
+    testing::LoopbackServer listener;
+    CHECK(change(run.nodes, run.job, "attach", {"count", "tcp://127.0.0.1:" + std::to_string(listener.port())}).status == "done");
+    listener.accept();
+    CHECK(listener.receive(7).starts_with("{\"key\":"));
+  }
+  while (!has(run.nodes.ask({"logs", run.id}), "rows are dropped until it listens")) run.run_on(1);
+  CHECK(change(run.nodes, run.job, "rescale", {"3"}).status == "done");
+  run.stop_and_check();
 }
 
 TEST_CASE("hot ranges of keys are moved apart") {

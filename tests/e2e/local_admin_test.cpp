@@ -7,6 +7,7 @@
 #include <build_paths.hpp>
 
 #include <weir/admin/admin.hpp>
+#include <weir/dataflow/late_publishing.hpp>
 #include <weir/weir.hpp>
 
 #include "support/count_rows.hpp"
@@ -48,7 +49,7 @@ struct TwoCounts {
 
   BuildPipeline code(const std::string& second) {
     return [this, second](Pipeline& pipeline, const Options& options) {
-      const auto live = options.live<std::int64_t>("mark", {.fallback = "0"});
+      const auto live = options.live<std::int64_t>("mark", {.fallback = "0", .choices = {"0", "7"}});
       const Generate<Tally> numbers{.record = [](std::int64_t n) { return Tally{n % 100, 0}; }, .records_per_second = 20'000, .splits = 4};
       pipeline.source("numbers", numbers)
           .key_by(&Tally::key)
@@ -66,7 +67,45 @@ struct TwoCounts {
   }
 };
 
+/// A sink that publishes nothing while its server is away.
+struct ToServer {
+  bool away = false;
+
+  struct Writer final : SinkWriter<std::int64_t> {
+    explicit Writer(bool away) : away(away) {}
+    void open(OperatorContext& opened) override { context = &opened; }
+    void write(Batch<std::int64_t>&) override {}
+    void on_complete(CheckpointId) override {
+      if (!away) return;
+      context->metrics()->show_wait("the server is away");
+      still_publishing(*context);
+    }
+    bool away;
+    OperatorContext* context = nullptr;
+  };
+  template <class T>
+  std::unique_ptr<SinkWriter<T>> make() const {
+    return std::make_unique<Writer>(away);
+  }
+};
+
 }  // namespace
+
+TEST_CASE("a job in this process is changed while a sink waits for its server, but drops no state") {
+  const BuildPipeline code = [](Pipeline& pipeline, const Options& options) {
+    const Generate<std::int64_t> numbers{.record = [](std::int64_t n) { return n; }, .records_per_second = 1000};
+    pipeline.source("numbers", numbers).sink("out", ToServer{options.get("server") == "wrong"});
+  };
+  const testing::TemporaryDirectory directory;
+  const std::string branch = directory / "branch.jsonl";
+  const auto job = Admin::start("waits", code, {.options = {{"server", "wrong"}}});
+  CHECK(job->change({.parallelism = 2}).status == "done");
+  CHECK(job->change({.attach = {{branch, "numbers"}}}).status == "done");
+  CHECK(job->change({.detach = {branch}}).message == "no state is dropped while rows are unpublished, and 'out' waits: the server is away");
+  CHECK(job->upgrade(code, {.options = {{"server", "right"}}}).status == "done");
+  CHECK(job->change({.detach = {branch}}).status == "done");
+  job->stop();
+}
 
 TEST_CASE("a job in this process is rescaled and upgraded, and tasks that are not concerned stay what they are") {
   TwoCounts counts;
@@ -81,6 +120,7 @@ TEST_CASE("a job in this process is rescaled and upgraded, and tasks that are no
   job->change({.options = {{"mark", "7"}}});
   counts.run_on();
   CHECK(counts.mark == 7);
+  CHECK_THROWS_WITH(job->change({.options = {{"mark", "8"}}}), "option --mark: '8' is not one of 0, 7");
   CHECK(job->change({.parallelism = 3}).status == "done");
   CHECK_THROWS_WITH(job->change({.operators = {{"secnod", 1}}}), doctest::Contains("did you mean 'second'?"));
 
@@ -120,6 +160,8 @@ TEST_CASE("a program with --admin takes the commands of weir") {
   says({"pause", "slow_count"}, "done");
   says({"job", "1"}, "'numbers' is paused");
   says({"rescale", "slow_count", "cuont", "2"}, "did you mean 'count'?");
+  says({"job", "1", "--tasks"}, "count");
+  says({"job", "1", "--json"}, R"("newest_checkpoint":{)");
   says({"nodes"}, "not a node");
   says({"upgrade", "1", WEIR_BUNDLE_DIR "/slow_count.so"}, "not a node");
   CHECK(Admin::connect("slow_count", {.node = address})->changes().size() == 3);

@@ -31,6 +31,7 @@ class FakeClusterControl final : public ClusterControl {
     return found == live_.end() ? nullptr : &found->second;
   }
   void tap(JobId, const std::string&, double) override {}
+  Result<void> withdraw(JobId) override { return Error{"no change is under way"}; }
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const override {
     const JobPlan plan = after(state_.job(job)->plan, step);
     if (plan.slots() > self_.slots) return Error{"too few slots are free"};

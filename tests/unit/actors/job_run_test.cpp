@@ -222,7 +222,8 @@ TEST_CASE("why an attempt is not taken over is told as the worker said it, and o
       {message::make_packet(0, 1, wire::WorkerFailed{"the link to worker 1 failed", false}), "said: the link to worker 1 failed"},
   };
   for (const auto& [packet, told] : said) {
-    CAPTURE(packet.kind);
+    const auto kind = packet.kind;
+    CAPTURE(kind);
     Bench bench;
     bench.submit_and_run();
     bench.elect(2);
