@@ -304,6 +304,7 @@ DirectJson::DirectJson(DirectJson&&) noexcept = default;
 DirectJson& DirectJson::operator=(DirectJson&&) noexcept = default;
 
 bool DirectJson::read(const Row& row, const ValueType& type, void* records, TimeNumbers& times) {
+  if (row.text.empty()) return false;  // it would fit the tree of shapes while that has none
   if (room_.size() < row.text.size() + kTextRoom) room_.resize(2 * row.text.size() + kTextRoom);
   std::string_view text = row.text;
   if (row.behind < usual_json::kPadding) {
