@@ -79,9 +79,6 @@ class TopicOutput final : public QueueOutput {
   }
 
   void send(std::string_view topic, std::string_view payload) override {
-    const auto is_forbidden = [](unsigned char byte) { return byte == '+' || byte == '#' || byte < ' '; };
-    if (topic.empty() || !is_utf8(topic) || std::ranges::any_of(topic, is_forbidden))
-      throw PermanentFailure("a topic of MQTT must be text without + and #, not " + quoted_excerpt(topic));
     id_ = static_cast<std::uint16_t>(id_ % kMostInFlight + 1);
     const std::string packet = publish_packet({topic, payload, id_, retain_ == MqttRetain::Last});
     if (const std::uint32_t most = connection_.welcome().most_packet_bytes; packet.size() > most)
@@ -119,6 +116,13 @@ ConnectQueueInput subscriber(Subscription subscription) {
   if (subscription.client_id.empty())
     throw PermanentFailure("MQTT: set .client_id to a name of this source's own, under which the broker keeps its messages");
   return [subscription = std::move(subscription)](const QueueStart& start) { return std::make_unique<Subscriber>(subscription, start); };
+}
+
+void check_topic(std::string_view topic) {
+  if (topic.empty()) throw PermanentFailure("MQTT: a message has no topic; set .topic");
+  const auto is_forbidden = [](unsigned char byte) { return byte == '+' || byte == '#' || byte < ' '; };
+  if (!is_utf8(topic) || std::ranges::any_of(topic, is_forbidden))
+    throw PermanentFailure("a topic of MQTT must be text without + and #, not " + quoted_excerpt(topic));
 }
 
 ConnectQueueOutput publisher(QueueServer server, MqttRetain retain) {

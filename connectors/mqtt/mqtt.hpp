@@ -27,6 +27,8 @@ struct Subscription {
 
 ConnectQueueInput subscriber(Subscription subscription);
 ConnectQueueOutput publisher(QueueServer server, MqttRetain retain);
+/// Throws PermanentFailure when nothing can be published to it.
+void check_topic(std::string_view topic);
 
 }  // namespace mqtt
 
@@ -65,7 +67,7 @@ struct MqttTopic {
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     return std::make_unique<StagedWriter<T>>(
-        confirmed_staging({topic, queue_record<T>(format), mqtt::publisher(server, retain), buffer_bytes}));
+        confirmed_staging({topic, queue_record<T>(format), mqtt::publisher(server, retain), buffer_bytes, mqtt::check_topic}));
   }
 };
 

@@ -78,9 +78,14 @@ StagingOptions confirmed_staging(QueueWriting writing) {
   auto connect = [connect = std::move(writing.connect), sending = std::make_shared<Sending>()](const PublisherContext& context) {
     return std::make_unique<ConfirmedPublisher>(connect, *sending, context.stop);
   };
-  return {.encode = message_stager(std::move(writing.topic), writing.record),
-          .connect = std::move(connect),
-          .buffer_bytes = writing.buffer_bytes};
+  if (!writing.record.topic) writing.check_topic(writing.topic);
+  auto encode = [stage = message_stager(writing.topic, writing.record), check = writing.check_topic](std::string& rows,
+                                                                                                     const void* record) {
+    const std::size_t begin = rows.size();
+    stage(rows, record);
+    check(StagedFields(std::string_view(rows).substr(begin)).field());
+  };
+  return {.encode = std::move(encode), .connect = std::move(connect), .buffer_bytes = writing.buffer_bytes};
 }
 
 }  // namespace weir

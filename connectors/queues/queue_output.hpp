@@ -36,6 +36,8 @@ struct QueueWriting {
   QueueRecord record;
   ConnectQueueOutput connect;
   std::size_t buffer_bytes = kStagedBytes;
+  /// Throws at a topic that no server takes: before a checkpoint has the row, which could then never be published.
+  std::function<void(std::string_view)> check_topic = [](std::string_view) {};
 };
 
 /// For one task.

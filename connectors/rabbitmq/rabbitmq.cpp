@@ -220,7 +220,7 @@ StagingOptions RabbitExchange::staging(const QueueRecord& record) const {
   auto connect = [options = *this, queue = record.topic ? "" : routing_key](const StopSignal& stop) {
     return std::make_unique<rabbitmq::ExchangeOutput>(options, queue, stop);
   };
-  return confirmed_staging({routing_key, record, std::move(connect), buffer_bytes});
+  return confirmed_staging({routing_key, record, std::move(connect), buffer_bytes, rabbitmq::name_bytes});
 }
 
 }  // namespace weir
