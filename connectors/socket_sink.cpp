@@ -22,7 +22,9 @@ struct SocketSender::Shared {
   std::string failure;
   bool stopped = false;
   bool dropping = false;
-  std::thread thread;  // not guarded
+  bool progressed = true;  // since the watch last looked
+  std::thread thread;      // not guarded, nor is what follows
+  std::thread watch;       // where rows may be dropped
 
   void run() {
     constexpr Duration kBetweenTries{500};  // while rows are dropped
@@ -55,14 +57,36 @@ struct SocketSender::Shared {
     const std::lock_guard lock(mutex);
     chunks.clear();
     sent = bytes = 0;
+    begin_dropping(why);
+  }
+
+  /// A server that keeps its connection and reads nothing is away, too.
+  void watch_progress() {
+    constexpr Duration kPatience{2000};
+    while (stop.sleep(kPatience)) {
+      {
+        const std::lock_guard lock(mutex);
+        if (std::exchange(progressed, chunks.empty()) || dropping) continue;
+        begin_dropping(to_text(options.address) + " reads nothing");
+      }
+      waker();
+    }
+  }
+
+  // Both under the mutex.
+  void begin_dropping(const std::string& why) {
     if (!std::exchange(dropping, true)) warn("socket sink", why + "; rows are dropped until it listens");
+  }
+  void note_progress() {
+    progressed = true;
+    if (std::exchange(dropping, false)) warn("socket sink", to_text(options.address) + " gets rows again");
   }
 
   /// On a new connection: back to the beginning of the line that was being sent.
   void rewind() {
     const std::lock_guard lock(mutex);
     sent = line_begin();
-    dropping = false;
+    note_progress();
   }
 
   std::size_t line_begin() const {
@@ -94,6 +118,7 @@ struct SocketSender::Shared {
     {
       const std::lock_guard lock(mutex);
       sent += count;
+      note_progress();
       if (sent < chunks.front().size()) return;
       const bool was_full = bytes >= options.buffer_bytes;
       bytes -= chunks.front().size();
@@ -110,6 +135,7 @@ SocketSender::SocketSender(SocketSinkOptions options, Waker waker)
   shared_->options = std::move(options);
   shared_->waker = std::move(waker);
   shared_->thread = std::thread([shared = shared_.get()] { shared->run(); });
+  if (shared_->options.while_away == WhileAway::Drop) shared_->watch = std::thread([shared = shared_.get()] { shared->watch_progress(); });
 }
 
 SocketSender::~SocketSender() {
@@ -120,6 +146,7 @@ SocketSender::~SocketSender() {
   shared_->changed.notify_all();
   shared_->stop.raise();
   shared_->thread.join();
+  if (shared_->watch.joinable()) shared_->watch.join();
 }
 
 void SocketSender::add(std::string lines) {
@@ -135,13 +162,13 @@ void SocketSender::add(std::string lines) {
 
 bool SocketSender::full() const {
   const std::lock_guard lock(shared_->mutex);
-  return shared_->bytes >= shared_->options.buffer_bytes && shared_->failure.empty();
+  return shared_->bytes >= shared_->options.buffer_bytes && shared_->failure.empty() && !shared_->dropping;
 }
 
 bool SocketSender::empty() const {
   const std::lock_guard lock(shared_->mutex);
   if (!shared_->chunks.empty() && !shared_->failure.empty()) throw Failure(shared_->failure);
-  return shared_->chunks.empty();
+  return shared_->chunks.empty() || shared_->dropping;
 }
 
 std::string SocketSender::unsent() const {

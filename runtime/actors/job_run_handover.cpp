@@ -83,7 +83,7 @@ void JobRun::hand_over() {
   const ProcessingTime now = environment_.now();
   const auto& manifests = record().manifests;
   supervisor_.set_followed(CheckpointCoordinator::Followed::Yes);
-  live_.changing = "copying";
+  live_.changing = prepared_->handover.hold() == 0 || prepared_->shadow ? "copying" : "switching";
   switch (prepared_->handover.next(supervisor_.checkpoints(), manifests.empty() ? nullptr : &manifests.front(), now)) {
     case Handover::Step::Wait: return;
     case Handover::Step::Checkpoint: return supervisor_.checkpoint(now);

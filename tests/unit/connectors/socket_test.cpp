@@ -262,3 +262,21 @@ TEST_CASE("a socket sink that cannot reach its server for too long fails") {
       .sink("out", SocketSink{.host = "x", .port = 1, .format = RowFormat::Text});
   CHECK(pipeline.graph().nodes.back().starts_task);
 }
+
+TEST_CASE("where rows may be dropped, a server that reads nothing holds nothing back, and later gets whole rows") {
+  LoopbackServer server;
+  std::atomic<int> wakes = 0;
+  SocketSender sender({.address = {"127.0.0.1", server.port()}, .while_away = WhileAway::Drop}, [&] {
+    ++wakes;
+    wakes.notify_all();
+  });
+  server.accept();
+  std::string lines;
+  for (std::size_t n = 0; n < 20'000; ++n) lines += long_line(n);
+  sender.add(lines);
+  for (int seen = wakes; sender.full(); seen = wakes) wakes.wait(seen);
+  sender.add("dropped\n");
+  CHECK(server.receive(lines.size()) == lines);
+  sender.add("sent\n");
+  CHECK(server.receive(5) == "sent\n");
+}
