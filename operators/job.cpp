@@ -3,7 +3,7 @@
 namespace weir {
 
 JobDefinition define_job(std::string name, BuildPipeline build) {
-  return {name, "", [name, build = std::move(build)](const Options& options) {
+  return {name, "", [name = std::move(name), build = std::move(build)](const Options& options) {
             Pipeline pipeline(name);
             build(pipeline, options);
             return std::move(pipeline.graph());

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 #include <set>
 
 #include <caf/all.hpp>
@@ -182,9 +181,12 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
   VotersInSight voters_in_sight() const {
     const std::map<VoterId, std::string> log = options_.voters();
     const std::map<VoterId, NodeAnnouncement> up = may_vote(options_.self, members_);
-    const auto voters = std::views::keys(log);
-    const auto ids = std::views::keys(up);
-    VotersInSight seen{options_.self.voter, {voters.begin(), voters.end()}, {ids.begin(), ids.end()}, voters_draining(members_), voters_replaced(log, up)};
+    const auto ids = [](const auto& by_id) {
+      std::set<VoterId> all;
+      for (const auto& entry : by_id) all.insert(entry.first);
+      return all;
+    };
+    VotersInSight seen{options_.self.voter, ids(log), ids(up), voters_draining(members_), voters_replaced(log, up)};
     for (const auto& [node, voter] : left_) seen.leaving.insert(voter);
     if (ends_soon_) seen.leaving.insert(options_.self.voter);
     return seen;
