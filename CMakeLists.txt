@@ -26,23 +26,26 @@ if(WEIR_SANITIZE STREQUAL "address")
   # CAF's headers bind a reference to a null shared_ptr<tuple<>> when an actor is spawned without arguments.
   target_compile_options(CAF::core INTERFACE -fno-sanitize=null)
   # Its mailbox casts the head of its list to a message, which it never uses as one.
-  set_source_files_properties(runtime/actors/credit_wait.cpp PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr)
+  set_source_files_properties(runtime/actors/task/credit_wait.cpp PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr)
 endif()
 
 # One library per layer, from the bottom up. ON names the layers below; a layer sees nothing else of Weir.
 # PUBLIC libraries may appear in the layer's headers, PRIVATE ones only in its sources, HEADERS are
 # libraries that the sources use and an installed Weir does not need: header-only ones, and what only the binary `weir` calls.
+# CLUSTER names the parts that programs of jobs are built without.
 weir_add_layer(base runtime/base PUBLIC Threads::Threads PRIVATE xxHash::xxhash)
 weir_add_layer(record runtime/record ON base PRIVATE CapnProto::capnp)
 weir_add_layer(state state ON record PRIVATE CapnProto::capnp LMDB::lmdb)
 weir_add_layer(consensus runtime/consensus ON state PRIVATE CapnProto::capnp Raft::raft)
 weir_add_layer(dataflow runtime/dataflow ON state)
 weir_add_layer(graph runtime/graph ON dataflow)
-weir_add_layer(coordination runtime/coordination ON graph)
-weir_add_layer(wire runtime/wire ON coordination PRIVATE CapnProto::capnp)
-weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS OpenSSL::SSL)
+weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster)
+weir_add_layer(wire runtime/wire ON coordination PRIVATE CapnProto::capnp CLUSTER cluster CLUSTER_ON coordination_cluster)
+weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS OpenSSL::SSL
+  CLUSTER daemon leader net store worker CLUSTER_ON wire_cluster consensus)
 weir_add_layer(node runtime/node ON actors PRIVATE spdlog::spdlog
-  HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS})
+  HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
+  CLUSTER api bundle daemon http CLUSTER_ON actors_cluster operators connectors)
 weir_add_layer(operators operators ON graph)
 weir_add_layer(connectors connectors ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)
@@ -55,21 +58,9 @@ foreach(connector IN LISTS connectors)
 endforeach()
 
 # What happens a few times a second is optimised less, since that takes a third of its time to compile.
-foreach(layer coordination consensus node cli admin)
+foreach(layer coordination coordination_cluster consensus actors_cluster node node_cluster cli admin)
   target_compile_options(weir_${layer} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
-
-# Of the layers that run clusters the program of a job needs a third, and is built without the rest.
-weir_split_layer(coordination JOBS checkpoint_coordinator copy_rounds deal_rows handover job_supervisor restore)
-weir_split_layer(wire ON coordination_cluster JOBS frame message)
-weir_split_layer(actors ON wire_cluster consensus
-  JOBS attempt credit_wait embedded_change embedded_job hang_guard job_actor link_actor parcels remote_messages stand_in stored_state
-    task_actor writer_actor)
-weir_split_layer(node ON actors_cluster operators connectors
-  JOBS api_types child_process command_line embedded_run free_port job_plan local_run nearest_word operator_report output_claims output_files
-    program progress_report run_program state_directory usage_text)
-
-target_compile_options(weir_actors_cluster PRIVATE $<$<CONFIG:Release>:-O1>)  # no record passes through it
 
 add_executable(weir runtime/cli/main.cpp)
 target_link_libraries(weir PRIVATE weir_cli Weir::weir)

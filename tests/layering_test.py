@@ -98,7 +98,7 @@ def violations(path, text):
         if included.startswith("weir/") and layer and path != UMBRELLA:
             target = included.split("/")[1]
             if included.count("/") > 2:
-                yield f"{path}: <{included}> is not there once Weir is installed; a folder within a layer is a layer of its own"
+                yield f"{path}: <{included}> is not there once Weir is installed; include <weir/LAYER/FILE.hpp>, without the part"
             elif target not in ALLOWED[layer]:
                 yield f"{path}: layer {layer} must not include <{included}>"
         elif layer and quote == '"' and ".." in included:

@@ -7,9 +7,8 @@ set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 set(weir_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/Weir")
 
 function(weir_install_layer layer export)
-  get_property(folder GLOBAL PROPERTY WEIR_FOLDER_${layer})
   install(TARGETS weir_${layer} EXPORT ${export} ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
-  file(GLOB headers CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/${folder}/*.hpp")
+  get_property(headers GLOBAL PROPERTY WEIR_HEADERS_${layer})
   list(FILTER headers EXCLUDE REGEX "/(weir|library)\\.hpp$")  # library.hpp is for a connector's own sources
   install(FILES ${headers} DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/weir/${layer}")
 endfunction()

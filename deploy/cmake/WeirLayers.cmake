@@ -1,74 +1,78 @@
 # Layers as libraries, so that "inclusion goes downwards only" is a link rule.
 #
-# A layer is a folder. Its sources are found by pattern; a layer of headers alone is an INTERFACE library and
-# becomes a static one with its first .cpp. In the build tree headers are reached through symbolic links,
-# include/weir/<layer> -> <folder>, so that <weir/base/time.hpp> reads the same in-tree and installed.
+# A layer is a folder, and the folders within it are its parts. Sources are found by pattern. Users and Weir itself include
+# <weir/LAYER/FILE.hpp> whatever part a header lies in: the build tree has a symbolic link for each header, and an installed Weir is flat.
 
 set(WEIR_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 set(WEIR_SCHEMA_DIR "${PROJECT_BINARY_DIR}/schema")
+file(REMOVE_RECURSE "${WEIR_INCLUDE_DIR}")  # links to headers that have moved or gone
 
-# weir_add_layer(<name> <folder> [ON <lower layer>...] [PUBLIC <lib>...] [PRIVATE <lib>...] [HEADERS <lib>...] [APART])
+# weir_add_layer(<name> <folder> [ON <lower layer>...] [PUBLIC <lib>...] [PRIVATE <lib>...] [HEADERS <lib>...] [APART]
+#                [CLUSTER <part>... [CLUSTER_ON <lower layer>...]])
 # APART: neither an installed Weir nor the programs that hold all of it have this layer.
-# A main.cpp is a program's, not the layer's, and a folder within is another layer's.
+# CLUSTER: the parts that only nodes need. They become the library weir_<name>_cluster, and programs of jobs are built without it.
 function(weir_add_layer name folder)
-  cmake_parse_arguments(PARSE_ARGV 2 layer "APART" "" "ON;PUBLIC;PRIVATE;HEADERS")
-  set(target weir_${name})
-  set(source_dir "${PROJECT_SOURCE_DIR}/${folder}")
+  cmake_parse_arguments(PARSE_ARGV 2 layer "APART" "" "ON;PUBLIC;PRIVATE;HEADERS;CLUSTER;CLUSTER_ON")
+  weir_find_layer_files("${folder}" files)
+  weir_link_headers(${name} "${files}")
 
-  file(MAKE_DIRECTORY "${WEIR_INCLUDE_DIR}/weir")
-  file(CREATE_LINK "${source_dir}" "${WEIR_INCLUDE_DIR}/weir/${name}" SYMBOLIC)
-
-  file(GLOB sources CONFIGURE_DEPENDS "${source_dir}/*.cpp")
-  list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-  if("CapnProto::capnp" IN_LIST layer_PRIVATE)
-    weir_compile_schemas(${name} "${source_dir}" generated)
-    list(APPEND sources ${generated})
+  if(layer_CLUSTER)
+    list(JOIN layer_CLUSTER "|" parts)
+    set(cluster_files ${files})
+    list(FILTER cluster_files INCLUDE REGEX "/${folder}/(${parts})/[^/]+$")
+    list(REMOVE_ITEM files ${cluster_files})
+    weir_add_library(${name}_cluster "${cluster_files}" "${name};${layer_CLUSTER_ON}")
   endif()
-
-  list(TRANSFORM layer_ON PREPEND weir_)
-  if(sources)
-    add_library(${target} STATIC ${sources})
-    target_link_libraries(${target} PUBLIC ${layer_ON} ${layer_PUBLIC} PRIVATE ${layer_PRIVATE})
-    foreach(library IN LISTS layer_HEADERS)
-      target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:${library}>)
-    endforeach()
-    target_include_directories(${target} PRIVATE "${WEIR_SCHEMA_DIR}/${name}")
-    set(visible PUBLIC)
-  else()
-    add_library(${target} INTERFACE)
-    target_link_libraries(${target} INTERFACE ${layer_ON} ${layer_PUBLIC})
-    set(visible INTERFACE)
-  endif()
-  target_compile_features(${target} ${visible} cxx_std_20)
-  target_include_directories(${target} ${visible}
-    $<BUILD_INTERFACE:${WEIR_INCLUDE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
-  set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
-  add_library(Weir::${name} ALIAS ${target})
+  weir_add_library(${name} "${files}" "${layer_ON}")
+  set_target_properties(weir_${name} PROPERTIES EXPORT_NAME ${name})
+  add_library(Weir::${name} ALIAS weir_${name})
   if(NOT layer_APART)
     set_property(GLOBAL APPEND PROPERTY WEIR_LAYERS ${name})
   endif()
-  set_property(GLOBAL PROPERTY WEIR_FOLDER_${name} "${folder}")
 endfunction()
 
-# weir_split_layer(<name> [ON <library>...] JOBS <source>...): leaves the layer the sources, named without .cpp, that programs of jobs
-# need. The others become the library weir_<name>_cluster, ON others like it, for nodes and tests.
-function(weir_split_layer name)
-  cmake_parse_arguments(PARSE_ARGV 1 layer "" "" "ON;JOBS")
-  set(target weir_${name})
-  get_target_property(cluster_sources ${target} SOURCES)
-  list(JOIN layer_JOBS "|" jobs)
-  set(sources ${cluster_sources})
-  list(FILTER sources INCLUDE REGEX "/(${jobs})\\.cpp$|/schema/")
-  list(REMOVE_ITEM cluster_sources ${sources})
-  set_target_properties(${target} PROPERTIES SOURCES "${sources}")
+# The sources, headers and schemas of a layer and its parts. A main.cpp is a program's, and a connector's folder is a layer of its own.
+function(weir_find_layer_files folder result)
+  set(top "${PROJECT_SOURCE_DIR}/${folder}")
+  file(GLOB_RECURSE files CONFIGURE_DEPENDS "${top}/*.cpp" "${top}/*.hpp" "${top}/*.capnp")
+  list(FILTER files EXCLUDE REGEX "/main\\.cpp$")
+  if(folder STREQUAL "connectors")
+    get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
+    list(JOIN connectors "|" connectors)
+    list(FILTER files EXCLUDE REGEX "/connectors/(${connectors})/[^/]+$")
+  endif()
+  set(${result} ${files} PARENT_SCOPE)
+endfunction()
 
-  add_library(${target}_cluster STATIC ${cluster_sources})
-  foreach(property IN ITEMS COMPILE_FEATURES COMPILE_OPTIONS INCLUDE_DIRECTORIES LINK_LIBRARIES)
-    get_target_property(value ${target} ${property})
-    set_target_properties(${target}_cluster PROPERTIES ${property} "${value}")
+function(weir_link_headers layer files)
+  list(FILTER files INCLUDE REGEX "\\.hpp$")
+  file(MAKE_DIRECTORY "${WEIR_INCLUDE_DIR}/weir/${layer}")
+  foreach(header IN LISTS files)
+    cmake_path(GET header FILENAME name)
+    set(link "${WEIR_INCLUDE_DIR}/weir/${layer}/${name}")
+    if(EXISTS "${link}")
+      message(FATAL_ERROR "two parts of the layer ${layer} have a header ${name}; rename one")
+    endif()
+    file(CREATE_LINK "${header}" "${link}" SYMBOLIC)
   endforeach()
-  list(TRANSFORM layer_ON PREPEND weir_)
-  target_link_libraries(${target}_cluster PUBLIC ${target} ${layer_ON})
+  set_property(GLOBAL PROPERTY WEIR_HEADERS_${layer} ${files})
+endfunction()
+
+# The library weir_<name>, with the third-party libraries that the calling weir_add_layer was given.
+function(weir_add_library name files lower_layers)
+  set(target weir_${name})
+  set(sources ${files})
+  list(FILTER sources INCLUDE REGEX "\\.cpp$")
+  add_library(${target} STATIC ${sources})
+  weir_compile_schemas(${target} "${files}")
+  list(TRANSFORM lower_layers PREPEND weir_)
+  list(REMOVE_ITEM lower_layers weir_)
+  target_link_libraries(${target} PUBLIC ${lower_layers} ${layer_PUBLIC} PRIVATE ${layer_PRIVATE})
+  foreach(library IN LISTS layer_HEADERS)
+    target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:${library}>)
+  endforeach()
+  target_compile_features(${target} PUBLIC cxx_std_20)
+  target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${WEIR_INCLUDE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 endfunction()
 
 # weir_add_connector(<name>): the layer connectors/<name>, if the client library of that system is there. It is no part of Weir::weir.
@@ -94,19 +98,20 @@ function(weir_add_connector name)
   endif()
 endfunction()
 
-# Compiles <folder>/*.capnp; the layer's sources, and no other layer's, include the result as "<schema>.capnp.h".
-function(weir_compile_schemas layer folder result)
-  file(GLOB schemas CONFIGURE_DEPENDS "${folder}/*.capnp")
-  set(${result} "" PARENT_SCOPE)
-  if(NOT schemas)
+# Compiles the schemas among the files, which lie in one folder. The target's sources, and no other's, include "<schema>.capnp.h".
+function(weir_compile_schemas target files)
+  list(FILTER files INCLUDE REGEX "\\.capnp$")
+  if(NOT files)
     return()
   endif()
-  set(CAPNPC_SRC_PREFIX "${folder}")
-  set(CAPNPC_OUTPUT_DIR "${WEIR_SCHEMA_DIR}/${layer}")
+  list(GET files 0 first)
+  cmake_path(GET first PARENT_PATH CAPNPC_SRC_PREFIX)
+  set(CAPNPC_OUTPUT_DIR "${WEIR_SCHEMA_DIR}/${target}")
   file(MAKE_DIRECTORY "${CAPNPC_OUTPUT_DIR}")
-  capnp_generate_cpp(generated_sources generated_headers ${schemas})
-  set_source_files_properties(${generated_sources} PROPERTIES COMPILE_OPTIONS -w)
-  set(${result} ${generated_sources} ${generated_headers} PARENT_SCOPE)
+  capnp_generate_cpp(sources headers ${files})
+  set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -w)
+  target_sources(${target} PRIVATE ${sources} ${headers})
+  target_include_directories(${target} PRIVATE "${CAPNPC_OUTPUT_DIR}")
 endfunction()
 
 # weir_add_umbrella(<layer>...): Weir::weir, what a program links, and <weir/weir.hpp>.
