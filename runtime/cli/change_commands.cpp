@@ -186,9 +186,9 @@ class Commands {
   /// A command that asks for a change; `fill` writes what it asks for.
   CLI::App* add(const std::string& name, const std::string& help, const Fill& fill) {
     CLI::App* command = add_plain(name, help);
-    command->add_flag("--dry-run", line_->request.dry_run, "only say what would happen, or why it cannot");
-    command->add_flag("--alone", line_->request.alone, "refuse while another change is under way, instead of waiting for it");
-    command->add_flag("--detach", line_->detach, "return at once, not when the change is done");
+    command->add_flag("--dry-run", line_->request.dry_run, "check the change and print what it would do, without making it");
+    command->add_flag("--alone", line_->request.alone, "fail if another change is in progress, instead of waiting for it");
+    command->add_flag("--detach", line_->detach, "do not wait for the change to finish");
     command->callback([&invocation = invocation_, line = line_, fill] {
       ApiClient client(invocation.connection);
       api::ChangeRequest request = line->request;
@@ -208,7 +208,7 @@ class Commands {
 
   CLI::App* add_plain(const std::string& name, const std::string& help) {
     CLI::App* command = app_.add_subcommand(name, help);
-    command->add_option("JOB", line_->job, "the job's number, or its name: of several, the newest that runs")->required();
+    command->add_option("JOB", line_->job, "job id, or job name: the newest running job of that name")->required();
     add_connection_options(*command, invocation_);
     return command;
   }
@@ -223,19 +223,17 @@ class Commands {
 
 void add_upgrade(Commands& commands) {
   const auto& line = commands.line();
-  CLI::App* command = commands.add("upgrade", "Has a job go on from its state with new code, or with other options", upgrade);
-  command->add_option("BUNDLE", line->bundle, "the new code's shared object; without one the job's own stays");
-  command->add_option("--set", line->settings, "an option of the job; the others stay; may be repeated")
+  CLI::App* command = commands.add("upgrade", "Replace a job's code or options and keep its state", upgrade);
+  command->add_option("BUNDLE", line->bundle, "shared object with the new code; omit it to keep the current code");
+  command->add_option("--set", line->settings, "set a job option; the others keep their values; may be repeated")
       ->option_text("NAME=VALUE")
       ->expected(1)
       ->take_all();
-  command->add_option("--shadow", line->shadow, "run it beside the job for so long first, and only switch if its sinks get the same rows")
+  command->add_option("--shadow", line->shadow, "run old and new code side by side this long; switch only if their output matches")
       ->option_text("TIME");
-  command->add_option("--unset", line->unset, "an option that the new code no longer has; may be repeated")
-      ->option_text("NAME")
-      ->expected(1)
-      ->take_all();
-  command->add_option("--drop-state", line->drop_state, "what the new code no longer has: OPERATOR or OPERATOR/STATE; may be repeated")
+  command->add_option("--unset", line->unset, "remove a job option; may be repeated")->option_text("NAME")->expected(1)->take_all();
+  command
+      ->add_option("--drop-state", line->drop_state, "discard state that the new code lacks: OPERATOR or OPERATOR/STATE; may be repeated")
       ->option_text("NAME")
       ->expected(1)
       ->take_all();
@@ -244,20 +242,20 @@ void add_upgrade(Commands& commands) {
 void add_branches(Commands& commands, Invocation& invocation) {
   const auto& line = commands.line();
   CLI::App* attach =
-      commands.add("attach", "Has a running job write one of its streams as JSON lines, too",
+      commands.add("attach", "Add a JSON lines sink to one of a job's streams",
                    [](auto& request, ChangeLine& said, ApiClient&) { request.attach[sink_of(said.words.back())] = said.words.front(); });
-  attach->add_option("BRANCH", line->words, "an operator's name, and a new file or tcp://HOST:PORT")
+  attach->add_option("BRANCH", line->words, "operator name, and a new file or tcp://HOST:PORT")
       ->option_text("STREAM SINK")
       ->expected(2)
       ->required();
-  CLI::App* detach = commands.add("detach", "Takes a sink that was attached away again",
+  CLI::App* detach = commands.add("detach", "Remove an attached sink",
                                   [](auto& request, ChangeLine& said, ApiClient&) { request.detach = {sink_of(said.words.front())}; });
-  detach->add_option("SINK", line->words, "as it was attached")->expected(1)->required();
+  detach->add_option("SINK", line->words, "the file or address given to 'weir attach'")->expected(1)->required();
 
-  CLI::App* tapped = commands.add_plain("tap", "Prints some of the records that pass on a stream, as JSON lines");
-  tapped->add_option("STREAM", line->tap.stream, "an operator's name: what it emits, or what a sink gets")->required();
-  tapped->add_option("--rate", line->tap.rate, "rows a second, at the most")->option_text("N [20]");
-  tapped->add_option("--rows", line->rows, "end after so many")->option_text("N");
+  CLI::App* tapped = commands.add_plain("tap", "Print a sample of a stream's records as JSON lines");
+  tapped->add_option("STREAM", line->tap.stream, "operator name: shows its output, or the input of a sink")->required();
+  tapped->add_option("--rate", line->tap.rate, "maximum rows per second")->option_text("N [20]");
+  tapped->add_option("--rows", line->rows, "exit after this many rows")->option_text("N");
   tapped->callback([&invocation, line] { tap(invocation, *line); });
 }
 
@@ -269,59 +267,61 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
     return command->add_option(name, commands.line()->words, help);
   };
 
-  CLI::App* rescale = commands.add("rescale", "Has a job, or one of its operators, run as another number of tasks",
-                                   [](auto& request, ChangeLine& line, ApiClient&) {
-                                     const std::uint32_t tasks = tasks_of(line.words.back());
-                                     if (line.words.size() == 1) request.parallelism = tasks;
-                                     else request.operators[line.words.front()] = tasks;
-                                   });
-  words(rescale, "TASKS", "how many, behind the name of the operator if only that is meant, and what is chained to it")
+  CLI::App* rescale =
+      commands.add("rescale", "Change the parallelism of a job or of one operator", [](auto& request, ChangeLine& line, ApiClient&) {
+        const std::uint32_t tasks = tasks_of(line.words.back());
+        if (line.words.size() == 1) request.parallelism = tasks;
+        else request.operators[line.words.front()] = tasks;
+      });
+  words(rescale, "TASKS", "new parallelism; with OPERATOR, only of that operator and those chained to it")
       ->option_text("[OPERATOR] N")
       ->expected(1, 2)
       ->required();
 
-  CLI::App* move = commands.add("move", "Moves a task to another node, with all tasks of the same slot",
+  CLI::App* move = commands.add("move", "Move a task and the rest of its slot to another node",
                                 [](auto& request, ChangeLine& line, ApiClient&) { request.moves[line.words.front()] = line.words.back(); });
-  words(move, "WHERE", "the task's number or name, as 'weir job --tasks' has them, and the node's name")
+  words(move, "WHERE", "task id or name from 'weir job --tasks', and the name of the target node")
       ->option_text("TASK NODE")
       ->expected(2)
       ->required();
 
   commands
-      .add("rebalance", "Spreads a job's slots evenly over the nodes again",
+      .add("rebalance", "Spread a job's slots evenly over the nodes",
            [](auto& request, ChangeLine&, ApiClient&) { request.rebalance = !request.spread_keys; })
-      ->add_flag("--keys", commands.line()->request.spread_keys, "instead spread its hot keys over its tasks");
+      ->add_flag("--keys", commands.line()->request.spread_keys, "spread its hot keys over its tasks instead");
   add_upgrade(commands);
   add_branches(commands, invocation);
 
-  CLI::App* scaled = commands.add("autoscale", "Lets a job choose its numbers of tasks, and spread its hot keys, by its load", autoscale);
-  words(scaled, "SWITCH", "not needed with --dry-run, which says what it would do now and why")->option_text("on|off")->expected(1);
-  scaled->add_option("--most", commands.line()->most_tasks, "tasks of an operator; without it, as many as there are slots")
+  CLI::App* scaled = commands.add("autoscale", "Turn autoscaling and hot key balancing on or off", autoscale);
+  words(scaled, "SWITCH", "omit it with --dry-run, which prints what the autoscaler would do now and why")
+      ->option_text("on|off")
+      ->expected(1);
+  scaled->add_option("--most", commands.line()->most_tasks, "maximum parallelism of an operator; default: the number of slots")
       ->option_text("N")
       ->check(CLI::Range(1U, kMaxKeyGroups));
 
-  CLI::App* set = commands.add("set", "Sets options of a running job that its author declared live",
+  CLI::App* set = commands.add("set", "Set job options that are declared live",
                                [](auto& request, ChangeLine& line, ApiClient&) { request.options = parse_settings(line.words); });
-  words(set, "OPTIONS", "one or more")->option_text("NAME=VALUE...")->required();
+  words(set, "OPTIONS", "the options and their new values")->option_text("NAME=VALUE...")->required();
 
-  CLI::App* pause = commands.add("pause", "Stops the reading of a job's sources, which stay where they are",
+  CLI::App* pause = commands.add("pause", "Pause a job's sources",
                                  [](auto& request, ChangeLine& line, ApiClient& client) { request.pause = sources(client, line); });
-  CLI::App* resume = commands.add("resume", "Lets paused sources read on",
+  CLI::App* resume = commands.add("resume", "Resume paused sources",
                                   [](auto& request, ChangeLine& line, ApiClient& client) { request.resume = sources(client, line); });
-  for (CLI::App* command : {pause, resume}) words(command, "SOURCE", "which; without one, all")->option_text("[SOURCE...]");
+  for (CLI::App* command : {pause, resume}) words(command, "SOURCE", "source names; default: all")->option_text("[SOURCE...]");
 
-  CLI::App* limit = commands.add("limit", "Limits how fast a source reads", [](auto& request, ChangeLine& line, ApiClient&) {
+  CLI::App* limit = commands.add("limit", "Set or remove a source's rate limit", [](auto& request, ChangeLine& line, ApiClient&) {
     set_limit(request, line.words.front(), line.words.back());
   });
-  words(limit, "LIMIT", "the source's name, and records a second, or none")->option_text("SOURCE RATE")->expected(2)->required();
+  words(limit, "LIMIT", "source name, and records per second or 'none'")->option_text("SOURCE RATE")->expected(2)->required();
 
-  CLI::App* tuned = commands.add("tune", "Changes how a job takes its checkpoints",
+  CLI::App* tuned = commands.add("tune", "Change the checkpoint interval or the alignment limit",
                                  [](auto& request, ChangeLine& line, ApiClient&) { tune(request, line.words); });
   words(tuned, "SETTINGS", "checkpoint-interval=TIME, alignment-limit=TIME")->option_text("NAME=TIME...")->required();
 
-  CLI::App* changes = commands.add_plain("changes", "Lists what was changed about a job while it ran");
+  CLI::App* changes = commands.add_plain("changes", "List a job's changes and their outcomes");
   changes->callback([&invocation, line = commands.line()] { list_changes(invocation, *line); });
-  CLI::App* withdrawn = commands.add_plain("withdraw", "Gives up the change of a job that is under way");
+  CLI::App* withdrawn = commands.add_plain("withdraw", "Cancel the change that is in progress");
   withdrawn->callback([&invocation, line = commands.line()] { withdraw(invocation, *line); });
 }
 

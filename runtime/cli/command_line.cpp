@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iomanip>
 #include <iostream>
+#include <sstream>
 
 #include <CLI/CLI.hpp>
 
@@ -16,8 +18,49 @@ namespace weir::cli {
 namespace {
 
 constexpr const char* kFooter =
-    "Exit status: 0 done, 1 failed, 2 misused, 3 no node answers, or none leads now.\n"
-    "TIME is 250ms, 10s, 5min, 2h or 7d. 'weir COMMAND --help' says more of a command.";
+    "Exit status: 0 success, 1 failure, 2 usage error, 3 no node is reachable or the cluster has no leader.\n"
+    "TIME is a duration such as 250ms, 10s, 5min, 2h or 7d.";
+
+/// A heading of `weir --help`, and the commands under it.
+struct CommandGroup {
+  std::string title;
+  std::vector<std::string> names;
+};
+
+/// The commands in the order of `weir --help`. The last group takes those that no other one names, except the hidden ones.
+std::vector<CommandGroup> command_groups(const CLI::App& app) {
+  std::vector<CommandGroup> groups = {
+      {"Run jobs", {"submit", "stop", "cancel", "savepoint", "forget"}},
+      {"Inspect jobs", {"jobs", "job", "checkpoints", "logs", "tap"}},
+      {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
+      {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
+      {"Manage the cluster", {"node", "nodes", "drain", "log", "cert"}},
+      {"Other", {}}};
+  for (const CLI::App* command : app.get_subcommands({})) {
+    const auto lists = [&](const CommandGroup& group) { return std::ranges::find(group.names, command->get_name()) != group.names.end(); };
+    if (!command->get_group().empty() && std::ranges::none_of(groups, lists)) groups.back().names.push_back(command->get_name());
+  }
+  return groups;
+}
+
+/// `weir --help`. CLI11 would list the commands in the order in which their files add them.
+std::string command_overview(const CLI::App& app) {
+  constexpr int kNameColumns = 14;  // the longest command, and a gap
+  std::ostringstream text;
+  const auto row = [&](const std::string& name, const std::string& help) {
+    text << "  " << std::left << std::setw(kNameColumns) << name << help << '\n';
+  };
+  text << app.get_description() << "\nUsage: weir COMMAND [OPTIONS]\n";
+  for (const CommandGroup& group : command_groups(app)) {
+    text << '\n' << group.title << ":\n";
+    for (const std::string& name : group.names) row(name, app.get_subcommand(name)->get_description());
+  }
+  text << "\nOptions:\n";
+  row("-h,--help", "print this help; 'weir COMMAND --help' lists a command's options");
+  row("--version", app.get_version_ptr()->get_description());
+  text << '\n' << kFooter << '\n';
+  return text.str();
+}
 
 int ended(int status, const std::string& message) {
   std::cerr << "weir: error: " << printable(message) << '\n';
@@ -96,23 +139,27 @@ void read_variables(Connection& connection) {
 
 void add_connection_options(CLI::App& command, Invocation& invocation) {
   Connection& connection = invocation.connection;
-  command.add_option("--node", connection.node,
-                     "node of the cluster to talk to, by its HTTP address; of several the first that answers; WEIR_NODE")
-      ->option_text("HOST:PORT,... [" + Connection().node + "]")->group("Connection");
-  command.add_option("--token-file", connection.token_file, "file with the cluster's token; WEIR_TOKEN has the token itself")->option_text("FILE")->group("Connection");
-  command.add_option("--ca", connection.ca, "certificate of the cluster's authority: talk TLS; WEIR_CA")->option_text("FILE")->group("Connection");
-  command.add_flag("--json", invocation.json, "print the node's answer as JSON")->group("Connection");
+  command.add_option("--node", connection.node, "HTTP address of a node; with several, the first that answers is used; WEIR_NODE")
+      ->option_text("HOST:PORT,... [" + Connection().node + "]")
+      ->group("Connection");
+  command.add_option("--token-file", connection.token_file, "file with the cluster's access token; WEIR_TOKEN holds the token itself")
+      ->option_text("FILE")
+      ->group("Connection");
+  command.add_option("--ca", connection.ca, "the cluster's CA certificate, which turns TLS on; WEIR_CA")
+      ->option_text("FILE")
+      ->group("Connection");
+  command.add_flag("--json", invocation.json, "print the node's response as JSON")->group("Connection");
 }
 
 int run_weir(int argc, char** argv, const NodeProgram& node) {
   Invocation invocation;
   read_variables(invocation.connection);
-  CLI::App app("Runs stream jobs on a cluster of nodes.", "weir");
+  CLI::App app("Run and manage stream processing jobs on a Weir cluster.", "weir");
   app.get_formatter()->column_width(44);
   app.footer(kFooter);
   app.require_subcommand(1);
   app.fallthrough(false);
-  app.set_version_flag("--version", own_version, "prints the version of this program");
+  app.set_version_flag("--version", own_version, "print the version of this program");
   add_node_command(app, invocation, node);
   add_submit_command(app, invocation);
   add_job_commands(app, invocation);
@@ -130,7 +177,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node) {
     app.parse(argc, argv);
     return invocation.status;
   } catch (const CLI::CallForHelp&) {
-    std::cout << help_text(app);
+    std::cout << (app.get_subcommands().empty() ? command_overview(app) : help_text(app));
     return kDone;
   } catch (const CLI::Success& asked) {
     return app.exit(asked);

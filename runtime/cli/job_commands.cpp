@@ -170,26 +170,25 @@ void ask(Invocation& invocation, const JobLine& line, const std::string& what, c
 /// A command about one job.
 CLI::App* add(CLI::App& app, Invocation& invocation, const std::string& name, const std::string& help, const std::shared_ptr<JobLine>& line) {
   CLI::App* command = app.add_subcommand(name, help);
-  command->add_option("JOB", line->job, "the job's number, or its name: of several, the newest that runs")->required();
+  command->add_option("JOB", line->job, "job id, or job name: the newest running job of that name")->required();
   add_connection_options(*command, invocation);
   return command;
 }
 
 void add_asking(CLI::App& app, Invocation& invocation) {
   const auto line = std::make_shared<JobLine>();  // owned by the commands
-  CLI::App* cancel = add(app, invocation, "cancel", "Ends a job where it is, without a last checkpoint", line);
-  CLI::App* savepoint = add(app, invocation, "savepoint",
-                            "Ends a job with a savepoint, from which another can start, or takes one while it runs on; of a job that "
-                            "has ended, makes one of its last checkpoint",
-                            line);
-  CLI::App* stop = add(app, invocation, "stop", "Ends a job with a last checkpoint", line);
-  savepoint->add_option("DIRECTORY", line->directory, "where to write it, on the leader's node: an absolute path, at which nothing is yet")
-      ->required()->check(absolute_path);
-  savepoint->add_flag("--keep-running", line->keep_running, "the job runs on after the savepoint");
+  CLI::App* cancel = add(app, invocation, "cancel", "Cancel a job without a final checkpoint", line);
+  CLI::App* savepoint = add(app, invocation, "savepoint", "Write a savepoint and stop the job, or keep it running", line);
+  savepoint->footer("For a job that has ended, the savepoint is made from its last checkpoint.\n" + app.get_footer());
+  CLI::App* stop = add(app, invocation, "stop", "Stop a job with a final checkpoint", line);
+  savepoint->add_option("DIRECTORY", line->directory, "absolute path on the leader's node; it must not exist yet")
+      ->required()
+      ->check(absolute_path);
+  savepoint->add_flag("--keep-running", line->keep_running, "do not stop the job");
   for (CLI::App* command : {cancel, stop, savepoint}) {
     const std::string until =
         command == savepoint ? "the job has ended, or with --keep-running the savepoint is written" : "the job has ended";
-    command->add_flag("--wait", line->wait, "return when " + until + ", not at once");
+    command->add_flag("--wait", line->wait, "wait until " + until);
   }
   cancel->callback([line, &invocation] { ask(invocation, *line, "cancel", "{}", "will be cancelled"); });
   stop->callback([line, &invocation] { ask(invocation, *line, "stop", "{}", "will end with a last checkpoint"); });
@@ -205,27 +204,27 @@ void add_asking(CLI::App& app, Invocation& invocation) {
 
 void add_job_commands(CLI::App& app, Invocation& invocation) {
   const auto line = std::make_shared<JobLine>();  // owned by the commands
-  CLI::App* jobs = app.add_subcommand("jobs", "Lists the cluster's jobs");
+  CLI::App* jobs = app.add_subcommand("jobs", "List the cluster's jobs");
   add_connection_options(*jobs, invocation);
   jobs->callback([&invocation] { list_jobs(invocation); });
 
-  CLI::App* job = add(app, invocation, "job", "Shows a job", line);
-  CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "its tasks, and where they run");
-  job->add_flag("--plan", line->plan, "its plan")->excludes(tasks);
+  CLI::App* job = add(app, invocation, "job", "Show a job's status, tasks or plan", line);
+  CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "list its tasks and the nodes they run on");
+  job->add_flag("--plan", line->plan, "show its execution plan")->excludes(tasks);
   job->callback([line, &invocation] { show_job(invocation, *line); });
 
   add_asking(app, invocation);
 
-  CLI::App* checkpoints = add(app, invocation, "checkpoints", "Lists a job's complete checkpoints", line);
+  CLI::App* checkpoints = add(app, invocation, "checkpoints", "List a job's completed checkpoints", line);
   checkpoints->callback([line, &invocation] { list_checkpoints(invocation, *line); });
 
-  CLI::App* logs = add(app, invocation, "logs", "Prints the last lines of a job's workers on all nodes", line);
-  CLI::Option* lines = logs->add_option("--lines", line->lines, "how many of each node");
+  CLI::App* logs = add(app, invocation, "logs", "Print the last log lines of a job from all nodes", line);
+  CLI::Option* lines = logs->add_option("--lines", line->lines, "lines per node");
   lines->option_text("N [" + std::to_string(line->lines) + "]")->check(whole_number(1, kMostLogLines));
   logs->callback([line, &invocation] { print_logs(invocation, *line); });
 
-  CLI::App* forgets = add(app, invocation, "forget", "Forgets a job that has ended, with its checkpoints", line);
-  forgets->get_option("JOB")->description("the job's number, or its name: of several, the newest that has ended");
+  CLI::App* forgets = add(app, invocation, "forget", "Delete an ended job and its checkpoints", line);
+  forgets->get_option("JOB")->description("job id, or job name: the newest ended job of that name");
   forgets->callback([line, &invocation] { forget(invocation, *line); });
 }
 

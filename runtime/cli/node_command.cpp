@@ -71,9 +71,10 @@ std::string takes(const NodeSetting& setting) {
 
 void add_node_command(CLI::App& app, Invocation& invocation, const NodeProgram& node) {
   const auto line = std::make_shared<NodeLine>();  // owned by the command
-  CLI::App* command = app.add_subcommand("node", "Runs a node: of a new cluster, or with --join of one that there is");
-  command->footer("Every setting also is a variable, as WEIR_NODE_TLS_KEY is for --tls-key, and stands in the file that --print-config prints.\n"
-                  "TIME is 250ms, 10s, 5min, 2h or 7d; BYTES is 512, 64KiB, 16MiB or 1GiB.");
+  CLI::App* command = app.add_subcommand("node", "Run a node: start a new cluster, or join one with --join");
+  command->footer(
+      "Every setting is also an environment variable (WEIR_NODE_TLS_KEY for --tls-key) and a key of the --config file.\n"
+      "TIME is 250ms, 10s, 5min, 2h or 7d; BYTES is 512, 64KiB, 16MiB or 1GiB.");
   command->add_option("--config", line->file, "TOML file with settings; WEIR_NODE_CONFIG")->option_text("FILE")->envname("WEIR_NODE_CONFIG");
   command->add_flag("--print-config", line->print, "print all settings as TOML, with defaults and units, and exit");
   command->add_flag("--check-config", line->check, "check settings, certificates and token, and exit");

@@ -78,21 +78,21 @@ void drain(const Invocation& invocation, const std::string& which, bool detach) 
 }  // namespace
 
 void add_node_list_command(CLI::App& app, Invocation& invocation) {
-  CLI::App* command = app.add_subcommand("nodes", "Lists the cluster's nodes");
+  CLI::App* command = app.add_subcommand("nodes", "List the cluster's nodes");
   add_connection_options(*command, invocation);
   const auto which = std::make_shared<std::string>();  // owned by the command
   const CLI::Option* forgets =
-      command->add_option("--forget", *which, "a node that is away and will not be back: by name, address or id")->option_text("NODE");
+      command->add_option("--forget", *which, "remove a node that is down for good, by name, address or id")->option_text("NODE");
   command->callback([which, forgets, &invocation] { forgets->count() == 0 ? list(invocation) : forget(invocation, *which); });
 
-  CLI::App* drains = app.add_subcommand("drain", "Has a node hand over what it runs, and end");
-  drains->add_option("NODE", *which, "by name, address or id")->required();
+  CLI::App* drains = app.add_subcommand("drain", "Move a node's work to other nodes and shut it down");
+  drains->add_option("NODE", *which, "node name, address or id")->required();
   const auto detach = std::make_shared<bool>(false);  // owned by the command
-  drains->add_flag("--detach", *detach, "return at once, not when it has ended");
+  drains->add_flag("--detach", *detach, "do not wait for the node to shut down");
   add_connection_options(*drains, invocation);
   drains->callback([which, detach, &invocation] { drain(invocation, *which, *detach); });
 
-  CLI::App* log = app.add_subcommand("log", "Sets what the logs of all nodes have, until they start anew");
+  CLI::App* log = app.add_subcommand("log", "Set the log level of all nodes until they restart");
   log->add_option("LEVEL", *which, "debug, info, warning or error")->required();
   add_connection_options(*log, invocation);
   log->callback([which, &invocation] { ApiClient(invocation.connection).post("/log-level", api::to_json(api::LogLevelRequest{*which})); });

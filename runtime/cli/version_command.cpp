@@ -32,7 +32,7 @@ std::string own_version() {
 }
 
 void add_version_command(CLI::App& app, Invocation& invocation) {
-  CLI::App* command = app.add_subcommand("version", "Prints the version of this program, or with --node that of a node");
+  CLI::App* command = app.add_subcommand("version", "Print the version of this program, or with --node that of a node");
   add_connection_options(*command, invocation);
   command->callback([command, &invocation] {
     if (command->get_option("--node")->count() > 0) print_of_node(invocation);

@@ -51,21 +51,24 @@ int work(WorkerLine& line) {
 
 void add_worker_command(CLI::App& app, Invocation& invocation) {
   auto line = std::make_shared<WorkerLine>();  // owned by the command
-  CLI::App* command = app.add_subcommand("worker", "Runs tasks of a job; started by a node")->group("");
-  command->add_option("--describe", line->describe, "print what the bundle is and would run, as JSON")->option_text("BUNDLE");
-  command->add_option("--set", line->settings, "an option of the job; may be repeated")->option_text("NAME=VALUE")->expected(1)->take_all();
+  CLI::App* command = app.add_subcommand("worker", "Run a job's tasks; a node starts this command")->group("");
+  command->add_option("--describe", line->describe, "print the bundle's description and plan as JSON")->option_text("BUNDLE");
+  command->add_option("--set", line->settings, "set a job option; may be repeated")->option_text("NAME=VALUE")->expected(1)->take_all();
   command->add_option("--parallelism", line->plan.parallelism, "tasks per operator")->option_text("N [1]");
-  command->add_option("--key-groups", line->plan.key_groups, "units of keyed state")->option_text("N [128]");
-  command->add_option("--node", line->process.node, "the daemon to work for")->option_text("HOST:PORT")->excludes("--describe");
-  command->add_option("--job", line->process.job, "whose tasks")->option_text("ID");
-  command->add_option("--attempt", line->process.attempt, "at the job")->option_text("N");
-  command->add_option("--threads", line->process.process.threads, "that run tasks; 0: one per core")->option_text("N [0]");
-  command->add_option("--heartbeat-ms", line->heartbeat_ms, "between two signs of life on a connection")->option_text("N [1000]");
-  command->add_option("--timeout-ms", line->timeout_ms, "of silence, after which a connection is lost")->option_text("N [5000]");
-  command->add_option("--hang-timeout-ms", line->hang_timeout_ms, "for a call of the job's code; 0: none")->option_text("N [30000]");
-  command->add_option("--tls-certificate", line->process.process.certificate, "of the node")->option_text("FILE");
-  command->add_option("--tls-key", line->process.process.key, "of the node")->option_text("FILE");
-  command->add_option("--tls-ca", line->process.process.ca, "of the cluster")->option_text("FILE");
+  command->add_option("--key-groups", line->plan.key_groups, "partitions of keyed state")->option_text("N [128]");
+  command->add_option("--node", line->process.node, "address of the node that started it")
+      ->option_text("HOST:PORT")
+      ->excludes("--describe");
+  command->add_option("--job", line->process.job, "job id")->option_text("ID");
+  command->add_option("--attempt", line->process.attempt, "attempt number")->option_text("N");
+  command->add_option("--threads", line->process.process.threads, "task threads; 0: one per core")->option_text("N [0]");
+  command->add_option("--heartbeat-ms", line->heartbeat_ms, "heartbeat interval")->option_text("N [1000]");
+  command->add_option("--timeout-ms", line->timeout_ms, "silence after which a connection counts as lost")->option_text("N [5000]");
+  command->add_option("--hang-timeout-ms", line->hang_timeout_ms, "time limit for one call of the job's code; 0: none")
+      ->option_text("N [30000]");
+  command->add_option("--tls-certificate", line->process.process.certificate, "the node's certificate")->option_text("FILE");
+  command->add_option("--tls-key", line->process.process.key, "the node's private key")->option_text("FILE");
+  command->add_option("--tls-ca", line->process.process.ca, "the cluster's CA certificate")->option_text("FILE");
   command->callback([line, &invocation] {
     if (line->describe.empty()) invocation.status = work(*line);
     else describe(*line);

@@ -92,8 +92,18 @@ TEST_CASE("every command explains itself") {
   }
   CHECK_FALSE(all.says("\n  worker"));
   const Ended submit = weir_with({"submit", "--help"});
-  CHECK_MESSAGE(submit.says("\n  --wait                                    wait until the job has ended, and end as it did\n"), submit.printed);
-  CHECK_MESSAGE(submit.says("\n  --detach                                  return at once, as without --wait\n"), submit.printed);
+  CHECK_MESSAGE(submit.says("\n  --wait                                    wait until the job has ended; the exit status tells how\n"),
+                submit.printed);
+  CHECK_MESSAGE(submit.says("\n  --detach                                  do not wait for the job (the default)\n"), submit.printed);
+}
+
+TEST_CASE("the help lists the commands in groups") {
+  const Ended help = weir_with({"--help"});
+  for (const std::string group : {"Run jobs:\n  submit ", "Inspect jobs:\n  jobs ", "Scale and place a running job:\n  rescale ",
+                                  "Change a running job:\n  upgrade ", "Manage the cluster:\n  node ", "Other:\n  completion "}) {
+    CHECK_MESSAGE(help.says("\n\n" + group), help.printed);
+  }
+  CHECK(help.says("\n  rescale       Change the parallelism of a job or of one operator\n"));
 }
 
 TEST_CASE("a mistyped command or option is told in one line, with the one that was meant") {
@@ -294,8 +304,8 @@ TEST_CASE("of several jobs of one name the one that runs is meant, and to be for
   CHECK(node.requests().back().path == "/api/v1/jobs/3/cancel");
   CHECK(weir_with(node, {"forget", "q5"}).status == 0);
   CHECK(node.requests().back().path == "/api/v1/jobs/6");
-  CHECK(weir_with({"cancel", "--help"}).says("of several, the newest that runs"));
-  CHECK(weir_with({"forget", "--help"}).says("of several, the newest that has ended"));
+  CHECK(weir_with({"cancel", "--help"}).says("the newest running job of that name"));
+  CHECK(weir_with({"forget", "--help"}).says("the newest ended job of that name"));
 }
 
 TEST_CASE("cancel, stop and savepoint say what they want") {

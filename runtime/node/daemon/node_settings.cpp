@@ -122,73 +122,68 @@ std::vector<NodeSetting> make_settings() {
   const auto text = [](const std::string& value) { return value; };
   return {
       address(
-          "listen", kNodePort, "where other nodes and workers reach this node", [](O & o) -> auto& { return o.listen; }),
+          "listen", kNodePort, "cluster address, for other nodes and workers", [](O & o) -> auto& { return o.listen; }),
       address(
-          "http", kHttpPort, "where people and scripts reach this node", [](O & o) -> auto& { return o.http; }),
+          "http", kHttpPort, "address of the HTTP API", [](O & o) -> auto& { return o.http; }),
       path(
           "data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", [](O & o) -> auto& { return o.data; }),
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",
-          "nodes of the cluster to join, any one of which is enough; none: begin a cluster; this one first: begin it if all others have "
-          "none",
+          "seed nodes, of which one is enough; none: start a new cluster; this node first: start one if the others have none",
           [](O & o) -> auto& { return o.join; }, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); },
           Kind::List),
       setting<std::string>(
-          "name", "NAME", "what people call the node; empty: its listening address", [](O & o) -> auto& { return o.name; }, parse_name,
-          text),
+          "name", "NAME", "node name; empty: its cluster address", [](O & o) -> auto& { return o.name; }, parse_name, text),
       number(
-          "slots", "tasks of each operator that the node runs at most; 0: one per core", [](O & o) -> auto& { return o.slots; }, 0),
+          "slots", "task slots, each for one task of every operator of a job; 0: one per core", [](O & o) -> auto& { return o.slots; }, 0),
       setting<bool>(
           "coordinator", "true|false", "whether the node may lead the cluster", [](O & o) -> auto& { return o.eligible; }, parse_flag,
           [](bool value) { return value ? "true" : "false"; }, Kind::Flag),
       number(
-          "replication", "nodes that keep each part of a checkpoint, if there are as many", [](O & o) -> auto& { return o.replication; },
-          1),
+          "replication", "copies of each checkpoint part, at most one per node", [](O & o) -> auto& { return o.replication; }, 1),
       time(
-          "heartbeat", "time between two signs of life to other nodes", [](O & o) -> auto& { return o.heartbeat; }),
+          "heartbeat", "time between heartbeats to other nodes", [](O & o) -> auto& { return o.heartbeat; }),
       time(
           "node_timeout", "silence after which a node counts as dead", [](O & o) -> auto& { return o.node_timeout; }),
       time(
-          "drain_timeout",
-          "for jobs, copies of their checkpoints, the lead and the vote to move from a node that is asked to end to others; 0: it ends at "
-          "once",
+          "drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",
           [](O & o) -> auto& { return o.drain_timeout; }, Duration(0)),
       path(
-          "token_file", "FILE", "file with the token that HTTP requests must bring; empty: none is asked for",
+          "token_file", "FILE", "file with the access token for HTTP requests; empty: no token is required",
           [](O & o) -> auto& { return o.token_file; }),
       setting<LogLevel>(
-          "log_level", joined(kLevels, "|"), "the least that is logged", [](O & o) -> auto& { return o.log_level; }, parse_level,
+          "log_level", joined(kLevels, "|"), "lowest level that is logged", [](O & o) -> auto& { return o.log_level; }, parse_level,
           [](LogLevel value) { return kLevels[static_cast<std::size_t>(value)]; }),
       path(
           "tls.certificate", "FILE", "the node's certificate, PEM", [](O & o) -> auto& { return o.tls.certificate; }),
       path(
-          "tls.key", "FILE", "the key of the certificate, PEM", [](O & o) -> auto& { return o.tls.key; }),
+          "tls.key", "FILE", "the node's private key, PEM", [](O & o) -> auto& { return o.tls.key; }),
       path(
-          "tls.ca", "FILE", "the certificate of the cluster's own authority, PEM", [](O & o) -> auto& { return o.tls.ca; }),
+          "tls.ca", "FILE", "the cluster's CA certificate, PEM", [](O & o) -> auto& { return o.tls.ca; }),
       size(
           "worker.memory", "memory that a job's process may use; 0: no limit", [](O & o) -> auto& { return o.worker.memory_bytes; }),
       time(
-          "worker.hang_timeout", "after which a job's process is killed in which a call of its code has not come back; 0: never",
+          "worker.hang_timeout", "kill a job's process if one call of its code takes longer; 0: never",
           [](O & o) -> auto& { return o.worker.hang_timeout; }, Duration(0)),
       number(
           "worker.threads", "threads of a job's process; 0: one per core", [](O & o) -> auto& { return o.worker.threads; }, 0),
       time(
-          "checkpoint.interval", "time between checkpoints of jobs that do not say", [](O & o) -> auto& { return o.checkpoint.interval; }),
+          "checkpoint.interval", "default time between a job's checkpoints", [](O & o) -> auto& { return o.checkpoint.interval; }),
       number(
-          "checkpoint.retained", "complete checkpoints to keep of a job", [](O & o) -> auto& { return o.checkpoint.retained; }, 1,
+          "checkpoint.retained", "completed checkpoints to keep per job", [](O & o) -> auto& { return o.checkpoint.retained; }, 1,
           kMostRetained),
       time(
-          "checkpoint.alignment_limit", "after which a checkpoint's barrier overtakes records",
+          "checkpoint.alignment_limit", "barrier alignment time after which a checkpoint becomes unaligned",
           [](O & o) -> auto& { return o.checkpoint.alignment_limit; }),
       size(
-          "checkpoint.store", "the most that a job's checkpoints may take on this node; 0: what the disk holds",
+          "checkpoint.store", "disk limit for a job's checkpoints on this node; 0: no limit",
           [](O & o) -> auto& { return o.checkpoint.store_bytes; }),
       number(
-          "ended_jobs.kept",
-          "ended jobs to keep with their last checkpoints: so many that finished, and as many others; the leader's counts",
+          "ended_jobs.kept", "ended jobs to keep with their last checkpoints: N finished and N others; the leader's value applies",
           [](O & o) -> auto& { return o.ended_jobs.kept; }, 0),
       time(
-          "ended_jobs.kept_for", "how long to keep them; 0: for ever", [](O & o) -> auto& { return o.ended_jobs.kept_for; }, Duration(0)),
+          "ended_jobs.kept_for", "how long to keep ended jobs; 0: forever", [](O & o) -> auto& { return o.ended_jobs.kept_for; },
+          Duration(0)),
   };
 }
 

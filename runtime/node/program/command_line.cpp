@@ -54,29 +54,28 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
       ->check(whole_number(1, kMaxKeyGroups));
   option("threads", run.job.threads, "N [0]", "worker threads; 0: one per core")->check(whole_number(0, kMostThreads));
   option("key-groups", run.plan.key_groups, "N [" + std::to_string(run.plan.key_groups) + "]",
-         "units of keyed state; fixed for a job's life")
+         "partitions of keyed state: the maximum parallelism, fixed for the job's life")
       ->check(whole_number(1, kMaxKeyGroups));
   directory("state-dir", run.state_dir, "directory for checkpoints; turns them on");
-  option("state-limit", text.state_limit, "BYTES [what the disk holds]", "the most that --state-dir may hold");
+  option("state-limit", text.state_limit, "BYTES [what the disk holds]", "size limit of --state-dir");
   option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) { text.interval_given = true; });
-  option("alignment-limit", text.alignment_limit, "TIME [1s]", "after which a checkpoint barrier overtakes records");
+  option("alignment-limit", text.alignment_limit, "TIME [1s]", "alignment time after which a checkpoint becomes unaligned");
   option("retain", run.job.retained, "N [" + std::to_string(run.job.retained) + "]", "complete checkpoints to keep")
       ->check(whole_number(1, kMostRetained));
   flag("resume", text.resume, "continue from the newest checkpoint in --state-dir");
   flag("start-over", text.start_over, "drop the checkpoints in --state-dir and begin anew");
   directory("from-savepoint", run.from_savepoint, "start with the state of a savepoint; with --resume: unless --state-dir has a checkpoint");
-  option("moved", text.moved, "OLD=NEW", "files that the state names lie in NEW, no longer in OLD; may be repeated")
-      ->expected(1)
-      ->take_all();
+  option("moved", text.moved, "OLD=NEW", "files named in the state have moved from OLD to NEW; may be repeated")->expected(1)->take_all();
   option("drop-state", run.plan.drop_state, "NAME",
-         "of the state it continues from, what the job no longer has: OPERATOR or OPERATOR/STATE; may be repeated")
+         "discard restored state that the job lacks: OPERATOR or OPERATOR/STATE; may be repeated")
       ->expected(1)
       ->take_all();
   directory("savepoint", run.savepoint,
             "write a savepoint when the job stops or ends; after SIGUSR1 also one in DIR-1, and so on, while it runs on");
   option("max-failures", run.job.restart.attempts, "N [" + std::to_string(run.job.restart.attempts) + "]",
-         "tries at what fails the same way before the job fails")->check(whole_number(1, kMostTries));
-  option("restart-delay", text.restart_delay, "TIME [100ms]", "before the first restart; doubles each time");
+         "the job fails after this many identical failures")
+      ->check(whole_number(1, kMostTries));
+  option("restart-delay", text.restart_delay, "TIME [100ms]", "delay before the first restart; doubles each time");
   if (weir_admin_port != nullptr) option("admin", text.admin, "HOST:PORT", "take the commands of `weir` there, such as 127.0.0.1:7071");
   flag("explain", text.explain, "print the plan and exit");
   flag("quiet", run.quiet, "print results, warnings and errors only");
