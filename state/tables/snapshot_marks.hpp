@@ -1,31 +1,36 @@
-// What a snapshot needs to know of an entry, as a mark that lies beside the entry: the rules of slot_marks.hpp for tables that
-// have their entries in the rows of keys.
+// Which entries of a table the snapshot in progress still has to write, and which the next one has to: a byte of marks for each
+// entry, so that a freeze touches none of them and a change to an entry that needs nothing costs one comparison.
 //
 //   mark := live stored parity epoch     stored: some snapshot has it; parity: written by the last full pass;
 //                                        epoch: dirty in epoch 1 or 2, or clean. 0: there is no entry
 //
 //   before a change: if (!settled(mark)) { if (pending(mark)) write it out; dirty(mark, slot); }
-//   a snapshot:      freeze (left: next, and if that is pending write it out)* finish
+//   a snapshot:      freeze (left: next, and if that is pending write it out)* finish | discard
 //   written out:     written(mark)
 //
-// Knows rows by the numbers of their slots. A value; one thread.
+// The table keeps the marks, beside its entries or in an array (slot_marks.hpp), and numbers its slots. A value; one thread.
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
-#include <weir/base/check.hpp>
-#include <weir/state/operator_state.hpp>
+#include <weir/state/table.hpp>
 
 namespace weir {
+
+struct StateScope;
 
 using Mark = std::uint8_t;
 
 class SnapshotMarks {
  public:
-  /// Without checkpoints, changes are not recorded.
-  explicit SnapshotMarks(const StateScope& scope) : tracking_(scope.checkpointed) {}
+  /// Whether snapshots will be taken; without, changes are not recorded.
+  enum class Tracking : std::uint8_t { Off, On };
 
+  explicit SnapshotMarks(Tracking tracking) : tracking_(tracking == Tracking::On) {}
+  explicit SnapshotMarks(const StateScope& scope);
+
+  bool tracking() const { return tracking_; }
   static bool live(Mark mark) { return (mark & kLive) != 0; }
   /// Whether a snapshot has been given the entry, so that the next one must say when it is erased.
   static bool stored(Mark mark) { return (mark & kStored) != 0; }
@@ -62,26 +67,23 @@ class SnapshotMarks {
   }
 
   /// Begins a snapshot of a table that has so many slots.
-  void freeze(SnapshotMode mode, std::uint32_t slots) {
-    WEIR_CHECK(tracking_, "state without checkpoints was frozen");
-    WEIR_CHECK(!writing_, "state was frozen before its last snapshot was written");
-    writing_ = true;
-    full_ = mode == SnapshotMode::Full;
-    frozen_.swap(dirty_);
-    dirty_.clear();
-    hot_ ^= kEpoch;
-    if (full_) {
-      frozen_.clear();
-      hot_ ^= kParity;
-      limit_ = slots;
-    }
-    cursor_ = 0;
-  }
+  void freeze(SnapshotMode mode, std::uint32_t slots);
   bool writing() const { return writing_; }
   bool left() const { return cursor_ < (full_ ? limit_ : static_cast<std::uint32_t>(frozen_.size())); }
   std::uint32_t next() { return full_ ? cursor_++ : frozen_[cursor_++]; }
   void finish() { writing_ = false; }
+  /// Gives the snapshot up without looking at an entry. The next one must be full. `mark_of` gives the Mark& of a slot.
+  template <class MarkOf>
+  void discard(MarkOf mark_of) {
+    while (left()) {
+      Mark& mark = mark_of(next());
+      if (pending(mark)) written(mark);
+    }
+    finish();
+  }
 
+  /// Back to no changes and no snapshot, for a table that has dropped all its entries. Keeps the memory.
+  void clear();
   std::size_t memory_bytes() const { return (dirty_.capacity() + frozen_.capacity()) * sizeof(std::uint32_t); }
 
  private:

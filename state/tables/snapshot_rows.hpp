@@ -1,5 +1,5 @@
 // What a keyed table gives to its snapshots and gets back from them: rows of entries, and as tombstones the keys that were
-// erased since the last snapshot, if that has them. Which entries are due the table knows (slot_marks.hpp); how its rows leave
+// erased since the last snapshot, if that has them. Which entries are due the table knows (snapshot_marks.hpp); how its rows leave
 // and in which order is the same for all. Belongs to one table; one thread.
 #pragma once
 

@@ -65,11 +65,7 @@ class ValueTable final : public Table {
 
   void discard() override {
     if (!marks_.writing()) return;
-    while (marks_.left()) {
-      Mark& mark = rows_->row(marks_.next()).mark(part_);
-      if (marks_.pending(mark)) marks_.written(mark);
-    }
-    marks_.finish();
+    marks_.discard([this](std::uint32_t slot) -> Mark& { return rows_->row(slot).mark(part_); });
     stored_.discard();
   }
 
