@@ -3,15 +3,15 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <memory>
 
-#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include <weir/base/socket_address.hpp>
 
 namespace weir {
 namespace {
@@ -36,9 +36,8 @@ Result<short> wait(int descriptor, short events, int timeout_ms, const StopSigna
   }
 }
 
-Result<void> connect_one(int descriptor, const addrinfo& address, int timeout_ms,
-                         const StopSignal& stop) {
-  if (::connect(descriptor, address.ai_addr, address.ai_addrlen) == 0) return {};
+Result<void> connect_one(int descriptor, const SocketAddress& address, int timeout_ms, const StopSignal& stop) {
+  if (::connect(descriptor, address.get(), address.size) == 0) return {};
   if (errno != EINPROGRESS) return system_error(errno);
   const auto ready = wait(descriptor, POLLOUT, timeout_ms, stop);
   if (!ready) return ready.error();
@@ -85,24 +84,17 @@ TcpSocket::~TcpSocket() {
 
 Result<TcpSocket> TcpSocket::connect(const TcpAddress& address, Duration timeout,
                                      const StopSignal& stop) {
-  addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const int status =
-      ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
-  if (status != 0) return Error{::gai_strerror(status)};
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(found, ::freeaddrinfo);
+  const auto found = look_up({address.host, address.port});
+  if (!found) return found.error();
   Error error{"no address"};
-  for (const addrinfo* entry = list.get(); entry != nullptr; entry = entry->ai_next) {
-    const int descriptor = ::socket(
-        entry->ai_family, entry->ai_socktype | SOCK_NONBLOCK | SOCK_CLOEXEC, entry->ai_protocol);
+  for (const SocketAddress& entry : *found) {
+    const int descriptor = socket_for(entry).release();
     if (descriptor < 0) {
       error = system_error(errno);
       continue;
     }
     TcpSocket socket(descriptor);
-    const auto connected = connect_one(descriptor, *entry, static_cast<int>(timeout.count()), stop);
+    const auto connected = connect_one(descriptor, entry, static_cast<int>(timeout.count()), stop);
     if (connected) return socket;
     error = connected.error();
   }

@@ -5,7 +5,6 @@
 #include <csignal>
 #include <cstring>
 
-#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -14,7 +13,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include <weir/base/address.hpp>
+#include <weir/base/socket_address.hpp>
 
 namespace weir {
 namespace {
@@ -63,17 +62,13 @@ QueueSocket::QueueSocket(const std::string& system, const QueueServer& server, c
 }
 
 void QueueSocket::connect(const TcpAddress& address) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int status = ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found))
-    fail(::gai_strerror(status));
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(found, ::freeaddrinfo);
+  const auto found = look_up({address.host, address.port});
+  if (!found) fail(found.error().message);
   int code = 0;
-  for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
-    socket_ = Descriptor(::socket(entry->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  for (const SocketAddress& entry : *found) {
+    socket_ = socket_for(entry);
     socklen_t size = sizeof code;
-    if (!socket_.valid() || (::connect(socket_.get(), entry->ai_addr, entry->ai_addrlen) != 0 && errno != EINPROGRESS)) code = errno;
+    if (!socket_.valid() || (::connect(socket_.get(), entry.get(), entry.size) != 0 && errno != EINPROGRESS)) code = errno;
     else if (!wait(POLLOUT, kGreetingLimit)) code = ETIMEDOUT;
     else ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &code, &size);
     if (code == 0) return;

@@ -2,9 +2,7 @@
 
 #include <cerrno>
 #include <cstring>
-#include <memory>
 
-#include <netdb.h>
 #include <netinet/in.h>
 
 namespace weir {
@@ -12,38 +10,14 @@ namespace {
 
 Error last_error() { return Error{std::strerror(errno)}; }
 
-const sockaddr* plain(const SocketAddress& address) { return reinterpret_cast<const sockaddr*>(&address.bytes); }
-
-Descriptor new_socket(const SocketAddress& address) {
-  return Descriptor(::socket(address.bytes.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-}
-
 }  // namespace
-
-Result<std::vector<SocketAddress>> look_up(const Address& address) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const int error = ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
-  if (error != 0) return error == EAI_SYSTEM ? last_error() : Error{::gai_strerror(error)};
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, &::freeaddrinfo);
-  std::vector<SocketAddress> addresses;
-  for (; found != nullptr; found = found->ai_next) {
-    std::memcpy(&addresses.emplace_back().bytes, found->ai_addr, found->ai_addrlen);
-    addresses.back().size = found->ai_addrlen;
-  }
-  return addresses;
-}
 
 Result<Descriptor> listening_socket(const Address& address) {
   const auto addresses = look_up(address);
   if (!addresses) return addresses.error();
   Result<Descriptor> listening = Error{"it has no address"};
   for (const SocketAddress& each : *addresses) {
-    Descriptor socket = new_socket(each);
-    const int on = 1;
-    ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    if (::bind(socket.get(), plain(each), each.size) == 0 && ::listen(socket.get(), SOMAXCONN) == 0) return socket;
+    if (Descriptor socket = listening_socket(each, SOMAXCONN); socket.valid()) return socket;
     listening = last_error();
   }
   return listening;
@@ -58,9 +32,9 @@ std::uint16_t port_of(const Descriptor& socket) {
 }
 
 Result<Descriptor> connecting_socket(const SocketAddress& address) {
-  Descriptor socket = new_socket(address);
+  Descriptor socket = socket_for(address);
   if (!socket.valid()) return last_error();
-  if (::connect(socket.get(), plain(address), address.size) != 0 && errno != EINPROGRESS) return last_error();
+  if (::connect(socket.get(), address.get(), address.size) != 0 && errno != EINPROGRESS) return last_error();
   return socket;
 }
 

@@ -3,23 +3,10 @@
 
 #include <cstdint>
 #include <string>
-#include <vector>
 
-#include <sys/socket.h>
-
-#include <weir/base/address.hpp>
-#include <weir/base/descriptor.hpp>
-#include <weir/base/result.hpp>
+#include <weir/base/socket_address.hpp>
 
 namespace weir {
-
-struct SocketAddress {
-  sockaddr_storage bytes;
-  socklen_t size;
-};
-
-/// All addresses of a host, the best first. May wait for a name service.
-Result<std::vector<SocketAddress>> look_up(const Address& address);
 
 /// At the first of the host's addresses that can be had; port 0: a free one. The Error is why the last one cannot.
 Result<Descriptor> listening_socket(const Address& address);

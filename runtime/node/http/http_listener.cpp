@@ -14,12 +14,13 @@
 #include <thread>
 #include <vector>
 
-#include <netdb.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include <weir/base/socket_address.hpp>
 
 namespace weir {
 namespace {
@@ -57,23 +58,11 @@ Result<int> listen_at(const std::string& address) {
   std::string host = address.substr(0, colon);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
 
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
-  addrinfo* found = nullptr;
-  if (const int error = ::getaddrinfo(host.c_str(), digits, &hints, &found); error != 0) return refused(::gai_strerror(error));
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owned(found, ::freeaddrinfo);
-
-  const int listening = ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (listening < 0) return refused(std::strerror(errno));
-  const int on = 1;
-  ::setsockopt(listening, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  if (::bind(listening, found->ai_addr, found->ai_addrlen) != 0 || ::listen(listening, kBacklog) != 0) {
-    const int error = errno;
-    ::close(listening);
-    return refused(std::strerror(error));
-  }
-  return listening;
+  const auto found = look_up({host, port}, AddressUse::Listen);
+  if (!found) return refused(found.error().message);
+  Descriptor listening = listening_socket(found->front(), kBacklog);
+  if (!listening.valid()) return refused(std::strerror(errno));
+  return listening.release();
 }
 
 }  // namespace
