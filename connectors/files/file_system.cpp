@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <weir/base/result.hpp>
+#include <weir/base/durable_file.hpp>
 #include <weir/base/file_failure.hpp>
-#include <weir/state/durable_directory.hpp>
+#include <weir/base/result.hpp>
 
 namespace weir {
 namespace {
@@ -26,12 +26,7 @@ class RealFile final : public OutputFile {
   RealFile& operator=(const RealFile&) = delete;
 
   void append(std::string_view bytes) override {
-    while (!bytes.empty()) {
-      const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
-      if (written < 0 && errno == EINTR) continue;
-      if (written < 0) fail("write", path_, errno);
-      bytes.remove_prefix(static_cast<std::size_t>(written));
-    }
+    if (const std::error_code error = write_whole(descriptor_, bytes)) fail("write", path_, error.value());
   }
   void sync() override {
     if (::fsync(descriptor_) != 0) fail("sync", path_, errno);

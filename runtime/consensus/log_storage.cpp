@@ -7,9 +7,9 @@
 #include <system_error>
 #include <utility>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/consensus/configuration.hpp>
 #include <weir/state/big_endian.hpp>
-#include <weir/state/durable_directory.hpp>
 #include <weir/state/sealed_value.hpp>
 
 namespace weir {

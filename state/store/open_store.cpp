@@ -4,8 +4,8 @@
 #include <system_error>
 #include <utility>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/state/checkpoint_store.hpp>
-#include <weir/state/durable_directory.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_layout.hpp>
 #include <weir/state/store_lock.hpp>

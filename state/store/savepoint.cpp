@@ -11,8 +11,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/state/checkpoint_store.hpp>
-#include <weir/state/durable_directory.hpp>
 #include <weir/state/lmdb_environment.hpp>
 #include <weir/state/store_layout.hpp>
 

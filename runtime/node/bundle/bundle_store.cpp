@@ -9,8 +9,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/node/sha256.hpp>
-#include <weir/state/durable_directory.hpp>
 
 namespace weir {
 namespace {
@@ -50,12 +50,7 @@ class IncomingFile {
   const std::optional<BundleError>& refused() const { return refused_; }
 
   std::optional<BundleError> write(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
-      if (written < 0 && errno == EINTR) continue;
-      if (written < 0) return not_written(name_, errno);
-      bytes.remove_prefix(static_cast<std::size_t>(written));
-    }
+    if (const std::error_code error = write_whole(descriptor_, bytes)) return not_written(name_, error.value());
     return {};
   }
 

@@ -10,16 +10,14 @@
 #include <iterator>
 #include <set>
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <openssl/ec.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
-#include <weir/base/text.hpp>
 #include <weir/base/address.hpp>
+#include <weir/base/durable_file.hpp>
+#include <weir/base/text.hpp>
 #include <weir/node/openssl.hpp>
 
 namespace weir {
@@ -111,13 +109,9 @@ std::string pem(const Key& key) {
 
 /// Writes a file that must not be there yet.
 Result<void> write_new(const std::filesystem::path& file, const std::string& text, mode_t mode) {
-  const int descriptor = ::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (descriptor < 0 && errno == EEXIST) return Error{file.string() + " exists already; it is not overwritten"};
-  if (descriptor < 0) return Error{"cannot write " + file.string() + ": " + std::strerror(errno)};
-  const bool written = ::write(descriptor, text.data(), text.size()) == static_cast<ssize_t>(text.size()) && ::fsync(descriptor) == 0;
-  const int error = errno;
-  ::close(descriptor);
-  if (!written) return Error{"cannot write " + file.string() + ": " + std::strerror(error)};
+  const std::error_code error = write_synced_file(file, text, {.existing = SyncedFileOptions::Existing::Refuse, .mode = mode});
+  if (error == std::errc::file_exists) return Error{file.string() + " exists already; it is not overwritten"};
+  if (error) return Error{"cannot write " + file.string() + ": " + error.message()};
   return {};
 }
 

@@ -1,17 +1,13 @@
 #include <weir/node/node_identity.hpp>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <fstream>
 #include <iomanip>
 #include <random>
 #include <sstream>
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <weir/base/clock.hpp>
+#include <weir/base/durable_file.hpp>
 
 namespace weir {
 namespace {
@@ -34,22 +30,11 @@ Result<void> write_identity(const std::filesystem::path& data, const NodeIdentit
   const auto made = data / "identity.new";
   std::ostringstream line;
   line << "weir node " << std::hex << std::setw(16) << std::setfill('0') << identity.id << std::dec << ' ' << identity.incarnation << '\n';
-  const std::string text = line.str();
-  const int out = ::open(made.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (out < 0) return cannot(made, "written", std::strerror(errno));
-  const bool written = ::write(out, text.data(), text.size()) == static_cast<ssize_t>(text.size()) && ::fsync(out) == 0;
-  const std::string why = std::strerror(errno);
-  ::close(out);
-  if (!written) return cannot(made, "written", why);
-  std::error_code error;
+  std::error_code error = write_synced_file(made, line.str());
+  if (error) return cannot(made, "written", error.message());
   std::filesystem::rename(made, file, error);
   if (error) return cannot(file, "written", error.message());
-  const int directory = ::open(data.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (directory >= 0) {
-    ::fsync(directory);
-    ::close(directory);
-  }
-  return {};
+  return sync_directory(data);
 }
 
 }  // namespace

@@ -2,8 +2,8 @@
 
 #include <fstream>
 
+#include <weir/base/durable_file.hpp>
 #include <weir/base/time.hpp>
-#include <weir/state/durable_directory.hpp>
 
 namespace weir {
 namespace {
