@@ -199,3 +199,20 @@ TEST_CASE("the state of another job is refused, and so is a newer run without it
   CHECK(other.status != 0);
   CHECK_MESSAGE(other.printed.find("word_count") != std::string::npos, other.printed);
 }
+
+TEST_CASE("orders finds a payment in the next window by an interval join, and not by a window join") {
+  const auto rows = [](const std::string& join, const std::string& parallelism) {
+    const Ended ended = run("orders", {"--join", join, "--parallelism", parallelism, "--quiet"});
+    REQUIRE_MESSAGE(ended.status == 0, ended.printed);
+    std::istringstream text(ended.printed);
+    std::vector<std::string> lines;
+    for (std::string line; std::getline(text, line);) lines.push_back(line);
+    std::sort(lines.begin(), lines.end());
+    return lines;
+  };
+  for (const std::string parallelism : {"1", "3"}) {
+    CAPTURE(parallelism);
+    CHECK(rows("interval", parallelism) == std::vector<std::string>{"1,true", "2,true", "3,false", "order,paid"});
+    CHECK(rows("window", parallelism) == std::vector<std::string>{"1,true", "2,false", "3,false", "order,paid"});
+  }
+}
