@@ -147,6 +147,8 @@ if(WEIR_BUILD_TESTS)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME layering COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py")
   set_tests_properties(layering PROPERTIES LABELS layering TIMEOUT 60)
+  add_test(NAME manual COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py")
+  set_tests_properties(manual PROPERTIES LABELS layering TIMEOUT 60)
   if(WEIR_INSTALL AND WEIR_SANITIZE STREQUAL "off")
     add_test(NAME e2e/install
       COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/e2e/install_test.sh" "${CMAKE_BINARY_DIR}")
