@@ -1,0 +1,43 @@
+"""How a single file is compiled. The build compiles sources in groups, and headers not at all."""
+
+import json
+import pathlib
+import re
+import shlex
+
+BUILD = pathlib.Path("build")
+ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict"}
+
+
+def options_of(command: str) -> list[str]:
+    """Without the compiler, its input and its output."""
+    words = shlex.split(command)
+    return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX]
+
+
+def of_sources() -> dict[str, list[str]]:
+    """The compiler's options for each source, by its path from the project's root."""
+    root = pathlib.Path.cwd()
+    options = {}
+    for entry in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8")):
+        file = pathlib.Path(entry["file"])
+        if not file.is_relative_to(root / BUILD):
+            sources = [file.relative_to(root).as_posix()]
+        elif file.exists():
+            sources = re.findall(r'^#include "(.*\.cpp)"', file.read_text(encoding="utf-8"), re.MULTILINE)
+        else:
+            sources = []
+        options.update(dict.fromkeys(sources, options_of(entry["command"])))
+    return options
+
+
+def of_file(path: str, sources: dict[str, list[str]]) -> list[str]:
+    """A header, or a source that this build leaves out, has the options of the source that lies nearest."""
+    for place in (path, path.removesuffix(".hpp") + ".cpp"):
+        if place in sources:
+            return sources[place]
+    for folder in pathlib.PurePath(path).parents[:-1]:
+        for source, options in sources.items():
+            if folder in pathlib.PurePath(source).parents:
+                return options
+    return next(iter(sources.values()))
