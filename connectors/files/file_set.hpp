@@ -8,6 +8,7 @@
 // How files are known that are followed, and what becomes of those that grow: followed_files.hpp.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 

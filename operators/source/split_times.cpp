@@ -8,7 +8,7 @@ SplitTimes::Entry* SplitTimes::find(const std::string& name) {
 }
 
 SplitTimes::Entry& SplitTimes::open(const std::string& name, EventTime from, ProcessingTime now) {
-  const auto [entry, added] = splits_.try_emplace(name, Split{.greatest = from});
+  const auto [entry, added] = splits_.try_emplace(name, Split{.greatest = from, .asked = {}});
   if (added) active_.emplace(from, &*entry);
   if (added && name.empty()) ask(*entry, now);
   return *entry;

@@ -1,6 +1,7 @@
 // Rows for people: columns as wide as what is in them, numbers to the right. A value.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 

@@ -103,11 +103,11 @@ struct PendingChange {
 
 struct EndedChange {
   std::uint64_t id = 0;
-  std::string what;
+  std::string what = {};
   std::int64_t asked_ms = 0;
   std::int64_t ended_ms = 0;
-  std::string undone;                    // why it came to nothing; empty: it is done
-  std::optional<std::int64_t> pause_ms;  // how long the job stood still; not known when the leader was lost meanwhile
+  std::string undone = {};                    // why it came to nothing; empty: it is done
+  std::optional<std::int64_t> pause_ms = {};  // how long the job stood still; not known when the leader was lost meanwhile
   std::uint64_t moved_bytes = 0;         // state that its tasks took over
 
   friend bool operator==(const EndedChange&, const EndedChange&) = default;

@@ -231,7 +231,7 @@ using ClusterCommand = std::variant<command::Submit, command::BeginAttempt, comm
 struct Applied {
   enum class Effect : std::uint8_t { Changed, Nothing } effect = Effect::Changed;  // Nothing: all was so already
   JobId job = 0;                            // which it was about; of Submit: the job, new or known by its token
-  std::vector<ClusterNodeId> forgotten;     // nodes
+  std::vector<ClusterNodeId> forgotten = {};  // nodes
   std::uint64_t change = 0;                 // of ChangeJob: its number
 
   friend bool operator==(const Applied&, const Applied&) = default;

@@ -9,7 +9,7 @@ namespace {
 
 using Status = ClusterMember::Status;
 
-std::string quoted(const std::string& name) { return "'" + name + "'"; }
+std::string in_quotes(const std::string& name) { return "'" + name + "'"; }
 
 }  // namespace
 
@@ -18,14 +18,14 @@ Membership::Membership(NodeAnnouncement self, MembershipOptions options, Process
 
 Result<void> Membership::join(const NodeAnnouncement& node, ProcessingTime now) {
   const ClusterNodeId id = node.node.id;
-  const std::string name = quoted(node.node.name);
+  const std::string name = in_quotes(node.node.name);
   if (node.version != self_.version) {
-    return Error{"node " + name + " runs Weir " + node.version + " and node " + quoted(self_.node.name) + " Weir " + self_.version +
+    return Error{"node " + name + " runs Weir " + node.version + " and node " + in_quotes(self_.node.name) + " Weir " + self_.version +
                  "; all nodes of a cluster run the same"};
   }
   if (id == 0) return Error{"node " + name + " has no id"};
   if (id == self_.node.id) {
-    return Error{"node " + name + " at " + node.node.address + " has the id of node " + quoted(self_.node.name) + " at " +
+    return Error{"node " + name + " at " + node.node.address + " has the id of node " + in_quotes(self_.node.name) + " at " +
                  self_.node.address + "; is its data directory a copy?"};
   }
   const auto found = members_.find(id);
@@ -88,7 +88,7 @@ void Membership::tick(ProcessingTime now) {
       one.heard = now;
       one.lost = now;
     }
-    const std::string name = "node " + quoted(one.node.node.name);
+    const std::string name = "node " + in_quotes(one.node.node.name);
     if (one.status == Status::Suspect && now - one.lost >= options_.grace) {
       member = bury(member, name + " lost its connection and was not back within " + to_text(options_.grace));
     } else if (now - one.heard >= options_.timeout) {
@@ -126,7 +126,7 @@ Membership::Members::iterator Membership::bury(Members::iterator member, std::st
 void Membership::bury_at_address(const ClusterNode& node) {
   const auto same = [&](const auto& entry) { return entry.second.node.node.address == node.address; };
   const auto found = std::find_if(members_.begin(), members_.end(), same);
-  if (found != members_.end()) bury(found, "node " + quoted(node.name) + " has taken its address, " + node.address);
+  if (found != members_.end()) bury(found, "node " + in_quotes(node.name) + " has taken its address, " + node.address);
 }
 
 void Membership::back(ClusterMember& member, ProcessingTime now) {
@@ -137,7 +137,7 @@ void Membership::back(ClusterMember& member, ProcessingTime now) {
 }
 
 Error Membership::over(ClusterNodeId id, const std::string& name, std::uint64_t incarnation) const {
-  const std::string who = name.empty() ? "node " + std::to_string(id) : "node " + quoted(name);
+  const std::string who = name.empty() ? "node " + std::to_string(id) : "node " + in_quotes(name);
   const std::uint64_t newest = newest_incarnation(id);
   if (incarnation > newest) return Error{who + " has not joined as incarnation " + std::to_string(incarnation)};
   return Error{who + " is no member as incarnation " + std::to_string(incarnation) + " any more; it must end what it ran and join as " +

@@ -103,11 +103,21 @@ class Library final : public httplib::Server {
   /// Whether the connection can stay open.
   bool run(HeadStream& stream) {
     bool closed = false;
-    const bool written = process_request(stream, false, closed, nullptr);
+    const bool written = process(*this, stream, closed);
     return written && answered_ && !closes_ && !closed && !stream.failed();
   }
 
  private:
+  /// Debian 13's version of the library wants the connection's addresses too. A template, so that only the call that exists is compiled.
+  template <class Self>
+  static bool process(Self& self, HeadStream& stream, bool& closed) {
+    if constexpr (requires { self.process_request(stream, false, closed, nullptr); }) {
+      return self.process_request(stream, false, closed, nullptr);
+    } else {
+      return self.process_request(stream, "", 0, "", 0, false, closed, nullptr);
+    }
+  }
+
   bool answered_ = false;
   bool closes_ = false;
 };
