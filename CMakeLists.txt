@@ -4,6 +4,7 @@ project(Weir VERSION 0.5.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package ne
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/deploy/cmake")
 include(GNUInstallDirs)
 include(WeirBuildOptions)
+include(WeirGroups)
 include(WeirLayers)
 include(WeirConnectors)
 include(WeirJobs)
@@ -58,8 +59,8 @@ foreach(connector IN LISTS connectors)
 endforeach()
 
 # What happens a few times a second is optimised less, since that takes a third of its time to compile.
-foreach(layer coordination coordination_cluster consensus actors_cluster node node_cluster cli admin)
-  target_compile_options(weir_${layer} PRIVATE $<$<CONFIG:Release>:-O1>)
+foreach(layer coordination coordination_cluster wire_cluster consensus actors_cluster node node_cluster cli admin)
+  weir_optimize_less(weir_${layer} -O1)
 endforeach()
 
 add_executable(weir runtime/cli/main.cpp)

@@ -13,7 +13,9 @@ list(REMOVE_ITEM folders servers)
 foreach(name IN LISTS folders)
   set(sources ${nested_files})
   list(FILTER sources INCLUDE REGEX "^${name}/")
+  list(TRANSFORM sources PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
   weir_add_job(${name} ${sources})
+  weir_group_sources(${name})
 endforeach()
 
 # servers/ has the jobs that need connectors.

@@ -12,6 +12,7 @@
 #include <weir/operators/keyed_stream.hpp>
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

@@ -8,6 +8,7 @@
 #include <weir/record/keep_texts.hpp>
 #include <weir/state/chain_table.hpp>
 #include <weir/state/state_cell.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

@@ -12,6 +12,7 @@
 #include <weir/state/chain_table.hpp>
 #include <weir/state/ordered_places.hpp>
 #include <weir/state/state_cell.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

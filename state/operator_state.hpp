@@ -11,11 +11,18 @@
 #include <string>
 #include <vector>
 
-#include <weir/state/bucket_table.hpp>
 #include <weir/state/list_state.hpp>
-#include <weir/state/state_table.hpp>
+#include <weir/state/scoped.hpp>
+#include <weir/state/slot_marks.hpp>
+#include <weir/state/state_key.hpp>
 
 namespace weir {
+
+// Only declared here, since nearly all sources include this header. Code that uses a table includes state_table.hpp or bucket_table.hpp.
+template <Key K, Record V>
+class StateTable;
+template <Key K, Record V>
+class BucketTable;
 
 /// Where a task stands among those of its operator, and whether its changes must be recorded.
 struct StateScope {

@@ -9,6 +9,7 @@
 
 #include <weir/record/keep_texts.hpp>
 #include <weir/state/state_cell.hpp>
+#include <weir/state/state_table.hpp>
 #include <weir/state/value_table.hpp>
 
 namespace weir {

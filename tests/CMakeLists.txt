@@ -1,17 +1,14 @@
-# One binary per kind of test; a kind's folder is searched for sources, an empty folder is no target.
+# One binary per kind of test, and of unit tests one per folder (unit_base); a kind's folder is searched for sources.
 # Every source file is one ctest entry, named by its path (unit/base/time_test): it is run by doctest's
 # --source-file filter, and a file of which no test case runs fails. Files ending in _long.cpp carry the
 # label 'long' and are left out of the fast set.
 #
 # Most tests take longer to compile than to run, so they are not optimised; those that run thousands of cases are, a little.
-#
-# <build_paths.hpp> has three macros: WEIR_SOURCE_DIR, the project's root, WEIR_BIN_DIR, where programs are built, and WEIR_BUNDLE_DIR,
-# where bundles are. As definitions for all files they would keep clones in other folders from sharing a compiler cache.
 
 # weir_optimize_test(<target> <option>): in a release build without sanitizers, which have a level of their own.
 function(weir_optimize_test target option)
   if(WEIR_SANITIZE STREQUAL "off")
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${option}>)
+    weir_optimize_less(${target} ${option})
   endif()
 endfunction()
 
@@ -22,6 +19,7 @@ list(APPEND nexmark_sources
   "${PROJECT_SOURCE_DIR}/examples/nexmark/generator.cpp"
   "${PROJECT_SOURCE_DIR}/examples/nexmark/noise.cpp")
 add_library(weir_nexmark STATIC EXCLUDE_FROM_ALL ${nexmark_sources})
+weir_group_sources(weir_nexmark)
 target_link_libraries(weir_nexmark PUBLIC Weir::record)
 target_include_directories(weir_nexmark PUBLIC "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tests")
 
@@ -35,27 +33,33 @@ if(WEIR_BUILD_TESTS)
     nlohmann_json::nlohmann_json doctest::doctest)
   target_include_directories(weir_test_support PUBLIC "${PROJECT_SOURCE_DIR}/tests")
   weir_optimize_test(weir_test_support -O1)
-  file(CONFIGURE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/paths/build_paths.hpp" CONTENT [[#pragma once
-#define WEIR_SOURCE_DIR "@PROJECT_SOURCE_DIR@"
-#define WEIR_BIN_DIR "@CMAKE_RUNTIME_OUTPUT_DIRECTORY@"
-#define WEIR_BUNDLE_DIR "@CMAKE_BINARY_DIR@/lib/jobs"
+  weir_group_sources(weir_test_support)
+  file(CONFIGURE OUTPUT build_paths.cpp CONTENT [[#include "support/build_paths.hpp"
+std::string weir::testing::source_dir() { return "@PROJECT_SOURCE_DIR@"; }
+std::string weir::testing::bin_dir() { return "@CMAKE_RUNTIME_OUTPUT_DIRECTORY@"; }
+std::string weir::testing::bundle_dir() { return "@CMAKE_BINARY_DIR@/lib/jobs"; }
 ]] @ONLY)
-  target_include_directories(weir_test_support PUBLIC "${CMAKE_CURRENT_BINARY_DIR}/paths")
+  target_sources(weir_test_support PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/build_paths.cpp")
 endif()
 
-# weir_add_tests(<kind> [TIMEOUT <seconds>] [LINK <library>...]): binary <kind> from tests/<kind>.
-function(weir_add_tests kind)
+# weir_add_tests(<folder> [TIMEOUT <seconds>] [LINK <library>...]): a binary from tests/<folder>, named as that with "_" for "/".
+function(weir_add_tests folder)
   cmake_parse_arguments(PARSE_ARGV 1 tests "" "TIMEOUT" "LINK")
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${kind}/*.cpp")
+  file(GLOB sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${folder}/*.cpp")
   if(NOT sources)
     return()
   endif()
-  add_executable(${kind} ${sources})
-  target_link_libraries(${kind} PRIVATE weir_test_support ${tests_LINK})
+  string(REPLACE "/" "_" binary ${folder})
+  string(REGEX REPLACE "/.*" "" kind ${folder})
+  list(TRANSFORM sources PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/" OUTPUT_VARIABLE paths)
+  add_executable(${binary} ${paths})
+  weir_group_sources(${binary} TESTS)
+  target_include_directories(${binary} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
+  target_link_libraries(${binary} PRIVATE weir_test_support ${tests_LINK})
   if(kind MATCHES "^(property|golden|sim)$")
-    weir_optimize_test(${kind} -O1)
+    weir_optimize_test(${binary} -O1)
   else()
-    weir_optimize_test(${kind} -O0)
+    weir_optimize_test(${binary} -O0)
   endif()
 
   foreach(source IN LISTS sources)
@@ -63,7 +67,7 @@ function(weir_add_tests kind)
     if((kind MATCHES "^(golden|sim)$" OR kind IN_LIST connectors) AND NOT name MATCHES "_(test|long)$")
       continue()  # what the tests of these kinds share lies beside them
     endif()
-    add_test(NAME ${name} COMMAND ${kind} "--source-file=*/tests/${source}")
+    add_test(NAME ${name} COMMAND ${binary} "--source-file=*/tests/${source}")
     set(labels ${kind})
     if(name MATCHES "_long$")
       list(APPEND labels long)
@@ -94,6 +98,7 @@ if(WEIR_BUILD_TESTS)
   add_library(weir_contract STATIC EXCLUDE_FROM_ALL ${contract_sources})
   target_link_libraries(weir_contract PUBLIC weir_test_support)
   weir_optimize_test(weir_contract -O0)
+  weir_group_sources(weir_contract)
 
   # What needs a connector to another system: tests/CONNECTOR is a binary of that name, tests/jobs/CONNECTOR has the jobs it runs.
   get_property(connectors GLOBAL PROPERTY WEIR_BUILT_CONNECTORS)
@@ -117,7 +122,12 @@ if(WEIR_BUILD_TESTS)
     add_dependencies(servers weir auction_bids auction_bids_bundle order_changes)
   endif()
 
-  weir_add_tests(unit TIMEOUT 120 LINK CAF::core)
+  add_custom_target(unit)
+  file(GLOB unit_folders CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/unit" "unit/*")
+  foreach(folder IN LISTS unit_folders)
+    weir_add_tests(unit/${folder} TIMEOUT 120 LINK CAF::core)
+    add_dependencies(unit unit_${folder})
+  endforeach()
   file(GLOB_RECURSE property_sources CONFIGURE_DEPENDS "property/*.cpp")
   if(property_sources)
     find_package(rapidcheck REQUIRED)

@@ -1,5 +1,6 @@
 #include <weir/connectors/json_format.hpp>
 
+#include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/text_encoding.hpp>
 
 namespace weir {
@@ -19,9 +20,15 @@ std::unique_ptr<AnyScanner> make_json_scanner(const JsonOptions& options) {
   return any_scanner([options](FilePosition start) { return JsonScanner({}, start, options.max_row_bytes); });
 }
 
+JsonRowParser::JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options)
+    : file_(std::move(file)), direct_(std::make_unique<DirectJson>(record)), times_(options.time_unit) {}
+JsonRowParser::~JsonRowParser() = default;
+JsonRowParser::JsonRowParser(JsonRowParser&&) noexcept = default;
+JsonRowParser& JsonRowParser::operator=(JsonRowParser&&) noexcept = default;
+
 std::optional<FormatError> JsonRowParser::parse(const Row& row, const ValueType& type, void* records) {
   if (row.cut) return row_too_long(file_, row);
-  if (direct_.read(row, type, records, times_)) return std::nullopt;
+  if (direct_->read(row, type, records, times_)) return std::nullopt;
   if (const auto fault = document_.parse(row.text)) return format_error(file_, row, fault->at, fault->reason + advice(*fault, row.text));
   JsonReading reading(document_, times_);
   if (type.add(records, [&](void* record) { return reading.read(0, *type.element, record); })) return std::nullopt;

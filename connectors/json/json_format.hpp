@@ -16,7 +16,7 @@
 // Blank lines are no rows. Errors name the file, the line, the column and the field's path: bids[3].price.
 #pragma once
 
-#include <weir/connectors/direct_json.hpp>
+#include <weir/connectors/format.hpp>
 #include <weir/connectors/json_reading.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/text_lines.hpp>
@@ -40,11 +40,15 @@ struct JsonOptions {
 
 std::unique_ptr<AnyScanner> make_json_scanner(const JsonOptions& options);
 
+class DirectJson;
+
 /// Reads the lines of one file, most of them directly.
 class JsonRowParser final : public RowParser {
  public:
-  JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options)
-      : file_(std::move(file)), direct_(record), times_(options.time_unit) {}
+  JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options);
+  ~JsonRowParser() override;
+  JsonRowParser(JsonRowParser&&) noexcept;
+  JsonRowParser& operator=(JsonRowParser&&) noexcept;
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
   std::string take_warning() override { return std::exchange(warning_, {}); }
@@ -52,7 +56,7 @@ class JsonRowParser final : public RowParser {
 
  private:
   std::string file_;
-  DirectJson direct_;
+  std::unique_ptr<DirectJson> direct_;
   JsonDocument document_;
   TimeNumbers times_;
   std::string warning_;

@@ -1,4 +1,4 @@
-# How Weir is compiled: options, build type, warnings, sanitizers, compiler cache.
+# How Weir is compiled: options, build type, warnings, sanitizers, compiler cache, linker.
 
 option(WEIR_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(WEIR_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
@@ -36,9 +36,25 @@ if(weir_sanitizers)
   add_link_options(${weir_sanitizers})
 endif()
 
+# weir_optimize_less(<target> <level>): in a release build. At -O1 g++ takes the unused alternatives of a std::variant or std::optional for
+# uninitialised variables.
+function(weir_optimize_less target level)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${level}> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+endfunction()
+
 find_program(WEIR_CCACHE ccache)
 mark_as_advanced(WEIR_CCACHE)
 if(WEIR_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_C_COMPILER_LAUNCHER "${WEIR_CCACHE}")
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${WEIR_CCACHE}")
+  # With a base directory ccache makes paths relative, so that clones in other folders share what they have compiled.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" "${WEIR_CCACHE}")
 endif()
+
+# mold and lld link a binary of tests in a second; GNU ld takes seven.
+include(CheckLinkerFlag)
+foreach(linker IN ITEMS mold lld)
+  check_linker_flag(CXX -fuse-ld=${linker} WEIR_HAS_${linker})
+  if(WEIR_HAS_${linker})
+    add_link_options(-fuse-ld=${linker})
+    break()
+  endif()
+endforeach()

@@ -18,6 +18,7 @@
 #include <weir/dataflow/operator.hpp>
 #include <weir/operators/join_bucket.hpp>
 #include <weir/state/snapshot_rows.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

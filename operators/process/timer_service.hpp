@@ -17,6 +17,7 @@
 
 #include <weir/dataflow/operator.hpp>
 #include <weir/operators/timer_buckets.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

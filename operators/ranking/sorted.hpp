@@ -14,6 +14,7 @@
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/timer_service.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

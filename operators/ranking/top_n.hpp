@@ -17,6 +17,7 @@
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/rolling.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

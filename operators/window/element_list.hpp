@@ -13,6 +13,7 @@
 
 #include <weir/dataflow/operator.hpp>
 #include <weir/operators/window.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

@@ -12,8 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include <weir/operators/trigger.hpp>
 #include <weir/dataflow/operator.hpp>
+#include <weir/operators/trigger.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

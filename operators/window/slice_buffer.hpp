@@ -16,6 +16,7 @@
 #include <weir/operators/slice_chunk.hpp>
 #include <weir/operators/sliced_windows.hpp>
 #include <weir/operators/window_grid.hpp>
+#include <weir/state/bucket_table.hpp>
 
 namespace weir {
 

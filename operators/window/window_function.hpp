@@ -26,6 +26,7 @@
 
 #include <weir/operators/function_shape.hpp>
 #include <weir/operators/window_body.hpp>
+#include <weir/state/state_table.hpp>
 
 namespace weir {
 

@@ -33,6 +33,7 @@
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/output_edge.hpp>
 #include <weir/dataflow/source_limit.hpp>
+#include <weir/dataflow/task_parts.hpp>
 
 namespace weir {
 
@@ -58,44 +59,6 @@ class TaskEnvironment {
   virtual Waker waker() = 0;
 };
 
-/// Where a port of an operator leads: to an operator of the same task, or to an edge.
-struct PortTarget {
-  enum class Kind : std::uint8_t { Operator, Edge };
-  Kind kind = Kind::Edge;
-  std::uint32_t index = 0;
-  std::uint32_t input = 0;  // of an operator
-};
-
-struct TaskNode {
-  std::string name;
-  std::unique_ptr<Operator> op;
-  std::vector<std::vector<PortTarget>> ports;
-  std::vector<StateChunk> restored;
-  // Of a node behind the head: its one input, for records that were in flight to it when it was not fused.
-  const RecordType* input_type = nullptr;
-  std::uint32_t input = 0;
-  std::shared_ptr<OperatorMetrics> metrics = std::make_shared<OperatorMetrics>(name);  // owned with who looks at them, and the functions
-};
-
-/// A node with its operator, whose functions find their metrics.
-TaskNode make_node(std::string name, const OperatorFactory& make);
-
-struct TaskInput {
-  InputChannel channel;
-  std::string label;                 // names the channel in in-flight state
-  std::vector<Element> restored;     // in-flight elements to process before all others
-  std::string sender = {};           // the task at the far end, for messages
-  bool remote = false;               // that task runs in another process
-};
-
-struct TaskOutput {
-  std::unique_ptr<Partitioner> partitioner;
-  std::uint32_t channels = 1;
-  std::vector<std::string> labels;   // of the channels
-  InputChannel::Kind kind = InputChannel::Kind::Ordinary;
-  bool in_loop = false;              // both ends belong to the same loop: probes take it
-};
-
 struct TaskOptions {
   std::uint32_t task = 0;
   std::uint32_t parallelism = 1;
@@ -108,9 +71,6 @@ struct TaskOptions {
   std::vector<std::string> drop_state;  // as PlanOptions has it
   std::vector<KeyGroup> cuts = {};      // as KeyRanges has them
 };
-
-/// The table, among the state of a task's head, that holds the task's own. No operator's name for a table begins so.
-constexpr const char* kTaskTable = "~task";
 
 /// What a task remembers beside its operators' state.
 struct TaskMeta {
@@ -137,8 +97,6 @@ struct TaskMetrics {
 
 /// Stored state for each operator of a task.
 using TaskChunks = std::vector<std::vector<StateChunk>>;
-/// Where each port of each operator of a task leads.
-using TaskPorts = std::vector<std::vector<std::vector<PortTarget>>>;
 /// Sees what an operator of a task emits on its first port, and what a sink gets.
 using TaskWatcher = std::function<void(std::uint32_t node, const AnyBatch& batch)>;
 

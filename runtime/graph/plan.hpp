@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include <weir/dataflow/task.hpp>
+#include <weir/dataflow/task_parts.hpp>
 #include <weir/graph/job_graph.hpp>
 #include <weir/graph/options.hpp>
 

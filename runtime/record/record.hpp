@@ -173,3 +173,13 @@ using RecordOr = std::conditional_t<RequireRecord<T>::value, T, detail::Assumed<
   constexpr ::std::string_view weir_record_name(const Type*) { return #Type; }                   \
   static_assert(::std::default_initializable<Type>, "WEIR_RECORD(" #Type "): the struct must be default-constructible");             \
   static_assert(::weir::RequireRecord<Type>::value || true)
+
+/// The same for Weir's own messages, which many sources include and few encode: the fields are listed only where they are asked for, and
+/// a field that is no Record is reported only there.
+#define WEIR_LAZY_RECORD(Type, ...)                                                    \
+  template <class Self = Type>                                                         \
+  constexpr auto weir_fields(const Type*) {                                            \
+    return ::std::make_tuple(__VA_OPT__(WEIR_EXPAND(WEIR_FIELDS(Self, __VA_ARGS__)))); \
+  }                                                                                    \
+  constexpr ::std::string_view weir_record_name(const Type*) { return #Type; }         \
+  static_assert(true)

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include <weir/coordination/restore.hpp>
+#include <weir/dataflow/task.hpp>
 
 namespace weir::testing {
 

@@ -28,37 +28,37 @@ struct StartWorker {
   std::map<std::string, std::string> branches = {};
   bool shadow = false;  // its sinks write nothing
 };
-WEIR_RECORD(StartWorker, name, bundle, holders, options, parallelism, key_groups, alignment_limit_ms, drop_state, operators, ahead, within,
-            cuts, branches, shadow);
+WEIR_LAZY_RECORD(StartWorker, name, bundle, holders, options, parallelism, key_groups, alignment_limit_ms, drop_state, operators, ahead,
+                 within, cuts, branches, shadow);
 
 /// Ends the job's workers up to this attempt; answered by WorkerGone for each attempt that has none any more.
 struct KillWorker {
   std::uint64_t first = 0;  // those of attempts before it stay
 };
-WEIR_RECORD(KillWorker, first);
+WEIR_LAZY_RECORD(KillWorker, first);
 
 /// To a node that drains: no job needs what it runs or keeps any more.
 struct MayLeave {
   std::uint64_t incarnation = 0;
 };
-WEIR_RECORD(MayLeave, incarnation);
+WEIR_LAZY_RECORD(MayLeave, incarnation);
 
 /// To a node that people want to end: as if its process had been told to.
 struct EndNode {};
-WEIR_RECORD(EndNode);
+WEIR_LAZY_RECORD(EndNode);
 
 /// To all nodes: what their logs are to have from now on.
 struct SetLogLevel {
   std::string level;  // debug, info, warning, error
 };
-WEIR_RECORD(SetLogLevel, level);
+WEIR_LAZY_RECORD(SetLogLevel, level);
 
 /// To a node that is to have a bundle though it runs nothing of it, so that it is not lost with those that do.
 struct KeepBundle {
   std::string sha256;
   std::vector<std::uint64_t> holders;  // nodes that may have it
 };
-WEIR_RECORD(KeepBundle, sha256, holders);
+WEIR_LAZY_RECORD(KeepBundle, sha256, holders);
 
 /// To a node that has come, and to all when a job was forgotten: the jobs there are, and their bundles. What a node stores of others
 /// below `next` is of jobs that were forgotten.
@@ -67,7 +67,7 @@ struct KnownJobs {
   std::uint64_t next = 1;
   std::vector<std::string> bundles;
 };
-WEIR_RECORD(KnownJobs, jobs, next, bundles);
+WEIR_LAZY_RECORD(KnownJobs, jobs, next, bundles);
 
 // ---- node -> leader ----
 
@@ -77,7 +77,7 @@ struct WorkerGone {
   bool expected = false;                // it was told to end
   bool crashed = false;                 // by its own code
 };
-WEIR_RECORD(WorkerGone, how, last_lines, expected, crashed);
+WEIR_LAZY_RECORD(WorkerGone, how, last_lines, expected, crashed);
 
 // ---- node <-> node ----
 
@@ -95,19 +95,19 @@ struct NodeHello {
   std::string version;
   bool answer = false;       // the sender wants the receiver's hello, whatever that knows of it already
 };
-WEIR_RECORD(NodeHello, cluster, node, incarnation, name, address, http, slots, eligible, voter, version, answer);
+WEIR_LAZY_RECORD(NodeHello, cluster, node, incarnation, name, address, http, slots, eligible, voter, version, answer);
 
 struct Refused {
   std::string why;
   std::uint64_t over = 0;  // the receiver's incarnations up to this one are over; 0: it cannot join at all
 };
-WEIR_RECORD(Refused, why, over);
+WEIR_LAZY_RECORD(Refused, why, over);
 
 struct Member {
   std::uint64_t node = 0;
   std::string address;
 };
-WEIR_RECORD(Member, node, address);
+WEIR_LAZY_RECORD(Member, node, address);
 
 struct Heartbeat {
   std::uint64_t incarnation = 0;
@@ -116,24 +116,24 @@ struct Heartbeat {
   std::vector<Member> members;  // that the sender knows, so that all come to know all
   bool draining = false;        // the sender takes no new work, and leaves when it has none
 };
-WEIR_RECORD(Heartbeat, incarnation, leader, term, members, draining);
+WEIR_LAZY_RECORD(Heartbeat, incarnation, leader, term, members, draining);
 
 struct Leaving {
   std::uint64_t incarnation = 0;
 };
-WEIR_RECORD(Leaving, incarnation);
+WEIR_LAZY_RECORD(Leaving, incarnation);
 
 /// A message of the replicated log.
 struct LogMessage {
   std::string bytes;
 };
-WEIR_RECORD(LogMessage, bytes);
+WEIR_LAZY_RECORD(LogMessage, bytes);
 
 struct FetchBundle {
   std::string sha256;
   std::uint64_t offset = 0;
 };
-WEIR_RECORD(FetchBundle, sha256, offset);
+WEIR_LAZY_RECORD(FetchBundle, sha256, offset);
 
 struct BundlePiece {
   std::string sha256;
@@ -141,7 +141,7 @@ struct BundlePiece {
   std::string bytes;
   std::string error;
 };
-WEIR_RECORD(BundlePiece, sha256, offset, bytes, error);
+WEIR_LAZY_RECORD(BundlePiece, sha256, offset, bytes, error);
 
 /// What did the workers of the packet's job print last on the receiver? Answered by WorkerLogs with the same number.
 struct ReadWorkerLogs {
@@ -150,7 +150,7 @@ struct ReadWorkerLogs {
   std::uint32_t lines = 200;  // at most, of all attempts together
   std::uint64_t bytes = 1 << 20;
 };
-WEIR_RECORD(ReadWorkerLogs, request, attempt, lines, bytes);
+WEIR_LAZY_RECORD(ReadWorkerLogs, request, attempt, lines, bytes);
 
 /// What one worker printed last.
 struct WorkerLog {
@@ -158,13 +158,13 @@ struct WorkerLog {
   std::string ended;               // how; empty: it runs, was told to end, or nobody knows
   std::vector<std::string> lines;  // oldest first
 };
-WEIR_RECORD(WorkerLog, attempt, ended, lines);
+WEIR_LAZY_RECORD(WorkerLog, attempt, ended, lines);
 
 struct WorkerLogs {
   std::uint64_t request = 0;
   std::vector<WorkerLog> logs;  // by attempt
 };
-WEIR_RECORD(WorkerLogs, request, logs);
+WEIR_LAZY_RECORD(WorkerLogs, request, logs);
 
 /// A request of a person or script that any node takes and the leader answers; both are JSON, as in the HTTP API.
 struct AdminRequest {
@@ -173,13 +173,13 @@ struct AdminRequest {
   std::string path;
   std::string body;
 };
-WEIR_RECORD(AdminRequest, request, method, path, body);
+WEIR_LAZY_RECORD(AdminRequest, request, method, path, body);
 
 struct AdminReply {
   std::uint64_t request = 0;
   std::uint32_t status = 200;
   std::string body;
 };
-WEIR_RECORD(AdminReply, request, status, body);
+WEIR_LAZY_RECORD(AdminReply, request, status, body);
 
 }  // namespace weir::wire

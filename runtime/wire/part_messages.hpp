@@ -20,7 +20,7 @@ struct PartBytes {
   std::uint32_t sequence = 0;
   std::string bytes;
 };
-WEIR_RECORD(PartBytes, checkpoint, node, index, sequence, bytes);
+WEIR_LAZY_RECORD(PartBytes, checkpoint, node, index, sequence, bytes);
 
 /// Makes parts durable. A worker tells its own node's store, which tells those of the others.
 struct StoreParts {
@@ -28,14 +28,14 @@ struct StoreParts {
   std::vector<std::uint64_t> keepers;  // nodes that store them
   std::vector<PartBytes> parts;
 };
-WEIR_RECORD(StoreParts, request, keepers, parts);
+WEIR_LAZY_RECORD(StoreParts, request, keepers, parts);
 
 struct PartsStored {
   std::uint64_t request = 0;
   std::string error;       // empty: they are durable
   std::uint64_t node = 0;  // whose disk failed; 0: none did
 };
-WEIR_RECORD(PartsStored, request, error, node);
+WEIR_LAZY_RECORD(PartsStored, request, error, node);
 
 struct PartName {
   std::uint64_t checkpoint = 0;
@@ -45,7 +45,7 @@ struct PartName {
 
   friend auto operator<=>(const PartName&, const PartName&) = default;
 };
-WEIR_RECORD(PartName, checkpoint, node, index, sequence);
+WEIR_LAZY_RECORD(PartName, checkpoint, node, index, sequence);
 
 /// Answered with every part, from whichever node has it; or, without asking others, with what the receiver has.
 struct ReadParts {
@@ -53,14 +53,14 @@ struct ReadParts {
   std::vector<PartName> parts;
   bool ask_others = true;
 };
-WEIR_RECORD(ReadParts, request, parts, ask_others);
+WEIR_LAZY_RECORD(ReadParts, request, parts, ask_others);
 
 struct PartsRead {
   std::uint64_t request = 0;
   std::vector<PartBytes> parts;
   std::string error;
 };
-WEIR_RECORD(PartsRead, request, parts, error);
+WEIR_LAZY_RECORD(PartsRead, request, parts, error);
 
 // ---- leader -> store ----
 
@@ -68,14 +68,14 @@ WEIR_RECORD(PartsRead, request, parts, error);
 struct DropParts {
   std::uint64_t checkpoint = 0;
 };
-WEIR_RECORD(DropParts, checkpoint);
+WEIR_LAZY_RECORD(DropParts, checkpoint);
 
 /// The checkpoint is complete: the parts that the receiver holds of it are wanted from now on.
 struct KeepParts {
   std::string manifest;  // encoded
   std::uint32_t retained = 2;
 };
-WEIR_RECORD(KeepParts, manifest, retained);
+WEIR_LAZY_RECORD(KeepParts, manifest, retained);
 
 /// An attempt begins: parts of earlier ones are refused from now on, and what is stored after this complete checkpoint is
 /// not wanted.
@@ -83,7 +83,7 @@ struct RewindParts {
   std::string manifest;  // encoded; empty: there is none
   std::uint32_t retained = 2;
 };
-WEIR_RECORD(RewindParts, manifest, retained);
+WEIR_LAZY_RECORD(RewindParts, manifest, retained);
 
 /// Write a complete checkpoint, whose parts may be anywhere, as a savepoint to a directory of the receiver's; answered by
 /// SavepointWritten.
@@ -91,16 +91,16 @@ struct ExportSavepoint {
   std::string manifest;  // encoded
   std::string directory;
 };
-WEIR_RECORD(ExportSavepoint, manifest, directory);
+WEIR_LAZY_RECORD(ExportSavepoint, manifest, directory);
 
 struct SavepointWritten {
   std::string error;             // empty: it is there
   std::uint64_t checkpoint = 0;  // that it was made of
 };
-WEIR_RECORD(SavepointWritten, error, checkpoint);
+WEIR_LAZY_RECORD(SavepointWritten, error, checkpoint);
 
 /// The job has ended; what is stored of it stays.
 struct CloseParts {};
-WEIR_RECORD(CloseParts);
+WEIR_LAZY_RECORD(CloseParts);
 
 }  // namespace weir::wire

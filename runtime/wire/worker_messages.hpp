@@ -15,7 +15,7 @@ namespace weir::wire {
 // ---- worker <-> its node ----
 
 struct WorkerHello {};
-WEIR_RECORD(WorkerHello);
+WEIR_LAZY_RECORD(WorkerHello);
 
 /// What a worker is to run.
 struct Assign {
@@ -31,17 +31,17 @@ struct Assign {
   std::map<std::string, std::string> branches = {};
   bool shadow = false;  // its sinks write nothing
 };
-WEIR_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators, cuts, branches, shadow);
+WEIR_LAZY_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators, cuts, branches, shadow);
 
 /// The receiver starts the worker of a later attempt in its own process.
 struct SpawnWorker {
   std::uint64_t attempt = 0;
 };
-WEIR_RECORD(SpawnWorker, attempt);
+WEIR_LAZY_RECORD(SpawnWorker, attempt);
 
 /// Answers Retire: none of the worker's tasks does anything any more, but those that stay.
 struct Retired {};
-WEIR_RECORD(Retired);
+WEIR_LAZY_RECORD(Retired);
 
 // ---- worker -> leader, through its node ----
 
@@ -49,24 +49,24 @@ struct WorkerUp {
   std::string address;  // where other workers reach this one
   std::string shape;    // encoded JobShape
 };
-WEIR_RECORD(WorkerUp, address, shape);
+WEIR_LAZY_RECORD(WorkerUp, address, shape);
 
 /// The worker has all state. Opening may touch what an attempt that took this one's place uses, so it asks first.
 struct ReadyToOpen {};
-WEIR_RECORD(ReadyToOpen);
+WEIR_LAZY_RECORD(ReadyToOpen);
 
 /// Answers Follow.
 struct CaughtUp {
   std::uint64_t checkpoint = 0;
   std::uint64_t bytes = 0;  // that the worker's successors have got so far
 };
-WEIR_RECORD(CaughtUp, checkpoint, bytes);
+WEIR_LAZY_RECORD(CaughtUp, checkpoint, bytes);
 
 struct TaskReady {
   std::uint32_t task = 0;
   std::uint64_t restored_from = 0;  // the checkpoint or savepoint that its worker read; 0: none
 };
-WEIR_RECORD(TaskReady, task, restored_from);
+WEIR_LAZY_RECORD(TaskReady, task, restored_from);
 
 struct TaskFailed {
   std::uint32_t task = 0;
@@ -75,12 +75,12 @@ struct TaskFailed {
   std::string message;
   bool permanent = false;
 };
-WEIR_RECORD(TaskFailed, task, operator_name, position, message, permanent);
+WEIR_LAZY_RECORD(TaskFailed, task, operator_name, position, message, permanent);
 
 struct TaskFinished {
   std::uint32_t task = 0;
 };
-WEIR_RECORD(TaskFinished, task);
+WEIR_LAZY_RECORD(TaskFinished, task);
 
 struct StoredPart {
   std::uint64_t checkpoint = 0;
@@ -95,7 +95,7 @@ struct StoredPart {
   std::uint32_t first_group = 0;
   std::uint32_t end_group = 0;
 };
-WEIR_RECORD(StoredPart, checkpoint, node, index, sequence, table, kind, schema, rows, bytes, first_group, end_group);
+WEIR_LAZY_RECORD(StoredPart, checkpoint, node, index, sequence, table, kind, schema, rows, bytes, first_group, end_group);
 
 /// Everything that a task stored for a checkpoint is durable on all its replicas.
 struct TaskStored {
@@ -104,28 +104,28 @@ struct TaskStored {
   bool full = true;
   std::vector<StoredPart> parts;
 };
-WEIR_RECORD(TaskStored, task, checkpoint, full, parts);
+WEIR_LAZY_RECORD(TaskStored, task, checkpoint, full, parts);
 
 struct StoringFailed {
   std::uint64_t checkpoint = 0;
   std::string message;
   std::uint64_t node = 0;  // whose disk it is; 0: not a disk's fault
 };
-WEIR_RECORD(StoringFailed, checkpoint, message, node);
+WEIR_LAZY_RECORD(StoringFailed, checkpoint, message, node);
 
 /// A task has published what a complete checkpoint covers.
 struct TaskPublished {
   std::uint32_t task = 0;
   std::uint64_t checkpoint = 0;
 };
-WEIR_RECORD(TaskPublished, task, checkpoint);
+WEIR_LAZY_RECORD(TaskPublished, task, checkpoint);
 
 /// The worker cannot do what it was told: its bundle, its state, a peer.
 struct WorkerFailed {
   std::string message;
   bool permanent = false;
 };
-WEIR_RECORD(WorkerFailed, message, permanent);
+WEIR_LAZY_RECORD(WorkerFailed, message, permanent);
 
 /// How far the attempt is on a worker.
 struct WorkerReport {
@@ -134,7 +134,7 @@ struct WorkerReport {
   std::vector<std::uint32_t> finished;   // tasks
   std::uint64_t newest_checkpoint = 0;   // that it was told to take
 };
-WEIR_RECORD(WorkerReport, running, shape, finished, newest_checkpoint);
+WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint);
 
 /// What a task did since the attempt began.
 struct TaskFigures {
@@ -153,13 +153,13 @@ struct TaskFigures {
   std::uint64_t ran_ns = 0;
   std::map<std::uint32_t, std::vector<std::uint64_t>> key_loads = {};  // what it sent, as KeyLoads has it
 };
-WEIR_RECORD(TaskFigures, task, records_in, records_out, records_read, records_written, records_dropped, busy_ns, longest_pause_ns,
-            state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads);
+WEIR_LAZY_RECORD(TaskFigures, task, records_in, records_out, records_read, records_written, records_dropped, busy_ns, longest_pause_ns,
+                 state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads);
 
 struct Figures {
   std::vector<TaskFigures> tasks;
 };
-WEIR_RECORD(Figures, tasks);
+WEIR_LAZY_RECORD(Figures, tasks);
 
 // ---- worker <-> worker ----
 
@@ -167,7 +167,7 @@ WEIR_RECORD(Figures, tasks);
 struct LinkHello {
   std::uint32_t worker = 0;  // of the attempt
 };
-WEIR_RECORD(LinkHello, worker);
+WEIR_LAZY_RECORD(LinkHello, worker);
 
 // ---- leader -> worker, through its node ----
 
@@ -180,28 +180,28 @@ struct Deploy {
   std::string savepoint;                      // to start from when there is no manifest; empty: none
   std::map<std::string, std::string> moved;   // paths in that savepoint, as MovedPaths has it
 };
-WEIR_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved);
+WEIR_LAZY_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved);
 
 /// Before Deploy, while the attempt before still runs: the worker's successors take in the checkpoint that this names.
 struct Follow {
   Deploy deploy;
 };
-WEIR_RECORD(Follow, deploy);
+WEIR_LAZY_RECORD(Follow, deploy);
 
 /// Tasks that hold at this checkpoint, or at one before, go on.
 struct Release {
   std::uint64_t checkpoint = 0;
 };
-WEIR_RECORD(Release, checkpoint);
+WEIR_LAZY_RECORD(Release, checkpoint);
 
 /// The worker ends, but not its process, nor the tasks that its successor there keeps. The leader hears WorkerGone.
 struct Retire {};
-WEIR_RECORD(Retire);
+WEIR_LAZY_RECORD(Retire);
 
 struct Go {
   std::uint64_t restored_from = 0;
 };
-WEIR_RECORD(Go, restored_from);
+WEIR_LAZY_RECORD(Go, restored_from);
 
 /// What the job's people set while it runs: before Go, and whenever it changes.
 struct Steer {
@@ -211,11 +211,11 @@ struct Steer {
   std::map<std::string, double> taps = {};  // operators, and rows a second: answered by SeenRows
   bool sample = false;                      // what sinks get: likewise
 };
-WEIR_RECORD(Steer, options, limits, alignment_limit_ms, taps, sample);
+WEIR_LAZY_RECORD(Steer, options, limits, alignment_limit_ms, taps, sample);
 
 /// The attempt still is the job's.
 struct Open {};
-WEIR_RECORD(Open);
+WEIR_LAZY_RECORD(Open);
 
 struct Trigger {
   std::uint64_t checkpoint = 0;
@@ -224,20 +224,20 @@ struct Trigger {
   std::uint8_t afterwards = 0;
   std::vector<std::uint64_t> keepers;         // nodes that store the receiver's parts
 };
-WEIR_RECORD(Trigger, checkpoint, parent, mode, afterwards, keepers);
+WEIR_LAZY_RECORD(Trigger, checkpoint, parent, mode, afterwards, keepers);
 
 struct Complete {
   std::uint64_t checkpoint = 0;
 };
-WEIR_RECORD(Complete, checkpoint);
+WEIR_LAZY_RECORD(Complete, checkpoint);
 
 struct GiveUp {
   std::uint64_t checkpoint = 0;
 };
-WEIR_RECORD(GiveUp, checkpoint);
+WEIR_LAZY_RECORD(GiveUp, checkpoint);
 
 /// To the worker of an attempt, from a leader that takes it over; answered by WorkerReport, or WorkerGone.
 struct ReportWorker {};
-WEIR_RECORD(ReportWorker);
+WEIR_LAZY_RECORD(ReportWorker);
 
 }  // namespace weir::wire

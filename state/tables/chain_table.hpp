@@ -18,6 +18,7 @@
 #include <weir/state/entry_chain.hpp>
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
+#include <weir/state/snapshot_rows.hpp>
 
 namespace weir {
 

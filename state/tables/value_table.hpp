@@ -8,6 +8,7 @@
 
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
+#include <weir/state/snapshot_rows.hpp>
 
 namespace weir {
 

@@ -3,11 +3,11 @@
 
 #include <random>
 
-#include <build_paths.hpp>
 #include <weir/avro/avro_reading.hpp>
 #include <weir/avro/avro_writing.hpp>
 #include <weir/connectors/json_writing.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/seeds.hpp"
 #include "support/temporary_directory.hpp"
@@ -49,7 +49,7 @@ constexpr const char* kSale = R"({"type":"record","name":"Sale","namespace":"sho
 
 std::string reference(const std::string& schema, const std::string& value) {
   const testing::TemporaryDirectory directory;
-  testing::Process python("/usr/bin/python3", {WEIR_SOURCE_DIR "/tests/avro/reference.py", schema, value}, directory / "out");
+  testing::Process python("/usr/bin/python3", {testing::source_dir() + "/tests/avro/reference.py", schema, value}, directory / "out");
   REQUIRE_MESSAGE(python.wait_for(std::chrono::minutes(2)) == 0, testing::content_of(directory / "out"));
   return testing::content_of(directory / "out");
 }

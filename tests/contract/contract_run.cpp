@@ -8,9 +8,9 @@
 
 #include <doctest/doctest.h>
 
-#include <build_paths.hpp>
 #include <weir/connectors/json_format.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/process_ports.hpp"
 
 namespace weir::testing {
@@ -58,7 +58,7 @@ void ContractRun::start(const std::vector<std::string>& options) {
   words.insert(words.end(), {"--port", std::to_string(server.relay().port()), "--password-file", path("password")});
   words.insert(words.end(), terms.options.begin(), terms.options.end());
   words.insert(words.end(), options.begin(), options.end());
-  process_.emplace(WEIR_BIN_DIR "/" + terms.job, words, path("printed"));
+  process_.emplace(bin_dir() + "/" + terms.job, words, path("printed"));
 }
 
 void ContractRun::resume(int parallelism, const std::vector<std::string>& options) {

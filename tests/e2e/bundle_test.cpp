@@ -8,11 +8,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include <build_paths.hpp>
 #include <weir/graph/local_run.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_plan.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -23,8 +23,8 @@ using weir::testing::TemporaryDirectory;
 
 namespace {
 
-const std::filesystem::path kPrograms = WEIR_BIN_DIR;
-const std::filesystem::path kBundles = WEIR_BUNDLE_DIR;
+const std::filesystem::path kPrograms = testing::bin_dir();
+const std::filesystem::path kBundles = testing::bundle_dir();
 constexpr std::chrono::milliseconds kPatience(60'000);
 
 struct Ended {
@@ -127,7 +127,7 @@ TEST_CASE("a bundle whose library this machine lacks is refused with the package
 
 TEST_CASE("two copies of a bundle run in one process and give what the program gives") {
   const TemporaryDirectory directory;
-  const std::string input = std::string(WEIR_SOURCE_DIR) + "/README.md";
+  const std::string input = testing::source_dir() + "/README.md";
   REQUIRE(run("word_count", {"--input", input, "--output", directory / "program.csv", "--quiet"}, directory).status == 0);
 
   std::filesystem::copy_file(kBundles / "word_count.so", directory / "copy.so");

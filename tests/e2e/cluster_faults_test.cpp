@@ -10,11 +10,11 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-#include <build_paths.hpp>
 #include <weir/base/version.hpp>
 #include <weir/graph/output_lock.hpp>
 #include <weir/node/api_types.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
 #include "support/loopback_port.hpp"
@@ -77,7 +77,7 @@ TEST_CASE("a program and a cluster's job do not write one file, whoever comes fi
   std::ofstream(directory / "text") << "one two two\n";
   const std::uint64_t job = nodes.submit("slow_count", count_job(output, 100'000));
   nodes.await_checkpoint(job, 1);
-  Process program(WEIR_BIN_DIR "/word_count", {"--input", directory / "text", "--output", output}, directory / "printed");
+  Process program(weir::testing::bin_dir() + "/word_count", {"--input", directory / "text", "--output", output}, directory / "printed");
   CHECK(program.wait_for(std::chrono::seconds(60)) == 1);
   const std::string printed = weir::testing::content_of(directory / "printed");
   CHECK_MESSAGE(printed.find("a cluster's job " + std::to_string(job) + " is writing it; stop it first, or name another file") != std::string::npos, printed);
@@ -475,7 +475,8 @@ TEST_CASE("a second node in one data directory is refused before it touches anyt
   const auto identity = weir::testing::content_of(nodes.data(0) / "identity");
   const auto log = directory / "second.log";
   const auto port = [] { return "127.0.0.1:" + std::to_string(weir::testing::free_port()); };
-  weir::testing::Process second(std::filesystem::path(WEIR_BIN_DIR) / "weir", {"node", "--listen", port(), "--http", port(), "--data", nodes.data(0).string()}, log);
+  weir::testing::Process second(std::filesystem::path(weir::testing::bin_dir()) / "weir",
+                                {"node", "--listen", port(), "--http", port(), "--data", nodes.data(0).string()}, log);
   CHECK(second.wait_for(std::chrono::seconds(60)) == 1);
   const std::string told = weir::testing::content_of(log);
   CHECK_MESSAGE(told.find("weir node: error: --data: " + nodes.data(0).string() + " is in use by process ") != std::string::npos, told);
@@ -486,7 +487,7 @@ TEST_CASE("a second node in one data directory is refused before it touches anyt
 TEST_CASE("a node of another version is refused, with both versions in the message") {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 1);
-  std::ifstream program(std::filesystem::path(WEIR_BIN_DIR) / "weir", std::ios::binary);
+  std::ifstream program(std::filesystem::path(weir::testing::bin_dir()) / "weir", std::ios::binary);
   std::string bytes((std::istreambuf_iterator<char>(program)), {});
   const std::string version = weir::kVersion;
   std::string other = version;

@@ -10,9 +10,9 @@
 #include <thread>
 #include <vector>
 
-#include <build_paths.hpp>
 #include <weir/node/api_types.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::chrono::seconds kPatience(60);  // bounds a hung run; no test waits for it to pass
 constexpr std::chrono::seconds kElection(8);  // more than one takes
-const std::filesystem::path kProgram = std::filesystem::path(WEIR_BIN_DIR) / "weir";
+const std::filesystem::path kProgram = std::filesystem::path(testing::bin_dir()) / "weir";
 
 class Trio {
  public:

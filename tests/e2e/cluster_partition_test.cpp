@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
 #include "support/network_hosts.hpp"
@@ -22,7 +22,7 @@ using weir::testing::TemporaryDirectory;
 namespace {
 
 void weir_command(const std::vector<std::string>& words, const std::filesystem::path& log) {
-  Process command(std::filesystem::path(WEIR_BIN_DIR) / "weir", words, log);
+  Process command(std::filesystem::path(weir::testing::bin_dir()) / "weir", words, log);
   REQUIRE_MESSAGE(command.wait_for(std::chrono::seconds(60)) == 0, weir::testing::content_of(log));
 }
 

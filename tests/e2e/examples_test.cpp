@@ -6,7 +6,7 @@
 #include <map>
 #include <sstream>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -16,8 +16,8 @@ using weir::testing::TemporaryDirectory;
 
 namespace {
 
-const std::filesystem::path kPrograms = WEIR_BIN_DIR;
-const std::filesystem::path kData = std::filesystem::path(WEIR_SOURCE_DIR) / "examples/data";
+const std::filesystem::path kPrograms = weir::testing::bin_dir();
+const std::filesystem::path kData = std::filesystem::path(weir::testing::source_dir()) / "examples/data";
 constexpr std::chrono::milliseconds kPatience(60'000);  // bounds a hung program; no test waits for it to pass
 
 struct Ended {

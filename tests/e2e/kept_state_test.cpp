@@ -7,8 +7,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include <build_paths.hpp>
-
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -21,7 +20,7 @@ namespace {
 std::vector<std::string> rows_of(std::vector<std::string> arguments) {
   const TemporaryDirectory directory;
   arguments.insert(arguments.end(), {"--output", directory / "rows.csv"});
-  Process process(std::filesystem::path(WEIR_BIN_DIR) / "kept_state", arguments, directory / "printed");
+  Process process(std::filesystem::path(weir::testing::bin_dir()) / "kept_state", arguments, directory / "printed");
   const auto status = process.wait_for(std::chrono::minutes(1));  // bounds a hung program
   REQUIRE_MESSAGE(status == 0, content_of(directory / "printed"));
   std::vector<std::string> rows;
@@ -37,7 +36,7 @@ TEST_CASE("a savepoint of an earlier release gives the rows of one run, at any p
   const std::vector<std::string> expected = rows_of({});
   CHECK(expected.size() > 700);
   std::size_t savepoints = 0;
-  for (const auto& kept : std::filesystem::directory_iterator(std::filesystem::path(WEIR_SOURCE_DIR) / "tests/compat")) {
+  for (const auto& kept : std::filesystem::directory_iterator(std::filesystem::path(weir::testing::source_dir()) / "tests/compat")) {
     CAPTURE(kept.path().string());
     // Opened for reading alone, and yet in a copy: the sources may lie where nothing can be written.
     const TemporaryDirectory directory;

@@ -4,12 +4,11 @@
 #include <atomic>
 #include <csignal>
 
-#include <build_paths.hpp>
-
 #include <weir/admin/admin.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/weir.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/count_rows.hpp"
 #include "support/loopback_port.hpp"
 #include "support/temporary_directory.hpp"
@@ -143,13 +142,13 @@ TEST_CASE("a program with --admin takes the commands of weir") {
   const testing::TemporaryDirectory directory;
   const std::string address = "127.0.0.1:" + std::to_string(testing::free_port());
   testing::Process program(
-      WEIR_BIN_DIR "/slow_count",
+      testing::bin_dir() + "/slow_count",
       {"--count", "1000000000", "--output", directory / "out.csv", "--state-dir", directory / "state", "--admin", address},
       directory / "said");
   while (testing::content_of(directory / "said").find("takes commands") == std::string::npos) REQUIRE_FALSE(program.wait_for(10ms));
   const auto says = [&](std::vector<std::string> words, const std::string& expected) {
     words.insert(words.end(), {"--node", address});
-    REQUIRE(testing::Process(WEIR_BIN_DIR "/weir", words, directory / "answer").wait_for(60s));
+    REQUIRE(testing::Process(testing::bin_dir() + "/weir", words, directory / "answer").wait_for(60s));
     const std::string answer = testing::content_of(directory / "answer");
     CHECK_MESSAGE(answer.find(expected) != std::string::npos, answer);
   };
@@ -163,7 +162,7 @@ TEST_CASE("a program with --admin takes the commands of weir") {
   says({"job", "1", "--tasks"}, "count");
   says({"job", "1", "--json"}, R"("newest_checkpoint":{)");
   says({"nodes"}, "not a node");
-  says({"upgrade", "1", WEIR_BUNDLE_DIR "/slow_count.so"}, "not a node");
+  says({"upgrade", "1", testing::bundle_dir() + "/slow_count.so"}, "not a node");
   CHECK(Admin::connect("slow_count", {.node = address})->changes().size() == 3);
 
   program.signal(SIGINT);
@@ -176,7 +175,7 @@ TEST_CASE("a program with --admin takes the commands of weir") {
 TEST_CASE("--admin is refused where other machines would reach it") {
   const testing::TemporaryDirectory directory;
   testing::Process program(
-      WEIR_BIN_DIR "/slow_count",
+      testing::bin_dir() + "/slow_count",
       {"--count", "1", "--output", directory / "out.csv", "--state-dir", directory / "state", "--admin", "0.0.0.0:7071"},
       directory / "said");
   CHECK(program.wait_for(60s) == 2);

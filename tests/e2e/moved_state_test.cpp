@@ -6,8 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include <build_paths.hpp>
-
+#include "support/build_paths.hpp"
 #include "support/daemons.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
@@ -48,7 +47,7 @@ class Project {
     Words words{"--state-dir", folder_ / "state", "--checkpoint-interval", "50ms", "--parallelism", "2"};
     for (const std::string& option : options()) words.push_back("--" + option);
     words.insert(words.end(), more.begin(), more.end());
-    return std::make_unique<Process>(std::filesystem::path(WEIR_BIN_DIR) / "paced_lines", words, folder_ / "printed");
+    return std::make_unique<Process>(std::filesystem::path(weir::testing::bin_dir()) / "paced_lines", words, folder_ / "printed");
   }
   int run(const Words& more) const {
     const auto status = start(more)->wait_for(kPatience);

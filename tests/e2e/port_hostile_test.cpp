@@ -13,7 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/daemons.hpp"
 #include "support/loopback_port.hpp"
 #include "support/nexmark_run.hpp"
@@ -134,7 +134,7 @@ TEST_CASE("a node that wants certificates hears neither plain bytes nor those of
   const auto keys = [&](const std::string& authority) {
     const auto place = directory / authority;
     const auto log = directory / "cert.log";
-    const std::filesystem::path weir = std::filesystem::path(WEIR_BIN_DIR) / "weir";
+    const std::filesystem::path weir = std::filesystem::path(bin_dir()) / "weir";
     REQUIRE(Process(weir, {"cert", "ca", "--out", place.string()}, log).wait_for(std::chrono::minutes(1)) == 0);
     REQUIRE(Process(weir, {"cert", "node", "--ca", place.string(), "--name", "node", "--host", "127.0.0.1", "--out", place.string()}, log)
                 .wait_for(std::chrono::minutes(1)) == 0);
@@ -157,10 +157,10 @@ TEST_CASE("a node that wants certificates hears neither plain bytes nor those of
   std::vector<std::string> words{"node", "--listen", "127.0.0.1:" + std::to_string(free_port()), "--http", "127.0.0.1:" + std::to_string(free_port()),
                                  "--data", (directory / "stranger").string(), "--join", nodes.address(0)};
   words.insert(words.end(), foreign.begin(), foreign.end());
-  Process stranger(std::filesystem::path(WEIR_BIN_DIR) / "weir", words, directory / "stranger.log");
-  Process plain(std::filesystem::path(WEIR_BIN_DIR) / "weir",
-                {"node", "--listen", "127.0.0.1:" + std::to_string(free_port()), "--http", "127.0.0.1:" + std::to_string(free_port()), "--data",
-                 (directory / "plain").string(), "--join", nodes.address(0)},
+  Process stranger(std::filesystem::path(bin_dir()) / "weir", words, directory / "stranger.log");
+  Process plain(std::filesystem::path(bin_dir()) / "weir",
+                {"node", "--listen", "127.0.0.1:" + std::to_string(free_port()), "--http", "127.0.0.1:" + std::to_string(free_port()),
+                 "--data", (directory / "plain").string(), "--join", nodes.address(0)},
                 directory / "plain.log");
   // A third one, which has the right certificate, tries after them and comes in.
   nodes.add(DaemonSetup{});

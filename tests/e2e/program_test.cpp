@@ -12,7 +12,7 @@
 #include <thread>
 #include <utility>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -24,8 +24,8 @@ namespace {
 
 using Arguments = std::vector<std::string>;
 
-const std::filesystem::path kPrograms = WEIR_BIN_DIR;
-const std::filesystem::path kData = std::filesystem::path(WEIR_SOURCE_DIR) / "examples/data";
+const std::filesystem::path kPrograms = weir::testing::bin_dir();
+const std::filesystem::path kData = std::filesystem::path(weir::testing::source_dir()) / "examples/data";
 constexpr std::chrono::milliseconds kPatience(60'000);  // bounds a hung program; no test waits for it to pass
 constexpr std::chrono::milliseconds kLook(5);
 

@@ -6,9 +6,9 @@
 #include <fstream>
 #include <sstream>
 
-#include <build_paths.hpp>
 #include <weir/state/checkpoint_store.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -29,7 +29,7 @@ class Counting {
   /// The exit status; what was printed is in printed().
   int run(std::vector<std::string> arguments) {
     arguments.insert(arguments.end(), {"--input", directory_ / "*.txt", "--output", directory_ / "counts.csv"});
-    Process process(std::filesystem::path(WEIR_BIN_DIR) / "word_count", arguments, directory_ / "printed");
+    Process process(std::filesystem::path(weir::testing::bin_dir()) / "word_count", arguments, directory_ / "printed");
     const auto status = process.wait_for(kPatience);
     REQUIRE_MESSAGE(status, "word_count hangs");
     return *status;
@@ -75,7 +75,8 @@ TEST_CASE("a program runs on after a savepoint that a signal asks for, and anoth
     std::filesystem::create_directories(directory / name);
     more.insert(more.end(), {"--input", directory / "in.txt", "--output", directory / name, "--state-dir", directory / (name + "-state"),
                              "--checkpoint-interval", "50ms", "--parallelism", "1"});
-    return std::make_unique<Process>(std::filesystem::path(WEIR_BIN_DIR) / "paced_lines", more, directory / (name + "-printed"));
+    return std::make_unique<Process>(std::filesystem::path(weir::testing::bin_dir()) / "paced_lines", more,
+                                     directory / (name + "-printed"));
   };
   const auto lines = [&](const std::string& name) {
     const std::string text = content_of(directory / name / "lines.csv");
@@ -110,8 +111,9 @@ TEST_CASE("a store in which no checkpoint is complete is no savepoint to start f
   Counting counting;
   counting.write("a.txt", "a b\n");
   REQUIRE(weir::CheckpointStore::open(counting.place("empty"), {.job = "word_count", .weir_version = "test"}).ok());
-  Process refused(std::filesystem::path(WEIR_BIN_DIR) / "word_count",
-                  {"--input", counting.place("a.txt"), "--output", counting.place("out.csv"), "--from-savepoint", counting.place("empty")}, counting.place("refused"));
+  Process refused(std::filesystem::path(weir::testing::bin_dir()) / "word_count",
+                  {"--input", counting.place("a.txt"), "--output", counting.place("out.csv"), "--from-savepoint", counting.place("empty")},
+                  counting.place("refused"));
   CHECK(refused.wait_for(kPatience) == 1);
   CHECK(content_of(counting.place("refused")).find(counting.place("empty") + " holds no complete checkpoint to start from") != std::string::npos);
 }
@@ -120,9 +122,10 @@ TEST_CASE("a savepoint of another job is refused with both named, before anythin
   Counting counting;
   counting.write("a.txt", "a b\n");
   REQUIRE(counting.run({"--state-dir", counting.place("state"), "--savepoint", counting.place("savepoint")}) == 0);
-  Process other(std::filesystem::path(WEIR_BIN_DIR) / "monitoring",
-                {"--state-dir", counting.place("other"), "--from-savepoint", counting.place("savepoint"), "--output", counting.place("report.csv")},
-                counting.place("refused"));
+  Process other(
+      std::filesystem::path(weir::testing::bin_dir()) / "monitoring",
+      {"--state-dir", counting.place("other"), "--from-savepoint", counting.place("savepoint"), "--output", counting.place("report.csv")},
+      counting.place("refused"));
   CHECK(other.wait_for(kPatience) == 1);
   CHECK(content_of(counting.place("refused")) ==
         "monitoring: error: the savepoint in " + counting.place("savepoint") + " is of job 'word_count', not of 'monitoring'\n");

@@ -6,12 +6,12 @@
 #include <filesystem>
 #include <fstream>
 
-#include <build_paths.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/certificates.hpp>
 #include <weir/node/sha256.hpp>
 
 #include "support/api_server.hpp"
+#include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -25,8 +25,8 @@ namespace {
 
 using Arguments = std::vector<std::string>;
 
-const std::filesystem::path kWeir = std::filesystem::path(WEIR_BIN_DIR) / "weir";
-const std::string kBundle = std::string(WEIR_BUNDLE_DIR) + "/word_count.so";
+const std::filesystem::path kWeir = std::filesystem::path(testing::bin_dir()) / "weir";
+const std::string kBundle = testing::bundle_dir() + "/word_count.so";
 const std::string kToken = "0123456789abcdef";
 
 struct Ended {

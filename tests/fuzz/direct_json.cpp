@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/json_format.hpp>
 
 using namespace weir;

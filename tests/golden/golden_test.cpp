@@ -14,9 +14,9 @@
 #include <fstream>
 #include <sstream>
 
-#include <build_paths.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "pipelines.hpp"
+#include "support/build_paths.hpp"
 
 using namespace weir;
 using weir::testing::PlanRunner;
@@ -97,7 +97,7 @@ class Trial {
 TEST_CASE("every golden file comes out the same four ways") {
   constexpr std::size_t kAttempts = 40;  // more than a file has records
   std::size_t files = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(WEIR_SOURCE_DIR) / "tests/golden/cases")) {
+  for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(testing::source_dir()) / "tests/golden/cases")) {
     const GoldenFile file = read_golden(entry.path());
     CAPTURE(entry.path().filename());
     CAPTURE(file.title);

@@ -17,8 +17,8 @@
 
 #include <weir/testing/harness.hpp>
 
-#include <build_paths.hpp>
 #include "pipelines.hpp"
+#include "support/build_paths.hpp"
 
 using namespace weir;
 using golden::Sample;
@@ -180,7 +180,7 @@ void play(const Steps& file, std::uint32_t parallelism, bool restoring) {
 
 TEST_CASE("every golden file of steps comes out the same at any parallelism, and through restores") {
   std::size_t files = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(WEIR_SOURCE_DIR) / "tests/golden/steps")) {
+  for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(testing::source_dir()) / "tests/golden/steps")) {
     const Steps file = read_steps(entry.path());
     CAPTURE(entry.path().filename());
     CAPTURE(file.title);

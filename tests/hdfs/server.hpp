@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include <build_paths.hpp>
 #include <weir/objects/http_client.hpp>
 
 #include "contract/object_server.hpp"
 #include "contract/server_process.hpp"
+#include "support/build_paths.hpp"
 
 namespace weir::testing {
 
@@ -95,7 +95,7 @@ class TestHdfs final : public ObjectContractServer {
     return std::move(answer.body);
   }
 
-  const std::string jars_ = output_of({"bash", WEIR_SOURCE_DIR "/tests/hdfs/server_jars.sh"});
+  const std::string jars_ = output_of({"bash", source_dir() + "/tests/hdfs/server_jars.sh"});
   ServerFolder folder_;
   std::uint16_t port_ = new_port();
   Relay relay_{port_};

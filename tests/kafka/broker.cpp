@@ -6,8 +6,7 @@
 
 #include <librdkafka/rdkafka.h>
 
-#include <build_paths.hpp>
-
+#include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
 
 #include <arpa/inet.h>
@@ -25,7 +24,7 @@ constexpr std::chrono::seconds kSession(2);   // until the controller gives up a
 const std::string& why_no_broker() {
   static const std::string why = []() -> std::string {
     const TemporaryDirectory directory;
-    Process script("/bin/bash", {WEIR_SOURCE_DIR "/tests/kafka/broker_jars.sh"}, directory / "said");
+    Process script("/bin/bash", {source_dir() + "/tests/kafka/broker_jars.sh"}, directory / "said");
     if (script.wait_for(kPatience) == 0) return {};
     const std::string said = content_of(directory / "said");
     return said.empty() ? "the Kafka broker could not be fetched in time" : said;
@@ -34,7 +33,7 @@ const std::string& why_no_broker() {
 }
 
 Broker::Broker(BrokerOptions options) : port_(free_port()) {
-  const std::string script = WEIR_SOURCE_DIR "/tests/kafka/broker.sh";
+  const std::string script = source_dir() + "/tests/kafka/broker.sh";
   const std::string controller = std::to_string(free_port());
   const std::string controller_listener = "CONTROLLER://127.0.0.1:" + controller;
   std::vector<std::string>& settings = options.settings;

@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 
 namespace weir::testing {
 
@@ -24,7 +24,7 @@ Process start_copy(const std::string& broker, const std::string& topic, const st
                    const std::vector<std::string>& more) {
   std::vector<std::string> words{"--brokers", broker, "--topic", topic, "--output", (directory / "copied.csv").string(), "--quiet"};
   words.insert(words.end(), more.begin(), more.end());
-  return Process(WEIR_BIN_DIR "/kafka_copy", words, directory / "printed");
+  return Process(bin_dir() + "/kafka_copy", words, directory / "printed");
 }
 
 void check_copied(const std::filesystem::path& directory, std::int64_t count) {

@@ -8,9 +8,9 @@
 
 #include <libpq-fe.h>
 
-#include <build_paths.hpp>
 #include <weir/connectors/secret.hpp>
 
+#include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
@@ -40,7 +40,7 @@ class Database {
   /// Tries again while the processes of a killed server are still there.
   void start() {
     const std::string password = kPassword;
-    const std::vector<std::string> words{"PGPASSWORD=" + password, "bash", WEIR_SOURCE_DIR "/tests/postgres/server.sh", directory_.path(),
+    const std::vector<std::string> words{"PGPASSWORD=" + password, "bash", source_dir() + "/tests/postgres/server.sh", directory_.path(),
                                          std::to_string(port_)};
     const auto until = std::chrono::steady_clock::now() + kPatience;
     do {

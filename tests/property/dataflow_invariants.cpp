@@ -14,6 +14,7 @@
 #include "support/temporary_directory.hpp"
 
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/operators/operators.hpp>
 #include <weir/state/checkpoint_store.hpp>
 
 using namespace weir;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <random>
 
+#include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/json_format.hpp>
 
 using namespace weir;

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include <weir/operators/interval_join.hpp>
+#include <weir/operators/operators.hpp>
 
 #include "support/operator_driver.hpp"
 #include "support/task_harness.hpp"

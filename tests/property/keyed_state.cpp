@@ -9,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include <weir/operators/operators.hpp>
 #include <weir/operators/process.hpp>
 
 #include "support/operator_driver.hpp"

@@ -8,6 +8,7 @@
 #include <random>
 #include <sstream>
 
+#include <weir/operators/operators.hpp>
 #include <weir/operators/windowed.hpp>
 
 #include "support/operator_driver.hpp"

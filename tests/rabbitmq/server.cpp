@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 
 namespace weir::testing {
 
@@ -38,7 +38,7 @@ TestRabbit::TestRabbit()
 }
 
 std::vector<std::string> TestRabbit::command(const std::string& program) const {
-  return {"bash", WEIR_SOURCE_DIR "/tests/rabbitmq/server.sh", folder_ / "", std::to_string(mapper_port_), std::to_string(erlang_port_),
+  return {"bash", source_dir() + "/tests/rabbitmq/server.sh", folder_ / "", std::to_string(mapper_port_), std::to_string(erlang_port_),
           program};
 }
 

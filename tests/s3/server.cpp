@@ -4,13 +4,13 @@
 #include <fstream>
 #include <iomanip>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 
 namespace weir::testing {
 namespace {
 
 const std::string& program() {
-  static const std::string found = output_of({"bash", WEIR_SOURCE_DIR "/tests/s3/seaweedfs.sh"});
+  static const std::string found = output_of({"bash", source_dir() + "/tests/s3/seaweedfs.sh"});
   return found;
 }
 

@@ -1,15 +1,16 @@
 // Avro through a real broker and a real schema registry.
 #include <doctest/doctest.h>
 
-#include <build_paths.hpp>
 #include <weir/avro/avro.hpp>
 #include <weir/kafka/kafka.hpp>
 #include <weir/objects/http_client.hpp>
+#include <weir/operators/operators.hpp>
 
 #include "contract/failure_of.hpp"
 #include "contract/relay.hpp"
 #include "kafka/broker.hpp"
 #include "kafka/topic.hpp"
+#include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
 #include "support/task_harness.hpp"
 
@@ -42,7 +43,7 @@ TEST_CASE("messages of two schemas are written and read through a registry, and 
   WEIR_NEEDS_BROKER();
   const TemporaryDirectory directory;
   const std::uint16_t port = free_port();
-  testing::Process registry("/bin/bash", {WEIR_SOURCE_DIR "/tests/servers/registry.sh", std::to_string(port)}, directory / "log");
+  testing::Process registry("/bin/bash", {source_dir() + "/tests/servers/registry.sh", std::to_string(port)}, directory / "log");
   const Broker broker;
   broker.create("bids", 1);
   while (content_of(directory / "log").find("Listening on") == std::string::npos) {

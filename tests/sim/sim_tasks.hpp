@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <weir/coordination/restore.hpp>
+#include <weir/dataflow/task.hpp>
 #include <weir/graph/plan.hpp>
 
 namespace weir::sim {

@@ -11,6 +11,8 @@
 
 #include "sim/ledger.hpp"
 
+#include <weir/state/state_table.hpp>
+
 namespace weir::sim {
 
 /// The records of a source, by split. Nothing changes them while the job runs.

@@ -7,7 +7,7 @@
 
 #include <weir/node/api_types.hpp>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
 
 namespace weir::testing {
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::seconds kPatience(120);  // bounds a hung run; no test waits for it to pass
 
-const std::filesystem::path kProgram = std::filesystem::path(WEIR_BIN_DIR) / "weir";
+const std::filesystem::path kProgram = std::filesystem::path(bin_dir()) / "weir";
 
 class Deadline {
  public:
@@ -169,7 +169,7 @@ std::set<std::size_t> Daemons::nodes_of(std::uint64_t job) {
 }
 
 std::string Daemons::bundle(const std::string& job) {
-  return (std::filesystem::path(WEIR_BIN_DIR) / ".." / "lib" / "jobs" / (job + ".so")).string();
+  return (std::filesystem::path(bin_dir()) / ".." / "lib" / "jobs" / (job + ".so")).string();
 }
 
 std::uint64_t Daemons::submit(const std::string& job, const std::vector<std::string>& options) {

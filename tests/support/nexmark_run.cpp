@@ -11,7 +11,7 @@
 
 #include <doctest/doctest.h>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/nexmark/reference.hpp"
 #include "support/process.hpp"
 
@@ -125,7 +125,7 @@ std::vector<std::string> command(const std::string& query, const GeneratorOption
 }
 
 int run(const std::vector<std::string>& arguments, const std::filesystem::path& log) {
-  Process program(WEIR_BIN_DIR "/nexmark", arguments, log);
+  Process program(weir::testing::bin_dir() + "/nexmark", arguments, log);
   const auto status = program.wait_for(kPatience);
   REQUIRE_MESSAGE(status, "the program hangs");
   return *status;
@@ -147,7 +147,7 @@ int run_with_kills(const std::string& query, const GeneratorOptions& options, st
       arguments.push_back(argument);
     if (kills > 0) arguments.push_back("--resume");
 
-    Process program(WEIR_BIN_DIR "/nexmark", arguments, log);
+    Process program(weir::testing::bin_dir() + "/nexmark", arguments, log);
     const std::chrono::milliseconds life(20 + random() % 500);
     const auto status = program.wait_for(kills < most_kills ? life : kPatience);
     if (!status) {

@@ -2,6 +2,8 @@
 
 #include <sstream>
 
+#include <weir/operators/sink.hpp>
+
 namespace weir::testing {
 
 TrialRow trial_row(std::int64_t number) {

@@ -16,6 +16,8 @@
 #include "support/crashing_file_system.hpp"
 #include "support/task_harness.hpp"
 
+#include <weir/dataflow/sink_writer.hpp>
+
 namespace weir::testing {
 
 struct TrialRow {

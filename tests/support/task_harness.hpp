@@ -24,7 +24,7 @@
 #include <vector>
 
 #include <weir/dataflow/task.hpp>
-#include <weir/operators/weir.hpp>
+#include <weir/operators/stream.hpp>
 
 namespace weir::testing {
 

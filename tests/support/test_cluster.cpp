@@ -12,7 +12,7 @@
 
 #include <weir/base/version.hpp>
 
-#include <build_paths.hpp>
+#include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
 #include "support/process.hpp"
 
@@ -48,7 +48,7 @@ TestCluster::TestCluster(const std::filesystem::path& directory, std::size_t nod
     auto log = std::make_shared<spdlog::logger>(name, std::make_shared<spdlog::sinks::stderr_sink_mt>());
     MachineServicesOptions services;
     services.data = directory / name;
-    services.worker = {std::string(WEIR_BIN_DIR) + "/weir", "worker", "--node", address};
+    services.worker = {bin_dir() + "/weir", "worker", "--node", address};
     services.ended = [&node](WorkerEnd end) { node.runtime->worker_ended(std::move(end)); };
     services.log = log;
     node.services = MachineServices::open(std::move(services)).or_throw();
@@ -100,7 +100,7 @@ void TestCluster::await(const std::string& what, const std::function<bool(Cluste
 }
 
 JobId TestCluster::submit(const std::string& job, JobSpec spec) {
-  std::ifstream file(std::string(WEIR_BIN_DIR) + "/../lib/jobs/" + job + ".so", std::ios::binary);
+  std::ifstream file(bin_dir() + "/../lib/jobs/" + job + ".so", std::ios::binary);
   const std::string bytes((std::istreambuf_iterator<char>(file)), {});
   REQUIRE_MESSAGE(!bytes.empty(), "no bundle of ", job);
   spec.name = job;

@@ -13,6 +13,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/moved_paths.hpp>
 #include <weir/coordination/job_supervisor.hpp>
+#include <weir/dataflow/credit.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/wire/worker_messages.hpp>

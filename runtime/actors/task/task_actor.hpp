@@ -12,6 +12,7 @@
 
 #include <weir/actors/job_board.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/dataflow/task.hpp>
 #include <weir/graph/plan.hpp>
 
 namespace weir {

@@ -121,68 +121,55 @@ std::vector<NodeSetting> make_settings() {
   using O = NodeOptions;
   const auto text = [](const std::string& value) { return value; };
   return {
-      address(
-          "listen", kNodePort, "cluster address, for other nodes and workers", [](O & o) -> auto& { return o.listen; }),
-      address(
-          "http", kHttpPort, "address of the HTTP API", [](O & o) -> auto& { return o.http; }),
-      path(
-          "data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", [](O & o) -> auto& { return o.data; }),
+      address("listen", kNodePort, "cluster address, for other nodes and workers", [](O& o) -> auto& { return o.listen; }),
+      address("http", kHttpPort, "address of the HTTP API", [](O& o) -> auto& { return o.http; }),
+      path("data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", [](O& o) -> auto& { return o.data; }),
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",
           "seed nodes, of which one is enough; none: start a new cluster; this node first: start one if the others have none",
-          [](O & o) -> auto& { return o.join; }, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); },
+          [](O& o) -> auto& { return o.join; }, parse_addresses, [](const std::vector<std::string>& value) { return joined(value, ","); },
           Kind::List),
       setting<std::string>(
-          "name", "NAME", "node name; empty: its cluster address", [](O & o) -> auto& { return o.name; }, parse_name, text),
+          "name", "NAME", "node name; empty: its cluster address", [](O& o) -> auto& { return o.name; }, parse_name, text),
       number(
-          "slots", "task slots, each for one task of every operator of a job; 0: one per core", [](O & o) -> auto& { return o.slots; }, 0),
+          "slots", "task slots, each for one task of every operator of a job; 0: one per core", [](O& o) -> auto& { return o.slots; }, 0),
       setting<bool>(
-          "coordinator", "true|false", "whether the node may lead the cluster", [](O & o) -> auto& { return o.eligible; }, parse_flag,
+          "coordinator", "true|false", "whether the node may lead the cluster", [](O& o) -> auto& { return o.eligible; }, parse_flag,
           [](bool value) { return value ? "true" : "false"; }, Kind::Flag),
       number(
-          "replication", "copies of each checkpoint part, at most one per node", [](O & o) -> auto& { return o.replication; }, 1),
-      time(
-          "heartbeat", "time between heartbeats to other nodes", [](O & o) -> auto& { return o.heartbeat; }),
-      time(
-          "node_timeout", "silence after which a node counts as dead", [](O & o) -> auto& { return o.node_timeout; }),
+          "replication", "copies of each checkpoint part, at most one per node", [](O& o) -> auto& { return o.replication; }, 1),
+      time("heartbeat", "time between heartbeats to other nodes", [](O& o) -> auto& { return o.heartbeat; }),
+      time("node_timeout", "silence after which a node counts as dead", [](O& o) -> auto& { return o.node_timeout; }),
       time(
           "drain_timeout", "time to hand over jobs, checkpoint copies, leadership and vote at shutdown; 0: exit at once",
-          [](O & o) -> auto& { return o.drain_timeout; }, Duration(0)),
-      path(
-          "token_file", "FILE", "file with the access token for HTTP requests; empty: no token is required",
-          [](O & o) -> auto& { return o.token_file; }),
+          [](O& o) -> auto& { return o.drain_timeout; }, Duration(0)),
+      path("token_file", "FILE", "file with the access token for HTTP requests; empty: no token is required",
+           [](O& o) -> auto& { return o.token_file; }),
       setting<LogLevel>(
-          "log_level", joined(kLevels, "|"), "lowest level that is logged", [](O & o) -> auto& { return o.log_level; }, parse_level,
+          "log_level", joined(kLevels, "|"), "lowest level that is logged", [](O& o) -> auto& { return o.log_level; }, parse_level,
           [](LogLevel value) { return kLevels[static_cast<std::size_t>(value)]; }),
-      path(
-          "tls.certificate", "FILE", "the node's certificate, PEM", [](O & o) -> auto& { return o.tls.certificate; }),
-      path(
-          "tls.key", "FILE", "the node's private key, PEM", [](O & o) -> auto& { return o.tls.key; }),
-      path(
-          "tls.ca", "FILE", "the cluster's CA certificate, PEM", [](O & o) -> auto& { return o.tls.ca; }),
-      size(
-          "worker.memory", "memory that a job's process may use; 0: no limit", [](O & o) -> auto& { return o.worker.memory_bytes; }),
+      path("tls.certificate", "FILE", "the node's certificate, PEM", [](O& o) -> auto& { return o.tls.certificate; }),
+      path("tls.key", "FILE", "the node's private key, PEM", [](O& o) -> auto& { return o.tls.key; }),
+      path("tls.ca", "FILE", "the cluster's CA certificate, PEM", [](O& o) -> auto& { return o.tls.ca; }),
+      size("worker.memory", "memory that a job's process may use; 0: no limit", [](O& o) -> auto& { return o.worker.memory_bytes; }),
       time(
           "worker.hang_timeout", "kill a job's process if one call of its code takes longer; 0: never",
-          [](O & o) -> auto& { return o.worker.hang_timeout; }, Duration(0)),
+          [](O& o) -> auto& { return o.worker.hang_timeout; }, Duration(0)),
       number(
-          "worker.threads", "threads of a job's process; 0: one per core", [](O & o) -> auto& { return o.worker.threads; }, 0),
-      time(
-          "checkpoint.interval", "default time between a job's checkpoints", [](O & o) -> auto& { return o.checkpoint.interval; }),
+          "worker.threads", "threads of a job's process; 0: one per core", [](O& o) -> auto& { return o.worker.threads; }, 0),
+      time("checkpoint.interval", "default time between a job's checkpoints", [](O& o) -> auto& { return o.checkpoint.interval; }),
       number(
-          "checkpoint.retained", "completed checkpoints to keep per job", [](O & o) -> auto& { return o.checkpoint.retained; }, 1,
+          "checkpoint.retained", "completed checkpoints to keep per job", [](O& o) -> auto& { return o.checkpoint.retained; }, 1,
           kMostRetained),
-      time(
-          "checkpoint.alignment_limit", "barrier alignment time after which a checkpoint becomes unaligned",
-          [](O & o) -> auto& { return o.checkpoint.alignment_limit; }),
-      size(
-          "checkpoint.store", "disk limit for a job's checkpoints on this node; 0: no limit",
-          [](O & o) -> auto& { return o.checkpoint.store_bytes; }),
+      time("checkpoint.alignment_limit", "barrier alignment time after which a checkpoint becomes unaligned",
+           [](O& o) -> auto& { return o.checkpoint.alignment_limit; }),
+      size("checkpoint.store", "disk limit for a job's checkpoints on this node; 0: no limit",
+           [](O& o) -> auto& { return o.checkpoint.store_bytes; }),
       number(
           "ended_jobs.kept", "ended jobs to keep with their last checkpoints: N finished and N others; the leader's value applies",
-          [](O & o) -> auto& { return o.ended_jobs.kept; }, 0),
+          [](O& o) -> auto& { return o.ended_jobs.kept; }, 0),
       time(
-          "ended_jobs.kept_for", "how long to keep ended jobs; 0: forever", [](O & o) -> auto& { return o.ended_jobs.kept_for; },
+          "ended_jobs.kept_for", "how long to keep ended jobs; 0: forever", [](O& o) -> auto& { return o.ended_jobs.kept_for; },
           Duration(0)),
   };
 }

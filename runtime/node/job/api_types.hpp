@@ -22,13 +22,13 @@ namespace weir::api {
 struct ErrorInfo {
   std::string error;  // one line, for people
 };
-WEIR_RECORD(ErrorInfo, error);
+WEIR_LAZY_RECORD(ErrorInfo, error);
 
 struct VersionInfo {
   std::string version;  // of Weir
   std::string api = "v1";
 };
-WEIR_RECORD(VersionInfo, version, api);
+WEIR_LAZY_RECORD(VersionInfo, version, api);
 
 struct NodeInfo {
   std::string id;
@@ -42,12 +42,12 @@ struct NodeInfo {
   std::uint32_t slots_used = 0;  // by jobs that have not ended
   std::string version;           // of Weir; empty while it is away
 };
-WEIR_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version);
+WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version);
 
 struct NodeList {
   std::vector<NodeInfo> nodes;
 };
-WEIR_RECORD(NodeList, nodes);
+WEIR_LAZY_RECORD(NodeList, nodes);
 
 struct CheckpointInfo {
   std::uint64_t id = 0;
@@ -58,13 +58,13 @@ struct CheckpointInfo {
   std::uint64_t parts = 0;
   std::optional<std::int64_t> duration_ms = {};  // known of the newest while its job runs
 };
-WEIR_RECORD(CheckpointInfo, id, kind, attempt, completed_ms, bytes, parts, duration_ms);
+WEIR_LAZY_RECORD(CheckpointInfo, id, kind, attempt, completed_ms, bytes, parts, duration_ms);
 
 /// The complete ones that are retained, newest first.
 struct CheckpointList {
   std::vector<CheckpointInfo> checkpoints;
 };
-WEIR_RECORD(CheckpointList, checkpoints);
+WEIR_LAZY_RECORD(CheckpointList, checkpoints);
 
 /// One after which the job runs on.
 struct LiveSavepointInfo {
@@ -72,14 +72,14 @@ struct LiveSavepointInfo {
   std::string status;   // taking, writing, written, failed
   std::string message;  // why it failed; empty: it did not
 };
-WEIR_RECORD(LiveSavepointInfo, directory, status, message);
+WEIR_LAZY_RECORD(LiveSavepointInfo, directory, status, message);
 
 /// The values of a histogram that are above the bound before, and not above this one.
 struct BucketInfo {
   std::optional<double> up_to = {};  // absent: there is no bound
   std::uint64_t count = 0;
 };
-WEIR_RECORD(BucketInfo, up_to, count);
+WEIR_LAZY_RECORD(BucketInfo, up_to, count);
 
 /// One that a job's function made.
 struct MetricInfo {
@@ -91,7 +91,7 @@ struct MetricInfo {
   std::optional<double> sum = {};           // of a histogram's values; absent while it is no finite number
   std::optional<std::vector<BucketInfo>> buckets = {};
 };
-WEIR_RECORD(MetricInfo, name, kind, task, count, value, sum, buckets);
+WEIR_LAZY_RECORD(MetricInfo, name, kind, task, count, value, sum, buckets);
 
 /// What an operator shows of itself, since the attempt began.
 struct OperatorFiguresInfo {
@@ -99,7 +99,7 @@ struct OperatorFiguresInfo {
   std::optional<std::uint64_t> records_late = {};  // dropped, since nobody reads them; absent where none can be late
   std::vector<MetricInfo> metrics;
 };
-WEIR_RECORD(OperatorFiguresInfo, name, records_late, metrics);
+WEIR_LAZY_RECORD(OperatorFiguresInfo, name, records_late, metrics);
 
 struct JobInfo {
   std::uint64_t id = 0;
@@ -124,13 +124,13 @@ struct JobInfo {
   std::vector<std::string> last_lines;             // of the worker that last ended untold: whose and how, then its log's
   std::vector<OperatorFiguresInfo> operators;      // those with something to show; once the job has ended, late records alone
 };
-WEIR_RECORD(JobInfo, id, name, status, message, bundle, options, parallelism, key_groups, attempt, restarts, submitted_ms, ended_ms,
-            newest_checkpoint, from_savepoint, savepoint, live_savepoint, records_read, records_written, last_lines, operators);
+WEIR_LAZY_RECORD(JobInfo, id, name, status, message, bundle, options, parallelism, key_groups, attempt, restarts, submitted_ms, ended_ms,
+                 newest_checkpoint, from_savepoint, savepoint, live_savepoint, records_read, records_written, last_lines, operators);
 
 struct JobList {
   std::vector<JobInfo> jobs;  // by id
 };
-WEIR_RECORD(JobList, jobs);
+WEIR_LAZY_RECORD(JobList, jobs);
 
 /// What a task did since the attempt began.
 struct TaskInfo {
@@ -151,20 +151,20 @@ struct TaskInfo {
   bool blocked = false;                           // it waits for credit
   std::vector<OperatorFiguresInfo> operators;     // those with something to show
 };
-WEIR_RECORD(TaskInfo, id, name, vertex, index, node, records_in, records_out, records_read, records_written, records_dropped, busy_ms,
-            longest_pause_ms, state_bytes, watermark_ms, blocked, operators);
+WEIR_LAZY_RECORD(TaskInfo, id, name, vertex, index, node, records_in, records_out, records_read, records_written, records_dropped, busy_ms,
+                 longest_pause_ms, state_bytes, watermark_ms, blocked, operators);
 
 /// Empty until a worker has planned the job.
 struct TaskList {
   std::vector<TaskInfo> tasks;
 };
-WEIR_RECORD(TaskList, tasks);
+WEIR_LAZY_RECORD(TaskList, tasks);
 
 struct OperatorInfo {
   std::string name;
   std::string kind;  // source, operator, sink
 };
-WEIR_RECORD(OperatorInfo, name, kind);
+WEIR_LAZY_RECORD(OperatorInfo, name, kind);
 
 /// A chain of operators that a task runs.
 struct VertexInfo {
@@ -173,21 +173,21 @@ struct VertexInfo {
   std::uint32_t parallelism = 1;
   std::vector<OperatorInfo> operators;
 };
-WEIR_RECORD(VertexInfo, id, name, parallelism, operators);
+WEIR_LAZY_RECORD(VertexInfo, id, name, parallelism, operators);
 
 struct EdgeInfo {
   std::uint32_t from = 0;  // a vertex's id
   std::uint32_t to = 0;
   std::string routing;  // forward, key, broadcast, rebalance, …
 };
-WEIR_RECORD(EdgeInfo, from, to, routing);
+WEIR_LAZY_RECORD(EdgeInfo, from, to, routing);
 
 /// Empty until a worker has planned the job.
 struct PlanInfo {
   std::vector<VertexInfo> vertices;
   std::vector<EdgeInfo> edges;
 };
-WEIR_RECORD(PlanInfo, vertices, edges);
+WEIR_LAZY_RECORD(PlanInfo, vertices, edges);
 
 /// What is absent is as RestartOptions has it.
 struct RestartRequest {
@@ -197,7 +197,7 @@ struct RestartRequest {
   std::optional<std::uint32_t> longest_delay_ms = {};
   std::optional<double> factor = {};
 };
-WEIR_RECORD(RestartRequest, attempts, in_vain, first_delay_ms, longest_delay_ms, factor);
+WEIR_LAZY_RECORD(RestartRequest, attempts, in_vain, first_delay_ms, longest_delay_ms, factor);
 
 /// POST jobs. What is absent is as the node that takes the request has been told, and otherwise as JobSpec has it.
 struct SubmitRequest {
@@ -210,22 +210,22 @@ struct SubmitRequest {
   std::optional<std::uint32_t> alignment_limit_ms = {};
   std::optional<std::uint32_t> retained = {};
   std::optional<std::uint32_t> replication = {};
-  RestartRequest restart;
+  RestartRequest restart = {};
   std::optional<std::string> from_savepoint = {};  // a directory that every node can read
   std::optional<std::vector<std::string>> drop_state = {};  // of the savepoint: an operator that the job no longer has, or "operator/state"
   std::optional<std::map<std::string, std::string>> moved = {};  // paths in the savepoint, to where that is now
   std::optional<std::string> token = {};           // submitting again with the same one finds the job of the first time
   std::vector<std::string> writes;                 // files; the node that takes the request finds them out
 };
-WEIR_RECORD(SubmitRequest, bundle, name, options, parallelism, key_groups, checkpoint_interval_ms, alignment_limit_ms, retained,
-            replication, restart, from_savepoint, drop_state, moved, token, writes);
+WEIR_LAZY_RECORD(SubmitRequest, bundle, name, options, parallelism, key_groups, checkpoint_interval_ms, alignment_limit_ms, retained,
+                 replication, restart, from_savepoint, drop_state, moved, token, writes);
 
 /// POST jobs/{id}/savepoint: ends the job with one, unless it is to keep running.
 struct SavepointRequest {
   std::string directory;  // an absolute path that every node can write
   std::optional<bool> keep_running = {};
 };
-WEIR_RECORD(SavepointRequest, directory, keep_running);
+WEIR_LAZY_RECORD(SavepointRequest, directory, keep_running);
 
 /// POST jobs/{id}/changes: what is to be otherwise while the job runs. What is absent stays.
 struct ChangeRequest {
@@ -253,27 +253,28 @@ struct ChangeRequest {
   std::optional<std::uint32_t> autoscale = {};     // the most tasks that the job gives an operator by itself; 0: it does not
   std::optional<std::uint32_t> shadow_ms = {};     // for how long new code runs beside the old first, and must give the same rows
 };
-WEIR_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited, pause,
-            resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale, shadow_ms);
+WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,
+                 pause, resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale,
+                 shadow_ms);
 
 struct ChangeInfo {
   std::uint64_t id = 0;  // counts from 1 in a job's life; 0: it was only tried
-  std::string what;
-  std::string status;   // waiting, preparing, copying, shadowing, switching, settling, done, undone; possible: it was only tried
-  std::string message;  // why it is undone; of autoscaling that was only tried, what it would do now
+  std::string what = {};
+  std::string status = {};   // waiting, preparing, copying, shadowing, switching, settling, done, undone; possible: it was only tried
+  std::string message = {};  // why it is undone; of autoscaling that was only tried, what it would do now
   std::int64_t asked_ms = 0;
   std::optional<std::int64_t> ended_ms = {};
   std::optional<std::int64_t> pause_ms = {};  // how long the job stood still
   std::uint64_t moved_bytes = 0;              // state that its tasks took over
-  std::vector<std::string> nodes;             // of one that was only tried: where each slot would run
+  std::vector<std::string> nodes = {};        // of one that was only tried: where each slot would run
 };
-WEIR_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes);
+WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes);
 
 /// Newest first.
 struct ChangeList {
   std::vector<ChangeInfo> changes;
 };
-WEIR_RECORD(ChangeList, changes);
+WEIR_LAZY_RECORD(ChangeList, changes);
 
 /// POST jobs/{id}/tap: opens a tap, or keeps it open for three more seconds.
 struct TapRequest {
@@ -281,19 +282,19 @@ struct TapRequest {
   double rate = 20;                        // rows a second, at the most
   std::optional<std::uint64_t> from = {};  // `next` of the answer before; absent: from now on
 };
-WEIR_RECORD(TapRequest, stream, rate, from);
+WEIR_LAZY_RECORD(TapRequest, stream, rate, from);
 
 struct TapRows {
   std::vector<std::string> rows;  // each a line of JSON
   std::uint64_t next = 0;
 };
-WEIR_RECORD(TapRows, rows, next);
+WEIR_LAZY_RECORD(TapRows, rows, next);
 
 /// POST log-level: of all nodes that are up, until they start anew.
 struct LogLevelRequest {
   std::string level;  // debug, info, warning, error
 };
-WEIR_RECORD(LogLevelRequest, level);
+WEIR_LAZY_RECORD(LogLevelRequest, level);
 
 /// POST bundles, GET bundles/{sha256}.
 struct BundleInfo {
@@ -301,7 +302,7 @@ struct BundleInfo {
   std::string job;      // its name
   std::uint64_t bytes = 0;
 };
-WEIR_RECORD(BundleInfo, bundle, job, bytes);
+WEIR_LAZY_RECORD(BundleInfo, bundle, job, bytes);
 
 /// What a job's worker of one attempt wrote last on one node.
 struct LogInfo {
@@ -310,7 +311,7 @@ struct LogInfo {
   std::optional<std::string> ended = {};  // how, unless it runs or was told to
   std::vector<std::string> lines;         // oldest first
 };
-WEIR_RECORD(LogInfo, node, attempt, ended, lines);
+WEIR_LAZY_RECORD(LogInfo, node, attempt, ended, lines);
 
 /// GET jobs/{id}/logs: of all nodes.
 struct LogList {
@@ -318,7 +319,7 @@ struct LogList {
   std::vector<LogInfo> logs;        // by attempt, then by node
   std::vector<std::string> silent;  // names of nodes that did not answer in time
 };
-WEIR_RECORD(LogList, job, logs, silent);
+WEIR_LAZY_RECORD(LogList, job, logs, silent);
 
 /// As JSON, on one line. Bytes that are no UTF-8 become U+FFFD. For every struct above.
 template <class T>

@@ -4,6 +4,8 @@
 
 #include "support/task_harness.hpp"
 
+#include <weir/connectors/connectors.hpp>
+
 using namespace weir;
 using namespace weir::testing;
 

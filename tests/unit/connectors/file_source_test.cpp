@@ -4,6 +4,8 @@
 
 #include <sys/stat.h>
 
+#include <weir/connectors/connectors.hpp>
+#include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "support/script.hpp"
 #include "support/task_harness.hpp"

@@ -5,8 +5,10 @@
 #include <fstream>
 #include <map>
 
+#include <weir/connectors/connectors.hpp>
 #include <weir/connectors/followed_files.hpp>
 
+#include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "support/script.hpp"
 #include "support/task_harness.hpp"

@@ -7,6 +7,9 @@
 #include "support/sink_trial.hpp"
 #include "support/temporary_directory.hpp"
 
+#include <weir/connectors/connectors.hpp>
+#include <weir/operators/operators.hpp>
+
 using namespace weir;
 using namespace weir::testing;
 

@@ -3,7 +3,9 @@
 #include <atomic>
 #include <thread>
 
+#include <weir/connectors/connectors.hpp>
 #include <weir/connectors/retry.hpp>
+#include <weir/operators/operators.hpp>
 
 #include "support/loopback_server.hpp"
 #include "support/task_harness.hpp"

@@ -5,6 +5,8 @@
 #include "support/task_harness.hpp"
 #include "support/temporary_directory.hpp"
 
+#include <weir/connectors/connectors.hpp>
+
 using namespace weir;
 using namespace weir::testing;
 

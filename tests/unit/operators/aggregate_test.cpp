@@ -7,6 +7,8 @@
 
 #include "support/task_harness.hpp"
 
+#include <weir/operators/operators.hpp>
+
 using namespace weir;
 using namespace weir::testing;
 

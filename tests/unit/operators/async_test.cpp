@@ -6,6 +6,7 @@
 
 #include <weir/graph/plan.hpp>
 #include <weir/operators/async.hpp>
+#include <weir/operators/operators.hpp>
 
 #include "support/task_harness.hpp"
 

@@ -1,4 +1,5 @@
 #include <weir/operators/broadcast.hpp>
+#include <weir/operators/operators.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <weir/operators/materialize.hpp>
+#include <weir/operators/operators.hpp>
 
 #include "support/task_group.hpp"
 

@@ -1,6 +1,8 @@
 #include <weir/connectors/collection.hpp>
+#include <weir/connectors/connectors.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/operators/connect.hpp>
+#include <weir/operators/operators.hpp>
 
 #include <doctest/doctest.h>
 

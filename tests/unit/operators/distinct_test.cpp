@@ -1,4 +1,5 @@
 #include <weir/operators/distinct.hpp>
+#include <weir/operators/operators.hpp>
 
 #include <doctest/doctest.h>
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "support/script.hpp"
 #include "support/task_harness.hpp"

@@ -2,6 +2,7 @@
 
 #include <weir/operators/flat_map.hpp>
 
+#include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "support/script.hpp"
 #include "support/task_harness.hpp"

@@ -1,4 +1,5 @@
 #include <weir/operators/interval_join.hpp>
+#include <weir/operators/operators.hpp>
 
 #include <doctest/doctest.h>
 

@@ -6,6 +6,7 @@
 #include <weir/operators/flat_map.hpp>
 #include <weir/operators/iterate.hpp>
 #include <weir/operators/map.hpp>
+#include <weir/operators/operators.hpp>
 #include <weir/operators/split.hpp>
 
 #include <weir/testing/plan_runner.hpp>

@@ -3,6 +3,7 @@
 
 #include <weir/connectors/collection.hpp>
 
+#include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "support/script.hpp"
 #include "support/task_harness.hpp"

@@ -2,6 +2,7 @@
 
 #include <weir/graph/plan.hpp>
 #include <weir/operators/lookup_join.hpp>
+#include <weir/operators/operators.hpp>
 
 #include "support/task_harness.hpp"
 

@@ -1,4 +1,5 @@
 #include <weir/connectors/collection.hpp>
+#include <weir/operators/operators.hpp>
 #include <weir/operators/sorted.hpp>
 
 #include <doctest/doctest.h>

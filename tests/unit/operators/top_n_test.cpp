@@ -1,3 +1,4 @@
+#include <weir/operators/operators.hpp>
 #include <weir/operators/top_n.hpp>
 
 #include <doctest/doctest.h>

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <weir/state/operator_state.hpp>
+#include <weir/state/state_table.hpp>
 
 using namespace weir;
 

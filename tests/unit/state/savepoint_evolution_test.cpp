@@ -9,6 +9,7 @@
 #include <support/temporary_directory.hpp>
 #include <weir/state/broadcast_state.hpp>
 #include <weir/state/keyed_state.hpp>
+#include <weir/state/state_table.hpp>
 
 using namespace weir;
 using namespace weir::testing;
