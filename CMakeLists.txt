@@ -44,9 +44,9 @@ weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster
 weir_add_layer(wire runtime/wire ON coordination PRIVATE CapnProto::capnp CLUSTER cluster CLUSTER_ON coordination_cluster)
 weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS OpenSSL::SSL
   CLUSTER daemon leader net store worker CLUSTER_ON wire_cluster consensus)
-weir_add_layer(node runtime/node ON actors PRIVATE spdlog::spdlog
+weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
-  CLUSTER api bundle daemon http CLUSTER_ON actors_cluster operators connectors)
+  CLUSTER api bundle daemon http CLUSTER_ON actors_cluster operators)
 weir_add_layer(operators operators ON graph)
 weir_add_layer(connectors connectors ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)

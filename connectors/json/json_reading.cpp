@@ -5,7 +5,10 @@
 #include <limits>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include <weir/base/text.hpp>
+#include <weir/connectors/strict_json.hpp>
 
 namespace weir {
 namespace {
@@ -35,7 +38,91 @@ std::string_view expectation(Kind kind) {
   }
 }
 
+/// Names and values come from outside and end up in a line for people.
+std::string short_line(std::string text) {
+  constexpr std::size_t kLongest = 60;  // bytes
+  std::ranges::replace_if(
+      text, [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; }, '?');
+  return text.size() <= kLongest ? text : text.substr(0, kLongest) + "...";
+}
+
+std::string strictly_wanted(Kind kind) {
+  if (!is_integer(kind)) return kind == Kind::List ? "a list" : std::string(expectation(kind));
+  const std::uint64_t most = ~std::uint64_t{0} >> (64 - 8 * width_of(kind));
+  if (kind >= Kind::UInt8) return "a whole number from 0 to " + std::to_string(most);
+  return "a whole number from -" + std::to_string(most / 2 + 1) + " to " + std::to_string(most / 2);
+}
+
+/// Applies the strict rules for members and null, and has JsonReading read the values. The first mistake ends the reading.
+struct StrictReading {
+  std::string_view text;
+  const JsonDocument& document;
+  UnknownMembers unknown;
+  TimeNumbers times{TimeUnit::Milliseconds};
+  std::string error = {};
+
+  bool read(std::uint32_t at, const ValueType& type, void* value, const std::string& path) {
+    const JsonKind found = document.node(at).kind;
+    if (type.kind == Kind::Optional) return type.add(value, [&](void* inner) { return read(at, *type.element, inner, path); });
+    if (type.kind == Kind::List && found == JsonKind::Array) return read_elements(at, type, value, path);
+    if ((type.kind == Kind::Record || type.kind == Kind::Map) && found == JsonKind::Object) return read_members(at, type, value, path);
+    const bool rounds = found == JsonKind::Real && type.kind != Kind::Float32 && type.kind != Kind::Float64;
+    if (!rounds && JsonReading(document, times).read(at, type, value)) return true;
+    return refuse(path, strictly_wanted(type.kind) + " is wanted, not " + short_line(shown(at)));
+  }
+
+  bool read_elements(std::uint32_t at, const ValueType& type, void* list, const std::string& path) {
+    type.clear(list);
+    for (std::uint32_t element = at + 1, index = 0; element < document.node(at).next; element = document.node(element).next, ++index) {
+      const std::string place = path + '[' + std::to_string(index) + ']';
+      if (!type.add(list, [&](void* item) { return read(element, *type.element, item, place); })) return false;
+    }
+    return true;
+  }
+
+  bool read_members(std::uint32_t at, const ValueType& type, void* value, const std::string& path) {
+    for (std::uint32_t key = at + 1; key < document.node(at).next; key = document.node(key + 1).next) {
+      const std::string_view name = document.text(key);
+      const std::string place = (path.empty() ? "" : path + '.') + std::string(name);
+      const auto read_entry = [&](void* entry) {
+        const std::vector<ValuePart>& pair = type.element->parts;
+        pair[0].type->set_text(pair[0].of(entry), name);
+        return read(key + 1, *pair[1].type, pair[1].of(entry), place);
+      };
+      if (type.kind == Kind::Map) {
+        if (!type.add(value, read_entry)) return false;
+      } else if (const auto part = std::ranges::find(type.parts, name, &ValuePart::name); part != type.parts.end()) {
+        if (!read(key + 1, *part->type, part->of(value), place)) return false;
+      } else if (unknown == UnknownMembers::Refuse) {
+        return refuse(place, "there is no such field");
+      }
+    }
+    return true;
+  }
+
+  std::string shown(std::uint32_t at) const {
+    const JsonKind kind = document.node(at).kind;
+    if (kind == JsonKind::Array || kind == JsonKind::Object) return kind == JsonKind::Array ? "a list" : "an object";
+    if (kind == JsonKind::Text) return nlohmann::json(document.text(at)).dump(-1, ' ', true);
+    const std::string_view source = text.substr(JsonDocument::position_of(text, at));
+    return std::string(source.substr(0, source.find_first_of(" \t\r\n,]}")));
+  }
+
+  bool refuse(const std::string& path, const std::string& why) {
+    error = (path.empty() ? "the whole" : short_line(path)) + ": " + why;
+    return false;
+  }
+};
+
 }  // namespace
+
+Result<void> read_strict_json(std::string_view text, const ValueType& type, void* value, UnknownMembers unknown) {
+  JsonDocument document;
+  if (document.parse(text)) return Error{"this is not JSON"};
+  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // the parser skips a byte order mark
+  StrictReading reading{text, document, unknown};
+  return reading.read(0, type, value, "") ? Result<void>() : Error{reading.error};
+}
 
 bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
   const auto integer = [&](auto number) {

@@ -1,62 +1,82 @@
 #include <weir/connectors/json_writing.hpp>
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
+#include <weir/connectors/strict_json.hpp>
 #include <weir/connectors/text_scan.hpp>
 
 namespace weir {
 namespace {
 
+struct JsonStyle {
+  TimeStyle times = TimeStyle::Iso;
+  bool strict = false;  // see strict_json.hpp
+};
+
+void append_styled(std::string& out, const ValueType& type, const void* value, JsonStyle style);
+
 template <class Number>
-void append_real(std::string& out, Number number) {
+void append_real(std::string& out, Number number, JsonStyle style) {
   if (!std::isfinite(number)) out += "null";
+  else if (style.strict) out += nlohmann::json(number).dump();
   else if (number == 0 && std::signbit(number)) out += "-0.0";  // without a fraction it would be read as the integer 0
   else detail::append_number(out, number);
 }
 
-void append_record(std::string& out, const ValueType& type, const void* record, TimeStyle times) {
-  char before = '{';
-  for (const ValuePart& part : type.parts) {
-    out += std::exchange(before, ',');
-    ((out += '"') += part.name) += "\":";
-    append_json(out, *part.type, part.of(record), times);
-  }
-  out += type.parts.empty() ? "{}" : "}";
+std::vector<ValuePart> present_by_name(std::vector<ValuePart> parts, const void* record) {
+  std::erase_if(parts, [&](const ValuePart& part) {
+    bool absent = part.type->kind == Kind::Optional;
+    if (absent) part.type->each(part.of(record), [&](const void*) { absent = false; });
+    return absent;
+  });
+  std::ranges::sort(parts, {}, &ValuePart::name);
+  return parts;
 }
 
-void append_tuple(std::string& out, const ValueType& type, const void* tuple, TimeStyle times) {
+void append_record(std::string& out, const std::vector<ValuePart>& parts, const void* record, JsonStyle style) {
+  char before = '{';
+  for (const ValuePart& part : parts) {
+    out += std::exchange(before, ',');
+    ((out += '"') += part.name) += "\":";
+    append_styled(out, *part.type, part.of(record), style);
+  }
+  out += parts.empty() ? "{}" : "}";
+}
+
+void append_tuple(std::string& out, const ValueType& type, const void* tuple, JsonStyle style) {
   char before = '[';
   for (const ValuePart& part : type.parts) {
     out += std::exchange(before, ',');
-    append_json(out, *part.type, part.of(tuple), times);
+    append_styled(out, *part.type, part.of(tuple), style);
   }
   out += type.parts.empty() ? "[]" : "]";
 }
 
-void append_list(std::string& out, const ValueType& type, const void* list, TimeStyle times) {
+void append_list(std::string& out, const ValueType& type, const void* list, JsonStyle style) {
   out += '[';
   bool first = true;
   type.each(list, [&](const void* element) {
     if (!std::exchange(first, false)) out += ',';
-    append_json(out, *type.element, element, times);
+    append_styled(out, *type.element, element, style);
   });
   out += ']';
 }
 
-void append_map(std::string& out, const ValueType& type, const void* map, TimeStyle times) {
+void append_map(std::string& out, const ValueType& type, const void* map, JsonStyle style) {
   const ValuePart& key = type.element->parts[0];
   const ValuePart& mapped = type.element->parts[1];
-  if (key.type->kind != Kind::Text) return append_list(out, type, map, times);
+  if (key.type->kind != Kind::Text) return append_list(out, type, map, style);
   out += '{';
   bool first = true;
   type.each(map, [&](const void* pair) {
     if (!std::exchange(first, false)) out += ',';
     append_json_text(out, key.type->text(key.of(pair)));
     out += ':';
-    append_json(out, *mapped.type, mapped.of(pair), times);
+    append_styled(out, *mapped.type, mapped.of(pair), style);
   });
   out += '}';
 }
@@ -79,19 +99,19 @@ void append_escaped(std::string& out, char c) {
   }
 }
 
-}  // namespace
-
-void append_json(std::string& out, const ValueType& type, const void* value, TimeStyle times) {
+void append_styled(std::string& out, const ValueType& type, const void* value, JsonStyle style) {
   switch (type.kind) {
-    case Kind::Record: return append_record(out, type, value, times);
-    case Kind::Tuple: return append_tuple(out, type, value, times);
-    case Kind::List: return append_list(out, type, value, times);
-    case Kind::Map: return append_map(out, type, value, times);
+    case Kind::Record:
+      if (style.strict) return append_record(out, present_by_name(type.parts, value), value, style);
+      return append_record(out, type.parts, value, style);
+    case Kind::Tuple: return append_tuple(out, type, value, style);
+    case Kind::List: return append_list(out, type, value, style);
+    case Kind::Map: return append_map(out, type, value, style);
     case Kind::Optional: {
       bool absent = true;
       type.each(value, [&](const void* inner) {
         absent = false;
-        append_json(out, *type.element, inner, times);
+        append_styled(out, *type.element, inner, style);
       });
       if (absent) out += "null";
       return;
@@ -99,16 +119,26 @@ void append_json(std::string& out, const ValueType& type, const void* value, Tim
     case Kind::Text: return append_json_text(out, type.text(value));
     case Kind::Bool: out += *static_cast<const bool*>(value) ? "true" : "false"; return;
     case Kind::Time: {
-      const bool quoted = times == TimeStyle::Iso;
+      const bool quoted = style.times == TimeStyle::Iso;
       if (quoted) out += '"';
-      append_time(out, *static_cast<const EventTime*>(value), times);
+      append_time(out, *static_cast<const EventTime*>(value), style.times);
       if (quoted) out += '"';
       return;
     }
-    case Kind::Float32: return append_real(out, load<float>(value));
-    case Kind::Float64: return append_real(out, load<double>(value));
+    case Kind::Float32: return append_real(out, load<float>(value), style);
+    case Kind::Float64: return append_real(out, load<double>(value), style);
     default: return append_integer(out, type.kind, value);
   }
+}
+
+}  // namespace
+
+void append_json(std::string& out, const ValueType& type, const void* value, TimeStyle times) { append_styled(out, type, value, {times}); }
+
+std::string strict_json(const ValueType& type, const void* value) {
+  std::string out;
+  append_styled(out, type, value, {.strict = true});
+  return out;
 }
 
 void append_json_text(std::string& out, std::string_view text) {

@@ -67,6 +67,19 @@ TEST_CASE("what is absent is left out, not written as null") {
   CHECK_FALSE(from_json<JobInfo>(text)->newest_checkpoint.has_value());
 }
 
+TEST_CASE("members are written in the order of their names, and a real as a real") {
+  CHECK(to_json(TapRequest{.stream = "s", .rate = 100'000, .from = 3}) == R"({"from":3,"rate":100000.0,"stream":"s"})");
+  CHECK(to_json(RestartRequest{}) == "{}");
+}
+
+TEST_CASE("a mistake within a list names the element, and a member that is absent keeps its default") {
+  CHECK(error_of(R"({"writes": ["a", 1]})") == "writes[1]: a text is wanted, not 1");
+  CHECK(error_of(R"({"writes": {}})") == "writes: a list is wanted, not an object");
+  CHECK(from_json<JobList>(R"({"jobs": [{"ended_ms": 9223372036854775808}]})").error().message ==
+        "jobs[0].ended_ms: a whole number from -9223372036854775808 to 9223372036854775807 is wanted, not 9223372036854775808");
+  CHECK(from_json<TapRequest>("{}")->rate == 20);
+}
+
 TEST_CASE("the largest numbers keep every digit") {
   CheckpointInfo info;
   info.id = 18'446'744'073'709'551'615U;
