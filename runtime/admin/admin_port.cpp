@@ -2,10 +2,9 @@
 #include <weir/node/admin_port.hpp>
 
 #include <weir/admin/local_changes.hpp>
-#include <weir/base/http_status.hpp>
-#include <weir/base/version.hpp>
 #include <weir/node/http_server.hpp>
 #include <weir/node/job_view.hpp>
+#include <weir/node/route_table.hpp>
 
 namespace weir {
 namespace {
@@ -19,43 +18,46 @@ JobPlan plan_of(const RunOptions& options) {
   return plan;
 }
 
+class ProgramJob final : public JobHost {
+ public:
+  explicit ProgramJob(LocalChanges& changes) : changes_(changes), record_(changes.record()), live_(changes.live()) {}
+  api::JobList jobs() const override { return {{changes_.info()}}; }
+  const JobRecord* record(JobId job) const override { return job == record_.id ? &record_ : nullptr; }
+  const LiveJob* live(JobId) const override { return &live_; }
+  api::JobInfo info(JobId) const override { return changes_.info(); }
+  api::TaskList tasks(JobId) const override { return task_list(&live_); }
+  void change(const JobsCall& asked, const api::ChangeRequest& request) override {
+    try {
+      answer_call(asked, changes_.carry_out(request, nullptr), request.dry_run ? http::kOk : http::kAccepted);
+    } catch (const Failure& refusal) {
+      refuse_call(asked.call, http::kConflict, refusal.what());
+    }
+  }
+
+ private:
+  LocalChanges& changes_;
+  const JobRecord record_;
+  const LiveJob live_;
+};
+
 class ProgramPort final : public AdminPort {
  public:
   ProgramPort(EmbeddedJob& job, const RunOptions& options) : changes_(job, plan_of(options)) {
     HttpServerOptions server;
     server.address = to_text(options.admin.value());
-    server.routes.ask = [this](const std::shared_ptr<AdminCall>& call) {
-      HttpAnswer found = answer(*call);
-      call->answer(found.status, std::move(found.body));
-    };
+    server.routes.ask = [this](const std::shared_ptr<AdminCall>& call) { answer(call); };
     server_ = HttpServer::start(std::move(server)).or_throw();
   }
 
  private:
-  HttpAnswer answer(const AdminCall& call) {
-    const std::string asked = call.method + " " + call.path;
-    if (asked == "GET /api/v1/version") return {http::kOk, api::to_json(api::VersionInfo{kVersion})};
-    if (asked == "GET /api/v1/jobs") return {http::kOk, api::to_json(api::JobList{{changes_.info()}})};
-    if (asked == "GET /api/v1/jobs/1") return {http::kOk, api::to_json(changes_.info())};
-    if (asked == "GET /api/v1/jobs/1/changes") return {http::kOk, api::to_json(changes_.list())};
-    if (asked == "POST /api/v1/jobs/1/changes") return change(call.body);
-    const LiveJob live = changes_.live();
-    if (asked == "GET /api/v1/jobs/1/plan") return {http::kOk, api::to_json(plan_info(&live))};
-    if (asked == "GET /api/v1/jobs/1/tasks") return {http::kOk, api::to_json(task_list(&live))};
-    if (asked == "GET /api/v1/jobs/1/checkpoints") return {http::kOk, api::to_json(checkpoint_list(changes_.record(), &live))};
-    return http_error(http::kNotFound,
-                      "this is the program of job 1, not a node: it takes jobs, job, changes, rescale, set, pause, resume, limit, tune, "
-                      "attach and detach, and stops on Ctrl-C");
-  }
-
-  HttpAnswer change(const std::string& body) {
-    const auto request = api::from_json<api::ChangeRequest>(body, api::UnknownFields::Refuse);
-    if (!request) return http_error(http::kBadRequest, request.error().message);
-    try {
-      return {request->dry_run ? http::kOk : http::kAccepted, api::to_json(changes_.carry_out(*request, nullptr))};
-    } catch (const Failure& refusal) {
-      return http_error(http::kConflict, refusal.what());
-    }
+  void answer(const std::shared_ptr<AdminCall>& call) {
+    const RouteMatch found = find_route(call->method, call->path);
+    ProgramJob job(changes_);
+    const bool served = found.route != nullptr && found.route->handlers.jobs != nullptr && found.id <= 1;
+    if (served) return found.route->handlers.jobs({call, job, found.id});
+    refuse_call(call, http::kNotFound,
+                "this is the program of job 1, not a node: it takes jobs, job, changes, rescale, set, pause, resume, limit, tune, "
+                "attach and detach, and stops on Ctrl-C");
   }
 
   LocalChanges changes_;

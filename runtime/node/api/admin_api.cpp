@@ -14,10 +14,8 @@
 #include <unistd.h>
 
 #include <weir/base/clock.hpp>
-#include <weir/base/exception_text.hpp>
-#include <weir/base/http_status.hpp>
 #include <weir/base/version.hpp>
-#include <weir/node/api_types.hpp>
+#include <weir/node/api_handlers.hpp>
 #include <weir/node/cluster_metrics.hpp>
 #include <weir/node/job_changes.hpp>
 #include <weir/node/job_view.hpp>
@@ -29,25 +27,9 @@ constexpr std::size_t kLongestName = 200;   // bytes; of jobs and tokens, which 
 constexpr Duration kCheckpointInterval{10'000};  // of a job that names none: without checkpoints it could not go on elsewhere
 constexpr std::size_t kLongestPath = 4000;  // bytes; Linux takes 4096
 
-struct Asked {
-  const std::shared_ptr<AdminCall>& call;
-  ClusterControl& control;
-  ProcessingTime now;
-  std::uint64_t id = 0;  // that the path names: a job's, or a node's
-};
-
-void refuse(const std::shared_ptr<AdminCall>& call, std::uint32_t status, std::string why) {
-  call->answer(status, api::to_json(api::ErrorInfo{std::move(why)}));
-}
-
-template <class T>
-void answer(const Asked& asked, const T& content, std::uint32_t status = http::kOk) {
-  asked.call->answer(status, api::to_json(content));
-}
-
-const JobRecord* find_job(const Asked& asked) {
-  const JobRecord* job = asked.control.state().job(asked.id);
-  if (job == nullptr) refuse(asked.call, http::kNotFound, "there is no job " + std::to_string(asked.id));
+const JobRecord* find_job(const JobsCall& asked) {
+  const JobRecord* job = asked.host.record(asked.id);
+  if (job == nullptr) refuse_call(asked.call, http::kNotFound, "there is no job " + std::to_string(asked.id));
   return job;
 }
 
@@ -82,12 +64,12 @@ RestartOptions restart_options(const api::RestartRequest& request) {
 }
 
 void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& why) {
-  if (why.fate == NotApplied::Fate::Refused) return refuse(call, http::kConflict, why.message);
-  refuse(call, http::kNoAnswer, "it may have been done or not; look, and try again: " + why.message);
+  if (why.fate == NotApplied::Fate::Refused) return refuse_call(call, http::kConflict, why.message);
+  refuse_call(call, http::kNoAnswer, "it may have been done or not; look, and try again: " + why.message);
 }
 
 /// Logs the command and answers with the job as it then is.
-void propose(const Asked& asked, ClusterCommand command, std::uint32_t if_changed, std::uint32_t if_so_already) {
+void propose(const LeaderCall& asked, ClusterCommand command, std::uint32_t if_changed, std::uint32_t if_so_already) {
   asked.control.propose(std::move(command), [call = asked.call, control = &asked.control, if_changed, if_so_already](const Logged& applied) {
     if (!applied) return refuse_command(call, applied.error());
     const std::uint32_t status = applied->effect == Applied::Effect::Changed ? if_changed : if_so_already;
@@ -97,55 +79,16 @@ void propose(const Asked& asked, ClusterCommand command, std::uint32_t if_change
   });
 }
 
-void get_version(const Asked& asked) { answer(asked, api::VersionInfo{kVersion}); }
-
-void get_nodes(const Asked& asked) { answer(asked, node_list(asked.control)); }
-
-void get_jobs(const Asked& asked) {
-  api::JobList list;
-  for (const auto& [id, record] : asked.control.state().jobs()) list.jobs.push_back(job_info(record, asked.control.live(id)));
-  answer(asked, list);
-}
-
-void get_job(const Asked& asked) {
-  if (const JobRecord* job = find_job(asked)) answer(asked, job_info(*job, asked.control.live(asked.id)));
-}
-
-void get_plan(const Asked& asked) {
-  if (find_job(asked)) answer(asked, plan_info(asked.control.live(asked.id)));
-}
-
-void get_tasks(const Asked& asked) {
-  if (find_job(asked)) answer(asked, task_list(asked.control.live(asked.id), asked.control));
-}
-
-void get_checkpoints(const Asked& asked) {
-  if (const JobRecord* job = find_job(asked)) answer(asked, checkpoint_list(*job, asked.control.live(asked.id)));
-}
-
-void get_metrics(const Asked& asked) { asked.call->answer(http::kOk, cluster_metrics(asked.control, asked.now)); }
-
-void submit(const Asked& asked) {
-  const auto request = api::from_json<api::SubmitRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse(asked.call, http::kBadRequest, request.error().message);
-  auto spec = job_spec(*request);
-  if (!spec) return refuse(asked.call, http::kBadRequest, spec.error().message);
-  propose(asked, command::Submit{std::move(*spec), request->token.value_or(""), asked.now.ms}, http::kCreated, http::kOk);
-}
-
-void wish(const Asked& asked, JobWish wish, std::string savepoint = {}) {
+void wish(const LeaderCall& asked, JobWish wish, std::string savepoint = {}) {
   propose(asked, command::Wish{asked.id, wish, std::move(savepoint)}, http::kAccepted, http::kAccepted);
 }
 
 /// A body where none is wanted is a request that was meant for something else.
-void wish_without_body(const Asked& asked, JobWish wanted) {
+void wish_without_body(const LeaderCall& asked, JobWish wanted) {
   const std::string& body = asked.call->body;
-  if (!body.empty() && body != "{}") return refuse(asked.call, http::kBadRequest, "no body is wanted, or {}");
+  if (!body.empty() && body != "{}") return refuse_call(asked.call, http::kBadRequest, "no body is wanted, or {}");
   if (find_job(asked)) wish(asked, wanted);
 }
-
-void cancel(const Asked& asked) { wish_without_body(asked, JobWish::Cancel); }
-void stop(const Asked& asked) { wish_without_body(asked, JobWish::Stop); }
 
 bool is_mount_point(const std::filesystem::path& directory) {
   struct stat own {};
@@ -169,11 +112,11 @@ Result<void> check_can_be_made(const std::filesystem::path& directory) {
 }
 
 /// Answers when it is written: nobody has to be stopped for it.
-void export_savepoint(const Asked& asked, const std::string& directory) {
+void export_savepoint(const LeaderCall& asked, const std::string& directory) {
   const auto done = [call = asked.call, control = &asked.control, id = asked.id, directory](const Result<void>& written) {
-    if (!written) return refuse(call, http::kConflict, "no savepoint was written: " + written.error().message);
+    if (!written) return refuse_call(call, http::kConflict, "no savepoint was written: " + written.error().message);
     const JobRecord* job = control->state().job(id);
-    if (job == nullptr) return refuse(call, http::kNotFound, "there is no job " + std::to_string(id));
+    if (job == nullptr) return refuse_call(call, http::kNotFound, "there is no job " + std::to_string(id));
     api::JobInfo info = job_info(*job, control->live(id));
     info.savepoint = directory;
     call->answer(http::kOk, api::to_json(info));
@@ -181,16 +124,72 @@ void export_savepoint(const Asked& asked, const std::string& directory) {
   asked.control.export_savepoint(asked.id, directory, done);
 }
 
-void savepoint(const Asked& asked) {
+/// Only says what it would do.
+void try_change(const LeaderCall& asked, const JobRecord& job, const command::ChangeJob& change) {
+  ClusterState tried = asked.control.state();
+  if (const auto applied = tried.apply(change); !applied) return refuse_call(asked.call, http::kConflict, applied.error().message);
+  api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = asked.now.ms};
+  if (const LiveJob* live = asked.control.live(job.id); live != nullptr && change.step.autoscale.value_or(0) > 0) {
+    info.message = live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : live->advice;
+  }
+  if (!change.step.is_live()) {
+    const auto slots = asked.control.would_take(job.id, change.step);
+    if (!slots) return refuse_call(asked.call, http::kConflict, slots.error().message);
+    for (const ClusterNodeId node : *slots) info.nodes.push_back(name_of_node(node, asked.control));
+  }
+  answer_call(asked, info);
+}
+
+}  // namespace
+
+namespace handlers {
+
+void get_version(const JobsCall& asked) { answer_call(asked, api::VersionInfo{kVersion}); }
+
+void get_nodes(const LeaderCall& asked) { answer_call(asked, node_list(asked.control)); }
+
+void get_jobs(const JobsCall& asked) { answer_call(asked, asked.host.jobs()); }
+
+void get_job(const JobsCall& asked) {
+  if (find_job(asked)) answer_call(asked, asked.host.info(asked.id));
+}
+
+void get_plan(const JobsCall& asked) {
+  if (find_job(asked)) answer_call(asked, plan_info(asked.host.live(asked.id)));
+}
+
+void get_tasks(const JobsCall& asked) {
+  if (find_job(asked)) answer_call(asked, asked.host.tasks(asked.id));
+}
+
+void get_checkpoints(const JobsCall& asked) {
+  if (const JobRecord* job = find_job(asked)) answer_call(asked, checkpoint_list(*job, asked.host.live(asked.id)));
+}
+
+void get_metrics(const LeaderCall& asked) { asked.call->answer(http::kOk, cluster_metrics(asked.control, asked.now)); }
+
+void submit(const LeaderCall& asked) {
+  const auto request = api::from_json<api::SubmitRequest>(asked.call->body, api::UnknownFields::Refuse);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  auto spec = job_spec(*request);
+  if (!spec) return refuse_call(asked.call, http::kBadRequest, spec.error().message);
+  propose(asked, command::Submit{std::move(*spec), request->token.value_or(""), asked.now.ms}, http::kCreated, http::kOk);
+}
+
+void cancel(const LeaderCall& asked) { wish_without_body(asked, JobWish::Cancel); }
+void stop(const LeaderCall& asked) { wish_without_body(asked, JobWish::Stop); }
+
+void savepoint(const LeaderCall& asked) {
   auto request = api::from_json<api::SavepointRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse(asked.call, http::kBadRequest, request.error().message);
-  if (const auto right = check_path("directory", request->directory); !right) return refuse(asked.call, http::kBadRequest, right.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (const auto right = check_path("directory", request->directory); !right)
+    return refuse_call(asked.call, http::kBadRequest, right.error().message);
   std::error_code error;
   const bool taken = std::filesystem::exists(request->directory, error) && !std::filesystem::is_empty(request->directory, error);
-  if (taken) return refuse(asked.call, http::kConflict, request->directory + " exists already; name one that does not");
+  if (taken) return refuse_call(asked.call, http::kConflict, request->directory + " exists already; name one that does not");
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
-  if (const auto can = check_can_be_made(request->directory); !can) return refuse(asked.call, http::kConflict, can.error().message);
+  if (const auto can = check_can_be_made(request->directory); !can) return refuse_call(asked.call, http::kConflict, can.error().message);
   if (job->ended()) return export_savepoint(asked, request->directory);
   const bool keep_running = request->keep_running.value_or(false);
   if (keep_running)
@@ -198,176 +197,110 @@ void savepoint(const Asked& asked) {
   wish(asked, JobWish::Savepoint, std::move(request->directory));
 }
 
-void forget(const Asked& asked) {
+void forget(const LeaderCall& asked) {
   if (find_job(asked)) propose(asked, command::ForgetJob{asked.id}, http::kNoContent, http::kNoContent);
 }
 
 /// A node of which nobody has heard for long, and that will not be back; one that is there would be a member again at once.
-void forget_node(const Asked& asked) {
+void forget_node(const LeaderCall& asked) {
   const auto nodes = node_list(asked.control).nodes;
   const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const api::NodeInfo& one) { return one.id == text_of_node(asked.id); });
-  if (node == nodes.end()) return refuse(asked.call, http::kNotFound, "there is no node " + text_of_node(asked.id));
+  if (node == nodes.end()) return refuse_call(asked.call, http::kNotFound, "there is no node " + text_of_node(asked.id));
   const bool gone = node->status == "away" || node->status == "left";
-  if (!gone) return refuse(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status + "; end it first");
+  if (!gone) return refuse_call(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status + "; end it first");
   propose(asked, command::ForgetNode{asked.id}, http::kNoContent, http::kNoContent);
 }
 
-void drain_node(const Asked& asked) {
+void drain_node(const LeaderCall& asked) {
   const auto nodes = node_list(asked.control).nodes;
   const auto node = std::ranges::find(nodes, text_of_node(asked.id), &api::NodeInfo::id);
-  if (node == nodes.end()) return refuse(asked.call, http::kNotFound, "there is no node " + text_of_node(asked.id));
+  if (node == nodes.end()) return refuse_call(asked.call, http::kNotFound, "there is no node " + text_of_node(asked.id));
   if (node->status == "away" || node->status == "left")
-    return refuse(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status);
+    return refuse_call(asked.call, http::kConflict, "node '" + node->name + "' is " + node->status);
   asked.control.end_node(asked.id);
-  answer(asked, *node, http::kAccepted);
+  answer_call(asked, *node, http::kAccepted);
 }
 
-void set_log_level(const Asked& asked) {
+void set_log_level(const LeaderCall& asked) {
   const auto request = api::from_json<api::LogLevelRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   constexpr std::array<std::string_view, 4> kLevels = {"debug", "info", "warning", "error"};
   if (std::ranges::find(kLevels, request->level) == kLevels.end()) {
-    return refuse(asked.call, http::kBadRequest, "level: debug, info, warning or error is wanted");
+    return refuse_call(asked.call, http::kBadRequest, "level: debug, info, warning or error is wanted");
   }
   asked.control.set_log_level(request->level);
   asked.call->answer(http::kNoContent, "");
 }
 
-void get_changes(const Asked& asked) {
-  if (const JobRecord* job = find_job(asked)) answer(asked, change_list(*job, asked.control.live(asked.id)));
+void get_changes(const JobsCall& asked) {
+  if (const JobRecord* job = find_job(asked)) answer_call(asked, change_list(*job, asked.host.live(asked.id)));
 }
 
-/// Only says what it would do.
-void try_change(const Asked& asked, const JobRecord& job, const command::ChangeJob& change) {
-  ClusterState tried = asked.control.state();
-  if (const auto applied = tried.apply(change); !applied) return refuse(asked.call, http::kConflict, applied.error().message);
-  api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = asked.now.ms};
-  if (const LiveJob* live = asked.control.live(job.id); live != nullptr && change.step.autoscale.value_or(0) > 0) {
-    info.message = live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : live->advice;
-  }
-  if (!change.step.is_live()) {
-    const auto slots = asked.control.would_take(job.id, change.step);
-    if (!slots) return refuse(asked.call, http::kConflict, slots.error().message);
-    for (const ClusterNodeId node : *slots) info.nodes.push_back(name_of_node(node, asked.control));
-  }
-  answer(asked, info);
-}
-
-void change(const Asked& asked) {
+void change(const JobsCall& asked) {
   const auto request = api::from_json<api::ChangeRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse(asked.call, http::kBadRequest, request.error().message);
-  const JobRecord* job = find_job(asked);
-  if (job == nullptr) return;
-  if (job->ended()) return refuse(asked.call, http::kConflict, "job " + std::to_string(job->id) + " has ended");
-  auto change = change_of(*request, *job, asked.control);
-  if (!change) return refuse(asked.call, http::kConflict, change.error().message);
-  if (request->dry_run) return try_change(asked, *job, *change);
-  change->asked_ms = asked.now.ms;
-  asked.control.propose(std::move(*change), [call = asked.call, control = &asked.control](const Logged& applied) {
-    if (!applied) return refuse_command(call, applied.error());
-    const JobRecord* changed = control->state().job(applied->job);
-    const auto list = changed ? change_list(*changed, control->live(applied->job)).changes : std::vector<api::ChangeInfo>();
-    const auto made = std::ranges::find(list, applied->change, &api::ChangeInfo::id);
-    if (made == list.end()) return refuse(call, http::kNotFound, "the job was forgotten meanwhile");
-    call->answer(made->ended_ms ? http::kOk : http::kAccepted, api::to_json(*made));
-  });
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (find_job(asked)) asked.host.change(asked, *request);
 }
 
-void withdraw(const Asked& asked) {
+void withdraw(const LeaderCall& asked) {
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   const std::uint64_t first = job->pending.empty() ? 0 : job->pending.front().id;
   const auto list = change_list(*job, asked.control.live(job->id)).changes;
-  if (const auto done = asked.control.withdraw(job->id); !done) return refuse(asked.call, http::kConflict, done.error().message);
+  if (const auto done = asked.control.withdraw(job->id); !done) return refuse_call(asked.call, http::kConflict, done.error().message);
   asked.call->answer(http::kAccepted, api::to_json(*std::ranges::find(list, first, &api::ChangeInfo::id)));
 }
 
-void tap(const Asked& asked) {
+void tap(const LeaderCall& asked) {
   constexpr double kHighestRate = 1000;  // rows a second, all of which go through the leader
   const auto request = api::from_json<api::TapRequest>(asked.call->body, api::UnknownFields::Refuse);
-  if (!request) return refuse(asked.call, http::kBadRequest, request.error().message);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
   if (!(request->rate > 0 && request->rate <= kHighestRate)) {
-    return refuse(asked.call, http::kBadRequest, "rate: above 0 and up to 1000 rows a second; attach a sink for all of them");
+    return refuse_call(asked.call, http::kBadRequest, "rate: above 0 and up to 1000 rows a second; attach a sink for all of them");
   }
   const JobRecord* job = find_job(asked);
   if (job == nullptr) return;
   const LiveJob* live = asked.control.live(job->id);
-  if (job->ended() || live == nullptr) return refuse(asked.call, http::kConflict, "job " + std::to_string(job->id) + " does not run");
-  if (!live->shape) return answer(asked, api::TapRows{});
+  if (job->ended() || live == nullptr) return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " does not run");
+  if (!live->shape) return answer_call(asked, api::TapRows{});
   if (const auto known = check_operator(request->stream, *job, *live); !known)
-    return refuse(asked.call, http::kConflict, known.error().message);
+    return refuse_call(asked.call, http::kConflict, known.error().message);
   asked.control.tap(job->id, request->stream, request->rate);
   const auto open = live->taps.find(request->stream);
-  if (open == live->taps.end()) return answer(asked, api::TapRows{});
+  if (open == live->taps.end()) return answer_call(asked, api::TapRows{});
   const LiveTap& seen = open->second;
   const std::uint64_t from = std::clamp<std::uint64_t>(request->from.value_or(seen.next), seen.next - seen.rows.size(), seen.next);
-  answer(asked, api::TapRows{{seen.rows.end() - static_cast<std::ptrdiff_t>(seen.next - from), seen.rows.end()}, seen.next});
+  answer_call(asked, api::TapRows{{seen.rows.end() - static_cast<std::ptrdiff_t>(seen.next - from), seen.rows.end()}, seen.next});
 }
 
-struct Route {
-  std::string_view method;
-  std::string_view path;  // "{id}" stands for a job's number, "{node}" for a node's id
-  void (*act)(const Asked&);
-};
+}  // namespace handlers
 
-constexpr std::array kRoutes = {
-    Route{"GET", "/api/v1/version", get_version},
-    Route{"GET", "/api/v1/nodes", get_nodes},
-    Route{"GET", "/api/v1/jobs", get_jobs},
-    Route{"POST", "/api/v1/jobs", submit},
-    Route{"GET", "/api/v1/jobs/{id}", get_job},
-    Route{"DELETE", "/api/v1/jobs/{id}", forget},
-    Route{"DELETE", "/api/v1/nodes/{node}", forget_node},
-    Route{"POST", "/api/v1/nodes/{node}/drain", drain_node},
-    Route{"POST", "/api/v1/log-level", set_log_level},
-    Route{"GET", "/api/v1/jobs/{id}/plan", get_plan},
-    Route{"GET", "/api/v1/jobs/{id}/tasks", get_tasks},
-    Route{"GET", "/api/v1/jobs/{id}/checkpoints", get_checkpoints},
-    Route{"GET", "/api/v1/jobs/{id}/changes", get_changes},
-    Route{"POST", "/api/v1/jobs/{id}/changes", change},
-    Route{"POST", "/api/v1/jobs/{id}/withdraw", withdraw},
-    Route{"POST", "/api/v1/jobs/{id}/tap", tap},
-    Route{"POST", "/api/v1/jobs/{id}/cancel", cancel},
-    Route{"POST", "/api/v1/jobs/{id}/stop", stop},
-    Route{"POST", "/api/v1/jobs/{id}/savepoint", savepoint},
-    Route{"GET", kMetricsPath, get_metrics},
-};
-
-/// As text_of_node() makes it.
-std::optional<ClusterNodeId> parse_node_id(std::string_view text) {
-  ClusterNodeId id = 0;
-  const auto end = std::from_chars(text.data(), text.data() + text.size(), id, 16);
-  const bool whole = end.ec == std::errc() && end.ptr == text.data() + text.size();
-  return whole && text == text_of_node(id) ? std::optional(id) : std::nullopt;
+api::JobList LeaderJobs::jobs() const {
+  api::JobList list;
+  for (const auto& [id, record] : control_.state().jobs()) list.jobs.push_back(job_info(record, live(id)));
+  return list;
 }
 
-/// Whether the path is the pattern's; then with what is in the place of "{id}" or "{node}", or 0.
-std::optional<std::uint64_t> match(std::string_view pattern, std::string_view path) {
-  const std::size_t place = pattern.find('{');
-  if (place == std::string_view::npos) return pattern == path ? std::optional<std::uint64_t>(0) : std::nullopt;
-  if (path.substr(0, place) != pattern.substr(0, place)) return {};
-  const std::string_view after = pattern.substr(pattern.find('}') + 1);
-  const std::string_view rest = path.substr(place);
-  const std::string_view segment = rest.substr(0, rest.find('/'));
-  if (rest.substr(segment.size()) != after) return {};
-  const bool of_node = pattern.substr(place).starts_with("{node}");
-  return of_node ? parse_node_id(segment) : parse_job_id(segment);
-}
+api::JobInfo LeaderJobs::info(JobId job) const { return job_info(*record(job), live(job)); }
 
-void route(Asked asked) {
-  std::string methods;  // that the path has
-  for (const Route& one : kRoutes) {
-    const auto id = match(one.path, asked.call->path);
-    if (!id) continue;
-    asked.id = *id;
-    if (one.method == asked.call->method) return one.act(asked);
-    methods += (methods.empty() ? "" : ", ") + std::string(one.method);
-  }
-  if (methods.empty()) return refuse(asked.call, http::kNotFound, "there is no such path");
-  refuse(asked.call, http::kWrongMethod, "the path takes " + methods);
-}
+api::TaskList LeaderJobs::tasks(JobId job) const { return task_list(live(job), control_); }
 
-}  // namespace
+void LeaderJobs::change(const JobsCall& asked, const api::ChangeRequest& request) {
+  const JobRecord* job = record(asked.id);
+  if (job->ended()) return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " has ended");
+  auto change = change_of(request, *job, control_);
+  if (!change) return refuse_call(asked.call, http::kConflict, change.error().message);
+  if (request.dry_run) return try_change({asked, control_, now_}, *job, *change);
+  change->asked_ms = now_.ms;
+  control_.propose(std::move(*change), [call = asked.call, control = &control_](const Logged& applied) {
+    if (!applied) return refuse_command(call, applied.error());
+    const JobRecord* changed = control->state().job(applied->job);
+    const auto list = changed ? change_list(*changed, control->live(applied->job)).changes : std::vector<api::ChangeInfo>();
+    const auto made = std::ranges::find(list, applied->change, &api::ChangeInfo::id);
+    if (made == list.end()) return refuse_call(call, http::kNotFound, "the job was forgotten meanwhile");
+    call->answer(made->ended_ms ? http::kOk : http::kAccepted, api::to_json(*made));
+  });
+}
 
 std::optional<JobId> parse_job_id(std::string_view text) {
   if (text.size() > 1 && text.front() == '0') return {};
@@ -410,14 +343,6 @@ Result<JobSpec> job_spec(const api::SubmitRequest& request) {
 
 void answer_admin_call(const std::shared_ptr<AdminCall>& call, ClusterControl& control) {
   answer_admin_call_at(call, control, SystemClock().now());
-}
-
-void answer_admin_call_at(const std::shared_ptr<AdminCall>& call, ClusterControl& control, ProcessingTime now) {
-  try {
-    route({call, control, now});
-  } catch (...) {
-    refuse(call, http::kOurFault, current_exception_text());
-  }
 }
 
 }  // namespace weir

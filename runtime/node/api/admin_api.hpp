@@ -1,5 +1,5 @@
 // What people and scripts may ask of a cluster, answered by its leader: a request is a method, a path and a body as in HTTP, and
-// so is its answer, but where it came from and how it travelled does not matter here. openapi.json has the paths.
+// so is its answer, but where it came from and how it travelled does not matter here. route_table.cpp has the paths.
 //
 // Whatever the request says, the answer is one of 200, 201, 202, 204 and 400, 404, 405, 409, with a line for people where it is
 // an error; nothing is thrown. A change is answered once it is logged, so a change that was answered survives the leader.

@@ -1,7 +1,6 @@
 #include <weir/node/http_routes.hpp>
 
 #include <algorithm>
-#include <array>
 #include <condition_variable>
 #include <tuple>
 
@@ -11,6 +10,7 @@
 #include <weir/node/api_types.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/request_origin.hpp>
+#include <weir/node/route_table.hpp>
 #include <weir/node/sha256.hpp>
 #include <weir/node/worker_log.hpp>
 
@@ -19,9 +19,6 @@ namespace {
 
 constexpr std::string_view kApi = "/api/v1/";
 constexpr std::string_view kBundles = "/api/v1/bundles";
-constexpr std::string_view kJobs = "/api/v1/jobs";
-constexpr std::string_view kLogs = "/logs";
-constexpr std::string_view kChanges = "/changes";
 constexpr const char* kText = "text/plain; charset=utf-8";
 constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -79,12 +76,6 @@ api::LogList log_list(JobId job, GatheredLogs found) {
   return list;
 }
 
-/// The job of "/api/v1/jobs/{id}/logs".
-std::optional<JobId> job_of_log(std::string_view path) {
-  if (!path.starts_with(kJobs) || !path.ends_with(kLogs) || path.size() <= kJobs.size() + 1 + kLogs.size() || path[kJobs.size()] != '/') return {};
-  return parse_job_id(path.substr(kJobs.size() + 1, path.size() - kJobs.size() - 1 - kLogs.size()));
-}
-
 /// A message that begins with a file of this node, for who sent that file.
 std::string without_file(const std::string& message, const std::filesystem::path& file) {
   return message.starts_with(file.string()) ? "the bundle" + message.substr(file.string().size()) : message;
@@ -112,6 +103,8 @@ class Acquired {
 };
 
 HttpAnswer wrong_method(std::string_view methods) { return http_error(http::kWrongMethod, "the path takes " + std::string(methods)); }
+
+std::string method_of(const HttpRequest& request) { return request.method == "HEAD" ? "GET" : request.method; }
 
 }  // namespace
 
@@ -149,7 +142,8 @@ HttpAnswer HttpRoutes::answer(const HttpRequest& request) {
 }
 
 std::optional<HttpAnswer> HttpRoutes::refuse_stranger(const HttpRequest& request) const {
-  if (request.path == "/healthz" || request.path == "/livez") return {};
+  const Route* route = find_route(request.method, request.path).of_path;
+  if (route != nullptr && route->scope == Route::Scope::Probe) return {};
   if (!is_same_origin(request.head)) return http_error(http::kForbidden, "the request comes from a page of another origin");
   if (options_.token.empty()) {
     if (options_.names == HttpRoutesOptions::Names::Any || is_own_name(request.head.host)) return {};
@@ -160,24 +154,25 @@ std::optional<HttpAnswer> HttpRoutes::refuse_stranger(const HttpRequest& request
 }
 
 HttpAnswer HttpRoutes::route(const HttpRequest& request) {
-  const bool reads = request.method == "GET" || request.method == "HEAD";
-  if (options_.bundles == nullptr && request.path.starts_with(kApi)) return to_leader(request);
-  const auto log = job_of_log(request.path);
-  if (!log && !request.query.empty()) return http_error(http::kBadRequest, "nothing is wanted behind the '?'");
-  const std::string& path = request.path;
-  if (is_upload(path)) return request.method == "POST" ? upload(request) : wrong_method("POST");
-  if (path == "/healthz") return reads ? health() : wrong_method("GET");
-  // To be killed for the want of a leader would help nobody, so this asks nobody.
-  if (path == "/livez") return reads ? HttpAnswer{http::kOk, "ok\n", kText} : wrong_method("GET");
-  if (path == "/metrics") return reads ? metrics() : wrong_method("GET");
-  if (path == "/api/v1/openapi.json") return reads ? HttpAnswer{http::kOk, std::string(openapi_description())} : wrong_method("GET");
-  if (log) return reads ? logs(*log, request.query) : wrong_method("GET");
-  if (path.starts_with(std::string(kBundles) + '/')) return reads ? bundle(path.substr(kBundles.size() + 1)) : wrong_method("GET");
-  if (path.starts_with(kApi)) return to_leader(request);
-  return http_error(http::kNotFound, "there is no such path");
+  const bool of_api = request.path.starts_with(kApi);
+  if (options_.bundles == nullptr && of_api) return with_json({request}, &HttpRoutes::to_leader);
+  const RouteMatch found = find_route(method_of(request), request.path);
+  const bool takes_query = found.of_path != nullptr && !found.of_path->query.empty();
+  if (!takes_query && !request.query.empty()) return http_error(http::kBadRequest, "nothing is wanted behind the '?'");
+  if (const auto handler = found.route != nullptr ? found.route->handlers.node : nullptr) {
+    return found.route->body.record != nullptr ? with_json({request, found.id}, handler) : (this->*handler)({request, found.id});
+  }
+  if (found.of_path != nullptr && !found.of_path->is_for_leader()) return wrong_method(found.methods);
+  // Also a path that is unknown here: during an upgrade the leader may be newer than this node.
+  return of_api ? with_json({request}, &HttpRoutes::to_leader) : http_error(http::kNotFound, "there is no such path");
 }
 
-HttpAnswer HttpRoutes::health() {
+/// To be killed for the want of a leader would help nobody, so this asks nobody.
+HttpAnswer HttpRoutes::alive(const Call&) { return {http::kOk, "ok\n", kText}; }
+
+HttpAnswer HttpRoutes::description(const Call&) { return {http::kOk, std::string(openapi_description())}; }
+
+HttpAnswer HttpRoutes::health(const Call&) {
   const std::lock_guard lock(health_mutex_);
   const auto now = std::chrono::steady_clock::now();
   if (health_ && now - health_->first < kHealthAge) return health_->second;
@@ -186,15 +181,16 @@ HttpAnswer HttpRoutes::health() {
   return health_->second;
 }
 
-HttpAnswer HttpRoutes::metrics() {
+HttpAnswer HttpRoutes::metrics(const Call&) {
   HttpAnswer answer = ask("GET", std::string(kMetricsPath), "", options_.answer_timeout);
   if (answer.status == http::kOk) answer.type = kMetricsType;
   return answer;
 }
 
 /// Each node reads its own files.
-HttpAnswer HttpRoutes::logs(JobId job, const std::multimap<std::string, std::string>& query) {
-  const auto wanted = wanted_logs(query);
+HttpAnswer HttpRoutes::logs(const Call& request) {
+  const JobId job = request.id;
+  const auto wanted = wanted_logs(request.query);
   if (!wanted) return http_error(http::kBadRequest, wanted.error().message);
   GatheredLogs found;
   if (options_.gather_logs) {
@@ -218,7 +214,7 @@ Result<BundleMark> HttpRoutes::mark_of(const std::filesystem::path& file) {
   return read_bundle_mark(file);
 }
 
-HttpAnswer HttpRoutes::upload(const HttpRequest& request) {
+HttpAnswer HttpRoutes::upload(const Call& request) {
   if (!has_type(request.head, "application/octet-stream")) return http_error(http::kWrongKind, "a bundle is sent as application/octet-stream");
   if (request.head.body_bytes > options_.most_bundle_bytes) {
     return http_error(http::kTooLarge, "a bundle has at most " + std::to_string(options_.most_bundle_bytes) + " bytes here, not " + std::to_string(request.head.body_bytes));
@@ -245,7 +241,8 @@ HttpAnswer HttpRoutes::store(const HttpRequest& request) {
   return http_error(http::kBadRequest, without_file(fits.error().message, *file));
 }
 
-HttpAnswer HttpRoutes::bundle(const std::string& id) {
+HttpAnswer HttpRoutes::bundle(const Call& request) {
+  const std::string id = request.path.substr(request.path.rfind('/') + 1);
   const auto file = is_sha256(id) ? options_.bundles->path(id) : Result<std::filesystem::path>(Error{"a bundle is named by 64 lower-case hexadecimal digits"});
   if (!file) return http_error(http::kNotFound, file.error().message);
   const auto mark = mark_of(*file);
@@ -255,32 +252,31 @@ HttpAnswer HttpRoutes::bundle(const std::string& id) {
   return with(http::kOk, api::BundleInfo{id, mark->job, *bytes});
 }
 
-HttpAnswer HttpRoutes::to_leader(const HttpRequest& request) {
-  const std::string method = request.method == "HEAD" ? "GET" : request.method;
-  constexpr std::array<std::string_view, 3> kMethods = {"GET", "POST", "DELETE"};
-  if (std::find(kMethods.begin(), kMethods.end(), method) == kMethods.end()) return wrong_method("GET, POST or DELETE");
-  if (is_upload(request.path)) return ask(method, request.path, "", options_.answer_timeout);  // which says why there are no bundles
-  const std::uint64_t bytes = request.head.body_bytes;
+/// Reads the body for the handler.
+HttpAnswer HttpRoutes::with_json(Call call, Handler HttpRoutes::*handler) {
+  const std::string method = method_of(call);
+  if (method != "GET" && method != "POST" && method != "DELETE") return wrong_method("GET, POST or DELETE");
+  if (is_upload(call.path)) return to_leader(call);  // which says why there are no bundles
+  const std::uint64_t bytes = call.head.body_bytes;
   if (bytes != 0 && method != "POST") return http_error(http::kBadRequest, "no body is wanted");
   if (bytes > kMostJsonBytes) return http_error(http::kTooLarge, "a request has at most " + std::to_string(kMostJsonBytes) + " bytes");
-  if (bytes != 0 && !has_type(request.head, "application/json")) return http_error(http::kWrongKind, "a request's body is application/json");
-  std::string body;
-  while (body.size() < bytes) {
-    auto piece = request.body();
+  if (bytes != 0 && !has_type(call.head, "application/json")) return http_error(http::kWrongKind, "a request's body is application/json");
+  while (call.json.size() < bytes) {
+    auto piece = call.body();
     if (!piece) return http_error(http::kBadRequest, piece.error().message);
     if (!*piece) break;
-    body += **piece;
+    call.json += **piece;
   }
-  if (options_.bundles == nullptr) return ask(method, request.path, std::move(body), options_.answer_timeout);
-  if (request.path == kJobs && method == "POST") return submit(std::move(body));
-  if (method == "POST" && request.path.starts_with(kJobs) && request.path.ends_with(kChanges)) return change(request.path, std::move(body));
-  const bool writes = method == "POST" && request.path.ends_with("/savepoint");
-  return ask(method, request.path, std::move(body), writes ? options_.savepoint_timeout : options_.answer_timeout);
+  return (this->*handler)(call);
 }
 
+HttpAnswer HttpRoutes::to_leader(const Call& call) { return ask(method_of(call), call.path, call.json, options_.answer_timeout); }
+
+HttpAnswer HttpRoutes::savepoint(const Call& call) { return ask("POST", call.path, call.json, options_.savepoint_timeout); }
+
 /// The leader may not have the bundle, so this node sees to it that there is one, and reads its name.
-HttpAnswer HttpRoutes::submit(std::string body) {
-  auto request = api::from_json<api::SubmitRequest>(body, api::UnknownFields::Refuse);
+HttpAnswer HttpRoutes::submit(const Call& call) {
+  auto request = api::from_json<api::SubmitRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return http_error(http::kBadRequest, request.error().message);
   const auto mark = mark_of_bundle(request->bundle);
   if (!mark) return http_error(http::kBadRequest, "bundle: " + mark.error().message);
@@ -294,7 +290,7 @@ HttpAnswer HttpRoutes::submit(std::string body) {
   auto checked = check(*request);
   if (!checked) return http_error(http::kBadRequest, checked.error().message);
   request->writes = std::move(checked->writes);
-  return ask("POST", std::string(kJobs), api::to_json(*request), options_.answer_timeout);
+  return ask("POST", call.path, api::to_json(*request), options_.answer_timeout);
 }
 
 /// Of one that this node has.
@@ -316,29 +312,30 @@ Result<CheckedJob> HttpRoutes::check(const api::SubmitRequest& request) {
 }
 
 /// New code is looked at here before anybody runs it: with the job's options as they then are.
-HttpAnswer HttpRoutes::change(const std::string& path, std::string body) {
-  auto request = api::from_json<api::ChangeRequest>(body, api::UnknownFields::Refuse);
+HttpAnswer HttpRoutes::change(const Call& call) {
+  auto request = api::from_json<api::ChangeRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return http_error(http::kBadRequest, request.error().message);
-  if (!request->bundle && !request->restart) return ask("POST", path, std::move(body), options_.answer_timeout);
+  if (!request->bundle && !request->restart) return to_leader(call);
   if (request->bundle) {
     if (const auto mark = mark_of_bundle(*request->bundle); !mark) return http_error(http::kBadRequest, "bundle: " + mark.error().message);
   }
-  const HttpAnswer answer = ask("GET", path.substr(0, path.size() - kChanges.size()), "", options_.answer_timeout);
+  const HttpAnswer answer = ask("GET", call.path.substr(0, call.path.rfind('/')), "", options_.answer_timeout);
   if (answer.status != http::kOk) return answer;
   const auto job = api::from_json<api::JobInfo>(answer.body);
   if (!job) return http_error(http::kOurFault, job.error().message);
   const std::string bundle = request->bundle.value_or(job->bundle);
-  if (!options_.bundles->path(bundle)) return ask("POST", path, api::to_json(*request), options_.answer_timeout);  // its workers look at it
+  if (!options_.bundles->path(bundle)) return to_leader(call);  // its workers look at it
   api::SubmitRequest whole{.bundle = bundle,
                            .options = job->options,
                            .parallelism = request->parallelism.value_or(job->parallelism),
-                           .key_groups = job->key_groups};
+                           .key_groups = job->key_groups,
+                           .writes = {}};
   for (const std::string& name : request->unset) whole.options.erase(name);
   for (const auto& [name, value] : request->options) whole.options[name] = value;
   auto checked = check(whole);
   if (!checked) return http_error(http::kBadRequest, checked.error().message);
   request->writes = std::move(checked->writes);
-  return ask("POST", path, api::to_json(*request), options_.answer_timeout);
+  return ask("POST", call.path, api::to_json(*request), options_.answer_timeout);
 }
 
 HttpAnswer HttpRoutes::stopping() { return http_error(http::kUnavailable, "this node is stopping"); }

@@ -1,9 +1,6 @@
 // What the daemon's HTTP port answers, without HTTP: a request is a method, a path and a body, whatever carried it. What concerns
 // the cluster is asked of its leader, and what a job printed of all nodes; bundles and this node's health are answered here.
-//
-//   /healthz  /livez  /metrics  /api/v1/openapi.json  /api/v1/bundles  /api/v1/bundles/{sha256}      here
-//   /api/v1/jobs/{id}/logs                                                                           here, and all other nodes
-//   /api/v1/...                                                                                      the leader
+// route_table.cpp says which request goes where.
 //
 // Who may ask: with a token, who has it, for everything but /healthz and /livez. Without one this machine's users, but not the pages that
 // their browsers show: a request that a page of another origin sent is refused, and so is a name that is not this machine's.
@@ -90,6 +87,14 @@ class HttpRoutes {
   /// Whoever waits for the leader waits no longer, now and from now on.
   void stop();
 
+  struct Call : HttpRequest {
+    std::uint64_t id = 0;  // that the path names: a job's, or a node's
+    std::string json = {};  // the whole body, where the route takes a record
+  };
+  /// The functions that route_table.cpp names.
+  using Handler = HttpAnswer(const Call&);
+  Handler alive, health, metrics, description, logs, upload, bundle, submit, change, savepoint;
+
  private:
   struct Asked;
 
@@ -98,16 +103,10 @@ class HttpRoutes {
 
   HttpAnswer route(const HttpRequest& request);
   std::optional<HttpAnswer> refuse_stranger(const HttpRequest& request) const;
-  HttpAnswer health();
-  HttpAnswer metrics();
-  HttpAnswer logs(JobId job, const std::multimap<std::string, std::string>& query);
-  HttpAnswer upload(const HttpRequest& request);
   HttpAnswer store(const HttpRequest& request);
-  HttpAnswer bundle(const std::string& id);
-  HttpAnswer submit(std::string body);
-  HttpAnswer change(const std::string& path, std::string body);
   Result<CheckedJob> check(const api::SubmitRequest& request);
-  HttpAnswer to_leader(const HttpRequest& request);
+  HttpAnswer with_json(Call call, Handler HttpRoutes::*handler);
+  HttpAnswer to_leader(const Call& call);
   static HttpAnswer stopping();
   std::shared_ptr<Asked> begin_asking();
   void await(Asked& asked, std::chrono::milliseconds timeout);

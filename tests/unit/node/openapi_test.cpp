@@ -1,11 +1,14 @@
 // The description of the HTTP API in itself; others hold it against the structs (api_types_test) and the answers (http_server_test).
 #include <doctest/doctest.h>
 
+#include <regex>
+#include <set>
 #include <string>
 
 #include <nlohmann/json.hpp>
 
 #include <weir/node/openapi.hpp>
+#include <weir/node/route_table.hpp>
 
 using namespace weir;
 using Json = nlohmann::json;
@@ -34,6 +37,27 @@ TEST_CASE("every reference names something in the description") {
     ++references;
   });
   CHECK(references > 50);
+}
+
+TEST_CASE("every route has a name of its own and a handler, and no row before it takes its requests") {
+  std::set<std::string_view> names;
+  for (const Route& route : route_table()) {
+    const std::string pattern(route.path);
+    CAPTURE(pattern);
+    const std::string path = std::regex_replace(pattern, std::regex(R"(\{\w+\})"), "1000000000000000");
+    CHECK(find_route(route.method, path).route == &route);
+    CHECK(names.insert(route.name).second);
+    CHECK((route.handlers.node != nullptr || route.is_for_leader()));
+  }
+}
+
+TEST_CASE("a record is described by its fields and by the notes about them") {
+  const Json schemas = description()["components"]["schemas"];
+  CHECK(schemas["TapRows"]["required"] == Json::array({"rows", "next"}));
+  CHECK(schemas["TapRequest"]["required"] == Json::array({"stream"}));
+  CHECK(schemas["ChangeRequest"]["properties"]["operators"]["additionalProperties"] ==
+        Json{{"type", "integer"}, {"minimum", 1}, {"maximum", 32768}});
+  CHECK(schemas["NodeInfo"]["properties"]["eligible"] == Json{{"type", "boolean"}, {"description", "it may lead"}});
 }
 
 TEST_CASE("each operation names the answers of its kind") {

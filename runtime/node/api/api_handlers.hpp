@@ -1,0 +1,74 @@
+// The handlers that route_table.cpp names for a cluster's leader and for a program's admin port.
+//
+// A handler answers its call exactly once. It may do so later and from any thread: it then keeps a copy of the shared_ptr `call`, since
+// everything else that it is given lasts only until it returns.
+#pragma once
+
+#include <memory>
+
+#include <weir/actors/admin_call.hpp>
+#include <weir/actors/cluster_control.hpp>
+#include <weir/base/http_status.hpp>
+#include <weir/node/api_types.hpp>
+
+namespace weir {
+
+class JobHost;
+
+struct JobsCall {
+  const std::shared_ptr<AdminCall>& call;
+  JobHost& host;
+  std::uint64_t id = 0;  // that the path names: a job's, or a node's
+};
+
+struct LeaderCall : JobsCall {
+  ClusterControl& control;
+  ProcessingTime now;
+};
+
+/// The jobs of a cluster, or the one job of a program, for the length of one request.
+class JobHost {
+ public:
+  virtual ~JobHost() = default;
+  virtual api::JobList jobs() const = 0;
+  /// Null: there is no such job. The functions below are for one that exists.
+  virtual const JobRecord* record(JobId job) const = 0;
+  virtual const LiveJob* live(JobId job) const = 0;
+  virtual api::JobInfo info(JobId job) const = 0;
+  virtual api::TaskList tasks(JobId job) const = 0;
+  /// Answers the call, as a handler does.
+  virtual void change(const JobsCall& asked, const api::ChangeRequest& request) = 0;
+};
+
+class LeaderJobs final : public JobHost {
+ public:
+  LeaderJobs(ClusterControl& control, ProcessingTime now) : control_(control), now_(now) {}
+  api::JobList jobs() const override;
+  const JobRecord* record(JobId job) const override { return control_.state().job(job); }
+  const LiveJob* live(JobId job) const override { return control_.live(job); }
+  api::JobInfo info(JobId job) const override;
+  api::TaskList tasks(JobId job) const override;
+  void change(const JobsCall& asked, const api::ChangeRequest& request) override;
+
+ private:
+  ClusterControl& control_;
+  ProcessingTime now_;
+};
+
+inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, std::string why) {
+  call->answer(status, api::to_json(api::ErrorInfo{std::move(why)}));
+}
+
+template <class T>
+void answer_call(const JobsCall& asked, const T& content, std::uint32_t status = http::kOk) {
+  asked.call->answer(status, api::to_json(content));
+}
+
+using JobsHandler = void(const JobsCall&);
+using LeaderHandler = void(const LeaderCall&);
+
+namespace handlers {
+JobsHandler get_version, get_jobs, get_job, get_plan, get_tasks, get_checkpoints, get_changes, change;
+LeaderHandler get_nodes, get_metrics, submit, cancel, stop, savepoint, forget, withdraw, tap, forget_node, drain_node, set_log_level;
+}  // namespace handlers
+}  // namespace weir
