@@ -15,40 +15,29 @@ Parcel parcel_of(const std::vector<SharedRows>& due) {
 
 }  // namespace
 
-Outbox::Outbox(OutboxOptions options, OperatorContext& context)
-    : options_(std::move(options)), sink_(context.name()), waker_(context.waker()), wait_(context), checking_(is_first_start(context)) {
+Outbox::Outbox(OutboxOptions options, OperatorContext& context) : options_(std::move(options)), sink_(context.name()), thread_(context) {
   for (SharedRows& staged : std::exchange(options_.restored, {})) {
     bytes_ += staged->rows.size();
     entries_.push_back({std::move(staged), 1});  // released when the task hears that the restored checkpoint is complete
   }
-  thread_ = std::thread([this] { run(); });
-}
-
-Outbox::~Outbox() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.raise();
-  changed_.notify_one();
-  thread_.join();
+  thread_.start([this] { serve(); });
 }
 
 void Outbox::add(StagedRows rows, CheckpointId checkpoint) {
-  const std::lock_guard lock(mutex_);
+  const auto lock = thread_.lock_despite_failure();
   bytes_ += rows.rows.size();
   entries_.push_back({std::make_shared<const StagedRows>(std::move(rows)), checkpoint});
-  if (has_due()) changed_.notify_one();
+  if (has_due()) thread_.notify();
 }
 
 void Outbox::release(CheckpointId checkpoint) {
-  const std::lock_guard lock(mutex_);
+  const auto lock = thread_.lock_despite_failure();
   released_ = std::max(released_, checkpoint);
-  if (has_due()) changed_.notify_one();
+  if (has_due()) thread_.notify();
 }
 
 std::vector<SharedRows> Outbox::unpublished() const {
-  const std::lock_guard lock(mutex_);
+  const auto lock = thread_.lock_despite_failure();
   std::vector<SharedRows> all;
   all.reserve(entries_.size());
   for (const Entry& entry : entries_) all.push_back(entry.staged);
@@ -56,39 +45,23 @@ std::vector<SharedRows> Outbox::unpublished() const {
 }
 
 Outbox::Status Outbox::status() const {
-  const std::lock_guard lock(mutex_);
-  if (failure_) std::rethrow_exception(failure_);
-  return {bytes_, checking_, has_due() ? std::optional(entries_.front().checkpoint) : std::nullopt};
-}
-
-void Outbox::run() {
-  const auto may_wait = [this] { return !checking_; };
-  std::exception_ptr failure = wait_.keep_trying(stop_, std::bind_front(&Outbox::serve, this), may_wait);
-  if (!failure) return;
-  {
-    const std::lock_guard lock(mutex_);
-    failure_ = std::move(failure);
-  }
-  waker_();
+  const auto lock = thread_.lock();
+  return {bytes_, thread_.checking(), has_due() ? std::optional(entries_.front().checkpoint) : std::nullopt};
 }
 
 /// Publishes over one connection until the task ends.
 void Outbox::serve() {
-  const std::unique_ptr<Publisher> publisher = options_.connect({stop_, sink_, lanes()});
-  {
-    const std::lock_guard lock(mutex_);
-    checking_ = false;
-  }
-  if (!status().due) wait_.end();  // otherwise not yet: a server that is full accepts connections
-  waker_();
+  const std::unique_ptr<Publisher> publisher = options_.connect({thread_.stop(), sink_, lanes()});
+  thread_.end_checking();
+  if (!status().due) thread_.end_wait();  // otherwise not yet: a server that is full accepts connections
+  thread_.wake();
   for (auto due = await_due(); !due.empty(); due = await_due()) {
     if (!await_older_lanes(*publisher, due.front()->place.generation)) return;
     const Parcel parcel = parcel_of(std::exchange(due, {}));
     const std::uint64_t marker = publisher->publish(parcel);
     WEIR_CHECK(marker > parcel.after, "a publisher neither wrote nor found the rows behind", parcel.after);
     remove_published(parcel.lane, marker);
-    wait_.end();
-    waker_();
+    thread_.answered();
   }
 }
 
@@ -102,13 +75,13 @@ std::vector<std::string> Outbox::lanes() const {
 
 /// The rows for the next transaction; none when the task ends. The rows of several checkpoints go together when the server is behind.
 std::vector<SharedRows> Outbox::await_due() {
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [&] { return stopping_ || has_due(); });
+  auto lock = thread_.lock();
+  if (!thread_.await(lock, [this] { return has_due(); })) return {};
   std::vector<SharedRows> due;
   std::size_t bytes = 0;
   for (const Entry& entry : entries_) {
     bytes += entry.staged->rows.size();
-    if (stopping_ || entry.checkpoint > released_) break;
+    if (entry.checkpoint > released_) break;
     if (!due.empty() && (bytes > options_.parcel_bytes || entry.staged->place.lane != due.front()->place.lane)) break;
     due.push_back(entry.staged);
   }
@@ -120,7 +93,7 @@ bool Outbox::await_older_lanes(Publisher& publisher, std::uint64_t generation) {
   const auto is_older = [&](const LanePlace& end) { return end.generation < generation; };
   for (const LanePlace& end : options_.others) {
     while (is_older(end) && !publisher.has_reached(end.lane, end.number)) {
-      if (!stop_.sleep(kLookAgain)) return false;
+      if (!thread_.stop().sleep(kLookAgain)) return false;
     }
   }
   std::erase_if(options_.others, is_older);
@@ -128,7 +101,7 @@ bool Outbox::await_older_lanes(Publisher& publisher, std::uint64_t generation) {
 }
 
 void Outbox::remove_published(const std::string& lane, std::uint64_t marker) {
-  const std::lock_guard lock(mutex_);
+  const auto lock = thread_.lock();
   while (has_due() && entries_.front().staged->place.lane == lane && entries_.front().staged->place.number <= marker) {
     bytes_ -= entries_.front().staged->rows.size();
     entries_.pop_front();

@@ -2,15 +2,11 @@
 // the server is away. All functions are for the task's thread; the task is woken whenever their answers may have changed.
 #pragma once
 
-#include <condition_variable>
 #include <deque>
-#include <exception>
-#include <mutex>
 #include <optional>
-#include <thread>
 
 #include <weir/connectors/publisher.hpp>
-#include <weir/connectors/server_wait.hpp>
+#include <weir/connectors/server_thread.hpp>
 
 namespace weir {
 
@@ -39,13 +35,10 @@ struct OutboxOptions {
   std::vector<LanePlace> others;     // the ends of restored lanes that other tasks publish
 };
 
+/// Its destructor does not wait for unpublished rows: a checkpoint has them.
 class Outbox {
  public:
   Outbox(OutboxOptions options, OperatorContext& context);
-  /// Does not wait for unpublished rows: a checkpoint has them.
-  ~Outbox();
-  Outbox(const Outbox&) = delete;
-  Outbox& operator=(const Outbox&) = delete;
 
   /// The rows wait until `checkpoint` or a later one is released; with 0 they do not wait.
   void add(StagedRows rows, CheckpointId checkpoint);
@@ -66,7 +59,6 @@ class Outbox {
     CheckpointId checkpoint = 0;
   };
 
-  void run();
   void serve();
   std::vector<std::string> lanes() const;
   bool has_due() const { return !entries_.empty() && entries_.front().checkpoint <= released_; }
@@ -76,19 +68,13 @@ class Outbox {
 
   OutboxOptions options_;
   const std::string sink_;
-  const Waker waker_;
-  ServerWait wait_;
-  StopSignal stop_;
 
-  mutable std::mutex mutex_;
-  std::condition_variable changed_;
+  // Guarded by the thread's lock.
   std::deque<Entry> entries_;
   std::size_t bytes_ = 0;
   CheckpointId released_ = 0;
-  bool checking_;
-  bool stopping_ = false;
-  std::exception_ptr failure_;
-  std::thread thread_;
+
+  ServerThread thread_;
 };
 
 }  // namespace weir

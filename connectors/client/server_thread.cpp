@@ -3,18 +3,18 @@
 namespace weir {
 
 ServerThread::~ServerThread() {
+  stop_.raise();  // first, so that a Failure thrown because await() said no is not reported as a wait
   {
     const Lock held(mutex_);
     stopping_ = true;
   }
-  stop_.raise();
   notify();
   if (thread_.joinable()) thread_.join();
 }
 
 void ServerThread::start(std::function<void()> serve) {
   thread_ = std::thread([this, serve = std::move(serve)] {
-    if (std::exception_ptr failure = wait_.keep_trying(stop_, serve, [this] { return !checking_; })) {
+    if (std::exception_ptr failure = keep_trying(serve)) {
       Lock held(mutex_);
       failure_ = std::move(failure);
       held.unlock();
@@ -25,8 +25,12 @@ void ServerThread::start(std::function<void()> serve) {
 
 ServerThread::Lock ServerThread::lock() const {
   Lock held(mutex_);
-  if (failure_) std::rethrow_exception(failure_);
+  throw_failure();
   return held;
+}
+
+void ServerThread::throw_failure() const {
+  if (failure_) std::rethrow_exception(failure_);
 }
 
 bool ServerThread::await(Lock& lock, Duration limit, const std::function<bool()>& ready) {
@@ -34,13 +38,25 @@ bool ServerThread::await(Lock& lock, Duration limit, const std::function<bool()>
   return !stopping_;
 }
 
+bool ServerThread::await(Lock& lock, const std::function<bool()>& ready) {
+  changed_.wait(lock, [&] { return stopping_ || ready(); });
+  return !stopping_;
+}
+
 void ServerThread::answered() {
-  {
-    const Lock held(mutex_);
-    checking_ = false;
-  }
-  wait_.end();
-  waker_();
+  end_checking();
+  end_wait();
+  wake();
+}
+
+void ServerThread::end_checking() {
+  if (!checking_) return;
+  const Lock held(mutex_);
+  checking_ = false;
+}
+
+std::exception_ptr ServerThread::keep_trying(const std::function<void()>& work) {
+  return wait_.keep_trying(stop_, work, [this] { return !checking_; });
 }
 
 }  // namespace weir

@@ -21,6 +21,8 @@ class ServerThread {
   using Lock = std::unique_lock<std::mutex>;
 
   explicit ServerThread(OperatorContext& context) : waker_(context.waker()), wait_(context), checking_(is_first_start(context)) {}
+  /// For an owner that has no context: no task is woken, and the server is waited for even at the first start.
+  explicit ServerThread(ServerWait wait) : waker_([] {}), wait_(std::move(wait)), checking_(false) {}
   ~ServerThread();
   ServerThread(const ServerThread&) = delete;
   ServerThread& operator=(const ServerThread&) = delete;
@@ -29,6 +31,9 @@ class ServerThread {
   void start(std::function<void()> serve);
   /// Throws what has ended the thread.
   Lock lock() const;
+  /// The same in two steps, for what must work after a failure too. The second needs the lock.
+  Lock lock_despite_failure() const { return Lock(mutex_); }
+  void throw_failure() const;
   /// Has await() look at its condition again.
   void notify() { changed_.notify_one(); }
   /// With the lock: whether the job starts for the first time and the server has not answered yet.
@@ -37,8 +42,15 @@ class ServerThread {
   // For the thread.
   /// Waits until `ready()` holds or the time is up. False when the task ends.
   bool await(Lock& lock, Duration limit, const std::function<bool()>& ready);
+  bool await(Lock& lock, const std::function<bool()>& ready);
   /// Without the lock: the server has done what was asked of it. Ends a wait and wakes the task.
   void answered();
+  /// The three steps of answered(). The first two cost nothing when they have nothing to end.
+  void end_checking();
+  void end_wait() { wait_.end(); }
+  void wake() const { waker_(); }
+  /// Tries `work` as start() does, and returns what would have ended the thread: for a `serve` that goes on after that.
+  std::exception_ptr keep_trying(const std::function<void()>& work);
   const StopSignal& stop() const { return stop_; }
 
  private:
@@ -47,7 +59,7 @@ class ServerThread {
   StopSignal stop_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  bool checking_;
+  bool checking_;  // only the thread writes it, so the thread reads it without the lock
   bool stopping_ = false;
   std::exception_ptr failure_;
   std::thread thread_;

@@ -1,13 +1,11 @@
 #include <weir/postgres/postgres_lookup.hpp>
 
-#include <condition_variable>
 #include <list>
 #include <map>
-#include <thread>
 #include <unordered_map>
 
 #include <weir/base/text.hpp>
-#include <weir/connectors/server_wait.hpp>
+#include <weir/connectors/server_thread.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -64,29 +62,19 @@ class RowFinder::Running {
   Running(const LookupOptions& options, OperatorMetrics* metrics)
       : options_(options),
         parser_(*options.row),
-        wait_(metrics != nullptr ? metrics->figures().name : options.table, metrics),
         cache_(options.cache_rows, options.cache_for),
-        thread_([this] { run(); }) {}
-  ~Running() {
-    stop_.raise();
-    {
-      const std::lock_guard lock(mutex_);
-      stopping_ = true;
-    }
-    asked_.notify_one();
-    thread_.join();
+        thread_(ServerWait(metrics != nullptr ? metrics->figures().name : options.table, metrics)) {
+    thread_.start([this] { run(); });
   }
-  Running(const Running&) = delete;
-  Running& operator=(const Running&) = delete;
 
   void find(std::string key, Found found) {
-    std::unique_lock lock(mutex_);
+    auto lock = thread_.lock();
     if (const auto row = cache_.find(key)) {
       lock.unlock();
       return found(row->get());
     }
     waiting_[std::move(key)].push_back(std::move(found));
-    asked_.notify_one();
+    thread_.notify();
   }
 
  private:
@@ -94,8 +82,7 @@ class RowFinder::Running {
   void run() {
     while (await_keys()) {
       try {
-        if (auto failure = wait_.keep_trying(stop_, std::bind_front(&Running::serve, this), [] { return true; }))
-          std::rethrow_exception(failure);
+        if (auto failure = thread_.keep_trying([this] { serve(); })) std::rethrow_exception(failure);
       } catch (const std::exception& failure) {
         for (const std::string& key : keys_) answer(key, Error{failure.what()});
       }
@@ -104,15 +91,15 @@ class RowFinder::Running {
 
   /// False when the task ends.
   bool await_keys() {
-    std::unique_lock lock(mutex_);
-    asked_.wait(lock, [&] { return stopping_ || !waiting_.empty(); });
+    auto lock = thread_.lock();
+    if (!thread_.await(lock, [this] { return !waiting_.empty(); })) return false;
     keys_.clear();
     for (const auto& [key, calls] : waiting_) keys_.push_back(key);
-    return !stopping_;
+    return true;
   }
 
   void serve() {
-    Connection server(options_.server, stop_);
+    Connection server(options_.server, thread_.stop());
     server.expect_answers_within(kSilence);
     const auto types =
         server.run("SELECT format_type(atttypid, -1) FROM pg_attribute WHERE attrelid = " + server.find_table(options_.table) +
@@ -130,7 +117,7 @@ class RowFinder::Running {
         if (wrong) rows[index] = Error{"table '" + options_.table + "', key " + quoted_excerpt(keys_[index]) + ": " + *wrong};
         else rows[index] = SharedRow(row);
       }
-      wait_.end();
+      thread_.end_wait();
       for (std::size_t i = 0; i < keys_.size(); ++i) answer(keys_[i], rows[i]);
     }
   }
@@ -146,7 +133,7 @@ class RowFinder::Running {
   }
 
   void answer(const std::string& key, const Result<SharedRow>& row) {
-    std::unique_lock lock(mutex_);
+    auto lock = thread_.lock();
     const auto calls = waiting_.extract(key);
     if (!calls) return;
     if (row) cache_.add(key, *row);
@@ -156,16 +143,13 @@ class RowFinder::Running {
 
   const LookupOptions& options_;
   TupleParser parser_;
-  ServerWait wait_;
-  StopSignal stop_;
   std::vector<std::string> keys_;  // that the thread is asking for
 
-  std::mutex mutex_;
-  std::condition_variable asked_;
+  // Guarded by the thread's lock.
   RowCache cache_;
   std::map<std::string, std::vector<Found>> waiting_;
-  bool stopping_ = false;
-  std::thread thread_;
+
+  ServerThread thread_;
 };
 
 RowFinder::RowFinder(LookupOptions options) : options_(std::move(options)), metrics_(MetricScope::current()) {}
