@@ -2,17 +2,16 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include <caf/all.hpp>
 
 #include <weir/actors/alarms.hpp>
 #include <weir/actors/attempt.hpp>
-#include <weir/actors/embedded_change.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/coordination/change_driver.hpp>
 
 namespace weir {
 namespace {
@@ -22,7 +21,7 @@ SupervisorOptions supervisor_options(const JobActorOptions& options) {
   return {options.job.checkpoint, options.job.restart, options.job.last_checkpoint, options.writer ? Keeps::Checkpoints : Keeps::Nothing};
 }
 
-class Job {
+class Job final : private ChangeEnvironment {
  public:
   Job(caf::event_based_actor* self, JobActorOptions options)
       : self_(self), options_(std::move(options)), supervisor_(JobShape::of(*options_.plan), supervisor_options(options_), kVersion) {}
@@ -34,7 +33,8 @@ class Job {
     try {
       act();
       carry_out();
-      with_change([&] { change_->pursue(newest_ ? &*newest_ : nullptr, *attempt_); });
+      pursue_savepoint();
+      with_change([&] { change_.pursue(newest_ ? &*newest_ : nullptr, steady_now()); });
       carry_out();
     } catch (const std::exception& exception) {
       supervisor_.fail(exception_text(exception));
@@ -58,29 +58,26 @@ class Job {
     if (sent_by(ready.task)) supervisor_.ready(ready.task, steady_now());
   }
   void on_failed(const message::Failed& failed) {
-    const bool of_change = change_ && (change_->next() ? change_->next()->sent_by(failed.task) && !sent_by(failed.task)
-                                                       : change_->switched() && sent_by(failed.task));
-    if (of_change) undo_change(weir::describe(failed.failure));
-    else if (sent_by(failed.task)) supervisor_.failed(failed.failure, steady_now());
+    if (sent_by(failed.task)) {
+      if (!change_.absorbs(failed.failure, steady_now())) supervisor_.failed(failed.failure, steady_now());
+    } else if (next_ && next_->sent_by(failed.task)) {
+      const bool lasting = failed.failure.remedy == TaskFailure::Remedy::None;
+      change_.failed(weir::describe(failed.failure), lasting ? Cause::Lasting : Cause::Code, steady_now());
+    }
   }
 
   void on_replan(const message::Replan& replan) {
     if (supervisor_.phase() == Phase::Ended) return replan.done->set_value(Error{"the job has ended"});
-    const auto spawn = [this](const message::Replan& wanted) {
-      auto next = make_attempt(supervisor_.reserve_attempt(), wanted.plan);
-      spawn_tasks(*next, wanted.code == PlanCode::Same ? Predecessors{attempt_->plan(), attempt_->tasks()} : Predecessors{});
-      return next;
-    };
-    change_.emplace(EmbeddedChange::Job{self_, supervisor_, options_.writer, spawn}, replan);
+    wanted_ = replan;
+    change_.begin({"the change", replan.code == PlanCode::New, replan.plan->options.drop_state != plan_->options.drop_state});
   }
   void on_piece(const message::PieceRead& read) {
-    with_change([&] { change_->on_piece(read); });
+    if (!next_ || read.attempt != next_->number()) return;
+    if (!*read.state) return change_.failed(read.state->error().message, Cause::Passing, steady_now());
+    with_change([&] { next_->preload((*read.state)->job); });
   }
   void on_preloaded(const message::Preloaded& preloaded) {
-    with_change([&] { change_->on_preloaded(preloaded); });
-  }
-  void on_look(const message::LookAtSinks&) {
-    with_change([&] { change_->on_look(); });
+    if (next_ && next_->sent_by(preloaded.task) && next_->on_preloaded()) copy_on();
   }
   void on_retired(const message::Retired& retired) {
     if (sent_by(retired.task) && attempt_->on_down(attempt_->tasks()[retired.task].address()) && attempt_->gone())
@@ -98,9 +95,7 @@ class Job {
     if (sent_by(finished.task)) supervisor_.finished(finished.task, steady_now());
   }
   void on_completed(const message::Completed& completed) {
-    if (!sent_by(completed.task)) return;
-    supervisor_.published(completed.task, completed.checkpoint, steady_now());
-    on_published(completed);
+    if (sent_by(completed.task)) supervisor_.published(completed.task, completed.checkpoint, steady_now());
   }
 
   void on_stored(const message::Stored& stored) {
@@ -126,7 +121,8 @@ class Job {
     }
     const auto task = attempt_ ? attempt_->on_down(down.source) : std::nullopt;
     if (!task) return;
-    supervisor_.lost({attempt_->plan()->task_name(*task), "", "its actor ended: " + to_string(down.reason)}, steady_now());
+    const TaskFailure failure{attempt_->plan()->task_name(*task), "", "its actor ended: " + to_string(down.reason)};
+    if (!change_.absorbs(failure, steady_now())) supervisor_.lost(failure, steady_now());
     if (attempt_->gone()) supervisor_.gone(steady_now());
   }
 
@@ -138,7 +134,6 @@ class Job {
       return options_.job.warn("no savepoint is written to " + take.directory.string() + ": one is being written to " +
                                savepoint_->directory.string());
     savepoint_ = Savepoint{take.directory};
-    take_savepoint();
   }
   void on_savepoint_written(const message::SavepointWritten& written) {
     savepoint_.reset();
@@ -156,25 +151,21 @@ class Job {
 
  private:
   using Phase = JobSupervisor::Phase;
+  using Stage = ChangeDriver::Stage;
+  using Cause = ChangeDriver::Cause;
 
   /// One after which the job runs on.
   struct Savepoint {
     std::filesystem::path directory;
-    CheckpointId checkpoint = 0;             // that it is made of; 0: not triggered yet
-    std::set<std::uint32_t> published = {};  // tasks of this attempt, what that covers
+    CheckpointId checkpoint = 0;  // that it is made of; 0: not triggered yet
     bool writing = false;
   };
 
-  /// Unless a checkpoint is under way; then it is asked again.
-  void take_savepoint() {
-    if (savepoint_ && savepoint_->checkpoint == 0) supervisor_.checkpoint(steady_now(), Barrier::Mode::Savepoint);
-  }
-
   /// It is written when the job has published what it covers, so that who starts from it has nothing to do in this job's output.
-  void on_published(const message::Completed& completed) {
-    if (!savepoint_ || savepoint_->writing || savepoint_->checkpoint == 0 || completed.checkpoint < savepoint_->checkpoint) return;
-    savepoint_->published.insert(completed.task);
-    if (savepoint_->published.size() < attempt_->plan()->tasks.size()) return;
+  void pursue_savepoint() {
+    if (!savepoint_ || savepoint_->writing) return;
+    if (savepoint_->checkpoint == 0) return supervisor_.checkpoint(steady_now(), Barrier::Mode::Savepoint);
+    if (!supervisor_.has_published(savepoint_->checkpoint)) return;
     savepoint_->writing = true;
     self_->send(options_.writer, message::WriteSavepoint{savepoint_->checkpoint, savepoint_->directory});
   }
@@ -190,19 +181,40 @@ class Job {
   template <class Act>
   void with_change(Act&& act) {
     try {
-      if (change_) act();
+      act();
     } catch (const std::exception& exception) {
-      undo_change(exception_text(exception));
+      change_.undo(exception_text(exception), steady_now());
     }
   }
-  void undo_change(const std::string& why) {
-    if (change_->switched()) supervisor_.moves("it goes on as before", steady_now());
-    end_change(Error{why});
+
+  // ChangeEnvironment: the successors are the actors of the next attempt.
+  Result<std::uint64_t> prepare(Handover::Copying copying) override {
+    next_ = make_attempt(supervisor_.reserve_attempt(), wanted_.plan);
+    const bool may_stay = wanted_.code == PlanCode::Same && copying == Handover::Copying::Ahead;
+    spawn_tasks(*next_, may_stay ? Predecessors{attempt_->plan(), attempt_->tasks()} : Predecessors{});
+    change_.prepared();
+    return next_->number();
   }
-  void end_change(const Result<void>& result) {
-    if (change_) change_->end(result, *attempt_);
-    change_.reset();
+  void copy(const Manifest& checkpoint) override {
+    next_->follow(checkpoint);
+    copy_on();
   }
+  void copy_on() {
+    if (const Manifest* piece = next_->piece()) self_->send(options_.writer, message::ReadPiece{next_->number(), *piece});
+    else change_.copied(next_->preloaded_bytes(), steady_now());
+  }
+  void drop() override {
+    if (next_) std::exchange(next_, nullptr)->kill();
+  }
+  void release(CheckpointId hold) override { attempt_->tell_all(message::Release{hold}); }
+  std::vector<OperatorFigures> operators() const override {
+    const JobBoard& board = *attempt_->board();
+    std::vector<OperatorFigures> all;
+    for (std::uint32_t task = 0; task < board.task_count; ++task) add_task(all, board.tasks[task].operators.figures(), task);
+    return all;
+  }
+  void warn(const std::string& text) override { options_.job.warn(text); }
+  void undone(const std::string& why) override { wanted_.done->set_value(Error{why}); }
 
   std::unique_ptr<Attempt> make_attempt(std::uint64_t number, const std::shared_ptr<const Plan>& plan) {
     auto board = plan == options_.plan ? options_.board : std::make_shared<JobBoard>(plan->tasks.size());
@@ -212,16 +224,19 @@ class Job {
   /// Effects may lead to more of them, such as the end of an attempt that has no actors yet.
   void carry_out() {
     for (JobEffects effects = supervisor_.take_effects(); !effects.empty(); effects = supervisor_.take_effects()) {
-      for (JobEffect& one : effects) std::visit([this](auto& what) { carry_out(what); }, one);
+      for (JobEffect& one : effects) {
+        change_.observe(one, steady_now());
+        std::visit([this](auto& what) { carry_out(what); }, one);
+      }
     }
   }
 
   void carry_out(const effect::Begin& begin) {
-    const bool changes = change_ && change_->switched();
-    attempt_ = changes ? std::move(change_->next()) : make_attempt(begin.attempt, plan_);
+    if (change_.stage() == Stage::Switching) change_.settle();
+    const auto rest = next_ ? std::optional(next_->rest(*newest_)) : std::nullopt;
+    attempt_ = next_ ? std::move(next_) : make_attempt(begin.attempt, change_.stage() == Stage::Settling ? wanted_.plan : plan_);
     supervisor_.take_shape(JobShape::of(*attempt_->plan()));
     isolating_ = begin.isolating;
-    const auto rest = changes ? std::optional(attempt_->rest(*newest_)) : std::nullopt;
     if (options_.writer) self_->send(options_.writer, message::Begin{begin.attempt, attempt_->plan(), rest});
     else deploy(initial_state());
   }
@@ -230,24 +245,21 @@ class Job {
     if (steer_) attempt_->steer(*steer_);
     attempt_->tell_all(message::Go{});
     options_.began({attempt_->plan(), attempt_->board()});
-    if (change_) change_->on_go();
-    if (savepoint_) savepoint_->published.clear();
     if (savepoint_ && savepoint_->checkpoint > go.restored_from) savepoint_->checkpoint = 0;  // it did not become complete
-    take_savepoint();
   }
   void carry_out(const effect::Trigger& trigger) {
     const Barrier& barrier = trigger.barrier;
     const bool wanted = barrier.mode == Barrier::Mode::Savepoint && barrier.afterwards == Barrier::Afterwards::GoOn;
     if (savepoint_ && wanted) savepoint_->checkpoint = barrier.checkpoint;
-    if (change_) change_->on_trigger(barrier, *attempt_);
     attempt_->tell_all(message::Trigger{barrier});
   }
   void carry_out(effect::Commit& commit) {
     commit.manifest.completed_ms = options_.clock->now().ms;
     newest_ = commit.manifest;
-    if (change_ && change_->switched()) {  // from here on the old plan may not be able to read the newest checkpoint
-      plan_ = change_->plan();
-      end_change({});
+    if (change_.stage() == Stage::Settling) {  // from here on the old plan may not be able to read the newest checkpoint
+      plan_ = wanted_.plan;
+      wanted_.done->set_value(Replanned{change_.pause().value_or(Duration(0)), change_.moved_bytes().value_or(0)});
+      change_.finish();
     }
     self_->send(options_.writer, message::Commit{std::make_shared<Manifest>(std::move(commit.manifest))});
   }
@@ -259,22 +271,18 @@ class Job {
       if (newest_) options_.board->manifests.show(*newest_);
     }
     attempt_->tell_all(message::Complete{complete.checkpoint});
-    take_savepoint();
   }
   void carry_out(const effect::GiveUp& given_up) {
     attempt_->tell_all(message::Abandon{given_up.checkpoint});
     newest_.reset();
-    if (change_) undo_change("a checkpoint failed: " + given_up.why);
     if (options_.writer) self_->send(options_.writer, message::GiveUp{attempt_->number(), given_up.checkpoint});
     if (savepoint_ && savepoint_->checkpoint == given_up.checkpoint) on_savepoint_written({savepoint_->directory, given_up.why});
-    take_savepoint();
   }
   void carry_out(const effect::Kill&) {
-    if (change_ && change_->switched() && change_->next()) {
-      attempt_->retire(change_->next()->staying());
-      change_->next()->adopt();
+    if (next_) {
+      attempt_->retire(next_->staying());
+      next_->adopt();
     } else {
-      end_change(Error{"the job ended or failed first"});
       attempt_->kill();
     }
     if (attempt_->gone()) supervisor_.gone(steady_now());
@@ -282,11 +290,11 @@ class Job {
   void carry_out(const effect::Warn& warn) { options_.job.warn(warn.text); }
   void carry_out(const effect::Inform& news) { options_.job.inform(news.text); }
   void carry_out(const effect::Restarting&) {
-    if (!change_ || !change_->switched()) options_.board->restarts.fetch_add(1);
+    if (change_.stage() != Stage::Switching) options_.board->restarts.fetch_add(1);
   }
   void carry_out(const effect::Ended& ended) {
     outcome_ = ended.outcome;
-    end_change(Error{"the job ended first"});
+    change_.undo("the job ended first", steady_now());
     end();
   }
   /// A savepoint that is being written at that moment is waited for.
@@ -322,8 +330,8 @@ class Job {
     move_paths(stored);
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);
     if (stored.manifest) options_.job.inform("continuing from " + describe(*stored.manifest) + " in " + stored.place);
-    if (change_ && change_->switched()) return with_change([&] { attempt_->connect(stored.job); });
-    spawn_tasks(*attempt_, {});
+    if (attempt_->tasks().empty()) spawn_tasks(*attempt_, {});
+    if (change_.stage() == Stage::Settling) return with_change([&] { attempt_->connect(stored.job); });
     attempt_->connect(stored.job);
   }
 
@@ -337,7 +345,7 @@ class Job {
   }
 
   void arm() {
-    const auto next = supervisor_.next_event();
+    const auto next = earliest({supervisor_.next_event(), change_.next_event()});
     if (!next || !alarms_.set(*next)) return;
     self_->delayed_send(self_, delay_until(*next, steady_now()), message::JobTick{*next});
   }
@@ -354,7 +362,9 @@ class Job {
   Alarms alarms_;
   std::shared_ptr<const Plan> plan_ = options_.plan;  // after the last change that is done
   std::optional<Manifest> newest_;                    // the checkpoint of this run that was committed last, or is being
-  std::optional<EmbeddedChange> change_;
+  ChangeDriver change_{supervisor_, *this};
+  message::Replan wanted_;         // the driver's change, or its last
+  std::unique_ptr<Attempt> next_;  // its successors, until they take over
   std::optional<wire::Steer> steer_;
 };
 
@@ -379,7 +389,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
       handler(job, &Job::on_take_savepoint), handler(job, &Job::on_savepoint_written),
       handler(job, &Job::on_replan),         handler(job, &Job::on_piece),
       handler(job, &Job::on_preloaded),      handler(job, &Job::on_retired),
-      handler(job, &Job::on_steer),          handler(job, &Job::on_look),
+      handler(job, &Job::on_steer),
   };
 }
 

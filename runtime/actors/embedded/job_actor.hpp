@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
 
@@ -12,6 +13,21 @@
 #include <weir/actors/job_board.hpp>
 
 namespace weir {
+namespace message {
+
+// To the job. Promises are owned with who waits for them.
+struct Replan {
+  std::shared_ptr<const Plan> plan;
+  PlanCode code = PlanCode::Same;
+  std::shared_ptr<std::promise<Result<Replanned>>> done = std::make_shared<std::promise<Result<Replanned>>>();
+};
+struct SteerJob {
+  wire::Steer steer;
+  std::optional<Duration> checkpoint_interval;
+  std::shared_ptr<std::promise<void>> done = std::make_shared<std::promise<void>>();
+};
+
+}  // namespace message
 
 struct JobActorOptions {
   std::shared_ptr<const Plan> plan;  // shared with the job's owner, which outlives the tasks' actors
@@ -27,3 +43,6 @@ struct JobActorOptions {
 caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options);
 
 }  // namespace weir
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Replan)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::SteerJob)

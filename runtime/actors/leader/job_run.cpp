@@ -1,236 +1,435 @@
 #include <weir/actors/job_run.hpp>
 
 #include <algorithm>
+#include <utility>
 
-#include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
-#include <weir/base/version.hpp>
+#include <weir/wire/job_shape_codec.hpp>
 #include <weir/wire/stored_parts.hpp>
 
 namespace weir {
-namespace {
 
-SupervisorOptions supervisor_options(const JobRecord& job) {
-  SupervisorOptions options;
-  options.checkpoint.interval = job.plan.checkpoint_interval;
-  options.restart = job.spec.restart;
-  return options;
-}
+JobRun::JobRun(JobId job, JobRunEnvironment& environment) : job_(job, environment, [this] { advance(); }) {}
 
-}  // namespace
-
-JobRun::JobRun(JobId job, JobRunEnvironment& environment)
-    : job_(job), environment_(environment), supervisor_(supervisor_options(*environment.state().job(job)), kVersion) {}
-
-const JobRecord& JobRun::record() const { return *environment_.state().job(job_); }
-
-/// Of an attempt that continued from a savepoint another leader may know more.
-bool JobRun::owes() const {
-  const bool of_savepoint = record().attempt != 0 && record().manifests.empty() && !record().spec.from_savepoint.empty();
-  return supervisor_.owes() || of_savepoint;
-}
-
-std::string JobRun::newest_manifest() const {
-  return record().manifests.empty() ? "" : std::string(as_text(encode(record().manifests.front())));
-}
+// ---- what happens ----
 
 void JobRun::start() {
   // Who led before may have given numbers to checkpoints that came to nothing, parts of which still lie on disks.
   constexpr CheckpointId kRoom = 100'000;
-  const CheckpointId used = std::max(record().checkpoints_used, record().newest_checkpoint());
-  supervisor_.skip_to(record().attempt == 0 ? used : used + kRoom);
-  const bool savepoint = record().wish == JobWish::Savepoint && !has_savepoint();
-  const ManifestKind last = savepoint ? ManifestKind::Savepoint : ManifestKind::Checkpoint;
-  if (record().wish != JobWish::Run) supervisor_.stop_with(last, environment_.now());
-  supervisor_.complete_is(record().newest_checkpoint());
-  supervisor_.start(record().attempt, environment_.now());
+  const JobRecord& job = job_.record();
+  const CheckpointId used = std::max(job.checkpoints_used, job.newest_checkpoint());
+  job_.supervisor.skip_to(job.attempt == 0 ? used : used + kRoom);
+  const bool savepoint = job.wish == JobWish::Savepoint && !savepoints_.newest_is_one();
+  if (job.wish != JobWish::Run) job_.supervisor.stop_with(savepoint ? ManifestKind::Savepoint : ManifestKind::Checkpoint, job_.now());
+  job_.supervisor.complete_is(job.newest_checkpoint());
+  job_.supervisor.start(job.attempt, job_.now());
+  advance();
+}
+
+void JobRun::take_over(ProcessingTime deadline) { take_over_.emplace(job_, change_, deadline); }
+
+/// Does all that follows from an event. Wishes, savepoints and changes are in the log, so they can wait for a take-over to end.
+void JobRun::advance() {
+  if (take_over_) {
+    if (!take_over_->decide()) return;
+    take_over_.reset();
+    if (!job_.runs()) return start();
+    evacuation_.pursue();
+    heed(job_.record().wish);
+  }
   carry_out();
+  if (ending_) return;
+  savepoints_.pursue();
+  change_.pursue();
+  carry_out();
+  if (outcome_) end(*outcome_);
+}
+
+void JobRun::carry_out() {
+  for (JobEffects effects = job_.supervisor.take_effects(); !effects.empty(); effects = job_.supervisor.take_effects()) {
+    for (JobEffect& one : effects) {
+      change_.driver().observe(one, job_.now());
+      savepoints_.observe(one);
+      evacuation_.observe(one);
+      std::visit([this](auto& what) { carry_out(what); }, one);
+    }
+  }
 }
 
 void JobRun::tick() {
-  if (end_again_ && *end_again_ <= environment_.now()) return log_end();
-  if (begin_at_) return begin_if_gone();
-  if (taking_over_ && taking_over_->deadline <= environment_.now()) return begin_next("not all of its nodes are back" + away());
-  if (move_again_ && *move_again_ <= environment_.now()) {
-    move_again_.reset();
-    prepare_to_move();
-    pursue_change();
-  }
-  if (savepoint_again_ && *savepoint_again_ <= environment_.now()) {
-    savepoint_again_.reset();
-    take_savepoint();
-  }
-  supervisor_.tick(environment_.now());
-  carry_out();
+  job_.tick();
+  advance();
 }
 
 std::optional<ProcessingTime> JobRun::next_event() const {
-  if (end_again_) return end_again_;
-  if (begin_at_) return begin_at_;
-  if (taking_over_) return taking_over_->deadline;
-  return earliest({supervisor_.next_event(), move_again_, savepoint_again_});
+  return earliest({job_.next_event(), take_over_ ? take_over_->deadline() : change_.next_event()});
 }
 
 void JobRun::on_wish(JobWish wish) {
-  if (taking_over_ || begin_at_) return;  // it is looked at when that is done
-  const bool nothing_runs = to_be_placed_ && !owes();
-  if (wish == JobWish::Cancel || (wish == JobWish::Stop && nothing_runs)) supervisor_.quit();
-  else if (wish == JobWish::Savepoint) supervisor_.stop_with(ManifestKind::Savepoint, environment_.now());
-  else if (wish == JobWish::Stop) supervisor_.stop(environment_.now());
-  if (wish != JobWish::Run && !to_be_placed_) show("stopping");
-  carry_out();
+  if (!take_over_) heed(wish);
+  advance();
+}
+
+void JobRun::heed(JobWish wish) {
+  if (wish == JobWish::Run) return;
+  if (wish == JobWish::Cancel || (wish == JobWish::Stop && job_.waits_for_slots && !owes())) job_.supervisor.quit();
+  else if (wish == JobWish::Savepoint) job_.supervisor.stop_with(ManifestKind::Savepoint, job_.now());
+  else job_.supervisor.stop(job_.now());
+  if (!job_.waits_for_slots) job_.show("stopping");
+}
+
+/// Whether what an attempt covers may not be published in full. Of one that continued from a savepoint another leader may know more.
+bool JobRun::owes() const {
+  const JobRecord& job = job_.record();
+  return job_.supervisor.owes() || (job.attempt != 0 && job.manifests.empty() && !job.spec.from_savepoint.empty());
+}
+
+void JobRun::on_change() {
+  change_.steer();
+  on_slots_free();  // another plan may need fewer
+}
+
+Result<void> JobRun::withdraw() {
+  Result<void> withdrawn = change_.withdraw();
+  advance();
+  return withdrawn;
 }
 
 void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
-  const bool alive = packet.kind == name_of<wire::Figures>() || packet.kind == name_of<wire::WorkerUp>();
-  if (packet.attempt < attempt_ && alive) {  // it was not heard when that was over
-    environment_.send(from, message::make_packet(job_, packet.attempt, wire::KillWorker{}));
+  if (packet.kind == name_of<wire::SavepointWritten>()) {
+    const bool own = from == job_.environment.self().node.id;  // otherwise who led before asked for it
+    if (own) savepoints_.on_written(wire::decode<wire::SavepointWritten>(packet.bytes).or_throw());
+    return advance();
   }
-  if (packet.kind == name_of<wire::SavepointWritten>()) return on_savepoint(from, packet);
-  if (prepared_ && packet.attempt == prepared_->attempt) {
-    take_from_prepared(from, packet);
-    return carry_out();
+  if (change_.is_prepared(packet.attempt)) {
+    change_.on_packet(from, packet);
+    return advance();
   }
-  const bool stray = packet.attempt > attempt_ || (packet.attempt == attempt_ && workers_.on(from) == nullptr);
-  if (stray && alive) {  // prepared for a change, by a leader before this one
-    environment_.send(from, message::make_packet(job_, packet.attempt, wire::KillWorker{packet.attempt}));
+  const AttemptWorker* worker = packet.attempt == job_.attempt ? job_.workers.on(from) : nullptr;
+  if (worker == nullptr) {  // its attempt is over (I10), or was prepared for a change by a leader before this one
+    const bool alive = packet.kind == name_of<wire::Figures>() || packet.kind == name_of<wire::WorkerUp>();
+    if (alive) job_.send(from, packet.attempt, wire::KillWorker{packet.attempt < job_.attempt ? 0 : packet.attempt});
+    return;
   }
-  if (packet.attempt != attempt_) return;  // of an attempt that is over (I10)
-  const bool gone = packet.kind == name_of<wire::WorkerGone>();
-  if (begin_at_) return gone ? on_gone_before_next(from) : void();
+  if (worker->gone) return;
   try {
-    take(from, packet);
-    carry_out();
+    take_over_ ? take_over_->on_packet(from, packet) : take(from, packet);
+    advance();
   } catch (...) {  // what a worker says may be anything; it costs its own job only
-    const std::string why = "a worker does not make sense: " + current_exception_text();
-    if (taking_over_) return begin_next(why);
-    failed(FailedBy::Surroundings, {"", "", why});
+    failed(FailedBy::Surroundings, {"", "", "a worker does not make sense: " + current_exception_text()});
+    advance();
   }
-  carry_out();
 }
 
 void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
-  AttemptWorker* worker = workers_.on(from);
-  if (worker == nullptr || worker->gone) return;
-  const ProcessingTime now = environment_.now();
+  JobSupervisor& supervisor = job_.supervisor;
+  const ProcessingTime now = job_.now();
   const auto known = [&](std::uint32_t task) {
-    WEIR_CHECK(live_.shape && task < live_.shape->tasks.size(), "a worker names a task that its job lacks", task);
+    WEIR_CHECK(job_.live.shape && task < job_.live.shape->tasks.size(), "a worker names a task that its job lacks", task);
     return task;
   };
-  if (taking_over_) return take_while_taking_over(from, packet);
   message::on<wire::WorkerUp>(packet, [&](const wire::WorkerUp& m) { on_worker_up(from, m); });
-  message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) { on_worker_gone(from, m); });
+  message::on<wire::WorkerGone>(packet, [&](const wire::WorkerGone& m) {
+    job_.on_worker_gone(from, m);
+    // Its node may have ended it, too, for a reason of its own; where this run did, the attempt is over anyway.
+    failed(m.crashed ? FailedBy::Code : FailedBy::Surroundings, {"", "", "a worker ended: " + m.how});
+    end_if_gone();
+  });
   message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
     failed(m.permanent ? FailedBy::Nature : FailedBy::Surroundings, {"", "", m.message});
   });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
-    if (supervisor_.phase() != JobSupervisor::Phase::Deploying) return;
-    environment_.send(from, message::make_packet(job_, attempt_, wire::Open{}));
+    if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
   });
   message::on<wire::TaskReady>(packet, [&](const wire::TaskReady& m) {
-    if (record().manifests.empty()) supervisor_.continues_from(m.restored_from);
-    supervisor_.ready(known(m.task), now);
+    if (job_.record().manifests.empty()) supervisor.continues_from(m.restored_from);
+    supervisor.ready(known(m.task), now);
   });
-  message::on<wire::TaskFinished>(packet, [&](const wire::TaskFinished& m) { supervisor_.finished(known(m.task), now); });
-  message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) {
-    supervisor_.published(known(m.task), m.checkpoint, now);
-    on_published(m);
-    if (prepared_ && !supervisor_.owes()) pursue_change();
-  });
-  message::on<wire::TaskStored>(packet, [&](const wire::TaskStored& m) {
-    supervisor_.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now);
-  });
+  message::on<wire::TaskFinished>(packet, [&](const wire::TaskFinished& m) { supervisor.finished(known(m.task), now); });
+  message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) { supervisor.published(known(m.task), m.checkpoint, now); });
+  message::on<wire::TaskStored>(
+      packet, [&](const wire::TaskStored& m) { supervisor.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now); });
   message::on<wire::StoringFailed>(packet, [&](const wire::StoringFailed& m) {
-    if (m.node != 0) failed_disks_.failed(m.node, now);
-    supervisor_.store_failed(m.checkpoint, m.message, now);
+    if (m.node != 0) job_.failed_disks.failed(m.node, now);
+    supervisor.store_failed(m.checkpoint, m.message, now);
   });
   message::on<wire::TaskFailed>(packet, [&](const wire::TaskFailed& m) {
     using Remedy = TaskFailure::Remedy;
     failed(FailedBy::Code, {m.operator_name, m.position, m.message, m.permanent ? Remedy::None : Remedy::Restart});
   });
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
-    for (const wire::TaskFigures& task : m.tasks) live_.figures[known(task.task)] = task;
+    for (const wire::TaskFigures& task : m.tasks) job_.live.figures[known(task.task)] = task;
     on_figures();
   });
   message::on<SeenRows>(packet, [&](const SeenRows& rows) { on_seen(rows); });
 }
 
-void JobRun::on_node_gone(ClusterNodeId node, const std::string& why) {
-  drop_prepared_on(node);
-  AttemptWorker* worker = workers_.on(node);
-  if (worker == nullptr || worker->gone) return;
-  worker->gone = true;
-  if (begin_at_) return begin_if_gone();
-  if (taking_over_) return begin_next(why);
-  failed(FailedBy::Surroundings, {"", "", why});
-  end_if_gone();
-  carry_out();
-}
-
-void JobRun::on_node_returned(ClusterNodeId node) {
-  drop_prepared_on(node);
-  AttemptWorker* worker = workers_.on(node);
-  if (worker == nullptr || worker->gone) return;
-  if (begin_at_) return kill(*worker);
-  const std::string why = "the connection to its node broke";
-  if (taking_over_) return begin_next(why);
-  const bool told_to_end = supervisor_.phase() == JobSupervisor::Phase::Stopping;  // which may be lost
-  if (told_to_end) kill(*worker);
-  failed(FailedBy::Surroundings, {"", "", why});
-  carry_out();
-}
-
-void JobRun::on_nodes_changed() {
-  if (begin_at_) return;
-  if (taking_over_) return ask_workers();
-  spread_bundle();
-  // Copies may have been on a node that is gone; those of the next checkpoint are on others.
-  supervisor_.require_full();
-  if (to_be_placed_) place();
-  prepare_to_move();
-  carry_out();
-}
-
-void JobRun::on_slots_free() {
-  if (begin_at_ || taking_over_) return;
-  if (to_be_placed_) place();
-  prepare_to_move();
-  carry_out();
-}
-
-void JobRun::carry_out() {
-  for (JobEffects effects = supervisor_.take_effects(); !effects.empty(); effects = supervisor_.take_effects()) {
-    for (JobEffect& one : effects) std::visit([this](auto& what) { carry_out(what); }, one);
+void JobRun::failed(FailedBy by, const TaskFailure& failure) {
+  if (take_over_) return take_over_->give_up(describe(failure));
+  change_.follow_log();  // a change's checkpoint may be logged although this leader was told otherwise
+  if (change_.driver().absorbs(failure, job_.now())) return;
+  switch (by) {
+    case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());
+    case FailedBy::Surroundings: return job_.supervisor.lost(failure, job_.now());
+    case FailedBy::Nature: return job_.supervisor.fail(describe(failure));
   }
 }
 
-/// Proposes `command`; `then` is called if this attempt is still the one.
-void JobRun::log(ClusterCommand command, std::function<void(const Logged&)> then) {
-  auto done = [this, then = std::move(then), attempt = attempt_, alive = std::weak_ptr(alive_)](const Logged& applied) {
-    if (alive.expired() || attempt != attempt_) return;
-    then(applied);
-    carry_out();
-  };
-  environment_.propose(std::move(command), std::move(done));
+void JobRun::on_node_gone(ClusterNodeId node, const std::string& why) {
+  change_.on_node_lost(node);
+  if (AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
+    worker->gone = true;
+    failed(FailedBy::Surroundings, {"", "", why});
+    end_if_gone();
+  }
+  advance();
+}
+
+void JobRun::on_node_returned(ClusterNodeId node) {
+  change_.on_node_lost(node);
+  if (const AttemptWorker* worker = job_.workers.on(node); worker != nullptr && !worker->gone) {
+    const bool told_to_end = take_over_ ? take_over_->given_up() : job_.supervisor.phase() == JobSupervisor::Phase::Stopping;
+    if (told_to_end) job_.send(node, job_.attempt, wire::KillWorker{});  // which may be lost
+    failed(FailedBy::Surroundings, {"", "", "the connection to its node broke"});
+  }
+  advance();
+}
+
+void JobRun::on_nodes_changed() {
+  if (take_over_) return take_over_->ask();
+  spread_bundle();
+  // Copies may have been on a node that is gone; those of the next checkpoint are on others.
+  job_.supervisor.require_full();
+  on_slots_free();
+}
+
+void JobRun::on_slots_free() {
+  if (job_.waits_for_slots) place();
+  evacuation_.pursue();
+  advance();
+}
+
+// ---- an attempt, from where it is placed until its workers are gone ----
+
+void JobRun::carry_out(const effect::Begin& begin) {
+  job_.attempt = begin.attempt;
+  job_.workers = {};
+  job_.live.figures.clear();
+  job_.live.advice.clear();
+  isolating_ = begin.isolating;
+  autoscaler_.restart();
+  place();
+}
+
+void JobRun::place() {
+  const JobRecord& job = job_.record();
+  const bool nothing_to_publish = job.newest_checkpoint() == 0 && !owes();
+  if (job.wish == JobWish::Cancel || (job.wish == JobWish::Stop && nothing_to_publish)) return job_.supervisor.quit();
+  const auto placed = change_.place();
+  job_.waits_for_slots = !placed;
+  if (!placed) {
+    job_.show("waiting for slots", placed.error().message);
+    if (!std::exchange(job_.live.slots, {}).empty()) job_.environment.slots_are_free();
+    return spread_bundle();
+  }
+  job_.live.slots = *placed;
+  job_.workers = AttemptWorkers(*placed);  // from now on: what becomes of a node before its worker is started counts, too
+  if (!change_.is_prepared(job_.attempt)) job_.show("starting");
+  const command::BeginAttempt begin{job_.id, job_.attempt, *placed, job_.supervisor.checkpoints().newest_used(), change_.tried()};
+  job_.log(begin, [this, attempt = job_.attempt](const Logged& applied) {
+    if (attempt != job_.attempt) return;
+    if (applied) start_workers();
+    else failed(FailedBy::Surroundings, {"", "", applied.error().message});  // such as a node that was forgotten meanwhile
+  });
+}
+
+void JobRun::start_workers() {
+  if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return end_if_gone();
+  const auto prepared = change_.take_prepared();
+  // After a switch there is nothing to rewind, and the job would wait for the disks.
+  if (prepared.empty()) job_.tell_nodes(wire::RewindParts{job_.newest_manifest(), savepoints_.retained()});
+  // A node that was away while an older attempt was given up may have a worker of it. Nodes that come later hear it, too.
+  for (const ClusterNodeId node : job_.environment.nodes_up()) job_.send(node, job_.attempt - 1, wire::KillWorker{});
+  if (prepared.empty()) job_.tell_workers(job_.start_message(change_.plan()));
+  for (const auto& [node, up] : prepared) on_worker_up(node, up);
+  spread_bundle();
+}
+
+/// To as many nodes as keep copies of a checkpoint: those with workers have it already, or fetch it to run; a job that waits has none.
+void JobRun::spread_bundle() {
+  const ClusterNodeId owner = job_.workers.size() == 0 ? job_.environment.self().node.id : job_.workers.begin()->node;
+  const std::set<ClusterNodeId> up = job_.environment.nodes_up();
+  for (const ClusterNodeId node : keepers(job_.id, owner, job_.staying(), job_.record().spec.replication)) {
+    if (job_.workers.on(node) == nullptr) job_.send(node, job_.attempt, wire::KeepBundle{change_.plan().bundle, {up.begin(), up.end()}});
+  }
+}
+
+void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
+  job_.workers.on(from)->address = up.address;
+  const JobShape shape = wire::decode_job_shape(up.shape).or_throw();
+  if (std::exchange(shaped_by_, change_.plan()) != change_.plan()) job_.live.shape.reset();
+  if (job_.live.shape && *job_.live.shape != shape) {
+    return failed(FailedBy::Nature, {"", "", "the job plans differently on different nodes; it must not depend on the machine"});
+  }
+  job_.live.shape = shape;
+  if (!job_.workers.all_up() || job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
+  const CheckpointId newest = job_.record().newest_checkpoint();
+  job_.supervisor.take_shape(shape);
+  job_.supervisor.restored(newest);
+  if (newest != 0) job_.environment.inform(job_.id, "continuing from checkpoint " + std::to_string(newest));
+  job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
+  for (auto& [node, deploy] : job_.deployments(job_.workers, job_.live.node_of_task)) {
+    deploy.isolating = isolating_;
+    job_.send(node, job_.attempt, deploy);
+  }
+}
+
+void JobRun::carry_out(const effect::Go& go) {
+  job_.show("running");
+  change_.steer();
+  job_.tell_workers(wire::Go{go.restored_from});
+  if (change_.tried() != 0) keep_parts();
+  heed(job_.record().wish);
+}
+
+void JobRun::carry_out(const effect::Kill&) {
+  job_.waits_for_slots = false;
+  if (change_.switches()) return job_.tell_workers(wire::Retire{});
+  job_.show("stopping");
+  job_.tell_workers(wire::KillWorker{});
+  end_if_gone();
+}
+
+void JobRun::end_if_gone() {
+  if (job_.workers.all_gone()) job_.supervisor.gone(job_.now());
 }
 
 void JobRun::carry_out(const effect::Warn& warn) {
-  live_.why = warn.text;
-  environment_.warn(job_, warn.text);
+  job_.live.why = warn.text;
+  job_.environment.warn(job_.id, warn.text);
 }
 
 void JobRun::carry_out(const effect::Inform& news) {
-  live_.why = news.text;
-  environment_.inform(job_, news.text);
+  job_.live.why = news.text;
+  job_.environment.inform(job_.id, news.text);
 }
 
 void JobRun::carry_out(const effect::Restarting&) {
-  if (!switches_) show("restarting", live_.why);
+  if (!change_.switches()) job_.live.phase = "restarting";
 }
 
-void JobRun::show(std::string phase, std::string why) {
-  live_.phase = std::move(phase);
-  live_.why = std::move(why);
+// ---- checkpoints ----
+
+void JobRun::carry_out(const effect::Trigger& trigger) {
+  const Barrier& barrier = trigger.barrier;
+  const std::set<ClusterNodeId> usable = job_.usable();
+  const auto mode = static_cast<std::uint8_t>(barrier.mode);
+  wire::Trigger told{barrier.checkpoint, barrier.parent, mode, static_cast<std::uint8_t>(barrier.afterwards), {}};
+  for (const AttemptWorker& worker : job_.workers) {
+    told.keepers = keepers(job_.id, worker.node, usable, job_.record().spec.replication);
+    if (!worker.gone) job_.send(worker.node, job_.attempt, told);
+  }
+}
+
+void JobRun::carry_out(effect::Commit& commit) {
+  committing_ = commit.manifest.checkpoint;
+  commit.manifest.completed_ms = job_.environment.wall_clock_ms();
+  command::CommitCheckpoint command{job_.id, std::move(commit.manifest), commit.afterwards, {}, change_.driver().moved_bytes()};
+  if (const auto pause = change_.driver().pause()) command.pause_ms = pause->count();
+  // Whatever attempt it is by then: what is complete is to be published.
+  job_.log(std::move(command), [this, checkpoint = committing_](const Logged& applied) {
+    if (applied) job_.supervisor.committed(checkpoint, job_.now());
+    else job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now());
+  });
+}
+
+void JobRun::carry_out(const effect::Complete& complete) {
+  job_.live.checkpoint_took_ms = complete.took.count();
+  job_.tell_workers(wire::Complete{complete.checkpoint});
+  if (change_.driver().hold() != complete.checkpoint) keep_parts();  // otherwise disks have what successors wait for
+}
+
+void JobRun::keep_parts() {
+  if (!job_.record().manifests.empty()) job_.tell_nodes(wire::KeepParts{job_.newest_manifest(), savepoints_.retained()});
+}
+
+void JobRun::carry_out(const effect::GiveUp& given_up) {
+  job_.tell_workers(wire::GiveUp{given_up.checkpoint});
+  const bool may_be_logged = given_up.checkpoint == committing_;  // though this leader was told that it is not
+  if (!may_be_logged) job_.tell_nodes(wire::DropParts{given_up.checkpoint});
+}
+
+// ---- the end ----
+
+/// A savepoint after which the job was to run on, and whose checkpoint is complete, is written first.
+void JobRun::end(const JobOutcome& outcome) {
+  if (savepoints_.is_to_be_written()) return job_.show("writing the savepoint");
+  ending_ = true;
+  job_.show("ending");
+  if (job_.record().wish != JobWish::Savepoint || outcome.state == JobOutcome::State::Failed) return log_end(outcome);
+  savepoints_.write_last(outcome.state, [this, last = outcome](const std::string& error) mutable {
+    if (!error.empty()) last.message = "no savepoint was written: " + error;
+    log_end(last);
+  });
+}
+
+void JobRun::log_end(const JobOutcome& outcome) {
+  const command::EndJob end{job_.id, job_.record().attempt, outcome, job_.environment.wall_clock_ms(), job_.live.totals()};
+  job_.log(end, [this, outcome](const Logged& applied) {
+    if (applied || job_.record().ended()) return;  // whoever applied it deletes this run
+    job_.environment.warn(job_.id, "its end cannot be logged: " + applied.error().message);
+    job_.retry([this, outcome] { log_end(outcome); });
+  });
+}
+
+// ---- taps and the autoscaler, whose clock is the workers' figures, twice a second ----
+
+void JobRun::tap(const std::string& stream, double rate) {
+  constexpr Duration kTapLease{3000};  // many times as long as between two looks of `weir tap`
+  LiveTap& tap = job_.live.taps[stream];
+  tap.until = job_.now() + kTapLease;
+  if (std::exchange(tap.rate, rate) != rate) change_.steer();
+}
+
+void JobRun::on_seen(const SeenRows& rows) {
+  constexpr std::size_t kTappedRows = 2000;  // kept of a stream: two seconds at the highest rate
+  change_.on_seen(rows);
+  for (const SeenRow& row : rows.tapped) {
+    const auto found = job_.live.taps.find(row.name);
+    if (found == job_.live.taps.end()) continue;
+    LiveTap& tap = found->second;
+    tap.rows.push_back(row.json);
+    ++tap.next;
+    if (tap.rows.size() > kTappedRows) tap.rows.pop_front();
+  }
+}
+
+void JobRun::on_figures() {
+  if (!job_.runs()) return;
+  if (std::erase_if(job_.live.taps, [&](const auto& tap) { return tap.second.until < job_.now(); }) > 0) change_.steer();
+  change_.judge_shadow();
+  autoscale();
+}
+
+void JobRun::autoscale() {
+  const JobRecord& job = job_.record();
+  LiveJob& live = job_.live;
+  if (!job.pending.empty()) return autoscaler_.restart();  // copying and settling are not the job's load
+  if (job_.now() < autoscale_at_ || !live.shape || live.figures.size() < live.shape->tasks.size()) return;
+  autoscale_at_ = job_.now() + Autoscaler::kWindow;
+  std::uint32_t room = 0;
+  for (const PlacementNode& node : job_.environment.placement_nodes(job_.id)) room += node.slots - std::min(node.slots, node.taken);
+  const std::uint32_t most = std::min({room, job.spec.key_groups, job.plan.autoscale == 0 ? room : job.plan.autoscale});
+  Autoscaler::Look look{*live.shape, job.plan, {}, live.key_loads(), std::max(1U, most)};
+  for (const auto& [number, task] : live.figures) look.tasks.push_back({task.ran_ns, task.busy_ns, task.records_in + task.records_read});
+  auto change = autoscaler_.observe(look);
+  live.advice = autoscaler_.advice();
+  if (!change || job.plan.autoscale == 0) return;
+  autoscaler_.acted();
+  command::ChangeJob command{
+      .job = job_.id, .what = "autoscale: " + change->what, .step = std::move(change->step), .asked_ms = job_.environment.wall_clock_ms()};
+  command.behind = command::ChangeJob::Behind::Nobody;
+  job_.log(std::move(command));
 }
 
 }  // namespace weir

@@ -30,9 +30,4 @@ void Handover::copied(ProcessingTime now) {
   took_ = took;
 }
 
-Result<bool> may_switch_unpublished(SinkChange change, const std::string& waits) {
-  if (change == SinkChange::StateDropped && !waits.empty()) return Error{"no state is dropped while rows are unpublished, and " + waits};
-  return change == SinkChange::None || !waits.empty();
-}
-
 }  // namespace weir

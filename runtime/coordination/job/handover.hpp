@@ -1,5 +1,5 @@
 // Decides how the state of a running job gets to the tasks that are to replace some of its own. A pure state machine, the same for a
-// cluster and for a job in one process: whoever runs the job asks next() whenever something has happened, and does what it says.
+// cluster and for a job in one process: a ChangeDriver asks next() whenever something has happened, and does what it says.
 //
 //   handover := Checkpoint? Copy (Checkpoint Copy)* Hold Switch       StartOver at any point
 //
@@ -9,7 +9,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
 
 #include <weir/coordination/checkpoint_coordinator.hpp>
 #include <weir/coordination/copy_rounds.hpp>
@@ -48,13 +47,5 @@ class Handover {
   std::optional<Duration> took_;  // the last round
   bool close_enough_ = false;
 };
-
-/// What a change may do to the sinks of a job.
-enum class SinkChange : std::uint8_t { None, NewCode, StateDropped };
-
-/// Whether tasks that hold may give way although sinks have not published all that the checkpoint covers; an Error ends the change.
-/// Code that is gone publishes nothing any more, so it publishes first. A server that is away, as `waits` tells, is not waited for, since
-/// the change may correct its address: the rows are state, which the successor gets.
-Result<bool> may_switch_unpublished(SinkChange change, const std::string& waits);
 
 }  // namespace weir

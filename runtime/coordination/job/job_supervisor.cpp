@@ -40,6 +40,7 @@ void JobSupervisor::begin_attempt() {
   restart_at_.reset();
   ready_.clear();
   finished_.clear();
+  published_.clear();
   last_checkpoint_ = 0;
   last_failures_ = 0;
   retry_at_.reset();
@@ -63,11 +64,6 @@ void JobSupervisor::continues_from(CheckpointId savepoint) {
   }
   restored_from_ = savepoint_ = savepoint;
   complete_is(savepoint);
-}
-
-void JobSupervisor::complete_is(CheckpointId newest) {
-  newest_ = newest;
-  published_.clear();
 }
 
 void JobSupervisor::ready(std::uint32_t task, ProcessingTime now) {
@@ -145,10 +141,15 @@ void JobSupervisor::store_failed(CheckpointId checkpoint, const std::string& why
   give_up(checkpoint, why, now);
 }
 
+bool JobSupervisor::has_published(CheckpointId checkpoint) const {
+  const auto covers = [&](const auto& task) { return task.second >= checkpoint; };
+  return !published_.empty() && published_.size() == shape_.tasks.size() && std::ranges::all_of(published_, covers);
+}
+
 void JobSupervisor::published(std::uint32_t task, CheckpointId checkpoint, ProcessingTime) {
-  if (phase_ != Phase::Running || checkpoint != newest_ || checkpoint == 0) return;
-  published_.insert(task);
-  if (published_.size() < shape_.tasks.size()) return;
+  if (phase_ != Phase::Running || checkpoint > newest_ || checkpoint == 0) return;
+  published_[task] = std::max(published_[task], checkpoint);
+  if (checkpoint != newest_ || !has_published(checkpoint)) return;
   settled_ = checkpoint;
   if (checkpoint != last_checkpoint_) return;
   const bool stopped = stopping_ || !all_finished();

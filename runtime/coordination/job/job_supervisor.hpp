@@ -113,7 +113,7 @@ class JobSupervisor {
   /// Begins the attempt after `attempts_before`.
   void start(std::uint64_t attempts_before, ProcessingTime now);
   /// The newest complete checkpoint is this one, and what of it is published is not known: before start(), of a job that ran before.
-  void complete_is(CheckpointId newest);
+  void complete_is(CheckpointId newest) { newest_ = newest; }
   /// Takes over a job that runs, of which no checkpoint is under way any more: what is left of one is given up. The tasks hear
   /// again that the newest is complete, since whoever ran the job before may not have come to say so. Tasks that have
   /// finished are told by finished(), and all of them say again what they have published.
@@ -184,6 +184,8 @@ class JobSupervisor {
   bool ending() const { return all_finished() || stop_requested_; }
   /// Whether a part of what the newest complete checkpoint covers may not be published.
   bool owes() const { return keeps() && (newest_ != settled_ || committing_ != 0); }
+  /// Whether all tasks of this attempt have published what a checkpoint covers.
+  bool has_published(CheckpointId checkpoint) const;
   const JobShape& shape() const { return shape_; }
   const CheckpointCoordinator& checkpoints() const { return coordinator_; }
 
@@ -219,10 +221,10 @@ class JobSupervisor {
   bool first_attempt_ = true;           // nothing has run yet
   std::set<std::uint32_t> ready_;       // tasks
   std::set<std::uint32_t> finished_;
+  std::map<std::uint32_t, CheckpointId> published_;  // the newest of each task
   CheckpointId newest_ = 0;             // complete
   CheckpointId committing_ = 0;         // which may be complete already
-  std::set<std::uint32_t> published_;   // tasks, what that covers
-  CheckpointId settled_ = 0;            // the newest that all of them have published
+  CheckpointId settled_ = 0;            // the newest that all tasks have published
   CheckpointId restored_from_ = 0;
   CheckpointId savepoint_ = 0;          // that attempts continue from while no checkpoint is complete; 0: none, or not known yet
   CheckpointId last_checkpoint_ = 0;    // that the job ends with, once it is triggered

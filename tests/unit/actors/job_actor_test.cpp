@@ -249,3 +249,22 @@ TEST_CASE("what was stored for a dead attempt is never committed") {
     CHECK(manifest.checkpoint > 1);
   }
 }
+
+TEST_CASE("a change whose checkpoints fail is tried three times, and the job runs on") {
+  Collected<std::int64_t> rows;
+  Pipeline pipeline("endless");
+  build_endless(pipeline, rows);
+  Bench bench(pipeline);
+  bench.played->stores = [](CheckpointId checkpoint) { return checkpoint > 3; };
+  bench.start();
+  const message::Replan replan{bench.plan};
+  auto answer = replan.done->get_future();
+  caf::anon_send(bench.job, replan);
+  REQUIRE(answer.wait_for(kPatience) == std::future_status::ready);
+  CHECK(answer.get().error().message == "no checkpoint could be taken to begin it with: the disk is full");
+  bench.stop();
+  const JobOutcome outcome = bench.outcome();
+  CHECK_MESSAGE(outcome.state == JobOutcome::State::Stopped, outcome.message);
+  CHECK(outcome.ended_with == 4);
+  CHECK(bench.played->attempt == 1);
+}

@@ -889,3 +889,13 @@ TEST_CASE("a change ends in the old plan or the new one, whoever is lost in any 
     }
   }
 }
+
+TEST_CASE("the end of a change that the log loses is logged a little later") {
+  Bench bench;
+  bench.submit_and_run();
+  bench.cluster.loses = loses_once<command::EndChange>("the disk is full");
+  bench.cluster.propose(with_options(bench.id, {{"fails_in", "1"}}));
+  REQUIRE(bench.await([&] { return !bench.job().changes.empty(); }));
+  CHECK(bench.job().changes.front().undone == "the code is broken");
+  CHECK(bench.job().attempt == 1);
+}

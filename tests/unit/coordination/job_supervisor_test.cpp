@@ -674,3 +674,21 @@ TEST_CASE("a checkpoint that is asked for begins at once, unless one is under wa
   ask();
   CHECK(triggers() == 2);
 }
+
+TEST_CASE("a checkpoint is published when each task of the attempt has published it or a later one") {
+  Bench bench;
+  bench.start();
+  for (const CheckpointId checkpoint : {1, 2}) {
+    bench.advance(Duration(100));
+    bench.commit(checkpoint);
+  }
+  bench.supervisor.published(0, 2, bench.now);
+  bench.supervisor.published(1, 1, bench.now);
+  CHECK_FALSE(bench.supervisor.has_published(1));
+  bench.supervisor.published(2, 1, bench.now);
+  CHECK(bench.supervisor.has_published(1));
+  CHECK_FALSE(bench.supervisor.has_published(2));
+  bench.lose();
+  bench.advance(Duration(100));
+  CHECK_FALSE(bench.supervisor.has_published(1));
+}

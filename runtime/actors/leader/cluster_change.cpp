@@ -1,0 +1,217 @@
+#include <weir/actors/cluster_change.hpp>
+
+#include <utility>
+
+#include <weir/wire/job_shape_codec.hpp>
+
+namespace weir {
+
+void ClusterChange::follow_log() {
+  if (driver_.stage() != Stage::Idle && !is_pending(change_.id)) driver_.finish();
+  if (driver_.stage() != Stage::Idle) return;
+  job_.live.changing.clear();
+  if (!is_due()) return;
+  change_ = job_.record().pending.front();
+  driver_.begin({.name = "change " + std::to_string(change_.id) + " (" + change_.what + ")",
+                 .new_code = change_.step.is_upgrade(),
+                 .drops_state = !change_.step.drop_state.empty(),
+                 .shadow = change_.step.shadow.has_value(),
+                 .patient = true});
+  if (change_.attempt != 0) driver_.settle();  // a leader before this one has switched to it
+}
+
+void ClusterChange::pursue() {
+  follow_log();
+  const auto& manifests = job_.record().manifests;
+  driver_.pursue(manifests.empty() ? nullptr : &manifests.front(), job_.now());
+  const Stage stage = driver_.stage();
+  if (stage == Stage::Comparing && !prepared_->trial) start_shadow();
+  std::string& shown = job_.live.changing;
+  if (stage == Stage::Preparing) shown = "preparing";
+  if (stage == Stage::Copying) shown = driver_.hold() == 0 || driver_.wanted().shadow ? "copying" : "switching";
+  if (stage == Stage::Comparing) shown = "shadowing";
+  if (stage == Stage::Switching) shown = "switching";
+  if (stage == Stage::Settling && job_.runs()) shown = "settling";
+}
+
+Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan, const std::vector<ClusterNodeId>& wanted) const {
+  const JobRecord& job = job_.record();
+  PlacementRequest request{job_.id, job.spec.name, plan.slots(), job.slots, {}, plan.places};
+  std::set<ClusterNodeId> had = job_.environment.nodes_up();
+  had.insert(job.slots.begin(), job.slots.end());
+  for (const ClusterNodeId former : job.slots) {
+    const auto keep = keepers(job_.id, former, had, job.spec.replication);
+    request.holders.emplace_back(keep.begin(), keep.end());
+  }
+  for (std::uint32_t slot = 0; slot < wanted.size(); ++slot) request.wanted[slot] = wanted[slot];
+  return weir::place(request, job_.environment.placement_nodes(job_.id));
+}
+
+Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& step) const {
+  auto slots = find_slots(after(job_.record().plan, step));
+  if (!slots) return slots;
+  for (const auto& [slot, node] : step.places) {
+    if (slot < slots->size() && (*slots)[slot] != node) return Error{job_.node_named(node) + " has no free slot"};
+  }
+  return slots;
+}
+
+Result<std::vector<ClusterNodeId>> ClusterChange::place() {
+  follow_log();
+  // A job that begins anew anyway, perhaps again and again, is mended by new code, unless that is to be compared first.
+  const bool mends = (job_.waits_for_slots || change_.step.options_are_read == PlanStep::Read::Anew) && !change_.step.shadow;
+  if (job_.record().wish == JobWish::Run && (switches() || (driver_.stage() == Stage::Due && mends))) {
+    auto slots = find_slots(new_plan(), prepared_ ? prepared_->slots : std::vector<ClusterNodeId>());
+    if (slots) {
+      if (prepared_ && *slots != prepared_->slots) drop();  // others have taken what was free a moment ago
+      driver_.settle();
+      return slots;
+    }
+    driver_.undo(slots.error().message, job_.now());  // the old plan may still find room
+  }
+  driver_.start_over();
+  return find_slots(job_.record().plan);
+}
+
+std::map<ClusterNodeId, wire::WorkerUp> ClusterChange::take_prepared() {
+  return std::exchange(prepared_, std::nullopt).value_or(Prepared{}).up;
+}
+
+void ClusterChange::steer() {
+  if (!job_.runs()) return;
+  const bool sampled = prepared_ && prepared_->trial;
+  const auto message = [&](const JobPlan& plan) {
+    wire::Steer told{plan.options, plan.rates(), static_cast<std::uint64_t>(plan.alignment_limit.count())};
+    for (const auto& [stream, tap] : job_.live.taps) told.taps[stream] = tap.rate;
+    told.sample = sampled;
+    return told;
+  };
+  job_.supervisor.set_interval(plan().checkpoint_interval, job_.now());
+  job_.tell_workers(message(plan()));
+  if (sampled && prepared_->ready == prepared_->node_of_task.size()) job_.tell(prepared_->workers, prepared_->attempt, message(new_plan()));
+}
+
+Result<void> ClusterChange::withdraw() {
+  follow_log();
+  if (!is_due()) return Error{"no change of job " + std::to_string(job_.id) + " is under way"};
+  if (driver_.stage() >= Stage::Switching) {
+    return Error{"the job has switched to " + driver_.wanted().name + "; change it back when that is done"};
+  }
+  driver_.undo("it was withdrawn", job_.now());
+  return {};
+}
+
+void ClusterChange::undone(const std::string& why) {
+  warn("change " + std::to_string(change_.id) + " came to nothing: " + why);
+  job_.live.changing.clear();
+  log_end({job_.id, change_.id, why, job_.environment.wall_clock_ms()});
+}
+
+void ClusterChange::log_end(const command::EndChange& end) {
+  job_.log(end, [this, end](const Logged&) {
+    if (is_pending(end.change)) job_.retry([this, end] { log_end(end); });
+  });
+}
+
+/// New code gets processes of its own, so that it cannot harm the old before the switch.
+Result<std::uint64_t> ClusterChange::prepare(Handover::Copying copying) {
+  const auto slots = would_take(change_.step);
+  if (!slots) return slots.error();
+  prepared_ = Prepared{job_.supervisor.reserve_attempt(), *slots};
+  wire::StartWorker start = job_.start_message(new_plan());
+  start.ahead = true;
+  start.within = copying == Handover::Copying::Ahead && !change_.step.is_upgrade() ? job_.attempt : 0;
+  start.shadow = driver_.wanted().shadow;
+  job_.tell(prepared_->workers, prepared_->attempt, start);
+  return prepared_->attempt;
+}
+
+void ClusterChange::copy(const Manifest&) {
+  prepared_->caught_up.clear();
+  for (const auto& [node, deploy] : job_.deployments(prepared_->workers, prepared_->node_of_task)) {
+    job_.send(node, prepared_->attempt, wire::Follow{deploy});
+  }
+}
+
+void ClusterChange::drop() {
+  const auto dropped = std::exchange(prepared_, std::nullopt);
+  if (!dropped) return;
+  job_.tell(dropped->workers, dropped->attempt, wire::KillWorker{dropped->attempt});
+  if (dropped->trial) steer();
+}
+
+std::vector<OperatorFigures> ClusterChange::operators() const {
+  std::vector<OperatorFigures> all;
+  for (const auto& [task, figures] : job_.live.figures) add_task(all, figures.operators, task);
+  return all;
+}
+
+void ClusterChange::on_packet(ClusterNodeId from, const message::Packet& packet) {
+  using enum ChangeDriver::Cause;
+  if (prepared_->workers.on(from) == nullptr) return;
+  if (prepared_->trial) take_from_shadow(from, packet);
+  const ProcessingTime now = job_.now();
+  message::on<wire::WorkerUp>(packet, [&](const auto& m) { on_up(from, m); });
+  message::on<wire::CaughtUp>(packet, [&](const auto& m) {
+    prepared_->caught_up[from] = m.bytes;
+    std::uint64_t all = 0;
+    for (const auto& [node, bytes] : prepared_->caught_up) all += bytes;
+    if (prepared_->caught_up.size() == prepared_->workers.size()) driver_.copied(all, now);
+  });
+  message::on<wire::WorkerFailed>(packet, [&](const auto& m) { driver_.failed(m.message, m.permanent ? Lasting : Passing, now); });
+  message::on<wire::TaskFailed>(packet,
+                                [&](const auto& m) { driver_.failed(describe({m.operator_name, m.position, m.message}), Code, now); });
+  message::on<wire::WorkerGone>(packet,
+                                [&](const auto& m) { driver_.failed("a worker ended: " + m.how, m.crashed ? Code : Passing, now); });
+}
+
+void ClusterChange::on_up(ClusterNodeId from, const wire::WorkerUp& up) {
+  prepared_->up.insert_or_assign(from, up);
+  prepared_->workers.on(from)->address = up.address;
+  if (!prepared_->workers.all_up()) return;
+  const auto shape = wire::decode_job_shape(up.shape);
+  if (!shape) return driver_.failed(shape.error().message, ChangeDriver::Cause::Passing, job_.now());
+  prepared_->node_of_task = nodes_of_tasks(*shape, prepared_->slots);
+  driver_.prepared();
+}
+
+void ClusterChange::on_node_lost(ClusterNodeId node) {
+  if (!prepared_ || prepared_->workers.on(node) == nullptr) return;
+  if (driver_.prepares()) driver_.start_over();
+  else drop();
+}
+
+/// The job holds at the checkpoint from which the shadow begins, so both are sampled from the same row on.
+void ClusterChange::start_shadow() {
+  prepared_->trial.emplace();
+  steer();
+  driver_.release();
+  for (const auto& [node, deploy] : job_.deployments(prepared_->workers, prepared_->node_of_task))
+    job_.send(node, prepared_->attempt, deploy);
+}
+
+void ClusterChange::take_from_shadow(ClusterNodeId from, const message::Packet& packet) {
+  message::on<wire::ReadyToOpen>(packet, [&](const auto&) { job_.send(from, prepared_->attempt, wire::Open{}); });
+  message::on<wire::TaskReady>(packet, [&](const auto&) {
+    if (++prepared_->ready != prepared_->node_of_task.size()) return;
+    job_.supervisor.set_followed(CheckpointCoordinator::Followed::No);
+    steer();
+    job_.tell(prepared_->workers, prepared_->attempt, wire::Go{});
+    prepared_->trial->begin(job_.now(), change_.step.shadow.value_or(Duration(0)));
+  });
+  message::on<SeenRows>(packet, [&](const SeenRows& rows) { prepared_->trial->add(ShadowTrial::Side::New, rows, job_.now()); });
+}
+
+void ClusterChange::on_seen(const SeenRows& rows) {
+  if (prepared_ && prepared_->trial) prepared_->trial->add(ShadowTrial::Side::Old, rows, job_.now());
+}
+
+void ClusterChange::judge_shadow() {
+  const auto verdict = prepared_ && prepared_->trial ? prepared_->trial->verdict(job_.now()) : std::nullopt;
+  if (!verdict) return;
+  if (!verdict->equal) return driver_.undo(verdict->text, job_.now());
+  job_.environment.inform(job_.id, verdict->text);
+  driver_.compared();
+}
+
+}  // namespace weir

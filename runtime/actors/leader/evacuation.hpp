@@ -1,0 +1,33 @@
+// Gets a job off nodes that are to end. First comes a full checkpoint of which they keep nothing, so that they do not take the only
+// copies along. Then what runs on them moves: by a change, or by a restart where there is no room for one or it fails. Part of a JobRun.
+#pragma once
+
+#include <weir/actors/cluster_change.hpp>
+#include <weir/coordination/departures.hpp>
+
+namespace weir {
+
+class Evacuation {
+ public:
+  Evacuation(JobRunContext& job, const ClusterChange& change) : job_(job), change_(change) {}
+
+  /// As JobRun has it.
+  bool needs(ClusterNodeId node) const;
+  /// Takes a checkpoint if one is needed. To be called when nodes, slots or changes are others than before.
+  void pursue();
+  void observe(const JobEffect& effect);
+
+ private:
+  bool all_released() const { return departures_.all_released(job_.environment.nodes_draining()); }
+  bool is_to_move() const;
+  command::ChangeJob change(const PlanStep& step, std::int64_t pause_ms) const;
+  void move_off();
+
+  JobRunContext& job_;
+  const ClusterChange& change_;
+  Departures departures_;
+  enum class Vacating : std::uint8_t { No, Asked, Tried } vacating_ = Vacating::No;  // by a change, in this attempt
+  std::optional<ProcessingTime> restarts_since_;
+};
+
+}  // namespace weir

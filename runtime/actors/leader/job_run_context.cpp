@@ -1,0 +1,87 @@
+#include <weir/actors/job_run_context.hpp>
+
+#include <weir/base/bytes.hpp>
+#include <weir/base/version.hpp>
+
+namespace weir {
+
+JobRunContext::JobRunContext(JobId job, JobRunEnvironment& coordinator, std::function<void()> answered)
+    : id(job),
+      environment(coordinator),
+      supervisor({.checkpoint = {.interval = record().plan.checkpoint_interval}, .restart = record().spec.restart}, kVersion),
+      answered_(std::make_shared<std::function<void()>>(std::move(answered))) {}
+
+std::string JobRunContext::newest_manifest() const {
+  return record().manifests.empty() ? "" : std::string(as_text(encode(record().manifests.front())));
+}
+
+std::set<ClusterNodeId> JobRunContext::staying() const {
+  std::set<ClusterNodeId> staying = environment.nodes_up();
+  for (const ClusterNodeId node : environment.nodes_draining()) staying.erase(node);
+  return staying.empty() ? environment.nodes_up() : staying;
+}
+
+std::string JobRunContext::node_named(ClusterNodeId node) const {
+  const auto& known = environment.state().nodes();
+  const auto found = known.find(node);
+  return found == known.end() ? "a node that was forgotten" : "node '" + found->second.name + "'";
+}
+
+wire::StartWorker JobRunContext::start_message(const JobPlan& plan) const {
+  const std::set<ClusterNodeId> up = environment.nodes_up();
+  return {.name = record().spec.name,
+          .bundle = plan.bundle,
+          .holders = {up.begin(), up.end()},
+          .options = plan.options,
+          .parallelism = plan.parallelism,
+          .key_groups = record().spec.key_groups,
+          .alignment_limit_ms = static_cast<std::uint64_t>(plan.alignment_limit.count()),
+          .drop_state = plan.drop_state,
+          .operators = plan.operators,
+          .cuts = plan.cuts,
+          .branches = plan.branches};
+}
+
+std::map<ClusterNodeId, wire::Deploy> JobRunContext::deployments(const AttemptWorkers& to,
+                                                                 const std::vector<ClusterNodeId>& node_of_task) const {
+  wire::Deploy deploy;
+  for (const AttemptWorker& worker : to) deploy.workers.push_back(worker.address);
+  for (const ClusterNodeId node : node_of_task) deploy.worker_of_task.push_back(to.number_on(node));
+  deploy.moved = record().spec.moved;
+  deploy.manifest = newest_manifest();
+  if (deploy.manifest.empty()) deploy.savepoint = record().spec.from_savepoint;
+  std::map<ClusterNodeId, wire::Deploy> all;
+  for (const AttemptWorker& worker : to) (all[worker.node] = deploy).self = to.number_on(worker.node);
+  return all;
+}
+
+void JobRunContext::on_worker_gone(ClusterNodeId from, const wire::WorkerGone& gone) {
+  workers.on(from)->gone = true;
+  if (gone.expected) return;
+  live.last_lines = gone.last_lines;
+  for (const std::string& line : gone.last_lines) environment.warn(id, "worker: " + line);
+}
+
+void JobRunContext::log(ClusterCommand command, std::function<void(const Logged&)> then) {
+  environment.propose(std::move(command), [then = std::move(then), run = std::weak_ptr(answered_)](const Logged& applied) {
+    const auto answered = run.lock();
+    if (!answered || !then) return;
+    then(applied);
+    (*answered)();
+  });
+}
+
+void JobRunContext::retry(std::function<void()> again) {
+  constexpr Duration kBetweenTries{1000};  // what a disk or the log refuses, it refuses for a while
+  retries_.push_back(std::move(again));
+  if (!retry_at_) retry_at_ = now() + kBetweenTries;
+}
+
+void JobRunContext::tick() {
+  supervisor.tick(now());
+  if (!retry_at_ || now() < *retry_at_) return;
+  retry_at_.reset();
+  for (const auto& again : std::exchange(retries_, {})) again();
+}
+
+}  // namespace weir

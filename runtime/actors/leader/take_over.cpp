@@ -1,0 +1,88 @@
+#include <weir/actors/take_over.hpp>
+
+#include <weir/wire/job_shape_codec.hpp>
+
+namespace weir {
+
+TakeOver::TakeOver(JobRunContext& job, ClusterChange& change, ProcessingTime deadline) : job_(job), change_(change), deadline_(deadline) {
+  job_.show("taking over");
+  job_.attempt = job_.record().attempt;
+  job_.live.slots = job_.record().slots;
+  job_.workers = AttemptWorkers(job_.live.slots);
+  change_.follow_log();  // the attempt may run under the plan of a pending change
+  ask();
+}
+
+void TakeOver::ask() {
+  if (given_up_) return;
+  const std::set<ClusterNodeId> up = job_.environment.nodes_up();
+  for (const AttemptWorker& worker : job_.workers) {
+    if (up.contains(worker.node) && asked_.insert(worker.node).second) job_.send(worker.node, job_.attempt, wire::ReportWorker{});
+  }
+}
+
+void TakeOver::on_packet(ClusterNodeId from, const message::Packet& packet) {
+  const auto said = [&](const std::string& text) {
+    give_up("while the lead changed the worker on " + job_.node_named(from) + " said: " + text + away());
+  };
+  message::on<wire::WorkerReport>(packet, [&](const auto& m) { on_report(from, m); });
+  message::on<wire::TaskFinished>(packet, [&](const auto& m) { finished_.insert(m.task); });
+  message::on<wire::TaskFailed>(packet, [&](const auto& m) { said(describe({m.operator_name, m.position, m.message})); });
+  message::on<wire::WorkerFailed>(packet, [&](const auto& m) { said(m.message); });
+  message::on<wire::WorkerGone>(packet, [&](const auto& m) {
+    job_.on_worker_gone(from, m);
+    give_up("the worker on " + job_.node_named(from) + " ended: " + m.how);
+  });
+}
+
+/// Nodes of the attempt that are not up: a worker that lost its link to one of theirs does not know that its node is gone.
+std::string TakeOver::away() const {
+  const std::set<ClusterNodeId> up = job_.environment.nodes_up();
+  std::string names;
+  for (const AttemptWorker& worker : job_.workers) {
+    if (!up.contains(worker.node)) names += (names.empty() ? "" : ", ") + job_.node_named(worker.node);
+  }
+  return names.empty() ? "" : "; not there: " + names;
+}
+
+void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
+  if (given_up_) return;
+  if (!report.running) return give_up("the worker on " + job_.node_named(from) + " was not running yet when the lead changed");
+  const JobShape shape = wire::decode_job_shape(report.shape).or_throw();
+  WEIR_CHECK(!job_.live.shape || *job_.live.shape == shape, "the workers of an attempt have different plans", from);
+  job_.live.shape = shape;
+  finished_.insert(report.finished.begin(), report.finished.end());
+  for (const std::uint32_t task : finished_) WEIR_CHECK(task < shape.tasks.size(), "a worker names a task that its job lacks", task);
+  newest_used_ = std::max(newest_used_, report.newest_checkpoint);
+  running_.insert(from);
+  if (running_.size() < job_.workers.size()) return;
+  job_.supervisor.take_shape(shape);
+  job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
+  const JobRecord& job = job_.record();
+  job_.environment.inform(job_.id, "attempt " + std::to_string(job_.attempt) + " goes on under this leader");
+  job_.supervisor.adopt({job_.attempt, job.newest_checkpoint(), std::max(job.checkpoints_used, newest_used_),
+                         job.ending != 0 ? Barrier::Afterwards::End : Barrier::Afterwards::GoOn, job.wish != JobWish::Run},
+                        job_.now());
+  for (const std::uint32_t task : finished_) job_.supervisor.finished(task, job_.now());
+  job_.show("running");
+  change_.steer();
+  job_.tell_workers(wire::Release{newest_used_});  // they may hold for a change, which is prepared anew
+}
+
+void TakeOver::give_up(const std::string& why) {
+  if (std::exchange(given_up_, true)) return;
+  job_.live.shape.reset();
+  job_.environment.warn(job_.id, "attempt " + std::to_string(job_.attempt) + " is over: " + why);
+  job_.show("restarting", why);
+  if (change_.tried() != 0) change_.driver().undo(why, job_.now());
+  job_.tell_nodes(wire::KillWorker{});
+  deadline_ = job_.now() + job_.environment.lease();
+}
+
+bool TakeOver::decide() {
+  if (job_.runs()) return true;
+  if (deadline_ <= job_.now()) give_up("not all of its nodes are back" + away());
+  return given_up_ && (job_.workers.all_gone() || deadline_ <= job_.now());
+}
+
+}  // namespace weir
