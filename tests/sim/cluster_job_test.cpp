@@ -215,7 +215,7 @@ class Story {
 }  // namespace
 
 TEST_CASE("no job hangs, whatever happens to nodes, workers, connections, disks and leaders") {
-  const Seeds seeds(300);
+  const Seeds seeds(600);
   Exercised exercised;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     for (const std::string& fault : Story(seed, exercised).run()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << fault);
