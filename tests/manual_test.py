@@ -10,7 +10,7 @@ FOLDERS = ("runtime", "operators", "connectors", "state", "tests", "examples", "
 # Every C++ block of these pages is cut from a program in examples/ to which the page links.
 GUIDES = ("operators/event-time.md", "operators/windows.md", "operators/joins.md", "operators/state.md")
 
-TREE = sorted(path for folder in FOLDERS for path in (ROOT / folder).rglob("*"))
+TREE = sorted(path for folder in FOLDERS for path in (ROOT / folder, *(ROOT / folder).rglob("*")))
 PAGES = [ROOT / "README.md", *(path for path in TREE if path.suffix == ".md")]
 # A page may shorten a path from the left, and leave out .hpp or .cpp.
 NAMES = {"/" + name.relative_to(ROOT).as_posix() for path in TREE for name in (path, path.with_suffix(""))}
