@@ -1,11 +1,13 @@
-// State that releases before this one have stored goes on as it was. tests/compat has a savepoint of tests/jobs/kept_state.cpp from each of
-// them, taken in the middle of its input; a release that changes what is stored adds its own:
+// State that releases before this one have stored goes on as it was. tests/compat/VERSION has folders that tests/jobs/kept_state.cpp left
+// in the middle of its input, since 0.5.0 with --joins. A release that changes what is stored adds its own, with tests/compat/make.
 //
-//   build/bin/kept_state --output rows.csv --state-dir state --rate 5000 --savepoint tests/compat/VERSION      then Ctrl-C after two seconds
+//   stopped/   a savepoint, and the output so far
+//   killed/    after kill -9: the state directory, and the output so far
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <fstream>
+#include <functional>
 
 #include "support/build_paths.hpp"
 #include "support/process.hpp"
@@ -17,34 +19,53 @@ using weir::testing::TemporaryDirectory;
 
 namespace {
 
-std::vector<std::string> rows_of(std::vector<std::string> arguments) {
-  const TemporaryDirectory directory;
+using Words = std::vector<std::string>;
+
+/// Runs the job to its end, with its output in `directory`. The rows, sorted.
+Words rows_of(const std::filesystem::path& directory, Words arguments) {
   arguments.insert(arguments.end(), {"--output", directory / "rows.csv"});
   Process process(std::filesystem::path(weir::testing::bin_dir()) / "kept_state", arguments, directory / "printed");
   const auto status = process.wait_for(std::chrono::minutes(1));  // bounds a hung program
   REQUIRE_MESSAGE(status == 0, content_of(directory / "printed"));
-  std::vector<std::string> rows;
+  Words rows;
   std::ifstream file(directory / "rows.csv");
   for (std::string row; std::getline(file, row);) rows.push_back(row);
   std::sort(rows.begin(), rows.end());
   return rows;
 }
 
+/// Continues the job in that folder of each release, and compares its rows with those of one run. `from` gives the options that name the
+/// state in a copy of the folder.
+void check_kept(const std::string& folder, const std::function<Words(const std::filesystem::path&)>& from) {
+  std::size_t releases = 0;
+  for (const auto& release : std::filesystem::directory_iterator(std::filesystem::path(weir::testing::source_dir()) / "tests/compat")) {
+    if (!release.is_directory() || !std::filesystem::exists(release.path() / folder)) continue;
+    CAPTURE(release.path().string());
+    const Words job = release.path().filename() == "0.1.0" ? Words{} : Words{"--joins"};
+    const Words expected = rows_of(TemporaryDirectory().path(), job);
+    CHECK(expected.size() > 700);
+    for (const std::string parallelism : {"1", "2", "3"}) {
+      CAPTURE(parallelism);
+      const TemporaryDirectory copy;
+      std::filesystem::copy(release.path() / folder, copy.path(), std::filesystem::copy_options::recursive);
+      Words arguments = from(copy.path());
+      arguments.insert(arguments.end(), job.begin(), job.end());
+      arguments.insert(arguments.end(), {"--parallelism", parallelism, "--moved", "/tmp/weir-kept/" + folder + "=" + copy.path().string()});
+      CHECK(rows_of(copy.path(), arguments) == expected);
+      // A run from the beginning would give the same rows.
+      CHECK_MESSAGE(content_of(copy / "printed").find("continuing from") != std::string::npos, content_of(copy / "printed"));
+    }
+    ++releases;
+  }
+  CHECK(releases > 0);
+}
+
 }  // namespace
 
 TEST_CASE("a savepoint of an earlier release gives the rows of one run, at any parallelism") {
-  const std::vector<std::string> expected = rows_of({});
-  CHECK(expected.size() > 700);
-  std::size_t savepoints = 0;
-  for (const auto& kept : std::filesystem::directory_iterator(std::filesystem::path(weir::testing::source_dir()) / "tests/compat")) {
-    CAPTURE(kept.path().string());
-    // Opened for reading alone, and yet in a copy: the sources may lie where nothing can be written.
-    const TemporaryDirectory directory;
-    std::filesystem::copy(kept.path(), directory / "savepoint", std::filesystem::copy_options::recursive);
-    for (const std::string parallelism : {"1", "3"}) {
-      CHECK(rows_of({"--from-savepoint", directory / "savepoint", "--parallelism", parallelism}) == expected);
-    }
-    ++savepoints;
-  }
-  CHECK(savepoints > 0);
+  check_kept("stopped", [](const std::filesystem::path& copy) { return Words{"--from-savepoint", copy / "savepoint"}; });
+}
+
+TEST_CASE("a job that was killed under an earlier release resumes from its state directory, at any parallelism") {
+  check_kept("killed", [](const std::filesystem::path& copy) { return Words{"--state-dir", copy / "state", "--resume"}; });
 }

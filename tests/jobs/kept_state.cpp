@@ -1,6 +1,6 @@
 // State of several kinds, of which rows come only at the end of the input: so they are the same wherever the job was stopped and continued.
 //
-//   build/bin/kept_state --output rows.csv --state-dir state --savepoint savepoint --rate 5000     then Ctrl-C
+// tests/compat/make runs it to keep the state of a release. Stored state of 0.1.0 is of the job without --joins.
 #include <weir/weir.hpp>
 
 namespace {
@@ -49,13 +49,31 @@ struct Book {
   }
 };
 
+/// For each shop, the sales of its one session, and how many pairs of a cheap sale and a large one lie within two seconds.
+weir::Stream<Line> pairs_and_sessions(const weir::Stream<Sale>& sales) {
+  using namespace std::chrono_literals;
+  const auto cheap = sales.filter([](const Sale& one) { return one.cents < 30; }).key_by(&Sale::shop);
+  const auto large = sales.filter([](const Sale& one) { return one.cents > 950; }).key_by(&Sale::shop);
+  const auto shop_of_pair = [](const Sale& one, const Sale&) { return Line{"pair", one.shop, 1}; };
+  const auto pairs = cheap.interval_join("near", large, {.lower = -2s, .upper = 2s}, weir::JoinKind::Inner, shop_of_pair);
+  const auto pair_counts = pairs.key_by(&Line::shop).window(weir::tumbling(1h)).count("pairs").map([](const auto& row) {
+    return Line{"pairs", row.key, row.value};
+  });
+  return pair_counts.merge(sales.key_by(&Sale::shop).window(weir::session(1min)).count("sessions").map([](const auto& row) {
+    return Line{"session", row.key, row.value};
+  }));
+}
+
 }  // namespace
 
 WEIR_JOB(kept_state) {
   weir::Generate<Sale> sales{.record = sale, .count = kSales, .records_per_second = options.real("rate", {.fallback = "0"})};
-  const auto by_shop = pipeline.source("sales", sales).event_time(&Sale::at, {.out_of_orderness = 5s}).key_by(&Sale::shop);
+  const auto timed = pipeline.source("sales", sales).event_time(&Sale::at, {.out_of_orderness = 5s});
+  const auto by_shop = timed.key_by(&Sale::shop);
   const auto counts = by_shop.window(weir::sliding(1h, 30min)).count("count").map([](const auto& row) {
     return Line{"count", row.key, row.value};
   });
-  by_shop.process("book", Book{}).merge(counts).sink("rows", weir::CsvFile{.path = options.get("output")});
+  weir::Stream<Line> lines = by_shop.process("book", Book{}).merge(counts);
+  if (options.flag("joins", "also join the sales with each other, and count sessions")) lines = lines.merge(pairs_and_sessions(timed));
+  lines.sink("rows", weir::CsvFile{.path = options.get("output")});
 }
