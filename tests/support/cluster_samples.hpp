@@ -87,7 +87,13 @@ class ClusterSamples {
 
   command::ChangeJob change(JobId job) {
     using Behind = command::ChangeJob::Behind;
-    return {job, text(), step(), number(), one_in(4) ? Behind::Nobody : Behind::Others, number()};
+    return {job,
+            text(),
+            step(),
+            number(),
+            one_in(4) ? Behind::Nobody : Behind::Others,
+            number(),
+            one_in(2) ? "" : "t" + std::to_string(below(5))};
   }
 
   /// Likely to be accepted, but not always.
@@ -96,7 +102,7 @@ class ClusterSamples {
     const JobRecord* record = state.job(job);
     const std::uint64_t attempt = record ? record->attempt : 0;
     const std::uint64_t pending = record && !record->pending.empty() ? record->pending.front().id : 0;
-    switch (below(16)) {
+    switch (below(18)) {
       case 0: return command::Submit{spec(), one_in(2) ? "" : "t" + std::to_string(below(5)), number()};
       case 1:
       case 2: return command::BeginAttempt{job, attempt + below(3), {1 + below(6), 1 + below(6)}, below(40), one_in(2) ? pending : 0};
@@ -115,6 +121,8 @@ class ClusterSamples {
       case 12: return command::SavepointTaken{job, record && record->live_savepoint ? record->live_savepoint->directory : text(), text()};
       case 13: return change(job);
       case 14: return command::EndChange{job, pending, text(), number()};
+      case 15: return command::EndChange{job, pending + below(2), text(), number(), command::EndChange::Which::Waiting};
+      case 16: return command::EnterStage{job, pending, text()};
       default: return command::AdmitNode{node()};
     }
   }

@@ -3,6 +3,8 @@
 //   change := ChangeJob BeginAttempt CommitCheckpoint     done: with the first checkpoint that an attempt under the new plan completes
 //           | ChangeJob BeginAttempt? EndChange           undone: the job goes on under the plan it had
 //
+// EnterStage may come anywhere between a change's first command and its last.
+//
 // A change says only what is to differ, so one that waits for another builds on what that leaves. What a running attempt takes in, such
 // as the rate of a source, is done as soon as it is logged. Values and pure functions.
 #pragma once
@@ -22,6 +24,8 @@ namespace weir {
 
 /// Ended changes of a job that are remembered.
 constexpr std::size_t kMostChanges = 100;
+/// Stages of a change that are remembered. An undisturbed change has four; one that is prepared anew has them again.
+constexpr std::size_t kMostStages = 64;
 
 struct JobPlan {
   std::string bundle;  // its SHA-256
@@ -97,6 +101,8 @@ struct PendingChange {
   PlanStep step;
   std::int64_t asked_ms = 0;
   std::uint64_t attempt = 0;  // that runs under the new plan; 0: none yet
+  std::string token = {};     // the idempotency key of its request; empty: it had none
+  std::vector<std::string> stages = {};  // that it has entered, oldest first: "preparing", "copying" and so on
 
   friend bool operator==(const PendingChange&, const PendingChange&) = default;
 };
@@ -109,6 +115,8 @@ struct EndedChange {
   std::string undone = {};                    // why it came to nothing; empty: it is done
   std::optional<std::int64_t> pause_ms = {};  // how long the job stood still; not known when the leader was lost meanwhile
   std::uint64_t moved_bytes = 0;         // state that its tasks took over
+  std::string token = {};
+  std::vector<std::string> stages = {};
 
   friend bool operator==(const EndedChange&, const EndedChange&) = default;
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/coordination/change_history.hpp>
+
 namespace weir {
 namespace {
 
@@ -39,24 +41,6 @@ std::string contradiction(const JobRecord& job) {
   return "";
 }
 
-/// What is over moves to the others that are.
-void end_first_change(JobRecord& job, EndedChange ended) {
-  const PendingChange& first = job.pending.front();
-  ended.id = first.id;
-  ended.what = first.what;
-  ended.asked_ms = first.asked_ms;
-  job.pending.erase(job.pending.begin());
-  job.changes.insert(job.changes.begin(), std::move(ended));
-  if (job.changes.size() > kMostChanges) job.changes.resize(kMostChanges);
-}
-
-/// Of those that are over, whatever their order: live ones pass others that wait.
-std::uint64_t newest_change(const JobRecord& job) {
-  std::uint64_t newest = 0;
-  for (const EndedChange& one : job.changes) newest = std::max(newest, one.id);
-  return newest;
-}
-
 /// Of the state in a job's newest checkpoint.
 std::uint64_t bytes_of(const std::vector<Manifest>& newest_first) {
   std::uint64_t bytes = 0;
@@ -65,21 +49,6 @@ std::uint64_t bytes_of(const std::vector<Manifest>& newest_first) {
     for (const PartReference& part : one.parts) bytes += part.bytes;
   }
   return bytes;
-}
-
-/// What cannot be, whoever runs the job.
-Result<void> check(const JobSpec& spec, const JobPlan& plan) {
-  const auto fits = [&](std::uint32_t tasks) { return tasks >= 1 && tasks <= spec.key_groups; };
-  const auto refused = [&](const std::string& whose, std::uint32_t tasks) {
-    return Error{"the parallelism of " + whose + " must be 1 to " + std::to_string(spec.key_groups) +
-                 ", the number of the job's key groups, not " + std::to_string(tasks)};
-  };
-  if (!fits(plan.parallelism)) return refused("job '" + spec.name + "'", plan.parallelism);
-  for (const auto& [name, tasks] : plan.operators) {
-    if (!fits(tasks)) return refused("operator '" + name + "'", tasks);
-  }
-  if (!is_hash(plan.bundle)) return Error{"a bundle is named by 64 lower-case hexadecimal digits, not by '" + plan.bundle + "'"};
-  return {};
 }
 
 }  // namespace
@@ -225,10 +194,9 @@ Result<Applied> ClusterState::on(const command::CommitCheckpoint& commit) {
     return Error{what + " is not a new one: numbers up to " + std::to_string(job.checkpoints_used) + " are used"};
   }
   if (!job.pending.empty() && job.pending.front().attempt == manifest.attempt) {
-    job.plan = after(std::move(job.plan), job.pending.front().step);
-    end_first_change(job, {.ended_ms = manifest.completed_ms,
-                           .pause_ms = commit.pause_ms,
-                           .moved_bytes = commit.moved_bytes.value_or(bytes_of(job.manifests))});
+    finish_first_change(job, {.ended_ms = manifest.completed_ms,
+                              .pause_ms = commit.pause_ms,
+                              .moved_bytes = commit.moved_bytes.value_or(bytes_of(job.manifests))});
   }
   job.manifests.insert(job.manifests.begin(), manifest);
   if (job.manifests.size() > job.spec.retained) job.manifests.resize(job.spec.retained);
@@ -329,43 +297,29 @@ Result<Applied> ClusterState::on(const command::SavepointTaken& taken) {
 }
 
 Result<Applied> ClusterState::on(const command::ChangeJob& change) {
+  if (const JobRecord* known = job(change.job)) {
+    if (const auto before = change_with_token(*known, change.token)) return Applied{Effect::Nothing, change.job, {}, *before};
+  }
   const auto found = live_job(change.job);
   if (!found) return found.error();
-  JobRecord& job = **found;
-  if (job.wish != JobWish::Run)
-    return Error{name_of(job) + " is to " + std::string(text_of(job.wish)) + "; nothing about it can be changed any more"};
-  if (const auto right = check(job.spec, after(job.plan, change.step)); !right) return right.error();
+  if (const JobWish wish = (*found)->wish; wish != JobWish::Run) {
+    return Error{name_of(**found) + " is to " + std::string(text_of(wish)) + "; nothing about it can be changed any more"};
+  }
+  if (const std::string& bundle = change.step.bundle; !bundle.empty() && !is_hash(bundle)) {
+    return Error{"a bundle is named by 64 lower-case hexadecimal digits, not by '" + bundle + "'"};
+  }
   if (const auto free = check_free(change.step.writes, change.job); !free) return free.error();
-  if (change.behind == command::ChangeJob::Behind::Nobody && !job.pending.empty()) {
-    return Error{"change " + std::to_string(job.pending.front().id) + " of " + name_of(job) + " (" + job.pending.front().what +
-                 ") is not over yet"};
-  }
-  const bool on_trial = !job.pending.empty() && job.pending.front().attempt != 0;
-  if (on_trial && job.pending.front().step.options_are_read == PlanStep::Read::Anew && change.step.is_live() &&
-      !change.step.options.empty()) {
-    return Error{"change " + std::to_string(job.pending.front().id) + " of " + name_of(job) + " (" + job.pending.front().what +
-                 ") is being tried, and the job may go back to other options; set them when that is over"};
-  }
-  const std::uint64_t id = 1 + std::max(job.pending.empty() ? 0 : job.pending.back().id, newest_change(job));
-  const PendingChange made{id, change.what, change.step, change.asked_ms, 0};
-  if (job.attempt == 0 || change.step.is_live()) {
-    job.plan = after(std::move(job.plan), change.step);
-    job.pending.insert(job.pending.begin(), made);
-    end_first_change(job, {.ended_ms = change.asked_ms, .pause_ms = change.pause_ms});
-  } else {
-    job.pending.push_back(made);
-  }
-  return Applied{.job = change.job, .change = id};
+  return add_change(**found, change);
 }
 
 Result<Applied> ClusterState::on(const command::EndChange& end) {
   const auto found = live_job(end.job);
-  if (!found) return found.error();
-  JobRecord& job = **found;
-  if (job.pending.empty() || job.pending.front().id != end.change)
-    return Error{"change " + std::to_string(end.change) + " of " + name_of(job) + " is not under way"};
-  end_first_change(job, {.ended_ms = end.ended_ms, .undone = end.why});
-  return Applied{.job = end.job, .change = end.change};
+  return found ? undo_change(**found, end) : found.error();
+}
+
+Result<Applied> ClusterState::on(const command::EnterStage& enter) {
+  const auto found = live_job(enter.job);
+  return found ? enter_stage(**found, enter) : found.error();
 }
 
 }  // namespace weir

@@ -158,7 +158,8 @@ struct Wish {
 
   friend bool operator==(const Wish&, const Wish&) = default;
 };
-/// What a running attempt takes in is done with it, and so is all that is asked of a job that never ran.
+/// What a running attempt takes in is done with it, and so is all that is asked of a job that never ran. A token that one of the job's
+/// remembered changes has stands for that change, and nothing more is done.
 struct ChangeJob {
   JobId job = 0;
   std::string what;  // for people
@@ -166,6 +167,7 @@ struct ChangeJob {
   std::int64_t asked_ms = 0;
   enum class Behind : std::uint8_t { Others, Nobody } behind = Behind::Others;  // Nobody: refused while another is under way
   std::int64_t pause_ms = 0;                                                    // of one that has happened already and is noted
+  std::string token = {};
 
   friend bool operator==(const ChangeJob&, const ChangeJob&) = default;
 };
@@ -175,8 +177,17 @@ struct EndChange {
   std::uint64_t change = 0;
   std::string why;
   std::int64_t ended_ms = 0;
+  enum class Which : std::uint8_t { UnderWay, Waiting } which = Which::UnderWay;  // refused when the change is the other
 
   friend bool operator==(const EndChange&, const EndChange&) = default;
+};
+/// The change that is under way has come so far.
+struct EnterStage {
+  JobId job = 0;
+  std::uint64_t change = 0;
+  std::string stage;
+
+  friend bool operator==(const EnterStage&, const EnterStage&) = default;
 };
 struct EndJob {
   JobId job = 0;
@@ -225,7 +236,7 @@ struct ForgetNode {
 
 using ClusterCommand = std::variant<command::Submit, command::BeginAttempt, command::CommitCheckpoint, command::Wish, command::EndJob,
                                     command::ForgetJob, command::AdmitNode, command::ForgetNode, command::TakeSavepoint,
-                                    command::SavepointTaken, command::ChangeJob, command::EndChange>;
+                                    command::SavepointTaken, command::ChangeJob, command::EndChange, command::EnterStage>;
 
 /// What an accepted command did.
 struct Applied {
@@ -275,6 +286,7 @@ class ClusterState {
   Result<Applied> on(const command::SavepointTaken& taken);
   Result<Applied> on(const command::ChangeJob& change);
   Result<Applied> on(const command::EndChange& end);
+  Result<Applied> on(const command::EnterStage& enter);
 
   Result<JobRecord*> live_job(JobId id);
   Result<void> check_free(const std::vector<std::string>& files, JobId for_job) const;

@@ -19,6 +19,7 @@ struct Command {
     savepointTaken @9 :SavepointTaken;
     changeJob @10 :ChangeJob;
     endChange @11 :EndChange;
+    enterStage @12 :EnterStage;
   }
 }
 
@@ -57,6 +58,7 @@ struct ChangeJob {
   askedMs @3 :Int64;
   alone @4 :Bool;              # refused while another is under way
   pauseMs @5 :Int64;
+  token @6 :Text;
 }
 
 struct EndChange {
@@ -64,6 +66,13 @@ struct EndChange {
   change @1 :UInt64;
   why @2 :Text;
   endedMs @3 :Int64;
+  waiting @4 :Bool;            # of a change that is not under way
+}
+
+struct EnterStage {
+  job @0 :UInt64;
+  change @1 :UInt64;
+  stage @2 :Text;
 }
 
 struct EndJob {

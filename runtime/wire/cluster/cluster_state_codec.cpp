@@ -283,6 +283,7 @@ class CommandWriter {
     change.setAskedMs(ours.asked_ms);
     change.setAlone(ours.behind == command::ChangeJob::Behind::Nobody);
     change.setPauseMs(ours.pause_ms);
+    change.setToken(text(ours.token));
   }
   void operator()(const command::EndChange& ours) {
     auto end = stored_.initEndChange();
@@ -290,6 +291,13 @@ class CommandWriter {
     end.setChange(ours.change);
     end.setWhy(text(ours.why));
     end.setEndedMs(ours.ended_ms);
+    end.setWaiting(ours.which == command::EndChange::Which::Waiting);
+  }
+  void operator()(const command::EnterStage& ours) {
+    auto enter = stored_.initEnterStage();
+    enter.setJob(ours.job);
+    enter.setChange(ours.change);
+    enter.setStage(text(ours.stage));
   }
 
  private:
@@ -329,12 +337,17 @@ command::ChangeJob read(schema::ChangeJob::Reader stored) {
           decode_plan_step(bytes_of(stored.getStep())),
           stored.getAskedMs(),
           stored.getAlone() ? Behind::Nobody : Behind::Others,
-          stored.getPauseMs()};
+          stored.getPauseMs(),
+          text(stored.getToken())};
 }
 
 command::EndChange read(schema::EndChange::Reader stored) {
-  return {stored.getJob(), stored.getChange(), text(stored.getWhy()), stored.getEndedMs()};
+  using Which = command::EndChange::Which;
+  return {stored.getJob(), stored.getChange(), text(stored.getWhy()), stored.getEndedMs(),
+          stored.getWaiting() ? Which::Waiting : Which::UnderWay};
 }
+
+command::EnterStage read(schema::EnterStage::Reader stored) { return {stored.getJob(), stored.getChange(), text(stored.getStage())}; }
 
 ClusterCommand read(schema::Command::Reader stored) {
   switch (stored.which()) {
@@ -350,6 +363,7 @@ ClusterCommand read(schema::Command::Reader stored) {
     case schema::Command::SAVEPOINT_TAKEN: return read(stored.getSavepointTaken());
     case schema::Command::CHANGE_JOB: return read(stored.getChangeJob());
     case schema::Command::END_CHANGE: return read(stored.getEndChange());
+    case schema::Command::ENTER_STAGE: return read(stored.getEnterStage());
   }
   throw Failure("this Weir does not know command " + std::to_string(static_cast<unsigned>(stored.which())));
 }

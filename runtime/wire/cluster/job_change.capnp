@@ -64,6 +64,8 @@ struct PendingChange {
   step @2 :PlanStep;
   askedMs @3 :Int64;
   attempt @4 :UInt64;
+  token @5 :Text;
+  stages @6 :List(Text);
 }
 
 struct EndedChange {
@@ -74,6 +76,8 @@ struct EndedChange {
   undone @4 :Text;
   pauseMs @5 :Int64 = -1;      # negative: not known
   movedBytes @6 :UInt64;
+  token @7 :Text;
+  stages @8 :List(Text);
 }
 
 struct Setting {

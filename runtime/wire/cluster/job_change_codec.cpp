@@ -186,10 +186,13 @@ void write(const PendingChange& ours, schema::PendingChange::Builder stored) {
   write(ours.step, stored.initStep());
   stored.setAskedMs(ours.asked_ms);
   stored.setAttempt(ours.attempt);
+  stored.setToken(text(ours.token));
+  write_texts(ours.stages, stored.initStages(size_of(ours.stages)));
 }
 
 PendingChange read(schema::PendingChange::Reader stored) {
-  return {stored.getId(), text(stored.getWhat()), read(stored.getStep()), stored.getAskedMs(), stored.getAttempt()};
+  return {stored.getId(),      text(stored.getWhat()),  read(stored.getStep()),        stored.getAskedMs(),
+          stored.getAttempt(), text(stored.getToken()), read_texts(stored.getStages())};
 }
 
 void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
@@ -200,13 +203,15 @@ void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
   stored.setUndone(text(ours.undone));
   stored.setPauseMs(ours.pause_ms.value_or(-1));
   stored.setMovedBytes(ours.moved_bytes);
+  stored.setToken(text(ours.token));
+  write_texts(ours.stages, stored.initStages(size_of(ours.stages)));
 }
 
 EndedChange read(schema::EndedChange::Reader stored) {
   const std::int64_t pause = stored.getPauseMs();
-  return {stored.getId(),        text(stored.getWhat()),   stored.getAskedMs(),
-          stored.getEndedMs(),   text(stored.getUndone()), pause < 0 ? std::nullopt : std::optional(pause),
-          stored.getMovedBytes()};
+  return {stored.getId(),         text(stored.getWhat()),   stored.getAskedMs(),
+          stored.getEndedMs(),    text(stored.getUndone()), pause < 0 ? std::nullopt : std::optional(pause),
+          stored.getMovedBytes(), text(stored.getToken()),  read_texts(stored.getStages())};
 }
 
 /// The message that holds one value.

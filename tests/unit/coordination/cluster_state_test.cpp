@@ -305,6 +305,45 @@ TEST_CASE("a change of a job that never ran, and one that a running attempt take
   CHECK(bench.job(job).pending.size() == 1);
 }
 
+TEST_CASE("a change with a token that the job remembers is not made again, whatever has become of the job") {
+  Bench bench;
+  const JobId job = bench.begin();
+  command::ChangeJob once = to_parallelism(job, 2);
+  once.token = "once";
+  const Applied known{Applied::Effect::Nothing, job, {}, 1};
+  CHECK(bench.accept(once).change == 1);
+  CHECK(bench.accept(once) == known);
+  bench.accept(command::EndJob{job, 1, {}, 9});
+  CHECK(bench.accept(once) == known);
+  CHECK(bench.job(job).changes.size() == 1);
+}
+
+TEST_CASE("a change keeps the stages that it enters while it is under way, up to a limit") {
+  Bench bench;
+  const JobId job = bench.begin();
+  bench.accept(to_parallelism(job, 2));
+  bench.accept(to_parallelism(job, 3));
+  for (const char* stage : {"preparing", "preparing", "copying"}) bench.accept(command::EnterStage{job, 1, stage});
+  CHECK(bench.refuse(command::EnterStage{job, 2, "preparing"}) == "change 2 of job 1 'flights' is not under way");
+  bench.accept(command::EndChange{job, 1, "no good", 5});
+  CHECK(bench.job(job).changes.front().stages == std::vector<std::string>{"preparing", "copying"});
+  for (std::size_t stage = 1; stage <= 2 * kMostStages; ++stage) bench.accept(command::EnterStage{job, 2, std::to_string(stage)});
+  CHECK(bench.job(job).pending.front().stages.size() == kMostStages);
+  CHECK(bench.job(job).pending.front().stages.back() == std::to_string(2 * kMostStages));
+}
+
+TEST_CASE("a change that waits can be ended, but not as one that waits once it is under way") {
+  constexpr auto kWaiting = command::EndChange::Which::Waiting;
+  Bench bench;
+  const JobId job = bench.begin();
+  for (const std::uint32_t tasks : {2, 3}) bench.accept(to_parallelism(job, tasks));
+  CHECK(bench.refuse(command::EndChange{job, 1, "withdrawn", 5, kWaiting}) == "change 1 of job 1 'flights' is not waiting");
+  CHECK(bench.refuse(command::EndChange{job, 2, "withdrawn", 5}) == "change 2 of job 1 'flights' is not under way");
+  bench.accept(command::EndChange{job, 2, "withdrawn", 5, kWaiting});
+  CHECK(bench.job(job).pending.size() == 1);
+  CHECK(bench.accept(to_parallelism(job, 4)).change == 3);
+}
+
 TEST_CASE("what a job cannot be changed to is refused") {
   Bench bench;
   const JobId job = bench.begin();

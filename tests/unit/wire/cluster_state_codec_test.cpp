@@ -26,6 +26,9 @@ TEST_CASE("every kind of command is the same after it was read back") {
       samples.change(1),
       samples.change(2),
       command::EndChange{1, 2, "no good", 3},
+      command::EndChange{1, 2, "it was withdrawn", 3, command::EndChange::Which::Waiting},
+      command::ChangeJob{.job = 1, .what = "a change", .step = {}, .token = "once"},
+      command::EnterStage{1, 2, "copying"},
   };
   for (const ClusterCommand& command : all) {
     const auto read = wire::decode_command(wire::encode(command));
