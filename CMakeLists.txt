@@ -43,7 +43,7 @@ weir_add_layer(graph runtime/graph ON dataflow)
 weir_add_layer(coordination runtime/coordination ON graph CLUSTER change cluster)
 weir_add_layer(wire runtime/wire ON coordination PRIVATE CapnProto::capnp CLUSTER cluster CLUSTER_ON coordination_cluster)
 weir_add_layer(actors runtime/actors ON wire PRIVATE CAF::core CAF::io HEADERS OpenSSL::SSL
-  CLUSTER daemon leader net store worker CLUSTER_ON wire_cluster consensus)
+  CLUSTER admin daemon leader net store worker CLUSTER_ON wire_cluster consensus)
 weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
   CLUSTER api bundle daemon http CLUSTER_ON actors_cluster operators)
@@ -51,7 +51,7 @@ weir_add_layer(operators operators ON graph)
 weir_add_layer(connectors connectors ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)
 weir_add_layer(cli runtime/cli ON node_cluster HEADERS CLI11::CLI11 Httplib::httplib APART)
-weir_add_layer(admin runtime/admin ON cli PRIVATE Httplib::httplib OpenSSL::SSL APART)
+weir_add_layer(admin runtime/admin ON cli PUBLIC CAF::core PRIVATE Httplib::httplib OpenSSL::SSL APART)
 weir_add_umbrella(operators connectors node testing)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 foreach(connector IN LISTS connectors)

@@ -5,6 +5,8 @@
 //   job->change({.options = {{"threshold", "5000"}}});
 //   job->stop();
 //
+// It is a client of the job's admin actor; administered_job.hpp gives CAF programs the actor's handle.
+//
 // A resource; any thread. Calls block until they are done, and throw Failure with one line when they are refused.
 #pragma once
 
@@ -32,9 +34,10 @@ struct LocalJob {
 
 /// As the options of the command `weir`.
 struct ClusterAccess {
-  std::string node = "127.0.0.1:7071";
+  std::string node = "127.0.0.1:7071";  // or several with commas, of which any will do
   std::filesystem::path token_file = {};
   std::filesystem::path ca = {};
+  Duration patience{30'000};  // for how long a request is repeated while no node answers or none leads; an election takes seconds
 };
 
 class Admin {

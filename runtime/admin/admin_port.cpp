@@ -20,21 +20,18 @@ JobPlan plan_of(const RunOptions& options) {
 
 class ProgramJob final : public JobHost {
  public:
-  explicit ProgramJob(LocalChanges& changes) : changes_(changes), record_(changes.record()), live_(changes.live()) {}
+  explicit ProgramJob(EmbeddedAdmin& admin)
+      : admin_(admin.runtime()), changes_(admin.changes()), record_(changes_.record()), live_(changes_.live()) {}
   api::JobList jobs() const override { return {{changes_.info()}}; }
   const JobRecord* record(JobId job) const override { return job == record_.id ? &record_ : nullptr; }
   const LiveJob* live(JobId) const override { return &live_; }
   api::JobInfo info(JobId) const override { return changes_.info(); }
   api::TaskList tasks(JobId) const override { return task_list(&live_); }
-  void change(const JobsCall& asked, const api::ChangeRequest& request) override {
-    try {
-      answer_call(asked, changes_.carry_out(request, nullptr), request.dry_run ? http::kOk : http::kAccepted);
-    } catch (const Failure& refusal) {
-      refuse_call(asked.call, http::kConflict, refusal.what());
-    }
-  }
+  AdminService& admin() const override { return admin_; }
+  Answers answers() const override { return Answers::WhenOver; }
 
  private:
+  AdminService& admin_;
   LocalChanges& changes_;
   const JobRecord record_;
   const LiveJob live_;
@@ -42,9 +39,10 @@ class ProgramJob final : public JobHost {
 
 class ProgramPort final : public AdminPort {
  public:
-  ProgramPort(EmbeddedJob& job, const RunOptions& options) : changes_(job, plan_of(options)) {
+  ProgramPort(EmbeddedJob& job, const RunOptions& options) : admin_(job, {plan_of(options)}) {
     HttpServerOptions server;
     server.address = to_text(options.admin.value());
+    server.routes.answer_timeout = std::chrono::hours(24);  // a change is answered when it is over
     server.routes.ask = [this](const std::shared_ptr<AdminCall>& call) { answer(call); };
     server_ = HttpServer::start(std::move(server)).or_throw();
   }
@@ -52,15 +50,15 @@ class ProgramPort final : public AdminPort {
  private:
   void answer(const std::shared_ptr<AdminCall>& call) {
     const RouteMatch found = find_route(call->method, call->path);
-    ProgramJob job(changes_);
-    const bool served = found.route != nullptr && found.route->handlers.jobs != nullptr && found.id <= 1;
+    ProgramJob job(admin_);
+    const bool served = found.route != nullptr && found.route->handlers.jobs != nullptr && found.id <= kLocalJob;
     if (served) return found.route->handlers.jobs({call, job, found.id});
     refuse_call(call, http::kNotFound,
                 "this is the program of job 1, not a node: it takes jobs, job, changes, rescale, set, pause, resume, limit, tune, "
-                "attach and detach, and stops on Ctrl-C");
+                "attach, detach and withdraw, and stops on Ctrl-C");
   }
 
-  LocalChanges changes_;
+  EmbeddedAdmin admin_;
   std::unique_ptr<HttpServer> server_;
 };
 

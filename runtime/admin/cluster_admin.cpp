@@ -1,62 +1,57 @@
-// Admin for a job on a cluster: requests to a node's HTTP port.
+// Admin for a job on a cluster.
 #include <weir/admin/admin.hpp>
 
 #include <thread>
 
-#include <weir/cli/answer.hpp>
+#include <weir/admin/admin_client.hpp>
+#include <weir/admin/cluster_link.hpp>
 
 namespace weir {
 namespace {
 
-class ClusterAdmin final : public Admin {
+class ClusterAdmin final : public AdminClient {
  public:
-  ClusterAdmin(const std::string& job, const ClusterAccess& cluster)
-      : client_({cluster.node, cluster.token_file, cluster.ca}), path_(cli::job_path(client_, job)) {
-    client_.get(path_);  // a number that no job has is refused here
+  ClusterAdmin(caf::actor_system* system, const std::string& job, const ClusterAccess& cluster)
+      : link_(cluster, runtime_.post()), job_(link_.find_job(job)) {
+    constexpr Duration kBetweenPolls{50};  // about as long as a change pauses a job
+    runtime_.start(link_, {.system = system, .job = job_, .poll = kBetweenPolls});
   }
+  ~ClusterAdmin() override { runtime_.stop(); }
 
-  api::ChangeInfo change(const api::ChangeRequest& request) override { return ask(client(), request); }
-
-  api::ChangeInfo upgrade(const Code& code, api::ChangeRequest request) override {
+  std::string upload(const Code& code) override {
     const auto* bundle = std::get_if<std::filesystem::path>(&code);
     if (bundle == nullptr) throw Failure("a job on a cluster takes its new code as a bundle; give the path of one");
-    cli::ApiClient node = client();
-    request.bundle = cli::answer<api::BundleInfo>(node.post_file("/bundles", *bundle)).bundle;
-    return ask(node, request);
+    return link_.upload(*bundle);
   }
 
-  std::vector<api::ChangeInfo> changes() override { return cli::answer<api::ChangeList>(client().get(path_ + "/changes")).changes; }
-
   void stop() override {
-    if (!info().ended_ms) client().post(path_ + "/stop");
+    link_.stop_job(job_);
     wait();
   }
 
   void wait() override {
     constexpr std::chrono::milliseconds kLook(100);
-    api::JobInfo job = info();
-    for (; !job.ended_ms; job = info()) std::this_thread::sleep_for(kLook);
+    api::JobInfo job = link_.job_info(job_);
+    for (; !job.ended_ms; job = link_.job_info(job_)) std::this_thread::sleep_for(kLook);
     if (job.status == "failed") throw Failure(job.message);
   }
 
  private:
-  /// A copy for each call, since a client belongs to one thread.
-  cli::ApiClient client() const { return client_; }
-  api::JobInfo info() const { return cli::answer<api::JobInfo>(client().get(path_)); }
+  AdminRuntime& runtime() const override { return runtime_; }
 
-  api::ChangeInfo ask(cli::ApiClient node, const api::ChangeRequest& request) const {
-    auto change = cli::answer<api::ChangeInfo>(node.post(path_ + "/changes", api::to_json(request)));
-    return request.dry_run ? change : cli::wait_for(node, path_ + "/changes", std::move(change));
-  }
-
-  cli::ApiClient client_;
-  std::string path_;  // of the job
+  mutable AdminRuntime runtime_;
+  ClusterLink link_;
+  JobId job_;
 };
 
 }  // namespace
 
 std::unique_ptr<Admin> Admin::connect(const std::string& job, const ClusterAccess& cluster) {
-  return std::make_unique<ClusterAdmin>(job, cluster);
+  return std::make_unique<ClusterAdmin>(nullptr, job, cluster);
+}
+
+std::unique_ptr<AdministeredJob> AdministeredJob::connect(caf::actor_system& system, const std::string& job, const ClusterAccess& cluster) {
+  return std::make_unique<ClusterAdmin>(&system, job, cluster);
 }
 
 }  // namespace weir

@@ -3,8 +3,8 @@
 
 #include <cerrno>
 #include <cstdlib>
-#include <mutex>
 
+#include <weir/admin/admin_client.hpp>
 #include <weir/admin/local_changes.hpp>
 #include <weir/base/file_failure.hpp>
 #include <weir/base/version.hpp>
@@ -35,63 +35,63 @@ class StatePlace {
   std::string path_;
 };
 
-class LocalAdmin final : public Admin {
+EmbeddedJobOptions job_options_of(const LocalJob& options) {
+  EmbeddedJobOptions job;
+  job.threads = options.threads;
+  job.checkpoint.interval = options.checkpoint_interval;
+  return job;
+}
+
+class LocalAdmin final : public AdminClient {
  public:
-  LocalAdmin(const std::string& name, BuildPipeline build, const LocalJob& options)
-      : code_(define_job(name, std::move(build))), place_(options.state_dir) {
-    EmbeddedJobOptions job;
-    job.threads = options.threads;
-    job.checkpoint.interval = options.checkpoint_interval;
-    job_.emplace(plan_job(code_, options.options, {.parallelism = options.parallelism}), std::move(job),
-                 CheckpointStore::open(place_.path(), {.job = name, .weir_version = kVersion}).or_throw());
+  LocalAdmin(caf::actor_system* system, JobDefinition code, const LocalJob& options)
+      : name_(code.name),
+        place_(options.state_dir),
+        job_(plan_job(code, options.options, {.parallelism = options.parallelism}), job_options_of(options),
+             CheckpointStore::open(place_.path(), {.job = name_, .weir_version = kVersion}).or_throw()) {
     JobPlan plan;
     plan.options = options.options;
     plan.parallelism = options.parallelism;
     plan.checkpoint_interval = options.checkpoint_interval;
-    changes_.emplace(*job_, std::move(plan));
+    admin_ =
+        std::make_unique<EmbeddedAdmin>(job_, LocalChangesOptions{plan, std::make_shared<const JobDefinition>(std::move(code)), system});
   }
 
-  api::ChangeInfo change(const api::ChangeRequest& request) override {
-    if (!request.restart) return changes_->carry_out(request, nullptr);
-    const std::lock_guard lock(code_mutex_);
-    return changes_->carry_out(request, &code_);
-  }
-
-  api::ChangeInfo upgrade(const Code& code, api::ChangeRequest request) override {
+  std::string upload(const Code& code) override {
     const auto* build = std::get_if<BuildPipeline>(&code);
     if (build == nullptr) throw Failure("a job in this process takes its new code as a function, not as a bundle");
-    request.restart = true;
-    const std::lock_guard lock(code_mutex_);
-    JobDefinition next = define_job(code_.name, *build);
-    api::ChangeInfo change = changes_->carry_out(request, &next);
-    if (change.status == "done") code_ = std::move(next);
-    return change;
+    return admin_->changes().keep_code(define_job(name_, *build));
   }
 
-  std::vector<api::ChangeInfo> changes() override { return changes_->list().changes; }
-
   void stop() override {
-    job_->stop();
+    job_.stop();
     wait();
   }
 
   void wait() override {
-    const auto outcome = job_->wait_for(Duration::max());
+    const auto outcome = job_.wait_for(Duration::max());
     if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message);
   }
 
  private:
-  std::mutex code_mutex_;
-  JobDefinition code_;  // that runs
+  AdminRuntime& runtime() const override { return admin_->runtime(); }
+  void release(const std::string& code) override { admin_->changes().drop_code(code); }
+
+  std::string name_;
   StatePlace place_;
-  std::optional<EmbeddedJob> job_;
-  std::optional<LocalChanges> changes_;
+  EmbeddedJob job_;
+  std::unique_ptr<EmbeddedAdmin> admin_;
 };
 
 }  // namespace
 
 std::unique_ptr<Admin> Admin::start(const std::string& name, BuildPipeline build, const LocalJob& options) {
-  return std::make_unique<LocalAdmin>(name, std::move(build), options);
+  return std::make_unique<LocalAdmin>(nullptr, define_job(name, std::move(build)), options);
+}
+
+std::unique_ptr<AdministeredJob> AdministeredJob::start(caf::actor_system& system, const std::string& name, BuildPipeline build,
+                                                        const LocalJob& options) {
+  return std::make_unique<LocalAdmin>(&system, define_job(name, std::move(build)), options);
 }
 
 }  // namespace weir

@@ -1,5 +1,10 @@
 #include <weir/admin/local_changes.hpp>
 
+#include <algorithm>
+#include <utility>
+
+#include <weir/base/exception_text.hpp>
+#include <weir/coordination/change_history.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/job_changes.hpp>
 #include <weir/node/job_plan.hpp>
@@ -7,57 +12,183 @@
 
 namespace weir {
 
-LocalChanges::LocalChanges(EmbeddedJob& job, JobPlan plan) : job_(job), first_(job.plan()) {
-  record_.id = 1;
+LocalChanges::LocalChanges(EmbeddedJob& job, AdminRuntime& admin, LocalChangesOptions options)
+    : job_(job), admin_(admin), post_(admin.post()), built_{std::move(options.code), std::make_shared<const Plan>(job.plan())} {
+  record_.id = kLocalJob;
   record_.attempt = 1;
   record_.submitted_ms = SystemClock().now().ms;
-  record_.spec.name = first_.graph.name;
-  record_.spec.key_groups = first_.options.key_groups;
-  record_.plan = std::move(plan);
+  record_.spec.name = job.plan().graph.name;
+  record_.spec.key_groups = job.plan().options.key_groups;
+  record_.plan = std::move(options.plan);
 }
 
-api::ChangeInfo LocalChanges::carry_out(const api::ChangeRequest& request, const JobDefinition* code) {
-  std::unique_lock lock(changing_, std::try_to_lock);
-  if (!lock && request.alone) throw Failure("another change is not over yet");
-  if (!lock) lock.lock();
-  if (job_.wait_for(Duration(0))) throw Failure("job '" + record_.spec.name + "' has ended");
-  if (!request.moves.empty() || request.rebalance || request.bundle || request.spread_keys || request.autoscale || request.shadow_ms) {
-    throw Failure("moves, rebalancing, bundles, autoscaling and shadows need a cluster; one node is enough: weir node");
-  }
-  const command::ChangeJob change = change_of(request, record_, live()).or_throw();
-  const bool upgrades = change.step.is_upgrade();
-  if (upgrades && code == nullptr) throw Failure("a program is not upgraded while it runs; stop it, and start the new one with --resume");
-  const JobPlan wanted = after(record_.plan, change.step);
-  const PlanOptions options{wanted.parallelism, record_.spec.key_groups, wanted.drop_state, wanted.operators};
-  Plan first = upgrades ? plan_job(*code, wanted.options, options) : first_;
-  Plan plan = replanned(first, options, wanted.branches);
-  EndedChange ended;
-  ended.what = upgrades ? "upgrade" : change.what;
-  ended.asked_ms = SystemClock().now().ms;
-  if (request.dry_run) return {.what = ended.what, .status = "possible", .message = "", .asked_ms = ended.asked_ms, .nodes = {}};
-  const Result<Replanned> done =
-      change.step.is_live() ? Replanned{} : job_.replan(std::move(plan), upgrades ? PlanCode::New : PlanCode::Same);
-  if (done) {
-    first_ = std::move(first);
-    job_.steer({wanted.options, wanted.rates(), static_cast<std::uint64_t>(wanted.alignment_limit.count())}, wanted.checkpoint_interval);
-  }
-  return note(std::move(ended), wanted, done);
+void LocalChanges::look(JobId job, AdminReply<JobSight> reply) {
+  if (job != kLocalJob) return reply(admin::Refusal{{"there is no job " + std::to_string(job)}, admin::Refusal::Kind::NoSuchJob});
+  JobSight sight{.record = record_, .live = live(), .name = "job '" + record_.spec.name + "'", .now_ms = SystemClock().now().ms};
+  sight.record.outcome = job_.wait_for(Duration(0));
+  reply(std::move(sight));
 }
 
-api::ChangeInfo LocalChanges::note(EndedChange ended, const JobPlan& wanted, const Result<Replanned>& done) {
+Result<void> LocalChanges::supports(const api::ChangeRequest& request) const {
   const std::lock_guard lock(mutex_);
-  ended.id = record_.changes.empty() ? 1 : record_.changes.front().id + 1;
-  ended.ended_ms = SystemClock().now().ms;
-  if (done) {
-    record_.plan = wanted;
-    ended.pause_ms = done->pause.count();
-    ended.moved_bytes = done->moved_bytes;
-  } else {
-    ended.undone = done.error().message;
+  const bool real_bundle = request.bundle && !codes_.contains(*request.bundle);
+  if (!request.moves.empty() || request.rebalance || real_bundle || request.spread_keys || request.autoscale || request.shadow_ms) {
+    return Error{"moves, rebalancing, bundles, autoscaling and shadows need a cluster; one node is enough: weir node"};
   }
-  record_.changes.insert(record_.changes.begin(), std::move(ended));
-  record_.changes.resize(std::min(record_.changes.size(), kMostChanges));
-  return change_list(record_, nullptr).changes.front();
+  if (request.restart && !built_.code)
+    return Error{"a program is not upgraded while it runs; stop it, and start the new one with --resume"};
+  return {};
+}
+
+/// Makes the plan that the step leads to from the job's present one.
+void LocalChanges::plan(const PlanStep& step, OnPlanned then) {
+  Built built = built_;
+  if (step.is_upgrade()) built.first = nullptr;
+  if (!step.bundle.empty()) {
+    const std::lock_guard lock(mutex_);
+    built.code = codes_.contains(step.bundle) ? codes_.at(step.bundle) : nullptr;
+  }
+  const auto make = [built, wanted = after(record_.plan, step), key_groups = record_.spec.key_groups]() mutable -> Result<Planned> {
+    try {
+      const PlanOptions options{wanted.parallelism, key_groups, wanted.drop_state, wanted.operators};
+      if (!built.first && !built.code) return Error{"the new code is not there any more"};
+      if (!built.first) built.first = std::make_shared<const Plan>(plan_job(*built.code, wanted.options, options));
+      return Planned{built, replanned(*built.first, options, wanted.branches)};
+    } catch (...) {  // the job's own code runs here
+      return Error{current_exception_text()};
+    }
+  };
+  planner_.run(
+      [post = post_, make = make, then = std::move(then)]() mutable { post([then, planned = make()]() mutable { then(planned); }); });
+}
+
+void LocalChanges::try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) {
+  JobRecord tried = record_;
+  if (const auto added = add_change(tried, change); !added) return reply(admin::Refusal{added.error()});
+  if (change.step.is_live()) return reply(std::vector<std::string>());
+  plan(change.step, [reply = std::move(reply)](const Result<Planned>& planned) {
+    if (planned) reply(std::vector<std::string>());
+    else reply(admin::Refusal{planned.error()});
+  });
+}
+
+/// A change that makes no plan is refused. The plan is made again in its turn, since changes before it may alter the job.
+void LocalChanges::accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) {
+  try_out(change, [this, change, reply = std::move(reply)](const AdminResult<std::vector<std::string>>& possible) {
+    if (possible) add(change, reply);
+    else reply(possible.error());
+  });
+}
+
+void LocalChanges::add(command::ChangeJob change, const AdminReply<api::ChangeInfo>& reply) {
+  // A live change passes pending ones, unless the first has fixed its options already: new code reads them when it is built.
+  const bool fixed =
+      first_change_ == FirstChange::IsSteered || (first_change_ != FirstChange::Waits && record_.pending.front().step.is_upgrade());
+  if (change.step.is_live() && fixed) {
+    deferred_ = [this, change, reply] { add(change, reply); };
+    return;
+  }
+  if (change.step.is_upgrade()) change.what = "upgrade";
+  std::unique_lock lock(mutex_);
+  const auto added = add_change(record_, change);
+  lock.unlock();
+  if (!added) return reply(admin::Refusal{added.error()});
+  if (change.step.is_live()) return steer(record_.plan, [reply, made = recorded(added->change)] { reply(made); });
+  const auto made = recorded(added->change);
+  begin_next();
+  reply(made);
+}
+
+void LocalChanges::begin_next() {
+  if (first_change_ != FirstChange::Waits || record_.pending.empty()) return;
+  first_change_ = FirstChange::IsPlanned;
+  const PendingChange& first = record_.pending.front();
+  const PlanCode code = first.step.is_upgrade() ? PlanCode::New : PlanCode::Same;
+  enter(first.id, "preparing");
+  plan(first.step, [this, change = first.id, code](Result<Planned>& planned) {
+    if (!is_first(change)) return;  // it was withdrawn meanwhile
+    if (!planned) return undo(change, planned.error().message);
+    first_change_ = FirstChange::IsWithJob;
+    ReplanNews news;
+    news.entered = [this, post = post_, change](const std::string& stage) { post([this, change, stage] { enter(change, stage); }); };
+    news.over = [this, post = post_, change, built = planned->built](const Result<Replanned>& done) {
+      post([this, change, built, done] { on_replanned(change, built, done); });
+    };
+    job_.replan(std::move(planned->plan), code, std::move(news));
+  });
+}
+
+void LocalChanges::on_replanned(std::uint64_t change, const Built& built, const Result<Replanned>& done) {
+  if (!done) return undo(change, done.error().message);
+  built_ = built;
+  first_change_ = FirstChange::IsSteered;
+  // The step may have rates and options too, and is done when the job has them.
+  steer(after(record_.plan, record_.pending.front().step), [this, done = *done] {
+    std::unique_lock lock(mutex_);
+    finish_first_change(record_, {.ended_ms = SystemClock().now().ms, .pause_ms = done.pause.count(), .moved_bytes = done.moved_bytes});
+    lock.unlock();
+    on_ended();
+  });
+}
+
+void LocalChanges::withdraw(JobId /*job*/, std::uint64_t change, AdminReply<api::ChangeInfo> reply) {
+  if (!is_first(change) || first_change_ == FirstChange::IsPlanned) {
+    undo(change, kWithdrawn);
+    return reply(recorded(change));
+  }
+  // The job's actor has said by then that the change is over, unless it has switched to it.
+  job_.withdraw(kWithdrawn, [this, post = post_, change, reply = std::move(reply)] {
+    post([this, change, reply] {
+      if (!is_first(change)) return reply(recorded(change));
+      reply(admin::Refusal{{"the job has switched to change " + std::to_string(change) + " (" + record_.pending.front().what +
+                            "); change it back when that is done"}});
+    });
+  });
+}
+
+void LocalChanges::enter(std::uint64_t change, const std::string& stage) {
+  const std::lock_guard lock(mutex_);
+  if (enter_stage(record_, {kLocalJob, change, stage})) admin_.changed(kLocalJob);
+}
+
+void LocalChanges::undo(std::uint64_t change, const std::string& why) {
+  using Which = command::EndChange::Which;
+  const bool first = is_first(change);
+  std::unique_lock lock(mutex_);
+  undo_change(record_, {kLocalJob, change, why, SystemClock().now().ms, first ? Which::UnderWay : Which::Waiting}).or_throw();
+  lock.unlock();
+  if (first) on_ended();
+  else admin_.changed(kLocalJob);
+}
+
+/// The first change is over.
+void LocalChanges::on_ended() {
+  first_change_ = FirstChange::Waits;
+  admin_.changed(kLocalJob);
+  if (const auto deferred = std::exchange(deferred_, nullptr)) deferred();
+  begin_next();
+}
+
+void LocalChanges::steer(const JobPlan& plan, std::function<void()> then) {
+  const wire::Steer told{plan.options, plan.rates(), static_cast<std::uint64_t>(plan.alignment_limit.count())};
+  job_.steer(told, plan.checkpoint_interval, [post = post_, then = std::move(then)] { post(then); });
+}
+
+AdminResult<api::ChangeInfo> LocalChanges::recorded(std::uint64_t change) const {
+  if (auto found = find_change(record_, change)) return std::move(*found);
+  return admin::Refusal{{"change " + std::to_string(change) + " is not remembered any more"}, admin::Refusal::Kind::Unknown};
+}
+
+std::string LocalChanges::keep_code(JobDefinition code) {
+  const std::lock_guard lock(mutex_);
+  std::string name = "code-" + std::to_string(++codes_kept_);
+  codes_.emplace(name, std::make_shared<const JobDefinition>(std::move(code)));
+  return name;
+}
+
+void LocalChanges::drop_code(const std::string& name) {
+  const std::lock_guard lock(mutex_);
+  codes_.erase(name);
 }
 
 LiveJob LocalChanges::live() const {
@@ -68,11 +199,6 @@ LiveJob LocalChanges::live() const {
   for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) live.figures[task] = tasks.board->tasks[task].figures(task, 0);
   live.checkpoint_took_ms = job_.board().last_checkpoint_ms;
   return live;
-}
-
-api::ChangeList LocalChanges::list() const {
-  const std::lock_guard lock(mutex_);
-  return change_list(record_, nullptr);
 }
 
 JobRecord LocalChanges::record() const {
@@ -88,6 +214,13 @@ api::JobInfo LocalChanges::info() const {
   info.restarts = job_.board().restarts;
   info.attempt += info.restarts;
   return info;
+}
+
+EmbeddedAdmin::EmbeddedAdmin(EmbeddedJob& job, const LocalChangesOptions& options) {
+  auto changes = std::make_unique<LocalChanges>(job, runtime_, options);
+  changes_ = changes.get();
+  desk_ = std::make_unique<ChangeDesk>(std::move(changes));
+  runtime_.start(*desk_, {.system = options.system, .job = kLocalJob});
 }
 
 }  // namespace weir

@@ -1,39 +1,102 @@
-// The changes of a job in this process. Requests are checked as a cluster's leader does it; the job's actor carries them out, one at a time.
-// A resource; any thread.
+// Where the admin actor of a job in this process records changes, and has them carried out. The record stands in for a cluster's log.
+// Plans are made on a thread of its own, since they run the job's code; the job's actor then changes over, one plan at a time.
+//
+// A resource. ChangeHost's functions run on the admin actor's thread, and the others on any.
 #pragma once
 
+#include <functional>
+#include <map>
+#include <memory>
 #include <mutex>
 
-#include <weir/actors/cluster_control.hpp>
+#include <weir/actors/admin_runtime.hpp>
 #include <weir/actors/embedded_job.hpp>
+#include <weir/base/serial_thread.hpp>
 #include <weir/graph/program.hpp>
-#include <weir/node/api_types.hpp>
+#include <weir/node/change_desk.hpp>
 
 namespace weir {
 
-class LocalChanges {
+/// The number by which a job in one process is known.
+constexpr JobId kLocalJob = 1;
+
+struct LocalChangesOptions {
+  JobPlan plan;                                    // by which the job was started
+  std::shared_ptr<const JobDefinition> code = {};  // that built it, owned with plans that are being made; null: it cannot be built anew
+  caf::actor_system* system = nullptr;             // as AdminActorOptions has it
+};
+
+class LocalChanges final : public ChangeHost {
  public:
-  /// `plan` says how the job was started. The job outlives this.
-  LocalChanges(EmbeddedJob& job, JobPlan plan);
+  /// The job and the admin actor's runtime outlive this.
+  LocalChanges(EmbeddedJob& job, AdminRuntime& admin, LocalChangesOptions options);
 
-  /// Blocks until the change is done or undone. `code` builds the job anew where the request wants that; null: it is refused. Throws
-  /// Failure with the reason for a refusal.
-  api::ChangeInfo carry_out(const api::ChangeRequest& request, const JobDefinition* code);
+  void look(JobId job, AdminReply<JobSight> reply) override;
+  Result<void> supports(const api::ChangeRequest& request) const override;
+  void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) override;
+  void accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) override;
+  void withdraw(JobId job, std::uint64_t change, AdminReply<api::ChangeInfo> reply) override;
 
-  api::ChangeList list() const;
+  /// Keeps new code until it is dropped, and returns the name that stands for it as a request's bundle.
+  std::string keep_code(JobDefinition code);
+  void drop_code(const std::string& name);
+
   api::JobInfo info() const;
   /// What a cluster's leader would know of the job.
   JobRecord record() const;
   LiveJob live() const;
 
  private:
-  api::ChangeInfo note(EndedChange ended, const JobPlan& wanted, const Result<Replanned>& done);
+  /// Code and what it built, without branches. Both are owned with plans that are being made.
+  struct Built {
+    std::shared_ptr<const JobDefinition> code;
+    std::shared_ptr<const Plan> first;
+  };
+  struct Planned {
+    Built built;
+    Plan plan;
+  };
+  using OnPlanned = std::function<void(Result<Planned>&)>;
+
+  void plan(const PlanStep& step, OnPlanned then);
+  void add(command::ChangeJob change, const AdminReply<api::ChangeInfo>& reply);
+  void begin_next();
+  void on_replanned(std::uint64_t change, const Built& built, const Result<Replanned>& done);
+  void enter(std::uint64_t change, const std::string& stage);
+  void undo(std::uint64_t change, const std::string& why);
+  void on_ended();
+  void steer(const JobPlan& plan, std::function<void()> then);
+  bool is_first(std::uint64_t change) const { return !record_.pending.empty() && record_.pending.front().id == change; }
+  AdminResult<api::ChangeInfo> recorded(std::uint64_t change) const;
 
   EmbeddedJob& job_;
-  std::mutex changing_;
-  Plan first_;                // of the code that runs, without branches
-  mutable std::mutex mutex_;  // of record_, which is written under both
+  AdminRuntime& admin_;
+  AdminPost post_;
+  Built built_;  // that runs
+  enum class FirstChange : std::uint8_t { Waits, IsPlanned, IsWithJob, IsSteered } first_change_ = FirstChange::Waits;
+  std::function<void()> deferred_;  // a live change that waits for the first one to end
+  mutable std::mutex mutex_;        // of what follows; the admin actor's thread alone writes record_, and reads it without the lock
   JobRecord record_;
+  std::map<std::string, std::shared_ptr<const JobDefinition>> codes_;
+  std::uint64_t codes_kept_ = 0;
+  SerialThread planner_;
+};
+
+/// The admin actor of a job in this process, from its start to its end. The job outlives it.
+class EmbeddedAdmin {
+ public:
+  EmbeddedAdmin(EmbeddedJob& job, const LocalChangesOptions& options);
+  ~EmbeddedAdmin() { runtime_.stop(); }
+  EmbeddedAdmin(const EmbeddedAdmin&) = delete;
+  EmbeddedAdmin& operator=(const EmbeddedAdmin&) = delete;
+
+  AdminRuntime& runtime() { return runtime_; }
+  LocalChanges& changes() { return *changes_; }
+
+ private:
+  AdminRuntime runtime_;
+  LocalChanges* changes_ = nullptr;  // the desk's
+  std::unique_ptr<ChangeDesk> desk_;
 };
 
 }  // namespace weir

@@ -112,6 +112,8 @@ enum class Token : std::uint8_t { None, Given };
   const std::string message = said->error.substr(0, kLongestMessage);
   if (response.status == http::kBadRequest) throw Misuse(message);
   if (response.status == http::kUnavailable) throw Unreachable(message);
+  if (response.status == http::kNotFound) throw NotFound(message);
+  if (response.status == http::kNoAnswer) throw NoAnswer(message);
   throw Failure(message);
 }
 
@@ -142,6 +144,8 @@ std::string ApiClient::post_file(const std::string& path, const std::filesystem:
   if (!in) throw Misuse("cannot read " + file.string());
   return send({"POST", path, std::string(std::istreambuf_iterator<char>(in), {}), "application/octet-stream"});
 }
+
+void ApiClient::try_next_node() { std::rotate(nodes_.begin(), nodes_.begin() + 1, nodes_.end()); }
 
 std::string ApiClient::send(const Request& request) {
   const IgnoredSignal hung_up(SIGPIPE);  // while printing it ends the program, as in `weir jobs | head`

@@ -1,6 +1,6 @@
 // Talks to a node's HTTP API. Of several nodes the first that answers is talked to: any will do. What a node refuses is thrown with
 // its own words: Misuse when the request made no sense, Unreachable when none answers, or the one that does cannot now (503), as
-// while nobody leads; Failure otherwise. One thread.
+// while nobody leads; NotFound and NoAnswer as they say; Failure otherwise. One thread.
 #pragma once
 
 #include <string>
@@ -10,6 +10,18 @@
 #include <weir/base/address.hpp>
 
 namespace weir::cli {
+
+/// There is no such job, node or path (404).
+class NotFound final : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+/// The leader was lost or is slow, and may have done what was asked (504).
+class NoAnswer final : public Failure {
+ public:
+  using Failure::Failure;
+};
 
 class ApiClient {
  public:
@@ -22,6 +34,8 @@ class ApiClient {
   /// DELETE, which answers without a body.
   void remove(const std::string& path);
   std::string post_file(const std::string& path, const std::filesystem::path& file);
+  /// The node that answered last is asked last from now on: it may be cut off from the others.
+  void try_next_node();
 
  private:
   struct Request {

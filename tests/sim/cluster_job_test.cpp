@@ -85,7 +85,7 @@ class Story {
     const ClusterNodeId node = any_node();
     const ClusterNodeId other = any_node();
     const bool spare = cluster_.nodes_running() > 1;
-    switch (below(18)) {
+    switch (below(19)) {
       case 0: return spare ? cluster_.kill(node) : void();
       case 1: return spare ? cluster_.kill(node, SimulatedCluster::Noticed::BySilence) : void();
       case 2: return spare ? cluster_.leave(node) : void();
@@ -102,7 +102,8 @@ class Story {
       case 13: return take_savepoint();
       case 14: return one_in(6) ? cluster_.wish(any_job(), static_cast<JobWish>(1 + below(3))) : void();
       case 15:
-      case 16: return change(any_job());
+      case 16:
+      case 17: return change(any_job());
       default: return one_in(3) ? submit() : void();
     }
   }

@@ -2,16 +2,18 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <weir/actors/cluster_control.hpp>
+#include <weir/node/leader_changes.hpp>
 
 namespace weir::testing {
 
-class FakeClusterControl final : public ClusterControl {
+class FakeClusterControl final : public ChangeControl {
  public:
   FakeClusterControl() {
     self_.node = {.id = 0xa, .name = "a", .address = "127.0.0.1:7070", .http = "127.0.0.1:7071", .role = ClusterNode::Role::Eligible};
@@ -31,13 +33,20 @@ class FakeClusterControl final : public ClusterControl {
     return found == live_.end() ? nullptr : &found->second;
   }
   void tap(JobId, const std::string&, double) override {}
-  Result<void> withdraw(JobId) override { return Error{"no change is under way"}; }
+  bool leads() const override { return is_leader; }
+  std::int64_t wall_clock_ms() const override { return 978'307'200'000; }
+  AdminService& admin() override { return *admin_; }
+  Result<void> withdraw(JobId job) override {
+    log_command(command::EndChange{job, state_.job(job)->pending.front().id, "it was withdrawn", wall_clock_ms()}, [](const Logged&) {});
+    return {};
+  }
   Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const override {
     const JobPlan plan = after(state_.job(job)->plan, step);
     if (plan.slots() > self_.slots) return Error{"too few slots are free"};
     return std::vector<ClusterNodeId>(plan.slots(), self_.node.id);
   }
-  void propose(ClusterCommand command, Done done) override {
+  void propose(ClusterCommand command, Done done) override { log_command(std::move(command), std::move(done)); }
+  void log_command(ClusterCommand command, Done done) override {
     if (held_) return kept_.push_back({std::move(command), std::move(done)});
     done(to_logged(state_.apply(command)));
   }
@@ -50,6 +59,7 @@ class FakeClusterControl final : public ClusterControl {
   void end_node(ClusterNodeId node) override { left_.insert(node); }
   void set_log_level(const std::string& level) override { log_level = level; }
 
+  bool is_leader = true;
   std::string log_level;     // of all nodes; empty: as they were started
   std::string exported_to;   // the last savepoint of a job that has ended
   std::string export_fails;  // why none can be written; empty: it can
@@ -85,6 +95,8 @@ class FakeClusterControl final : public ClusterControl {
   std::map<JobId, LiveJob> live_;
   bool held_ = false;
   std::vector<std::pair<ClusterCommand, Done>> kept_;
+  // The admin actor's service without the actor: all is done at once, on the caller's thread.
+  std::unique_ptr<AdminService> admin_ = make_leader_admin([this](const auto& work) { work(*this); }, [](const auto& work) { work(); });
 };
 
 /// What a call was answered.

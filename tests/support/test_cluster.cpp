@@ -11,6 +11,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include <weir/base/version.hpp>
+#include <weir/node/leader_changes.hpp>
 
 #include "support/build_paths.hpp"
 #include "support/loopback_port.hpp"
@@ -59,6 +60,7 @@ TestCluster::TestCluster(const std::filesystem::path& directory, std::size_t nod
     options.process.threads = 2;
     options.services = node.services.get();
     options.answer = answer;
+    options.admin = make_leader_admin;
     node.runtime = NodeRuntime::start(std::move(options)).or_throw();
     if (i == 0) first = address;
   }

@@ -28,7 +28,7 @@ namespace {
 
 using Level = NodeServices::Level;
 
-class Coordinator final : public ClusterControl, public LeaderSurroundings {
+class Coordinator final : public ChangeControl, public LeaderSurroundings {
  public:
   Coordinator(caf::event_based_actor* self, CoordinatorOptions options) : self_(self), options_(std::move(options)) {}
 
@@ -60,6 +60,7 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
     if (admitted || std::holds_alternative<command::ForgetNode>(logged.command)) tell_known_nodes();
     if (const auto* forget = std::get_if<command::ForgetJob>(&logged.command)) last_seen_.erase(forget->job);
     if (leading_) leading_->on_applied(logged.command, *applied);
+    if (applied->job != 0) options_.admin->changed(applied->job);
   }
 
   void on_restored(const message::Restored& restored) {
@@ -72,7 +73,7 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
     if (mine == proposed_.end()) return;
     const Done done = std::move(mine->second);
     proposed_.erase(mine);
-    done(NotApplied{{lost.why}, lost.fate});
+    done(NotApplied{{lost.why}, lost.fate, NotApplied::By::Log});
   }
 
   void on_leads(const message::Leads& leads) {
@@ -110,6 +111,8 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
 
   void on_ask(const message::Ask& ask) { options_.answer(ask.call, *this); }
 
+  void on_visit(const message::Visit& visit) { visit.work(*this); }
+
   void on_tick(const CoordinatorTick& tick) {
     alarms_.rang(tick.due);
     if (!leading_) return;
@@ -117,7 +120,7 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
     if (votes_.due(now())) change_votes();
   }
 
-  // ClusterControl, LeaderSurroundings
+  // ChangeControl, LeaderSurroundings
   const ClusterState& state() const override { return state_; }
   const NodeAnnouncement& self() const override { return options_.self; }
   const std::vector<ClusterMember>& members() const override { return members_; }
@@ -129,7 +132,13 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
     const auto ended = last_seen_.find(job);
     return live || ended == last_seen_.end() ? live : &ended->second;
   }
+  bool leads() const override { return leading_.has_value(); }
+  AdminService& admin() override { return *options_.admin; }
   void propose(ClusterCommand command, Done done) override {
+    if (const auto* change = std::get_if<command::ChangeJob>(&command)) ask_admin(*change, std::move(done));
+    else log_command(std::move(command), std::move(done));
+  }
+  void log_command(ClusterCommand command, Done done) override {
     const std::uint64_t number = ++last_proposal_;
     proposed_.emplace(number, std::move(done));
     options_.propose({options_.self.node.id, number, std::move(command)});
@@ -164,6 +173,18 @@ class Coordinator final : public ClusterControl, public LeaderSurroundings {
   }
 
  private:
+  /// For the autoscaler, and for a job that moves off a node that drains.
+  void ask_admin(const command::ChangeJob& change, Done done) {
+    const auto self = caf::actor_cast<caf::actor>(self_);
+    options_.admin->propose(change, [self, job = change.job, done = std::move(done)](const AdminResult<api::ChangeInfo>& accepted) {
+      const bool unknown = !accepted && accepted.error().kind == admin::Refusal::Kind::Unknown;
+      const Logged logged = accepted
+                                ? Logged(Applied{.job = job, .change = accepted->id})
+                                : NotApplied{{accepted.error().message}, unknown ? NotApplied::Fate::Unknown : NotApplied::Fate::Refused};
+      caf::anon_send(self, message::Visit{[done, logged](ChangeControl&) { done(logged); }});
+    });
+  }
+
   /// Before the members change. One that was to end and is dead did so without a goodbye.
   void note_left(const MembershipEvent& event) {
     const auto as_it_was = [&](ClusterNodeId node) {
@@ -240,12 +261,12 @@ caf::behavior coordinator_actor(caf::event_based_actor* self, CoordinatorOptions
   // Owned by the behaviour's handlers; gone when the actor is.
   const auto coordinator = std::make_shared<Coordinator>(self, std::move(options));
   return {
-      handler(coordinator, &Coordinator::on_meet),      handler(coordinator, &Coordinator::on_apply),
-      handler(coordinator, &Coordinator::on_not_logged), handler(coordinator, &Coordinator::on_leads),
-      handler(coordinator, &Coordinator::on_from_node), handler(coordinator, &Coordinator::on_members),
-      handler(coordinator, &Coordinator::on_ask),       handler(coordinator, &Coordinator::on_tick),
-      handler(coordinator, &Coordinator::on_restored),  handler(coordinator, &Coordinator::on_ends_soon),
-      handler(coordinator, &Coordinator::on_votes_changed),
+      handler(coordinator, &Coordinator::on_meet),          handler(coordinator, &Coordinator::on_apply),
+      handler(coordinator, &Coordinator::on_not_logged),    handler(coordinator, &Coordinator::on_leads),
+      handler(coordinator, &Coordinator::on_from_node),     handler(coordinator, &Coordinator::on_members),
+      handler(coordinator, &Coordinator::on_ask),           handler(coordinator, &Coordinator::on_tick),
+      handler(coordinator, &Coordinator::on_restored),      handler(coordinator, &Coordinator::on_ends_soon),
+      handler(coordinator, &Coordinator::on_votes_changed), handler(coordinator, &Coordinator::on_visit),
   };
 }
 

@@ -16,6 +16,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include <weir/actors/admin_runtime.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/node_messages.hpp>
 #include <weir/base/clock.hpp>
@@ -47,6 +48,7 @@ struct CoordinatorOptions {
   KeptJobs kept = {};               // of those that have ended
   /// Answers requests of people.
   std::function<void(const std::shared_ptr<AdminCall>&, ClusterControl&)> answer = {};
+  AdminRuntime* admin = nullptr;  // outlives the actor
 };
 
 namespace message {
@@ -71,6 +73,10 @@ struct NotLogged {
   std::string why;
   NotApplied::Fate fate;
 };
+/// To the coordinator: work for its thread.
+struct Visit {
+  std::function<void(ChangeControl&)> work;
+};
 
 }  // namespace message
 
@@ -83,3 +89,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Apply)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Restored)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::VotesChanged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::NotLogged)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Visit)

@@ -21,8 +21,17 @@ struct NodeRuntime::Parts {
           log->log(NodeServices::Level::Warning, line);
         }) {}
 
+  void start_admin(const NodeRuntimeOptions& options) {
+    const auto visit = [this](std::function<void(ChangeControl&)> work) { caf::anon_send(coordinator, message::Visit{std::move(work)}); };
+    const auto warn = [services = options.services](const std::string& line) { services->log(NodeServices::Level::Error, line); };
+    admin_service = options.admin(visit, admin.post());
+    admin.start(*admin_service, {.system = &system, .warn = warn});
+  }
+
   SystemClock clock;
   std::unique_ptr<ClusterLog> log;  // tells actors, so it outlives what tells it
+  std::unique_ptr<AdminService> admin_service;
+  AdminRuntime admin;  // the coordinator calls it to the last
   ActorProcessConfig config;
   SerialThread disk;         // actors give it work to the last, so it outlives them
   SerialThread savepoints;   // likewise
@@ -48,6 +57,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   coordinator.lease = lease(options.membership, options.process.heartbeat);
   coordinator.kept = options.kept;
   coordinator.answer = options.answer;
+  coordinator.admin = &parts->admin;
   coordinator.propose = [log](const LoggedCommand& logged) { log->propose(logged); };
   coordinator.admit = [log](const NodeAnnouncement& node) { log->admit({node.voter, node.node.address}); };
   coordinator.voters = [log] { return log->voters(); };
@@ -77,6 +87,7 @@ Result<std::unique_ptr<NodeRuntime>> NodeRuntime::start(NodeRuntimeOptions optio
   node.voters = [log] { return log->voters(); };
   node.log_message = [log](const std::string& bytes) { log->receive(bytes); };
   const std::string cluster = node.cluster;
+  parts->start_admin(options);
   parts->node = parts->system.spawn(node_actor, std::move(node));
   caf::anon_send(parts->coordinator, message::Meet{parts->node});
   log->meet(parts->node, parts->coordinator);
@@ -92,6 +103,7 @@ NodeRuntime::NodeRuntime(std::unique_ptr<Parts> parts) : parts_(std::move(parts)
 
 NodeRuntime::~NodeRuntime() {
   parts_->log->stop();
+  parts_->admin.stop();
   caf::anon_send_exit(parts_->node, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(parts_->coordinator, caf::exit_reason::user_shutdown);
   parts_->disk.stop();

@@ -1,5 +1,5 @@
-// A daemon's actors behind a plain class, so that nothing above includes an actor: the node, the coordinator, and the actor
-// system that talks to other nodes.
+// A daemon's actors behind a plain class, so that nothing above includes an actor: the node, the coordinator, the admin actor,
+// and the actor system that talks to other nodes.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@
 
 #include <weir/actors/actor_process_options.hpp>
 #include <weir/actors/admin_call.hpp>
+#include <weir/actors/admin_service.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/log_call.hpp>
 #include <weir/actors/node_services.hpp>
@@ -33,6 +34,8 @@ struct NodeRuntimeOptions {
   NodeServices* services = nullptr;     // outlives the runtime
   /// Answers requests of people; called on the coordinator's thread.
   std::function<void(const std::shared_ptr<AdminCall>&, ClusterControl&)> answer;
+  /// Makes the service of this node's admin actor.
+  std::function<std::unique_ptr<AdminService>(VisitCoordinator, AdminPost)> admin;
 };
 
 class NodeRuntime {

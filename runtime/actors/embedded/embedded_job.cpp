@@ -132,18 +132,28 @@ void EmbeddedJob::stop() { caf::anon_send(parts_->job, message::StopJob{}); }
 
 void EmbeddedJob::take_savepoint(const std::filesystem::path& directory) { caf::anon_send(parts_->job, message::TakeSavepoint{directory}); }
 
+void EmbeddedJob::replan(Plan plan, PlanCode code, ReplanNews news) {
+  caf::anon_send(parts_->job, message::Replan{std::make_shared<const Plan>(std::move(plan)), code, std::move(news)});
+}
+
+void EmbeddedJob::withdraw(std::string why, std::function<void()> then) {
+  caf::anon_send(parts_->job, message::WithdrawReplan{std::move(why), std::move(then)});
+}
+
+void EmbeddedJob::steer(wire::Steer steer, std::optional<Duration> checkpoint_interval, std::function<void()> then) {
+  caf::anon_send(parts_->job, message::SteerJob{std::move(steer), checkpoint_interval, std::move(then)});
+}
+
 Result<Replanned> EmbeddedJob::replan(Plan plan, PlanCode code) {
-  const message::Replan replan{std::make_shared<const Plan>(std::move(plan)), code};
-  auto done = replan.done->get_future();
-  caf::anon_send(parts_->job, replan);
-  return done.get();
+  const auto done = std::make_shared<std::promise<Result<Replanned>>>();  // owned with the job's actor
+  replan(std::move(plan), code, {.over = [done](const Result<Replanned>& result) { done->set_value(result); }});
+  return done->get_future().get();
 }
 
 void EmbeddedJob::steer(wire::Steer steer, std::optional<Duration> checkpoint_interval) {
-  const message::SteerJob told{std::move(steer), checkpoint_interval};
-  auto done = told.done->get_future();
-  caf::anon_send(parts_->job, told);
-  done.get();
+  const auto done = std::make_shared<std::promise<void>>();  // owned with the job's actor
+  this->steer(std::move(steer), checkpoint_interval, [done] { done->set_value(); });
+  done->get_future().get();
 }
 
 std::optional<JobOutcome> EmbeddedJob::wait_for(Duration limit) {

@@ -42,6 +42,12 @@ struct Replanned {
   std::uint64_t moved_bytes = 0;
 };
 
+/// What becomes of another plan. Both are called on the job actor's thread, and must not block.
+struct ReplanNews {
+  std::function<void(const std::string& state)> entered = [](const std::string&) {};     // as ChangeEnvironment has it
+  std::function<void(const Result<Replanned>&)> over = [](const Result<Replanned>&) {};  // an Error says why the job goes on as before
+};
+
 /// The tasks of one plan, and their figures. Shared with the job, which may have gone on to another plan.
 struct PlannedTasks {
   std::shared_ptr<const Plan> plan;
@@ -69,10 +75,18 @@ class EmbeddedJob {
   /// Has a savepoint written to a directory at which nothing is yet, and runs on; what becomes of it is told to inform or warn. One at
   /// a time. Needs a store.
   void take_savepoint(const std::filesystem::path& directory);
-  /// Goes on by another plan; blocks until it does. An Error says why it goes on as before. One at a time. Needs a store.
+
+  // For the job's admin actor. These return at once; `then` is called on the job actor's thread.
+  /// Goes on by another plan. One at a time. Needs a store.
+  void replan(Plan plan, PlanCode code, ReplanNews news);
+  /// Gives that plan up, unless the job has switched to it. If it does, the news that it is over comes before `then`.
+  void withdraw(std::string why, std::function<void()> then);
+  /// Tells the tasks; it holds for later attempts too.
+  void steer(wire::Steer steer, std::optional<Duration> checkpoint_interval, std::function<void()> then);
+  /// The same, blocking until they are done.
   Result<Replanned> replan(Plan plan, PlanCode code);
-  /// Returns when tasks have been told; it holds for later attempts too.
   void steer(wire::Steer steer, std::optional<Duration> checkpoint_interval);
+
   /// The outcome, or nothing when it is not there within `limit`.
   std::optional<JobOutcome> wait_for(Duration limit);
 

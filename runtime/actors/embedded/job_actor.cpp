@@ -67,9 +67,13 @@ class Job final : private ChangeEnvironment {
   }
 
   void on_replan(const message::Replan& replan) {
-    if (supervisor_.phase() == Phase::Ended) return replan.done->set_value(Error{"the job has ended"});
+    if (supervisor_.phase() == Phase::Ended) return replan.news.over(Error{"the job has ended"});
     wanted_ = replan;
     change_.begin({"the change", replan.code == PlanCode::New, replan.plan->options.drop_state != plan_->options.drop_state});
+  }
+  void on_withdraw(const message::WithdrawReplan& withdraw) {
+    if (change_.stage() < Stage::Switching) change_.undo(withdraw.why, steady_now());
+    withdraw.then();
   }
   void on_piece(const message::PieceRead& read) {
     if (!next_ || read.attempt != next_->number()) return;
@@ -88,7 +92,7 @@ class Job final : private ChangeEnvironment {
     attempt_->steer(told.steer);
     steer_ = told.steer;
     steer_->options.clear();  // they are set, and another plan has its own
-    told.done->set_value();
+    told.then();
   }
 
   void on_finished(const message::Finished& finished) {
@@ -214,7 +218,8 @@ class Job final : private ChangeEnvironment {
     return all;
   }
   void warn(const std::string& text) override { options_.job.warn(text); }
-  void undone(const std::string& why) override { wanted_.done->set_value(Error{why}); }
+  void entered(const std::string& state) override { wanted_.news.entered(state); }
+  void undone(const std::string& why) override { wanted_.news.over(Error{why}); }
 
   std::unique_ptr<Attempt> make_attempt(std::uint64_t number, const std::shared_ptr<const Plan>& plan) {
     auto board = plan == options_.plan ? options_.board : std::make_shared<JobBoard>(plan->tasks.size());
@@ -258,7 +263,7 @@ class Job final : private ChangeEnvironment {
     newest_ = commit.manifest;
     if (change_.stage() == Stage::Settling) {  // from here on the old plan may not be able to read the newest checkpoint
       plan_ = wanted_.plan;
-      wanted_.done->set_value(Replanned{change_.pause().value_or(Duration(0)), change_.moved_bytes().value_or(0)});
+      wanted_.news.over(Replanned{change_.pause().value_or(Duration(0)), change_.moved_bytes().value_or(0)});
       change_.finish();
     }
     self_->send(options_.writer, message::Commit{std::make_shared<Manifest>(std::move(commit.manifest))});
@@ -389,7 +394,7 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
       handler(job, &Job::on_take_savepoint), handler(job, &Job::on_savepoint_written),
       handler(job, &Job::on_replan),         handler(job, &Job::on_piece),
       handler(job, &Job::on_preloaded),      handler(job, &Job::on_retired),
-      handler(job, &Job::on_steer),
+      handler(job, &Job::on_steer),          handler(job, &Job::on_withdraw),
   };
 }
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <future>
 #include <memory>
 #include <string>
 
@@ -15,16 +14,20 @@
 namespace weir {
 namespace message {
 
-// To the job. Promises are owned with who waits for them.
+// To the job, as EmbeddedJob has them.
 struct Replan {
   std::shared_ptr<const Plan> plan;
   PlanCode code = PlanCode::Same;
-  std::shared_ptr<std::promise<Result<Replanned>>> done = std::make_shared<std::promise<Result<Replanned>>>();
+  ReplanNews news = {};
+};
+struct WithdrawReplan {
+  std::string why;
+  std::function<void()> then;
 };
 struct SteerJob {
   wire::Steer steer;
   std::optional<Duration> checkpoint_interval;
-  std::shared_ptr<std::promise<void>> done = std::make_shared<std::promise<void>>();
+  std::function<void()> then;
 };
 
 }  // namespace message
@@ -45,4 +48,5 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options);
 }  // namespace weir
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Replan)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::WithdrawReplan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::SteerJob)

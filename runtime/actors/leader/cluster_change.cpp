@@ -8,9 +8,7 @@ namespace weir {
 
 void ClusterChange::follow_log() {
   if (driver_.stage() != Stage::Idle && !is_pending(change_.id)) driver_.finish();
-  if (driver_.stage() != Stage::Idle) return;
-  job_.live.changing.clear();
-  if (!is_due()) return;
+  if (driver_.stage() != Stage::Idle || !is_due()) return;
   change_ = job_.record().pending.front();
   driver_.begin({.name = "change " + std::to_string(change_.id) + " (" + change_.what + ")",
                  .new_code = change_.step.is_upgrade(),
@@ -24,14 +22,7 @@ void ClusterChange::pursue() {
   follow_log();
   const auto& manifests = job_.record().manifests;
   driver_.pursue(manifests.empty() ? nullptr : &manifests.front(), job_.now());
-  const Stage stage = driver_.stage();
-  if (stage == Stage::Comparing && !prepared_->trial) start_shadow();
-  std::string& shown = job_.live.changing;
-  if (stage == Stage::Preparing) shown = "preparing";
-  if (stage == Stage::Copying) shown = driver_.hold() == 0 || driver_.wanted().shadow ? "copying" : "switching";
-  if (stage == Stage::Comparing) shown = "shadowing";
-  if (stage == Stage::Switching) shown = "switching";
-  if (stage == Stage::Settling && job_.runs()) shown = "settling";
+  if (driver_.stage() == Stage::Comparing && prepared_ && !prepared_->trial) start_shadow();
 }
 
 Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan, const std::vector<ClusterNodeId>& wanted) const {
@@ -103,7 +94,6 @@ Result<void> ClusterChange::withdraw() {
 
 void ClusterChange::undone(const std::string& why) {
   warn("change " + std::to_string(change_.id) + " came to nothing: " + why);
-  job_.live.changing.clear();
   log_end({job_.id, change_.id, why, job_.environment.wall_clock_ms()});
 }
 

@@ -68,6 +68,7 @@ class ClusterChange final : private ChangeEnvironment {
   void release(CheckpointId hold) override { job_.tell_workers(wire::Release{hold}); }
   std::vector<OperatorFigures> operators() const override;
   void warn(const std::string& text) override { job_.environment.warn(job_.id, text); }
+  void entered(const std::string& state) override { job_.log(command::EnterStage{job_.id, change_.id, state}); }
   void undone(const std::string& why) override;
 
   bool is_pending(std::uint64_t change) const { return !job_.record().pending.empty() && job_.record().pending.front().id == change; }

@@ -31,7 +31,6 @@ struct LiveJob {
   std::string phase;                        // "taking over", "waiting for slots", "starting", "running", "restarting", "stopping",
                                             // "ending", "writing the savepoint"
   std::string why;                          // it waits or restarts; empty: nothing is wrong
-  std::string changing;                     // of the change under way: as api::ChangeInfo has it; empty: it has not begun
   std::vector<ClusterNodeId> slots;         // that it takes: the node of each; none while it waits for some
   std::optional<JobShape> shape;            // once a worker has planned it
   std::map<std::uint32_t, wire::TaskFigures> figures;  // by task
@@ -72,6 +71,7 @@ struct NotApplied : Error {
     Refused,
     Unknown,  // whoever led is not to know whether it was logged
   } fate = Fate::Refused;
+  enum class By : std::uint8_t { State, Log } by = By::State;  // Log: it never reached the state, which might have accepted it
 };
 
 /// What became of a command that was proposed.
@@ -81,6 +81,8 @@ inline Logged to_logged(const Result<Applied>& applied) {
   if (applied) return *applied;
   return NotApplied{applied.error(), NotApplied::Fate::Refused};
 }
+
+class AdminService;
 
 class ClusterControl {
  public:
@@ -97,17 +99,16 @@ class ClusterControl {
   virtual std::size_t voters() const = 0;
   /// Null when the job does not run.
   virtual const LiveJob* live(JobId job) const = 0;
-  /// The node of each slot if the job, which runs, were changed so. An Error when too few are free.
-  virtual Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const = 0;
   /// Has up to `rate` rows a second of an operator's stream come to the job's taps, for the next few seconds.
   virtual void tap(JobId job, const std::string& stream, double rate) = 0;
-  /// Gives up the job's first change that is not over. An Error when there is none, or the job has switched to it.
-  virtual Result<void> withdraw(JobId job) = 0;
+  /// The admin actor, which owns all changes of jobs.
+  virtual AdminService& admin() = 0;
   /// Has a node hand over what it runs, and end.
   virtual void end_node(ClusterNodeId node) = 0;
   /// Of the logs of all nodes: debug, info, warning or error.
   virtual void set_log_level(const std::string& level) = 0;
-  /// Logs a command; `done` is called on the coordinator's thread once it is applied, or refused.
+  /// Logs a command; `done` is called on the coordinator's thread once it is applied, or refused. A ChangeJob goes by way
+  /// of the admin actor.
   using Done = std::function<void(Logged)>;
   virtual void propose(ClusterCommand command, Done done) = 0;
   /// Writes the newest checkpoint of a job that has ended as a savepoint, on this node; `done` is called on the coordinator's thread
@@ -115,5 +116,21 @@ class ClusterControl {
   using Written = std::function<void(const Result<void>&)>;
   virtual void export_savepoint(JobId job, const std::string& directory, Written done) = 0;
 };
+
+/// What the coordinator does for the admin actor alone.
+class ChangeControl : public ClusterControl {
+ public:
+  virtual bool leads() const = 0;
+  virtual std::int64_t wall_clock_ms() const = 0;
+  /// The node of each slot if the job, which runs, were changed so. An Error when too few are free.
+  virtual Result<std::vector<ClusterNodeId>> would_take(JobId job, const PlanStep& step) const = 0;
+  /// Gives up the job's first change that is not over. An Error when there is none, or the job has switched to it.
+  virtual Result<void> withdraw(JobId job) = 0;
+  /// As propose(), but straight into the log.
+  virtual void log_command(ClusterCommand command, Done done) = 0;
+};
+
+/// Has the coordinator's thread do something, whether or not its node leads. Any thread.
+using VisitCoordinator = std::function<void(std::function<void(ChangeControl&)>)>;
 
 }  // namespace weir

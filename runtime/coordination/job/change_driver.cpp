@@ -17,6 +17,11 @@ void ChangeDriver::begin(WantedChange wanted) {
   wanted_ = std::move(wanted);
   failures_ = 0;
   failure_.clear();
+  state_.clear();
+}
+
+void ChangeDriver::enter(const std::string& state) {
+  if (std::exchange(state_, state) != state) environment_.entered(state);
 }
 
 void ChangeDriver::pursue(const Manifest* newest, ProcessingTime now) {
@@ -25,6 +30,7 @@ void ChangeDriver::pursue(const Manifest* newest, ProcessingTime now) {
   if (stage_ == Stage::Due && !again_at_) prepare(now);
   if (stage_ == Stage::Copying) hand_over(newest, now);
   if (stage_ == Stage::Settling && !again_at_) {
+    enter("settling");
     again_at_ = now + kBetweenChangeTries;
     supervisor_.checkpoint(now);
   }
@@ -35,6 +41,7 @@ void ChangeDriver::prepare(ProcessingTime now) {
   const auto copying = failures_ + 1 < kChangeTries ? Handover::Copying::Ahead : Handover::Copying::AtTheSwitch;
   handover_ = Handover(copying);
   stage_ = Stage::Preparing;
+  enter("preparing");
   const Result<std::uint64_t> attempt = environment_.prepare(copying);
   if (attempt) attempt_ = *attempt;
   else undo(attempt.error().message, now);
@@ -46,6 +53,7 @@ void ChangeDriver::prepared() {
 
 void ChangeDriver::hand_over(const Manifest* newest, ProcessingTime now) {
   supervisor_.set_followed(CheckpointCoordinator::Followed::Yes);
+  if (hold() == 0) enter("copying");
   switch (handover_.next(supervisor_.checkpoints(), newest, now)) {
     case Handover::Step::Wait: return;
     case Handover::Step::Checkpoint: return supervisor_.checkpoint(now);
@@ -69,12 +77,14 @@ void ChangeDriver::switch_over(ProcessingTime now) {
   const std::string waits = publishes_first ? waits_text(environment_.operators()) : "";
   if (wanted_.shadow) {
     stage_ = Stage::Comparing;
+    enter("shadowing");
   } else if (publishes_first && waits.empty()) {
     again_at_ = now + kBetweenLooksAtSinks;
   } else if (publishes_first && wanted_.drops_state) {
     undo("no state is dropped while rows are unpublished, and " + waits, now);
   } else {
     stage_ = Stage::Switching;
+    enter("switching");
     supervisor_.moves_to(attempt_, wanted_.name, now);
   }
 }
@@ -140,6 +150,7 @@ void ChangeDriver::observe(const JobEffect& effect, ProcessingTime now) {
     if (trigger->barrier.afterwards != Barrier::Afterwards::Hold) return;
     handover_.holds_at(trigger->barrier.checkpoint);
     held_since_ = now;
+    if (stage_ == Stage::Copying && !wanted_.shadow) enter("switching");
   } else if (const auto* given_up = std::get_if<effect::GiveUp>(&effect)) {
     if (prepares()) failed("no checkpoint could be taken to begin it with: " + given_up->why, Cause::Passing, now);
     else if (stage_ == Stage::Due && wanted_.patient) again_at_ = now + kBetweenChangeTries;

@@ -31,6 +31,8 @@ class ChangeEnvironment {
   /// The figures of the running operators, which tell whether a sink waits for its server.
   virtual std::vector<OperatorFigures> operators() const = 0;
   virtual void warn(const std::string& text) = 0;
+  /// The change has entered a state, as people are told it: preparing, copying, shadowing, switching or settling.
+  virtual void entered(const std::string& state) = 0;
   virtual void undone(const std::string& why) = 0;
 };
 
@@ -97,6 +99,7 @@ class ChangeDriver {
 
  private:
   bool runs() const { return supervisor_.phase() == JobSupervisor::Phase::Running; }
+  void enter(const std::string& state);
   void prepare(ProcessingTime now);
   void hand_over(const Manifest* newest, ProcessingTime now);
   void switch_over(ProcessingTime now);
@@ -106,6 +109,7 @@ class ChangeDriver {
   ChangeEnvironment& environment_;
   Stage stage_ = Stage::Idle;
   WantedChange wanted_;
+  std::string state_;           // that the environment was told last
   std::uint32_t failures_ = 0;  // of tries
   std::string failure_;         // of the last try, until the next one begins
   std::uint64_t attempt_ = 0;   // of the successors

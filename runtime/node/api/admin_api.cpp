@@ -124,20 +124,24 @@ void export_savepoint(const LeaderCall& asked, const std::string& directory) {
   asked.control.export_savepoint(asked.id, directory, done);
 }
 
-/// Only says what it would do.
-void try_change(const LeaderCall& asked, const JobRecord& job, const command::ChangeJob& change) {
-  ClusterState tried = asked.control.state();
-  if (const auto applied = tried.apply(change); !applied) return refuse_call(asked.call, http::kConflict, applied.error().message);
-  api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = asked.now.ms};
-  if (const LiveJob* live = asked.control.live(job.id); live != nullptr && change.step.autoscale.value_or(0) > 0) {
-    info.message = live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : live->advice;
+std::uint32_t status_of(admin::Refusal::Kind kind) {
+  switch (kind) {
+    case admin::Refusal::Kind::Refused: return http::kConflict;
+    case admin::Refusal::Kind::NoSuchJob: return http::kNotFound;
+    case admin::Refusal::Kind::Unavailable: return http::kUnavailable;
+    case admin::Refusal::Kind::Unknown: return http::kNoAnswer;
+    case admin::Refusal::Kind::Fault: break;
   }
-  if (!change.step.is_live()) {
-    const auto slots = asked.control.would_take(job.id, change.step);
-    if (!slots) return refuse_call(asked.call, http::kConflict, slots.error().message);
-    for (const ClusterNodeId node : *slots) info.nodes.push_back(name_of_node(node, asked.control));
-  }
-  answer_call(asked, info);
+  return http::kOurFault;
+}
+
+/// Answers the call with what the admin actor replies; `status` says which status a reply has.
+template <class T, class Status>
+AdminReply<T> reply_to(const JobsCall& asked, Status status) {
+  return [call = asked.call, status](const AdminResult<T>& reply) {
+    if (reply) call->answer(status(*reply), api::to_json(*reply));
+    else refuse_call(call, status_of(reply.error().kind), reply.error().message);
+  };
 }
 
 }  // namespace
@@ -233,22 +237,27 @@ void set_log_level(const LeaderCall& asked) {
 }
 
 void get_changes(const JobsCall& asked) {
-  if (const JobRecord* job = find_job(asked)) answer_call(asked, change_list(*job, asked.host.live(asked.id)));
+  if (find_job(asked)) asked.host.admin().list({asked.id}, reply_to<api::ChangeList>(asked, [](const auto&) { return http::kOk; }));
 }
 
 void change(const JobsCall& asked) {
-  const auto request = api::from_json<api::ChangeRequest>(asked.call->body, api::UnknownFields::Refuse);
+  auto request = api::from_json<api::ChangeRequest>(asked.call->body, api::UnknownFields::Refuse);
   if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
-  if (find_job(asked)) asked.host.change(asked, *request);
+  if (!find_job(asked)) return;
+  const bool detach = asked.host.answers() == JobHost::Answers::WhenAccepted;
+  const auto status = [detach](const api::ChangeInfo& made) {
+    return made.id == 0 || (detach && made.ended_ms) ? http::kOk : http::kAccepted;
+  };
+  asked.host.admin().change({std::move(*request), asked.id, detach}, reply_to<api::ChangeInfo>(asked, status));
 }
 
-void withdraw(const LeaderCall& asked) {
-  const JobRecord* job = find_job(asked);
-  if (job == nullptr) return;
-  const std::uint64_t first = job->pending.empty() ? 0 : job->pending.front().id;
-  const auto list = change_list(*job, asked.control.live(job->id)).changes;
-  if (const auto done = asked.control.withdraw(job->id); !done) return refuse_call(asked.call, http::kConflict, done.error().message);
-  asked.call->answer(http::kAccepted, api::to_json(*std::ranges::find(list, first, &api::ChangeInfo::id)));
+void withdraw(const JobsCall& asked) {
+  const std::string& body = asked.call->body;
+  const auto request = api::from_json<api::WithdrawRequest>(body.empty() ? "{}" : body, api::UnknownFields::Refuse);
+  if (!request) return refuse_call(asked.call, http::kBadRequest, request.error().message);
+  if (!find_job(asked)) return;
+  asked.host.admin().withdraw({.change = request->change.value_or(0), .job = asked.id, .detach = true},
+                              reply_to<api::ChangeInfo>(asked, [](const auto&) { return http::kAccepted; }));
 }
 
 void tap(const LeaderCall& asked) {
@@ -284,23 +293,6 @@ api::JobList LeaderJobs::jobs() const {
 api::JobInfo LeaderJobs::info(JobId job) const { return job_info(*record(job), live(job)); }
 
 api::TaskList LeaderJobs::tasks(JobId job) const { return task_list(live(job), control_); }
-
-void LeaderJobs::change(const JobsCall& asked, const api::ChangeRequest& request) {
-  const JobRecord* job = record(asked.id);
-  if (job->ended()) return refuse_call(asked.call, http::kConflict, "job " + std::to_string(job->id) + " has ended");
-  auto change = change_of(request, *job, control_);
-  if (!change) return refuse_call(asked.call, http::kConflict, change.error().message);
-  if (request.dry_run) return try_change({asked, control_, now_}, *job, *change);
-  change->asked_ms = now_.ms;
-  control_.propose(std::move(*change), [call = asked.call, control = &control_](const Logged& applied) {
-    if (!applied) return refuse_command(call, applied.error());
-    const JobRecord* changed = control->state().job(applied->job);
-    const auto list = changed ? change_list(*changed, control->live(applied->job)).changes : std::vector<api::ChangeInfo>();
-    const auto made = std::ranges::find(list, applied->change, &api::ChangeInfo::id);
-    if (made == list.end()) return refuse_call(call, http::kNotFound, "the job was forgotten meanwhile");
-    call->answer(made->ended_ms ? http::kOk : http::kAccepted, api::to_json(*made));
-  });
-}
 
 std::optional<JobId> parse_job_id(std::string_view text) {
   if (text.size() > 1 && text.front() == '0') return {};

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include <weir/actors/admin_call.hpp>
+#include <weir/actors/admin_service.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/base/http_status.hpp>
 #include <weir/node/api_types.hpp>
@@ -36,23 +37,25 @@ class JobHost {
   virtual const LiveJob* live(JobId job) const = 0;
   virtual api::JobInfo info(JobId job) const = 0;
   virtual api::TaskList tasks(JobId job) const = 0;
-  /// Answers the call, as a handler does.
-  virtual void change(const JobsCall& asked, const api::ChangeRequest& request) = 0;
+  /// The admin actor, by which all changes are asked for, listed and withdrawn.
+  virtual AdminService& admin() const = 0;
+  /// When a request for a change is answered.
+  enum class Answers : std::uint8_t { WhenAccepted, WhenOver };
+  virtual Answers answers() const { return Answers::WhenAccepted; }
 };
 
 class LeaderJobs final : public JobHost {
  public:
-  LeaderJobs(ClusterControl& control, ProcessingTime now) : control_(control), now_(now) {}
+  explicit LeaderJobs(ClusterControl& control) : control_(control) {}
   api::JobList jobs() const override;
   const JobRecord* record(JobId job) const override { return control_.state().job(job); }
   const LiveJob* live(JobId job) const override { return control_.live(job); }
   api::JobInfo info(JobId job) const override;
   api::TaskList tasks(JobId job) const override;
-  void change(const JobsCall& asked, const api::ChangeRequest& request) override;
+  AdminService& admin() const override { return control_.admin(); }
 
  private:
   ClusterControl& control_;
-  ProcessingTime now_;
 };
 
 inline void refuse_call(const std::shared_ptr<AdminCall>& call, std::uint32_t status, std::string why) {
@@ -68,7 +71,7 @@ using JobsHandler = void(const JobsCall&);
 using LeaderHandler = void(const LeaderCall&);
 
 namespace handlers {
-JobsHandler get_version, get_jobs, get_job, get_plan, get_tasks, get_checkpoints, get_changes, change;
-LeaderHandler get_nodes, get_metrics, submit, cancel, stop, savepoint, forget, withdraw, tap, forget_node, drain_node, set_log_level;
+JobsHandler get_version, get_jobs, get_job, get_plan, get_tasks, get_checkpoints, get_changes, change, withdraw;
+LeaderHandler get_nodes, get_metrics, submit, cancel, stop, savepoint, forget, tap, forget_node, drain_node, set_log_level;
 }  // namespace handlers
 }  // namespace weir

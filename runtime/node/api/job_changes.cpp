@@ -7,7 +7,6 @@
 
 #include <weir/base/text.hpp>
 #include <weir/node/branches.hpp>
-#include <weir/node/job_view.hpp>
 #include <weir/node/nearest_word.hpp>
 
 namespace weir {
@@ -47,6 +46,7 @@ class ChangeBuilder {
     if (request.autoscale) autoscale(*request.autoscale);
     if (request.shadow_ms) shadow(Duration(*request.shadow_ms));
     if (command_.what.empty()) throw Failure("nothing is to change: the request says neither parallelism nor anything else");
+    if (request.token) identify(*request.token);
     command_.behind = request.alone ? command::ChangeJob::Behind::Nobody : command::ChangeJob::Behind::Others;
     return std::move(command_);
   }
@@ -68,13 +68,19 @@ class ChangeBuilder {
 
   const JobShape& shape() const {
     if (live_ != nullptr && live_->shape) return *live_->shape;
-    throw Failure("job '" + job_.spec.name + "' is not planned yet; try again when it runs");
+    throw Failure("job '" + job_.spec.name + "' " + std::string(kNotPlannedYet));
   }
 
   [[noreturn]] void refuse_unknown(const std::string& kind, const std::string& name, const std::vector<std::string>& known) const {
     const auto meant = nearest_word(name, known);
     const std::string has = known.empty() ? "it has none" : "it has " + joined(known, ", ");
     throw Failure("job '" + job_.spec.name + "' has no " + kind + " '" + name + "'; " + (meant ? "did you mean '" + *meant + "'?" : has));
+  }
+
+  void identify(const std::string& token) {
+    constexpr std::size_t kLongest = 200;  // bytes; every node keeps the tokens of a job's last changes
+    if (token.empty() || token.size() > kLongest) throw Failure("token: 1 to " + std::to_string(kLongest) + " bytes are wanted");
+    command_.token = token;
   }
 
   void rescale(std::uint32_t tasks) {
@@ -258,19 +264,24 @@ class ChangeBuilder {
   command::ChangeJob command_;
 };
 
-api::ChangeInfo change_info(const PendingChange& change, const std::string& status) {
-  return {.id = change.id, .what = change.what, .status = status, .asked_ms = change.asked_ms};
+/// Of a pending change or an ended one, as it was before it ended.
+api::ChangeInfo info_until_end(const auto& change) {
+  api::ChangeInfo info{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .states = {"waiting"}};
+  info.states.insert(info.states.end(), change.stages.begin(), change.stages.end());
+  info.status = info.states.back();
+  if (!change.token.empty()) info.token = change.token;
+  return info;
 }
 
 api::ChangeInfo change_info(const EndedChange& change) {
-  return {.id = change.id,
-          .what = change.what,
-          .status = change.undone.empty() ? "done" : "undone",
-          .message = change.undone,
-          .asked_ms = change.asked_ms,
-          .ended_ms = change.ended_ms,
-          .pause_ms = change.pause_ms,
-          .moved_bytes = change.moved_bytes};
+  api::ChangeInfo info = info_until_end(change);
+  info.status = change.undone.empty() ? "done" : "undone";
+  info.states.push_back(info.status);
+  info.message = change.undone;
+  info.ended_ms = change.ended_ms;
+  info.pause_ms = change.pause_ms;
+  info.moved_bytes = change.moved_bytes;
+  return info;
 }
 
 template <class T, class Make>
@@ -284,12 +295,9 @@ Result<T> or_refusal(Make make) {
 
 }  // namespace
 
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const ClusterControl& control) {
-  return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, control.live(job.id), node_list(control).nodes).build(request); });
-}
-
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob& live) {
-  return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, &live, {}).build(request); });
+Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
+                                     const std::vector<api::NodeInfo>& nodes) {
+  return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, live, nodes).build(request); });
 }
 
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live) {
@@ -297,15 +305,19 @@ Result<void> check_operator(const std::string& name, const JobRecord& job, const
   return vertex ? Result<void>() : vertex.error();
 }
 
-api::ChangeList change_list(const JobRecord& job, const LiveJob* live) {
+api::ChangeList change_list(const JobRecord& job) {
   api::ChangeList list;
-  for (const PendingChange& change : job.pending) {
-    const bool first = change.id == job.pending.front().id;
-    list.changes.push_back(change_info(change, first && live != nullptr && !live->changing.empty() ? live->changing : "waiting"));
-  }
+  for (const PendingChange& change : job.pending) list.changes.push_back(info_until_end(change));
   for (const EndedChange& change : job.changes) list.changes.push_back(change_info(change));
   std::ranges::sort(list.changes, std::greater(), &api::ChangeInfo::id);
   return list;
+}
+
+std::optional<api::ChangeInfo> find_change(const JobRecord& job, std::uint64_t change) {
+  if (const auto found = std::ranges::find(job.pending, change, &PendingChange::id); found != job.pending.end())
+    return info_until_end(*found);
+  if (const auto found = std::ranges::find(job.changes, change, &EndedChange::id); found != job.changes.end()) return change_info(*found);
+  return {};
 }
 
 }  // namespace weir

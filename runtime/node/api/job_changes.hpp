@@ -7,15 +7,19 @@
 
 namespace weir {
 
-/// The command, if the job can be changed so.
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const ClusterControl& control);
-/// The same for a job that has its process to itself.
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob& live);
+/// How the refusal of a request ends that needs the job's plan, while no worker has made one.
+constexpr std::string_view kNotPlannedYet = "is not planned yet; try again when it runs";
+
+/// The command, if the job can be changed so. `live` is null when the job does not run; a job in one process has no nodes.
+Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
+                                     const std::vector<api::NodeInfo>& nodes);
 
 /// An Error, with what may have been meant, when the job has no operator of this name.
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live);
 
 /// All changes of a job that are remembered, newest first.
-api::ChangeList change_list(const JobRecord& job, const LiveJob* live);
+api::ChangeList change_list(const JobRecord& job);
+/// Empty when the job does not remember it.
+std::optional<api::ChangeInfo> find_change(const JobRecord& job, std::uint64_t change);
 
 }  // namespace weir

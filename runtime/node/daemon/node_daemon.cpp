@@ -24,6 +24,7 @@
 #include <weir/node/free_port.hpp>
 #include <weir/node/http_server.hpp>
 #include <weir/node/job_check.hpp>
+#include <weir/node/leader_changes.hpp>
 #include <weir/node/machine_services.hpp>
 #include <weir/node/node_identity.hpp>
 #include <weir/node/repeated_signal.hpp>
@@ -181,6 +182,7 @@ int run(const NodeOptions& options, const std::string& program) {
   runtime_options.process = process_options(options);
   runtime_options.services = services.get();
   runtime_options.answer = answer_admin_call;
+  runtime_options.admin = make_leader_admin;
   auto runtime = NodeRuntime::start(std::move(runtime_options)).or_throw();
   told = runtime.get();
 

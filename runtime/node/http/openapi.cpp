@@ -130,7 +130,8 @@ Described operation_description(const Route& route, Described& schemas) {
   if (route.scope == Route::Scope::Probe) operation["security"] = Described::array();
   if (Described parameters = parameters_description(route); !parameters.empty()) operation["parameters"] = std::move(parameters);
   if (!route.body.type.empty())
-    operation["requestBody"] = {{"required", true}, {"content", content_description(route.body, RecordUse::Request, schemas)}};
+    operation["requestBody"] = {{"required", route.body.required},
+                                {"content", content_description(route.body, RecordUse::Request, schemas)}};
   operation["responses"] = responses_description(route, schemas);
   return operation;
 }

@@ -84,9 +84,10 @@ std::span<const Route> route_table() {
      "Changes the job while it runs; the list of its changes tells what comes of it",
      {{200, "it is done, or was only tried", kJsonOf<api::ChangeInfo>},
      {202, "it is under way, or waits for another", kJsonOf<api::ChangeInfo>}, {409}}, kJsonOf<api::ChangeRequest>},
-    {"POST", "/api/v1/jobs/{id}/withdraw", "withdrawChange", Cluster, {.leader = withdraw},
-     "Gives up the change that is under way, unless the job has switched to it",
-     {{202, "the change, which is about to be undone", kJsonOf<api::ChangeInfo>}, {409}}},
+    {"POST", "/api/v1/jobs/{id}/withdraw", "withdrawChange", Cluster, {.jobs = withdraw},
+     "Gives up a change that waits or is under way, unless the job has switched to it",
+     {{202, "the change, which is about to be undone", kJsonOf<api::ChangeInfo>}, {409}},
+     {.type = "application/json", .record = Codec<api::WithdrawRequest>::schema, .required = false}},
     {"POST", "/api/v1/jobs/{id}/tap", "tapJob", Cluster, {.leader = tap},
      "Some of the rows that pass on a stream; the tap stays open for three seconds after each request",
      {{200, "the rows since the request before", kJsonOf<api::TapRows>}, {409}}, kJsonOf<api::TapRequest>},
@@ -133,7 +134,7 @@ void answer_admin_call_at(const std::shared_ptr<AdminCall>& call, ClusterControl
     const RouteMatch found = find_route(call->method, call->path);
     if (found.of_path == nullptr || !found.of_path->is_for_leader()) return refuse_call(call, http::kNotFound, "there is no such path");
     if (found.route == nullptr) return refuse_call(call, http::kWrongMethod, "the path takes " + found.methods);
-    LeaderJobs jobs(control, now);
+    LeaderJobs jobs(control);
     const LeaderCall asked{{call, jobs, found.id}, control, now};
     if (found.route->handlers.jobs != nullptr) found.route->handlers.jobs(asked);
     else found.route->handlers.leader(asked);

@@ -27,6 +27,7 @@ struct Route {
   struct Content {
     std::string_view type = {};    // empty: no body
     Schema (*record)() = nullptr;  // of JSON; null: any object
+    bool required = true;          // of a request's body
   };
   struct Response {
     std::uint32_t status = 0;

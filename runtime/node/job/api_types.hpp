@@ -15,6 +15,7 @@
 
 #include <weir/base/result.hpp>
 #include <weir/record/record.hpp>
+#include <weir/wire/change_records.hpp>
 
 namespace weir::api {
 
@@ -226,55 +227,6 @@ struct SavepointRequest {
   std::optional<bool> keep_running = {};
 };
 WEIR_LAZY_RECORD(SavepointRequest, directory, keep_running);
-
-/// POST jobs/{id}/changes: what is to be otherwise while the job runs. What is absent stays.
-struct ChangeRequest {
-  std::optional<std::uint32_t> parallelism = {};            // of the job
-  std::map<std::string, std::uint32_t> operators = {};      // parallelism of these, and of those chained to them
-  std::map<std::string, std::string> moves = {};            // a task's number or name to the node that its slot is to run on
-  bool rebalance = false;                                   // its slots are spread evenly again
-  std::optional<std::string> bundle = {};                   // the job's new code
-  std::optional<std::vector<std::string>> drop_state = {};  // that the new code no longer has, as in SubmitRequest
-  bool restart = false;                                     // the job's own code reads its options anew
-  std::map<std::string, std::string> options = {};          // live ones; with a bundle or a restart, any
-  std::vector<std::string> unset = {};                      // options that the new code no longer has
-  std::map<std::string, double> limits = {};                // of sources: records a second
-  std::vector<std::string> unlimited = {};                  // sources that read as fast as they can again
-  std::vector<std::string> pause = {};                      // sources
-  std::vector<std::string> resume = {};                     // sources
-  std::optional<std::uint32_t> checkpoint_interval_ms = {};
-  std::optional<std::uint32_t> alignment_limit_ms = {};
-  std::vector<std::string> writes = {};            // files that the new code writes; the node that takes the request finds them out
-  bool alone = false;                              // refused while another change is under way, instead of waiting for it
-  bool dry_run = false;                            // only said what would happen
-  bool spread_keys = false;                        // hot ranges of keys are moved apart
-  std::map<std::string, std::string> attach = {};  // a sink, as branches.hpp has it, to the operator whose stream it gets
-  std::vector<std::string> detach = {};            // sinks that were attached
-  std::optional<std::uint32_t> autoscale = {};     // the most tasks that the job gives an operator by itself; 0: it does not
-  std::optional<std::uint32_t> shadow_ms = {};     // for how long new code runs beside the old first, and must give the same rows
-};
-WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,
-                 pause, resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale,
-                 shadow_ms);
-
-struct ChangeInfo {
-  std::uint64_t id = 0;  // counts from 1 in a job's life; 0: it was only tried
-  std::string what = {};
-  std::string status = {};   // waiting, preparing, copying, shadowing, switching, settling, done, undone; possible: it was only tried
-  std::string message = {};  // why it is undone; of autoscaling that was only tried, what it would do now
-  std::int64_t asked_ms = 0;
-  std::optional<std::int64_t> ended_ms = {};
-  std::optional<std::int64_t> pause_ms = {};  // how long the job stood still
-  std::uint64_t moved_bytes = 0;              // state that its tasks took over
-  std::vector<std::string> nodes = {};        // of one that was only tried: where each slot would run
-};
-WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes);
-
-/// Newest first.
-struct ChangeList {
-  std::vector<ChangeInfo> changes;
-};
-WEIR_LAZY_RECORD(ChangeList, changes);
 
 /// POST jobs/{id}/tap: opens a tap, or keeps it open for three more seconds.
 struct TapRequest {

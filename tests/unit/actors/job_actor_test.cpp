@@ -257,8 +257,9 @@ TEST_CASE("a change whose checkpoints fail is tried three times, and the job run
   Bench bench(pipeline);
   bench.played->stores = [](CheckpointId checkpoint) { return checkpoint > 3; };
   bench.start();
-  const message::Replan replan{bench.plan};
-  auto answer = replan.done->get_future();
+  const auto done = std::make_shared<std::promise<Result<Replanned>>>();  // owned with the job's actor
+  const message::Replan replan{.plan = bench.plan, .news = {.over = [done](const Result<Replanned>& over) { done->set_value(over); }}};
+  auto answer = done->get_future();
   caf::anon_send(bench.job, replan);
   REQUIRE(answer.wait_for(kPatience) == std::future_status::ready);
   CHECK(answer.get().error().message == "no checkpoint could be taken to begin it with: the disk is full");

@@ -42,6 +42,7 @@ struct ChangeBench final : ChangeEnvironment {
   void release(CheckpointId hold) override { calls.push_back("release " + std::to_string(hold)); }
   std::vector<OperatorFigures> operators() const override { return {{"out", {}, {}, sink_waits}}; }
   void warn(const std::string& text) override { calls.push_back(text); }
+  void entered(const std::string& state) override { states.push_back(state); }
   void undone(const std::string& why) override { calls.push_back("undone: " + why); }
 
   /// What an owner does after each event.
@@ -126,6 +127,7 @@ struct ChangeBench final : ChangeEnvironment {
   std::optional<Manifest> newest;
   Barrier barrier;  // the last one
   Calls calls;
+  Calls states;
   bool has_successors = false;
   std::string refusal;
   std::string sink_waits;
@@ -157,6 +159,17 @@ TEST_CASE("a change copies in rounds, switches at a checkpoint at which tasks ho
   bench.driver.finish();
   CHECK(bench.taken().empty());
   CHECK_FALSE(bench.driver.next_event());
+}
+
+TEST_CASE("each state is told once when it is entered, and again when the change is prepared anew") {
+  ChangeBench bench;
+  bench.prepared();
+  bench.complete();
+  bench.driver.start_over();
+  bench.advance();
+  bench.run_under_new_plan();
+  bench.advance(Duration(1000));
+  CHECK(bench.states == Calls{"preparing", "copying", "preparing", "copying", "switching", "settling"});
 }
 
 TEST_CASE("successors that fail are prepared anew a second later, the third time without copying ahead, and then no more") {

@@ -164,12 +164,13 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<TapRequest>(api);
   agrees_with_description<TapRows>(api);
   agrees_with_description<ChangeList>(api);
+  agrees_with_description<WithdrawRequest>(api);
   agrees_with_description<BundleInfo>(api);
   agrees_with_description<LogInfo>(api);
   agrees_with_description<LogList>(api);
   agrees_with_description<TapRequest>(api);
   agrees_with_description<TapRows>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 30);
+  CHECK(api.description()["components"]["schemas"].size() == 31);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {

@@ -44,10 +44,79 @@ TEST_CASE("a change that needs a restart is under way when it is answered, and l
   CHECK(made.id == 1);
   CHECK(made.what == "parallelism 2 to 4");
   CHECK(made.status == "waiting");
-  bench.control.live_job(bench.job).changing = "switching";
+  for (const char* stage : {"preparing", "switching"}) bench.control.apply(command::EnterStage{bench.job, 1, stage});
   const auto list = api::from_json<api::ChangeList>(bench.ask("GET").body).or_throw().changes;
   REQUIRE(list.size() == 1);
   CHECK(list.front().status == "switching");
+  CHECK(list.front().states == std::vector<std::string>{"waiting", "preparing", "switching"});
+}
+
+TEST_CASE("a request with a token that is asked again finds its change, although it could not be made a second time") {
+  Bench bench;
+  const std::string attach = R"({"attach": {"tcp://127.0.0.1:9": "words"}, "token": "once"})";
+  CHECK(bench.change(attach, 202).token == "once");
+  CHECK(bench.change(attach, 202).id == 1);
+  CHECK(bench.refusal(R"({"attach": {"tcp://127.0.0.1:9": "words"}})") == "tcp://127.0.0.1:9 is attached already; detach it first");
+  bench.control.apply(command::EndJob{bench.job, 1, {}, 1});
+  CHECK(bench.change(attach, 200).status == "undone");
+}
+
+TEST_CASE("a token is neither empty nor long") {
+  Bench bench;
+  CHECK(bench.refusal(R"({"parallelism": 3, "token": ""})") == "token: 1 to 200 bytes are wanted");
+  CHECK(bench.refusal(R"({"parallelism": 3, "token": ")" + std::string(201, 'x') + R"("})") == "token: 1 to 200 bytes are wanted");
+}
+
+TEST_CASE("a job's requests are taken one at a time, each as the one before has left the job") {
+  Bench bench;
+  std::vector<std::string> answers;
+  const auto note = [&](const AdminResult<api::ChangeInfo>& reply) { answers.push_back(reply ? reply->status : reply.error().message); };
+  bench.control.hold();
+  bench.control.admin().change({{.attach = {{"tcp://127.0.0.1:9", "words"}}}, bench.job}, note);
+  bench.control.admin().change({{.attach = {{"tcp://127.0.0.1:9", "words"}}}, bench.job}, note);
+  bench.control.admin().propose({.job = bench.job, .what = "autoscale", .step = {}, .behind = command::ChangeJob::Behind::Nobody}, note);
+  CHECK(bench.control.waiting() == 1);
+  bench.control.release();
+  CHECK(answers == std::vector<std::string>{"waiting", "tcp://127.0.0.1:9 is attached already; detach it first",
+                                            "change 1 of job 1 'wc' (attach tcp://127.0.0.1:9 to 'words') is not over yet"});
+}
+
+TEST_CASE("a node that loses the lead says whether a change may have been made") {
+  Bench bench;
+  std::vector<admin::Refusal::Kind> kinds;
+  const auto note = [&](const AdminResult<api::ChangeInfo>& reply) { kinds.push_back(reply.error().kind); };
+  bench.control.hold();
+  for (const std::uint32_t tasks : {3, 4}) bench.control.admin().change({{.parallelism = tasks}, bench.job}, note);
+  bench.control.is_leader = false;
+  bench.control.lose();
+  CHECK(kinds == std::vector{admin::Refusal::Kind::Unknown, admin::Refusal::Kind::Unavailable});
+  CHECK(bench.ask("POST", R"({"parallelism": 3})").status == 503);
+}
+
+TEST_CASE("a change is withdrawn by its number, or the one that is under way, and saying so again does no harm") {
+  Bench bench;
+  for (const char* body : {R"({"parallelism": 3})", R"({"parallelism": 4})", R"({"parallelism": 1})"}) bench.change(body, 202);
+  bench.change(R"({"pause": ["lines"]})", 200);
+  bench.path = "/api/v1/jobs/1/withdraw";
+  CHECK(bench.change(R"({"change": 2})", 202).message == "it was withdrawn");
+  CHECK(bench.change("", 202).id == 1);
+  CHECK(bench.change(R"({"change": 1})", 202).status == "undone");
+  CHECK(bench.control.state().job(bench.job)->pending.size() == 1);
+  CHECK(bench.refusal(R"({"change": 4})") == "change 4 (pause lines) is done; change it back");
+  CHECK(bench.refusal(R"({"change": 5})") == "job 1 has no change 5");
+  CHECK(bench.refusal(R"({"chnage": 3})") == "chnage: there is no such field");
+  CHECK(bench.change("{}", 202).id == 3);
+  CHECK(bench.refusal("{}") == "no change of job 1 is under way");
+}
+
+TEST_CASE("a waiting change whose turn comes while it is withdrawn is given up as the one under way") {
+  Bench bench;
+  for (const char* body : {R"({"parallelism": 3})", R"({"parallelism": 4})"}) bench.change(body, 202);
+  bench.control.hold();
+  bench.control.admin().withdraw({.change = 2, .job = bench.job}, [](const auto& reply) { CHECK(reply.ok()); });
+  bench.control.apply(command::EndChange{bench.job, 1, "no good", 1});
+  bench.control.release();
+  CHECK(bench.control.state().job(bench.job)->pending.empty());
 }
 
 TEST_CASE("what a running job takes in is done when it is answered") {

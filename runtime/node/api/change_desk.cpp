@@ -1,0 +1,106 @@
+#include <weir/node/change_desk.hpp>
+
+#include <utility>
+
+#include <weir/base/exception_text.hpp>
+#include <weir/coordination/change_history.hpp>
+#include <weir/node/job_changes.hpp>
+
+namespace weir {
+namespace {
+
+/// The change that a withdrawal means. One that is undone already is no error, so that the request can be repeated.
+Result<api::ChangeInfo> change_to_withdraw(const JobSight& job, std::uint64_t change) {
+  const auto& pending = job.record.pending;
+  if (change == 0 && pending.empty()) return Error{"no change of " + job.name + " is under way"};
+  auto found = find_change(job.record, change == 0 ? pending.front().id : change);
+  if (!found) return Error{job.name + " has no change " + std::to_string(change)};
+  if (found->status == "done") return Error{"change " + std::to_string(change) + " (" + found->what + ") is done; change it back"};
+  return std::move(*found);
+}
+
+}  // namespace
+
+void ChangeDesk::change(const admin::Change& change, AdminReply<api::ChangeInfo> reply) {
+  const auto act = [this, change](const AdminReply<api::ChangeInfo>& done) {
+    host_->look(change.job, [this, request = change.request, done](const AdminResult<JobSight>& job) {
+      if (job) decide(request, *job, done);
+      else done(job.error());
+    });
+  };
+  queue(change.job, {act, std::move(reply)});
+}
+
+void ChangeDesk::propose(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) {
+  queue(change.job, {[this, change](AdminReply<api::ChangeInfo> done) { host_->accept(change, std::move(done)); }, std::move(reply)});
+}
+
+/// It takes no turn: the request at the head of the queue may be waiting for the very change that is to be withdrawn.
+void ChangeDesk::withdraw(const admin::Withdraw& withdraw, AdminReply<api::ChangeInfo> reply) {
+  host_->look(withdraw.job, [this, withdraw, reply = std::move(reply)](const AdminResult<JobSight>& job) {
+    if (!job) return reply(job.error());
+    const auto meant = change_to_withdraw(*job, withdraw.change);
+    if (!meant) return reply(admin::Refusal{meant.error()});
+    if (meant->ended_ms) reply(*meant);
+    else host_->withdraw(withdraw.job, meant->id, reply);
+  });
+}
+
+void ChangeDesk::list(const admin::List& list, AdminReply<api::ChangeList> reply) {
+  host_->look(list.job, [reply = std::move(reply)](const AdminResult<JobSight>& job) {
+    if (job) reply(change_list(job->record));
+    else reply(job.error());
+  });
+}
+
+void ChangeDesk::queue(JobId job, Turn turn) {
+  std::deque<Turn>& turns = turns_[job];
+  turns.push_back(std::move(turn));
+  if (turns.size() == 1) begin_turn(job);
+}
+
+void ChangeDesk::begin_turn(JobId job) {
+  const auto act = std::move(turns_.at(job).front().act);  // the turn may be over before this returns
+  act([this, job](AdminResult<api::ChangeInfo> result) {
+    std::deque<Turn>& turns = turns_.at(job);
+    turns.front().reply(std::move(result));
+    turns.pop_front();
+    if (turns.empty()) turns_.erase(job);
+    else begin_turn(job);
+  });
+}
+
+void ChangeDesk::decide(const api::ChangeRequest& request, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
+  const auto known = request.dry_run ? std::nullopt : change_with_token(job.record, request.token.value_or(""));
+  if (auto before = known ? find_change(job.record, *known) : std::nullopt) return reply(std::move(*before));
+  Result<command::ChangeJob> change = Error{};
+  try {
+    change = command_for(request, job);
+  } catch (...) {  // the job's later requests wait for this reply
+    return reply(admin::Refusal{{current_exception_text()}, admin::Refusal::Kind::Fault});
+  }
+  if (!change) return reply(admin::Refusal{change.error()});
+  change->asked_ms = job.now_ms;
+  if (request.dry_run) try_out(*change, job, reply);
+  else host_->accept(*change, reply);
+}
+
+Result<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {
+  if (job.record.ended()) return Error{job.name + " has ended"};
+  if (const auto supported = host_->supports(request); !supported) return supported.error();
+  return change_of(request, job.record, job.live ? &*job.live : nullptr, job.nodes);
+}
+
+void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
+  api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms};
+  if (job.live && change.step.autoscale.value_or(0) > 0) {
+    info.message = job.live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : job.live->advice;
+  }
+  host_->try_out(change, [info, reply](const AdminResult<std::vector<std::string>>& nodes) mutable {
+    if (!nodes) return reply(nodes.error());
+    info.nodes = *nodes;
+    reply(info);
+  });
+}
+
+}  // namespace weir
