@@ -9,7 +9,7 @@ file(GLOB_RECURSE nested_files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURC
 set(folders ${nested_files})
 list(TRANSFORM folders REPLACE "/.*" "")
 list(REMOVE_DUPLICATES folders)
-list(REMOVE_ITEM folders servers)
+list(REMOVE_ITEM folders admin servers)
 foreach(name IN LISTS folders)
   set(sources ${nested_files})
   list(FILTER sources INCLUDE REGEX "^${name}/")
@@ -17,6 +17,10 @@ foreach(name IN LISTS folders)
   weir_add_job(${name} ${sources})
   weir_group_sources(${name})
 endforeach()
+
+# admin/ has a program that steers a job, and is none itself.
+add_executable(steering admin/steering.cpp)
+target_link_libraries(steering PRIVATE Weir::weir Weir::admin)
 
 # servers/ has the jobs that need connectors.
 if(TARGET Weir::kafka AND TARGET Weir::postgres)

@@ -81,6 +81,10 @@ HEADERS_TOO = {"caf/": {"actors"}, "raft.h": {"consensus"}, "openssl/": {"node"}
 for connector, client in CONNECTORS.items():
     THIRD_PARTY[client] = {connector}
 
+# Only programs that ask for the admin actor see CAF: by this header, as these do.
+ACTOR_HEADER = "weir/admin/administered_job.hpp"
+ACTOR_PROGRAMS = ("examples/admin/", "tests/e2e/admin_actor_test.cpp")
+
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]', re.MULTILINE)
 
 
@@ -108,6 +112,8 @@ def violations(path, text):
         for prefix, layers in THIRD_PARTY.items():
             if not included.startswith(prefix):
                 continue
+            if prefix == "caf/" and path.startswith(ACTOR_PROGRAMS):
+                continue
             if path.startswith("tests/"):
                 # Tests of the actors may drive CAF's own test scheduler; a benchmark compares with CAF itself.
                 if prefix == "caf/" and "actors" not in path.split("/") and not path.startswith("tests/bench/cluster/"):
@@ -126,7 +132,26 @@ def sources():
                 yield path.relative_to(ROOT).as_posix(), path.read_text(encoding="utf-8")
 
 
+def reached(header):
+    """All that a header, named as users include it, includes directly or through other headers of Weir."""
+    includes = {"weir/weir.hpp" if path == UMBRELLA else f"weir/{layer_of(path)}/{pathlib.PurePath(path).name}":
+                [included for _, included in INCLUDE.findall(text)]
+                for path, text in sources() if path.endswith(".hpp") and layer_of(path)}
+    found, due = set(), list(includes[header])
+    while due:
+        one = due.pop()
+        if one not in found:
+            found.add(one)
+            due += includes.get(one, [])
+    return found
+
+
 class Tree(unittest.TestCase):
+    def test_only_the_header_of_the_admin_actor_shows_caf_to_users(self):
+        for header in ("weir/weir.hpp", "weir/admin/admin.hpp"):
+            self.assertEqual([], sorted(one for one in reached(header) if one.startswith("caf/")), header)
+        self.assertIn("caf/typed_actor.hpp", reached(ACTOR_HEADER))
+
     def test_includes_go_downwards_only(self):
         found = [problem for path, text in sources() for problem in violations(path, text)]
         self.assertEqual([], found, "\n" + "\n".join(found))
@@ -184,6 +209,8 @@ class Rule(unittest.TestCase):
         self.accepted("runtime/actors/task_actor.hpp", "#include <caf/actor.hpp>")
         self.refused("runtime/node/engine.cpp", "#include <caf/actor_system.hpp>")
         self.refused("examples/word_count.cpp", "#include <caf/actor.hpp>")
+        self.accepted("examples/admin/steering.cpp", "#include <caf/all.hpp>")
+        self.refused("runtime/admin/admin.hpp", "#include <caf/actor.hpp>")
         self.refused("tests/sim/pipeline.cpp", "#include <caf/actor.hpp>")
         self.accepted("tests/unit/actors/task_actor_test.cpp", "#include <caf/actor.hpp>")
 

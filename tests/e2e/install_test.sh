@@ -49,6 +49,12 @@ echo 'weir_add_job(changeable cpu_average.cpp ADMIN)' >>CMakeLists.txt
 cmake --build build --target changeable >changeable.log || { cat changeable.log; exit 1; }
 [[ $(build/changeable --help) == *--admin* ]] || fail "a program that asks for ADMIN has no --admin"
 
+# A program with an actor of its own, built as the page says.
+cp "$source/examples/admin/steering.cpp" .
+block cmake deploy/changes.md >>CMakeLists.txt
+cmake --build build --target steering >steering.log || { cat steering.log; exit 1; }
+[[ $(build/steering 4) == *"outcome of change 1: done" ]] || fail "the example's actor does not rescale its job"
+
 # The job that is given other code, and all that is said to a cluster. Where no node runs, whatever makes sense ends with 3.
 cp "$source/examples/monitoring.cpp" .
 eval "$(grep "^echo 'weir_add_job(monitoring " "$source/deploy/savepoints.md")" >monitoring.log || { cat monitoring.log; exit 1; }
