@@ -41,8 +41,7 @@ std::string_view expectation(Kind kind) {
 /// Names and values come from outside and end up in a line for people.
 std::string short_line(std::string text) {
   constexpr std::size_t kLongest = 60;  // bytes
-  std::ranges::replace_if(
-      text, [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; }, '?');
+  std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; }, '?');
   return text.size() <= kLongest ? text : text.substr(0, kLongest) + "...";
 }
 

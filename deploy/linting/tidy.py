@@ -42,6 +42,7 @@ def plan_runs(changes: list[Change]) -> dict[str, list[Change]]:
 def run(path: str, changes: list[Change], options: list[str]) -> bool:
     lines = [{"name": name, "lines": change.ranges} for change in changes for name in included_as(change.path)]
     command = ["clang-tidy-22", "--quiet", "--warnings-as-errors=*", f"--line-filter={json.dumps(lines)}", path, "--", *options]
+    command += ["-include", str(pathlib.Path(__file__).with_name("capnp_before_1.h"))]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         print(done.stdout or done.stderr, end="", flush=True)

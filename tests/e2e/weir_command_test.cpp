@@ -171,7 +171,13 @@ TEST_CASE("a job is meant by its number, or by its name for the newest of that n
   api::JobList jobs;
   jobs.jobs = {job(3, "q5", "failed"), job(9, "q5", "running"), job(5, "q5", "failed")};
   api::TaskList tasks;
-  tasks.tasks.push_back({.name = "source (1/1)", .node = "node-a", .records_out = 9, .records_read = 10, .state_bytes = 2048, .watermark_ms = 0});
+  tasks.tasks.push_back({.name = "source (1/1)",
+                         .node = "node-a",
+                         .records_out = 9,
+                         .records_read = 10,
+                         .state_bytes = 2048,
+                         .watermark_ms = 0,
+                         .operators = {}});
   api::PlanInfo plan;
   plan.vertices = {{.id = 0, .name = "source", .parallelism = 1, .operators = {}}, {.id = 1, .name = "count -> sink", .parallelism = 2, .operators = {}}};
   plan.edges = {{.from = 0, .to = 1, .routing = "key"}};

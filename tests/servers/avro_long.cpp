@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <weir/avro/avro.hpp>
+#include <weir/connectors/collection.hpp>
 #include <weir/kafka/kafka.hpp>
 #include <weir/objects/http_client.hpp>
 #include <weir/operators/operators.hpp>

@@ -135,9 +135,8 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     failed(m.crashed ? FailedBy::Code : FailedBy::Surroundings, {"", "", "a worker ended: " + m.how});
     end_if_gone();
   });
-  message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
-    failed(m.permanent ? FailedBy::Nature : FailedBy::Surroundings, {"", "", m.message});
-  });
+  message::on<wire::WorkerFailed>(
+      packet, [&](const wire::WorkerFailed& m) { failed(m.permanent ? FailedBy::Nature : FailedBy::Surroundings, {"", "", m.message}); });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
   });

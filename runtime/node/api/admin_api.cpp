@@ -1,10 +1,10 @@
 #include <weir/node/admin_api.hpp>
 
-#include <cerrno>
-#include <cstring>
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <charconv>
+#include <cstring>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -23,9 +23,9 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kLongestName = 200;   // bytes; of jobs and tokens, which are shown in tables
+constexpr std::size_t kLongestName = 200;        // bytes; of jobs and tokens, which are shown in tables
 constexpr Duration kCheckpointInterval{10'000};  // of a job that names none: without checkpoints it could not go on elsewhere
-constexpr std::size_t kLongestPath = 4000;  // bytes; Linux takes 4096
+constexpr std::size_t kLongestPath = 4000;       // bytes; Linux takes 4096
 
 const JobRecord* find_job(const JobsCall& asked) {
   const JobRecord* job = asked.host.record(asked.id);
@@ -70,13 +70,14 @@ void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& wh
 
 /// Logs the command and answers with the job as it then is.
 void propose(const LeaderCall& asked, ClusterCommand command, std::uint32_t if_changed, std::uint32_t if_so_already) {
-  asked.control.propose(std::move(command), [call = asked.call, control = &asked.control, if_changed, if_so_already](const Logged& applied) {
-    if (!applied) return refuse_command(call, applied.error());
-    const std::uint32_t status = applied->effect == Applied::Effect::Changed ? if_changed : if_so_already;
-    const JobRecord* job = control->state().job(applied->job);
-    if (job == nullptr) return call->answer(http::kNoContent, "");
-    call->answer(status, api::to_json(job_info(*job, control->live(job->id))));
-  });
+  asked.control.propose(std::move(command),
+                        [call = asked.call, control = &asked.control, if_changed, if_so_already](const Logged& applied) {
+                          if (!applied) return refuse_command(call, applied.error());
+                          const std::uint32_t status = applied->effect == Applied::Effect::Changed ? if_changed : if_so_already;
+                          const JobRecord* job = control->state().job(applied->job);
+                          if (job == nullptr) return call->answer(http::kNoContent, "");
+                          call->answer(status, api::to_json(job_info(*job, control->live(job->id))));
+                        });
 }
 
 void wish(const LeaderCall& asked, JobWish wish, std::string savepoint = {}) {
@@ -91,8 +92,8 @@ void wish_without_body(const LeaderCall& asked, JobWish wanted) {
 }
 
 bool is_mount_point(const std::filesystem::path& directory) {
-  struct stat own {};
-  struct stat parent {};
+  struct stat own{};
+  struct stat parent{};
   return ::stat(directory.c_str(), &own) == 0 && ::stat((directory / "..").c_str(), &parent) == 0 && own.st_dev != parent.st_dev;
 }
 
@@ -100,8 +101,10 @@ bool is_mount_point(const std::filesystem::path& directory) {
 Result<void> check_can_be_made(const std::filesystem::path& directory) {
   constexpr std::size_t kLongestDirectory = 200;  // bytes of its own name; it is written beside under a longer one
   std::error_code error;
-  if (directory.filename().string().size() > kLongestDirectory) return Error{"the name of the directory is longer than " + std::to_string(kLongestDirectory) + " bytes"};
-  if (std::filesystem::is_symlink(directory, error)) return Error{directory.string() + " is a link; name a directory that does not exist yet"};
+  if (directory.filename().string().size() > kLongestDirectory)
+    return Error{"the name of the directory is longer than " + std::to_string(kLongestDirectory) + " bytes"};
+  if (std::filesystem::is_symlink(directory, error))
+    return Error{directory.string() + " is a link; name a directory that does not exist yet"};
   const bool there = std::filesystem::exists(directory, error);  // empty; it is replaced, which something mounted cannot be
   if (there && is_mount_point(directory)) return Error{directory.string() + " is a mount point; name a directory in it"};
   const bool made = std::filesystem::create_directories(directory, error);

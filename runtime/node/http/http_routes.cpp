@@ -253,7 +253,7 @@ HttpAnswer HttpRoutes::bundle(const Call& request) {
 }
 
 /// Reads the body for the handler.
-HttpAnswer HttpRoutes::with_json(Call call, Handler HttpRoutes::*handler) {
+HttpAnswer HttpRoutes::with_json(Call call, Handler HttpRoutes::* handler) {
   const std::string method = method_of(call);
   if (method != "GET" && method != "POST" && method != "DELETE") return wrong_method("GET, POST or DELETE");
   if (is_upload(call.path)) return to_leader(call);  // which says why there are no bundles

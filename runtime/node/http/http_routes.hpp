@@ -88,7 +88,7 @@ class HttpRoutes {
   void stop();
 
   struct Call : HttpRequest {
-    std::uint64_t id = 0;  // that the path names: a job's, or a node's
+    std::uint64_t id = 0;   // that the path names: a job's, or a node's
     std::string json = {};  // the whole body, where the route takes a record
   };
   /// The functions that route_table.cpp names.
@@ -105,7 +105,7 @@ class HttpRoutes {
   std::optional<HttpAnswer> refuse_stranger(const HttpRequest& request) const;
   HttpAnswer store(const HttpRequest& request);
   Result<CheckedJob> check(const api::SubmitRequest& request);
-  HttpAnswer with_json(Call call, Handler HttpRoutes::*handler);
+  HttpAnswer with_json(Call call, Handler HttpRoutes::* handler);
   HttpAnswer to_leader(const Call& call);
   static HttpAnswer stopping();
   std::shared_ptr<Asked> begin_asking();

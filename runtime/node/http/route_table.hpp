@@ -20,9 +20,9 @@ struct Route {
   };
   /// A route without a `node` handler is passed on to the leader.
   struct Handlers {
-    HttpRoutes::Handler HttpRoutes::*node = nullptr;  // on the node that takes the request; it may pass it on
-    LeaderHandler* leader = nullptr;                  // on a cluster's leader
-    JobsHandler* jobs = nullptr;                      // on a cluster's leader, and on a program's admin port
+    HttpRoutes::Handler HttpRoutes::* node = nullptr;  // on the node that takes the request; it may pass it on
+    LeaderHandler* leader = nullptr;                   // on a cluster's leader
+    JobsHandler* jobs = nullptr;                       // on a cluster's leader, and on a program's admin port
   };
   struct Content {
     std::string_view type = {};    // empty: no body

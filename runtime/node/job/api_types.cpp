@@ -17,7 +17,7 @@ Result<T> from_json(std::string_view text, UnknownFields unknown) {
   return value;
 }
 
-#define WEIR_API_TYPE(Type)                 \
+#define WEIR_API_TYPE(Type)                  \
   template std::string to_json(const Type&); \
   template Result<Type> from_json(std::string_view, UnknownFields);
 

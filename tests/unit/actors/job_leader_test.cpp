@@ -73,7 +73,7 @@ struct Bench {
   Bench() { around.apply(command::AdmitNode{around.self().node}); }
 
   void begin(const KeptJobs& kept = {}) {
-    leader.emplace(around, LeaderOptions{.kept = kept});
+    leader.emplace(around, LeaderOptions{.nodes_back_by = {}, .kept = kept});
     leader->settle();
   }
   void apply(const ClusterCommand& command) {
