@@ -8,7 +8,7 @@
 //   count_window(100, 10)           the last 100 records of a key, every 10
 //   global_window()                 one for all time: fires only by a trigger of yours
 //
-// Times are event time; `.time = WindowTime::Processing` in the options, or tumbling_processing(…) and so on, take the
+// Times are event time; tumbling_processing(…), sliding_processing(…) and session_processing(…) take the
 // machine's clock. An offset moves the grid: tumbling(24h, {.offset = -8h}) are days in UTC+8. A size that is not positive
 // is a fault, which the step that has the windows refuses with Failure when the pipeline is built. All are values.
 //
