@@ -3,6 +3,7 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <optional>
 
 #include <weir/admin/admin_client.hpp>
 #include <weir/admin/local_changes.hpp>
@@ -47,14 +48,20 @@ class LocalAdmin final : public AdminClient {
   LocalAdmin(caf::actor_system* system, JobDefinition code, const LocalJob& options)
       : name_(code.name),
         place_(options.state_dir),
-        job_(plan_job(code, options.options, {.parallelism = options.parallelism}), job_options_of(options),
+        job_(std::in_place, plan_job(code, options.options, {.parallelism = options.parallelism}), job_options_of(options),
              CheckpointStore::open(place_.path(), {.job = name_, .weir_version = kVersion}).or_throw()) {
     JobPlan plan;
     plan.options = options.options;
     plan.parallelism = options.parallelism;
     plan.checkpoint_interval = options.checkpoint_interval;
     admin_ =
-        std::make_unique<EmbeddedAdmin>(job_, LocalChangesOptions{plan, std::make_shared<const JobDefinition>(std::move(code)), system});
+        std::make_unique<EmbeddedAdmin>(*job_, LocalChangesOptions{plan, std::make_shared<const JobDefinition>(std::move(code)), system});
+  }
+
+  /// The job ends before its code, which the admin actor's host keeps: tasks may refer to what the code has captured.
+  ~LocalAdmin() override {
+    admin_->runtime().stop();
+    job_.reset();
   }
 
   std::string upload(const Code& code) override {
@@ -64,12 +71,12 @@ class LocalAdmin final : public AdminClient {
   }
 
   void stop() override {
-    job_.stop();
+    job_->stop();
     wait();
   }
 
   void wait() override {
-    const auto outcome = job_.wait_for(Duration::max());
+    const auto outcome = job_->wait_for(Duration::max());
     if (outcome->state == JobOutcome::State::Failed) throw Failure(outcome->message);
   }
 
@@ -79,7 +86,7 @@ class LocalAdmin final : public AdminClient {
 
   std::string name_;
   StatePlace place_;
-  EmbeddedJob job_;
+  std::optional<EmbeddedJob> job_;
   std::unique_ptr<EmbeddedAdmin> admin_;
 };
 

@@ -72,6 +72,16 @@ void LocalChanges::try_out(const command::ChangeJob& change, AdminReply<std::vec
   });
 }
 
+/// A live change overtakes pending ones, unless the first has fixed its options already: new code reads them when it is built, and may
+/// have other ones. A change that wants to be alone does not wait, and is refused.
+bool LocalChanges::defer(const command::ChangeJob& change, const std::function<void()>& again) {
+  const bool fixed =
+      first_change_ == FirstChange::IsSteered || (first_change_ != FirstChange::Waits && record_.pending.front().step.is_upgrade());
+  if (!fixed || !change.step.is_live() || change.behind == command::ChangeJob::Behind::Nobody) return false;
+  deferred_ = again;
+  return true;
+}
+
 /// A change that makes no plan is refused. The plan is made again in its turn, since changes before it may alter the job.
 void LocalChanges::accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) {
   try_out(change, [this, change, reply = std::move(reply)](const AdminResult<std::vector<std::string>>& possible) {
@@ -81,13 +91,6 @@ void LocalChanges::accept(const command::ChangeJob& change, AdminReply<api::Chan
 }
 
 void LocalChanges::add(command::ChangeJob change, const AdminReply<api::ChangeInfo>& reply) {
-  // A live change passes pending ones, unless the first has fixed its options already: new code reads them when it is built.
-  const bool fixed =
-      first_change_ == FirstChange::IsSteered || (first_change_ != FirstChange::Waits && record_.pending.front().step.is_upgrade());
-  if (change.step.is_live() && fixed) {
-    deferred_ = [this, change, reply] { add(change, reply); };
-    return;
-  }
   if (change.step.is_upgrade()) change.what = "upgrade";
   std::unique_lock lock(mutex_);
   const auto added = add_change(record_, change);

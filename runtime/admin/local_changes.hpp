@@ -28,12 +28,13 @@ struct LocalChangesOptions {
 
 class LocalChanges final : public ChangeHost {
  public:
-  /// The job and the admin actor's runtime outlive this.
+  /// The job lives as long as the admin actor runs, and the actor's runtime outlives this.
   LocalChanges(EmbeddedJob& job, AdminRuntime& admin, LocalChangesOptions options);
 
   void look(JobId job, AdminReply<JobSight> reply) override;
   Result<void> supports(const api::ChangeRequest& request) const override;
   void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) override;
+  bool defer(const command::ChangeJob& change, const std::function<void()>& again) override;
   void accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) override;
   void withdraw(JobId job, std::uint64_t change, AdminReply<api::ChangeInfo> reply) override;
 
@@ -82,7 +83,7 @@ class LocalChanges final : public ChangeHost {
   SerialThread planner_;
 };
 
-/// The admin actor of a job in this process, from its start to its end. The job outlives it.
+/// The admin actor of a job in this process, from its start to its end. The job lives until runtime() is stopped.
 class EmbeddedAdmin {
  public:
   EmbeddedAdmin(EmbeddedJob& job, const LocalChangesOptions& options);

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <fstream>
+#include <future>
 #include <mutex>
 #include <sstream>
 
@@ -35,11 +36,13 @@ class AdminUser {
  public:
   caf::actor_system& system() { return system_; }
 
+  /// `meanwhile` runs between the request and its answer.
   template <class Answer, class Message>
-  Result<Answer, admin::Refusal> ask(const AdminActor& actor, const Message& message) {
+  Result<Answer, admin::Refusal> ask(const AdminActor& actor, const Message& message, const std::function<void()>& meanwhile = [] {}) {
     Result<Answer, admin::Refusal> result = admin::Refusal{};
-    self_->request(actor, kAdminPatience, message)
-        .receive([&](const Answer& answer) { result = answer; }, [&](const caf::error& error) { result = admin::refusal_of(error); });
+    auto request = self_->request(actor, kAdminPatience, message);
+    meanwhile();
+    request.receive([&](const Answer& answer) { result = answer; }, [&](const caf::error& error) { result = admin::refusal_of(error); });
     return result;
   }
   template <class Message>
@@ -319,4 +322,57 @@ TEST_CASE("changes of a job in this process wait for each other, and can be with
   for (std::string told; told != "3 done";) REQUIRE(!(told = user.news()).empty());
   CHECK(user.ask<api::ChangeInfo>(actor, admin::Withdraw{}).error().message == "no change of job 'ticks' is under way");
   job->stop();
+}
+
+TEST_CASE("the admin actor goes on when a client has no handler for its answer") {
+  AdminUser user;
+  GatedTicks ticks;
+  const auto job = AdministeredJob::start(user.system(), "ticks", ticks.code());
+  std::promise<void> told_done;
+  const auto careless = user.system().spawn([&told_done, actor = job->admin_actor()](caf::event_based_actor* self) -> caf::behavior {
+    self->send(actor, admin::Subscribe{});
+    self->send(actor, admin::Change{.request = {.parallelism = 2}, .detach = true});
+    return {[&told_done, self](const admin::StateEntered& entered) {
+      if (entered.change.status != "done") return;
+      told_done.set_value();
+      self->quit();
+    }};
+  });
+  CHECK(told_done.get_future().wait_for(kAdminPatience) == std::future_status::ready);
+  CHECK(user.outcome(job->admin_actor(), admin::Change{{.parallelism = 3}}).status == "done");
+  caf::anon_send_exit(careless, caf::exit_reason::user_shutdown);
+}
+
+TEST_CASE("an option that is set during an upgrade is checked against the new code") {
+  AdminUser user;
+  GatedTicks ticks;
+  const BuildPipeline with_option = [&](Pipeline& pipeline, const Options& options) {
+    (void)options.live<std::int64_t>("mark", {.fallback = "0"});
+    ticks.code()(pipeline, options);
+  };
+  const auto job = AdministeredJob::start(user.system(), "ticks", with_option, {.threads = 3});
+  const AdminActor actor = job->admin_actor();
+  ticks.close();
+  user.outcome(actor, admin::Change{.request = {.bundle = job->upload(ticks.code())}, .detach = true});
+  const auto set = user.ask<api::ChangeInfo>(actor, admin::Change{{.options = {{"mark", "7"}}}}, [&] {
+    CHECK(job->changes().size() == 1);
+    ticks.open();
+  });
+  REQUIRE(!set);
+  CHECK_MESSAGE(set.error().message.find("mark") != std::string::npos, set.error().message);
+  CHECK(job->changes().front().status == "done");
+  CHECK(job->change({.restart = true}).status == "done");
+}
+
+TEST_CASE("what a job's code has captured outlives the job's functions") {
+  std::atomic<int> outlived = 0;
+  auto table = std::make_shared<int>(0);  // owned by the code alone, once that is made
+  BuildPipeline code = [&outlived, table = std::move(table)](Pipeline& pipeline, const Options& /*options*/) {
+    const std::shared_ptr<void> witness(nullptr, [&outlived, seen = std::weak_ptr(table)](void*) { outlived += seen.expired() ? 1 : 0; });
+    pipeline.source("ticks", Generate<std::int64_t>{.record = [](std::int64_t n) { return n; }, .records_per_second = 1000})
+        .filter([witness](std::int64_t /*tick*/) { return true; })
+        .sink("nowhere", Blackhole{});
+  };
+  Admin::start("ticks", std::move(code)).reset();
+  CHECK(outlived == 0);
 }

@@ -146,6 +146,8 @@ WholeAdminActor::behavior_type admin_behavior(WholeAdminActor::pointer self, Adm
   // Owned by the handlers; gone when the actor is.
   const auto shell = std::make_shared<AdminShell>(self, *service, std::move(options));
   self->set_down_handler([shell](const caf::down_msg& down) { shell->guarded([&] { shell->on_down(down); }); });
+  // A client that sent a message without asking for its answer bounces the answer as an error, at which CAF would end this actor.
+  self->set_error_handler([](caf::error&) {});
   self->set_exit_handler([shell](const caf::exit_msg& exit) { shell->on_exit(exit); });
   return {
       [shell](const admin::Change& change) { return shell->on_change(change); },

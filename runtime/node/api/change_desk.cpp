@@ -22,13 +22,7 @@ Result<api::ChangeInfo> change_to_withdraw(const JobSight& job, std::uint64_t ch
 }  // namespace
 
 void ChangeDesk::change(const admin::Change& change, AdminReply<api::ChangeInfo> reply) {
-  const auto act = [this, change](const AdminReply<api::ChangeInfo>& done) {
-    host_->look(change.job, [this, request = change.request, done](const AdminResult<JobSight>& job) {
-      if (job) decide(request, *job, done);
-      else done(job.error());
-    });
-  };
-  queue(change.job, {act, std::move(reply)});
+  queue(change.job, {[this, change](const AdminReply<api::ChangeInfo>& done) { check(change, done); }, std::move(reply)});
 }
 
 void ChangeDesk::propose(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) {
@@ -70,7 +64,15 @@ void ChangeDesk::begin_turn(JobId job) {
   });
 }
 
-void ChangeDesk::decide(const api::ChangeRequest& request, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
+void ChangeDesk::check(const admin::Change& asked, const AdminReply<api::ChangeInfo>& reply) {
+  host_->look(asked.job, [this, asked, reply](const AdminResult<JobSight>& job) {
+    if (job) decide(asked, *job, reply);
+    else reply(job.error());
+  });
+}
+
+void ChangeDesk::decide(const admin::Change& asked, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
+  const api::ChangeRequest& request = asked.request;
   const auto known = request.dry_run ? std::nullopt : change_with_token(job.record, request.token.value_or(""));
   if (auto before = known ? find_change(job.record, *known) : std::nullopt) return reply(std::move(*before));
   Result<command::ChangeJob> change = Error{};
@@ -82,7 +84,7 @@ void ChangeDesk::decide(const api::ChangeRequest& request, const JobSight& job, 
   if (!change) return reply(admin::Refusal{change.error()});
   change->asked_ms = job.now_ms;
   if (request.dry_run) try_out(*change, job, reply);
-  else host_->accept(*change, reply);
+  else if (!host_->defer(*change, [this, asked, reply] { check(asked, reply); })) host_->accept(*change, reply);
 }
 
 Result<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {

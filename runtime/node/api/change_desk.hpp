@@ -38,6 +38,8 @@ class ChangeHost {
   virtual Result<void> supports(const api::ChangeRequest&) const { return {}; }
   /// Whether accept() would succeed; then with the node of each slot, if the change replaces tasks on a cluster.
   virtual void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) = 0;
+  /// True when the change must wait until the job has changed otherwise. Then `again` is called, and the request is checked anew.
+  virtual bool defer(const command::ChangeJob& /*change*/, const std::function<void()>& /*again*/) { return false; }
   /// Records the change, and carries it out when its turn comes. Replies with it as it was recorded.
   virtual void accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) = 0;
   /// Begins to give up a pending change. Replies with it as it is then.
@@ -65,7 +67,8 @@ class ChangeDesk final : public AdminService {
 
   void queue(JobId job, Turn turn);
   void begin_turn(JobId job);
-  void decide(const api::ChangeRequest& request, const JobSight& job, const AdminReply<api::ChangeInfo>& reply);
+  void check(const admin::Change& asked, const AdminReply<api::ChangeInfo>& reply);
+  void decide(const admin::Change& asked, const JobSight& job, const AdminReply<api::ChangeInfo>& reply);
   Result<command::ChangeJob> command_for(const api::ChangeRequest& request, const JobSight& job) const;
   void try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply);
 
