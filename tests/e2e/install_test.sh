@@ -89,7 +89,9 @@ END
   ! g++ -std=c++20 -fsyntax-only -I"$scratch/prefix/include" mistake.cpp 2>errors.txt || fail "'$2' compiles"
   [[ $(grep -c 'error:' errors.txt) == 1 ]] || { cat errors.txt; fail "'$2' gives more than one error"; }
   grep 'error:' errors.txt | grep -qF "$3" || { cat errors.txt; fail "'$2' is not explained"; }
-  [[ $(wc -l <errors.txt) -le 14 ]] || { cat errors.txt; fail "'$2' is explained in too many lines"; }
+  # From version 14 on g++ quotes the source at every step of an instantiation; two quoted lines belong to the error in any version.
+  [[ $(grep -cvE '^ *[0-9]* \|' errors.txt) -le 12 && ($(g++ -dumpversion) -ge 14 || $(wc -l <errors.txt) -le 14) ]] ||
+    { cat errors.txt; fail "'$2' is explained in too many lines"; }
 }
 key='.key_by(&Reading::host)'
 window='.window(weir::sliding(5min, 1min), {.allowed_lateness = 30s})'
