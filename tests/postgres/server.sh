@@ -17,5 +17,8 @@ if [[ ! -d data ]]; then
   "${as_owner[@]}" "$programs/initdb" --pgdata data --username weir --pwfile password --auth scram-sha-256 --no-locale --encoding UTF8 \
     --no-sync >/dev/null
 fi
+# Tests fill a disk by /dev/full, which refuses the fallocate of PostgreSQL 16 and later with another error than a full disk does.
+settings=()
+[[ $("$programs/postgres" --describe-config) != *file_extend_method* ]] || settings=(-c file_extend_method=write_zeros)
 exec "${as_owner[@]}" "$programs/postgres" -D data -h 127.0.0.1 -p "$2" -k '' -c wal_level=logical -c max_replication_slots=64 \
-  -c fsync=off -c shared_buffers=32MB -c dynamic_shared_memory_type=mmap
+  -c fsync=off -c shared_buffers=32MB -c dynamic_shared_memory_type=mmap "${settings[@]}"
