@@ -3,13 +3,17 @@
 //
 //   stopped/   a savepoint, and the output so far
 //   killed/    after kill -9: the state directory, and the output so far
+//   node/      after kill -9 of a node: its data directory without the bundle, and the output so far
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <fstream>
 #include <functional>
 
+#include <weir/node/api_types.hpp>
+
 #include "support/build_paths.hpp"
+#include "support/daemons.hpp"
 #include "support/process.hpp"
 #include "support/temporary_directory.hpp"
 
@@ -68,4 +72,20 @@ TEST_CASE("a savepoint of an earlier release gives the rows of one run, at any p
 
 TEST_CASE("a job that was killed under an earlier release resumes from its state directory, at any parallelism") {
   check_kept("killed", [](const std::filesystem::path& copy) { return Words{"--state-dir", copy / "state", "--resume"}; });
+}
+
+TEST_CASE("a node goes on with the data of an earlier release: it knows its job's changes, and gives a savepoint of it") {
+  check_kept("node", [](const std::filesystem::path& copy) {
+    std::filesystem::rename(copy / "data", copy / "node0");
+    weir::testing::Daemons node(copy, 1);
+    Words changes;
+    for (const auto& change : weir::api::from_json<weir::api::ChangeList>(node.ask({"changes", "kept_state"})).or_throw().changes) {
+      changes.push_back(change.what + ": " + change.status);
+    }
+    CHECK(changes == Words{"pause sales: done", "'sales' at most 900/s: done", "parallelism 2 to 3: done"});
+    node.ask({"cancel", "1"});
+    REQUIRE(node.await_end(1).status == "cancelled");
+    node.ask({"savepoint", "1", copy / "savepoint", "--wait"});
+    return Words{"--from-savepoint", copy / "savepoint"};
+  });
 }
