@@ -77,7 +77,9 @@ void Task::on_element(std::uint32_t channel, Element element) {
   if (inputs_over_) return;
   if (finished_ && !gate_.recording()) return;  // a barrier that goes round a loop which has ended
   const auto* barrier = std::get_if<Barrier>(&element);
-  const auto arrived = barrier ? std::optional<Barrier>(*barrier) : std::nullopt;
+  const bool arrived = barrier != nullptr;
+  const bool exact = arrived && barrier->exact();
+  const bool overtakes = arrived && barrier->mode == Barrier::Mode::Overtaking;
   const bool ends = std::holds_alternative<End>(element);
   if (is_batch(element) && gate_.queued_batches(channel) == 0) last_consumed_ns_ = environment_.ticks_ns();
   gate_.enqueue(channel, std::move(element));
@@ -85,9 +87,9 @@ void Task::on_element(std::uint32_t channel, Element element) {
   if (arrived) {
     if (!barrier_since_ && gate_.waiting()) {
       barrier_since_ = environment_.now();
-      if (!arrived->exact()) environment_.wake_at(*barrier_since_ + options_.alignment_limit);
+      if (!exact) environment_.wake_at(*barrier_since_ + options_.alignment_limit);
     }
-    if (arrived->mode == Barrier::Mode::Overtaking && postponed_.empty()) {
+    if (overtakes && postponed_.empty()) {
       if (const auto reported = gate_.overtake()) snapshot(*reported);
     }
   }
