@@ -24,6 +24,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
   add_compile_options(-Wno-restrict)  # g++ 12 warns of overlap in every "text" + std::string
 endif()
 
+# g++ collects its garbage from 128 MiB on, which takes a tenth of its time. Where each core has 3 GiB, it waits until 1.5 GiB.
+cmake_host_system_information(RESULT weir_host QUERY TOTAL_PHYSICAL_MEMORY NUMBER_OF_LOGICAL_CORES)
+list(JOIN weir_host " / " weir_host)
+math(EXPR weir_mib_per_core "${weir_host}")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND weir_mib_per_core GREATER 3000)
+  add_compile_options(--param=ggc-min-heapsize=1572864)
+endif()
+
 if(WEIR_SANITIZE STREQUAL "address")
   set(weir_sanitizers -fsanitize=address,undefined -fno-sanitize-recover=undefined)
 elseif(WEIR_SANITIZE STREQUAL "thread")

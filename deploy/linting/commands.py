@@ -6,7 +6,7 @@ import re
 import shlex
 
 BUILD = pathlib.Path("build")
-ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict"}
+ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "--param=ggc-min-heapsize=1572864"}
 
 
 def options_of(command: str) -> list[str]:
