@@ -1,21 +1,17 @@
 // The service behind a handle to a cluster's admin actor. Clients never speak BASP, so requests go to the HTTP port of a node, with the
-// certificate and the token that `weir` would use. A request that gets no answer is made again at the next node, until the patience of
-// ClusterAccess is over. That is safe: a change carries a token, and a withdrawal the number of its change.
+// certificate and the token that `weir` would use. cli::ChangeClient makes them, and asks again when an answer is lost.
 //
 // A resource. Requests block, so they are made in order on a thread of its own.
 #pragma once
 
-#include <condition_variable>
 #include <filesystem>
 #include <functional>
-#include <map>
-#include <mutex>
 #include <string>
 
 #include <weir/actors/admin_service.hpp>
 #include <weir/admin/admin.hpp>
 #include <weir/base/serial_thread.hpp>
-#include <weir/cli/api_client.hpp>
+#include <weir/cli/change_client.hpp>
 
 namespace weir {
 
@@ -43,24 +39,13 @@ class ClusterLink final : public AdminService {
   std::string upload(const std::filesystem::path& bundle);
 
  private:
-  enum class Try : std::uint8_t { First, Again };
   template <class T>
-  using Request = std::function<T(Try)>;
+  void send(std::function<T()> request, admin::Refusal::Kind if_unreachable, AdminReply<T> reply);
+  template <class T>
+  T await(const std::function<T()>& request);
 
-  template <class T>
-  AdminResult<T> persist(const Request<T>& request, Duration patience);
-  template <class T>
-  void send(Request<T> request, AdminReply<T> reply);
-  template <class T>
-  T await(Request<T> request, Duration patience);
-
-  Duration patience_;
   AdminPost post_;
-  cli::ApiClient client_;                                  // of the thread
-  std::map<std::string, std::filesystem::path> uploaded_;  // likewise; by SHA-256
-  std::mutex mutex_;
-  std::condition_variable ending_;
-  bool ends_ = false;
+  cli::ChangeClient client_;  // of the thread
   SerialThread thread_;
 };
 

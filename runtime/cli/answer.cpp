@@ -1,8 +1,6 @@
 #include <weir/cli/answer.hpp>
 
 #include <algorithm>
-#include <chrono>
-#include <thread>
 #include <utility>
 
 #include <weir/base/time.hpp>
@@ -38,17 +36,5 @@ std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
 std::string time_text(std::optional<std::int64_t> ms) { return ms ? to_text(EventTime{*ms / kSecond * kSecond}) : "-"; }
 
 bool ended(const api::JobInfo& job) { return job.ended_ms.has_value(); }
-
-api::ChangeInfo wait_for(ApiClient& client, const std::string& path, api::ChangeInfo change) {
-  constexpr auto kLook = std::chrono::milliseconds(50);
-  while (!change.ended_ms) {
-    std::this_thread::sleep_for(kLook);
-    const auto list = answer<api::ChangeList>(client.get(path)).changes;
-    const auto found = std::ranges::find(list, change.id, &api::ChangeInfo::id);
-    if (found == list.end()) throw Failure("the cluster does not remember change " + std::to_string(change.id) + " any more");
-    change = *found;
-  }
-  return change;
-}
 
 }  // namespace weir::cli

@@ -31,7 +31,4 @@ std::string time_text(std::optional<std::int64_t> ms);
 /// Whether a job has ended, however.
 bool ended(const api::JobInfo& job);
 
-/// What has become of a change once it is over. `path` is that of its job's changes.
-api::ChangeInfo wait_for(ApiClient& client, const std::string& path, api::ChangeInfo change);
-
 }  // namespace weir::cli

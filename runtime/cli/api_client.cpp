@@ -6,6 +6,8 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <random>
+#include <string_view>
 
 #include <httplib.h>
 
@@ -114,6 +116,7 @@ enum class Token : std::uint8_t { None, Given };
   if (response.status == http::kUnavailable) throw Unreachable(message);
   if (response.status == http::kNotFound) throw NotFound(message);
   if (response.status == http::kNoAnswer) throw NoAnswer(message);
+  if (said->retry.value_or(false)) throw NotReady(message);
   throw Failure(message);
 }
 
@@ -126,6 +129,15 @@ void ask_why_refused(httplib::ClientImpl& client, const Address& node, Token tok
 
 }  // namespace
 
+std::string new_token() {
+  constexpr int kDigits = 32;  // 128 bits
+  constexpr std::string_view kHexadecimal = "0123456789abcdef";
+  std::random_device random;
+  std::string token;
+  for (int digit = 0; digit < kDigits; ++digit) token += kHexadecimal[random() % kHexadecimal.size()];
+  return token;
+}
+
 ApiClient::ApiClient(const Connection& connection) : nodes_(parse_nodes(connection.node)), token_(cli::read_token(connection)), ca_(connection.ca) {
   if (!ca_.empty() && !std::ifstream(ca_)) throw Misuse("cannot read the certificate " + ca_ + " given by --ca");
   for (const char c : token_) {
@@ -133,9 +145,16 @@ ApiClient::ApiClient(const Connection& connection) : nodes_(parse_nodes(connecti
   }
 }
 
-std::string ApiClient::get(const std::string& path) { return send({"GET", path, "", ""}); }
+std::string ApiClient::get(const std::string& path) {
+  return send({.method = "GET", .path = path, .body = "", .type = "", .idempotent = true});
+}
 
 std::string ApiClient::post(const std::string& path, const std::string& json) { return send({"POST", path, json, "application/json"}); }
+
+/// A single node is given the whole time: no other could be asked, and a program answers a change only when that is over.
+std::string ApiClient::post_idempotent(const std::string& path, const std::string& json) {
+  return send({.method = "POST", .path = path, .body = json, .type = "application/json", .idempotent = nodes_.size() > 1});
+}
 
 void ApiClient::remove(const std::string& path) { send({"DELETE", path, "", ""}); }
 
@@ -154,7 +173,7 @@ std::string ApiClient::send(const Request& request) {
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const Address node = nodes_[i];
     const auto client = client_of(node, token_, ca_);
-    client->set_read_timeout(request.method == "GET" ? kRead : kAnswer);
+    client->set_read_timeout(request.idempotent ? kRead : kAnswer);
     const std::string path = kApi + request.path;
     const httplib::Result result = request.method == "GET"      ? client->Get(path)
                                    : request.method == "DELETE" ? client->Delete(path)
@@ -162,7 +181,7 @@ std::string ApiClient::send(const Request& request) {
     if (!result) {
       if (result.error() == httplib::Error::Write) ask_why_refused(*client, node, token);
       unreachable += (unreachable.empty() ? "" : "; ") + ("node " + to_text(node) + " does not answer: " + why(result.error(), ca_.empty() ? Speaking::Plain : Speaking::Tls));
-      if (not_sent(result.error()) || request.method == "GET") continue;  // to read twice does no harm
+      if (not_sent(result.error()) || request.idempotent) continue;
       break;
     }
     std::rotate(nodes_.begin(), nodes_.begin() + static_cast<std::ptrdiff_t>(i), nodes_.end());

@@ -1,6 +1,6 @@
 // Talks to a node's HTTP API. Of several nodes the first that answers is talked to: any will do. What a node refuses is thrown with
 // its own words: Misuse when the request made no sense, Unreachable when none answers, or the one that does cannot now (503), as
-// while nobody leads; NotFound and NoAnswer as they say; Failure otherwise. One thread.
+// while nobody leads; NotFound, NoAnswer and NotReady as they say; Failure otherwise. One thread.
 #pragma once
 
 #include <string>
@@ -23,6 +23,15 @@ class NoAnswer final : public Failure {
   using Failure::Failure;
 };
 
+/// Nothing was done, and the same request may succeed soon (409 with `retry`).
+class NotReady final : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+/// A random idempotency key, by which the cluster recognises a request that is made again.
+std::string new_token();
+
 class ApiClient {
  public:
   /// Throws Misuse when an address makes no sense or a file cannot be read.
@@ -31,6 +40,8 @@ class ApiClient {
   /// The body of the answer. `path` is below /api/v1 and is taken as it is.
   std::string get(const std::string& path);
   std::string post(const std::string& path, const std::string& json = "{}");
+  /// For a request that is answered quickly and may be made twice. Like a GET, it goes on to the next node when one hangs or hangs up.
+  std::string post_idempotent(const std::string& path, const std::string& json);
   /// DELETE, which answers without a body.
   void remove(const std::string& path);
   std::string post_file(const std::string& path, const std::filesystem::path& file);
@@ -43,6 +54,7 @@ class ApiClient {
     std::string path;
     std::string body;
     std::string type;
+    bool idempotent = false;
   };
   std::string send(const Request& request);
 

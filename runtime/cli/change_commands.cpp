@@ -16,6 +16,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/cli/answer.hpp>
+#include <weir/cli/change_client.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/settings.hpp>
 #include <weir/cli/text_table.hpp>
@@ -56,11 +57,11 @@ std::string report(const api::ChangeInfo& change) {
   return printable("change " + std::to_string(change.id) + ", " + change.what + ": " + outcome(change));
 }
 
-void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeRequest& request, ApiClient& client) {
-  const std::string path = job_path(client, line.job) + "/changes";
-  auto change = answer<api::ChangeInfo>(client.post(path, api::to_json(request)));
+void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeRequest& request, ChangeClient& client) {
+  const std::uint64_t job = client.find_job(line.job);
+  api::ChangeInfo change = client.change(job, request);
   const bool waits = !line.detach && !request.dry_run;
-  if (waits) change = wait_for(client, path, std::move(change));
+  if (waits) change = client.outcome(job, std::move(change));
   if (change.status == "undone") invocation.status = kFailed;
   if (invocation.json) {
     std::cout << api::to_json(change) << '\n';
@@ -75,9 +76,9 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
 }
 
 void withdraw(Invocation& invocation, const ChangeLine& line) {
-  ApiClient client(invocation.connection);
-  const std::string job = job_path(client, line.job);
-  const api::ChangeInfo change = wait_for(client, job + "/changes", answer<api::ChangeInfo>(client.post(job + "/withdraw")));
+  ChangeClient client(invocation.connection);
+  const std::uint64_t job = client.find_job(line.job);
+  const api::ChangeInfo change = client.outcome(job, client.withdraw(job, 0));
   if (change.status != "undone") invocation.status = kFailed;  // the leader was lost before it had logged that
   std::cout << (invocation.json ? api::to_json(change) : report(change)) << '\n';
 }
@@ -107,13 +108,12 @@ std::uint32_t tasks_of(const std::string& text) {
 }
 
 /// Those that were named, or all of the job.
-std::vector<std::string> sources(ApiClient& client, const ChangeLine& line) {
+std::vector<std::string> sources(ChangeClient& client, const ChangeLine& line) {
   if (!line.words.empty()) return line.words;
   std::vector<std::string> all;
-  for (const api::VertexInfo& vertex : answer<api::PlanInfo>(client.get(job_path(client, line.job) + "/plan")).vertices) {
+  for (const api::VertexInfo& vertex : client.plan(client.find_job(line.job)).vertices) {
     if (vertex.operators.front().kind == "source") all.push_back(vertex.operators.front().name);
   }
-  if (all.empty()) throw Misuse("the job is not planned yet; try again when it runs");
   return all;
 }
 
@@ -142,7 +142,7 @@ void tune(api::ChangeRequest& request, const std::vector<std::string>& words) {
 }
 
 /// Without new code the job's own, which reads its options anew.
-void upgrade(api::ChangeRequest& request, ChangeLine& line, ApiClient& client) {
+void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
   if (line.bundle.empty() && line.settings.empty() && line.unset.empty())
     throw Misuse("BUNDLE or --set is wanted: what is to be otherwise");
   request.options = parse_settings(line.settings);
@@ -152,7 +152,7 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ApiClient& client) {
   request.restart = line.bundle.empty();
   if (request.restart) return;
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
-  request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
+  request.bundle = client.upload(line.bundle);
 }
 
 /// A file is named as the one who types sees it.
@@ -160,7 +160,7 @@ std::string sink_of(const std::string& word) {
   return word.empty() || word.find("://") != std::string::npos ? word : std::filesystem::absolute(word).lexically_normal().string();
 }
 
-void autoscale(api::ChangeRequest& request, ChangeLine& line, ApiClient&) {
+void autoscale(api::ChangeRequest& request, ChangeLine& line, ChangeClient&) {
   const std::string word = !line.words.empty() ? line.words.front() : request.dry_run ? "on" : "";
   if (word != "on" && word != "off") throw Misuse("on, off or --dry-run is wanted");
   request.autoscale = word == "on" ? line.most_tasks : 0;
@@ -177,7 +177,7 @@ void tap(const Invocation& invocation, ChangeLine& line) {
   }
 }
 
-using Fill = std::function<void(api::ChangeRequest&, ChangeLine&, ApiClient&)>;
+using Fill = std::function<void(api::ChangeRequest&, ChangeLine&, ChangeClient&)>;
 
 class Commands {
  public:
@@ -189,8 +189,10 @@ class Commands {
     command->add_flag("--dry-run", line_->request.dry_run, "check the change and print what it would do, without making it");
     command->add_flag("--alone", line_->request.alone, "fail if another change is in progress, instead of waiting for it");
     command->add_flag("--detach", line_->detach, "do not wait for the change to finish");
+    command->add_option("--change-token", line_->request.token, "idempotency key: the same one never makes a second change")
+        ->option_text("TEXT [random]");
     command->callback([&invocation = invocation_, line = line_, fill] {
-      ApiClient client(invocation.connection);
+      ChangeClient client(invocation.connection);
       api::ChangeRequest request = line->request;
       try {
         fill(request, *line, client);
@@ -243,13 +245,13 @@ void add_branches(Commands& commands, Invocation& invocation) {
   const auto& line = commands.line();
   CLI::App* attach =
       commands.add("attach", "Add a JSON lines sink to one of a job's streams",
-                   [](auto& request, ChangeLine& said, ApiClient&) { request.attach[sink_of(said.words.back())] = said.words.front(); });
+                   [](auto& request, ChangeLine& said, ChangeClient&) { request.attach[sink_of(said.words.back())] = said.words.front(); });
   attach->add_option("BRANCH", line->words, "operator name, and a new file or tcp://HOST:PORT")
       ->option_text("STREAM SINK")
       ->expected(2)
       ->required();
   CLI::App* detach = commands.add("detach", "Remove an attached sink",
-                                  [](auto& request, ChangeLine& said, ApiClient&) { request.detach = {sink_of(said.words.front())}; });
+                                  [](auto& request, ChangeLine& said, ChangeClient&) { request.detach = {sink_of(said.words.front())}; });
   detach->add_option("SINK", line->words, "the file or address given to 'weir attach'")->expected(1)->required();
 
   CLI::App* tapped = commands.add_plain("tap", "Print a sample of a stream's records as JSON lines");
@@ -268,7 +270,7 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
   };
 
   CLI::App* rescale =
-      commands.add("rescale", "Change the parallelism of a job or of one operator", [](auto& request, ChangeLine& line, ApiClient&) {
+      commands.add("rescale", "Change the parallelism of a job or of one operator", [](auto& request, ChangeLine& line, ChangeClient&) {
         const std::uint32_t tasks = tasks_of(line.words.back());
         if (line.words.size() == 1) request.parallelism = tasks;
         else request.operators[line.words.front()] = tasks;
@@ -278,8 +280,9 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
       ->expected(1, 2)
       ->required();
 
-  CLI::App* move = commands.add("move", "Move a task and the rest of its slot to another node",
-                                [](auto& request, ChangeLine& line, ApiClient&) { request.moves[line.words.front()] = line.words.back(); });
+  CLI::App* move =
+      commands.add("move", "Move a task and the rest of its slot to another node",
+                   [](auto& request, ChangeLine& line, ChangeClient&) { request.moves[line.words.front()] = line.words.back(); });
   words(move, "WHERE", "task id or name from 'weir job --tasks', and the name of the target node")
       ->option_text("TASK NODE")
       ->expected(2)
@@ -287,7 +290,7 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
 
   commands
       .add("rebalance", "Spread a job's slots evenly over the nodes",
-           [](auto& request, ChangeLine&, ApiClient&) { request.rebalance = !request.spread_keys; })
+           [](auto& request, ChangeLine&, ChangeClient&) { request.rebalance = !request.spread_keys; })
       ->add_flag("--keys", commands.line()->request.spread_keys, "spread its hot keys over its tasks instead");
   add_upgrade(commands);
   add_branches(commands, invocation);
@@ -301,22 +304,22 @@ void add_change_commands(CLI::App& app, Invocation& invocation) {
       ->check(CLI::Range(1U, kMaxKeyGroups));
 
   CLI::App* set = commands.add("set", "Set job options that are declared live",
-                               [](auto& request, ChangeLine& line, ApiClient&) { request.options = parse_settings(line.words); });
+                               [](auto& request, ChangeLine& line, ChangeClient&) { request.options = parse_settings(line.words); });
   words(set, "OPTIONS", "the options and their new values")->option_text("NAME=VALUE...")->required();
 
   CLI::App* pause = commands.add("pause", "Pause a job's sources",
-                                 [](auto& request, ChangeLine& line, ApiClient& client) { request.pause = sources(client, line); });
+                                 [](auto& request, ChangeLine& line, ChangeClient& client) { request.pause = sources(client, line); });
   CLI::App* resume = commands.add("resume", "Resume paused sources",
-                                  [](auto& request, ChangeLine& line, ApiClient& client) { request.resume = sources(client, line); });
+                                  [](auto& request, ChangeLine& line, ChangeClient& client) { request.resume = sources(client, line); });
   for (CLI::App* command : {pause, resume}) words(command, "SOURCE", "source names; default: all")->option_text("[SOURCE...]");
 
-  CLI::App* limit = commands.add("limit", "Set or remove a source's rate limit", [](auto& request, ChangeLine& line, ApiClient&) {
+  CLI::App* limit = commands.add("limit", "Set or remove a source's rate limit", [](auto& request, ChangeLine& line, ChangeClient&) {
     set_limit(request, line.words.front(), line.words.back());
   });
   words(limit, "LIMIT", "source name, and records per second or 'none'")->option_text("SOURCE RATE")->expected(2)->required();
 
   CLI::App* tuned = commands.add("tune", "Change the checkpoint interval or the alignment limit",
-                                 [](auto& request, ChangeLine& line, ApiClient&) { tune(request, line.words); });
+                                 [](auto& request, ChangeLine& line, ChangeClient&) { tune(request, line.words); });
   words(tuned, "SETTINGS", "checkpoint-interval=TIME, alignment-limit=TIME")->option_text("NAME=TIME...")->required();
 
   CLI::App* changes = commands.add_plain("changes", "List a job's changes and their outcomes");

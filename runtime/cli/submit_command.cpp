@@ -3,7 +3,6 @@
 
 #include <iostream>
 #include <memory>
-#include <random>
 #include <utility>
 
 #include <CLI/CLI.hpp>
@@ -42,14 +41,6 @@ std::optional<std::uint32_t> milliseconds(const std::string& option, const std::
   if (duration->count() <= 0) throw Misuse(option + " must be longer than 0");
   if (!std::in_range<std::uint32_t>(duration->count())) throw Misuse(option + " must be shorter than 49 days");
   return static_cast<std::uint32_t>(duration->count());
-}
-
-/// By which the cluster recognises this submit when it is said to a second node.
-std::string new_token() {
-  std::random_device random;
-  std::string token;
-  for (int i = 0; i < 4; ++i) token += std::to_string(random()) + (i < 3 ? "-" : "");
-  return token;
 }
 
 /// What --set takes; the bundle tells it here, without a node.

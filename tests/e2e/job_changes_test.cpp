@@ -250,6 +250,16 @@ TEST_CASE("new code whose shadow gives other rows is refused, and code that give
   CHECK(testing::read_counts(run.directory / "out.csv").counts.size() == 100);
 }
 
+TEST_CASE("a command that is repeated with its token finds its change") {
+  Counting run;
+  const api::ChangeInfo first = change(run.nodes, run.job, "rescale", {"3", "--change-token", "mine"});
+  CHECK(change(run.nodes, run.job, "rescale", {"3", "--change-token", "mine"}).id == first.id);
+  const api::ChangeInfo other = change(run.nodes, run.job, "rescale", {"2"});
+  CHECK(other.id == first.id + 1);
+  CHECK(other.token.has_value());
+  run.stop_and_check();
+}
+
 TEST_CASE("a change that is withdrawn makes way for the next one") {
   Counting run;
   const auto admin = Admin::connect(run.id, {run.nodes.http(0)});

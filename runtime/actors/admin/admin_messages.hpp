@@ -74,6 +74,7 @@ struct Refusal : Error {
     Unavailable,  // nothing was done, since no leader could be reached; ask again
     Unknown,      // it may have been done; asking again with the same token does it at most once
     Fault,        // a bug in Weir
+    NotReady,     // nothing was done, since no worker has told the leader the job's plan yet; ask again
   } kind = Kind::Refused;
 };
 

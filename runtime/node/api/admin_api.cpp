@@ -129,7 +129,8 @@ void export_savepoint(const LeaderCall& asked, const std::string& directory) {
 
 std::uint32_t status_of(admin::Refusal::Kind kind) {
   switch (kind) {
-    case admin::Refusal::Kind::Refused: return http::kConflict;
+    case admin::Refusal::Kind::Refused:
+    case admin::Refusal::Kind::NotReady: return http::kConflict;
     case admin::Refusal::Kind::NoSuchJob: return http::kNotFound;
     case admin::Refusal::Kind::Unavailable: return http::kUnavailable;
     case admin::Refusal::Kind::Unknown: return http::kNoAnswer;
@@ -142,8 +143,10 @@ std::uint32_t status_of(admin::Refusal::Kind kind) {
 template <class T, class Status>
 AdminReply<T> reply_to(const JobsCall& asked, Status status) {
   return [call = asked.call, status](const AdminResult<T>& reply) {
-    if (reply) call->answer(status(*reply), api::to_json(*reply));
-    else refuse_call(call, status_of(reply.error().kind), reply.error().message);
+    if (reply) return call->answer(status(*reply), api::to_json(*reply));
+    api::ErrorInfo refusal{reply.error().message};
+    if (reply.error().kind == admin::Refusal::Kind::NotReady) refusal.retry = true;  // no 503: a relaying node takes that for a lost lead
+    call->answer(status_of(reply.error().kind), api::to_json(refusal));
   };
 }
 

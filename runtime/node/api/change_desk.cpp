@@ -75,22 +75,21 @@ void ChangeDesk::decide(const admin::Change& asked, const JobSight& job, const A
   const api::ChangeRequest& request = asked.request;
   const auto known = request.dry_run ? std::nullopt : change_with_token(job.record, request.token.value_or(""));
   if (auto before = known ? find_change(job.record, *known) : std::nullopt) return reply(std::move(*before));
-  Result<command::ChangeJob> change = Error{};
-  try {
-    change = command_for(request, job);
-  } catch (...) {  // the job's later requests wait for this reply
-    return reply(admin::Refusal{{current_exception_text()}, admin::Refusal::Kind::Fault});
-  }
-  if (!change) return reply(admin::Refusal{change.error()});
+  auto change = command_for(request, job);
+  if (!change) return reply(change.error());
   change->asked_ms = job.now_ms;
   if (request.dry_run) try_out(*change, job, reply);
   else if (!host_->defer(*change, [this, asked, reply] { check(asked, reply); })) host_->accept(*change, reply);
 }
 
-Result<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {
-  if (job.record.ended()) return Error{job.name + " has ended"};
-  if (const auto supported = host_->supports(request); !supported) return supported.error();
-  return change_of(request, job.record, job.live ? &*job.live : nullptr, job.nodes);
+AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {
+  if (job.record.ended()) return admin::Refusal{{job.name + " has ended"}};
+  if (const auto supported = host_->supports(request); !supported) return admin::Refusal{supported.error()};
+  try {
+    return change_of(request, job.record, job.live ? &*job.live : nullptr, job.nodes);
+  } catch (...) {  // the job's later requests wait for the reply to this one
+    return admin::Refusal{{current_exception_text()}, admin::Refusal::Kind::Fault};
+  }
 }
 
 void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {

@@ -69,7 +69,7 @@ class ChangeDesk final : public AdminService {
   void begin_turn(JobId job);
   void check(const admin::Change& asked, const AdminReply<api::ChangeInfo>& reply);
   void decide(const admin::Change& asked, const JobSight& job, const AdminReply<api::ChangeInfo>& reply);
-  Result<command::ChangeJob> command_for(const api::ChangeRequest& request, const JobSight& job) const;
+  AdminResult<command::ChangeJob> command_for(const api::ChangeRequest& request, const JobSight& job) const;
   void try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply);
 
   std::unique_ptr<ChangeHost> host_;

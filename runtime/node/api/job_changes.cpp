@@ -12,6 +12,12 @@
 namespace weir {
 namespace {
 
+/// A job that has just been submitted has no plan, and a new leader learns it from the job's workers.
+class NotPlannedYet final : public Failure {
+ public:
+  using Failure::Failure;
+};
+
 /// Writes the step of a request together, and what it is in words. Throws Failure at the first thing that cannot be.
 class ChangeBuilder {
  public:
@@ -68,7 +74,7 @@ class ChangeBuilder {
 
   const JobShape& shape() const {
     if (live_ != nullptr && live_->shape) return *live_->shape;
-    throw Failure("job '" + job_.spec.name + "' " + std::string(kNotPlannedYet));
+    throw NotPlannedYet("job '" + job_.spec.name + "' is not planned yet; try again when it runs");
   }
 
   [[noreturn]] void refuse_unknown(const std::string& kind, const std::string& name, const std::vector<std::string>& known) const {
@@ -285,24 +291,26 @@ api::ChangeInfo change_info(const EndedChange& change) {
 }
 
 template <class T, class Make>
-Result<T> or_refusal(Make make) {
+AdminResult<T> or_refusal(Make make) {
   try {
     return make();
+  } catch (const NotPlannedYet& failure) {
+    return admin::Refusal{{failure.what()}, admin::Refusal::Kind::NotReady};
   } catch (const Failure& failure) {
-    return Error{failure.what()};
+    return admin::Refusal{{failure.what()}};
   }
 }
 
 }  // namespace
 
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
-                                     const std::vector<api::NodeInfo>& nodes) {
+AdminResult<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
+                                          const std::vector<api::NodeInfo>& nodes) {
   return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, live, nodes).build(request); });
 }
 
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live) {
   const auto vertex = or_refusal<std::uint32_t>([&] { return ChangeBuilder(job, &live, {}).vertex_of(name); });
-  return vertex ? Result<void>() : vertex.error();
+  return vertex ? Result<void>() : Error{vertex.error().message};
 }
 
 api::ChangeList change_list(const JobRecord& job) {

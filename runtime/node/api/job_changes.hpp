@@ -2,17 +2,16 @@
 // log, or one line that says what would do. Pure functions of the cluster's state.
 #pragma once
 
+#include <weir/actors/admin_service.hpp>
 #include <weir/actors/cluster_control.hpp>
 #include <weir/node/api_types.hpp>
 
 namespace weir {
 
-/// How the refusal of a request ends that needs the job's plan, while no worker has made one.
-constexpr std::string_view kNotPlannedYet = "is not planned yet; try again when it runs";
-
 /// The command, if the job can be changed so. `live` is null when the job does not run; a job in one process has no nodes.
-Result<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
-                                     const std::vector<api::NodeInfo>& nodes);
+/// A request that needs the job's plan is refused as NotReady while there is none.
+AdminResult<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
+                                          const std::vector<api::NodeInfo>& nodes);
 
 /// An Error, with what may have been meant, when the job has no operator of this name.
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live);

@@ -16,6 +16,7 @@ constexpr std::string_view kFromOne = R"({"minimum": 1})";
 
 constexpr ApiNote kApiNotes[] = {
     {"ErrorInfo.error", "one line, for people"},
+    {"ErrorInfo.retry", "true: nothing was done, and the same request may succeed soon"},
     {"VersionInfo.version", "of Weir"},
     {"VersionInfo.api", "", R"({"enum": ["v1"]})"},
     {"NodeInfo.id", "", R"({"pattern": "^[0-9a-f]{16}$"})"},

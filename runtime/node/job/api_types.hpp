@@ -21,9 +21,10 @@ namespace weir::api {
 
 /// The body of every answer whose status is 400 or more.
 struct ErrorInfo {
-  std::string error;  // one line, for people
+  std::string error;               // one line, for people
+  std::optional<bool> retry = {};  // true: nothing was done, and the same request may succeed soon
 };
-WEIR_LAZY_RECORD(ErrorInfo, error);
+WEIR_LAZY_RECORD(ErrorInfo, error, retry);
 
 struct VersionInfo {
   std::string version;  // of Weir

@@ -61,6 +61,19 @@ TEST_CASE("a request with a token that is asked again finds its change, although
   CHECK(bench.change(attach, 200).status == "undone");
 }
 
+TEST_CASE("a request that needs the job's plan may be repeated while the leader has none") {
+  Bench bench;
+  const auto retry = [&](const std::string& body) {
+    const AdminAnswer answer = bench.ask("POST", body);
+    CHECK(answer.status == 409);
+    return api::from_json<api::ErrorInfo>(answer.body).or_throw().retry.value_or(false);
+  };
+  CHECK_FALSE(retry(R"({"pause": ["x"]})"));
+  bench.control.forget_live(bench.job);
+  CHECK(retry(R"({"pause": ["lines"]})"));
+  CHECK(bench.refusal(R"({"pause": ["lines"]})") == "job 'wc' is not planned yet; try again when it runs");
+}
+
 TEST_CASE("a token is neither empty nor long") {
   Bench bench;
   CHECK(bench.refusal(R"({"parallelism": 3, "token": ""})") == "token: 1 to 200 bytes are wanted");

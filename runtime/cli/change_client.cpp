@@ -1,0 +1,138 @@
+#include <weir/cli/change_client.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include <weir/base/clock.hpp>
+#include <weir/cli/answer.hpp>
+
+namespace weir::cli {
+namespace {
+
+constexpr Duration kBetweenTries{200};       // an election takes seconds
+constexpr Duration kBetweenChangeLooks{50};  // about as long as a change pauses a job
+
+std::string path_of_job(std::uint64_t job) { return "/jobs/" + std::to_string(job); }
+
+}  // namespace
+
+template <class Ask>
+std::invoke_result_t<Ask&> ChangeClient::persist(Ask ask, const std::string& if_lost) {
+  std::optional<ProcessingTime> first_failure;
+  const auto await_next_try = [&] {
+    if (!first_failure) first_failure = steady_now();
+    if (!answered_ || steady_now() - *first_failure >= patience_) return false;
+    std::unique_lock lock(mutex_);
+    return !giving_up_.wait_for(lock, kBetweenTries, [this] { return given_up_; });
+  };
+  for (;;) {
+    try {
+      auto result = ask();
+      answered_ = true;
+      return result;
+    } catch (const NotReady&) {
+      if (!await_next_try()) throw;
+    } catch (const Unreachable& failure) {
+      if (!await_next_try()) throw Unreachable(failure.what() + if_lost);
+      client_.try_next_node();
+    } catch (const NoAnswer& failure) {
+      if (!await_next_try()) throw NoAnswer(failure.what() + if_lost);
+      client_.try_next_node();
+    }
+  }
+}
+
+void ChangeClient::give_up() {
+  const std::lock_guard lock(mutex_);
+  given_up_ = true;
+  giving_up_.notify_all();
+}
+
+std::uint64_t ChangeClient::find_job(const std::string& job) {
+  return persist([&] { return answer<api::JobInfo>(client_.get(job_path(client_, job))).id; });
+}
+
+api::JobInfo ChangeClient::job_info(std::uint64_t job) {
+  return persist([&] { return answer<api::JobInfo>(client_.get(path_of_job(job))); });
+}
+
+api::PlanInfo ChangeClient::plan(std::uint64_t job) {
+  return persist([&] {
+    auto planned = answer<api::PlanInfo>(client_.get(path_of_job(job) + "/plan"));
+    if (!planned.vertices.empty()) return planned;
+    if (ended(answer<api::JobInfo>(client_.get(path_of_job(job))))) throw Failure("job " + std::to_string(job) + " has ended");
+    throw NotReady("the job is not planned yet; try again when it runs");
+  });
+}
+
+void ChangeClient::stop_job(std::uint64_t job) {
+  persist([&] {
+    const bool over = ended(answer<api::JobInfo>(client_.get(path_of_job(job))));
+    return over ? std::string() : client_.post(path_of_job(job) + "/stop");
+  });
+}
+
+std::string ChangeClient::upload(const std::filesystem::path& bundle) {
+  std::string name = persist([&] { return answer<api::BundleInfo>(client_.post_file("/bundles", bundle)).bundle; });
+  uploaded_[name] = bundle;
+  return name;
+}
+
+/// A bundle lies at the node that it was uploaded to, and another node may be answering by now.
+void ChangeClient::supply_bundle(const std::string& name) {
+  const auto file = uploaded_.find(name);
+  if (file == uploaded_.end()) return;
+  try {
+    client_.get("/bundles/" + name);
+  } catch (const NotFound&) {
+    client_.post_file("/bundles", file->second);
+  }
+}
+
+api::ChangeInfo ChangeClient::change(std::uint64_t job, api::ChangeRequest request) {
+  if (!request.token) request.token = new_token();
+  const std::string path = path_of_job(job) + "/changes";
+  const std::string json = api::to_json(request);
+  const auto ask = [&] {
+    if (request.bundle) supply_bundle(*request.bundle);
+    const bool runs_code = request.bundle || request.restart;  // the node plans the job first, which may take long
+    return answer<api::ChangeInfo>(runs_code ? client_.post(path, json) : client_.post_idempotent(path, json));
+  };
+  return persist(ask, request.dry_run ? "" : "; to make the change at most once, ask again with the token " + *request.token);
+}
+
+api::ChangeInfo ChangeClient::withdraw(std::uint64_t job, std::uint64_t change) {
+  if (change == 0) {  // once for all tries: later the next change may be under way
+    const auto all = changes(job).changes;
+    const auto oldest = std::find_if(all.rbegin(), all.rend(), [](const api::ChangeInfo& one) { return !one.ended_ms; });
+    if (oldest == all.rend()) throw Failure("no change of job " + std::to_string(job) + " is under way");
+    change = oldest->id;
+  }
+  const std::string json = api::to_json(api::WithdrawRequest{change});
+  return persist([&] { return answer<api::ChangeInfo>(client_.post_idempotent(path_of_job(job) + "/withdraw", json)); },
+                 "; change " + std::to_string(change) + " may have been withdrawn");
+}
+
+api::ChangeList ChangeClient::changes(std::uint64_t job) {
+  return persist([&] { return answer<api::ChangeList>(client_.get(path_of_job(job) + "/changes")); });
+}
+
+api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change) {
+  const std::uint64_t id = change.id;
+  const auto look = [&] {
+    const auto all = answer<api::ChangeList>(client_.get(path_of_job(job) + "/changes")).changes;
+    const auto found = std::ranges::find(all, id, &api::ChangeInfo::id);
+    if (found != all.end()) return *found;
+    if (!all.empty() && all.front().id > id) throw Failure("the cluster does not remember change " + std::to_string(id) + " any more");
+    throw NoAnswer("the node does not know the change");  // its leader may have been deposed
+  };
+  while (!change.ended_ms) {
+    std::this_thread::sleep_for(kBetweenChangeLooks);
+    change = persist(look, "; change " + std::to_string(id) + " was accepted, but its outcome is not known");
+  }
+  return change;
+}
+
+}  // namespace weir::cli
