@@ -38,7 +38,8 @@ void ClusterSavepoints::write(const Manifest& manifest, const std::string& direc
 }
 
 void ClusterSavepoints::on_written(const wire::SavepointWritten& written) {
-  if (written_ && written.checkpoint == writing_) std::exchange(written_, nullptr)(written.error);
+  const bool unread = written.checkpoint == 0 && !written.error.empty();  // a store that cannot read the manifest names no checkpoint
+  if (written_ && (written.checkpoint == writing_ || unread)) std::exchange(written_, nullptr)(written.error);
 }
 
 void ClusterSavepoints::failed(const std::string& why) {

@@ -375,6 +375,15 @@ TEST_CASE("a savepoint that cannot be written leaves the last checkpoint") {
   CHECK(bench.outcome().message == "no savepoint was written: the disk is full; the job's last checkpoint is kept");
 }
 
+TEST_CASE("a job ends although the store cannot read the manifest of its savepoint") {
+  Bench bench;
+  bench.submit_and_run();
+  bench.cluster.wish(bench.id, JobWish::Savepoint);
+  bench.await_phase("writing the savepoint");
+  say(bench, 1, message::make_packet(bench.id, 1, wire::SavepointWritten{"a manifest is corrupt"}));
+  CHECK(bench.outcome().message == "no savepoint was written: a manifest is corrupt; the job's last checkpoint is kept");
+}
+
 /// A job that runs on after its savepoint; which comes, whatever else does.
 struct LiveSavepointBench : Bench {
   LiveSavepointBench() {
