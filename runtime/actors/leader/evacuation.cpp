@@ -4,7 +4,7 @@ namespace weir {
 
 bool Evacuation::needs(ClusterNodeId node) const {
   const auto runs = [&](const AttemptWorker& worker) { return worker.node == node && !worker.gone; };
-  // One that is under way may be logged already.
+  // A checkpoint that is under way may be logged already.
   const bool has_checkpoint = job_.record().newest_checkpoint() != 0 || job_.supervisor.checkpoints().under_way();
   return std::ranges::any_of(job_.workers, runs) || (has_checkpoint && !departures_.released(node));
 }

@@ -11,9 +11,9 @@ class Evacuation {
  public:
   Evacuation(JobRunContext& job, const ClusterChange& change) : job_(job), change_(change) {}
 
-  /// As JobRun has it.
+  /// Whether the job runs on the node, or its newest checkpoint may need the copies there.
   bool needs(ClusterNodeId node) const;
-  /// Takes a checkpoint if one is needed. To be called when nodes, slots or changes are others than before.
+  /// Takes a checkpoint if one is needed. To be called when the nodes, the free slots or the job's pending changes have changed.
   void pursue();
   void observe(const JobEffect& effect);
 

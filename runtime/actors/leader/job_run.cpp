@@ -14,7 +14,7 @@ JobRun::JobRun(JobId job, JobRunEnvironment& environment) : job_(job, environmen
 // ---- what happens ----
 
 void JobRun::start() {
-  // Who led before may have given numbers to checkpoints that came to nothing, parts of which still lie on disks.
+  // An earlier leader may have numbered checkpoints that never completed, and their parts may still lie on disks.
   constexpr CheckpointId kRoom = 100'000;
   const JobRecord& job = job_.record();
   const CheckpointId used = std::max(job.checkpoints_used, job.newest_checkpoint());
@@ -97,7 +97,7 @@ Result<void> JobRun::withdraw() {
 
 void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
   if (packet.kind == name_of<wire::SavepointWritten>()) {
-    const bool own = from == job_.environment.self().node.id;  // otherwise who led before asked for it
+    const bool own = from == job_.environment.self().node.id;  // otherwise an earlier leader asked for it
     if (own) savepoints_.on_written(wire::decode<wire::SavepointWritten>(packet.bytes).or_throw());
     return advance();
   }

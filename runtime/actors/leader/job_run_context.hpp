@@ -20,11 +20,11 @@ class JobRunEnvironment {
   virtual const NodeAnnouncement& self() const = 0;
   /// Nodes that take tasks, this one included.
   virtual std::vector<PlacementNode> placement_nodes(JobId except) const = 0;
-  /// All that are up, this one included.
+  /// All nodes that are up, this one included.
   virtual std::set<ClusterNodeId> nodes_up() const = 0;
-  /// Those of them that are to end, and wait until nothing runs on them.
+  /// Nodes that are up and draining: they end once nothing runs on them.
   virtual std::set<ClusterNodeId> nodes_draining() const = 0;
-  /// Within which a worker may still act on what a leader before this one said.
+  /// How long a worker may go on acting on the previous leader's orders.
   virtual Duration lease() const = 0;
   virtual void send(ClusterNodeId node, message::Packet packet) = 0;
   virtual void propose(ClusterCommand command, ClusterControl::Done done) = 0;
@@ -48,7 +48,7 @@ class JobRunContext {
   std::string newest_manifest() const;
   /// Nodes that are up and not to end; if all are to end, those.
   std::set<ClusterNodeId> staying() const;
-  /// Those of them that are to keep copies of the next checkpoint.
+  /// The staying nodes that may keep copies of the next checkpoint.
   std::set<ClusterNodeId> usable() const { return failed_disks.usable(staying(), now()); }
   std::string node_named(ClusterNodeId node) const;
   wire::StartWorker start_message(const JobPlan& plan) const;

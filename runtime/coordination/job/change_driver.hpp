@@ -41,7 +41,7 @@ struct WantedChange {
   bool new_code = false;
   bool drops_state = false;
   bool shadow = false;   // the first successors only run beside the job, to be compared with it
-  bool patient = false;  // it waits for as long as checkpoints fail; otherwise its caller is blocked, and gets an answer soon
+  bool patient = false;  // it waits for as long as checkpoints fail; otherwise failing checkpoints soon undo it
 };
 
 class ChangeDriver {
