@@ -2,7 +2,6 @@
 
 #include <array>
 #include <cerrno>
-#include <csignal>
 #include <cstring>
 
 #include <netinet/in.h>
@@ -13,6 +12,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include <weir/base/ignored_signal.hpp>
 #include <weir/base/socket_address.hpp>
 
 namespace weir {
@@ -24,14 +24,6 @@ constexpr std::size_t kBlockBytes = 64 << 10;  // large enough that the calls do
 void forget_errors() {
   ERR_clear_error();
   errno = 0;
-}
-
-/// OpenSSL writes without MSG_NOSIGNAL, so a server that hangs up would end the process.
-void block_broken_pipes() {
-  sigset_t signals;
-  sigemptyset(&signals);
-  sigaddset(&signals, SIGPIPE);
-  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 }
 
 }  // namespace
@@ -53,7 +45,7 @@ void QueueSocket::Close::operator()(BIO* stream) const { BIO_free_all(stream); }
 QueueSocket::QueueSocket(const std::string& system, const QueueServer& server, const StopSignal& stop)
     : name_(system + " at " + server.address), stop_(stop), block_(kBlockBytes) {
   const TcpAddress address = tcp_address(server, system);
-  block_broken_pipes();
+  block_broken_pipes();  // OpenSSL writes without MSG_NOSIGNAL
   connect(address);
   const int on = 1;
   ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

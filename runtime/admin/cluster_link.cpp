@@ -1,25 +1,15 @@
 #include <weir/admin/cluster_link.hpp>
 
-#include <csignal>
 #include <utility>
-
-#include <pthread.h>
 
 #include <weir/actors/admin_runtime.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/ignored_signal.hpp>
 
 namespace weir {
 namespace {
 
 using LinkFailure = admin::Refusal::Kind;
-
-/// The client ignores SIGPIPE for the whole process while it sends, which another thread's client may undo at any time.
-void block_broken_pipes() {
-  sigset_t signals;
-  sigemptyset(&signals);
-  sigaddset(&signals, SIGPIPE);
-  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-}
 
 /// `if_unreachable` is Unknown for a request that changes something, since a connection that broke may have carried it.
 template <class T>
@@ -45,7 +35,7 @@ AdminResult<T> answer_or_refusal(const std::function<T()>& request, LinkFailure 
 
 ClusterLink::ClusterLink(const ClusterAccess& cluster, AdminPost post)
     : post_(std::move(post)), client_({cluster.node, cluster.token_file, cluster.ca}, cluster.patience) {
-  thread_.run(block_broken_pipes);
+  thread_.run(block_broken_pipes);  // the client ignores SIGPIPE while it sends, but another thread's client may undo that
 }
 
 ClusterLink::~ClusterLink() { client_.give_up(); }

@@ -19,4 +19,12 @@ class IgnoredSignal {
   void (*before_)(int);
 };
 
+/// For the calling thread alone, and for good.
+inline void block_broken_pipes() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGPIPE);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+}
+
 }  // namespace weir
