@@ -89,7 +89,11 @@ if(WEIR_BUILD_TESTS)
   foreach(source IN LISTS job_sources)
     cmake_path(GET source STEM name)
     weir_add_job(${name} "${source}" ${${name}_options})
-    weir_optimize_test(${name} -O1)
+    if(name MATCHES "^(kept_state|own_metrics|paced_lines)$")  # few records
+      weir_optimize_test(${name} -O0)
+    else()
+      weir_optimize_test(${name} -O1)
+    endif()
     list(APPEND test_jobs ${name} ${name}_bundle)
   endforeach()
 

@@ -54,7 +54,8 @@ find_program(WEIR_CCACHE ccache)
 mark_as_advanced(WEIR_CCACHE)
 if(WEIR_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # With a base directory ccache makes paths relative, so that clones in other folders share what they have compiled.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" "${WEIR_CCACHE}")
+  # Huge pages for the compiler's heap save a few per cent.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${WEIR_CCACHE}")
 endif()
 
 # mold and lld link a binary of tests in a second; GNU ld takes seven.
