@@ -5,13 +5,6 @@
 #
 # Most tests take longer to compile than to run, so they are not optimised; those that run thousands of cases are, a little.
 
-# weir_optimize_test(<target> <option>): in a release build without sanitizers, which have a level of their own.
-function(weir_optimize_test target option)
-  if(WEIR_SANITIZE STREQUAL "off")
-    weir_optimize_less(${target} ${option})
-  endif()
-endfunction()
-
 # Nexmark's events and what its queries must give, for tests and benchmarks alike.
 file(GLOB nexmark_sources CONFIGURE_DEPENDS "support/nexmark/*.cpp")
 list(APPEND nexmark_sources
@@ -32,7 +25,7 @@ if(WEIR_BUILD_TESTS)
   target_link_libraries(weir_test_support PUBLIC weir_nexmark Weir::weir Weir::consensus Weir::cli Httplib::httplib
     nlohmann_json::nlohmann_json doctest::doctest)
   target_include_directories(weir_test_support PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-  weir_optimize_test(weir_test_support -O1)
+  weir_optimize_less(weir_test_support -O1)
   weir_group_sources(weir_test_support)
   file(CONFIGURE OUTPUT build_paths.cpp CONTENT [[#include "support/build_paths.hpp"
 std::string weir::testing::source_dir() { return "@PROJECT_SOURCE_DIR@"; }
@@ -57,9 +50,9 @@ function(weir_add_tests folder)
   target_include_directories(${binary} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
   target_link_libraries(${binary} PRIVATE weir_test_support ${tests_LINK})
   if(kind MATCHES "^(property|golden|sim)$")
-    weir_optimize_test(${binary} -O1)
+    weir_optimize_less(${binary} -O1)
   else()
-    weir_optimize_test(${binary} -O0)
+    weir_optimize_less(${binary} -O0)
   endif()
 
   foreach(source IN LISTS sources)
@@ -90,9 +83,9 @@ if(WEIR_BUILD_TESTS)
     cmake_path(GET source STEM name)
     weir_add_job(${name} "${source}" ${${name}_options})
     if(name MATCHES "^(kept_state|own_metrics|paced_lines)$")  # few records
-      weir_optimize_test(${name} -O0)
+      weir_optimize_less(${name} -O0)
     else()
-      weir_optimize_test(${name} -O1)
+      weir_optimize_less(${name} -O1)
     endif()
     list(APPEND test_jobs ${name} ${name}_bundle)
   endforeach()
@@ -101,7 +94,7 @@ if(WEIR_BUILD_TESTS)
   file(GLOB contract_sources CONFIGURE_DEPENDS "contract/*.cpp")
   add_library(weir_contract STATIC EXCLUDE_FROM_ALL ${contract_sources})
   target_link_libraries(weir_contract PUBLIC weir_test_support)
-  weir_optimize_test(weir_contract -O0)
+  weir_optimize_less(weir_contract -O0)
   weir_group_sources(weir_contract)
 
   # What needs a connector to another system: tests/CONNECTOR is a binary of that name, tests/jobs/CONNECTOR has the jobs it runs.
@@ -113,7 +106,7 @@ if(WEIR_BUILD_TESTS)
       cmake_path(GET source STEM name)
       weir_add_job(${name} "${source}" CONNECTORS ${connector})
       target_include_directories(${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
-      weir_optimize_test(${name} -O0)
+      weir_optimize_less(${name} -O0)
       add_dependencies(${connector} weir ${name} ${name}_bundle)
     endforeach()
   endforeach()
