@@ -70,7 +70,10 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   uncredited_.assign(input_specs_.size(), 0);
 }
 
-Task::~Task() = default;
+Task::~Task() {
+  contexts_.clear();
+  for (TaskNode& node : nodes_) node.op.reset();  // before their metrics, to which a connector's thread reports until it is joined
+}
 
 void Task::on_element(std::uint32_t channel, Element element) {
   if (inputs_over_ && is_batch(element)) throw Failure("an input that had ended has more records since the job was changed");
