@@ -164,7 +164,11 @@ class Records {
   /// Whether all other batches that had the vector have let go of it.
   bool alone() const {
     if (!released_ || owner_.use_count() != 1) return false;
+#ifdef __SANITIZE_THREAD__
+    [[maybe_unused]] const auto copy = owner_;  // ThreadSanitizer does not see a fence; a change of the count orders as much
+#else
     std::atomic_thread_fence(std::memory_order_acquire);  // what others have read, they read before they let go
+#endif
     return true;
   }
 
