@@ -6,13 +6,13 @@ import re
 import shlex
 
 BUILD = pathlib.Path("build")
-ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "--param=ggc-min-heapsize=1572864"}
+ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict"}
 
 
 def options_of(command: str) -> list[str]:
     """Without the compiler, its input and its output."""
     words = shlex.split(command)
-    return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX]
+    return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX and not word.startswith("--param=")]
 
 
 def of_sources() -> dict[str, list[str]]:
