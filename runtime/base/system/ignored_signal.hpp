@@ -19,7 +19,7 @@ class IgnoredSignal {
   void (*before_)(int);
 };
 
-/// For the calling thread alone, and for good.
+/// Blocks SIGPIPE for the calling thread until that thread ends.
 inline void block_broken_pipes() {
   sigset_t signals;
   sigemptyset(&signals);
