@@ -14,7 +14,7 @@ constexpr std::int64_t kLongestUnflushedNs = 50'000'000;  // well below the time
 }  // namespace
 
 TaskNode make_node(std::string name, const OperatorFactory& make) {
-  TaskNode node{std::move(name), nullptr, {}, {}};
+  TaskNode node{.name = std::move(name)};
   const MetricScope scope(node.metrics.get());
   node.op = make();
   return node;
@@ -70,10 +70,7 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   uncredited_.assign(input_specs_.size(), 0);
 }
 
-Task::~Task() {
-  contexts_.clear();
-  for (TaskNode& node : nodes_) node.op.reset();  // before their metrics, to which a connector's thread reports until it is joined
-}
+Task::~Task() = default;
 
 void Task::on_element(std::uint32_t channel, Element element) {
   if (inputs_over_ && is_batch(element)) throw Failure("an input that had ended has more records since the job was changed");

@@ -22,13 +22,14 @@ struct PortTarget {
 
 struct TaskNode {
   std::string name;
-  std::unique_ptr<Operator> op;
-  std::vector<std::vector<PortTarget>> ports;
-  std::vector<StateChunk> restored;
+  // Owned with who looks at them, and the functions. They outlive the operator, whose connector's thread reports until it is joined.
+  std::shared_ptr<OperatorMetrics> metrics = std::make_shared<OperatorMetrics>(name);
+  std::unique_ptr<Operator> op = nullptr;
+  std::vector<std::vector<PortTarget>> ports = {};
+  std::vector<StateChunk> restored = {};
   // Of a node behind the head: its one input, for records that were in flight to it when it was not fused.
   const RecordType* input_type = nullptr;
   std::uint32_t input = 0;
-  std::shared_ptr<OperatorMetrics> metrics = std::make_shared<OperatorMetrics>(name);  // owned with who looks at them, and the functions
 };
 
 /// A node with its operator, whose functions find their metrics.

@@ -82,7 +82,7 @@ class Elsewhere final : public TaskEnvironment {
 std::unique_ptr<Task> task_around(const std::shared_ptr<Wishes>& wishes, const TaskOptions& options, TaskInput input,
                                   TaskEnvironment& environment) {
   std::vector<TaskNode> nodes;
-  nodes.push_back({"wishful", wishful(wishes)(), {{{PortTarget::Kind::Edge, 0, 0}}}, {}});
+  nodes.push_back({.name = "wishful", .op = wishful(wishes)(), .ports = {{{PortTarget::Kind::Edge, 0, 0}}}});
   std::vector<TaskInput> inputs;
   inputs.push_back(std::move(input));
   std::vector<TaskOutput> outputs;
@@ -240,7 +240,7 @@ TEST_CASE("records that nobody reads are counted") {
 TEST_CASE("a task names who holds its watermark") {
   Elsewhere elsewhere;
   std::vector<TaskNode> nodes;
-  nodes.push_back({"wishful", wishful(std::make_shared<Wishes>())(), {}, {}});
+  nodes.push_back({.name = "wishful", .op = wishful(std::make_shared<Wishes>())()});
   std::vector<TaskInput> inputs;
   for (const char* sender : {"left (1/1)", "right (1/1)"}) inputs.push_back({{}, "label", {}, sender});
   Task task({}, std::move(nodes), std::move(inputs), {}, elsewhere);
