@@ -62,6 +62,7 @@ endforeach()
 foreach(layer coordination coordination_cluster wire_cluster consensus actors_cluster node node_cluster cli admin)
   weir_optimize_less(weir_${layer} -O1)
 endforeach()
+weir_optimize_less(weir_actors -O1 GROUP runtime/actors/embedded)
 
 add_executable(weir runtime/cli/main.cpp)
 target_link_libraries(weir PRIVATE weir_cli Weir::weir)

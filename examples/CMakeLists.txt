@@ -21,6 +21,7 @@ endforeach()
 # admin/ has a program that steers a job, and is none itself.
 add_executable(steering admin/steering.cpp)
 target_link_libraries(steering PRIVATE Weir::weir Weir::admin)
+weir_optimize_less(steering -O1)
 
 # servers/ has the jobs that need connectors.
 if(TARGET Weir::kafka AND TARGET Weir::postgres)

@@ -44,18 +44,25 @@ if(weir_sanitizers)
   add_link_options(${weir_sanitizers})
 endif()
 
-# weir_optimize_less(<target> <level>): in a release build. At -O1 g++ takes the unused alternatives of a std::variant or std::optional for
-# uninitialised variables.
+# weir_optimize_less(<target> <level> [GROUP <folder>]): in a release build; with GROUP, only that group of the target's sources.
+# At -O1 g++ takes the unused alternatives of a std::variant or std::optional for uninitialised variables.
 function(weir_optimize_less target level)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${level}> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  cmake_parse_arguments(PARSE_ARGV 2 less "" "GROUP" "")
+  set(options $<$<CONFIG:Release>:${level}> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  if(less_GROUP)
+    set_property(SOURCE "${CMAKE_CURRENT_BINARY_DIR}/groups/${target}/${less_GROUP}.cpp" APPEND PROPERTY COMPILE_OPTIONS ${options})
+  else()
+    target_compile_options(${target} PRIVATE ${options})
+  endif()
 endfunction()
 
 find_program(WEIR_CCACHE ccache)
 mark_as_advanced(WEIR_CCACHE)
 if(WEIR_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # With a base directory ccache makes paths relative, so that clones in other folders share what they have compiled.
-  # Huge pages for the compiler's heap save a few per cent.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${WEIR_CCACHE}")
+  # In its depend mode it runs no preprocessor of its own. That, and huge pages for the compiler's heap, save a few per cent each.
+  set(CMAKE_CXX_COMPILER_LAUNCHER
+    env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_DEPEND=1 GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${WEIR_CCACHE}")
 endif()
 
 # mold and lld link a binary of tests in a second; GNU ld takes seven.

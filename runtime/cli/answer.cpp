@@ -18,6 +18,8 @@ bool is_number(const std::string& text) {
 
 }  // namespace
 
+std::string job_path(std::uint64_t job) { return "/jobs/" + std::to_string(job); }
+
 std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
   if (is_number(job)) return "/jobs/" + job;
   const auto list = answer<api::JobList>(client.get("/jobs"));
@@ -28,7 +30,7 @@ std::string job_path(ApiClient& client, const std::string& job, Meant meant) {
     names.push_back(each.name);
     if (each.name == job && (found == nullptr || rank(each) > rank(*found))) found = &each;
   }
-  if (found != nullptr) return "/jobs/" + std::to_string(found->id);
+  if (found != nullptr) return job_path(found->id);
   const auto near = nearest_word(job, names);
   throw Failure("there is no job '" + job + "'" + (near ? " (did you mean " + *near + "?)" : "") + "; 'weir jobs' lists them");
 }

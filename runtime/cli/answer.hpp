@@ -18,6 +18,9 @@ T answer(const std::string& json) {
   return std::move(*value);
 }
 
+/// The path of a job in the HTTP API.
+std::string job_path(std::uint64_t job);
+
 /// Which of several jobs of one name is meant before the others.
 enum class Meant : std::uint8_t { Running, Ended };
 

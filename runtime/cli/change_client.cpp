@@ -14,8 +14,6 @@ namespace {
 constexpr Duration kBetweenTries{200};       // an election takes seconds
 constexpr Duration kBetweenChangeLooks{50};  // about as long as a change pauses a job
 
-std::string path_of_job(std::uint64_t job) { return "/jobs/" + std::to_string(job); }
-
 }  // namespace
 
 template <class Ask>
@@ -55,22 +53,22 @@ std::uint64_t ChangeClient::find_job(const std::string& job) {
 }
 
 api::JobInfo ChangeClient::job_info(std::uint64_t job) {
-  return persist([&] { return answer<api::JobInfo>(client_.get(path_of_job(job))); });
+  return persist([&] { return answer<api::JobInfo>(client_.get(job_path(job))); });
 }
 
 api::PlanInfo ChangeClient::plan(std::uint64_t job) {
   return persist([&] {
-    auto planned = answer<api::PlanInfo>(client_.get(path_of_job(job) + "/plan"));
+    auto planned = answer<api::PlanInfo>(client_.get(job_path(job) + "/plan"));
     if (!planned.vertices.empty()) return planned;
-    if (ended(answer<api::JobInfo>(client_.get(path_of_job(job))))) throw Failure("job " + std::to_string(job) + " has ended");
+    if (ended(answer<api::JobInfo>(client_.get(job_path(job))))) throw Failure("job " + std::to_string(job) + " has ended");
     throw NotReady("the job is not planned yet; try again when it runs");
   });
 }
 
 void ChangeClient::stop_job(std::uint64_t job) {
   persist([&] {
-    const bool over = ended(answer<api::JobInfo>(client_.get(path_of_job(job))));
-    return over ? std::string() : client_.post(path_of_job(job) + "/stop");
+    const bool over = ended(answer<api::JobInfo>(client_.get(job_path(job))));
+    return over ? std::string() : client_.post(job_path(job) + "/stop");
   });
 }
 
@@ -93,7 +91,7 @@ void ChangeClient::supply_bundle(const std::string& name) {
 
 api::ChangeInfo ChangeClient::change(std::uint64_t job, api::ChangeRequest request) {
   if (!request.token) request.token = new_token();
-  const std::string path = path_of_job(job) + "/changes";
+  const std::string path = job_path(job) + "/changes";
   const std::string json = api::to_json(request);
   const auto ask = [&] {
     if (request.bundle) supply_bundle(*request.bundle);
@@ -111,18 +109,18 @@ api::ChangeInfo ChangeClient::withdraw(std::uint64_t job, std::uint64_t change) 
     change = oldest->id;
   }
   const std::string json = api::to_json(api::WithdrawRequest{change});
-  return persist([&] { return answer<api::ChangeInfo>(client_.post_idempotent(path_of_job(job) + "/withdraw", json)); },
+  return persist([&] { return answer<api::ChangeInfo>(client_.post_idempotent(job_path(job) + "/withdraw", json)); },
                  "; change " + std::to_string(change) + " may have been withdrawn");
 }
 
 api::ChangeList ChangeClient::changes(std::uint64_t job) {
-  return persist([&] { return answer<api::ChangeList>(client_.get(path_of_job(job) + "/changes")); });
+  return persist([&] { return answer<api::ChangeList>(client_.get(job_path(job) + "/changes")); });
 }
 
 api::ChangeInfo ChangeClient::outcome(std::uint64_t job, api::ChangeInfo change) {
   const std::uint64_t id = change.id;
   const auto look = [&] {
-    const auto all = answer<api::ChangeList>(client_.get(path_of_job(job) + "/changes")).changes;
+    const auto all = answer<api::ChangeList>(client_.get(job_path(job) + "/changes")).changes;
     const auto found = std::ranges::find(all, id, &api::ChangeInfo::id);
     if (found != all.end()) return *found;
     if (!all.empty() && all.front().id > id) throw Failure("the cluster does not remember change " + std::to_string(id) + " any more");

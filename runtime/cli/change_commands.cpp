@@ -27,8 +27,6 @@
 namespace weir::cli {
 namespace {
 
-constexpr auto kRight = TextTable::Align::Right;
-
 struct ChangeLine {
   std::string job;
   std::vector<std::string> words;  // behind the job

@@ -21,7 +21,6 @@
 namespace weir::cli {
 namespace {
 
-constexpr auto kRight = TextTable::Align::Right;
 constexpr std::size_t kValues = 16;  // the column in which a job's values begin
 
 void print_json(const std::string& json) { std::cout << json << '\n'; }

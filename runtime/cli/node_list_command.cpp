@@ -17,8 +17,6 @@
 namespace weir::cli {
 namespace {
 
-constexpr auto kRight = TextTable::Align::Right;
-
 void list(const Invocation& invocation) {
   const std::string json = ApiClient(invocation.connection).get("/nodes");
   if (invocation.json) {

@@ -84,7 +84,7 @@ void submit(Invocation& invocation, SubmitLine& line) {
   const auto job = answer<api::JobInfo>(json);
   if (line.wait) {
     std::cerr << printable("submitted job " + std::to_string(job.id) + " " + job.name) << '\n';
-    invocation.status = watch_job(client, "/jobs/" + std::to_string(job.id), invocation.output());
+    invocation.status = watch_job(client, job_path(job.id), invocation.output());
   } else if (invocation.json) {
     std::cout << json << '\n';
   } else {

@@ -27,4 +27,6 @@ class TextTable {
   std::vector<std::vector<std::string>> rows_;
 };
 
+constexpr auto kRight = TextTable::Align::Right;
+
 }  // namespace weir::cli

@@ -22,7 +22,7 @@ namespace {
 
 constexpr MDB_dbi kMainTree = 1;  // what mdb_dbi_open gives for the unnamed database
 constexpr std::uint64_t kSmallestMap = 64ULL << 20;  // bytes; below it a store is of no use
-constexpr std::uint64_t kLargestPage = 64ULL << 10;  // bytes, of any system's memory pages
+constexpr std::uint64_t kLargestSystemPage = 64ULL << 10;  // bytes, of any system's memory pages
 constexpr std::uint64_t kShrinkingRoom = 4ULL
                                          << 20;  // bytes; ample for the pages one removal dirties
 constexpr std::uint64_t kWritingRoom = 1ULL
@@ -36,9 +36,7 @@ std::span<const std::byte> to_bytes(const MDB_val& value) {
   return {static_cast<const std::byte*>(value.mv_data), value.mv_size};
 }
 
-std::uint64_t whole_pages(std::uint64_t bytes) {
-  return (bytes + kLargestPage - 1) / kLargestPage * kLargestPage;
-}
+std::uint64_t whole_pages(std::uint64_t bytes) { return (bytes + kLargestSystemPage - 1) / kLargestSystemPage * kLargestSystemPage; }
 
 /// What is left of the process's address space; nothing when it is not limited.
 std::optional<std::uint64_t> address_space_left() {

@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 using reference::Events;
 using weir::testing::Process;
 
-constexpr auto kPatience = 120s;  // bounds a hung run; no test waits for it to pass
+constexpr auto kRunPatience = 120s;  // bounds a hung run; no test waits for it to pass
 
 using Reference = std::function<Table(const Events&)>;
 
@@ -126,7 +126,7 @@ std::vector<std::string> command(const std::string& query, const GeneratorOption
 
 int run(const std::vector<std::string>& arguments, const std::filesystem::path& log) {
   Process program(weir::testing::bin_dir() + "/nexmark", arguments, log);
-  const auto status = program.wait_for(kPatience);
+  const auto status = program.wait_for(kRunPatience);
   REQUIRE_MESSAGE(status, "the program hangs");
   return *status;
 }
@@ -149,7 +149,7 @@ int run_with_kills(const std::string& query, const GeneratorOptions& options, st
 
     Process program(weir::testing::bin_dir() + "/nexmark", arguments, log);
     const std::chrono::milliseconds life(20 + random() % 500);
-    const auto status = program.wait_for(kills < most_kills ? life : kPatience);
+    const auto status = program.wait_for(kills < most_kills ? life : kRunPatience);
     if (!status) {
       REQUIRE_MESSAGE(kills < most_kills, "the program hangs");
       program.kill();

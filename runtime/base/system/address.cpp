@@ -11,7 +11,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kLongestName = 253;   // of a host, as DNS has it
+constexpr std::size_t kLongestHostName = 253;  // of a host, as DNS has it
 constexpr std::size_t kLongestLabel = 63;
 
 bool is_address_of(int family, const std::string& text) {
@@ -26,7 +26,7 @@ bool is_label(std::string_view label) {
 }
 
 bool is_name(std::string_view text) {
-  if (text.size() > kLongestName) return false;
+  if (text.size() > kLongestHostName) return false;
   bool numeric = true;  // 1.2.3.4.5 and 300.1.1.1 are mistyped addresses, not names
   for (;;) {
     const std::size_t dot = text.find('.');

@@ -13,7 +13,7 @@
 namespace weir {
 namespace {
 
-constexpr std::uintmax_t kMostBytes = kMostLogBytes;  // that are read
+constexpr std::uintmax_t kMostBytesRead = kMostLogBytes;  // that are read
 constexpr std::size_t kLongestLine = 4000;  // bytes
 constexpr std::size_t kLineCost = 16;       // bytes that a line takes on its way, beside its own
 constexpr std::size_t kMostAttempts = 20;   // as a rule logs of ten are kept
@@ -57,10 +57,10 @@ std::optional<std::string> last_bytes(const std::filesystem::path& file, std::ui
 /// The end of a log, from the beginning of a line on. One that has begun anew, in the midst of a line maybe, goes on behind the one
 /// before it.
 std::optional<std::string> end_of_log(const std::filesystem::path& log) {
-  std::optional<std::string> text = last_bytes(log, kMostBytes);
+  std::optional<std::string> text = last_bytes(log, kMostBytesRead);
   if (!text) return {};
-  *text = last_bytes(log.string() + ".old", kMostBytes - text->size()).value_or("") + *text;
-  const std::size_t cut = text->size() < kMostBytes ? text->npos : text->find('\n');
+  *text = last_bytes(log.string() + ".old", kMostBytesRead - text->size()).value_or("") + *text;
+  const std::size_t cut = text->size() < kMostBytesRead ? text->npos : text->find('\n');
   return cut == text->npos ? text : text->substr(cut + 1);
 }
 
@@ -93,7 +93,7 @@ std::vector<std::string> last_lines(std::string_view text, Room& room) {
 
 /// Empty when it was told to end, or nothing is known.
 std::string end_told_in(const std::filesystem::path& file) {
-  std::string text = last_bytes(file, kMostBytes).value_or("");
+  std::string text = last_bytes(file, kMostBytesRead).value_or("");
   text.resize(std::min({text.size(), text.find('\n'), kLongestLine}));
   return text;
 }

@@ -27,7 +27,7 @@ using openssl::Certificate;
 using openssl::Key;
 
 constexpr int kSerialBytes = 16;
-constexpr std::size_t kLongestName = 64;  // what a certificate's subject may have
+constexpr std::size_t kLongestSubject = 64;  // what a certificate's subject may have
 constexpr mode_t kForOwner = 0600;
 constexpr mode_t kForAll = 0644;
 constexpr auto kClockSkew = std::chrono::minutes(5);  // other machines' clocks may be behind
@@ -133,7 +133,8 @@ Result<std::string> read(const std::filesystem::path& file) {
 
 bool is_file_name(const std::string& name) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
-  return !name.empty() && name.size() <= kLongestName && name.front() != '.' && name != "ca" && std::all_of(name.begin(), name.end(), fits);
+  return !name.empty() && name.size() <= kLongestSubject && name.front() != '.' && name != "ca" &&
+         std::all_of(name.begin(), name.end(), fits);
 }
 
 /// The hosts as a certificate has them: "DNS:node-a,IP:10.0.0.1".

@@ -20,7 +20,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kPiece = 4096;          // bytes read at once of a head
+constexpr std::size_t kHeadPiece = 4096;  // bytes read at once of a head
 constexpr std::string_view kBlankLine = "\r\n\r\n";
 
 }  // namespace
@@ -42,7 +42,7 @@ HttpConnection::~HttpConnection() {
 }
 
 HttpConnection::Progress HttpConnection::gather_head() {
-  std::array<char, kPiece> piece;
+  std::array<char, kHeadPiece> piece;
   while (!head_ends_in(0)) {
     if (buffer_.size() > kLongestHead) return Progress::TooLong;
     const std::ptrdiff_t got = try_read(piece.data(), piece.size());
@@ -84,7 +84,7 @@ std::string HttpConnection::take_head() {
 bool HttpConnection::discard() {
   buffer_.clear();
   constexpr int kPiecesAtOnce = 16;  // other connections wait meanwhile
-  std::array<char, kPiece> piece;
+  std::array<char, kHeadPiece> piece;
   for (int i = 0; i < kPiecesAtOnce; ++i) {
     const std::ptrdiff_t got = ::recv(socket_, piece.data(), piece.size(), 0);
     if (got <= 0) return got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR);

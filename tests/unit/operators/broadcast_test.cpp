@@ -8,7 +8,7 @@
 namespace weir::testing {
 namespace {
 
-using Payment = std::pair<std::string, double>;
+using CardPayment = std::pair<std::string, double>;
 using Limit = std::pair<std::string, std::optional<double>>;  // empty: no limit any more
 
 /// Counts, per card, the payments above the limit of the rule that has the card's first letter.
@@ -20,7 +20,7 @@ struct Check {
     count = state.value<std::int64_t>("count");
     limits = shared.map<std::string, double>("limits");
   }
-  void process(const Payment& payment, auto& context) {
+  void process(const CardPayment& payment, auto& context) {
     const double* limit = limits.find(payment.first.substr(0, 1));
     if (limit != nullptr && payment.second > *limit) context.emit({context.key(), ++count.edit()});
   }
@@ -31,8 +31,8 @@ struct Check {
 };
 
 OperatorFactory check() {
-  return operator_of<Payment, Limit>([](auto payments, auto limits) {
-    return payments.key_by(&Payment::first).connect(limits.broadcast()).process("check", Check{});
+  return operator_of<CardPayment, Limit>([](auto payments, auto limits) {
+    return payments.key_by(&CardPayment::first).connect(limits.broadcast()).process("check", Check{});
   });
 }
 
@@ -40,12 +40,12 @@ HarnessOptions two_inputs() { return {.channels = {{0}, {1, InputChannel::Kind::
 
 TEST_CASE("records are processed by the rules broadcast so far") {
   TaskHarness task(check(), two_inputs());
-  task.push<Payment>({{{"a1", 10}, 1}}, 0);
+  task.push<CardPayment>({{{"a1", 10}, 1}}, 0);
   task.push<Limit>({{{"a", 5.0}, 2}}, 1);
-  task.push<Payment>({{{"a1", 10}, 3}, {{"a1", 4}, 4}, {{"b1", 10}, 5}, {{"a1", 10}, 6}}, 0);
+  task.push<CardPayment>({{{"a1", 10}, 3}, {{"a1", 4}, 4}, {{"b1", 10}, 5}, {{"a1", 10}, 6}}, 0);
   CHECK(task.take<Check::Out>() == rows<Check::Out>({{{"a1", 1}, 3}, {{"a1", 2}, 6}}));
   task.push<Limit>({{{"a", std::nullopt}, 7}}, 1);
-  task.push<Payment>({{{"a1", 10}, 8}}, 0);
+  task.push<CardPayment>({{{"a1", 10}, 8}}, 0);
   CHECK(task.take<Check::Out>().empty());
 }
 
@@ -57,7 +57,7 @@ TEST_CASE("a checkpoint holds broadcast state once, and every task gets it at an
   CHECK(group.stored_rows() == 2);
   group.restore(4);
   for (int i = 0; i < 40; ++i) {
-    for (const char* letter : {"a", "b", "c"}) group.push<Payment>({letter + std::to_string(i), 6}, 3, &Payment::first);
+    for (const char* letter : {"a", "b", "c"}) group.push<CardPayment>({letter + std::to_string(i), 6}, 3, &CardPayment::first);
   }
   CHECK(group.take<Check::Out>().size() == 80);
 }
@@ -68,7 +68,7 @@ TEST_CASE("broadcast and keyed state come through checkpoints and restores at ot
       const auto at = static_cast<std::int64_t>(i);
       const std::string letter(1, static_cast<char>('a' + i * 5 % 7 % 4));
       if (i % 6 == 0) group.push_to_all<Limit>({letter, i % 4 == 0 ? std::nullopt : std::optional<double>(at % 10)}, at, 1);
-      else group.push<Payment>({letter + std::to_string(i % 3), at * 7 % 13}, at, &Payment::first);
+      else group.push<CardPayment>({letter + std::to_string(i % 3), at * 7 % 13}, at, &CardPayment::first);
     });
   };
   const auto expected = run(std::nullopt);
@@ -102,15 +102,16 @@ struct Greedy {
   using Out = int;
   Value<int> value;
   void open(KeyedState& state, BroadcastState&) { value = state.value<int>("value"); }
-  void process(const Payment&, auto&) {}
+  void process(const CardPayment&, auto&) {}
   void process_broadcast(const int&, auto&) { value.set(1); }
 };
 
 TEST_CASE("there is no key where broadcast records are processed") {
-  TaskHarness task(operator_of<Payment, int>([](auto payments, auto numbers) {
-    return payments.key_by(&Payment::first).connect(numbers.broadcast()).process("greedy", Greedy{});
-  }), two_inputs());
-  task.push<Payment>({{{"a", 1}, 1}}, 0);
+  TaskHarness task(operator_of<CardPayment, int>([](auto payments, auto numbers) {
+                     return payments.key_by(&CardPayment::first).connect(numbers.broadcast()).process("greedy", Greedy{});
+                   }),
+                   two_inputs());
+  task.push<CardPayment>({{{"a", 1}, 1}}, 0);
   CHECK_THROWS_AS(task.push<int>({{1, 1}}, 1), Failure);
 }
 
