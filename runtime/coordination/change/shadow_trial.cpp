@@ -16,11 +16,14 @@ void ShadowTrial::begin(ProcessingTime now, Duration length) { end_ = now + leng
 
 void ShadowTrial::add(Side side, const SeenRows& rows, ProcessingTime now) {
   level_ = std::max(level_, rows.level);
+  const auto own = static_cast<std::size_t>(side);
   for (const SeenRow& row : rows.sampled) {
     Counts& counts = rows_[{row.name, row.hash}];
     counts.json = row.json;
-    ++counts.ever[static_cast<std::size_t>(side)];
-    if (now < end_) ++counts.in_trial[static_cast<std::size_t>(side)];
+    ++counts.ever[own];
+    if (now >= end_ && made_in_trial_[own] >= made_in_trial_[1 - own]) continue;
+    ++counts.in_trial[own];
+    ++made_in_trial_[own];
   }
 }
 

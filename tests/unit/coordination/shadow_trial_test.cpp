@@ -41,6 +41,15 @@ TEST_CASE("a shadow that brings the same rows late and in another order agrees")
   CHECK(trial.verdict(2000) == "the shadow agrees in all of 2 rows");
 }
 
+TEST_CASE("a shadow that is slow to begin and makes a row too many differs") {
+  Trial trial;
+  trial.add(Side::Old, 1, 100);
+  trial.add(Side::Old, 2, 200);
+  for (const std::uint64_t row : {1, 9, 2}) trial.add(Side::New, row, 1500);
+  CHECK(trial.verdict(1500) == "too early");
+  CHECK(trial.verdict(6500) == "the shadow differs: of 3 rows only the old code made 0; only the new code made 1, such as 9 to 'out'");
+}
+
 TEST_CASE("a shadow without rows shows nothing") { CHECK(Trial().verdict(1000).starts_with("there were no rows to compare")); }
 
 TEST_CASE("a shadow whose rows go on matching by chance is judged after half a minute") {
