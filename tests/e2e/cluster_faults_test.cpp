@@ -19,6 +19,7 @@
 #include "support/daemons.hpp"
 #include "support/loopback_port.hpp"
 #include "support/nexmark_run.hpp"
+#include "support/sanitized.hpp"
 #include "support/temporary_directory.hpp"
 
 using weir::testing::check_counts;
@@ -130,10 +131,12 @@ TEST_CASE("code that crashes or loops ends its own worker, which is told with it
   std::string line;
   SUBCASE("a segmentation fault") { harm = "crash"; told = "signal 11 (Segmentation fault): it crashed in operator 'harm'"; line = "backtrace"; }
   SUBCASE("an abort") { harm = "abort"; told = "signal 6 (Aborted): it crashed in operator 'harm'"; line = "backtrace"; }
-  SUBCASE("recursion without end") {
-    harm = "recursion";
-    told = "signal 11 (Segmentation fault): it crashed in operator 'harm'";
-    line = "backtrace";
+  if (!weir::testing::kThreadSanitizer) {  // its own record of the calls overflows first
+    SUBCASE("recursion without end") {
+      harm = "recursion";
+      told = "signal 11 (Segmentation fault): it crashed in operator 'harm'";
+      line = "backtrace";
+    }
   }
   SUBCASE("an endless loop") { harm = "loop"; told = "signal 6 (Aborted): numbers -> harm ("; line = "has not come back for 500 ms"; }
   const std::uint64_t job = nodes.submit("slow_count", count_job(directory / "out.csv", 100'000, {"--set", "harm=" + harm, "--max-failures", "2"}));
@@ -156,7 +159,8 @@ TEST_CASE("code that crashes or loops ends its own worker, which is told with it
   check_counts(directory / "other.csv", 100'000);
 }
 
-TEST_CASE("a worker's memory is limited, and not the number of its threads") {
+// A sanitizer's shadow memory is beyond any such limit.
+TEST_CASE("a worker's memory is limited, and not the number of its threads" * doctest::skip(weir::testing::kSanitized)) {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 1, {"--slots", "3", "--worker-threads", "64", "--worker-memory", "256MiB"});
   check_finished(nodes, nodes.submit("slow_count", count_job(directory / "out.csv", 1000)));
@@ -184,7 +188,7 @@ TEST_CASE("a worker that falls silent is ended by its node, which is told apart 
 
 TEST_CASE("a record that is too large to go to another worker fails its job, with its operator and size") {
   const TemporaryDirectory directory;
-  Daemons nodes(directory / "cluster", 2, {"--slots", "1"});
+  Daemons nodes(directory / "cluster", 2, {"--slots", "1", "--worker-hang-timeout", "120s"});  // making it is slow under a sanitizer
   const std::uint64_t job = nodes.submit("remote_records", {"--set", "fresh=true", "--set", "count=1", "--set", "text-bytes=270000000",
                                                             "--parallelism", "2", "--max-failures", "1"});
   const JobStatus end = nodes.await_end(job);
