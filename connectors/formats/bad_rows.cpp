@@ -1,7 +1,5 @@
 #include <weir/connectors/bad_rows.hpp>
 
-#include <weir/connectors/warning.hpp>
-
 namespace weir {
 namespace {
 
@@ -13,21 +11,17 @@ BadRowHandler::BadRowHandler(std::string file, BadRowOptions options, OperatorCo
     : file_(std::make_shared<const std::string>(std::move(file))),
       options_(std::move(options)),
       context_(context),
-      operator_(context.name()) {}
-
-BadRowHandler::~BadRowHandler() {
-  if (skipped_ == 0) return;
-  warn(operator_,
-       std::to_string(skipped_) + (skipped_ == 1 ? " bad row" : " bad rows") + " of " + *file_ + " skipped; the first: " + first_);
+      skipped_(*file_, context) {
+  if (options_.rows != BadRows::Fail) skipped_.show_metric();
 }
+
+BadRowHandler::~BadRowHandler() = default;
 
 void BadRowHandler::handle(const Row& row, const FormatError& error) {
   if (options_.rows == BadRows::Fail) throw PermanentFailure(error.message);
   if (options_.count) options_.count->add(1);
-  if (options_.rows == BadRows::Skip) {
-    if (skipped_++ == 0) first_ = error.message;
-    return;
-  }
+  if (options_.rows == BadRows::Skip) return skipped_.skip(error.message);
+  skipped_.count();
   if (!collected_) {
     collected_ = std::make_unique<Batch<BadRow>>();
     collected_->origin = {file_, static_cast<std::int64_t>(error.line)};
@@ -40,6 +34,7 @@ void BadRowHandler::handle(const Row& row, const FormatError& error) {
 
 void BadRowHandler::flush() {
   if (collected_) context_.emit(kPort, std::move(collected_));
+  skipped_.tell_if_due();
 }
 
 }  // namespace weir

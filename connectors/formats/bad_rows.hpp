@@ -1,14 +1,14 @@
 // Real files have rows that no reader understands. What becomes of them is an option of the source:
 //
 //   Fail     the job fails with file:line:column and the reason; the default
-//   Skip     the row is left out and counted; a warning per file says how many and shows the first
+//   Skip     the row is left out and counted; warnings say how many and show the first (skipped_rows.hpp)
 //   Collect  the row becomes a record of the source's second stream: source.bad_rows().sink("bad", CsvFile{…})
 //
 // A quote in a CSV file that is not closed makes one row of all that follows, up to the next quote or the end of the file.
 // Such a row is bad with its first line only; reading goes on with the next line.
 //
-// Skipped and collected rows are counted in the BadRowCount that the options name, if any. A file whose header does not
-// fit fails in every case: none of its rows could be read.
+// Skipped and collected rows are counted in the source's metric `bad_rows`, and in the BadRowCount that the options name, if
+// any. A file whose header does not fit fails in every case: none of its rows could be read.
 #pragma once
 
 #include <atomic>
@@ -16,6 +16,7 @@
 #include <string>
 
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/skipped_rows.hpp>
 #include <weir/dataflow/operator.hpp>
 
 namespace weir {
@@ -56,22 +57,20 @@ class BadRowHandler {
   BadRowHandler(std::string file, BadRowOptions options, OperatorContext& context);
   BadRowHandler(const BadRowHandler&) = delete;
   BadRowHandler& operator=(const BadRowHandler&) = delete;
-  /// Warns of what was skipped.
   ~BadRowHandler();
 
   /// Throws Failure unless the options say otherwise.
   void handle(const Row& row, const FormatError& error);
-  /// Sends what was collected. To be called before the reader's position is asked for.
+  /// Sends what was collected, and warns of what was skipped if it is time to. To be called at the end of every read, also of one that
+  /// found nothing.
   void flush();
 
  private:
   std::shared_ptr<const std::string> file_;  // owned with the batches collected
   BadRowOptions options_;
   OperatorContext& context_;
-  const std::string operator_;  // its name, which outlives the context
   std::unique_ptr<Batch<BadRow>> collected_;
-  std::uint64_t skipped_ = 0;
-  std::string first_;  // message of the first one skipped
+  SkippedRows skipped_;
 };
 
 }  // namespace weir

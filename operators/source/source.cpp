@@ -3,7 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/checkpoint_listener.hpp>
+#include <weir/dataflow/checkpoint_request.hpp>
+
 namespace weir {
+namespace {
+
+constexpr Duration kRequestAgain{500};  // for a checkpoint: the request was dropped, or the checkpoint given up
+
+}  // namespace
 
 void ReadSplits::open(OperatorContext& context) {
   context_ = &context;
@@ -11,6 +19,7 @@ void ReadSplits::open(OperatorContext& context) {
 }
 
 SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
+  if (turn_ == 0) timed();  // tells the operators behind this one that they have a source in their task, also if it has no split
   task_splits_.look_if_due();
   announce();
   if (begin_next()) return {};
@@ -29,6 +38,7 @@ SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
       return {};
     }
     const bool more = result.state == ReadResult::State::More;
+    if (!more && result.reason != ReadResult::Reason::NothingNew) hold_watermark(split.mapped());
     split.key() = more ? Place{time_of(split.mapped()), ++turn_} : Place{EventTime::min(), split.key().turn};
     splits_.insert(std::move(split));
     if (more) return {};
@@ -50,9 +60,33 @@ SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   return waiting;
 }
 
-void ReadSplits::before_snapshot(CheckpointId) {
-  for (const auto& [place, split] : splits_) split.known->record.position = split.position;
+void ReadSplits::before_snapshot(CheckpointId checkpoint) {
+  for (auto& [place, split] : splits_) {
+    split.known->record.position = split.position;
+    if (split.held_for == 0U) split.held_for = checkpoint;
+  }
   task_splits_.store();
+  auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
+  if (listener != nullptr && context_->checkpointed()) listener->on_snapshot(checkpoint, task_splits_.positions());
+}
+
+void ReadSplits::on_complete(CheckpointId checkpoint) {
+  for (auto& [place, split] : splits_) {
+    if (!split.held_for) continue;
+    if (*split.held_for != 0 && *split.held_for <= checkpoint) split.held_for.reset();
+    requested_.reset();
+    context_->wake_at(context_->now());
+  }
+  auto* listener = dynamic_cast<CheckpointListener*>(source_.get());
+  if (listener != nullptr && context_->checkpointed()) listener->on_complete(checkpoint);
+}
+
+void ReadSplits::on_paused() {
+  if (!timed()) return;
+  announce();
+  for (const auto& [place, split] : splits_) hold_watermark(split);
+  idle_at_.reset();
+  if (std::exchange(idle_, false)) context_->emit_watermark(EventTime::min());
 }
 
 void ReadSplits::announce() {
@@ -107,12 +141,27 @@ void ReadSplits::pause_one() {
 }
 
 ReadResult ReadSplits::read(Split& split, std::size_t max_records) {
+  if (split.held_for) return await_checkpoint(split);
   if (!split.reader) open(split);
   Read read = split.ahead ? std::move(*split.ahead) : next_of(split, max_records);
   split.ahead.reset();
   split.position = split.reader->position();
   if (read.batch->size() > 0) context_->emit(0, std::move(read.batch));
-  return read.result;
+  if (read.result.reason != ReadResult::Reason::StorePosition) return read.result;
+  split.held_for = 0;
+  return await_checkpoint(split);
+}
+
+ReadResult ReadSplits::await_checkpoint(Split& split) {
+  const ProcessingTime now = context_->now();
+  if (!requested_ || now >= *requested_ + kRequestAgain || now < *requested_) {
+    if (!request_checkpoint(*context_)) {
+      split.held_for.reset();
+      return ReadResult::more();
+    }
+    requested_ = now;
+  }
+  return ReadResult::cannot_read(*requested_ + kRequestAgain - now);
 }
 
 ReadSplits::Read ReadSplits::next_of(Split& split, std::size_t max_records) {

@@ -7,18 +7,21 @@
 #include <optional>
 #include <string>
 
+#include <weir/dataflow/pause_listener.hpp>
 #include <weir/operators/task_splits.hpp>
 
 namespace weir {
 
 /// Reads the splits that fall to this task.
-class ReadSplits final : public SourceOperator {
+class ReadSplits final : public SourceOperator, public PauseListener {
  public:
   explicit ReadSplits(std::unique_ptr<AnySource> source) : source_(std::move(source)), task_splits_(*source_) {}
 
   void open(OperatorContext& context) override;
   Poll poll(std::size_t max_records) override;
   void before_snapshot(CheckpointId checkpoint) override;
+  void on_complete(CheckpointId checkpoint) override;
+  void on_paused() override;
 
  private:
   struct Read {
@@ -32,6 +35,8 @@ class ReadSplits final : public SourceOperator {
     std::unique_ptr<AnySplitReader> reader;   // null while others are open in its place
     std::optional<Read> ahead;                // its first record, read to learn the split's time
     SplitPosition position;                   // of what was not emitted
+    /// It is not read until a complete checkpoint has its position: the first that was taken since, or 0 while there is none.
+    std::optional<CheckpointId> held_for = {};
   };
   /// The order in which splits are read: the one that is behind in event time first; otherwise they take turns. Those that had nothing
   /// the last time are asked before all others, every time, so that it is known how long they have been silent.
@@ -53,6 +58,10 @@ class ReadSplits final : public SourceOperator {
   EventTime time_of(const Split& split) const { return context_->split_time(*split.name).value_or(EventTime::min()); }
   bool wanted(const Split& split) const { return context_->wants_split(*split.name); }
   ReadResult read(Split& split, std::size_t max_records);
+  /// Holds a split until its position is stored, and asks for the checkpoint that will.
+  ReadResult await_checkpoint(Split& split);
+  /// Keeps a split that cannot be read from being taken for silent.
+  void hold_watermark(const Split& split) { context_->forward({SplitEvent::Kind::Opened, split.name}); }
   Read next_of(Split& split, std::size_t max_records);
   void close(Split split);
 
@@ -65,6 +74,7 @@ class ReadSplits final : public SourceOperator {
   std::uint64_t turn_ = 0;                 // the last one that was given out
   bool idle_ = false;                      // no split is open, and downstream knows
   std::optional<ProcessingTime> idle_at_;  // when downstream hears of that, unless one begins
+  std::optional<ProcessingTime> requested_;  // when a checkpoint was last asked for
 };
 
 /// ReadSplits is the same for all records.

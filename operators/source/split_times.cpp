@@ -1,6 +1,10 @@
 #include <weir/operators/split_times.hpp>
 
+#include <algorithm>
+
 namespace weir {
+
+Duration SplitTimes::ask_every() const { return std::max(Duration(1), *idle_after_ / 4); }
 
 SplitTimes::Entry* SplitTimes::find(const std::string& name) {
   const auto found = splits_.find(name);
@@ -22,11 +26,25 @@ void SplitTimes::close(const std::string& name) {
 }
 
 void SplitTimes::ask(Entry& entry, ProcessingTime now) {
-  if (!entry.second.asked) entry.second.asked = now;
+  if (!idle_after_) return;
+  Split& split = entry.second;
+  // Twice the usual gap, since timers are late. The clock may also have been set back.
+  if (split.asked) split.silence += std::clamp(now - *split.asked, Duration(0), 2 * ask_every());
+  split.asked = now;
+}
+
+bool SplitTimes::overdue(const Entry& entry) const {
+  const Split& split = entry.second;
+  return !split.idle && split.asked && split.silence >= *idle_after_;
+}
+
+void SplitTimes::stop_asking(Entry& entry) {
+  entry.second.asked.reset();
+  entry.second.silence = Duration(0);
 }
 
 void SplitTimes::answer(Entry& entry, ProcessingTime now) {
-  entry.second.asked.reset();
+  stop_asking(entry);
   if (entry.first.empty()) ask(entry, now);
   if (std::exchange(entry.second.idle, false)) active_.emplace(entry.second.greatest, &entry);
 }
@@ -48,9 +66,10 @@ void SplitTimes::make_all_idle() {
   for (Entry& entry : splits_) make_idle(entry);
 }
 
-bool SplitTimes::find_idle(ProcessingTime now, Duration idle_after) {
+bool SplitTimes::find_idle(ProcessingTime now) {
   for (Entry& entry : splits_) {
-    if (entry.second.asked && now >= *entry.second.asked + idle_after) make_idle(entry);
+    if (entry.first.empty()) ask(entry, now);
+    if (overdue(entry)) make_idle(entry);
   }
   return active_.empty();
 }

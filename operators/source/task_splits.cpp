@@ -81,6 +81,7 @@ void TaskSplits::open(OperatorContext& context) {
     std::vector<std::string> names;
     for (const auto& [id, split] : known_) names.push_back(split.record.split);
     log->begin(context, std::move(names));
+    for (auto& [id, split] : known_) split.record.ended = split.record.ended && !log->goes_on(split.record.split);
   }
   look();
   for (const auto& [id, split] : known_) {
@@ -323,6 +324,12 @@ void TaskSplits::store() {
     if (!split.record.ended) remember_head(split.record);
     stored_->push_back(split.record);
   }
+}
+
+SplitPositions TaskSplits::positions() const {
+  SplitPositions positions;
+  for (const auto& [id, split] : known_) positions.emplace(split.record.split, split.record.position);
+  return positions;
 }
 
 }  // namespace weir

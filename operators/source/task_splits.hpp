@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/followed_splits.hpp>
 #include <weir/dataflow/source.hpp>
 
@@ -61,6 +62,7 @@ class TaskSplits {
   void end(Split& split);
   /// Puts all positions into state.
   void store();
+  SplitPositions positions() const;
 
  private:
   using Splits = std::map<std::string, Split>;  // by what they are known by; places in memory stay

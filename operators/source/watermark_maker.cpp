@@ -26,7 +26,8 @@ void WatermarkMaker::open(OperatorContext& context) {
 }
 
 Progress WatermarkMaker::on_watermark(EventTime time) {
-  // Watermarks from upstream mean nothing here, but the end of time does.
+  // Watermarks from upstream mean nothing here, but the end of time does, and so does the word of a source without splits that it is paused.
+  if (time == EventTime::min() && by_split_ && splits_.all().empty()) end_idleness();
   if (time == EventTime::max()) {
     if (raise(greatest_) || untold_) tell();
     ended_ = true;
@@ -39,11 +40,13 @@ void WatermarkMaker::on_split(const SplitEvent& event) {
   switch (event.kind) {
     case SplitEvent::Kind::Opened: {
       // Raises nothing yet: after a restore the splits that hold the watermark may not all be open.
-      by_split_ = true;
+      know_splits();
+      const bool news = event.first != nullptr || splits_.find(*event.split) == nullptr;
       SplitTimes::Entry& split = open_split(*event.split);
+      splits_.answer(split, context().now());
       if (event.first) splits_.advance(split, time_of_first(*event.first));
-      if (restored_.contains(*event.split)) context().wake_at(context().now());
-      return;
+      if (news && restored_.contains(*event.split)) context().wake_at(context().now());
+      return end_idleness();
     }
     case SplitEvent::Kind::Closed: splits_.close(*event.split); break;
   }
@@ -51,6 +54,7 @@ void WatermarkMaker::on_split(const SplitEvent& event) {
 }
 
 std::optional<EventTime> WatermarkMaker::split_time(const std::string& name) {
+  know_splits();
   const auto* split = splits_.find(name);
   return split ? split->second.greatest : EventTime::min();
 }
@@ -61,14 +65,28 @@ bool WatermarkMaker::wants_split(const std::string& name) {
   const auto* slowest = options_.max_drift ? splits_.slowest() : nullptr;
   const bool wanted = !slowest || bound(split->second.greatest) <= bound(slowest->second.greatest) + *options_.max_drift;
   if (wanted) splits_.ask(*split, context().now());
-  else split->second.asked.reset();
+  else SplitTimes::stop_asking(*split);
+  if (splits_.overdue(*split)) context().wake_at(context().now());  // by then this read has shown whether there is more
   return wanted;
 }
 
 void WatermarkMaker::on_idle() {
   splits_.make_all_idle();
   if (raise(greatest_) || untold_) tell();  // now, since a watermark ends idleness
+  tell_idle();
+}
+
+void WatermarkMaker::know_splits() {
+  if (!std::exchange(by_split_, true)) splits_.close({});
+}
+
+void WatermarkMaker::tell_idle() {
+  idle_ = true;
   context().emit_idle();
+}
+
+void WatermarkMaker::end_idleness() {
+  if (std::exchange(idle_, false) && !ended_) context().emit_watermark(watermark_.value_or(EventTime::min()));
 }
 
 std::string WatermarkMaker::watermark_holder() const {
@@ -78,12 +96,13 @@ std::string WatermarkMaker::watermark_holder() const {
 }
 
 Progress WatermarkMaker::on_processing_time(ProcessingTime now) {
-  if (!started_) started_ = now;  // nothing could come before, however long other tasks took to open
-  const bool went_idle = options_.idle_after && splits_.find_idle(now, *options_.idle_after) &&
-                         (!splits_.all().empty() || now >= *started_ + *options_.idle_after);
-  if ((went_idle ? raise(greatest_) : advance()) || untold_) tell();
-  if (went_idle) context().emit_idle();
-  if (options_.idle_after) context().wake_at(now + *options_.idle_after);
+  // Silence counts from here: nothing could come before, however long other tasks took to open.
+  if (options_.idle_after && !by_split_ && !idle_) splits_.open({}, EventTime::min(), now);
+  // A source that has no split open knows better than a timer whether it is idle.
+  const bool all_idle = options_.idle_after && splits_.find_idle(now) && !splits_.all().empty();
+  if ((all_idle ? raise(greatest_) : advance()) || untold_) tell();
+  if (all_idle && !idle_) tell_idle();
+  if (options_.idle_after) context().wake_at(now + splits_.ask_every());  // the task polls its source after every timer
   return Progress::Done;
 }
 
@@ -101,6 +120,7 @@ SplitTimes::Entry& WatermarkMaker::split_of(const AnyBatch& batch) {
   read_live(options_);
   SplitTimes::Entry& split = open_split(by_split_ && batch.origin.split ? *batch.origin.split : std::string());
   splits_.answer(split, context().now());
+  idle_ = false;
   return split;
 }
 
@@ -112,6 +132,7 @@ bool WatermarkMaker::advance(SplitTimes::Entry& split, EventTime greatest) {
 
 void WatermarkMaker::tell() {
   untold_ = false;
+  idle_ = false;
   context().emit_watermark(*watermark_);
 }
 

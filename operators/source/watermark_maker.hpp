@@ -6,7 +6,8 @@
 //
 // A split, or without splits the task, that was asked for more and gives nothing for `idle_after` no longer holds the watermark back. Nor
 // does a task whose source has no split left. When none holds it, the watermark is that of the split that got furthest, in whatever
-// order they fell silent or ended.
+// order they fell silent or ended. A split that cannot be read, in an outage or a pause, is not silent: its source tells it as opened again,
+// and it holds the watermark like a new one.
 //
 // The source reads the split that is furthest behind. Where that has nothing for now others get ahead of it: with `max_drift` by no more
 // than that, so that what waits downstream for the slow one (an interval join's buffers) stays bounded. Idle splits hold nobody up; a
@@ -43,7 +44,7 @@ WEIR_RECORD(SplitProgress, split, greatest);
 /// What assigning event times is for records of any type; AssignEventTime does the rest.
 class WatermarkMaker : public ContextOperator {
  public:
-  explicit WatermarkMaker(const EventTimeOptions& options) : options_(options) {}
+  explicit WatermarkMaker(const EventTimeOptions& options) : options_(options), splits_(options.idle_after) {}
 
   void open(OperatorContext& context) override;
   bool makes_watermarks() const override { return true; }
@@ -74,20 +75,25 @@ class WatermarkMaker : public ContextOperator {
 
  private:
   SplitTimes::Entry& open_split(const std::string& name);
+  /// A source has shown that it shares the task. Its splits take the place of the one without a name.
+  void know_splits();
+  void tell_idle();
+  /// Has downstream wait for this task again, if it was told that it is idle.
+  void end_idleness();
   /// Raises the watermark to what the active splits allow. True when it rose.
   bool advance();
   /// Raises the watermark to what a record of this time allows, if that is more. True when it rose.
   bool raise(EventTime greatest);
 
   EventTimeOptions options_;
-  bool by_split_ = false;
+  bool by_split_ = false;  // it shares the task of a source
   SplitTimes splits_;
   EventTime greatest_ = EventTime::min();  // of all records: how far the watermark may go when no split is active
   std::map<std::string, EventTime> restored_;
   std::optional<EventTime> watermark_;
   bool untold_ = false;  // the watermark is that of the run restored from, and nobody was told in this one
   bool ended_ = false;   // the end of time was told
-  std::optional<ProcessingTime> started_;
+  bool idle_ = false;    // downstream was told so, and has got nothing since
   std::vector<SplitProgress>* stored_ = nullptr;
   std::vector<EventTime>* emitted_ = nullptr;
 };

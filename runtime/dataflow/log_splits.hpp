@@ -22,6 +22,8 @@ class LogSplits {
   virtual std::uint64_t number_of(const std::string& split) const = 0;
   /// Where to begin with a split that no checkpoint has.
   virtual SplitPosition start_of(const std::string& split) const = 0;
+  /// Whether a split that the checkpoint has as ended is read on from its position, since this run ends later than that one, or never.
+  virtual bool goes_on(const std::string& /*split*/) const { return false; }
 };
 
 }  // namespace weir

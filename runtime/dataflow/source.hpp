@@ -27,15 +27,26 @@ struct SplitPosition {
 };
 WEIR_RECORD(SplitPosition, offset, record);
 
-/// What became of a read.
+/// What became of a read. A reader that waits says why, since only a split that is read to its end may become idle.
 struct ReadResult {
   enum class State : std::uint8_t { More, Wait, End };
+  enum class Reason : std::uint8_t { NothingNew, CannotRead, StorePosition };
   State state = State::More;
-  std::optional<Duration> wait;  // of Wait: when to try again at the latest; empty: when woken
+  std::optional<Duration> wait;        // of Wait: when to try again at the latest; empty: when woken
+  Reason reason = Reason::NothingNew;  // of Wait
 
   static ReadResult more() { return {}; }
   static ReadResult end() { return {State::End, {}}; }
+  /// The split is read to its end for now. This silence counts towards `idle_after`.
   static ReadResult wait_for(Duration time) { return {State::Wait, time}; }
+  static ReadResult nothing_new() { return {State::Wait, {}}; }
+  /// There may be records, but they are out of reach: the server is away, they are still being fetched, or a rate holds them back. The
+  /// split holds the watermark, also if it was idle, and its silence counts anew.
+  static ReadResult cannot_read(std::optional<Duration> wait = {}) { return {State::Wait, wait, Reason::CannotRead}; }
+  /// The reader has chosen a start that it could not find again, such as "now", and has put it into position() or its source's state. The
+  /// task asks for a checkpoint and reads on when that is complete; in a job without checkpoints, at once. Return it once, before the
+  /// first record, and only if the start came from no checkpoint.
+  static ReadResult store_position() { return {State::Wait, {}, Reason::StorePosition}; }
 };
 
 /// A SplitReader of any records.

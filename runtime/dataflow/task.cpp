@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/dataflow/pause_listener.hpp>
 
 namespace weir {
 namespace {
@@ -218,7 +219,12 @@ bool Task::step_source() {
   if (limit_) records = limit_->allowed(records, environment_.now());
   if (records == 0) {
     source_waits_ = true;
-    if (const auto next = limit_->next()) contexts_[0]->wake_at(*next);
+    if (const auto next = limit_->next()) {
+      contexts_[0]->wake_at(*next);
+    } else if (auto* listener = dynamic_cast<PauseListener*>(source_)) {
+      enter(0);
+      listener->on_paused();
+    }
     return false;
   }
   enter(0);

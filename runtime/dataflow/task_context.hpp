@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/dataflow/task.hpp>
@@ -10,7 +11,7 @@
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext, public SnapshotContext, public LatePublishing {
+class Task::Context final : public OperatorContext, public SnapshotContext, public LatePublishing, public CheckpointRequests {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
       : task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
@@ -55,6 +56,10 @@ class Task::Context final : public OperatorContext, public SnapshotContext, publ
   bool is_savepoint() const override { return task_.snapshot_ && task_.snapshot_->barrier.exact(); }
   void still_publishing() override {
     if (auto* environment = dynamic_cast<LatePublishing*>(&task_.environment_)) environment->still_publishing();
+  }
+  bool request_checkpoint() override {
+    auto* environment = dynamic_cast<CheckpointRequests*>(&task_.environment_);
+    return checkpointed() && environment != nullptr && environment->request_checkpoint();
   }
 
   EventTime watermark_ = EventTime::min();

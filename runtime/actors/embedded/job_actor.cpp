@@ -98,6 +98,9 @@ class Job final : private ChangeEnvironment {
   void on_finished(const message::Finished& finished) {
     if (sent_by(finished.task)) supervisor_.finished(finished.task, steady_now());
   }
+  void on_checkpoint_wanted(const message::CheckpointWanted& wanted) {
+    if (sent_by(wanted.task) && change_.stage() == ChangeDriver::Stage::Idle) supervisor_.checkpoint(steady_now());
+  }
   void on_completed(const message::Completed& completed) {
     if (sent_by(completed.task)) supervisor_.published(completed.task, completed.checkpoint, steady_now());
   }
@@ -385,16 +388,27 @@ caf::behavior job_actor(caf::event_based_actor* self, JobActorOptions options) {
   const auto job = std::make_shared<Job>(self, std::move(options));
   self->set_down_handler([job](const caf::down_msg& down) { job->handle([&] { job->on_down(down); }); });
   return {
-      handler(job, &Job::on_start),          handler(job, &Job::on_read),
-      handler(job, &Job::on_ready),          handler(job, &Job::on_failed),
-      handler(job, &Job::on_finished),       handler(job, &Job::on_stored),
-      handler(job, &Job::on_committed),      handler(job, &Job::on_store_failed),
-      handler(job, &Job::on_completed),      handler(job, &Job::on_tick),
-      handler(job, &Job::on_stop),           handler(job, &Job::on_quit),
-      handler(job, &Job::on_take_savepoint), handler(job, &Job::on_savepoint_written),
-      handler(job, &Job::on_replan),         handler(job, &Job::on_piece),
-      handler(job, &Job::on_preloaded),      handler(job, &Job::on_retired),
-      handler(job, &Job::on_steer),          handler(job, &Job::on_withdraw),
+      handler(job, &Job::on_start),
+      handler(job, &Job::on_read),
+      handler(job, &Job::on_ready),
+      handler(job, &Job::on_failed),
+      handler(job, &Job::on_finished),
+      handler(job, &Job::on_stored),
+      handler(job, &Job::on_committed),
+      handler(job, &Job::on_store_failed),
+      handler(job, &Job::on_completed),
+      handler(job, &Job::on_tick),
+      handler(job, &Job::on_stop),
+      handler(job, &Job::on_quit),
+      handler(job, &Job::on_take_savepoint),
+      handler(job, &Job::on_savepoint_written),
+      handler(job, &Job::on_replan),
+      handler(job, &Job::on_piece),
+      handler(job, &Job::on_preloaded),
+      handler(job, &Job::on_retired),
+      handler(job, &Job::on_steer),
+      handler(job, &Job::on_withdraw),
+      handler(job, &Job::on_checkpoint_wanted),
   };
 }
 

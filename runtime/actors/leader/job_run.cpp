@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 #include <weir/wire/stored_parts.hpp>
 
@@ -145,6 +146,9 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     supervisor.ready(known(m.task), now);
   });
   message::on<wire::TaskFinished>(packet, [&](const wire::TaskFinished& m) { supervisor.finished(known(m.task), now); });
+  message::on<wire::CheckpointWanted>(packet, [&](const wire::CheckpointWanted&) {
+    if (change_.driver().stage() == ChangeDriver::Stage::Idle) supervisor.checkpoint(now);
+  });
   message::on<wire::TaskPublished>(packet, [&](const wire::TaskPublished& m) { supervisor.published(known(m.task), m.checkpoint, now); });
   message::on<wire::TaskStored>(
       packet, [&](const wire::TaskStored& m) { supervisor.stored(known(m.task), m.checkpoint, wire::to_stored_parts(m), now); });

@@ -116,6 +116,9 @@ struct Failed {
 struct Finished {
   std::uint32_t task;
 };
+struct CheckpointWanted {
+  std::uint32_t task;
+};
 struct Completed {
   std::uint32_t task;
   CheckpointId checkpoint;
@@ -227,6 +230,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Ready)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::TooLate)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Failed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Finished)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::CheckpointWanted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Completed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Begin)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::StoreChunk)

@@ -16,6 +16,7 @@
 #include <weir/base/crash_note.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
+#include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 
 namespace weir {
@@ -26,7 +27,7 @@ constexpr std::uint64_t kRunsPerStateSample = 64;
 constexpr std::chrono::milliseconds kDisposeAfter(200);  // freeing a retired task's state is work that the switch can do without
 constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
-class TaskShell final : public TaskEnvironment, public LatePublishing, private CrashSite {
+class TaskShell final : public TaskEnvironment, public LatePublishing, public CheckpointRequests, private CrashSite {
  public:
   TaskShell(caf::event_based_actor* self, TaskActorOptions options)
       : self_(self), options_(std::move(options)), operators_(options_.plan->name(wiring().vertex)) {}
@@ -215,6 +216,11 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, private C
     self_->delayed_send(self_, delay_until(time, now()), message::Tick{time});
   }
   void still_publishing() override { still_publishing_ = true; }
+  bool request_checkpoint() override {
+    if (!options_.writer) return false;
+    self_->send(options_.job, message::CheckpointWanted{options_.number});
+    return true;
+  }
   Waker waker() override {
     return [handle = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(handle, message::Wake{}); };
   }

@@ -18,6 +18,7 @@
 #include <weir/base/version.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
 namespace weir {
@@ -127,6 +128,7 @@ class Worker {
     finished_.insert(finished.task);
     tell_node(wire::TaskFinished{finished.task});
   }
+  void on_checkpoint_wanted(const message::CheckpointWanted&) { tell_node(wire::CheckpointWanted{}); }
   /// A job that has ended is known by what its tasks had done when they published for the last time.
   void on_completed(const message::Completed& completed) {
     if (completed.checkpoint == last_checkpoint_) tell_node(wire::Figures{{figures_of(completed.task)}});
@@ -456,11 +458,22 @@ caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options) 
   self->set_down_handler([worker](const caf::down_msg& down) { worker->guarded([&] { worker->on_down(down); }); });
   worker->start();
   return {
-      handler(worker, &Worker::on_packet),   handler(worker, &Worker::on_connected),   handler(worker, &Worker::on_ready),
-      handler(worker, &Worker::on_failed),   handler(worker, &Worker::on_finished),    handler(worker, &Worker::on_completed),
-      handler(worker, &Worker::on_too_late), handler(worker, &Worker::on_preloaded),   handler(worker, &Worker::on_keep),
-      handler(worker, &Worker::on_retired),  handler(worker, &Worker::on_seen),        handler(worker, &Worker::on_link_lost),
-      handler(worker, &Worker::on_linked),   handler(worker, &Worker::on_report_link), [worker](ReportFigures) { worker->on_figures(); },
+      handler(worker, &Worker::on_packet),
+      handler(worker, &Worker::on_connected),
+      handler(worker, &Worker::on_ready),
+      handler(worker, &Worker::on_failed),
+      handler(worker, &Worker::on_finished),
+      handler(worker, &Worker::on_completed),
+      handler(worker, &Worker::on_too_late),
+      handler(worker, &Worker::on_preloaded),
+      handler(worker, &Worker::on_keep),
+      handler(worker, &Worker::on_retired),
+      handler(worker, &Worker::on_seen),
+      handler(worker, &Worker::on_link_lost),
+      handler(worker, &Worker::on_linked),
+      handler(worker, &Worker::on_report_link),
+      [worker](ReportFigures) { worker->on_figures(); },
+      handler(worker, &Worker::on_checkpoint_wanted),
   };
 }
 

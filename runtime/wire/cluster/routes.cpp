@@ -1,5 +1,6 @@
 #include <weir/wire/routes.hpp>
 
+#include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/packet_piece.hpp>
 
@@ -19,7 +20,7 @@ bool is_for_worker(std::string_view kind) {
 
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished, WorkerFailed,
-                   WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows>(kind);
+                   WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted>(kind);
 }
 
 bool is_for_store(std::string_view kind) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/operators/operators.hpp>
 #include <weir/testing/plan_runner.hpp>
 #include "support/script.hpp"
@@ -22,6 +23,8 @@ struct Shelves {
     std::vector<std::int64_t> times;
     std::size_t available = 0;
     bool ends = true;
+    bool away = false;        // it cannot be read
+    bool starts_now = false;  // its reader wants its position stored first
   };
   std::map<std::string, Split> splits;
   bool watched = false;            // new splits may turn up
@@ -53,6 +56,8 @@ class ShelfReader final : public SplitReader<std::int64_t> {
   }
   ~ShelfReader() override { --shelves_.open; }
   ReadResult read(Batch<std::int64_t>& batch, std::size_t) override {
+    if (split_.away) return ReadResult::cannot_read();
+    if (std::exchange(split_.starts_now, false)) return ReadResult::store_position();
     if (next_ == static_cast<std::int64_t>(split_.available)) {
       return split_.ends && split_.available == split_.times.size() ? ReadResult::end() : ReadResult{ReadResult::State::Wait, {}};
     }
@@ -183,6 +188,114 @@ TEST_CASE("a split that waits for others is not idle") {
     return shelves->read.size() == 4;
   });
   CHECK(!idle);  // or the watermark of others could pass the records that fast still has
+}
+
+/// Whether the task behind the source waits for the source's watermark.
+bool is_waited_for(PlanRunner& job) { return job.task(1).gate().holding().has_value(); }
+
+TEST_CASE("a split that cannot be read holds the watermark, also if it was idle, and its silence counts anew") {
+  for (const Duration silent_before : {0ms, 5000ms}) {
+    const auto shelves = std::make_shared<Shelves>();
+    for (const std::string split : {"0", "2"}) {
+      shelves->add(split, {100});
+      shelves->splits[split].ends = false;
+    }
+    PlanRunner job(job_on(shelves, {.idle_after = 1s}), {.parallelism = 1}, 1);
+    job.hold_clock({});
+    job.advance(silent_before);
+    CHECK(is_waited_for(job) == (silent_before == 0ms));
+    shelves->splits["0"].away = shelves->splits["2"].away = true;
+    job.advance(1min);
+    CHECK(is_waited_for(job));
+    shelves->add("0", {200, 300});
+    shelves->splits["0"].away = false;
+    job.advance(1min);
+    CHECK(job.task(1).watermark() == EventTime{99});
+    shelves->splits["2"].away = false;
+    job.advance(900ms);
+    CHECK(job.task(1).watermark() == EventTime{99});
+    job.advance(500ms);
+    CHECK(job.task(1).watermark() == EventTime{299});
+  }
+}
+
+TEST_CASE("a paused source is not idle, with or without an open split, however long it was silent before") {
+  for (const bool open : {true, false}) {
+    for (const Duration silent_before : {-1ms, 0ms, 5000ms}) {  // the first: paused before it has looked
+      CAPTURE(open);
+      CAPTURE(silent_before.count());
+      const auto shelves = std::make_shared<Shelves>();
+      shelves->watched = true;
+      shelves->add("0", {100});
+      shelves->splits["0"].ends = !open;
+      PlanRunner job(job_on(shelves, {.idle_after = 1s}), {.parallelism = 1}, 1);
+      job.hold_clock({});
+      if (silent_before >= 0ms) job.advance(silent_before);
+      job.task(0).limit_source(0);
+      job.advance(1min);
+      CHECK(is_waited_for(job));
+      job.task(0).limit_source({});
+      job.advance(2s);
+      CHECK(!is_waited_for(job));
+    }
+  }
+}
+
+/// Takes checkpoints when the test says so, and counts how often it is asked for one.
+class AskedForCheckpoints final : public TaskEnvironment, public CheckpointRequests {
+ public:
+  void send(std::uint32_t, std::uint32_t, Element) override {}
+  void grant(std::uint32_t, const Grant&) override {}
+  void store(CheckpointId, std::uint32_t, StateChunk) override {}
+  void snapshot_done(CheckpointId, SnapshotMode) override {}
+  void finished() override {}
+  ProcessingTime now() const override { return clock; }
+  std::int64_t ticks_ns() const override { return 0; }
+  void wake_at(ProcessingTime) override {}
+  Waker waker() override {
+    return [] {};
+  }
+  bool request_checkpoint() override { return ++requests > 0; }
+
+  ProcessingTime clock;
+  int requests = 0;
+};
+
+TEST_CASE("a split that starts now is read when a checkpoint that has its position is complete, and at once without checkpoints") {
+  const auto shelves = std::make_shared<Shelves>();
+  shelves->add("0", {100});
+  shelves->splits["0"].starts_now = true;
+  TaskOptions options;
+  SUBCASE("with") { options.checkpointed = true; }
+  SUBCASE("without") {}
+  AskedForCheckpoints world;
+  std::vector<TaskNode> nodes;
+  nodes.push_back(make_node("shelves", [&] { return std::make_unique<ReadSplits>(FromShelves{shelves}.make()); }));
+  Task task(options, std::move(nodes), {}, {}, world);
+  const auto run = [&] {
+    task.on_time();
+    while (task.run(100)) {}
+  };
+  if (options.checkpointed) {
+    task.on_trigger({1});  // before the reader has chosen its start
+    run();
+    CHECK(world.requests == 1);
+    task.on_complete(1);
+    run();
+    CHECK(world.requests == 2);
+    task.on_trigger({2});
+    task.on_abandoned(2);
+    world.clock = world.clock + 1s;
+    run();
+    CHECK(world.requests == 3);
+    task.on_trigger({3});
+    run();
+    CHECK(shelves->read.empty());
+    task.on_complete(3);
+  }
+  run();
+  CHECK(shelves->read == std::vector<std::int64_t>{100});
+  CHECK(world.requests == (options.checkpointed ? 3 : 0));
 }
 
 TEST_CASE("when no split is left the watermark is that of the one that got furthest, whichever was first, also after a restore") {

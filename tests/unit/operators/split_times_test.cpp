@@ -28,24 +28,37 @@ TEST_CASE("the split that is furthest behind is the slowest, as long as it is ac
 }
 
 TEST_CASE("idle is a split that was asked in vain, not one that was not asked") {
-  SplitTimes splits;
-  splits.ask(splits.open("asked", EventTime{10}, at(0)), at(5));
+  SplitTimes splits(1s);
+  auto& asked = splits.open("asked", EventTime{10}, at(0));
   auto& waits = splits.open("waits", EventTime{20}, at(0));
-  CHECK(!splits.find_idle(at(1004), 1s));
+  for (const int ms : {5, 255, 505, 755, 1004}) splits.ask(asked, at(ms));
+  CHECK(!splits.find_idle(at(1004)));
   CHECK(splits.slowest()->first == "asked");
-  CHECK(!splits.find_idle(at(1005), 1s));
+  splits.ask(asked, at(1005));
+  CHECK(!splits.find_idle(at(1005)));
   CHECK(splits.slowest()->first == "waits");
-  splits.ask(waits, at(3000));
-  splits.ask(waits, at(3500));  // again
-  CHECK(!splits.find_idle(at(3999), 1s));
-  CHECK(splits.find_idle(at(4000), 1s));
+  for (const int ms : {3000, 3500, 3999}) splits.ask(waits, at(ms));
+  CHECK(!splits.find_idle(at(3999)));
+  splits.ask(waits, at(4000));
+  CHECK(splits.find_idle(at(4000)));
+}
+
+TEST_CASE("time in which nobody asked makes no split idle") {
+  SplitTimes splits(1s);
+  auto& split = splits.open("a", EventTime{10}, at(0));
+  splits.ask(split, at(0));
+  CHECK(!splits.find_idle(at(60'000)));
+  splits.ask(split, at(60'000));
+  CHECK(!splits.find_idle(at(60'000)));
+  splits.ask(split, at(120'000));  // a task that is always held back still gets rid of an empty split
+  CHECK(splits.find_idle(at(120'000)));
 }
 
 TEST_CASE("a task without splits is always asked") {
-  SplitTimes splits;
+  SplitTimes splits(1s);
   splits.answer(splits.open("", EventTime::min(), at(0)), at(5));
-  CHECK(!splits.find_idle(at(1004), 1s));
-  CHECK(splits.find_idle(at(1005), 1s));
+  for (const int ms : {250, 500, 750, 1004}) CHECK(!splits.find_idle(at(ms)));
+  CHECK(splits.find_idle(at(1005)));
 }
 
 TEST_CASE("the slowest of many splits is the least of all that are active, whatever became of them") {

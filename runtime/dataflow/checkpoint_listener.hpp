@@ -1,0 +1,27 @@
+// A source that tells its server how far it has read, by offsets or acknowledgements, may do so only for complete checkpoints. Such a source
+// implements this beside Source<T>. Called by the source's task, in its thread, and only in a job that stores checkpoints.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include <weir/dataflow/source.hpp>
+
+namespace weir {
+
+/// By the names of the splits.
+using SplitPositions = std::map<std::string, SplitPosition>;
+
+class CheckpointListener {
+ public:
+  virtual ~CheckpointListener() = default;
+
+  /// The source's state is about to be frozen, with these positions of the task's splits. A reader may be one record ahead of its position
+  /// there, unless the source has only one split. The checkpoint may never become complete.
+  virtual void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) = 0;
+  /// The checkpoint is complete. Also called for the one that was restored, and more than once. If the job ends with it, the source is
+  /// destroyed next, unless it says still_publishing() (late_publishing.hpp).
+  virtual void on_complete(CheckpointId checkpoint) = 0;
+};
+
+}  // namespace weir
