@@ -1,9 +1,10 @@
-// The operator that writes to a sink, and Stream::sink.
+// The operator that writes to a sink, Stream::sink and Stream::sink_with_bad_rows.
 #pragma once
 
 #include <memory>
 #include <utility>
 
+#include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/sink_writer.hpp>
 #include <weir/operators/stream.hpp>
 #include <weir/operators/typed_operator.hpp>
@@ -26,8 +27,15 @@ concept FileWriting = requires(const S& description) {
   { description.writes() } -> std::same_as<WrittenFiles>;
 };
 
+/// A sink that may send what it could not write to a stream: records of `S::Rejected` on port 1, when `emits_rejected()`.
+template <class S>
+concept RejectingSink = requires(const S& description) {
+  typename S::Rejected;
+  { description.emits_rejected() } -> std::same_as<bool>;
+};
+
 template <class T>
-class WriteSink final : public ContextOperator {
+class WriteSink : public ContextOperator {
  public:
   explicit WriteSink(std::unique_ptr<SinkWriter<T>> writer) : writer_(std::move(writer)) {}
 
@@ -58,26 +66,60 @@ class WriteSink final : public ContextOperator {
 };
 
 template <class T>
+class WriteRejectingSink final : public WriteSink<T>, public RejectingSinkOperator {
+ public:
+  using WriteSink<T>::WriteSink;
+};
+
+namespace detail {
+
+template <class Write, class T, class Sink>
+NodeId add_sink(const Stream<T>& stream, const std::string& name, const Sink& sink, StepOptions options) {
+  if (name.empty()) throw Failure("a sink has no name; name it: .sink(\"name\", sink)");
+  options.name = name;
+  if constexpr (LimitedSink<Sink>) {
+    if (!options.parallelism) options.parallelism = Sink::max_parallelism;
+    if (*options.parallelism > Sink::max_parallelism) {
+      throw Failure("sink '" + name + "' cannot have parallelism " + std::to_string(*options.parallelism) + "; at most " +
+                    std::to_string(Sink::max_parallelism));
+    }
+  }
+  JobGraph& graph = stream.graph();
+  const NodeId node =
+      add_node(graph, GraphNode::Kind::Sink, "sink", options, [sink] { return std::make_unique<Write>(sink.template make<T>()); });
+  if constexpr (LimitedSink<Sink>) graph.nodes[node].most_parallelism = Sink::max_parallelism;
+  if constexpr (FileWriting<Sink>) graph.nodes[node].writes = sink.writes();
+  if constexpr (RefusingSink<Sink>) graph.nodes[node].starts_task = true;
+  stream.feed(node, 0);
+  return node;
+}
+
+}  // namespace detail
+
+template <class T>
 template <class Sink>
 void Stream<T>::sink(const std::string& name, Sink sink, StepOptions options) const {
   constexpr bool valid = SinkDescription<Sink, T>;
   static_assert(valid, "sink: this is not a sink for the stream's record type; sinks have make<T>() -> unique_ptr<SinkWriter<T>>");
+  if constexpr (RejectingSink<Sink>) {
+    if (sink.emits_rejected())
+      throw Failure("sink '" + name + "' collects bad rows, which nothing reads; write .sink_with_bad_rows(name, sink).sink(…)");
+  }
+  if constexpr (valid) detail::add_sink<WriteSink<T>>(*this, name, sink, std::move(options));
+}
+
+template <class T>
+template <class Sink>
+auto Stream<T>::sink_with_bad_rows(const std::string& name, Sink sink, StepOptions options) const {
+  constexpr bool valid = SinkDescription<Sink, T> && RejectingSink<Sink>;
+  static_assert(valid, "sink_with_bad_rows: this is not a sink for the stream's record type that has the option .errors");
   if constexpr (valid) {
-    if (name.empty()) throw Failure("a sink has no name; name it: .sink(\"name\", sink)");
-    options.name = name;
-    if constexpr (LimitedSink<Sink>) {
-      if (!options.parallelism) options.parallelism = Sink::max_parallelism;
-      if (*options.parallelism > Sink::max_parallelism) {
-        throw Failure("sink '" + name + "' cannot have parallelism " + std::to_string(*options.parallelism) + "; at most " +
-                      std::to_string(Sink::max_parallelism));
-      }
-    }
-    const NodeId node = add_node(graph(), GraphNode::Kind::Sink, "sink", options,
-                                 [sink] { return std::make_unique<WriteSink<T>>(sink.template make<T>()); });
-    if constexpr (LimitedSink<Sink>) graph().nodes[node].most_parallelism = Sink::max_parallelism;
-    if constexpr (FileWriting<Sink>) graph().nodes[node].writes = sink.writes();
-    if constexpr (RefusingSink<Sink>) graph().nodes[node].starts_task = true;
-    feed(node, 0);
+    if (!sink.emits_rejected()) throw Failure("sink '" + name + "' does not collect bad rows; give it .errors = {BadRows::Collect}");
+    // Never fused with the sink: a task that is restored after its end finishes again only if records come through its gate.
+    return Stream<typename Sink::Rejected>(graph(), detail::add_sink<WriteRejectingSink<T>>(*this, name, sink, std::move(options)), 1)
+        .rebalance();
+  } else {
+    return *this;
   }
 }
 

@@ -126,6 +126,9 @@ class Stream : public StreamBase {
 
   template <class Sink> void sink(const std::string& name, Sink sink, StepOptions options = {}) const;
   template <detail::NoName Sink> void sink(Sink sink) const { this->sink(detail::missing_name<Sink>(), sink); }
+  /// For a sink with `.errors = {BadRows::Collect}`: returns the stream of the rows that its server refuses.
+  template <class Sink>
+  auto sink_with_bad_rows(const std::string& name, Sink sink, StepOptions options = {}) const;
 
   /// Adds an operator that reads this stream and yields Out on port 0.
   template <class Out>

@@ -1,24 +1,22 @@
 #include <weir/connectors/outbox.hpp>
 
 #include <algorithm>
+#include <iterator>
+
+#include <weir/connectors/refusals.hpp>
 
 namespace weir {
 namespace {
 
 constexpr Duration kLookAgain{50};  // at the marker of another task's lane, which is being published at that moment
 
-Parcel parcel_of(const std::vector<SharedRows>& due) {
-  Parcel parcel{due.front()->place.lane, due.front()->place.number - 1, due.back()->place.number, {}};
-  for (const SharedRows& staged : due) parcel.rows += staged->rows;
-  return parcel;
-}
-
 }  // namespace
 
-Outbox::Outbox(OutboxOptions options, OperatorContext& context) : options_(std::move(options)), sink_(context.name()), thread_(context) {
+Outbox::Outbox(OutboxOptions options, OperatorContext& context)
+    : options_(std::move(options)), sink_(context.name()), published_(options_.published), thread_(context) {
   for (SharedRows& staged : std::exchange(options_.restored, {})) {
     bytes_ += staged->rows.size();
-    entries_.push_back({std::move(staged), 1});  // released when the task hears that the restored checkpoint is complete
+    entries_.push_back({std::move(staged), 1, true});  // released when the task hears that the restored checkpoint is complete
   }
   thread_.start([this] { serve(); });
 }
@@ -44,9 +42,28 @@ std::vector<SharedRows> Outbox::unpublished() const {
   return all;
 }
 
+std::vector<RefusedRow> Outbox::take_refused() {
+  const auto lock = thread_.lock_despite_failure();
+  return std::exchange(refused_, {});
+}
+
+Outbox::Snapshot Outbox::snapshot(CheckpointId checkpoint) {
+  const auto lock = thread_.lock_despite_failure();
+  for (Noted& noted : noted_) noted.needless_from = noted.needless_from.value_or(checkpoint);
+  Snapshot held{{}, std::exchange(refused_, {}), published_};
+  held.staged.reserve(entries_.size());
+  for (const Entry& entry : entries_) held.staged.push_back(entry.staged);
+  return held;
+}
+
+void Outbox::keep_refusals() {
+  const auto lock = thread_.lock_despite_failure();
+  for (Entry& entry : entries_) entry.kept = true;
+}
+
 Outbox::Status Outbox::status() const {
   const auto lock = thread_.lock();
-  return {bytes_, thread_.checking(), has_due() ? std::optional(entries_.front().checkpoint) : std::nullopt};
+  return {bytes_, thread_.checking(), has_due() ? std::optional(entries_.front().checkpoint) : std::nullopt, !refused_.empty()};
 }
 
 /// Publishes over one connection until the task ends.
@@ -55,14 +72,74 @@ void Outbox::serve() {
   thread_.end_checking();
   if (!status().due) thread_.end_wait();  // otherwise not yet: a server that is full accepts connections
   thread_.wake();
+  if (!looked_) look_for_lost_rows(*publisher);
   for (auto due = await_due(); !due.empty(); due = await_due()) {
     if (!await_older_lanes(*publisher, due.front()->place.generation)) return;
-    const Parcel parcel = parcel_of(std::exchange(due, {}));
-    const std::uint64_t marker = publisher->publish(parcel);
-    WEIR_CHECK(marker > parcel.after, "a publisher neither wrote nor found the rows behind", parcel.after);
-    remove_published(parcel.lane, marker);
+    publish(*publisher, parcel_of(std::exchange(due, {})));
     thread_.answered();
   }
+}
+
+/// A publisher notices a marker that has gone back when it continues the lane. These lanes are never continued.
+void Outbox::look_for_lost_rows(Publisher& publisher) {
+  const auto is_there = [&](const LanePlace& end) { return publisher.has_reached(end.lane, end.number); };
+  if (!std::ranges::all_of(options_.published, is_there)) {
+    warn_of_lost_rows(sink_, options_.place.empty() ? "the server" : "the server of " + options_.place);
+    const auto lock = thread_.lock();
+    published_.clear();
+  }
+  looked_ = true;
+}
+
+Parcel Outbox::parcel_of(const std::vector<SharedRows>& due) const {
+  const StagedRows& first = *due.front();
+  Parcel parcel{first.place.lane, first.place.number - 1, due.back()->place.number, {}, first.layout, options_.errors};
+  for (const SharedRows& staged : due) parcel.rows += staged->rows;
+  const auto lock = thread_.lock();
+  for (const Noted& noted : noted_) {
+    if (noted.needless_from && *noted.needless_from <= released_) parcel.settled.push_back(noted.after);
+  }
+  return parcel;
+}
+
+void Outbox::publish(Publisher& publisher, const Parcel& parcel) {
+  const auto staged_in_lane = [&] {
+    std::vector<SharedRows> staged = unpublished();
+    std::erase_if(staged, [&](const SharedRows& piece) { return piece->place.lane != parcel.lane; });
+    return staged;
+  };
+  std::uint64_t marker = 0;
+  try {
+    marker = publisher.publish(parcel);
+  } catch (const RowRefused& refused) {
+    if (const auto row = refused_row(refused.refusal(), staged_in_lane())) fail_for(*row);
+    throw;
+  }
+  WEIR_CHECK(marker > parcel.after, "a publisher neither wrote nor found the rows behind", parcel.after);
+  std::vector<RefusedRow> refused;
+  if (std::vector<Refusal> refusals = publisher.take_refusals(); !refusals.empty()) {
+    std::ranges::sort(refusals, {}, [](const Refusal& refusal) { return std::pair(refusal.after, refusal.offset); });
+    const std::vector<SharedRows> staged = staged_in_lane();
+    for (const Refusal& refusal : refusals) {
+      if (auto row = refusal.after < marker ? refused_row(refusal, staged) : std::nullopt) refused.push_back(*std::move(row));
+    }
+  }
+  remove_published(parcel, marker, std::move(refused));
+}
+
+/// Empty when the row is not among the staged ones of its lane: it was given out before, or it came after the restored checkpoint.
+std::optional<RefusedRow> Outbox::refused_row(const Refusal& refusal, const std::vector<SharedRows>& staged) const {
+  if (refusal.after + 1 < staged.front()->place.number) return std::nullopt;
+  std::uint64_t offset = refusal.offset;
+  for (const SharedRows& piece : staged) {
+    if (piece->place.number <= refusal.after) continue;
+    if (offset < piece->rows.size()) {
+      const std::string_view row = std::string_view(piece->rows).substr(offset);
+      return RefusedRow{options_.place, refusal.column, refusal.reason, options_.describe ? options_.describe(row, piece->layout) : ""};
+    }
+    offset -= piece->rows.size();
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> Outbox::lanes() const {
@@ -81,7 +158,7 @@ std::vector<SharedRows> Outbox::await_due() {
   std::size_t bytes = 0;
   for (const Entry& entry : entries_) {
     bytes += entry.staged->rows.size();
-    if (entry.checkpoint > released_) break;
+    if (!is_due(entry)) break;
     if (!due.empty() && (bytes > options_.parcel_bytes || entry.staged->place.lane != due.front()->place.lane)) break;
     due.push_back(entry.staged);
   }
@@ -100,9 +177,15 @@ bool Outbox::await_older_lanes(Publisher& publisher, std::uint64_t generation) {
   return true;
 }
 
-void Outbox::remove_published(const std::string& lane, std::uint64_t marker) {
+void Outbox::remove_published(const Parcel& parcel, std::uint64_t marker, std::vector<RefusedRow> refused) {
   const auto lock = thread_.lock();
-  while (has_due() && entries_.front().staged->place.lane == lane && entries_.front().staged->place.number <= marker) {
+  std::erase_if(noted_, [&](const Noted& noted) { return std::ranges::count(parcel.settled, noted.after) > 0; });
+  // Kept rows are the oldest. Rows that wait for no checkpoint are in none.
+  if (const Entry& first = entries_.front(); !refused.empty() && !first.kept)
+    noted_.push_back({parcel.after, first.checkpoint == 0 ? std::optional<CheckpointId>(0) : std::nullopt});
+  std::ranges::move(refused, std::back_inserter(refused_));
+  while (has_due() && entries_.front().staged->place.lane == parcel.lane && entries_.front().staged->place.number <= marker) {
+    if (!options_.at_once) published_ = {entries_.front().staged->place};
     bytes_ -= entries_.front().staged->rows.size();
     entries_.pop_front();
   }

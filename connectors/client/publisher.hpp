@@ -8,7 +8,8 @@
 // A publisher is made, used and destroyed on the sink's own thread, and may block. It reports trouble by throwing:
 //
 //   Failure           waiting may help. The message has address and cause. The publisher is destroyed and a new one tries again
-//   PermanentFailure  a wrong password, a missing table, a row that the server will never take. The job fails
+//   PermanentFailure  a wrong password, a missing table. The job fails
+//   RowRefused        a row that the server will never take, unless the sink's `errors` let it be left out; see refusals.hpp
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/tcp_socket.hpp>
 
 namespace weir {
@@ -27,7 +29,20 @@ struct Parcel {
   std::uint64_t after = 0;   // the lane's marker before these rows; 0: it has none yet
   std::uint64_t number = 0;  // the marker with them
   std::string rows;          // as the sink encoded them, one after the other
+
+  std::string layout = {};                  // how to read them: StagingOptions::layout of the code that staged them
+  BadRows errors = BadRows::Fail;           // what becomes of a row that the server refuses
+  std::vector<std::uint64_t> settled = {};  // the `after` of the lane's earlier transactions whose refusals the server may now forget
 };
+
+/// A row that was left out of a transaction.
+struct Refusal {
+  std::uint64_t after = 0;   // of the transaction's parcel
+  std::uint64_t offset = 0;  // bytes of its rows before this one
+  std::string column = {};   // empty when the server does not say
+  std::string reason = {};   // one line with the server's address and words
+};
+WEIR_RECORD(Refusal, after, offset, column, reason);
 
 class Publisher {
  public:
@@ -36,6 +51,9 @@ class Publisher {
   /// In one transaction: unless the lane's marker is greater than `parcel.after`, writes the rows and sets the marker to `parcel.number`.
   /// Returns the marker as it is afterwards. A server without transactions writes the rows and returns `parcel.number`: at least once.
   virtual std::uint64_t publish(const Parcel& parcel) = 0;
+
+  /// After publish(): the rows that it has left out. If it found the rows there, at least those that were left out behind `parcel.after`.
+  virtual std::vector<Refusal> take_refusals() { return {}; }
 
   /// Whether the marker of a lane that another task publishes has reached `number`. Newer rows wait for that, so that the rows of a key
   /// stay in order when the key moves to another task.

@@ -5,9 +5,12 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/snapshot_context.hpp>
 
 namespace weir {
 namespace {
@@ -86,8 +89,10 @@ std::vector<LanePlace> lane_ends(const std::vector<SharedRows>& staged) {
 
 struct StagedSink::Opened {
   StagedTable& table;
-  std::vector<LanePlace>& ends;  // of this task's unpublished lanes; after a restore, of those of all tasks
-  LanePlace last;                // of this task's own lane
+  std::vector<LanePlace>& ends;       // of this task's unpublished lanes; after a restore, of those of all tasks
+  std::vector<LanePlace>& published;  // see OutboxOptions
+  LanePlace last;                     // of this task's own lane
+  RefusedRows refused;
   Outbox outbox;
 };
 
@@ -107,13 +112,45 @@ void StagedSink::open(OperatorContext& context) {
   OutboxOptions outbox{options_.connect, options_.parcel_bytes, own.lane, table.take_restored(), ends};
   for (const LanePlace& held : lane_ends(outbox.restored))
     std::erase_if(outbox.others, [&](const LanePlace& end) { return end.lane == held.lane; });
-  opened_.reset(new Opened{table, ends, own, Outbox(std::move(outbox), context)});
+  std::vector<LanePlace>& published = context.state().list<LanePlace>("published lanes", ChunkKind::Split);
+  for (const LanePlace& place : published) {
+    if (std::ranges::count(ends, place.lane, &LanePlace::lane) == 0) outbox.published.push_back(place);
+  }
+  outbox.errors = options_.errors.rows;
+  outbox.describe = options_.describe;
+  outbox.place = options_.place;
+  outbox.at_once = options_.publishing == Publishing::AtOnce;
+  opened_.reset(new Opened{table, ends, published, own, {options_.place, options_.errors, context}, Outbox(std::move(outbox), context)});
   context.wake_at(context.now() + kLookEvery);
 }
 
-void StagedSink::add(const void* record) {
-  options_.encode(rows_, record);
+void StagedSink::add(const void* record, EventTime time) {
+  const std::size_t before = rows_.size();
+  if (std::optional<RefusedRow> refused = stage(record, time)) {
+    rows_.resize(before);
+    if (options_.errors.rows == BadRows::Fail) fail_for(*refused);
+    opened_->refused.add(*std::move(refused));
+  }
   if (rows_.size() >= std::min(kPieceBytes, options_.parcel_bytes)) cut_piece();
+}
+
+/// Appends the record to the rows, or some of it if it is refused.
+std::optional<RefusedRow> StagedSink::stage(const void* record, EventTime time) {
+  const std::size_t before = rows_.size();
+  try {
+    if (options_.encode_timed) options_.encode_timed(rows_, record, time);
+    else options_.encode(rows_, record);
+  } catch (const PermanentFailure& failure) {
+    if (options_.place.empty()) throw;
+    RefusedRow refused{.place = options_.place, .message = failure.what()};
+    if (options_.record != nullptr) append_json(refused.text, *options_.record, record, TimeStyle::Iso);
+    return refused;
+  }
+  const std::string_view row = std::string_view(rows_).substr(before);
+  std::optional<RowFault> fault = options_.check && !row.empty() ? options_.check(row) : std::nullopt;
+  if (!fault) return std::nullopt;
+  return RefusedRow{options_.place, std::move(fault->column), std::move(fault->reason),
+                    options_.describe ? options_.describe(row, options_.layout) : ""};
 }
 
 void StagedSink::cut_piece() {
@@ -127,13 +164,16 @@ void StagedSink::hand_over(CheckpointId checkpoint) {
   cut_piece();
   for (std::string& piece : std::exchange(pieces_, {})) {
     ++opened_->last.number;
-    opened_->outbox.add({opened_->last, std::move(piece)}, checkpoint);
+    opened_->outbox.add({opened_->last, std::move(piece), options_.layout}, checkpoint);
   }
   pieces_bytes_ = 0;
 }
 
 void StagedSink::end_batch() {
+  hear_refusals();
+  opened_->refused.flush();
   if (!context_->checkpointed()) return hand_over(0);
+  if (options_.publishing == Publishing::AtOnce) return hand_over(newest_ + 1);
   const Outbox::Status status = opened_->outbox.status();
   if (status.due || status.bytes + pieces_bytes_ + rows_.size() < options_.buffer_bytes) return;
   next_batch_ = context_->now() + kBatchPause;
@@ -153,22 +193,61 @@ bool StagedSink::accepts() const {
 }
 
 void StagedSink::on_processing_time(ProcessingTime now) {
+  hear_refusals();
+  opened_->refused.flush();
   opened_->outbox.status();
+  if (finished_) ask_for_checkpoint();
   context_->wake_at(next_batch_ > now ? next_batch_ : now + kLookEvery);
 }
 
 void StagedSink::before_snapshot(CheckpointId checkpoint) {
   if (!context_->checkpointed()) return;
   hand_over(checkpoint);
-  std::vector<SharedRows> staged = opened_->outbox.unpublished();
-  opened_->ends = lane_ends(staged);
-  opened_->table.set(std::move(staged));
+  newest_ = checkpoint;
+  stopping_ = context_->last_snapshot();
+  const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
+  if (snapshot != nullptr && snapshot->is_savepoint()) opened_->outbox.keep_refusals();
+  Outbox::Snapshot held = opened_->outbox.snapshot(checkpoint);
+  for (RefusedRow& row : held.refused) opened_->refused.add(std::move(row));
+  opened_->published = std::move(held.published);
+  opened_->ends = lane_ends(held.staged);
+  opened_->table.set(std::move(held.staged));
 }
 
 void StagedSink::on_complete(CheckpointId checkpoint) {
+  newest_ = std::max(newest_, checkpoint);
   opened_->outbox.release(checkpoint);
   const Outbox::Status status = opened_->outbox.status();
+  hear_refusals();
   if (status.checking || (status.due && *status.due <= checkpoint)) still_publishing(*context_);
+}
+
+void StagedSink::hear_refusals() {
+  std::vector<RefusedRow> rows = opened_->outbox.take_refused();
+  if (stopping_ && !rows.empty() && options_.errors.rows == BadRows::Collect) {
+    warn(context_->name(), "the job stops, so bad rows of its last checkpoint reach their stream only when it is resumed: " +
+                               std::to_string(rows.size()) + "; the first: " + one_line(rows.front()));
+  }
+  for (RefusedRow& row : rows) opened_->refused.add(std::move(row));
+}
+
+void StagedSink::finish() {
+  finished_ = true;
+  ask_for_checkpoint();
+}
+
+/// The last checkpoint of a job comes when all streams have ended, which is too late for the rows that the server then refuses. So a sink
+/// that collects them has one taken earlier, and ends its stream when all is published.
+void StagedSink::ask_for_checkpoint() {
+  if (options_.errors.rows != BadRows::Collect) return;
+  const Outbox::Status status = opened_->outbox.status();
+  if (!rows_.empty() || !pieces_.empty() || (status.bytes > 0 && !status.due)) request_checkpoint(*context_);
+}
+
+bool StagedSink::drained() const {
+  if (options_.errors.rows != BadRows::Collect) return true;
+  const Outbox::Status status = opened_->outbox.status();
+  return rows_.empty() && pieces_.empty() && status.bytes == 0 && !status.has_refused && opened_->refused.empty();
 }
 
 }  // namespace weir

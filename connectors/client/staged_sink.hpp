@@ -8,6 +8,8 @@
 // A job does not end, and a savepoint is not written, before its rows are published. Without checkpoints rows are published as they come,
 // and again if the job restarts.
 //
+// A row that the server refuses fails the job, is skipped or goes to a stream, as `errors` says: refused_rows.hpp.
+//
 // Memory: with `buffer_bytes` of rows the sink takes no more until the server has taken some. If all of them still wait for their
 // checkpoint it takes a batch now and then, since the barrier may be behind those batches.
 #pragma once
@@ -17,20 +19,39 @@
 #include <string>
 #include <vector>
 
-#include <weir/connectors/publisher.hpp>
+#include <weir/connectors/refusals.hpp>
+#include <weir/connectors/refused_rows.hpp>
 #include <weir/dataflow/sink_writer.hpp>
 
 namespace weir {
 
 inline constexpr std::size_t kStagedBytes = 64 << 20;  // per task: what a fast server takes in a second or two
 
+enum class Publishing : std::uint8_t {
+  AfterCheckpoint,
+  AtOnce,  // at least once: checkpoints keep what is not yet published, and a restart publishes later rows again
+};
+
 struct StagingOptions {
   /// Appends one record to `rows`, on the task's thread. Savepoints hold these bytes, so later releases must be able to publish them.
+  /// A PermanentFailure refuses the record.
   std::function<void(std::string& rows, const void* record)> encode;
   ConnectPublisher connect;
   std::size_t buffer_bytes = kStagedBytes;
   std::size_t parcel_bytes = 4 << 20;     // about the most for one transaction, so that a slow server finishes it before any timeout
   std::function<bool()> can_encode = {};  // where encode() needs something that connect() fetches; records wait for it
+
+  BadRowOptions errors = {};
+  std::string place = {};             // what messages call the table or topic; empty: the sink has no option for `errors`
+  const ValueType* record = nullptr;  // to show a record that encode() refuses
+  DescribeRow describe = {};
+  /// Finds what is wrong with a row that was just encoded, before a checkpoint has it.
+  std::function<std::optional<RowFault>(std::string_view row)> check = {};
+  /// Is stored with the rows, so that other code can still read them: the names of their columns, for instance.
+  std::string layout = {};
+  /// In place of encode(), for a sink that writes event times.
+  std::function<void(std::string& rows, const void* record, EventTime time)> encode_timed = {};
+  Publishing publishing = Publishing::AfterCheckpoint;
 };
 
 /// A StagedWriter without its record type. Lives in the task's thread.
@@ -42,16 +63,21 @@ class StagedSink {
   StagedSink& operator=(const StagedSink&) = delete;
 
   void open(OperatorContext& context);
-  void add(const void* record);
+  void add(const void* record, EventTime time = EventTime::min());
   void end_batch();
   bool accepts() const;
   void on_processing_time(ProcessingTime now);
   void before_snapshot(CheckpointId checkpoint);
   void on_complete(CheckpointId checkpoint);
+  void finish();
+  bool drained() const;
 
  private:
   struct Opened;
 
+  std::optional<RefusedRow> stage(const void* record, EventTime time);
+  void hear_refusals();
+  void ask_for_checkpoint();
   void cut_piece();
   void hand_over(CheckpointId checkpoint);
 
@@ -63,6 +89,9 @@ class StagedSink {
   std::size_t pieces_bytes_ = 0;
   ProcessingTime next_batch_;  // when a full sink takes a batch again
   std::size_t slowed_batches_ = 0;
+  CheckpointId newest_ = 0;  // that was taken or restored
+  bool stopping_ = false;    // the job ends with that checkpoint
+  bool finished_ = false;
 };
 
 template <class T>
@@ -72,13 +101,15 @@ class StagedWriter final : public SinkWriter<T> {
 
   void open(OperatorContext& context) override { sink_.open(context); }
   void write(Batch<T>& batch) override {
-    for (const T& record : batch.records) sink_.add(&record);
+    for (std::size_t i = 0; const T& record : batch.records) sink_.add(&record, batch.times[i++]);
     sink_.end_batch();
   }
   bool accepts() const override { return sink_.accepts(); }
   void on_processing_time(ProcessingTime now) override { sink_.on_processing_time(now); }
   void before_snapshot(CheckpointId checkpoint) override { sink_.before_snapshot(checkpoint); }
   void on_complete(CheckpointId checkpoint) override { sink_.on_complete(checkpoint); }
+  void finish() override { sink_.finish(); }
+  bool drained() const override { return sink_.drained(); }
 
  private:
   StagedSink sink_;

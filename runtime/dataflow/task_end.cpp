@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/dataflow/rejecting_sink.hpp>
+
 namespace weir {
 
 void Task::on_watermark_event(EventTime time) {
@@ -53,7 +55,8 @@ bool Task::step_finish() {
   const auto index = static_cast<std::uint32_t>(*finishing_);
   if (index < nodes_.size()) {
     enter(index);
-    if (!was_finished_ && nodes_[index].op->finish() == Progress::More) {
+    const bool due = !was_finished_ || dynamic_cast<const RejectingSinkOperator*>(nodes_[index].op.get()) != nullptr;
+    if (due && nodes_[index].op->finish() == Progress::More) {
       finish_waits_ = !blocked();  // with room left it waits for a wake
       return false;
     }

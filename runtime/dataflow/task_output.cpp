@@ -4,12 +4,18 @@
 #include <iterator>
 #include <utility>
 
+#include <weir/dataflow/rejecting_sink.hpp>
+
 namespace weir {
 namespace {
 
 // Records that one step may emit without room before it waits for credit in the middle of a call. Barriers cannot pass such a wait, so it
 // is far more than an ordinary batch becomes.
 constexpr std::size_t kOverdraft = 1 << 16;
+
+bool writes_records(const TaskNode& node) {
+  return node.ports.empty() || (node.ports.front().empty() && dynamic_cast<const RejectingSinkOperator*>(node.op.get()) != nullptr);
+}
 
 }  // namespace
 
@@ -22,8 +28,10 @@ void Task::enter(std::uint32_t node) {
 void Task::deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   if (is_postponed(node)) return postponed_.push_back({node, input, std::move(batch), {}});
   active_ = node;
-  if (nodes_[node].ports.empty()) metrics_.records_written += batch->size();
-  if (watcher_ && nodes_[node].ports.empty()) watcher_(node, *batch);
+  if (writes_records(nodes_[node])) {
+    metrics_.records_written += batch->size();
+    if (watcher_) watcher_(node, *batch);
+  }
   nodes_[node].op->process(std::move(batch), input);
 }
 

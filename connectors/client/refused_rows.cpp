@@ -1,0 +1,48 @@
+#include <weir/connectors/refused_rows.hpp>
+
+#include <utility>
+
+namespace weir {
+namespace {
+
+constexpr std::size_t kShownRowBytes = 200;  // enough to find the row, and still a line
+
+}  // namespace
+
+std::string one_line(const RefusedRow& row) {
+  return row.text.empty() ? row.message : row.message + "; the row: " + quoted_excerpt(row.text, kShownRowBytes);
+}
+
+void fail_for(const RefusedRow& row) {
+  throw PermanentFailure(one_line(row) + "; to go on without it, give the sink .errors = {BadRows::Skip} and resume");
+}
+
+RefusedRows::RefusedRows(const std::string& place, BadRowOptions options, OperatorContext& context)
+    : options_(std::move(options)),
+      context_(context),
+      collected_(context.state().list<RefusedRow>("refused rows", ChunkKind::Split)),
+      skipped_(place, context) {
+  if (options_.rows != BadRows::Fail) skipped_.show_metric();
+  if (options_.rows == BadRows::Collect) return;
+  for (const RefusedRow& row : std::exchange(collected_, {})) skipped_.skip(one_line(row));  // their stream is gone
+}
+
+void RefusedRows::add(RefusedRow row) {
+  if (options_.count) options_.count->add(1);
+  if (options_.rows != BadRows::Collect) return skipped_.skip(one_line(row));
+  skipped_.count();
+  collected_.push_back(std::move(row));
+}
+
+void RefusedRows::flush() {
+  skipped_.tell_if_due();
+  std::unique_ptr<Batch<RefusedRow>> batch;
+  for (RefusedRow& row : std::exchange(collected_, {})) {
+    if (!batch) batch = std::make_unique<Batch<RefusedRow>>();
+    batch->push(std::move(row), EventTime::min());
+    if (batch->size() >= context_.batch_records()) context_.emit(BadRowHandler::kPort, std::exchange(batch, nullptr));
+  }
+  if (batch) context_.emit(BadRowHandler::kPort, std::move(batch));
+}
+
+}  // namespace weir
