@@ -1,7 +1,10 @@
 #include <weir/postgres/columns.hpp>
 
+#include <cmath>
+
 #include <weir/base/text.hpp>
 #include <weir/connectors/text_scan.hpp>
+#include <weir/postgres/value_text.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -37,14 +40,48 @@ bool read_time(std::string_view text, void* value) {
   return time.has_value();
 }
 
+bool read_interval(std::string_view text, void* value) {
+  const std::optional<Duration> duration = interval_in(text);
+  if (duration) *static_cast<Duration*>(value) = *duration;
+  return duration.has_value();
+}
+
+bool read_bytes(std::string_view text, const ValueType& list, void* value) {
+  const std::optional<std::string> bytes = bytes_in(text);
+  if (!bytes || (list.element->kind != Kind::UInt8 && list.element->kind != Kind::Int8)) return false;
+  list.clear(value);
+  for (const char byte : *bytes) list.add(value, [&](void* element) { return store(element, byte), true; });
+  return true;
+}
+
+bool holds_reals(const ValueType& type) {
+  if (type.kind == Kind::Optional || type.kind == Kind::List) return holds_reals(*type.element);
+  return type.kind == Kind::Float32 || type.kind == Kind::Float64;
+}
+
+/// As JSON, which would have null for the numbers that are not finite.
+void append_reals(std::string& out, const ValueType& type, const void* value) {
+  const std::size_t before = out.size();
+  if (type.kind == Kind::Optional) {
+    type.each(value, [&](const void* present) { append_reals(out, *type.element, present); });
+    if (out.size() == before) out += "null";
+  } else if (type.kind == Kind::List) {
+    type.each(value, [&](const void* element) { append_reals(out += out.size() == before ? '[' : ',', *type.element, element); });
+    out += out.size() == before ? "[]" : "]";
+  } else if (const double number = type.kind == Kind::Float32 ? load<float>(value) : load<double>(value); std::isfinite(number)) {
+    append_bare(out, type, value);
+  } else {
+    out += std::isnan(number) ? "NaN" : number > 0 ? "Infinity" : "-Infinity";
+  }
+}
+
 bool read_plain(std::string_view text, const ValueType& type, void* value) {
   switch (type.kind) {
-    case Kind::Optional: return type.add(value, [&](void* present) { return read_plain(text, *type.element, present); });
     case Kind::Bool: store(value, text == "t"); return text == "t" || text == "f";
     case Kind::Int8: return read_number<std::int8_t>(text, value);
     case Kind::Int16: return read_number<std::int16_t>(text, value);
     case Kind::Int32: return read_number<std::int32_t>(text, value);
-    case Kind::Duration:
+    case Kind::Duration: return read_number<std::int64_t>(text, value) || read_interval(text, value);
     case Kind::Int64: return read_number<std::int64_t>(text, value);
     case Kind::UInt8: return read_number<std::uint8_t>(text, value);
     case Kind::UInt16: return read_number<std::uint16_t>(text, value);
@@ -76,6 +113,10 @@ std::optional<std::string> column_text(const ValueType& type, const void* value)
     case Kind::Text: return storable(type.text(value));
     case Kind::Float32: detail::append_number(text.emplace(), load<float>(value)); break;
     case Kind::Float64: detail::append_number(text.emplace(), load<double>(value)); break;
+    case Kind::List:
+      if (holds_reals(type)) append_reals(text.emplace(), type, value);
+      else append_bare(text.emplace(), type, value);
+      break;
     case Kind::Time:
       if (*static_cast<const EventTime*>(value) == EventTime::max()) return "infinity";
       if (*static_cast<const EventTime*>(value) == EventTime::min()) return "-infinity";
@@ -85,49 +126,85 @@ std::optional<std::string> column_text(const ValueType& type, const void* value)
   return text;
 }
 
-void append_copy_row(std::string& out, const ValueType& type, const void* record) {
-  for (const ValuePart& part : type.parts) {
-    if (&part != type.parts.data()) out += '\t';
-    const auto text = column_text(*part.type, part.of(record));
-    if (!text) {
-      out += "\\N";
-      continue;
-    }
-    for (const char c : *text) {
-      switch (c) {
-        case '\\': out += "\\\\"; break;
-        case '\t': out += "\\t"; break;
-        case '\n': out += "\\n"; break;
-        case '\r': out += "\\r"; break;
-        default: out += c;
-      }
+void append_copy_field(std::string& out, std::string_view text) {
+  for (const char c : text) {
+    switch (c) {
+      case '\\': out += "\\\\"; break;
+      case '\t': out += "\\t"; break;
+      case '\n': out += "\\n"; break;
+      case '\r': out += "\\r"; break;
+      default: out += c;
     }
   }
 }
 
-TupleParser::TupleParser(const ValueType& record) : type_(record) {
-  for (const ValuePart& part : record.parts) json_.push_back(is_plain(*part.type) ? nullptr : make_message_parser("json", *part.type, {}));
+std::string copy_field_text(std::string_view field) {
+  std::string text;
+  text.reserve(field.size());
+  for (std::size_t at = 0; at < field.size(); ++at) {
+    if (field[at] != '\\' || at + 1 == field.size()) {
+      text += field[at];
+      continue;
+    }
+    const char letter = field[++at];
+    text += letter == 't' ? '\t' : letter == 'n' ? '\n' : letter == 'r' ? '\r' : letter;
+  }
+  return text;
 }
+
+void append_copy_row(std::string& out, const ValueType& type, const void* record) {
+  for (const ValuePart& part : type.parts) {
+    if (&part != type.parts.data()) out += '\t';
+    if (const auto text = column_text(*part.type, part.of(record))) append_copy_field(out, *text);
+    else out += "\\N";
+  }
+}
+
+TupleParser::TupleParser(const ValueType& record) : type_(record) {}
 
 std::optional<std::string> TupleParser::parse(const Tuple& tuple, void* record) {
   WEIR_CHECK(tuple.size() == type_.parts.size(), "a tuple has other columns than were asked for:", tuple.size());
   for (std::size_t i = 0; i < tuple.size(); ++i) {
     const ValuePart& part = type_.parts[i];
     const std::optional<std::string>& text = tuple[i];
-    const bool optional = part.type->kind == Kind::Optional;
     const auto wrong = [&](const std::string& what) { return "column '" + std::string(part.name) + "' " + what; };
     if (!text) {
-      if (!optional) return wrong("is NULL; make its field a std::optional");
+      if (part.type->kind != Kind::Optional) return wrong("is NULL; make its field a std::optional");
       part.type->clear(part.of(record));
-    } else if (json_[i]) {
-      if (const auto error = json_[i]->parse(message_row(*text, 1), slot_of(*part.type), part.of(record)))
-        return wrong("does not fit its field: " + error->message);
-    } else if (!read_plain(*text, *part.type, part.of(record))) {
-      const Kind kind = optional ? part.type->element->kind : part.type->kind;
-      return wrong("does not fit its field (" + std::string(name_of(kind)) + "): " + quoted_excerpt(*text));
+    } else if (const auto misfit = read(*text, *part.type, part.of(record))) {
+      return wrong("does not fit its field" + *misfit);
     }
   }
   return std::nullopt;
+}
+
+std::optional<std::string> TupleParser::read(std::string_view text, const ValueType& type, void* value) {
+  const auto misfit = [&] { return " (" + std::string(name_of(type.kind)) + "): " + quoted_excerpt(text); };
+  if (type.kind == Kind::Optional) {
+    std::optional<std::string> wrong;
+    if (text == "null" && !is_plain(type)) type.clear(value);  // JSON's
+    else type.add(value, [&](void* present) { return !(wrong = read(text, *type.element, present)); });
+    return wrong;
+  }
+  if (is_plain(type)) return read_plain(text, type, value) ? std::nullopt : std::optional(misfit());
+  if (type.kind == Kind::List && looks_like_array(text)) return read_array(text, type, value);
+  if (type.kind == Kind::List && text.starts_with("\\x")) return read_bytes(text, type, value) ? std::nullopt : std::optional(misfit());
+  std::unique_ptr<RowParser>& json = json_[&type];
+  if (!json) json = make_message_parser("json", type, {});
+  const auto error = json->parse(message_row(text, 1), slot_of(type), value);
+  return error ? std::optional(": " + error->message) : std::nullopt;
+}
+
+std::optional<std::string> TupleParser::read_array(std::string_view text, const ValueType& list, void* value) {
+  const auto items = array_items(text);
+  if (!items) return " (list): " + quoted_excerpt(text);
+  list.clear(value);
+  std::optional<std::string> wrong;
+  for (const std::optional<std::string>& item : *items) {
+    if (!item && list.element->kind != Kind::Optional) return ": an element is NULL; make the list's elements std::optional";
+    if (!list.add(value, [&](void* element) { return !item || !(wrong = read(*item, *list.element, element)); })) break;
+  }
+  return wrong;
 }
 
 }  // namespace weir::postgres

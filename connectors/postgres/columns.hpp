@@ -1,6 +1,8 @@
 // Fields of records as the text that PostgreSQL reads and writes for columns of the same names; the README lists the types.
 #pragma once
 
+#include <map>
+
 #include <weir/connectors/message_format.hpp>
 #include <weir/postgres/connection.hpp>
 
@@ -14,8 +16,13 @@ namespace postgres {
 /// Throws PermanentFailure unless the type is a record with fields.
 std::vector<std::string> column_names(const ValueType& record);
 
-/// Empty for an absent value. Zero bytes and bytes that are not UTF-8, which no column of text takes, become U+FFFD.
+/// Empty for an absent value. Zero bytes and bytes that are not UTF-8, which no column of text takes, become U+FFFD. Lists, maps and
+/// records are JSON, but lists of numbers may have NaN, Infinity and -Infinity; text_for() makes of that what a column takes.
 std::optional<std::string> column_text(const ValueType& type, const void* value);
+
+/// A text as a field of COPY's text format, and back.
+void append_copy_field(std::string& out, std::string_view text);
+std::string copy_field_text(std::string_view field);
 
 /// Appends a record's fields in the text format of COPY, without a line end.
 void append_copy_row(std::string& out, const ValueType& type, const void* record);
@@ -29,8 +36,12 @@ class TupleParser {
   std::optional<std::string> parse(const Tuple& tuple, void* record);
 
  private:
+  /// These return what is wrong with the text, to follow "does not fit its field".
+  std::optional<std::string> read(std::string_view text, const ValueType& type, void* value);
+  std::optional<std::string> read_array(std::string_view text, const ValueType& list, void* value);
+
   const ValueType& type_;
-  std::vector<std::unique_ptr<RowParser>> json_;  // by field; null for a plain one
+  std::map<const ValueType*, std::unique_ptr<RowParser>> json_;
 };
 
 }  // namespace postgres

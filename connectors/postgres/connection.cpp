@@ -3,20 +3,38 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <charconv>
 
 #include <libpq-fe.h>
 #include <poll.h>
+#include <sys/socket.h>
 
 namespace weir::postgres {
 namespace {
 
 constexpr Duration kConnectPatience{8'000};   // a wrong address is told within ten seconds
+constexpr Duration kLeastHostPatience{2'000};  // of one among several; libpq's least
 constexpr std::size_t kCopyBytes = 64 << 10;  // of one message; libpq would buffer any amount
 
-// Values have one text form, whatever the server's defaults are, and the server notices a client whose machine is gone.
-constexpr const char* kSession =
-    "SET DateStyle = ISO; SET TimeZone = 'UTC'; SET extra_float_digits = 3; "
-    "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3";
+constexpr const char* kUsualPort = "5432";
+
+// Values have one text form, whatever the server's defaults are.
+constexpr std::array kTextForms{"DateStyle = ISO", "TimeZone = 'UTC'", "extra_float_digits = 3", "IntervalStyle = postgres",
+                                "bytea_output = hex"};
+// The server notices a client whose machine is gone.
+constexpr const char* kKeepAlive = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3";
+
+std::string text_form_statements(std::string_view verb) {
+  std::string statements;
+  for (const char* setting : kTextForms) statements.append(verb).append(setting).append("; ");
+  return statements;
+}
+
+/// Of one of libpq's lists, in which a single entry holds for all hosts.
+std::string list_entry(std::string_view list, std::size_t index) {
+  for (; index > 0 && list.find(',') != std::string_view::npos; --index) list.remove_prefix(list.find(',') + 1);
+  return std::string(list.substr(0, list.find(',')));
+}
 
 /// Encloses a text in `quote`, and doubles each of the `special` characters in it.
 std::string enclosed(std::string_view text, char quote, std::string_view special) {
@@ -77,21 +95,75 @@ void Connection::Release::operator()(pg_conn* connection) const { PQfinish(conne
 void Connection::Release::operator()(pg_result* result) const { PQclear(result); }
 
 Connection::Connection(const Server& server, const StopSignal& stop, Mode mode) : stop_(stop), silence_(kConnectPatience) {
-  start(server, mode);
-  for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK; step = PQconnectPoll(handle_.get())) {
-    title_ = "PostgreSQL at " + or_empty(PQhost(handle_.get())) + ":" + or_empty(PQport(handle_.get()));
-    if (PQstatus(handle_.get()) == CONNECTION_BAD) fail_unreachable();
-    if (!await(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, silence_)) fail_unreachable("it does not answer");
+  start(server, mode, {});
+  // libpq goes on to the next host when one refuses, and leaves it to its caller to give up on a silent one.
+  std::vector<Host> left = hosts();
+  const std::string timeout = setting("connect_timeout");
+  int seconds = 0;
+  std::from_chars(timeout.data(), timeout.data() + timeout.size(), seconds);
+  const Duration patience = std::max(kLeastHostPatience, seconds > 0 ? std::chrono::seconds(seconds) : kConnectPatience / std::ssize(left));
+  while (!finish_connecting(patience)) {
+    const std::string port = or_empty(PQport(handle_.get())).empty() ? kUsualPort : PQport(handle_.get());
+    const auto is_silent = [&](const Host& host) {
+      return (host[0].empty() ? host[1] : host[0]) == PQhost(handle_.get()) && host[2] == port;
+    };
+    const auto silent = std::ranges::find_if(left, is_silent);
+    if (silent == left.end() || left.size() == 1) fail_unreachable("it does not answer");
+    left.erase(silent);
+    start(server, mode, left);
   }
   PQsetnonblocking(handle_.get(), 1);
-  run(kSession);
+  if (mode != Mode::Transactions) run(text_form_statements("SET ") + kKeepAlive);
+  else if (run("SELECT pg_backend_pid()").at(0).at(0) == std::to_string(PQbackendPID(handle_.get()))) run(kKeepAlive);  // no pooler
   silence_.reset();
 }
 
 Connection::~Connection() = default;
 
-void Connection::start(const Server& server, Mode mode) {
+std::string Connection::begin() { return "BEGIN ISOLATION LEVEL READ COMMITTED; " + text_form_statements("SET LOCAL "); }
+
+/// As libpq has it from the string, the environment or a service file.
+std::string Connection::setting(std::string_view keyword) const {
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> options(PQconninfo(handle_.get()), PQconninfoFree);
+  for (const PQconninfoOption* option = options.get(); option != nullptr && option->keyword != nullptr; ++option) {
+    if (option->keyword == keyword) return or_empty(option->val);
+  }
+  return {};
+}
+
+std::vector<Connection::Host> Connection::hosts() const {
+  const Host lists{setting("host"), setting("hostaddr"), setting("port")};
+  std::vector<Host> all(static_cast<std::size_t>(std::max(std::ranges::count(lists[0], ','), std::ranges::count(lists[1], ','))) + 1);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i] = {list_entry(lists[0], i), list_entry(lists[1], i), list_entry(lists[2], i)};
+    if (all[i][2].empty()) all[i][2] = kUsualPort;
+  }
+  return all;
+}
+
+/// False when the host that libpq has come to stays silent.
+bool Connection::finish_connecting(Duration patience) {
+  bool abandoned = false;  // the last step
+  for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK; step = PQconnectPoll(handle_.get())) {
+    title_ = "PostgreSQL at " + or_empty(PQhost(handle_.get())) + ":" + or_empty(PQport(handle_.get()));
+    if (PQstatus(handle_.get()) == CONNECTION_BAD) fail_unreachable(abandoned ? "it does not answer" : "");
+    abandoned = !await(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, patience);
+    if (abandoned && PQstatus(handle_.get()) != CONNECTION_STARTED) return false;
+    // An address that never answers then looks like one that refuses, and libpq tries the next, also of the same name.
+    if (abandoned) ::shutdown(PQsocket(handle_.get()), SHUT_RDWR);
+  }
+  return true;
+}
+
+void Connection::start(const Server& server, Mode mode, const std::vector<Host>& hosts) {
   require_usable(server.connection);
+  Host lists;
+  for (const Host& host : hosts) {
+    for (std::size_t i = 0; i < lists.size(); ++i) lists[i].append(&host == hosts.data() ? "" : ",").append(host[i]);
+  }
+  for (std::string& list : lists) {
+    if (list.find_first_not_of(',') == std::string::npos) list.clear();  // libpq ignores an empty setting
+  }
   const std::string password = server.password.read("the password for PostgreSQL");
   // The user's string overrides what stands before it. Quoting relies on UTF-8.
   const std::vector<std::pair<const char*, const char*>> settings{{"application_name", "weir"},
@@ -99,6 +171,9 @@ void Connection::start(const Server& server, Mode mode) {
                                                                   {"keepalives_interval", "5"},
                                                                   {"keepalives_count", "3"},
                                                                   {"dbname", server.connection.c_str()},
+                                                                  {"host", lists[0].c_str()},
+                                                                  {"hostaddr", lists[1].c_str()},
+                                                                  {"port", lists[2].c_str()},
                                                                   {"password", password.c_str()},
                                                                   {"client_encoding", "UTF8"},
                                                                   {"replication", mode == Mode::Replication ? "database" : ""},
@@ -201,7 +276,9 @@ void Connection::fail(const pg_result& result) const {
   if (const char* detail = PQresultErrorField(&result, PG_DIAG_MESSAGE_DETAIL)) text.append(": ").append(detail);
   std::ranges::replace(text, '\n', ' ');
   if (may_pass(state)) throw Failure(text);
-  throw PermanentFailure(text);
+  const auto field = [&](int code) { return or_empty(PQresultErrorField(&result, code)); };
+  throw ServerRefusal(text, {state, field(PG_DIAG_CONTEXT), field(PG_DIAG_SOURCE_FUNCTION), field(PG_DIAG_SCHEMA_NAME),
+                             field(PG_DIAG_TABLE_NAME), field(PG_DIAG_COLUMN_NAME), field(PG_DIAG_CONSTRAINT_NAME)});
 }
 
 /// Without a reason it gives libpq's, less the address and the advice around it.

@@ -1,9 +1,11 @@
 // A connection to PostgreSQL whose calls block until the server answers or a StopSignal is raised. One thread.
 //
 // Calls throw Failure where another try may work (the server is away, full, read-only or locked) and PermanentFailure where the server has
-// understood and refused. Messages are one line with the server's address. After either, the connection is of no more use.
+// understood and refused. Messages are one line with the server's address. After either, the connection is of no more use, unless
+// it was a ServerRefusal and go_on() is called.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -35,9 +37,39 @@ std::string quote_names(const std::vector<std::string>& names);
 /// A text as a constant of SQL.
 std::string quote_text(std::string_view text);
 
+/// The fields of the server's error; those that it leaves out are empty.
+struct ServerReport {
+  std::string state;    // SQLSTATE
+  std::string context;  // where it happened, the innermost place first, a line each
+  std::string routine;  // of the server's source
+  std::string schema;
+  std::string table;
+  std::string column;
+  std::string constraint;
+};
+
+/// The server has understood a statement and refused it.
+class ServerRefusal : public PermanentFailure {
+ public:
+  ServerRefusal(const std::string& message, ServerReport report)
+      : PermanentFailure(message), report_(std::make_shared<const ServerReport>(std::move(report))) {}
+
+  const ServerReport& report() const { return *report_; }
+
+ private:
+  std::shared_ptr<const ServerReport> report_;  // owned by the copies of the exception
+};
+
 class Connection {
  public:
-  enum class Mode : std::uint8_t { Queries, Replication };
+  enum class Mode : std::uint8_t {
+    Queries,
+    Replication,
+    Transactions,  // sets nothing in a session that a pooler may lend to others; statements that read or write values follow begin()
+  };
+
+  /// Statements that begin a transaction, with the settings that other modes have for their session.
+  static std::string begin();
 
   /// The signal must outlive this.
   Connection(const Server& server, const StopSignal& stop, Mode mode = Mode::Queries);
@@ -54,6 +86,8 @@ class Connection {
   std::vector<Tuple> run(const std::string& sql);
   /// The same for a result of any size, row by row.
   void each_row(const std::string& sql, const std::function<void(Tuple)>& take);
+  /// After a ServerRefusal: reads the rest of the answer, so that the next statement can roll back.
+  void go_on() { take_results({}); }
   /// The number of a table or view. Throws PermanentFailure when there is none.
   std::string find_table(const std::string& table);
   /// Runs COPY … FROM STDIN.
@@ -70,7 +104,14 @@ class Connection {
     void operator()(pg_result* result) const;
   };
 
-  void start(const Server& server, Mode mode);
+  /// Where libpq may connect: host, hostaddr and port.
+  using Host = std::array<std::string, 3>;
+
+  /// With `hosts`, they take the place of those that the server's string names.
+  void start(const Server& server, Mode mode, const std::vector<Host>& hosts);
+  std::string setting(std::string_view keyword) const;
+  std::vector<Host> hosts() const;
+  bool finish_connecting(Duration patience);
   bool await(short events, std::optional<Duration> patience);
   void exchange(short events);
   void flush();

@@ -5,7 +5,9 @@
 #include <unordered_map>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/refusals.hpp>
 #include <weir/connectors/server_thread.hpp>
+#include <weir/postgres/table_columns.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -14,6 +16,35 @@ using Clock = std::chrono::steady_clock;
 using SharedRow = std::shared_ptr<const void>;  // owned by the cache and by the calls that use it; null: the key has no row
 
 constexpr Duration kSilence{120'000};  // far longer than a lookup takes
+
+/// A key is the texts of its values, each with a zero byte behind it, which no such text has.
+std::vector<std::string> key_values(std::string_view key) {
+  std::vector<std::string> values;
+  while (!key.empty()) key.remove_prefix(values.emplace_back(key.substr(0, key.find('\0'))).size() + 1);
+  return values;
+}
+
+/// The value of a key for each of the columns.
+std::vector<ValuePart> key_parts(const ValueType& key, const KeyColumns& columns) {
+  if (columns.names().empty()) throw PermanentFailure("PostgreSQL: a lookup needs the columns by which rows are found; set .key");
+  if (columns.names().size() == 1 && (key.kind != Kind::Tuple || key.parts.size() != 1)) return {{{}, 0, &key}};
+  if (key.parts.size() != columns.names().size())
+    throw PermanentFailure("PostgreSQL: a record's key must be a tuple with a value for each column of .key: " + std::string(columns));
+  return key.parts;
+}
+
+/// Empty when the server finds fault with a value.
+std::optional<std::vector<Tuple>> select_unless_unfit(Connection& server, const std::string& query) {
+  try {
+    return server.run(Connection::begin() + query + "; COMMIT");
+  } catch (const ServerRefusal& refusal) {
+    // Some types, such as ltree, report a syntax error.
+    if (!refusal.report().state.starts_with("22") && refusal.report().state != "42601") throw;
+    server.go_on();
+    server.run("ROLLBACK");
+    return std::nullopt;
+  }
+}
 
 class RowCache {
  public:
@@ -59,15 +90,23 @@ class RowCache {
 
 class RowFinder::Running {
  public:
-  Running(const LookupOptions& options, OperatorMetrics* metrics)
+  Running(const LookupOptions& options, const ValueType& key, OperatorMetrics* metrics)
       : options_(options),
+        parts_(key_parts(key, options.key)),
         parser_(*options.row),
         cache_(options.cache_rows, options.cache_for),
         thread_(ServerWait(metrics != nullptr ? metrics->figures().name : options.table, metrics)) {
+    for (std::size_t i = 0; i < parts_.size(); ++i) fields_.push_back(shape_of(options.key.names()[i], *parts_[i].type));
     thread_.start([this] { run(); });
   }
 
-  void find(std::string key, Found found) {
+  void find(const void* wanted, Found found) {
+    std::string key;
+    for (const ValuePart& part : parts_) {
+      const auto text = column_text(*part.type, part.of(wanted));
+      if (!text) return found(static_cast<const void*>(nullptr));
+      key.append(*text) += '\0';
+    }
     auto lock = thread_.lock();
     if (const auto row = cache_.find(key)) {
       lock.unlock();
@@ -99,37 +138,79 @@ class RowFinder::Running {
   }
 
   void serve() {
-    Connection server(options_.server, thread_.stop());
+    Connection server(options_.server, thread_.stop(), Connection::Mode::Transactions);
     server.expect_answers_within(kSilence);
-    const auto types =
-        server.run("SELECT format_type(atttypid, -1) FROM pg_attribute WHERE attrelid = " + server.find_table(options_.table) +
-                   " AND attname = " + quote_text(options_.key));
-    if (types.empty())
-      throw PermanentFailure(server.title() + ": '" + options_.table + "' has no column '" + options_.key + "'; correct .key");
+    find_key_columns(server);
     while (await_keys()) {
       std::vector<Result<SharedRow>> rows(keys_.size(), SharedRow());
-      for (Tuple& tuple : server.run(query(types[0].at(0).value_or("")))) {
-        const std::size_t index = std::stoul(tuple.back().value_or("0")) - 1;
+      for (Tuple& tuple : fetch(server)) {
+        const std::size_t index = std::stoul(tuple.back().value_or("0"));
         tuple.pop_back();
         const bool first = rows.at(index) && *rows[index] == nullptr;
         const std::shared_ptr<void> row = options_.make_row();
         const auto wrong = first ? parser_.parse(tuple, row.get()) : "several rows have it";
-        if (wrong) rows[index] = Error{"table '" + options_.table + "', key " + quoted_excerpt(keys_[index]) + ": " + *wrong};
-        else rows[index] = SharedRow(row);
+        if (!wrong) rows[index] = SharedRow(row);
+        else
+          rows[index] =
+              Error{"table '" + options_.table + "', key " + quoted_excerpt(joined(key_values(keys_[index]), ", ")) + ": " + *wrong};
       }
       thread_.end_wait();
       for (std::size_t i = 0; i < keys_.size(); ++i) answer(keys_[i], rows[i]);
     }
   }
 
+  void find_key_columns(Connection& server) {
+    const TableColumns table = columns_of(server, options_.table);
+    columns_.clear();
+    for (const FieldShape& field : fields_) {
+      const TableColumn* column = table.find(field.name);
+      if (column == nullptr)
+        throw PermanentFailure(server.title() + ": '" + options_.table + "' has no column '" + field.name + "'; correct .key");
+      if (!can_hold(*column, field))
+        throw PermanentFailure(server.title() + ": column '" + field.name + "' of '" + options_.table +
+                               "' cannot hold such keys: " + column->declared);
+      columns_.push_back(*column);
+    }
+  }
+
+  /// A key that its columns cannot hold, such as an empty text for a number, makes the server refuse the whole query. It has no row.
+  std::vector<Tuple> fetch(Connection& server) const {
+    std::vector<std::string> wanted;
+    wanted.reserve(keys_.size());
+    for (std::size_t i = 0; i < keys_.size(); ++i) wanted.push_back(values_row(i));
+    if (auto rows = select_unless_unfit(server, query(wanted))) return *std::move(rows);
+
+    std::vector<std::string> fitting;
+    const auto try_keys = [&](std::size_t first, std::size_t end) -> std::optional<RowFault> {
+      const std::vector<std::string> some(wanted.begin() + static_cast<std::ptrdiff_t>(first),
+                                          wanted.begin() + static_cast<std::ptrdiff_t>(end));
+      if (!select_unless_unfit(server, "VALUES " + joined(some, ", "))) return RowFault{};
+      fitting.insert(fitting.end(), some.begin(), some.end());
+      return std::nullopt;
+    };
+    sift_rows(wanted.size(), try_keys, [](std::size_t, const RowFault&) {});
+    return fitting.empty() ? std::vector<Tuple>() : server.run(Connection::begin() + query(fitting) + "; COMMIT");
+  }
+
+  std::string values_row(std::size_t index) const {
+    std::string row = "(" + std::to_string(index);
+    const std::vector<std::string> values = key_values(keys_[index]);
+    for (std::size_t i = 0; i < values.size(); ++i)
+      row.append(", ").append(quote_text(text_for(columns_[i], fields_[i], values[i]))).append("::").append(columns_[i].base);
+    return row + ")";
+  }
+
   /// The last column says which key a row is for: the server may write a key differently than it was given.
-  std::string query(const std::string& key_type) const {
-    std::vector<std::string> keys;
-    keys.reserve(keys_.size());
-    for (const std::string& key : keys_) keys.push_back(quote_text(key));
-    return "SELECT " + quote_names(column_names(*options_.row)) + ", weir_number FROM unnest(ARRAY[" + joined(keys, ", ") +
-           "]::" + key_type + "[]) WITH ORDINALITY weir_keys (weir_key, weir_number) JOIN " + quote_table(options_.table) + " ON " +
-           quote_name(options_.key) + " = weir_key";
+  std::string query(const std::vector<std::string>& rows) const {
+    std::string names = "weir_number";
+    std::vector<std::string> conditions;
+    for (const FieldShape& field : fields_) {
+      const std::string name = "weir_key_" + std::to_string(conditions.size());
+      names.append(", ").append(name);
+      conditions.push_back(quote_name(field.name).append(" = ").append(name));
+    }
+    return "SELECT " + quote_names(column_names(*options_.row)) + ", weir_number FROM (VALUES " + joined(rows, ", ") + ") weir_keys (" +
+           names + ") JOIN " + quote_table(options_.table) + " ON " + joined(conditions, " AND ");
   }
 
   void answer(const std::string& key, const Result<SharedRow>& row) {
@@ -142,6 +223,9 @@ class RowFinder::Running {
   }
 
   const LookupOptions& options_;
+  const std::vector<ValuePart> parts_;  // of a key
+  std::vector<FieldShape> fields_;      // the same, under the names of their columns
+  std::vector<TableColumn> columns_;
   TupleParser parser_;
   std::vector<std::string> keys_;  // that the thread is asking for
 
@@ -156,10 +240,14 @@ RowFinder::RowFinder(LookupOptions options) : options_(std::move(options)), metr
 
 RowFinder::~RowFinder() = default;
 
-void RowFinder::find(std::optional<std::string> key, Found found) {
-  if (!key) return found(static_cast<const void*>(nullptr));
-  if (!running_) running_ = std::make_unique<Running>(options_, metrics_);
-  running_->find(*std::move(key), std::move(found));
+void RowFinder::find(const ValueType& type, const void* key, Found found) {
+  const void* present = type.kind == Kind::Optional ? nullptr : key;
+  if (present == nullptr) type.each(key, [&](const void* value) { present = value; });
+  if (present == nullptr) return found(present);
+  if (!running_) running_ = std::make_unique<Running>(options_, type.kind == Kind::Optional ? *type.element : type, metrics_);
+  running_->find(present, std::move(found));
 }
+
+KeyColumns::operator std::string() const { return joined(names_, ", "); }
 
 }  // namespace weir::postgres

@@ -5,6 +5,8 @@
 //     return Sale{order.amount, customer ? customer->country : "unknown"};
 //   }));
 //
+// With several columns, `.key = {"day", "shop"}`, a record's key is a tuple or record of as many values, in that order.
+//
 // Each task has a connection and a cache of its own, and asks for all keys that are waiting in one query. While the server is away, records
 // wait. A record gets the row as it is at that moment, or was up to `cache_for` ago, so a replay may give another result.
 #pragma once
@@ -16,10 +18,27 @@
 namespace weir {
 namespace postgres {
 
+/// One name or several: "id", or {"day", "shop"}.
+class KeyColumns {
+ public:
+  KeyColumns() = default;
+  KeyColumns(const char* name) : names_{name} {}
+  KeyColumns(std::string name) : names_{std::move(name)} {}
+  KeyColumns(std::initializer_list<std::string> names) : names_(names) {}
+  KeyColumns(std::vector<std::string> names) : names_(std::move(names)) {}
+
+  const std::vector<std::string>& names() const { return names_; }
+  /// With commas between them.
+  operator std::string() const;
+
+ private:
+  std::vector<std::string> names_;
+};
+
 struct LookupOptions {
   Server server;
   std::string table;
-  std::string key;
+  KeyColumns key;
   std::size_t cache_rows = 0;
   Duration cache_for{0};
   const ValueType* row = nullptr;
@@ -37,7 +56,8 @@ class RowFinder {
   RowFinder& operator=(const RowFinder&) = delete;
   ~RowFinder();
 
-  void find(std::optional<std::string> key, Found found);
+  /// All keys have one type. Throws PermanentFailure when it has not a value for each column.
+  void find(const ValueType& type, const void* key, Found found);
 
  private:
   class Running;
@@ -54,7 +74,7 @@ struct PostgresLookup {
   std::string connection = {};  // libpq's: "host=db dbname=shop user=weir", or a URI
   Secret password = {};
   std::string table = {};            // or "schema.table"; may be a view
-  std::string key = {};              // a column whose values are unique
+  postgres::KeyColumns key = {};     // one column or several, whose values are unique
   std::size_t cache_rows = 100'000;  // per task, keys without a row included; the least recently used go first
   Duration cache_for{60'000};
 
@@ -74,7 +94,7 @@ struct PostgresLookup {
           reply.fail(current_exception_text());
         }
       };
-      finder.find(postgres::column_text(value_type<std::decay_t<decltype(wanted)>>(), &wanted), found);
+      finder.find(value_type<std::decay_t<decltype(wanted)>>(), &wanted, found);
     };
   }
 };

@@ -1,105 +1,174 @@
-// Staged rows are lines of COPY's text format. With a key each has one more column, which says whether the row is gone.
+// Staged rows are described in table_writer.hpp. A note of refused rows (refusals.hpp) is a row of the markers' table, with its text in
+// the column `sink`.
 #include <weir/postgres/postgres_table.hpp>
 
 #include <algorithm>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/change_sides.hpp>
+#include <weir/connectors/warning.hpp>
+#include <weir/postgres/table_writer.hpp>
 
 namespace weir {
 namespace {
 
-using postgres::quote_name;
-using postgres::quote_names;
 using postgres::quote_table;
 using postgres::quote_text;
+using postgres::RowLayout;
 
-constexpr Duration kSilence{120'000};  // far longer than a statement over one parcel takes
+constexpr Duration kParcelSilence{120'000};  // far longer than a statement over one parcel takes
 
 // A wait for a lock is reported, a frozen worker gives up its locks, and a commit that was answered survives a crash.
-constexpr const char* kSession =
-    "SET lock_timeout = '10s'; SET idle_in_transaction_session_timeout = '30s'; SET default_transaction_isolation = 'read committed'; "
-    "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'";
+constexpr const char* kWritingSettings =
+    "SET LOCAL lock_timeout = '10s'; SET LOCAL idle_in_transaction_session_timeout = '30s'; "
+    "SELECT WHERE CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) IS NULL END; ";
 
-/// Applies the last staged row of each key to the table.
-std::string merge_statements(const PostgresTable& options, const std::vector<std::string>& columns) {
-  const std::string table = quote_table(options.table);
-  const std::string key = quote_names(options.key);
-  const std::string all = quote_names(columns);
-  const std::string last = "(SELECT DISTINCT ON (" + key + ") * FROM pg_temp.weir_staged ORDER BY " + key + ", weir_order DESC) last";
-  std::vector<std::string> updates;
-  for (const std::string& column : columns) {
-    if (std::ranges::count(options.key, column) == 0) updates.push_back(quote_name(column) + " = excluded." + quote_name(column));
-  }
-  return "DELETE FROM " + table + " WHERE (" + key + ") IN (SELECT " + key + " FROM " + last + " WHERE weir_gone); " +  //
-         "INSERT INTO " + table + " (" + all + ") SELECT " + all + " FROM " + last + " WHERE NOT weir_gone " +          //
-         "ON CONFLICT (" + key + ") DO " + (updates.empty() ? "NOTHING" : "UPDATE SET " + joined(updates, ", ")) + "; ";
+bool has_field(const RowLayout& layout, const std::string& name) {
+  return std::ranges::count(layout.fields, name, &postgres::FieldShape::name) > 0;
 }
 
+/// Keeps nothing in the session, so that it works through a pooler in transaction mode.
 class TablePublisher final : public Publisher {
  public:
-  TablePublisher(const PostgresTable& options, const std::vector<std::string>& columns, const PublisherContext& context)
-      : server_({options.connection, options.password}, context.stop), markers_(quote_table(options.markers)), sink_(context.sink) {
-    server_.expect_answers_within(kSilence);
-    server_.run(kSession);
-    server_.find_table(options.table);
+  TablePublisher(PostgresTable options, RowLayout layout, const PublisherContext& context)
+      : options_(std::move(options)),
+        layout_(std::move(layout)),
+        server_({options_.connection, options_.password}, context.stop, postgres::Connection::Mode::Transactions),
+        begin_(postgres::Connection::begin() + kWritingSettings),
+        markers_(quote_table(options_.markers)),
+        sink_(context.sink) {
+    server_.expect_answers_within(kParcelSilence);
+    server_.find_table(options_.table);
     require_markers();
-    const std::string table = quote_table(options.table);
-    const std::string all = quote_names(columns);
-    if (options.key.empty()) {
-      copy_ = "COPY " + table + " (" + all + ") FROM STDIN";
-    } else {
-      server_.run("CREATE TEMPORARY TABLE weir_staged ON COMMIT DELETE ROWS AS SELECT " + all + " FROM " + table + " WITH NO DATA; " +
-                  "ALTER TABLE pg_temp.weir_staged ADD weir_gone boolean, ADD weir_order bigserial");
-      copy_ = "COPY pg_temp.weir_staged (" + all + ", weir_gone) FROM STDIN";
-      merge_ = merge_statements(options, columns);
-    }
-    // A trial without rows finds missing columns, rights and indexes before a checkpoint has rows that cannot be written.
-    server_.copy_in("BEGIN; " + copy_, {});
-    server_.run(merge_ + "ROLLBACK");
+    // Finds what is missing before a checkpoint has rows that cannot be written.
+    server_.run(begin_);
+    postgres::TableWriter(server_, {options_.table, options_.key, layout_, postgres::columns_of(server_, options_.table)})
+        .try_without_rows();
+    server_.run("ROLLBACK");
   }
 
   std::uint64_t publish(const Parcel& parcel) override {
-    // The marker comes first: its row lock makes a second writer of these rows wait, and then see that they are there.
-    const std::string values = quote_text(parcel.lane) + ", " + std::to_string(parcel.number) + ", " + quote_text(sink_) + ", now()";
-    const auto set = server_.run("BEGIN; INSERT INTO " + markers_ + " AS marker (lane, number, sink, written) VALUES (" + values + ") " +
-                                 "ON CONFLICT (lane) DO UPDATE SET number = excluded.number, written = excluded.written " +
-                                 "WHERE marker.number <= " + std::to_string(parcel.after) + " RETURNING 1");
-    if (set.empty()) {
-      const std::uint64_t found = marker(parcel.lane);
-      server_.run("ROLLBACK");
-      return found;
+    if (const auto marker = transact(parcel, "")) return *marker;
+    // A deferred constraint has refused the commit, and does not say for which row.
+    if (const auto marker = transact(parcel, "SET CONSTRAINTS ALL IMMEDIATE; ")) return *marker;
+    throw PermanentFailure(commit_refusal_);
+  }
+
+  std::vector<Refusal> take_refusals() override { return std::exchange(refusals_, {}); }
+
+  bool has_reached(const std::string& lane, std::uint64_t number) override {
+    return number_in(server_.run(begin_ + marker_query(lane) + "; COMMIT")) >= number;
+  }
+
+ private:
+  static std::uint64_t number_in(const std::vector<postgres::Tuple>& found) {
+    return found.empty() ? 0 : std::stoull(found[0].at(0).value_or("0"));
+  }
+  std::string marker_query(const std::string& lane) const { return "SELECT number FROM " + markers_ + " WHERE lane = " + quote_text(lane); }
+
+  /// Looks first, since the user may not be allowed to make tables. The lock keeps tasks from making it at the same time.
+  void require_markers() {
+    if (!server_.run("SELECT to_regclass(" + quote_text(markers_) + ")").at(0).at(0)) {
+      server_.run(begin_ + "SELECT pg_advisory_xact_lock(hashtext('weir markers')); CREATE TABLE IF NOT EXISTS " + markers_ +
+                  " (lane text PRIMARY KEY, number bigint NOT NULL, sink text NOT NULL, written timestamptz NOT NULL); COMMIT");
     }
-    server_.copy_in(copy_, parcel.rows);
-    server_.run(merge_ + "COMMIT");
+    may_delete_notes_ = server_.run("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')").at(0).at(0) == "t";
+  }
+
+  /// Returns the marker; nothing when the rows were refused at the commit.
+  std::optional<std::uint64_t> transact(const Parcel& parcel, const std::string& settings) {
+    // The marker comes first: its row lock makes a second writer of these rows wait, and then see that they are there.
+    const auto before = server_.run(begin_ + settings + upsert(parcel.lane, parcel.number, sink_) + " WHERE marker.number <= " +
+                                    std::to_string(parcel.after) + " RETURNING (" + marker_query(parcel.lane) + ")");
+    if (before.empty()) return found_published(parcel.lane);
+    refusals_ = postgres::TableWriter(server_, writing_of(parcel)).write(parcel);
+    try {
+      server_.run(note_statements(parcel) + "COMMIT");
+    } catch (const postgres::ServerRefusal& refusal) {
+      if (!postgres::is_fault_of_rows(refusal)) throw;
+      commit_refusal_ = refusal.what();
+      server_.go_on();
+      server_.run("ROLLBACK");
+      return std::nullopt;
+    }
+    if (number_in(before) < parcel.after) warn_of_lost_rows(sink_, server_.title());
     return parcel.number;
   }
 
-  bool has_reached(const std::string& lane, std::uint64_t number) override { return marker(lane) >= number; }
-
- private:
-  /// Looks first, since the user may not be allowed to make tables. The lock keeps tasks from making it at the same time.
-  void require_markers() {
-    if (server_.run("SELECT to_regclass(" + quote_text(markers_) + ")").at(0).at(0)) return;
-    server_.run("SELECT pg_advisory_xact_lock(hashtext('weir markers')); CREATE TABLE IF NOT EXISTS " + markers_ +
-                " (lane text PRIMARY KEY, number bigint NOT NULL, sink text NOT NULL, written timestamptz NOT NULL)");
+  std::string upsert(const std::string& name, std::uint64_t number, const std::string& text) const {
+    return "INSERT INTO " + markers_ + " AS marker (lane, number, sink, written) VALUES (" + quote_text(name) + ", " +
+           std::to_string(number) + ", " + quote_text(text) + ", now()) " +
+           "ON CONFLICT (lane) DO UPDATE SET number = excluded.number, sink = excluded.sink, written = excluded.written";
   }
 
-  std::uint64_t marker(const std::string& lane) {
-    const auto found = server_.run("SELECT number FROM " + markers_ + " WHERE lane = " + quote_text(lane));
-    return found.empty() ? 0 : std::stoull(found[0].at(0).value_or("0"));
+  std::uint64_t found_published(const std::string& lane) {
+    const std::uint64_t marker = number_in(server_.run(marker_query(lane)));
+    std::string notes;
+    for (const auto& row :
+         server_.run("SELECT sink FROM " + markers_ + " WHERE starts_with(lane, " + quote_text(lane + "/") + "); ROLLBACK"))
+      notes += row.at(0).value_or("");
+    refusals_ = refusals_in(notes);
+    return marker;
   }
 
+  std::string note_statements(const Parcel& parcel) const {
+    std::string statements;
+    if (!refusals_.empty()) statements = upsert(note_name(parcel.lane, parcel.after), parcel.number, note_of(refusals_)) + "; ";
+    if (parcel.settled.empty() || !may_delete_notes_) return statements;
+    std::vector<std::string> names;
+    names.reserve(parcel.settled.size());
+    for (const std::uint64_t after : parcel.settled) names.push_back(quote_text(note_name(parcel.lane, after)));
+    return statements + "DELETE FROM " + markers_ + " WHERE lane IN (" + joined(names, ", ") + "); ";
+  }
+
+  /// Restored rows may be those of other code, with other fields. The columns are looked up each time, since their types may change.
+  postgres::TableWriting writing_of(const Parcel& parcel) {
+    postgres::TableWriting writing{options_.table, options_.key, parcel.layout.empty() ? layout_ : postgres::layout_in(parcel.layout),
+                                   postgres::columns_of(server_, options_.table)};
+    const auto staged = static_cast<std::size_t>(std::ranges::count(parcel.rows.substr(0, parcel.rows.find('\n')), '\t')) + 1;
+    if (staged != writing.layout.fields.size() + (writing.layout.key.empty() ? 0 : 1)) {
+      throw PermanentFailure(
+          "the checkpoint has unpublished rows of an earlier release, with other fields than the records have now; "
+          "resume once with the old fields and .key");
+    }
+    const auto is_staged = [&](const std::string& name) { return has_field(writing.layout, name); };
+    if (writing.key.empty() || !std::ranges::all_of(writing.key, is_staged)) writing.key = writing.layout.key;
+    for (const postgres::FieldShape& field : writing.layout.fields) {
+      if (writing.found.find(field.name) == nullptr && !has_field(layout_, field.name)) writing.left_out.push_back(field.name);
+    }
+    if (writing.left_out.empty()) return writing;
+    const std::string lack = server_.title() + ": restored rows have fields for which '" + options_.table +
+                             "' no longer has columns: " + joined(writing.left_out, ", ");
+    if (parcel.errors == BadRows::Fail)
+      throw PermanentFailure(lack + "; add the columns, or give the sink .errors = {BadRows::Skip} to write the rows without them");
+    warn(sink_, lack + "; they are written without them");
+    return writing;
+  }
+
+  const PostgresTable options_;
+  const RowLayout layout_;  // of the running code
   postgres::Connection server_;
-  std::string markers_;
-  std::string sink_;
-  std::string copy_;
-  std::string merge_;  // empty without a key
+  const std::string begin_;
+  const std::string markers_;
+  const std::string sink_;
+  bool may_delete_notes_ = false;
+  std::vector<Refusal> refusals_;
+  std::string commit_refusal_;
 };
+
+/// Whether two rows have the same key, by its text.
+bool have_same_key(const std::vector<const ValuePart*>& key, const void* one, const void* other) {
+  return std::ranges::all_of(key, [&](const ValuePart* part) {
+    return postgres::column_text(*part->type, part->of(one)) == postgres::column_text(*part->type, part->of(other));
+  });
+}
 
 }  // namespace
 
 StagingOptions PostgresTable::staging_of_rows(const ValueType& row) const {
-  const std::vector<std::string> columns = postgres::column_names(row);
+  postgres::column_names(row);  // refuses what has none
+  RowLayout layout{{}, key};
+  for (const ValuePart& part : row.parts) layout.fields.push_back(postgres::shape_of(part.name, *part.type));
   for (const std::string& column : key) {
     if (field_named(row, column).type->kind == Kind::Optional)
       throw PermanentFailure("PostgreSQL: NULL is no key, so a field of .key cannot be optional: '" + column + "'");
@@ -108,27 +177,41 @@ StagingOptions PostgresTable::staging_of_rows(const ValueType& row) const {
     postgres::append_copy_row(rows, row, record);
     rows += end;
   };
-  const auto connect = [*this, columns](const PublisherContext& context) {
-    return std::make_unique<TablePublisher>(*this, columns, context);
+  const auto connect = [*this, layout](const PublisherContext& context) {
+    return std::make_unique<TablePublisher>(*this, layout, context);
   };
-  return {.encode = encode, .connect = connect, .buffer_bytes = buffer_bytes};
+  const std::string own = postgres::layout_text(layout);
+  const auto describe = [layout, own](std::string_view rows, const std::string& staged) {
+    return staged.empty() || staged == own ? postgres::describe_row(rows, layout)
+                                           : postgres::describe_row(rows, postgres::layout_in(staged));
+  };
+  return {.encode = encode,
+          .connect = connect,
+          .buffer_bytes = buffer_bytes,
+          .errors = errors,
+          .place = "table '" + table + "'",
+          .describe = describe,
+          .layout = own};
 }
 
 StagingOptions PostgresTable::staging_of_changes(const ValueType& change) const {
   if (key.empty()) throw PermanentFailure("PostgreSQL: changes need the columns by which their rows are found; set .key");
-  const ValuePart& before = field_named(change, "before");
-  const ValuePart& after = field_named(change, "after");
-  StagingOptions staging = staging_of_rows(*after.type->element);
-  staging.encode = [&before, &after](std::string& rows, const void* record) {
-    const auto stage = [&](const ValuePart& side, const char* end) {
-      side.type->each(side.of(record), [&](const void* row) {
-        postgres::append_copy_row(rows, *side.type->element, row);
-        rows += end;
-      });
-    };
-    const std::size_t size = rows.size();
-    stage(after, "\tf\n");
-    if (rows.size() == size) stage(before, "\tt\n");
+  const ChangeSides sides(change);
+  const ValueType& row = sides.row_type();
+  StagingOptions staging = staging_of_rows(row);
+  std::vector<const ValuePart*> parts;
+  parts.reserve(key.size());
+  for (const std::string& column : key) parts.push_back(&field_named(row, column));
+  staging.encode = [&row, parts, sides](std::string& rows, const void* record) {
+    const void* before = sides.before(record);
+    const void* after = sides.after(record);
+    if (before != nullptr && (after == nullptr || !have_same_key(parts, before, after))) {
+      postgres::append_copy_row(rows, row, before);
+      rows += "\tt\n";
+    }
+    if (after == nullptr) return;
+    postgres::append_copy_row(rows, row, after);
+    rows += "\tf\n";
   };
   return staging;
 }

@@ -3,7 +3,7 @@
 //   totals.sink("totals", PostgresTable{.connection = "host=db dbname=shop", .table = "totals", .key = {"day", "shop"}});
 //
 // Without a key rows are appended by COPY. With one, a record replaces the row that has its key, and a Change<Row> without `after` deletes
-// it; the records of a key must reach one task, in order.
+// it, as one does whose `after` has another key. The records of a key must reach one task, in order.
 //
 // Guarantee: exactly once. Rows wait in the job's state until their checkpoint is complete, and go in by one transaction with a marker
 // (connectors/publisher.hpp). No transaction is prepared or stays open, so a job that stands still holds no locks.
@@ -15,6 +15,7 @@
 namespace weir {
 
 struct PostgresTable {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   std::string connection = {};  // libpq's: "host=db dbname=shop user=weir", or a URI
@@ -23,6 +24,9 @@ struct PostgresTable {
   std::vector<std::string> key = {};        // the columns of its primary key or of a unique index
   std::string markers = "weir_markers";     // the table for markers; made if it is missing
   std::size_t buffer_bytes = kStagedBytes;  // of unpublished rows, per task
+  BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {

@@ -1,0 +1,51 @@
+// A field is staged before anything is known of its column, since the server may be away. When it is sent, the column's type says what it
+// becomes: a list is JSON, an array or bytes, and a Duration is a number or an interval.
+#pragma once
+
+#include <weir/postgres/columns.hpp>
+
+namespace weir::postgres {
+
+/// What must be known of a field to make sense of its column_text(). Savepoints hold it.
+struct FieldShape {
+  std::string name;
+  Kind kind = Kind::Text;   // within all its lists and optionals
+  std::uint32_t lists = 0;  // how deep they are nested
+};
+WEIR_RECORD(FieldShape, name, kind, lists);
+
+FieldShape shape_of(std::string_view name, const ValueType& type);
+
+struct TableColumn {
+  enum class Form : std::uint8_t { Other, Bool, Number, Time, TimeOfDay, Interval, Bytes, Jsonb };
+
+  std::string name = {};
+  std::string declared = "text";  // its type in SQL
+  std::string base = "text";      // the same without domains and limits, so that a cast to it cuts nothing off
+  Form form = Form::Other;        // of an array: of its elements
+  bool is_array = false;
+  bool is_domain = false;
+  bool is_generated = false;
+  bool is_identity = false;  // GENERATED ALWAYS, so that UPDATE cannot set it
+};
+
+struct TableColumns {
+  std::vector<TableColumn> columns;
+  bool takes_copy = true;  // views and tables under row-level security do not
+
+  /// Null when there is none.
+  const TableColumn* find(std::string_view name) const;
+};
+
+/// Asks the catalog. Throws PermanentFailure when there is no such table or view.
+TableColumns columns_of(Connection& server, const std::string& table);
+
+/// False when no value of the field could go into the column, or would change its meaning there.
+bool can_hold(const TableColumn& column, const FieldShape& field);
+
+/// Whether text_for() may give another text than it gets.
+bool needs_conversion(const TableColumn& column, const FieldShape& field);
+/// What the column takes for the column_text() of a field.
+std::string text_for(const TableColumn& column, const FieldShape& field, std::string_view text);
+
+}  // namespace weir::postgres

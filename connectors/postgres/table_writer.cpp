@@ -1,0 +1,243 @@
+#include <weir/postgres/table_writer.hpp>
+
+#include <algorithm>
+#include <array>
+
+#include <weir/base/text.hpp>
+#include <weir/connectors/json_writing.hpp>
+
+namespace weir::postgres {
+namespace {
+
+constexpr std::string_view kCopyNull = "\\N";
+
+/// Takes a field, and the tab behind it, off a line.
+std::string_view take_copy_field(std::string_view& line) {
+  const std::string_view field = line.substr(0, line.find('\t'));
+  line.remove_prefix(std::min(line.size(), field.size() + 1));
+  return field;
+}
+
+/// For each name: left"name" = right"name".
+std::vector<std::string> equations(const std::vector<std::string>& names, const std::string& left, std::string_view right) {
+  std::vector<std::string> terms;
+  terms.reserve(names.size());
+  for (const std::string& name : names) terms.push_back((left + quote_name(name)).append(" = ").append(right).append(quote_name(name)));
+  return terms;
+}
+
+}  // namespace
+
+std::string layout_text(const RowLayout& layout) {
+  std::string text;
+  append_json(text, value_type<RowLayout>(), &layout, TimeStyle::Iso);
+  return text;
+}
+
+RowLayout layout_in(const std::string& text) {
+  RowLayout layout;
+  const ValueType& type = value_type<RowLayout>();
+  if (make_message_parser("layout", type, {})->parse(message_row(text, 1), slot_of(type), &layout))
+    throw PermanentFailure("the checkpoint has rows of another kind of sink; give this sink another name");
+  return layout;
+}
+
+std::string describe_row(std::string_view rows, const RowLayout& layout) {
+  std::string_view line = rows.substr(0, rows.find('\n'));
+  std::string json = "{";
+  for (const FieldShape& field : layout.fields) {
+    if (json.size() > 1) json += ',';
+    append_json_text(json, field.name);
+    json += ':';
+    if (const std::string_view text = take_copy_field(line); text == kCopyNull) json += "null";
+    else append_json_text(json, copy_field_text(text));
+  }
+  return json + (line == "t" ? R"(,"weir_deleted":true})" : "}");
+}
+
+bool is_fault_of_rows(const ServerRefusal& refusal) {
+  const ServerReport& report = refusal.report();
+  if (report.state == "42501") return report.routine == "ExecWithCheckOptions";  // a policy, and not a privilege
+  if (report.state == "42601") return report.context.starts_with("COPY ");       // the syntax of a value, such as a tsquery
+  // By SQLSTATE: features, transactions, logins, names, the state of objects, settings, foreign servers, the server's own errors.
+  constexpr std::array kNotOfRows{"0A", "25", "28", "3D", "3F", "42", "55", "F0", "HV", "XX"};
+  return std::ranges::none_of(kNotOfRows, [&](const char* begin) { return report.state.starts_with(begin); });
+}
+
+TableWriter::TableWriter(Connection& server, TableWriting writing)
+    : server_(server), writing_(std::move(writing)), direct_(writing_.key.empty() && writing_.found.takes_copy) {
+  for (const FieldShape& shape : writing_.layout.fields) {
+    const TableColumn* found = writing_.found.find(shape.name);  // the server names one that is missing
+    Field& field = fields_.emplace_back(Field{shape, found != nullptr ? *found : TableColumn{shape.name}});
+    field.is_key = std::ranges::count(writing_.key, shape.name) > 0;
+    field.is_sent = field.is_key || (!field.column.is_generated && std::ranges::count(writing_.left_out, shape.name) == 0);
+    field.is_converted = needs_conversion(field.column, shape);
+    if (field.is_sent && !can_hold(field.column, shape)) {
+      throw PermanentFailure(server_.title() + ": column '" + shape.name + "' of '" + writing_.table + "' cannot hold its field; change " +
+                             "the type of either: " + field.column.declared + " and " +
+                             std::string(name_of(shape.lists > 0 ? Kind::List : shape.kind)));
+    }
+  }
+  const std::string sent = quote_names(names([](const Field&) { return true; }));
+  if (direct_) {
+    copy_ = "COPY " + quote_table(writing_.table) + " (" + sent + ") FROM STDIN";
+    return;
+  }
+  server_.run(create_statement());
+  copy_ = "COPY pg_temp.weir_staged FROM STDIN";
+  merge_ = merge_statements();
+}
+
+/// Of the fields that are sent.
+std::vector<std::string> TableWriter::names(const std::function<bool(const Field&)>& wanted) const {
+  std::vector<std::string> all;
+  for (const Field& field : fields_) {
+    if (field.is_sent && wanted(field)) all.push_back(field.shape.name);
+  }
+  return all;
+}
+
+/// The table lives no longer than the transaction, since a pooler may give the next one another connection.
+std::string TableWriter::create_statement() const {
+  std::string columns;
+  for (const Field& field : fields_) {
+    if (!field.is_sent) continue;
+    columns += quote_name(field.shape.name);
+    if (writing_.key.empty()) columns.append(" ").append(field.column.declared);
+    columns += ", ";
+  }
+  // Appending needs no right to SELECT. Keys are compared, so they need their collations.
+  if (writing_.key.empty())
+    return "CREATE TEMPORARY TABLE weir_staged (" + columns + "weir_gone boolean, weir_order bigint) ON COMMIT DROP";
+  return "CREATE TEMPORARY TABLE weir_staged ON COMMIT DROP AS SELECT " + columns + "false AS weir_gone, 0::bigint AS weir_order FROM " +
+         quote_table(writing_.table) + " WITH NO DATA";
+}
+
+/// With a key they apply the last row of each.
+std::string TableWriter::merge_statements() const {
+  const std::string table = quote_table(writing_.table);
+  const std::string inserted = quote_names(names([](const Field& field) { return !field.column.is_generated; }));
+  const std::string insert = "INSERT INTO " + table + " (" + inserted + ") OVERRIDING SYSTEM VALUE SELECT " + inserted + " FROM ";
+  if (writing_.key.empty()) return insert + "pg_temp.weir_staged ORDER BY weir_order; ";
+
+  const std::string key = quote_names(writing_.key);
+  const std::string last = "(SELECT DISTINCT ON (" + key + ") * FROM pg_temp.weir_staged ORDER BY " + key + ", weir_order DESC) weir_last";
+  const std::string same_key = joined(equations(writing_.key, "weir_old.", "weir_last."), " AND ");
+  const auto updated = names([](const Field& field) { return !field.is_key && !field.column.is_identity; });
+  std::string statements = "DELETE FROM " + table + " weir_old USING " + last + " WHERE weir_gone AND " + same_key + "; ";
+  std::string is_new = "NOT weir_gone";
+  // INSERT checks a row before it looks for a conflict, and would find columns without a field empty.
+  const auto is_written = [&](const TableColumn& column) {
+    return column.is_generated || std::ranges::any_of(fields_, [&](const Field& field) { return field.shape.name == column.name; });
+  };
+  const bool has_others = !std::ranges::all_of(writing_.found.columns, is_written);
+  if (has_others && !updated.empty()) {
+    statements += "WITH weir_updated AS (UPDATE " + table + " weir_old SET " + joined(equations(updated, "", "weir_last."), ", ") +
+                  " FROM " + last + " WHERE NOT weir_gone AND " + same_key + " RETURNING weir_order) ";
+    is_new += " AND weir_order NOT IN (TABLE weir_updated)";
+  } else if (has_others) {
+    is_new += " AND NOT EXISTS (SELECT FROM " + table + " weir_old WHERE " + same_key + ")";
+  }
+  return statements + insert + last + " WHERE " + is_new + " ON CONFLICT (" + key + ") DO " +
+         (updated.empty() ? "NOTHING" : "UPDATE SET " + joined(equations(updated, "", "excluded."), ", ")) + "; ";
+}
+
+void TableWriter::try_without_rows() {
+  server_.copy_in(copy_, {});
+  if (!direct_) server_.run(merge_);
+}
+
+void TableWriter::append_row(std::string& out, std::string_view line, std::size_t number) const {
+  const bool gone = !writing_.layout.key.empty() && line.ends_with('t');
+  const std::size_t begin = out.size();
+  for (const Field& field : fields_) {
+    const std::string_view text = take_copy_field(line);
+    if (!field.is_sent) continue;
+    // What else a deleted row held does not matter, and may be what the table has refused before. A domain may refuse NULL, too.
+    if (gone && !field.is_key && !field.column.is_domain) out += kCopyNull;
+    else if (field.is_converted && text != kCopyNull) append_copy_field(out, text_for(field.column, field.shape, copy_field_text(text)));
+    else out += text;
+    out += '\t';
+  }
+  if (!direct_) out.append(gone ? "t\t" : "f\t").append(std::to_string(number));
+  else if (out.size() > begin) out.pop_back();
+  out += '\n';
+}
+
+/// Rows that are refused together are applied in smaller and smaller parts, in the order in which they came. That finds the bad ones, and
+/// also lets a unique value pass from one row to another.
+std::vector<Refusal> TableWriter::write(const Parcel& parcel) {
+  std::string rows;
+  rows.reserve(parcel.rows.size());
+  std::vector<std::size_t> offsets;    // in the parcel
+  std::vector<std::size_t> begins{0};  // in `rows`
+  for (std::size_t at = 0; at < parcel.rows.size();) {
+    const std::string_view line = std::string_view(parcel.rows).substr(at, parcel.rows.find('\n', at) - at);
+    append_row(rows, line, offsets.size());
+    offsets.push_back(at);
+    begins.push_back(rows.size());
+    at += line.size() + 1;
+  }
+  std::vector<Refusal> refusals;
+  bool tried = false;  // without rows
+  const auto try_rows = [&](std::size_t first, std::size_t end) -> std::optional<RowFault> {
+    const auto refusal = attempt(std::string_view(rows).substr(begins[first], begins[end] - begins[first]));
+    if (!refusal) return std::nullopt;
+    if (!std::exchange(tried, true)) try_without_rows();
+    return end - first == 1 ? fault_of(*refusal) : RowFault{};
+  };
+  sift_rows(offsets.size(), try_rows,
+            [&](std::size_t row, RowFault fault) { refusals.push_back(leave_out(parcel, offsets[row], std::move(fault))); });
+  return refusals;
+}
+
+/// Leaves nothing behind when it is refused.
+std::optional<ServerRefusal> TableWriter::attempt(std::string_view rows) {
+  if (!direct_ && std::exchange(used_, true)) server_.run("TRUNCATE pg_temp.weir_staged");
+  try {
+    server_.copy_in("SAVEPOINT weir; " + copy_, rows);
+    server_.run(merge_ + "RELEASE weir");
+    return std::nullopt;
+  } catch (const ServerRefusal& refusal) {
+    if (!is_fault_of_rows(refusal)) throw;
+    server_.go_on();
+    server_.run("ROLLBACK TO weir; RELEASE weir");
+    return refusal;
+  }
+}
+
+RowFault TableWriter::fault_of(const ServerRefusal& refusal) {
+  const ServerReport& report = refusal.report();
+  RowFault fault{report.column.empty() ? constrained_columns(refusal) : report.column, refusal.what()};
+  // In the server's language: COPY orders, line 1, column mail: "…". Before that line may come others, of a value's own parser.
+  const std::size_t copy = report.context.starts_with("COPY ") ? 0 : report.context.find("\nCOPY ");
+  if (fault.column.empty() && copy != std::string::npos) {
+    const std::size_t end = report.context.find(": ", copy);
+    const std::string_view before = std::string_view(report.context).substr(0, end == std::string::npos ? 0 : end);
+    for (const Field& field : fields_) {
+      if (before.ends_with(" " + field.shape.name)) fault.column = field.shape.name;
+    }
+  }
+  if (!fault.column.empty()) fault.reason.insert(server_.title().size(), ": column '" + fault.column + "'");
+  else if (copy != 0 && !report.context.empty()) fault.reason += " (" + report.context.substr(0, report.context.find('\n')) + ")";
+  return fault;
+}
+
+/// With commas between them; empty when no constraint or unique index is named.
+std::string TableWriter::constrained_columns(const ServerRefusal& refusal) {
+  const ServerReport& report = refusal.report();
+  if (report.constraint.empty() || report.table.empty()) return {};
+  const auto [known, is_new] = constraints_.try_emplace(quote_names({report.schema, report.table, report.constraint}));
+  if (!is_new) return known->second;
+  const std::string name = quote_text(report.constraint);
+  const auto found = server_.run(
+      "SELECT string_agg(attname, ', ' ORDER BY attnum) FROM pg_attribute JOIN pg_class owner ON owner.oid = attrelid "
+      "JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE nspname = " +
+      quote_text(report.schema) + " AND relname = " + quote_text(report.table) +
+      " AND attnum IN (SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = attrelid AND conname = " + name +
+      " UNION SELECT unnest(indkey) FROM pg_index JOIN pg_class own ON own.oid = indexrelid WHERE indrelid = attrelid AND own.relname = " +
+      name + ")");
+  return known->second = found.at(0).at(0).value_or("");
+}
+
+}  // namespace weir::postgres

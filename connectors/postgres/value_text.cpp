@@ -1,0 +1,139 @@
+#include <weir/postgres/value_text.hpp>
+
+#include <algorithm>
+#include <charconv>
+
+namespace weir::postgres {
+namespace {
+
+bool skip_prefix(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
+template <class Number>
+std::optional<Number> take_leading_number(std::string_view& text) {
+  Number number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc()) return std::nullopt;
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  return number;
+}
+
+/// Up to the comma or brace that ends the item; npos: none does.
+std::size_t array_item_bytes(std::string_view text) {
+  std::size_t depth = 0;
+  bool quoted = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '\\') ++at;
+    else if (text[at] == '"') quoted = !quoted;
+    else if (quoted) continue;
+    else if (depth == 0 && (text[at] == ',' || text[at] == '}')) return at;
+    else if (text[at] == '{') ++depth;
+    else if (text[at] == '}') --depth;
+  }
+  return std::string_view::npos;
+}
+
+/// Empty unless the whole item is one text in quotes.
+std::optional<std::string> unquoted_item(std::string_view item) {
+  std::string text;
+  for (std::size_t at = 1; at < item.size(); ++at) {
+    if (item[at] == '"') return at + 1 == item.size() ? std::optional(text) : std::nullopt;
+    if (item[at] == '\\' && at + 1 < item.size()) ++at;
+    text += item[at];
+  }
+  return std::nullopt;
+}
+
+/// Of "hours:minutes:seconds.fraction", which must be all of the text.
+std::optional<std::int64_t> clock_milliseconds(std::string_view text) {
+  const auto hours = take_leading_number<std::uint32_t>(text);
+  const auto minutes = skip_prefix(text, ":") ? take_leading_number<std::uint8_t>(text) : std::nullopt;
+  const auto seconds = skip_prefix(text, ":") ? take_leading_number<std::uint8_t>(text) : std::nullopt;
+  if (!hours || !minutes || !seconds) return std::nullopt;
+  if (!text.empty() && (!skip_prefix(text, ".") || text.find_first_not_of("0123456789") != std::string_view::npos)) return std::nullopt;
+  std::int64_t ms = (std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds;
+  for (std::size_t digit = 0; digit < 3; ++digit) ms = 10 * ms + (digit < text.size() ? text[digit] - '0' : 0);
+  return ms;
+}
+
+}  // namespace
+
+bool looks_like_array(std::string_view text) {
+  if (!text.starts_with('[')) return text.starts_with('{');
+  const std::size_t behind = text.find_first_not_of("-0123456789", 1);
+  return behind != std::string_view::npos && text[behind] == ':';
+}
+
+std::optional<std::vector<std::optional<std::string>>> array_items(std::string_view text) {
+  if (text.starts_with('[')) text.remove_prefix(text.find('=') + 1);
+  if (!skip_prefix(text, "{")) return std::nullopt;
+  std::vector<std::optional<std::string>> items;
+  while (text != "}") {
+    if (!items.empty() && !skip_prefix(text, ",")) return std::nullopt;
+    const std::size_t bytes = array_item_bytes(text);
+    if (bytes == 0 || bytes == std::string_view::npos) return std::nullopt;
+    const std::string_view item = text.substr(0, bytes);
+    text.remove_prefix(bytes);
+    if (item == "NULL") items.emplace_back();
+    else if (!item.starts_with('"')) items.emplace_back(item);
+    else if (!items.emplace_back(unquoted_item(item))) return std::nullopt;
+  }
+  return items;
+}
+
+void append_array_item(std::string& out, std::string_view text) {
+  out += '"';
+  for (const char c : text) {
+    if (c == '"' || c == '\\') out += '\\';
+    out += c;
+  }
+  out += '"';
+}
+
+std::optional<std::string> bytes_in(std::string_view text) {
+  if (!skip_prefix(text, "\\x") || text.size() % 2 != 0) return std::nullopt;
+  std::string bytes;
+  for (; !text.empty(); text.remove_prefix(2)) {
+    std::uint8_t byte = 0;
+    if (std::from_chars(text.data(), text.data() + 2, byte, 16).ptr != text.data() + 2) return std::nullopt;
+    bytes += static_cast<char>(byte);
+  }
+  return bytes;
+}
+
+std::string bytea_text(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text = "\\x";
+  for (const char byte : bytes) {
+    text += kDigits[static_cast<std::uint8_t>(byte) / 16];
+    text += kDigits[static_cast<std::uint8_t>(byte) % 16];
+  }
+  return text;
+}
+
+std::optional<Duration> interval_in(std::string_view text) {
+  Duration days{0};
+  if (text.find(" day") != std::string_view::npos) {
+    const auto count = take_leading_number<std::int32_t>(text);
+    if (!count || !(skip_prefix(text, " days") || skip_prefix(text, " day"))) return std::nullopt;
+    days = std::chrono::days(*count);
+    if (text.empty()) return days;
+    if (!skip_prefix(text, " ")) return std::nullopt;
+  }
+  const bool negative = skip_prefix(text, "-");
+  if (!negative) skip_prefix(text, "+");
+  const auto ms = clock_milliseconds(text);
+  return ms ? std::optional(days + Duration(negative ? -*ms : *ms)) : std::nullopt;
+}
+
+std::string interval_text(Duration duration) {
+  const auto count = static_cast<std::uint64_t>(duration.count());
+  const std::uint64_t ms = duration < Duration(0) ? 0 - count : count;
+  return (duration < Duration(0) ? "-" : "") + std::to_string(ms / 3'600'000) + ":" + std::to_string(ms / 60'000 % 60) + ":" +
+         std::to_string(ms / 1'000 % 60) + "." + std::to_string(1'000 + ms % 1'000).substr(1);
+}
+
+}  // namespace weir::postgres
