@@ -9,11 +9,26 @@ namespace weir {
 
 bool is_terminal(std::FILE* stream) { return isatty(fileno(stream)) == 1; }
 
+std::string without_escape_codes(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string shown;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    // U+0080 to U+009F are control characters, too.
+    const bool has_two_bytes = text[i] == '\xc2' && i + 1 < text.size() && (text[i + 1] & 0xe0) == 0x80;
+    if (has_two_bytes) ++i;
+    const auto byte = static_cast<unsigned char>(text[i]);
+    if (has_two_bytes || byte == 0x7f || (byte < ' ' && byte != '\n' && byte != '\t'))
+      shown += {'\\', 'x', kDigits[byte / 16], kDigits[byte % 16]};
+    else shown += text[i];
+  }
+  return shown;
+}
+
 std::string lines_for_terminal(std::string_view lines) {
   std::string text;
   while (!lines.empty()) {
     const std::size_t end = std::min(lines.find('\n'), lines.size() - 1) + 1;
-    text.append(kClearLine).append(lines.substr(0, end));
+    text.append(kClearLine).append(without_escape_codes(lines.substr(0, end)));
     lines.remove_prefix(end);
   }
   return text;

@@ -18,7 +18,10 @@ constexpr std::string_view kClearLine = "\r\033[K";
 
 bool is_terminal(std::FILE* stream);
 
-/// Whole lines as they are written to a terminal: each clears what it overwrites.
+/// Text from data, with the control characters that a terminal would obey written as \xNN. Line feeds and tabs stay.
+std::string without_escape_codes(std::string_view text);
+
+/// Whole lines as they are written to a terminal: each clears what it overwrites, and none has escape codes of its own.
 std::string lines_for_terminal(std::string_view lines);
 
 /// A progress line, cut to what the terminal has room for: one that wraps could not be overwritten.

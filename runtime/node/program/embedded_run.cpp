@@ -130,9 +130,7 @@ bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlo
 int report(const JobOutcome& outcome, const std::string& summary, const RunOptions& options, spdlog::logger& log) {
   const bool stored = !options.state_dir.empty();
   switch (outcome.state) {
-    case JobOutcome::State::Failed:
-      log.error("error: {}; {}", outcome.message, summary);
-      return kFailed;
+    case JobOutcome::State::Failed: log.error("error: {}; {}", without_escape_codes(outcome.message), summary); return kFailed;
     case JobOutcome::State::Stopped: log.info("{}{}", summary, stored ? "; --resume continues from there" : ""); break;
     case JobOutcome::State::Finished:
       if (stored) StateDirectory::mark_finished(options.state_dir, outcome.ended_with);
@@ -187,7 +185,7 @@ int run_embedded(Plan plan, RunOptions options) {
   }
   if (!options.from_savepoint.empty()) options.job.savepoint = options.from_savepoint;
   if (!options.savepoint.empty()) options.job.last_checkpoint = ManifestKind::Savepoint;
-  options.job.warn = [log](const std::string& text) { log->warn("warning: {}", text); };
+  options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
   options.job.inform = [log](const std::string& text) { log->info("{}", text); };
 
   JobOutcome outcome;
@@ -201,7 +199,7 @@ int run_embedded(Plan plan, RunOptions options) {
     progress.clear();
     summary = progress.summary(outcome.state);
     for (const std::string& line : metric_lines(progress.operators())) log->info("{}", line);
-    for (const std::string& line : late_lines(progress.operators())) log->warn("warning: {}", line);
+    for (const std::string& line : late_lines(progress.operators())) log->warn("warning: {}", without_escape_codes(line));
     if (!options.stats.empty()) progress.write(options.stats);
   }
   if (outcome.state != JobOutcome::State::Failed && !options.savepoint.empty()) {
