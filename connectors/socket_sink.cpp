@@ -6,6 +6,7 @@
 #include <thread>
 
 #include <weir/connectors/retry.hpp>
+#include <weir/connectors/sending_socket.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir {
@@ -21,6 +22,8 @@ struct SocketSender::Shared {
   std::size_t bytes = 0;           // of all chunks
   std::string failure;
   bool stopped = false;
+  bool connected = false;
+  bool finished = false;  // no more lines will come
   bool dropping = false;
   bool progressed = true;  // since the watch last looked
   std::thread thread;      // not guarded, nor is what follows
@@ -42,15 +45,29 @@ struct SocketSender::Shared {
   /// Until stopped. Connects before there is anything to send, so that a server that is not there is found out at once.
   void serve(Duration retry_for) {
     Reconnection connection(options.address, retry_for, stop);
-    while (auto socket = connection.next()) {
+    while (auto connected = connection.next()) {
       rewind();
-      if (!send_all(*socket, connection)) return;
+      SendingSocket socket(*std::move(connected));
+      if (!send_all(socket, connection) && stop.sleep(Duration(0))) continue;
+      return stop.sleep(Duration(0)) ? close(socket) : socket.close_soon();
     }
+  }
+
+  void close(SendingSocket& socket) {
+    const auto result = socket.close_in_order(stop);
+    if (!stop.sleep(Duration(0))) return socket.close_soon();
+    if (!result) warn("socket sink", to_text(options.address) + " may have lost the last rows: " + result.error().message);
+    {
+      const std::lock_guard lock(mutex);
+      connected = false;
+    }
+    waker();
   }
 
   void fail(const std::string& why) {
     const std::lock_guard lock(mutex);
     failure = why;
+    connected = false;
   }
 
   void drop(const std::string& why) {
@@ -66,7 +83,7 @@ struct SocketSender::Shared {
     while (stop.sleep(kPatience)) {
       {
         const std::lock_guard lock(mutex);
-        if (std::exchange(progressed, chunks.empty()) || dropping) continue;
+        if (std::exchange(progressed, chunks.empty() && !(finished && connected)) || dropping) continue;
         begin_dropping(to_text(options.address) + " reads nothing");
       }
       waker();
@@ -85,6 +102,7 @@ struct SocketSender::Shared {
   /// On a new connection: back to the beginning of the line that was being sent.
   void rewind() {
     const std::lock_guard lock(mutex);
+    connected = true;
     sent = line_begin();
     note_progress();
   }
@@ -95,19 +113,20 @@ struct SocketSender::Shared {
     return end == std::string::npos ? 0 : end + 1;
   }
 
-  /// True when the connection broke; false when stopped.
-  bool send_all(TcpSocket& socket, Reconnection& connection) {
+  /// True when the last line is sent; false when the connection broke, or when stopped.
+  bool send_all(SendingSocket& socket, Reconnection& connection) {
+    constexpr Duration kReadEvery{100};  // while there is nothing to send
     while (true) {
       std::string_view rest;
       {
         std::unique_lock lock(mutex);
-        changed.wait(lock, [&] { return stopped || !chunks.empty(); });
-        if (stopped) return false;
+        while (!changed.wait_for(lock, kReadEvery, [&] { return stopped || finished || !chunks.empty(); })) socket.drop_input();
+        if (stopped || chunks.empty()) return !stopped;
         rest = std::string_view(chunks.front())
                    .substr(sent);  // stays where it is: others only add chunks
       }
       const auto done = socket.send(rest, stop);
-      if (!done) return true;
+      if (!done) return false;
       connection.used();
       advance(*done);
     }
@@ -139,12 +158,12 @@ SocketSender::SocketSender(SocketSinkOptions options, Waker waker)
 }
 
 SocketSender::~SocketSender() {
+  shared_->stop.raise();  // first: by it the thread tells a stop from a connection that broke
   {
     const std::lock_guard lock(shared_->mutex);
     shared_->stopped = true;
   }
   shared_->changed.notify_all();
-  shared_->stop.raise();
   shared_->thread.join();
   if (shared_->watch.joinable()) shared_->watch.join();
 }
@@ -160,6 +179,14 @@ void SocketSender::add(std::string lines) {
   shared_->changed.notify_one();
 }
 
+void SocketSender::finish() {
+  {
+    const std::lock_guard lock(shared_->mutex);
+    shared_->finished = true;
+  }
+  shared_->changed.notify_one();
+}
+
 bool SocketSender::full() const {
   const std::lock_guard lock(shared_->mutex);
   return shared_->bytes >= shared_->options.buffer_bytes && shared_->failure.empty() && !shared_->dropping;
@@ -168,7 +195,8 @@ bool SocketSender::full() const {
 bool SocketSender::empty() const {
   const std::lock_guard lock(shared_->mutex);
   if (!shared_->chunks.empty() && !shared_->failure.empty()) throw Failure(shared_->failure);
-  return shared_->chunks.empty() || shared_->dropping;
+  const bool is_closing = shared_->finished && shared_->connected;
+  return (shared_->chunks.empty() && !is_closing) || shared_->dropping;
 }
 
 std::string SocketSender::unsent() const {

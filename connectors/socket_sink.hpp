@@ -7,6 +7,7 @@
 //
 // When the connection breaks it is made again, with growing waits; when no connection takes anything for `retry_for`, the
 // task fails, unless `while_away` says otherwise. A server that ends only what it sends itself is still sent to.
+// What the server sends is read and dropped, and at the end the sink waits for the server to close: sending_socket.hpp.
 // Every task has a connection of its own.
 #pragma once
 
@@ -32,7 +33,7 @@ struct SocketSinkOptions {
   WhileAway while_away = WhileAway::Keep;
 };
 
-/// The thread that sends, and its buffer. The caller is one thread. The destructor does not wait for what is unsent.
+/// The thread that sends, and its buffer. The caller is one thread. The destructor does not wait for what is in the buffer.
 class SocketSender {
  public:
   SocketSender(SocketSinkOptions options, Waker waker);
@@ -44,7 +45,9 @@ class SocketSender {
   void add(std::string lines);
   /// The waker is called when a full buffer has room again.
   bool full() const;
-  /// All is sent. The waker is called when that becomes true.
+  /// No more lines will come: when all are sent, the connection is closed in order.
+  void finish();
+  /// All is sent, and after finish() the server has it. The waker is called when that becomes true.
   bool empty() const;
   /// The lines that are not yet sent, or not wholly.
   std::string unsent() const;
@@ -72,6 +75,7 @@ class SocketWriter final : public SinkWriter<typename F::Record> {
     for (const T& record : batch.records) format_.append(lines, record);
     sender_->add(std::move(lines));
   }
+  void finish() override { sender_->finish(); }
   bool accepts() const override { return !sender_->full(); }
   bool drained() const override { return sender_->empty(); }
   void before_snapshot(CheckpointId) override {

@@ -49,6 +49,14 @@ Result<void> connect_one(int descriptor, const SocketAddress& address, int timeo
   return {};
 }
 
+void keep_alive(int descriptor) {
+  const auto set = [&](int level, int option, int value) { ::setsockopt(descriptor, level, option, &value, sizeof value); };
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+  set(IPPROTO_TCP, TCP_KEEPIDLE, 30);   // seconds: less than firewalls take to forget a connection
+  set(IPPROTO_TCP, TCP_KEEPINTVL, 10);  // seconds
+  set(IPPROTO_TCP, TCP_KEEPCNT, 3);
+}
+
 }  // namespace
 
 StopSignal::StopSignal() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
@@ -94,6 +102,7 @@ Result<TcpSocket> TcpSocket::connect(const TcpAddress& address, Duration timeout
       continue;
     }
     TcpSocket socket(descriptor);
+    keep_alive(descriptor);
     const auto connected = connect_one(descriptor, entry, static_cast<int>(timeout.count()), stop);
     if (connected) return socket;
     error = connected.error();

@@ -45,7 +45,8 @@ class TcpSocket {
   TcpSocket& operator=(TcpSocket&& other) noexcept;
   ~TcpSocket();
 
-  /// Tries the host's addresses in turn. Only the look-up of a name cannot be stopped.
+  /// Tries the host's addresses in turn. Only the look-up of a name cannot be stopped. The connection has keepalive, so that it breaks
+  /// about a minute after the other machine is gone.
   static Result<TcpSocket> connect(const TcpAddress& address, Duration timeout,
                                    const StopSignal& stop);
 
@@ -55,6 +56,7 @@ class TcpSocket {
   /// has ended what it sends may still read, or have closed altogether: a single byte finds that out, and does not count
   /// as sent when it is refused.
   Result<std::size_t> send(std::string_view bytes, const StopSignal& stop);
+  int descriptor() const { return descriptor_; }
 
  private:
   int descriptor_;
