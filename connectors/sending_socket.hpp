@@ -1,6 +1,6 @@
 // A socket that is closed with unread input resets its connection, and the other end loses what it has not read yet. A server that cannot
-// get rid of its answers stops reading, too. So a SendingSocket reads and drops whatever the server sends, and closes in order: it says that
-// no more will come, and waits until the server has closed as well.
+// get rid of its answers stops reading, too. So a SendingSocket reads and drops whatever the server sends, and closes in order: it says
+// that no more will come, and waits until the server has closed as well.
 //
 // A resource; one thread.
 #pragma once

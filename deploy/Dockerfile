@@ -40,7 +40,9 @@ RUN apt-get update && \
       libstdc++6 \
       libtcmalloc-minimal4 \
       libtinyxml2-9 \
-      libxxhash0 && \
+      libxxhash0 \
+      libzstd1 \
+      zlib1g && \
     rm -rf /var/lib/apt/lists/*
 
 # /var/lib/weir: a node's data. /etc/weir: settings, certificates, token. /srv/weir: files of jobs, where nodes share a volume.

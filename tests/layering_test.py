@@ -76,6 +76,8 @@ THIRD_PARTY = {
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "xxhash.h": {"base"},
+    "zlib.h": {"connectors"},
+    "zstd": {"connectors"},
 }
 HEADERS_TOO = {"caf/": {"actors"}, "raft.h": {"consensus"}, "openssl/": {"node"}}
 for connector, client in CONNECTORS.items():

@@ -54,9 +54,9 @@ std::optional<std::uint64_t> tail_hash(const std::filesystem::path& path, std::u
 
 }  // namespace
 
-CommittedFile::CommittedFile(const std::filesystem::path& path, std::string header,
-                             FileSystem& files)
-    : header_(std::move(header)), files_(files) {
+CommittedFile::CommittedFile(const std::filesystem::path& path, std::string header, FileSystem& files,
+                             std::optional<Compression> compression)
+    : header_(std::move(header)), files_(files), compression_(compression) {
   if (path.empty()) throw Failure("a file sink has no path; name the file to write");
   path_ = std::filesystem::absolute(path).lexically_normal();
 }
@@ -91,14 +91,14 @@ CommittedFile::~CommittedFile() {
 }
 
 void CommittedFile::start() {
+  const Compression compression = compression_ ? *compression_ : compression_of_name(path_.string());
   remove_leftovers();
   // A file that cannot be written is found out now.
   const auto bytes = files_.size(path_);
   files_.open(path_, bytes.value_or(0));
   if (!bytes) files_.remove(path_);
-  state_->assign(1, {path_.string(), 0, 0, {}});
-  segment().append(header_);
-  segment_bytes_ = header_.size();
+  state_->assign(1, {path_.string(), 0, 0, {}, compression});
+  append(header_);  // also an empty one: a compressed file needs a member
 }
 
 void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
@@ -118,6 +118,10 @@ void CommittedFile::resume(OperatorContext& context, FileProgress& progress) {
   progress.staged.clear();
   if (lock) lock->remove();
   if (written != path_) return start();  // the job goes on in another file
+  if (compression_.value_or(progress.compression) != progress.compression) {
+    throw PermanentFailure(path_.string() + " was begun with the compression " + std::string(name_of(progress.compression)) +
+                           " and cannot go on with " + std::string(name_of(*compression_)) + "; name another file");
+  }
   const std::uint64_t bytes = files_.size(path_).value_or(0);
   files_.open(path_, std::max(bytes, progress.bytes))->sync();  // a file that cannot be written, or is too short, is found out now
   to_cut_ = bytes > progress.bytes;
@@ -145,8 +149,15 @@ void CommittedFile::remove_leftovers() {
 
 void CommittedFile::write(std::string_view rows) {
   if (rows.empty()) return;
-  segment().append(rows);
-  segment_bytes_ += rows.size();
+  append(rows);
+}
+
+void CommittedFile::append(std::string_view text) {
+  const Compression compression = state_->front().compression;
+  const std::string member = compression == Compression::None ? std::string() : compressed(compression, text);
+  const std::string_view bytes = compression == Compression::None ? text : member;
+  segment().append(bytes);
+  segment_bytes_ += bytes.size();
 }
 
 void CommittedFile::before_snapshot(CheckpointId checkpoint) {

@@ -4,6 +4,7 @@
 //
 //   directory := FILE segment*           segment := "." FILE ".uncommitted-" job "." attempt "." number
 //   FILE      := header rows             all segments published so far, in order; the first one begins with the header
+//                                        compressed, each write is a member of its own (compression.hpp)
 //   state     := FileProgress            where in FILE each segment that is not yet published belongs
 //
 // before_snapshot: the open segment is synced, its name too, and put into state with its place in FILE.
@@ -32,6 +33,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/connectors/compression.hpp>
 #include <weir/connectors/file_system.hpp>
 #include <weir/connectors/worker_claim.hpp>
 #include <weir/dataflow/operator.hpp>
@@ -57,13 +59,15 @@ struct FileProgress {
   std::uint64_t bytes = 0;  // of FILE once all segments are in it
   std::uint64_t next_number = 0;
   std::vector<StagedSegment> staged;
+  Compression compression = Compression::None;  // a file goes on as it began
 };
-WEIR_RECORD(FileProgress, path, bytes, next_number, staged);
+WEIR_RECORD(FileProgress, path, bytes, next_number, staged, compression);
 
 class CommittedFile {
  public:
-  CommittedFile(const std::filesystem::path& path, std::string header,
-                FileSystem& files = real_file_system());
+  /// Without `compression` the end of the file's name decides: ".gz", ".zst".
+  CommittedFile(const std::filesystem::path& path, std::string header, FileSystem& files = real_file_system(),
+                std::optional<Compression> compression = {});
   /// Removes what nothing can publish any more: its segments, when no checkpoints are stored.
   ~CommittedFile();
   CommittedFile(const CommittedFile&) = delete;
@@ -80,6 +84,7 @@ class CommittedFile {
   void resume(OperatorContext& context, FileProgress& progress);
   bool left_at(const std::filesystem::path& path, const FileProgress& progress) const;
   OutputFile& segment();
+  void append(std::string_view text);
   bool is_in(const std::filesystem::path& path, const StagedSegment& segment) const;
   void publish(const std::filesystem::path& path, const StagedSegment& segment);
   void remove_leftovers();
@@ -88,6 +93,7 @@ class CommittedFile {
   std::filesystem::path path_;
   std::string header_;
   FileSystem& files_;
+  std::optional<Compression> compression_;
   WorkerClaim claim_;
   AttemptId attempt_;
   std::vector<FileProgress>* state_ = nullptr;  // with one element once opened

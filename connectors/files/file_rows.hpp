@@ -1,5 +1,4 @@
-// What file sources have in common, whatever their records: the options, and reading one file. FileRows takes a file in blocks, has a
-// scanner find its rows and a parser read them, says which of them are no text, gives bad rows to their handler, and keeps to a rate.
+// What file sources have in common, whatever their records: the options, and opening a file for its rows (text_rows.hpp).
 #pragma once
 
 #include <cstdint>
@@ -10,10 +9,10 @@
 #include <vector>
 
 #include <weir/connectors/bad_rows.hpp>
-#include <weir/connectors/file_set.hpp>
-#include <weir/connectors/input_text.hpp>
+#include <weir/connectors/followed_files.hpp>
 #include <weir/connectors/row_scanner.hpp>
-#include <weir/dataflow/source.hpp>
+#include <weir/connectors/text_encoding.hpp>
+#include <weir/connectors/untyped_reader.hpp>
 
 namespace weir {
 
@@ -29,6 +28,7 @@ struct FileOptions {
   std::size_t side_by_side = kSideBySide;
   double rows_per_second = 0;  // of each file; 0: as many as it can
   Encoding encoding = Encoding::Utf8;
+  std::optional<std::uint64_t> max_row_bytes = {};  // the format's, if it is known: a longer row is then refused before its end
 };
 
 /// Throws Failure on numbers that cannot be.
@@ -37,44 +37,32 @@ void require_usable(const FileOptions& options);
 /// So that a program that is continued with the path spelled differently knows which files it has read.
 std::string absolute_name(const std::string& file);
 
-/// A file that is read from `from` on. One thread.
-class FileRows {
- public:
-  /// `warned`: the files that people were warned of, those of the whole source, which opens some more than once.
-  FileRows(const std::string& path, const SplitPosition& from, std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser,
-           const FileOptions& options, OperatorContext& context, std::set<std::string>& warned);
+class ParkedTexts;
 
-  /// Adds up to `max_records` records to `records`, those of the batch, which are a container of type `type`.
-  ReadResult read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records);
-  /// That of the next row: byte of the file and line.
-  SplitPosition position() const;
+/// The files of one source's task, or standard input. One thread.
+class FileRows : public FollowedFiles {
+ public:
+  explicit FileRows(FileOptions options);
+
+ protected:
+  struct RowReading {
+    std::unique_ptr<AnyScanner> scanner;
+    std::unique_ptr<RowParser> parser;
+  };
+
+  const FileOptions& options() const { return options_; }
+  /// These three answer for those of AnySource.
+  std::vector<std::string> splits();
+  std::string own_name_of(std::string split) const;
+  std::optional<Duration> look_every() const;
+
+  /// Positions are those of rows: byte and line.
+  std::unique_ptr<UntypedReader> open_rows(const std::string& split, const SplitPosition& from, RowReading rows, OperatorContext& context);
 
  private:
-  static constexpr std::size_t kFirstBlockBytes = 16 << 10;  // little, since some files are opened for a few rows at a time
-  static constexpr std::size_t kBlockBytes = 256 << 10;      // large enough that the calls do not count
-
-  static constexpr std::size_t kRowsToHeader = 20;  // titles and dates of export may stand above it
-
-  std::size_t rows_due() const;
-  void finish_read();
-  void bind_header();
-  void leave_out(Row row, const FormatError& error);
-  void start_at(const FilePosition& position);
-  std::optional<Row> next_row();
-
-  OperatorContext& context_;
-  std::set<std::string>& warned_;
-  const double rows_per_second_;
-  const bool followed_;
-  const ProcessingTime began_;
-  std::size_t rows_read_ = 0;
-  InputText text_;
-  std::unique_ptr<AnyScanner> scanner_;
-  std::unique_ptr<RowParser> parser_;
-  BadRowHandler bad_rows_;
-  std::size_t block_bytes_ = 0;
-  bool at_end_ = false;
-  bool ascii_ = true;  // what was read so far: then its rows need not be looked at one by one
+  const FileOptions options_;
+  std::shared_ptr<ParkedTexts> parked_;  // owned with the readers
+  std::set<std::string> warned_;         // files that people were warned of, since some are opened more than once
 };
 
 }  // namespace weir

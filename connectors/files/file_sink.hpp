@@ -18,6 +18,7 @@
 #include <utility>
 
 #include <weir/connectors/part_files.hpp>
+#include <weir/connectors/partition_name.hpp>
 #include <weir/connectors/row_format.hpp>
 #include <weir/dataflow/sink_writer.hpp>
 #include <weir/graph/job_graph.hpp>
@@ -104,8 +105,10 @@ struct Files {
   Duration roll_after{60'000};
   TimeStyle times = TimeStyle::Iso;
   std::size_t max_open_parts = 64;  // per task, where files are partitioned: how many stay open; there may be more
+  Compression compression = Compression::None;  // `roll_bytes` then counts compressed bytes
 
-  /// `bucket_of(record)` or `bucket_of(record, event_time)` names the directory below `directory`: "2015-07-15/09".
+  /// `bucket_of(record)` or `bucket_of(record, event_time)` names the directory below `directory`: "2015-07-15/09". For a text that may be
+  /// empty or have slashes, see partition_name().
   template <class B>
   PartitionedFiles<B> partitioned_by(B bucket_of) const {
     return {*this, std::move(bucket_of)};
@@ -120,8 +123,7 @@ struct Files {
 
   template <class T, class B>
   std::unique_ptr<SinkWriter<T>> make_with(const B& bucket_of) const {
-    const PartOptions options{directory,  prefix,     "." + suffix(), {},
-                              roll_bytes, roll_after, max_open_parts};
+    const PartOptions options{directory, prefix, "." + suffix(), {}, roll_bytes, roll_after, max_open_parts, compression};
     return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
       return std::make_unique<FilesWriter<decltype(made), B>>(std::move(made), bucket_of, options);
     });

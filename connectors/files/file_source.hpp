@@ -2,7 +2,8 @@
 //
 //   pipeline.source("flights", Csv<Flight>{.path = "flights/*.csv"})
 //
-// Which files: file_set.hpp. Every file is a split, read by one task, which its name decides, from beginning to end.
+// Which files: file_set.hpp. Every file is a split, read by one task, which its name decides, from beginning to end. Files compressed with
+// gzip or zstd are recognised by their content. The path "-" is standard input: standard_input.hpp.
 //
 // Where event_time() stands directly behind the source, or with only filters between them, a task goes through its files in order of
 // event time: a batch from the one that is furthest behind, then again. So files that follow each other are read one after the other,
@@ -12,21 +13,18 @@
 //
 // Guarantee: replayable, from the byte after any row, so results are exactly once as long as the files stay what they are, and where
 // they are: a program's checkpoint knows them by their absolute names, with links unresolved, a cluster's job by the names it was given,
-// which must mean the same on every node. A job that is resumed refuses a file that became
-// shorter than its position, and one that is gone before it was read to its end. Files that are followed may grow, be renamed and go:
-// followed_files.hpp.
+// which must mean the same on every node. A job that is resumed refuses a file that became shorter than its position or has other bytes
+// before it, and one that is gone before it was read to its end. Files that are followed may grow, be renamed and go: followed_files.hpp.
 #pragma once
 
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include <weir/connectors/batch_room.hpp>
 #include <weir/connectors/csv_format.hpp>
 #include <weir/connectors/file_rows.hpp>
-#include <weir/connectors/followed_files.hpp>
 #include <weir/connectors/json_format.hpp>
 #include <weir/connectors/text_lines.hpp>
 #include <weir/dataflow/source.hpp>
@@ -37,7 +35,7 @@ namespace weir {
 template <class T>
 class FileReader final : public SplitReader<T> {
  public:
-  explicit FileReader(std::unique_ptr<FileRows> rows) : rows_(std::move(rows)) {}
+  explicit FileReader(std::unique_ptr<UntypedReader> rows) : rows_(std::move(rows)) {}
 
   ReadResult read(Batch<T>& batch, std::size_t max_records) override {
     std::vector<T>& records = batch.records.own();
@@ -50,7 +48,7 @@ class FileReader final : public SplitReader<T> {
   SplitPosition position() const override { return rows_->position(); }
 
  private:
-  std::unique_ptr<FileRows> rows_;
+  std::unique_ptr<UntypedReader> rows_;
   std::size_t usual_ = 0;  // records in the batch before
 };
 
@@ -81,16 +79,14 @@ class ParserOf final : public RowParser {
 }  // namespace detail
 
 template <class F>
-class FileSource final : public Source<typename F::Record>, public FollowedFiles {
+class FileSource final : public Source<typename F::Record>, public FileRows {
   using T = typename F::Record;
 
  public:
-  FileSource(F format, FileOptions options) : FollowedFiles(options.path), format_(std::move(format)), options_(std::move(options)) {
-    require_usable(options_);
-  }
+  FileSource(F format, FileOptions options) : FileRows(std::move(options)), format_(std::move(format)) {}
 
-  std::vector<std::string> discover() override { return find_files(options_.path, options_.follow); }
-  std::string own_name(std::string file) const override { return absolute_name(file); }
+  std::vector<std::string> discover() override { return splits(); }
+  std::string own_name(std::string file) const override { return own_name_of(std::move(file)); }
   std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     std::unique_ptr<AnyScanner> scanner;
     std::unique_ptr<RowParser> parser;
@@ -101,19 +97,14 @@ class FileSource final : public Source<typename F::Record>, public FollowedFiles
       scanner = any_scanner([format = format_](FilePosition start) { return format.scanner(start); });
       parser = std::make_unique<detail::ParserOf<F>>(format_, split);
     }
-    return std::make_unique<FileReader<T>>(
-        std::make_unique<FileRows>(split, from, std::move(scanner), std::move(parser), options_, context, warned_));
+    return std::make_unique<FileReader<T>>(open_rows(split, from, {std::move(scanner), std::move(parser)}, context));
   }
-  std::optional<Duration> rediscover() const override {
-    return options_.follow == Follow::NewFiles ? std::optional(options_.look_every) : std::nullopt;
-  }
-  std::size_t concurrent_splits() const override { return options_.side_by_side; }
+  std::optional<Duration> rediscover() const override { return look_every(); }
+  std::size_t concurrent_splits() const override { return options().side_by_side; }
   bool can_pause() const override { return true; }
 
  private:
   F format_;
-  FileOptions options_;
-  std::set<std::string> warned_;
 };
 
 /// Rows of T's fields; see csv_format.hpp.
@@ -145,7 +136,7 @@ struct Csv {
                                .time_unit = time_unit,
                                .decimal_point = decimal_point});
     return std::make_unique<FileSource<CsvFormat<T>>>(
-        format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding});
+        format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding, max_row_bytes});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::vector<std::string> reads() const { return {path}; }
@@ -171,7 +162,7 @@ struct JsonLines {
   std::unique_ptr<Source<T>> make() const {
     const JsonFormat<T> format({.max_row_bytes = max_row_bytes, .time_unit = time_unit});
     return std::make_unique<FileSource<JsonFormat<T>>>(
-        format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding});
+        format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding, max_row_bytes});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::vector<std::string> reads() const { return {path}; }

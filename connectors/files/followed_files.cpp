@@ -5,27 +5,36 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
-#include <set>
+#include <utility>
 
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/vfs.h>
 
 #include <weir/base/hash.hpp>
-#include <weir/connectors/file_set.hpp>
+#include <weir/connectors/file_lineage.hpp>
+#include <weir/connectors/file_rows.hpp>
+#include <weir/connectors/last_rows.hpp>
+#include <weir/connectors/warning.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::int64_t kWritingPause = 10;  // seconds: more than programs pause within a line, less than people wait for its end
-constexpr std::int64_t kCoarsestClock = 2;  // seconds: of file systems; two changes may bear the same time for so long
-constexpr int kMostListings = 2;            // of a directory that changes all the time: its files are to be read, too
+constexpr std::int64_t kCoarsestClock = 2;      // seconds: of file systems; two changes may bear the same time for so long
+constexpr std::uint64_t kTailBytes = 16 << 10;  // few enough to be read again whenever a file has grown
 
 std::optional<struct stat> status_of(const std::string& name) {
   struct stat status {};
   return ::stat(name.c_str(), &status) == 0 ? std::optional(status) : std::nullopt;
 }
 
+std::int64_t nanoseconds_of(const statx_timestamp& time) {
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000 + time.tv_nsec);
+}
+
 /// FUSE (sshfs, s3fs) and SMB may number a file anew whenever it is looked at, and need not tell when a directory changes.
-bool keeps_inodes(const std::string& name) {
+bool has_lasting_inodes(const std::string& name) {
   struct statfs system {};
   if (::statfs(name.c_str(), &system) != 0) return true;
   switch (static_cast<std::uint32_t>(system.f_type)) {
@@ -37,69 +46,127 @@ bool keeps_inodes(const std::string& name) {
   }
 }
 
-bool is_link(const std::string& name) {
-  std::error_code gone;
-  return std::filesystem::is_symlink(name, gone);
+/// The folder that a link leads to, by way of any others, also when there is no such file in it. Empty for what is no link.
+std::optional<std::string> folder_of_target(const std::string& link) {
+  constexpr int kMostLinks = 40;  // as Linux follows
+  std::filesystem::path name = link;
+  std::error_code error;
+  int links = 0;
+  for (; links < kMostLinks; ++links) {
+    const std::filesystem::path target = std::filesystem::read_symlink(name, error);
+    if (error) break;
+    name = name.parent_path() / target;
+  }
+  if (links == 0) return std::nullopt;
+  const std::filesystem::path folder = std::filesystem::canonical(name.parent_path() / ".", error);  // ".." may follow a link
+  return (error ? name.parent_path() : folder).string();
+}
+
+std::uint64_t hash_of_range(const std::string& name, std::uint64_t begin, std::uint64_t end) {
+  std::string bytes(end - begin, '\0');
+  std::ifstream file(name, std::ios::binary);
+  if (begin > 0) file.seekg(static_cast<std::streamoff>(begin));
+  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  bytes.resize(static_cast<std::size_t>(file.gcount()));
+  return hash_bytes(bytes);
 }
 
 }  // namespace
 
+FollowedFiles::FollowedFiles(std::string path) : path_(std::move(path)), last_rows_(std::make_shared<LastRows>()) {}
+
+std::vector<std::string> FollowedFiles::files(Follow follow) {
+  FileListing listing = list_files(path_);
+  require_files(path_, listing, follow);
+  warn_of_folders(listing);
+  return std::move(listing.files);
+}
+
+void FollowedFiles::warn_of_folders(const FileListing& listing) {
+  if (listing.left_out.empty() || context_ == nullptr || context_->task() != 0 || std::exchange(warned_of_folders_, true)) return;
+  const std::size_t others = listing.left_out.size() - 1;
+  warn(context_->name(), advice_on_folder(listing.left_out.front()) + (others > 0 ? " (and " + std::to_string(others) + " more)" : ""));
+}
+
 std::optional<std::vector<FoundSplit>> FollowedFiles::look() {
-  std::vector<Directory> before = directories();
+  const std::vector<Directory> before = directories();
   if (unchanged_ == before) return std::nullopt;
+  const std::int64_t began = std::time(nullptr);
+  const auto is_settled = [&](const Directory& one) { return one.inode != 0 && one.seconds + kCoarsestClock < began; };
+  earlier_targets_ = std::exchange(targets_, {});
   std::vector<FoundSplit> found = list();
-  // A file that is renamed while a directory is read may be missed under both names.
-  for (int listings = 1; listings < kMostListings; ++listings) {
-    std::vector<Directory> after = directories();
-    if (after == before) break;
-    before = std::move(after);
+  std::vector<Directory> after = directories();
+  // A file that is renamed while a directory is read may be missed under both names. Only once more: the files are to be read, too.
+  if (after != before && !std::ranges::all_of(after, is_settled)) {
     found = list();
+    after = directories();
   }
-  if (found.empty() && !looked_) (void)find_files(path_, Follow::NewFiles);
-  looked_ = true;
-  const std::int64_t now = std::time(nullptr);
-  const bool settled =
-      std::ranges::all_of(before, [&](const Directory& one) { return one.inode != 0 && one.seconds + kCoarsestClock < now; });
   // What a link leads to may change elsewhere.
-  const bool tells_all = settled && std::ranges::none_of(found, [](const FoundSplit& file) { return is_link(file.name); });
-  unchanged_ = tells_all ? std::optional(std::move(before)) : std::nullopt;
+  const bool tells_all = !has_links_ && std::ranges::all_of(after, is_settled);
+  unchanged_ = tells_all ? std::optional(std::move(after)) : std::nullopt;
   return found;
 }
 
 std::vector<FollowedFiles::Directory> FollowedFiles::directories() {
   std::vector<Directory> found;
-  for (const std::string& name : searched_directories(path_)) {
+  for (const std::string& name : searched_) {
     const auto status = status_of(name);
-    if (status) found.push_back({status->st_dev, inode_of(name, *status), status->st_mtim.tv_sec, status->st_mtim.tv_nsec});
+    if (!status) continue;
+    const std::uint64_t inode = keeps_inodes(name, status->st_dev) ? status->st_ino : 0;
+    found.push_back({status->st_dev, inode, status->st_mtim.tv_sec, status->st_mtim.tv_nsec});
   }
   return found;
 }
 
 std::vector<FoundSplit> FollowedFiles::list() {
+  FileListing listing = list_files(path_);
+  if (!looked_) require_files(path_, listing, Follow::NewFiles);
+  looked_ = true;
+  warn_of_folders(listing);
+  searched_ = std::move(listing.directories);
+  has_links_ = listing.has_links;
   std::vector<FoundSplit> found;
-  for (const std::string& name : files_now(path_)) {
-    if (auto file = look_at(name)) found.push_back(*std::move(file));
+  for (const std::string& name : listing.files) {
+    if (auto file = describe(name, Name::Followed)) found.push_back(*std::move(file));
+    if (auto folder = has_links_ ? folder_of_target(name) : std::nullopt) targets_[absolute_name(name)] = *std::move(folder);
   }
   return found;
 }
 
-std::optional<FoundSplit> FollowedFiles::look_at(const std::string& name) {
-  const auto status = status_of(name);
-  if (!status) return std::nullopt;
-  return FoundSplit{name, status->st_dev, inode_of(name, *status), static_cast<std::uint64_t>(status->st_size)};
+std::optional<FoundSplit> FollowedFiles::look_at(const std::string& name) { return describe(name, Name::Any); }
+
+std::optional<FoundSplit> FollowedFiles::describe(const std::string& name, Name kind) {
+  struct statx status{};
+  if (::statx(AT_FDCWD, name.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &status) != 0) return std::nullopt;
+  FoundSplit file{name, makedev(status.stx_dev_major, status.stx_dev_minor), 0, status.stx_size};
+  const bool is_settled = std::abs(std::time(nullptr) - status.stx_ctime.tv_sec) > kCoarsestClock;
+  file.version = is_settled ? nanoseconds_of(status.stx_ctime) : FoundSplit::kUnsettled;
+  if (!keeps_inodes(name, file.device)) return file;
+  file.inode = status.stx_ino;
+  const std::int64_t born_ns = (status.stx_mask & STATX_BTIME) != 0 ? nanoseconds_of(status.stx_btime) : 0;
+  const FileLineage::File identity{absolute_name(name), file.device, file.inode, born_ns};
+  file.first_name = kind == Name::Followed ? FileLineage::of_process().enter(identity) : FileLineage::of_process().first_name(identity);
+  return file;
 }
 
-std::uint64_t FollowedFiles::inode_of(const std::string& name, const struct stat& status) {
-  const auto [device, is_new] = keeps_inodes_.try_emplace(status.st_dev, true);
-  if (is_new) device->second = keeps_inodes(name);
-  return device->second ? status.st_ino : 0;
+bool FollowedFiles::keeps_inodes(const std::string& name, std::uint64_t device) {
+  const auto [known, is_new] = keeps_inodes_.try_emplace(device, true);
+  if (is_new) known->second = has_lasting_inodes(name);
+  return known->second;
+}
+
+std::set<std::string> FollowedFiles::folders_of(const std::string& name) const {
+  std::set<std::string> folders{std::filesystem::path(name).parent_path().string()};
+  if (auto folder = folder_of_target(name)) folders.insert(*std::move(folder));
+  if (const auto earlier = earlier_targets_.find(absolute_name(name)); earlier != earlier_targets_.end()) folders.insert(earlier->second);
+  return folders;
 }
 
 std::vector<FoundSplit> FollowedFiles::beside(const std::vector<std::string>& names) {
-  std::set<std::filesystem::path> directories;
-  for (const std::string& name : names) directories.insert(std::filesystem::path(name).parent_path());
+  std::set<std::string> directories;
+  for (const std::string& name : names) directories.merge(folders_of(name));
   std::vector<FoundSplit> found;
-  for (const std::filesystem::path& directory : directories) {
+  for (const std::string& directory : directories) {
     std::error_code error;  // one that is gone, or may not be listed, has no files
     std::filesystem::directory_iterator entry(directory, error);
     for (const std::filesystem::directory_iterator end; !error && entry != end; entry.increment(error)) {
@@ -109,24 +176,20 @@ std::vector<FoundSplit> FollowedFiles::beside(const std::vector<std::string>& na
   return found;
 }
 
-std::uint64_t FollowedFiles::hash_of_head(const std::string& name, std::uint64_t bytes) {
-  std::string head(bytes, '\0');
-  std::ifstream file(name, std::ios::binary);
-  file.read(head.data(), static_cast<std::streamsize>(bytes));
-  head.resize(static_cast<std::size_t>(file.gcount()));
-  return hash_bytes(head);
+std::uint64_t FollowedFiles::hash_of_head(const std::string& name, std::uint64_t bytes) { return hash_of_range(name, 0, bytes); }
+
+std::uint64_t FollowedFiles::hash_before(const std::string& name, std::uint64_t end) {
+  return hash_of_range(name, end - std::min(kTailBytes, end), end);
 }
+
+bool FollowedFiles::awaits_writer(const FoundSplit& split) { return last_rows_->awaits_writer(split.name, split.bytes); }
 
 bool FollowedFiles::removed(const std::string& name, std::uint64_t device) {
-  std::filesystem::path directory = std::filesystem::path(name).parent_path();
-  while (!status_of(directory) && directory.has_relative_path()) directory = directory.parent_path();
-  const auto status = status_of(directory.empty() ? "." : directory.string());
-  return status && status->st_dev == device;
-}
-
-bool may_grow(const struct stat& file) {
-  // A time that lies further ahead than clocks differ says nothing.
-  return file.st_nlink > 0 && std::abs(std::time(nullptr) - file.st_mtim.tv_sec) < kWritingPause;
+  return std::ranges::any_of(folders_of(name), [&](std::filesystem::path directory) {
+    while (!status_of(directory) && directory.has_relative_path()) directory = directory.parent_path();
+    const auto status = status_of(directory.empty() ? "." : directory.string());
+    return status && status->st_dev == device;
+  });
 }
 
 }  // namespace weir

@@ -1,8 +1,13 @@
 #include <weir/connectors/input_file.hpp>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
+#include <csignal>
+#include <string_view>
 
 #include <fcntl.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <weir/base/result.hpp>
@@ -22,8 +27,9 @@ InputFile::InputFile(std::string path)
   }
   ::close(descriptor_);
   if (code != 0) throw_file_failure("read", path_, code);
-  throw PermanentFailure("cannot read " + path_ +
-                ": it is no regular file, so it cannot be read again after a failure; copy it to a file");
+  throw PermanentFailure(
+      "cannot read " + path_ +
+      ": it is no regular file, so it cannot be read again after a failure; copy it to a file, or pipe it to the path -");
 }
 
 InputFile::~InputFile() { ::close(descriptor_); }
@@ -39,6 +45,32 @@ std::size_t InputFile::read(std::uint64_t offset, std::span<char> block) const {
     filled += static_cast<std::size_t>(got);
   }
   return filled;
+}
+
+std::uint64_t InputFile::behind_zeros(std::uint64_t offset) const {
+  std::array<char, 16 << 10> block;
+  while (true) {
+    const off_t data = ::lseek(descriptor_, static_cast<off_t>(offset), SEEK_DATA);  // a hole need not be read
+    if (data >= 0) offset = static_cast<std::uint64_t>(data);
+    const std::string_view bytes(block.data(), read(offset, block));
+    const std::size_t zeros = std::min(bytes.find_first_not_of('\0'), bytes.size());
+    offset += zeros;
+    if (zeros < block.size()) return offset;
+  }
+}
+
+/// Linux grants a read lease only while nobody has the file open for writing. It is given back at once.
+InputFile::Writer InputFile::writer() const {
+  struct statfs system{};
+  if (::fstatfs(descriptor_, &system) != 0) return Writer::Unknown;
+  // NFS, FUSE, CIFS, SMB 2, Ceph, 9P and Lustre
+  constexpr std::array<std::uint32_t, 7> kRemote = {0x6969, 0x65735546, 0xff534d42, 0xfe534d42, 0x00c36400, 0x01021997, 0x0bd00bd0};
+  if (std::ranges::find(kRemote, static_cast<std::uint32_t>(system.f_type)) != kRemote.end()) return Writer::Unknown;
+  // A writer that comes in between is told by a signal: SIGIO would end the process, SIGURG is ignored.
+  if (::fcntl(descriptor_, F_SETSIG, SIGURG) != 0) return Writer::Unknown;
+  if (::fcntl(descriptor_, F_SETLEASE, F_RDLCK) != 0) return errno == EAGAIN ? Writer::Present : Writer::Unknown;
+  ::fcntl(descriptor_, F_SETLEASE, F_UNLCK);
+  return Writer::None;
 }
 
 struct stat InputFile::status() const {

@@ -24,6 +24,12 @@ class InputFile {
   struct stat status() const;
   std::uint64_t size() const { return static_cast<std::uint64_t>(status().st_size); }
   const std::string& path() const { return path_; }
+  /// The first byte from `offset` on that is not zero, or the end.
+  std::uint64_t behind_zeros(std::uint64_t offset) const;
+
+  /// Whether any process has the file open for writing. Unknown for other users' files and on network file systems.
+  enum class Writer : std::uint8_t { None, Present, Unknown };
+  Writer writer() const;
 
  private:
   std::string path_;

@@ -39,6 +39,13 @@ std::string_view InputText::next(std::size_t most) {
   return {text_.data(), decoded.text};
 }
 
+std::uint64_t InputText::behind_hole(std::uint64_t offset) const {
+  if (encoding_ == Encoding::Utf16LittleEndian || encoding_ == Encoding::Utf16BigEndian) return offset;
+  std::array<char, 2> first{};  // one zero byte may be UTF-16, which a message will say
+  const bool has_hole = file_.read(0, first) == first.size() && first == std::array<char, 2>{};
+  return has_hole ? file_.behind_zeros(offset) : offset;
+}
+
 std::uint64_t InputText::file_offset(std::uint64_t offset) const {
   if (encoding_ == Encoding::Utf8) return offset;
   if (offset < known_.in_text) known_ = start_;

@@ -30,6 +30,12 @@ class InputText {
   /// The byte of the file that a scanner means by `offset` if it was started where the text was.
   std::uint64_t file_offset(std::uint64_t offset) const;
 
+  /// The byte of the file that next() goes on at.
+  std::uint64_t read_bytes() const { return read_offset_; }
+  /// `offset`, or where the zero bytes end that it lies in, if the file begins with such a hole.
+  std::uint64_t behind_hole(std::uint64_t offset) const;
+
+  const InputFile& file() const { return file_; }
   auto status() const { return file_.status(); }
   std::uint64_t size() const { return file_.size(); }
   const std::string& path() const { return file_.path(); }

@@ -7,6 +7,7 @@
 
 #include <weir/base/moved_paths.hpp>
 #include <weir/connectors/input_file.hpp>
+#include <weir/connectors/partition_name.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 
 namespace weir {
@@ -41,21 +42,10 @@ std::optional<AttemptId> take_attempt(std::string_view& text) {
   return id;
 }
 
-void require_bucket(const std::string& bucket) {
-  const std::filesystem::path path(bucket);
-  bool usable = path.is_relative() && !bucket.ends_with('/');
-  for (const auto& part : path) usable &= !part.empty() && part.string().front() != '.';
-  if (!usable) {
-    throw PermanentFailure("'" + bucket +
-                  "' cannot be a bucket of part files: it must be a relative path, and no part of "
-                  "it may begin with a dot");
-  }
-}
-
 }  // namespace
 
 PartFiles::PartFiles(PartOptions options, FileSystem& files)
-    : options_(std::move(options)), files_(files) {
+    : options_(std::move(options)), suffix_(options_.suffix + std::string(extension_of(options_.compression))), files_(files) {
   if (options_.directory.empty()) throw Failure("a sink of part files has no directory; name one");
   if (options_.prefix.empty() || options_.prefix.front() == '.' ||
       options_.prefix.find('/') != std::string::npos) {
@@ -210,8 +200,8 @@ void PartFiles::probe() {
 }
 
 std::filesystem::path PartFiles::visible(const PartLane& lane, const StoredPart& part) const {
-  const std::string name = options_.prefix + "-" + std::to_string(lane.lane) + "-" +
-                           std::to_string(part.number) + options_.suffix;
+  const std::string name =
+      options_.prefix + "-" + std::to_string(lane.lane) + "-" + std::to_string(part.number) + part.suffix.value_or(options_.suffix);
   return std::filesystem::path(lane.directory) / part.bucket / name;
 }
 
@@ -224,7 +214,7 @@ std::filesystem::path PartFiles::hidden(const PartLane& lane, const StoredPart& 
 /// A part that this attempt writes.
 StoredPart PartFiles::mine(const std::string& bucket, std::uint64_t number, std::uint64_t bytes) const {
   const AttemptId id = context_->attempt();
-  return {bucket, number, bytes, 0, id.job, id.attempt};
+  return {bucket, number, bytes, 0, id.job, id.attempt, suffix_};
 }
 
 std::optional<PartFiles::PartName> PartFiles::parse(std::string_view name) const {
@@ -236,10 +226,12 @@ std::optional<PartFiles::PartName> PartFiles::parse(std::string_view name) const
     if (!part.hidden_by) return std::nullopt;
   }
   const std::string prefix = options_.prefix + "-";
-  if (!name.starts_with(prefix) || !name.ends_with(options_.suffix)) return std::nullopt;
+  if (!name.starts_with(prefix)) return std::nullopt;
   name.remove_prefix(prefix.size());
-  if (name.size() < options_.suffix.size()) return std::nullopt;
-  name.remove_suffix(options_.suffix.size());
+  // A hidden part is this sink's whatever format it had then. Another visible one may be a user's, who has compressed a part.
+  const std::string_view suffix = part.hidden_by ? name.substr(std::min(name.find('.'), name.size())) : suffix_;
+  if (!name.ends_with(suffix)) return std::nullopt;
+  name.remove_suffix(suffix.size());
   if (name.empty()) return std::nullopt;
   const auto lane = take_number<std::uint32_t>(name);
   if (!lane || name.size() < 2 || name.front() != '-') return std::nullopt;
@@ -253,18 +245,34 @@ std::optional<PartFiles::PartName> PartFiles::parse(std::string_view name) const
 
 void PartFiles::write(const std::string& bucket, std::string_view rows) {
   if (rows.empty()) return;
-  const auto at = part_for(bucket);
+  const auto at = part_for(partition_path(bucket));
   OpenPart& part = at->second;
-  part.bytes += rows.size();
   part.synced = false;
-  if (part.file) {
-    part.file->append(rows);
+  if (options_.compression == Compression::None) {
+    append(part, rows);
   } else {
-    part.held += rows;
+    part.uncompressed += rows;
     held_bytes_ += rows.size();
+    if (part.uncompressed.size() >= std::min<std::uint64_t>(kCompressedPieceBytes, options_.roll_bytes)) compress_rows(part);
   }
   if (part.bytes >= options_.roll_bytes) roll(at);
   if (held_bytes_ >= kHeldBytes) write_held();
+}
+
+void PartFiles::append(OpenPart& part, std::string_view bytes) {
+  part.bytes += bytes.size();
+  if (part.file) {
+    part.file->append(bytes);
+  } else {
+    part.held += bytes;
+    held_bytes_ += bytes.size();
+  }
+}
+
+void PartFiles::compress_rows(OpenPart& part) {
+  if (part.uncompressed.empty()) return;
+  held_bytes_ -= part.uncompressed.size();
+  append(part, compressed(options_.compression, std::exchange(part.uncompressed, std::string())));
 }
 
 PartFiles::OpenParts::iterator PartFiles::part_for(const std::string& bucket) {
@@ -272,16 +280,15 @@ PartFiles::OpenParts::iterator PartFiles::part_for(const std::string& bucket) {
   if (found != open_.end()) return found;
   make_bucket(bucket);
   context_->wake_at(context_->now() + options_.roll_after);
-  const auto added = open_.emplace(bucket, OpenPart{own_lane().next_number++, options_.header.size(), context_->now()}).first;
-  added->second.held = options_.header;
-  held_bytes_ += options_.header.size();
+  const auto added = open_.emplace(bucket, OpenPart{own_lane().next_number++, 0, context_->now()}).first;
+  if (options_.compression == Compression::None) append(added->second, options_.header);
   if (open_files_ < options_.max_open_parts) file_of(*added);
+  if (options_.compression != Compression::None) held_bytes_ += added->second.uncompressed.assign(options_.header).size();
   return added;
 }
 
 void PartFiles::make_bucket(const std::string& bucket) {
   if (bucket.empty()) return;
-  require_bucket(bucket);
   files_.make_directories(options_.directory / bucket);
   for (std::filesystem::path path = bucket; !path.empty(); path = path.parent_path()) {
     unsynced_directories_.insert(directory_of(options_.directory / path));
@@ -290,6 +297,7 @@ void PartFiles::make_bucket(const std::string& bucket) {
 
 OutputFile& PartFiles::file_of(OpenParts::value_type& entry) {
   auto& [bucket, part] = entry;
+  compress_rows(part);
   if (part.file) return *part.file;
   const auto path = hidden(own_lane(), mine(bucket, part.number, 0));
   const std::uint64_t written = part.bytes - part.held.size();
@@ -310,7 +318,7 @@ void PartFiles::close_surplus(OpenPart& part) {
 
 void PartFiles::write_held() {
   for (auto& part : open_) {
-    if (part.second.held.empty()) continue;
+    if (part.second.held.empty() && part.second.uncompressed.empty()) continue;
     file_of(part);
     close_surplus(part.second);
   }

@@ -10,6 +10,8 @@
 // A part is written hidden. It is rolled - closed for good - when it is large or old enough, or the input or the job ends; the
 // next checkpoint covers it; when that is complete the part is renamed. A part may stay open over many checkpoints.
 //
+// A compressed part is a sequence of whole members (compression.hpp), and every checkpoint ends one.
+//
 // There may be any number of buckets. Only so many parts keep their file open: the rows of the others are held in memory, and
 // when these are many, all of them are appended to their files. So a part costs some hundred bytes of memory until it is published.
 //
@@ -37,6 +39,7 @@
 #include <utility>
 #include <vector>
 
+#include <weir/connectors/compression.hpp>
 #include <weir/connectors/file_system.hpp>
 #include <weir/connectors/worker_claim.hpp>
 #include <weir/dataflow/operator.hpp>
@@ -51,8 +54,9 @@ struct StoredPart {
   CheckpointId checkpoint = 0;  // of a rolled part: the first that covers it
   std::uint64_t job = 0;        // whose attempt wrote it
   std::uint64_t attempt = 0;
+  std::optional<std::string> suffix = {};  // of its name, since a later run may have another format; checkpoints of an older Weir lack it
 };
-WEIR_RECORD(StoredPart, bucket, number, bytes, checkpoint, job, attempt);
+WEIR_RECORD(StoredPart, bucket, number, bytes, checkpoint, job, attempt, suffix);
 
 struct PartLane {
   std::uint32_t lane = 0;
@@ -72,6 +76,7 @@ struct PartOptions {
   std::uint64_t roll_bytes = 128 << 20;
   Duration roll_after{60'000};      // since the part was begun
   std::size_t max_open_parts = 64;  // per task: those that keep their file open
+  Compression compression = Compression::None;  // adds its extension to the suffix
 };
 
 class PartFiles {
@@ -83,7 +88,7 @@ class PartFiles {
   PartFiles& operator=(const PartFiles&) = delete;
 
   void open(OperatorContext& context);
-  /// Whole rows. The bucket is a relative path, or empty for the directory itself; throws Failure on others.
+  /// Whole rows. The bucket is a relative path, or empty for the directory itself; see partition_path().
   void write(const std::string& bucket, std::string_view rows);
   void on_processing_time(ProcessingTime now);
   void before_snapshot(CheckpointId checkpoint);
@@ -98,6 +103,7 @@ class PartFiles {
     std::unique_ptr<OutputFile> file = nullptr;  // null while others are open in its place
     std::string held = {};                       // what is not in the file yet
     bool synced = false;
+    std::string uncompressed = {};  // rows that wait until they are enough for a member; they are not in `bytes`
   };
   using OpenParts = std::map<std::string, OpenPart>;  // by bucket
   static constexpr std::size_t kHeldBytes = 8 << 20;  // of all parts: enough for thousands of them to be written some rows at a time
@@ -122,6 +128,8 @@ class PartFiles {
   void remove_leftovers();
   void remove(const std::filesystem::path& part);
   void probe();
+  void append(OpenPart& part, std::string_view bytes);
+  void compress_rows(OpenPart& part);
   OpenParts::iterator part_for(const std::string& bucket);
   void make_bucket(const std::string& bucket);
   /// The part's file, with all of its rows.
@@ -132,6 +140,7 @@ class PartFiles {
   void sync_names();
 
   PartOptions options_;
+  std::string suffix_;  // with the extension of the compression
   FileSystem& files_;
   WorkerClaim claim_;
   OperatorContext* context_ = nullptr;

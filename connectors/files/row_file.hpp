@@ -4,6 +4,8 @@
 // when the job has ended. A job that is resumed continues the file; one that starts over replaces it, then and not before. The
 // file begins with the format's header, also when there are no rows. How it is done: committed_file.hpp.
 //
+// A file whose name ends in .gz or .zst is compressed, unless `compression` says otherwise.
+//
 // They run as one task. For several tasks, files that roll, and partitions: Files in file_sink.hpp.
 #pragma once
 
@@ -20,8 +22,9 @@ class RowFileWriter final : public SinkWriter<typename F::Record> {
   using T = typename F::Record;
 
  public:
-  RowFileWriter(F format, const std::filesystem::path& path, FileSystem& files = real_file_system())
-      : format_(std::move(format)), file_(path, format_.header(), files) {}
+  RowFileWriter(F format, const std::filesystem::path& path, FileSystem& files = real_file_system(),
+                std::optional<Compression> compression = {})
+      : format_(std::move(format)), file_(path, format_.header(), files, compression) {}
 
   void open(OperatorContext& context) override { file_.open(context); }
   void write(Batch<T>& batch) override {
@@ -52,13 +55,14 @@ class RowFileWriter final : public SinkWriter<typename F::Record> {
 struct CsvFile {
   std::filesystem::path path;
   CsvOptions csv = {};
+  std::optional<Compression> compression = {};
 
   static constexpr std::uint32_t max_parallelism = 1;
   WrittenFiles writes() const { return {WrittenFiles::Kind::One, path}; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<RowFileWriter<CsvFormat<T>>>(CsvFormat<T>(csv), path);
+    return std::make_unique<RowFileWriter<CsvFormat<T>>>(CsvFormat<T>(csv), path, real_file_system(), compression);
   }
 };
 
@@ -66,13 +70,14 @@ struct CsvFile {
 struct JsonFile {
   std::filesystem::path path;
   JsonOptions json = {};
+  std::optional<Compression> compression = {};
 
   static constexpr std::uint32_t max_parallelism = 1;
   WrittenFiles writes() const { return {WrittenFiles::Kind::One, path}; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<RowFileWriter<JsonFormat<T>>>(JsonFormat<T>(json), path);
+    return std::make_unique<RowFileWriter<JsonFormat<T>>>(JsonFormat<T>(json), path, real_file_system(), compression);
   }
 };
 
@@ -81,6 +86,7 @@ struct RowFile {
   std::filesystem::path path;
   RowFormat format = RowFormat::Csv;
   TimeStyle times = TimeStyle::Iso;
+  std::optional<Compression> compression = {};
 
   static constexpr std::uint32_t max_parallelism = 1;
   WrittenFiles writes() const { return {WrittenFiles::Kind::One, path}; }
@@ -88,7 +94,7 @@ struct RowFile {
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-      return std::make_unique<RowFileWriter<decltype(made)>>(std::move(made), path);
+      return std::make_unique<RowFileWriter<decltype(made)>>(std::move(made), path, real_file_system(), compression);
     });
   }
 };

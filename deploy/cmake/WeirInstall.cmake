@@ -50,5 +50,6 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/FindRaft.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindTCMalloc.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindxxHash.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindZstandard.cmake"
   DESTINATION "${weir_package_dir}")
 include(WeirPackage)

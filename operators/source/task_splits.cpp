@@ -67,10 +67,25 @@ std::uint64_t number_of(std::string_view name) {
 
 bool in_one_place(const SplitRecord& record, const FoundSplit& now) { return record.device == now.device && record.inode == now.inode; }
 
+/// Whether a file has the first and last bytes that were read of a split.
+bool has_bytes_of(const SplitRecord& record, FollowedSplits& files, const std::string& name) {
+  return (record.head_bytes == 0 || files.hash_of_head(name, record.head_bytes) == record.head_hash) &&
+         (record.tail_end == 0 || files.hash_before(name, record.tail_end) == record.tail_hash);
+}
+
+/// A split that is not begun yet, with its first bytes. They tell it from a successor that takes its name.
+SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files) {
+  SplitRecord record = unread(split);
+  record.head_bytes = std::min(kHeadBytes, split.bytes);
+  record.head_hash = files.hash_of_head(split.name, record.head_bytes);
+  return record;
+}
+
 }  // namespace
 
 void TaskSplits::open(OperatorContext& context) {
   context_ = &context;
+  if (FollowedSplits* files = files_of(source_)) files->begin(context);
   if (source_.rediscover()) followed_ = dynamic_cast<FollowedSplits*>(&source_);
   stored_ = &context.state().list<SplitRecord>("splits", ChunkKind::Union);
   for (SplitRecord& split : *stored_) {
@@ -128,6 +143,11 @@ bool TaskSplits::mine(const std::string& id) const {
   return number % context_->parallelism() == context_->task();
 }
 
+bool TaskSplits::mine(const FoundSplit& split) const {
+  const std::string id = id_of(split);
+  return mine(id == split.name || split.first_name.empty() ? id : split.first_name);
+}
+
 void TaskSplits::look() {
   std::optional<std::vector<FoundSplit>> found;
   if (followed_) {
@@ -150,40 +170,60 @@ void TaskSplits::look() {
 /// Finds out which of the splits are known, and takes up the others that fall to this task.
 void TaskSplits::match(const std::vector<FoundSplit>& found) {
   Splits before = std::exchange(known_, {});
+  Splits displaced;  // whose inodes other splits have now
   std::vector<const FoundSplit*> others;
   for (const FoundSplit& split : found) {
-    const auto known = before.find(id_of(split));
-    // On another machine a file may have the inode that another one had.
-    const bool other = known == before.end() ||
-                       (followed_ && !opened_ && known->second.record.split != split.name && !begins_as(known->second.record, split));
-    if (other) others.push_back(&split);
-    else keep(before.extract(known), split);
+    const std::string id = id_of(split);
+    const auto known = before.find(id);
+    if (known != before.end() && is_same(known->second.record, split)) {
+      keep(before.extract(known), split);
+    } else if (!known_.contains(id)) {  // links may lead to one file
+      if (known != before.end()) displaced.insert(before.extract(known));
+      others.push_back(&split);
+    }
   }
+  if (followed_ && opened_) keep_renamed(before);  // first: the successor of a rotated log is no copy of it, however it begins
+  before.merge(displaced);
   std::map<std::string, std::string> ids;  // by name, of those that were not found
-  if (followed_ && !opened_) {
+  if (followed_) {
     for (const auto& [id, split] : before) ids.emplace(split.record.split, id);
   }
   for (const FoundSplit* split : others) {
-    const std::string id = id_of(*split);
+    if (known_.contains(id_of(*split))) continue;
     const auto named = ids.find(split->name);
-    if (named != ids.end() && begins_as(before.at(named->second).record, *split)) {
+    if (named != ids.end() && (!opened_ || mine(*split)) && begins_as(before.at(named->second).record, *split)) {
       auto known = before.extract(named->second);
       ids.erase(named);
-      known.key() = id;
+      known.key() = id_of(*split);
+      known.mapped().record.device = split->device;
+      known.mapped().record.inode = split->inode;
       keep(std::move(known), *split);
-    } else if (mine(id)) {
-      const auto added = known_.try_emplace(id, Split{unread(*split)}).first;
-      if (const LogSplits* log = log_of(source_)) added->second.record.position = log->start_of(split->name);
+    } else if (mine(*split)) {
+      take_up(*split);
     }
   }
   forget(std::move(before));
 }
 
+/// Of two with one id. A new file may have got the inode of one that was removed, or that it had on another machine.
+bool TaskSplits::is_same(const SplitRecord& record, const FoundSplit& now) const {
+  if (!followed_) return true;
+  return (!opened_ || mine(now)) && (record.split == now.name || begins_as(record, now));
+}
+
+void TaskSplits::take_up(const FoundSplit& split) {
+  const auto added = known_.try_emplace(id_of(split), Split{followed_ ? unread_with_head(split, *followed_) : unread(split)}).first;
+  if (const LogSplits* log = log_of(source_)) added->second.record.position = log->start_of(split.name);
+}
+
 void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
-  if (!mine(known.key())) return;
+  if (!(followed_ && opened_) && !mine(now)) return;
   Split& split = known.mapped();
   split.gone = false;
-  if (followed_ && !opened_ && !split.record.ended && !begins_as(split.record, now)) fail_gone(split.record);
+  if (!opened_ && !split.record.ended && split.record.position.offset > 0) {
+    if (!followed_) require_unchanged(split.record);
+    else if (!begins_as(split.record, now)) fail_gone(split.record);
+  }
   read_on_if_changed(split.record, now);
   // What is known by its name may have lost that to another before it was read to its end. Then the other one follows.
   if (!opened_ || split.record.ended || in_one_place(split.record, now)) {
@@ -197,14 +237,18 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
 /// Keeps what was not read to its end: it may be open, or is missed.
 void TaskSplits::forget(Splits gone) {
   if (FollowedSplits* files = opened_ || gone.empty() ? nullptr : files_of(source_)) refuse_moved(context_->name(), *files, gone, known_);
-  std::erase_if(gone, [&](const auto& entry) { return entry.second.record.ended && !mine(entry.first); });
-  if (followed_) keep_renamed(gone);
+  if (followed_ && !opened_) keep_renamed(gone);
+  if (!(followed_ && opened_))
+    std::erase_if(gone, [&](const auto& entry) { return entry.second.record.ended && !mine(entry.second.record.split); });
   std::erase_if(gone, [&](const auto& entry) {
     const SplitRecord& record = entry.second.record;
     return record.ended && followed_ && followed_->removed(record.split, record.device);
   });
   for (auto& [id, split] : gone) split.gone = true;
   known_.merge(gone);
+  for (const auto& [id, split] : gone) {  // new ones have their inodes
+    if (!split.record.ended) fail_gone(split.record);
+  }
 }
 
 /// Most logs are rotated by renaming them to a name that is not looked for. Their last rows may be unread.
@@ -251,29 +295,47 @@ void TaskSplits::look_for_growth() {
 /// A split that was read to its end goes on when there is more of it, and begins anew when other bytes are in its place.
 void TaskSplits::read_on_if_changed(SplitRecord& record, const FoundSplit& now) {
   const auto read = static_cast<std::uint64_t>(record.position.offset);
-  if (!followed_ || !record.ended || (now.bytes == read && now.name == record.split && now.inode == record.inode)) return;
-  if (!begins_as(record, now)) record = unread(now);
-  else record.ended = now.bytes == read;
+  if (!followed_ || !record.ended) return;
+  const bool is_unchanged =
+      now.version == record.version && now.version != FoundSplit::kUnsettled && now.name == record.split && now.inode == record.inode;
+  if (is_unchanged && now.bytes == read) return;
+  if (!begins_as(record, now)) {
+    record = unread_with_head(now, *followed_);
+    return;
+  }
+  record.version = now.version;
+  record.ended = now.bytes == read || followed_->awaits_writer(now);
 }
 
 bool TaskSplits::begins_as(const SplitRecord& record, const FoundSplit& now) const {
   if (now.bytes < static_cast<std::uint64_t>(record.position.offset)) return false;
   if (record.head_bytes == 0) return !opened_ || in_one_place(record, now);
-  return followed_->hash_of_head(now.name, record.head_bytes) == record.head_hash;
+  return has_bytes_of(record, *followed_, now.name);
 }
 
-void TaskSplits::remember_head(SplitRecord& record) const {
-  const std::uint64_t bytes = std::min(kHeadBytes, static_cast<std::uint64_t>(record.position.offset));
-  if (record.head_bytes == bytes) return;
-  if (FollowedSplits* files = followed_ ? nullptr : files_of(source_)) {  // files that stay what they are
-    record.head_bytes = bytes;
-    record.head_hash = files->hash_of_head(record.split, bytes);
-  }
-  if (!followed_) return;
-  const auto now = followed_->look_at(record.split);
-  if (!now || !in_one_place(record, *now) || !begins_as(record, *now)) return;  // renamed a moment ago
-  record.head_bytes = bytes;
-  record.head_hash = followed_->hash_of_head(record.split, bytes);
+void TaskSplits::require_unchanged(const SplitRecord& record) const {
+  FollowedSplits* files = files_of(source_);
+  const auto now = files != nullptr ? files->look_at(record.split) : std::nullopt;
+  // Its reader tells of one that is gone or too short.
+  if (!now || now->bytes < static_cast<std::uint64_t>(record.position.offset) || has_bytes_of(record, *files, record.split)) return;
+  throw PermanentFailure("source '" + context_->name() + "' cannot go on: " + record.split +
+                         " is no longer the same: the bytes before line " + std::to_string(record.position.record) +
+                         " are not those that were read; restore it or start over");
+}
+
+void TaskSplits::remember_bytes(SplitRecord& record) const {
+  FollowedSplits* files = files_of(source_);
+  const auto read = static_cast<std::uint64_t>(record.position.offset);
+  const std::uint64_t head_bytes = std::min(kHeadBytes, read);
+  const std::uint64_t tail_end = read > kHeadBytes ? read : 0;
+  if (files == nullptr || (read == 0 && !record.ended) || (record.head_bytes == head_bytes && record.tail_end == tail_end)) return;
+  const auto now = files->look_at(record.split);
+  // It may have been renamed or replaced a moment ago.
+  if (!now || !(followed_ ? in_one_place(record, *now) && begins_as(record, *now) : has_bytes_of(record, *files, record.split))) return;
+  record.head_bytes = head_bytes;
+  record.head_hash = files->hash_of_head(record.split, head_bytes);
+  record.tail_end = tail_end;
+  record.tail_hash = tail_end > 0 ? files->hash_before(record.split, tail_end) : 0;
 }
 
 void TaskSplits::deal_unread(const std::string& id) {
@@ -289,19 +351,18 @@ void TaskSplits::deal(Split& split) {
 }
 
 void TaskSplits::locate(Split& split) {
-  if (!followed_) return;
   SplitRecord& record = split.record;
+  if (!followed_) {
+    require_unchanged(record);
+    return remember_bytes(record);
+  }
   std::optional<FoundSplit> now = under_its_name(record);
   if (!now) {
     look();
     now = under_its_name(record);
   }
   if (!now) fail_gone(record);
-  if (record.position.offset > 0) return;
-  // What is known by its name may lose that while it is read. Then its first bytes tell it from its successor.
-  record = unread(*now);
-  record.head_bytes = std::min(kHeadBytes, now->bytes);
-  record.head_hash = followed_->hash_of_head(now->name, record.head_bytes);
+  if (record.position.offset == 0) record = unread_with_head(*now, *followed_);
 }
 
 /// Empty when it has lost its name, or other bytes are in its place.
@@ -315,13 +376,13 @@ void TaskSplits::end(Split& split) {
   titles_.erase(*std::exchange(split.title, nullptr));
   split.record.ended = true;
   if (followed_ && split.gone) known_.erase(id_of(split.record.split, split.record.device, split.record.inode));
-  else remember_head(split.record);
+  else remember_bytes(split.record);
 }
 
 void TaskSplits::store() {
   stored_->clear();
   for (auto& [id, split] : known_) {
-    if (!split.record.ended) remember_head(split.record);
+    if (!split.record.ended) remember_bytes(split.record);
     stored_->push_back(split.record);
   }
 }

@@ -1,12 +1,13 @@
 // Which splits of a source fall to a task, and how far each was read: what a source's task keeps in checkpoints.
 //
 // A split is known by its name. Those that are followed (dataflow/followed_splits.hpp) may be renamed, so that they are known by device
-// and inode, as long as one process runs the whole job: the machines of a cluster may differ in these. When a job is resumed, they are also
-// known by their name and first bytes: a disk may have another number by then, and an older Weir stored only names.
+// and inode, as long as one process runs the whole job: the machines of a cluster may differ in these. Where the inode is gone, they are
+// also known by their name and the first and last bytes that were read: a longer copy may have replaced a file, a disk may have another
+// number when a job is resumed, and an older Weir stored only names.
 //
-// What a split is known by decides alone which task reads it, since tasks may see a new one at different moments; numbers are dealt out in
-// turn. A followed split that was read to its end is read on when it has grown, also under a name that the source does not look for, and
-// forgotten when it is gone.
+// A split's name, or its first one, decides alone which task reads it, since tasks may see a new one at different moments; numbers are
+// dealt out in turn. A followed split that was read to its end is read on when it has grown, also under a name that the source does not
+// look for, and forgotten when it is gone.
 #pragma once
 
 #include <deque>
@@ -32,8 +33,11 @@ struct SplitRecord {
   std::uint64_t inode = 0;
   std::uint64_t head_bytes = 0;  // the first ones, which head_hash is of
   std::uint64_t head_hash = 0;
+  std::uint64_t tail_end = 0;  // of the bytes that tail_hash is of; 0: none
+  std::uint64_t tail_hash = 0;
+  std::int64_t version = 0;  // that it had when these hashes were last compared
 };
-WEIR_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash);
+WEIR_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version);
 
 class TaskSplits {
  public:
@@ -71,9 +75,12 @@ class TaskSplits {
   std::string id_of(const std::string& name, std::uint64_t device, std::uint64_t inode) const;
   std::string id_of(const FoundSplit& split) const { return id_of(split.name, split.device, split.inode); }
   bool mine(const std::string& id) const;
+  bool mine(const FoundSplit& split) const;
 
   void look();
   void match(const std::vector<FoundSplit>& found);
+  bool is_same(const SplitRecord& record, const FoundSplit& now) const;
+  void take_up(const FoundSplit& split);
   void keep(Splits::node_type known, const FoundSplit& now);
   void forget(Splits gone);
   void keep_renamed(Splits& gone);
@@ -81,7 +88,9 @@ class TaskSplits {
   void look_for_growth();
   void read_on_if_changed(SplitRecord& record, const FoundSplit& now);
   bool begins_as(const SplitRecord& record, const FoundSplit& now) const;
-  void remember_head(SplitRecord& record) const;
+  /// Of files that are not followed. Throws PermanentFailure when one has other bytes before its position.
+  void require_unchanged(const SplitRecord& record) const;
+  void remember_bytes(SplitRecord& record) const;
   void deal_unread(const std::string& id);
   void deal(Split& split);
   [[noreturn]] void fail_gone(const SplitRecord& split) const;

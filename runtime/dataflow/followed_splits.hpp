@@ -12,17 +12,27 @@
 
 namespace weir {
 
+class OperatorContext;
+
 struct FoundSplit {
+  static constexpr std::int64_t kUnsettled = -1;  // as a version: it changed a moment ago, and the next change might not show
+
   std::string name;
   std::uint64_t device = 0;
   std::uint64_t inode = 0;  // no two that exist have the same device and inode
   std::uint64_t bytes = 0;
+  std::int64_t version = 0;  // changes whenever its bytes do
+  /// Decides which task reads a split that has an inode; empty: the inode does. It is the same for all tasks, and lasts when the split is
+  /// renamed or another one takes its name.
+  std::string first_name = {};
 };
 
 class FollowedSplits {
  public:
   virtual ~FollowedSplits() = default;
 
+  /// Comes before all else, also where the source's splits are not followed.
+  virtual void begin(OperatorContext&) {}
   /// All that exist, in the order in which they should be read. Empty when none has come, gone or been renamed since the last call.
   virtual std::optional<std::vector<FoundSplit>> look() = 0;
   /// What has a name now.
@@ -31,6 +41,10 @@ class FollowedSplits {
   virtual std::vector<FoundSplit> beside(const std::vector<std::string>& /*names*/) { return {}; }
   /// A hash of the first bytes.
   virtual std::uint64_t hash_of_head(const std::string& name, std::uint64_t bytes) = 0;
+  /// A hash of some bytes before `end`.
+  virtual std::uint64_t hash_before(const std::string& /*name*/, std::uint64_t /*end*/) { return 0; }
+  /// Whether all that is unread of a split is the beginning of a record, whose writer is still there and has added nothing.
+  virtual bool awaits_writer(const FoundSplit&) { return false; }
   /// Whether a split that look() did not find was removed, and not the whole disk that it is on.
   virtual bool removed(const std::string& name, std::uint64_t device) = 0;
 };

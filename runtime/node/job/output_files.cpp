@@ -11,15 +11,24 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Whether a folder is `directory`, or a partition of it at any depth: key=value.
+bool is_read_with(fs::path folder, const fs::path& directory) {
+  while (folder != directory && folder.filename().string().find('=') != std::string::npos) folder = folder.parent_path();
+  return folder == directory;
+}
+
 /// Whether a source that was told `input`, a file, a pattern or a directory, reads the file `output`.
 bool reads(const std::string& input, const WrittenFiles& output) {
   const fs::path written = one_name(output.path);
   std::error_code error;
-  if (fs::is_directory(input, error)) return one_name(fs::path(input) / "x").parent_path() == written.parent_path();
-  if (output.kind == WrittenFiles::Kind::Parts) return false;
+  if (fs::is_directory(input, error)) return is_read_with(written.parent_path(), one_name(fs::path(input) / "x").parent_path());
+  std::string pattern = input.empty() ? input : fs::absolute(input).lexically_normal().string();
+  const bool is_deep = pattern.find("/**") != std::string::npos;  // then a star stands for slashes, too
+  for (std::size_t at = 0; (at = pattern.find("/**/")) != std::string::npos;) pattern.replace(at, 4, "/*");
+  if (output.kind == WrittenFiles::Kind::Parts && !is_deep) return false;
   if (fs::exists(input, error)) return fs::equivalent(input, output.path, error) || one_name(input) == written;
   const auto matches = [&](const fs::path& path) {
-    return fnmatch(fs::absolute(input).lexically_normal().c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
+    return fnmatch(pattern.c_str(), path.c_str(), is_deep ? 0 : FNM_PATHNAME | FNM_PERIOD) == 0;
   };
   return matches(written) || matches(fs::absolute(output.path).lexically_normal());
 }

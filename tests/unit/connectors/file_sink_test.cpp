@@ -5,6 +5,8 @@
 #include <set>
 #include <sstream>
 
+#include <weir/connectors/file_sink.hpp>
+
 #include "support/sink_trial.hpp"
 #include "support/temporary_directory.hpp"
 

@@ -1,0 +1,75 @@
+// Reads one file, object or pipe, whatever its records are: has a scanner find the rows of a RowText and a parser read them, says which of
+// them are no text, gives bad rows to their handler, and keeps to a rate.
+//
+// One read takes only so much text, so that a task stays responsive in front of an endless line or a file that inflates hugely. One thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/row_scanner.hpp>
+#include <weir/connectors/row_text.hpp>
+#include <weir/connectors/untyped_reader.hpp>
+
+namespace weir {
+
+class TextRows final : public UntypedReader {
+ public:
+  struct Start {
+    std::string name;  // for messages
+    SplitPosition from;
+    std::unique_ptr<RowText> text;
+    std::unique_ptr<AnyScanner> scanner;
+    std::unique_ptr<RowParser> parser;
+    BadRowOptions errors = {};
+    std::uint64_t max_row_bytes = kMaxRowBytes;  // the scanner's
+    double rows_per_second = 0;                  // 0: as many as it can
+    /// Asked before a warning of the parser is shown, where a text is opened more than once.
+    std::function<bool()> may_warn = {};
+  };
+
+  /// Reads the header, if it is at hand.
+  TextRows(Start start, OperatorContext& context);
+
+  ReadResult read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) override;
+  /// That of the next row: byte and line.
+  SplitPosition position() const override;
+
+ private:
+  std::size_t rows_due() const;
+  ReadResult finish_read(ReadResult result);
+  /// False while it has not come.
+  bool bind_header();
+  void leave_out(Row row, const FormatError& error);
+  /// The text will say where the scanner begins.
+  void await_begin(const FilePosition& position);
+  /// When there is none, `stop_` says why.
+  std::optional<Row> next_row();
+  bool feed_scanner();
+  HeldRow held_row();
+
+  const Start start_;
+  OperatorContext& context_;
+  const FilePosition from_;
+  const ProcessingTime began_;
+  BadRowHandler bad_rows_;
+  std::size_t rows_read_ = 0;
+
+  bool before_header_;
+  std::size_t rows_above_header_ = 0;
+  std::optional<FormatError> refusal_;  // of the first of them
+
+  std::optional<FilePosition> sought_;  // a stored position, until the text has begun there
+  std::string_view block_;              // that the scanner got last, until its held lines are counted
+  std::uint64_t fed_up_to_ = 0;         // as the scanner counts
+  std::uint64_t held_line_ends_ = 0;
+  std::size_t allowed_bytes_ = 0;  // that this read may still take
+  enum class Ending : std::uint8_t { None, ForNow, Final, TooLong } ending_ = Ending::None;
+  ReadResult stop_;
+  bool ascii_ = true;  // what was read so far: then its rows need not be looked at one by one
+};
+
+}  // namespace weir
