@@ -12,8 +12,10 @@ struct Change;  // operators/changelog.hpp
 /// Finds the rows in changes of which only the ValueType is known. A value.
 class ChangeSides {
  public:
-  explicit ChangeSides(const ValueType& change) : before_(&field_named(change, "before")), after_(&field_named(change, "after")) {}
+  explicit ChangeSides(const ValueType& change)
+      : change_(&change), before_(&field_named(change, "before")), after_(&field_named(change, "after")) {}
 
+  const ValueType& change_type() const { return *change_; }
   const ValueType& row_type() const { return *after_->type->element; }
   /// Null when the change has none.
   const void* before(const void* change) const { return row_in(*before_, change); }
@@ -26,6 +28,7 @@ class ChangeSides {
     return row;
   }
 
+  const ValueType* change_;
   const ValuePart* before_;
   const ValuePart* after_;
 };

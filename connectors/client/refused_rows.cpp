@@ -2,12 +2,22 @@
 
 #include <utility>
 
+#include <weir/connectors/json_writing.hpp>
+#include <weir/connectors/text_scan.hpp>
+
 namespace weir {
 namespace {
 
 constexpr std::size_t kShownRowBytes = 200;  // enough to find the row, and still a line
 
 }  // namespace
+
+void append_json_bytes(std::string& out, std::string_view bytes) {
+  if (is_utf8(bytes)) return append_json_text(out, bytes);
+  char before = '[';
+  for (const char byte : bytes) (out += std::exchange(before, ',')) += std::to_string(static_cast<std::uint8_t>(byte));
+  out += ']';
+}
 
 std::string one_line(const RefusedRow& row) {
   return row.text.empty() ? row.message : row.message + "; the row: " + quoted_excerpt(row.text, kShownRowBytes);

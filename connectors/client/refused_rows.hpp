@@ -32,6 +32,9 @@ WEIR_RECORD(RefusedRow, place, column, message, text);
 /// The first of some staged rows, for people and for RefusedRow::text. Called on the task's thread and on the sink's.
 using DescribeRow = std::function<std::string(std::string_view rows, const std::string& layout)>;
 
+/// For a DescribeRow: appends a JSON string, or a list of numbers if the bytes are not UTF-8.
+void append_json_bytes(std::string& out, std::string_view bytes);
+
 /// The reason, and the beginning of the row.
 std::string one_line(const RefusedRow& row);
 

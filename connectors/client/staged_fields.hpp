@@ -40,6 +40,7 @@ class StagedFields {
   explicit StagedFields(std::string_view rows) : rest_(rows) {}
 
   bool empty() const { return rest_.empty(); }
+  std::size_t bytes_left() const { return rest_.size(); }
   std::int64_t number() { return load<std::int64_t>(take(sizeof(std::int64_t)).data()); }
   std::optional<std::string_view> optional_field() {
     const auto bytes = load<std::uint32_t>(take(sizeof kAbsentField).data());

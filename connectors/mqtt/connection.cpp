@@ -21,7 +21,7 @@ Duration Connection::idle_limit() const {
 std::optional<Packet> Connection::next(Duration limit) {
   while (true) {
     if (const auto packet = read(first_packet, std::string_view(received_).substr(used_))) {
-      if (packet->type == Type::Disconnect) refused("to go on", read(read_receipt, *packet).reason);
+      if (packet->type == Type::Disconnect) refused("to go on", farewell_ = read(read_receipt, *packet).reason);
       used_ += packet->bytes;
       return packet;
     }

@@ -27,6 +27,8 @@ class Connection {
   /// Pings when it is time to.
   void keep_alive();
 
+  /// The reason that the broker gave when it ended the connection; 0 if it has not.
+  std::uint8_t farewell() const { return farewell_; }
   [[noreturn]] void refused(const std::string& what, std::uint8_t reason) const;
   /// Calls a reader of packets.hpp, whose failures lack the broker's address.
   auto read(const auto& reader, const auto& input) const {
@@ -44,6 +46,7 @@ class Connection {
   Duration silent_{0};    // how long the broker was waited for in vain
   std::chrono::steady_clock::time_point pinged_ = std::chrono::steady_clock::now();
   Welcome welcome_;
+  std::uint8_t farewell_ = 0;
 };
 
 }  // namespace weir::mqtt

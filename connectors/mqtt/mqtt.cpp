@@ -1,6 +1,7 @@
 #include <weir/mqtt/mqtt.hpp>
 
 #include <algorithm>
+#include <array>
 #include <deque>
 
 #include <weir/connectors/text_scan.hpp>
@@ -12,6 +13,10 @@ namespace {
 
 constexpr std::size_t kBatchBytes = 256 << 10;     // received or sent at a time
 constexpr std::uint16_t kMostUnconfirmed = 1'000;  // their receipts fit into any socket's buffer, so the broker never waits to send them
+
+constexpr std::size_t kLargestPacket = (1 << 28) - 16;  // bytes; what MQTT's length can count, less the rest of a PUBLISH
+// Why a broker may end a connection for one message: malformed, against the protocol, not authorized, its topic, its size, its payload.
+constexpr std::array<std::uint8_t, 6> kFaultsOfMessages{0x81, 0x82, 0x87, 0x90, 0x95, 0x99};
 
 Hello hello_of(const Subscription& subscription) {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(subscription.keep_session).count();
@@ -80,34 +85,63 @@ class TopicOutput final : public QueueOutput {
 
   void send(std::string_view topic, std::string_view payload) override {
     id_ = static_cast<std::uint16_t>(id_ % kMostInFlight + 1);
-    const std::string packet = publish_packet({topic, payload, id_, retain_ == MqttRetain::Last});
-    if (const std::uint32_t most = connection_.welcome().most_packet_bytes; packet.size() > most)
-      throw PermanentFailure(connection_.name() + " takes packets of " + std::to_string(most) + " bytes, not of " +
-                             std::to_string(packet.size()));
+    const std::size_t most = std::min<std::size_t>(connection_.welcome().most_packet_bytes, kLargestPacket);
+    const bool fits = topic.size() <= UINT16_MAX && topic.size() + payload.size() < most;
+    const std::string packet = fits ? publish_packet({topic, payload, id_, retain_ == MqttRetain::Last}) : "";
+    if (!fits || packet.size() > most) {
+      unconfirmed_.push_back({0, connection_.name() + " takes packets of " + std::to_string(most) + " bytes, not a message of " +
+                                     std::to_string(topic.size() + payload.size())});
+      return;
+    }
     unsent_ += packet;
-    unconfirmed_.push_back(id_);
+    unconfirmed_.push_back({id_});
   }
 
   std::size_t await_confirmations() override {
     connection_.send(std::exchange(unsent_, {}));
-    const Packet packet = connection_.expect(kAnswerLimit);
-    if (packet.type != Type::Published) return 0;
-    const Receipt receipt = connection_.read(read_receipt, packet);
-    if (receipt.reason >= kFirstError) connection_.refused("a message", receipt.reason);
-    if (const auto sent = std::ranges::find(unconfirmed_, receipt.id); sent != unconfirmed_.end()) *sent = 0;
-    std::size_t confirmed = 0;
-    for (; !unconfirmed_.empty() && unconfirmed_.front() == 0; ++confirmed) unconfirmed_.pop_front();
-    return confirmed;
+    if (!unconfirmed_.empty() && unconfirmed_.front().id != 0) hear(next_packet());
+    std::size_t settled = 0;
+    for (; !unconfirmed_.empty() && unconfirmed_.front().id == 0; ++settled) {
+      if (!unconfirmed_.front().refusal.empty()) refused_.push_back({settled, std::move(unconfirmed_.front().refusal)});
+      unconfirmed_.pop_front();
+    }
+    return settled;
   }
 
+  std::vector<RefusedMessage> take_refused() override { return std::exchange(refused_, {}); }
   Duration idle_limit() const override { return connection_.idle_limit(); }
 
  private:
+  struct Unconfirmed {
+    std::uint16_t id = 0;  // 0: settled before an older one
+    std::string refusal = {};
+  };
+
+  Packet next_packet() {
+    try {
+      return connection_.expect(kAnswerLimit);
+    } catch (const PermanentFailure& failure) {
+      if (std::ranges::count(kFaultsOfMessages, connection_.farewell()) > 0) throw MessageRefused(failure.what());
+      throw;
+    }
+  }
+
+  void hear(const Packet& packet) {
+    if (packet.type != Type::Published) return;
+    const Receipt receipt = connection_.read(read_receipt, packet);
+    const bool is_refusal = receipt.reason >= kFirstError;
+    if (is_refusal && reason_passes(receipt.reason)) connection_.refused("a message", receipt.reason);
+    const auto sent = std::ranges::find(unconfirmed_, receipt.id, &Unconfirmed::id);
+    if (sent != unconfirmed_.end())
+      *sent = {0, is_refusal ? connection_.name() + " refuses a message: " + reason_text(receipt.reason) : ""};
+  }
+
   Connection connection_;
   const MqttRetain retain_;
   std::uint16_t id_ = 0;  // of the last message
   std::string unsent_;
-  std::deque<std::uint16_t> unconfirmed_;  // their ids; 0: confirmed before an older one
+  std::deque<Unconfirmed> unconfirmed_;
+  std::vector<RefusedMessage> refused_;
 };
 
 }  // namespace

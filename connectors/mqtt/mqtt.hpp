@@ -56,6 +56,7 @@ struct Mqtt {
 
 /// Publishes records when their checkpoint is complete.
 struct MqttTopic {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   QueueServer server = {};
@@ -63,11 +64,14 @@ struct MqttTopic {
   std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
   MqttRetain retain = MqttRetain::No;
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
+  BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<StagedWriter<T>>(
-        confirmed_staging({topic, queue_record<T>(format), mqtt::publisher(server, retain), buffer_bytes, mqtt::check_topic}));
+    return std::make_unique<StagedWriter<T>>(confirmed_staging({topic, queue_record<T>(format), mqtt::publisher(server, retain),
+                                                                buffer_bytes, mqtt::check_topic, errors, "topic '" + topic + "'"}));
   }
 };
 

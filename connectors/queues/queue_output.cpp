@@ -14,7 +14,29 @@ struct Sending {
   std::size_t confirmed = 0;  // messages
   std::size_t sent = 0;
   std::unique_ptr<QueueOutput> busy = nullptr;  // the connection that has those in between
+  std::size_t suspects = 0;                     // messages that go one at a time, since the server has refused one of them
+  std::vector<Refusal> refusals = {};
 };
+
+struct StagedMessage {
+  std::size_t offset = 0;  // in its parcel
+  std::string_view topic;
+  std::string_view payload;
+};
+
+std::vector<StagedMessage> staged_messages(std::string_view rows) {
+  std::vector<StagedMessage> messages;
+  for (StagedFields fields(rows); !fields.empty();) messages.push_back({rows.size() - fields.bytes_left(), fields.field(), fields.field()});
+  return messages;
+}
+
+std::string describe_message(std::string_view rows, const std::string& /*layout*/) {
+  StagedFields fields(rows);
+  std::string json = R"({"topic":)";
+  append_json_bytes(json, fields.field());
+  append_json_bytes(json += R"(,"payload":)", fields.field());
+  return json + "}";
+}
 
 class ConfirmedPublisher final : public Publisher {
   using Clock = std::chrono::steady_clock;
@@ -28,15 +50,25 @@ class ConfirmedPublisher final : public Publisher {
   std::uint64_t publish(const Parcel& parcel) override {
     if (parcel.lane != sending_.lane || parcel.after != sending_.after) sending_ = {parcel.lane, parcel.after};
     if (Clock::now() - used_ > output_->idle_limit()) reconnect();
-    try {
-      send(StagedFields(parcel.rows));
-    } catch (const ServerBusy&) {
-      sending_.busy = std::move(output_);
-      throw;
+    const std::vector<StagedMessage> messages = staged_messages(parcel.rows);
+    while (sending_.confirmed < messages.size()) {
+      try {
+        step(parcel, messages);
+      } catch (const ServerBusy&) {
+        sending_.busy = std::move(output_);
+        throw;
+      } catch (const MessageRefused& refused) {
+        if (sending_.sent == sending_.confirmed) throw;
+        if (sending_.sent - sending_.confirmed > 1) sending_.suspects = sending_.sent;
+        else blame(parcel, messages[sending_.confirmed], refused);
+        reconnect();
+      }
     }
     used_ = Clock::now();
     return parcel.number;
   }
+
+  std::vector<Refusal> take_refusals() override { return std::exchange(sending_.refusals, {}); }
 
  private:
   void reconnect() {
@@ -44,16 +76,24 @@ class ConfirmedPublisher final : public Publisher {
     output_ = connect_(stop_);
   }
 
-  void send(StagedFields rows) {
-    for (std::size_t number = 0; !rows.empty(); ++number) {
-      const std::string_view topic = rows.field();
-      const std::string_view payload = rows.field();
-      if (number < sending_.sent) continue;
-      while (!output_->has_room()) sending_.confirmed += output_->await_confirmations();
-      output_->send(topic, payload);
+  /// Sends a message, or waits for confirmations.
+  void step(const Parcel& parcel, const std::vector<StagedMessage>& messages) {
+    const bool may_send = sending_.confirmed >= sending_.suspects || sending_.sent == sending_.confirmed;
+    if (sending_.sent < messages.size() && may_send && output_->has_room()) {
+      output_->send(messages[sending_.sent].topic, messages[sending_.sent].payload);
       ++sending_.sent;
+      return;
     }
-    while (sending_.confirmed < sending_.sent) sending_.confirmed += output_->await_confirmations();
+    const std::size_t settled = output_->await_confirmations();
+    for (RefusedMessage& refused : output_->take_refused())
+      sending_.refusals.push_back(
+          leave_out(parcel, messages.at(sending_.confirmed + refused.index).offset, {{}, std::move(refused.reason)}));
+    sending_.confirmed += settled;
+  }
+
+  void blame(const Parcel& parcel, const StagedMessage& message, const MessageRefused& refused) {
+    sending_.refusals.push_back(leave_out(parcel, message.offset, {{}, refused.what()}));
+    ++sending_.confirmed;
   }
 
   const ConnectQueueOutput connect_;
@@ -79,13 +119,21 @@ StagingOptions confirmed_staging(QueueWriting writing) {
     return std::make_unique<ConfirmedPublisher>(connect, *sending, context.stop);
   };
   if (!writing.record.topic) writing.check_topic(writing.topic);
-  auto encode = [stage = message_stager(writing.topic, writing.record), check = writing.check_topic](std::string& rows,
-                                                                                                     const void* record) {
-    const std::size_t begin = rows.size();
-    stage(rows, record);
-    check(StagedFields(std::string_view(rows).substr(begin)).field());
+  auto check = [check_topic = std::move(writing.check_topic)](std::string_view row) -> std::optional<RowFault> {
+    try {
+      check_topic(StagedFields(row).field());
+      return std::nullopt;
+    } catch (const PermanentFailure& failure) {
+      return RowFault{"topic", failure.what()};
+    }
   };
-  return {.encode = std::move(encode), .connect = std::move(connect), .buffer_bytes = writing.buffer_bytes};
+  return {.encode = message_stager(writing.topic, writing.record),
+          .connect = std::move(connect),
+          .buffer_bytes = writing.buffer_bytes,
+          .errors = std::move(writing.errors),
+          .place = std::move(writing.place),
+          .describe = describe_message,
+          .check = std::move(check)};
 }
 
 }  // namespace weir

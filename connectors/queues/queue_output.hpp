@@ -15,6 +15,19 @@ class ServerBusy : public Failure {
   using Failure::Failure;
 };
 
+/// The server has ended the connection because of one of the unconfirmed messages, which it will never take. They are sent again one at a
+/// time, to find it.
+class MessageRefused : public PermanentFailure {
+ public:
+  using PermanentFailure::PermanentFailure;
+};
+
+/// A message that the server has refused while it goes on with the others.
+struct RefusedMessage {
+  std::size_t index = 0;  // among those that await_confirmations() has just counted
+  std::string reason;
+};
+
 /// Lives on the sink's own thread and may block. Throws as a Publisher does.
 class QueueOutput {
  public:
@@ -23,8 +36,10 @@ class QueueOutput {
   /// Whether another message may be sent before more are confirmed.
   virtual bool has_room() = 0;
   virtual void send(std::string_view topic, std::string_view payload) = 0;
-  /// Waits for a while. Returns how many more messages are confirmed, of the oldest on and without gaps.
+  /// Waits for a while. Returns how many more messages are confirmed or refused, of the oldest on and without gaps.
   virtual std::size_t await_confirmations() = 0;
+  /// The refused ones among them, in order.
+  virtual std::vector<RefusedMessage> take_refused() { return {}; }
   /// After so long without messages the server may have given the connection up.
   virtual Duration idle_limit() const = 0;
 };
@@ -38,6 +53,8 @@ struct QueueWriting {
   std::size_t buffer_bytes = kStagedBytes;
   /// Throws at a topic that no server takes: before a checkpoint has the row, which could then never be published.
   std::function<void(std::string_view)> check_topic = [](std::string_view) {};
+  BadRowOptions errors = {};
+  std::string place = {};  // see StagingOptions
 };
 
 /// For one task.

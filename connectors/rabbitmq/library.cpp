@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include <weir/base/descriptor.hpp>
+#include <weir/queues/queue_output.hpp>
 #include <weir/queues/queue_socket.hpp>
 
 namespace weir::rabbitmq {
@@ -23,9 +24,9 @@ Descriptor copy_of(int descriptor) { return Descriptor(::fcntl(descriptor, F_DUP
   const std::string_view text = view_of(close.reply_text);
   const std::string message = server + " answers: " + std::string(text.substr(0, text.find('\n')));
   const bool of_message = static_cast<amqp_method_number_t>(close.class_id << 16 | close.method_id) == AMQP_BASIC_PUBLISH_METHOD;
-  if (close.reply_code == AMQP_ACCESS_REFUSED || text.starts_with("NOT_FOUND - no ") ||
-      (close.reply_code == AMQP_PRECONDITION_FAILED && of_message))
-    throw PermanentFailure(message);
+  if (of_message && (close.reply_code == AMQP_PRECONDITION_FAILED || text.find("access to topic") != std::string_view::npos))
+    throw MessageRefused(message);
+  if (close.reply_code == AMQP_ACCESS_REFUSED || text.starts_with("NOT_FOUND - no ")) throw PermanentFailure(message);
   throw Failure(message);
 }
 

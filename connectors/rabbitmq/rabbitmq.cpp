@@ -6,6 +6,7 @@
 
 #include <poll.h>
 
+#include <weir/base/hash.hpp>
 #include <weir/rabbitmq/library.hpp>
 
 namespace weir {
@@ -152,7 +153,8 @@ class ExchangeOutput final : public QueueOutput {
   /// While librabbitmq waits to send, it would not tell that the broker blocks.
   bool has_room() override {
     pollfd socket{amqp_get_sockfd(connection_.state()), POLLOUT, 0};
-    return verdicts_.size()<kMostUnconfirmed&& ::poll(&socket, 1, 0)> 0;
+    if (sent_.size() >= kMostUnconfirmed) return false;
+    return ::poll(&socket, 1, 0) > 0;
   }
 
   void send(std::string_view routing_key, std::string_view payload) override {
@@ -162,47 +164,86 @@ class ExchangeOutput final : public QueueOutput {
     constexpr amqp_boolean_t kMandatory = 1;  // otherwise a message that no queue takes is confirmed like any other
     connection_.check(amqp_basic_publish(connection_.state(), kChannel, name_bytes(exchange_), name_bytes(routing_key), kMandatory, 0,
                                          &properties, bytes_of(payload)));
-    verdicts_.push_back(Verdict::Open);
+    sent_.push_back({fingerprint(routing_key, payload)});
   }
 
   std::size_t await_confirmations() override {
-    if (!verdicts_.empty() && verdicts_.front() == Verdict::Rejected)
+    if (!sent_.empty() && sent_.front().verdict == Verdict::Rejected)
       throw Failure(connection_.name() + " rejects messages; a queue is full or down");
     if (const auto frame = connection_.next(kReceiveLimit)) hear(*frame);
     else if (blocked_) throw ServerBusy(connection_.name() + " blocks publishers: " + *blocked_);
     const std::uint64_t before = confirmed_;
-    for (; !verdicts_.empty() && verdicts_.front() == Verdict::Taken; ++confirmed_) verdicts_.pop_front();
+    for (; !sent_.empty() && sent_.front().verdict == Verdict::Taken; ++confirmed_) {
+      if (!sent_.front().refusal.empty()) refused_.push_back({confirmed_ - before, std::move(sent_.front().refusal)});
+      sent_.pop_front();
+    }
     return confirmed_ - before;
   }
+
+  std::vector<RefusedMessage> take_refused() override { return std::exchange(refused_, {}); }
 
   Duration idle_limit() const override { return connection_.idle_limit(); }
 
  private:
   enum class Verdict : std::uint8_t { Open, Taken, Rejected };
+  struct Sent {
+    std::uint64_t fingerprint = 0;
+    Verdict verdict = Verdict::Open;
+    std::string refusal = {};
+  };
+  /// A message that no queue has taken comes back whole, as a method, a header and bodies. Then it is confirmed.
+  struct Returned {
+    std::string routing_key;
+    std::string payload = {};
+    std::uint64_t bytes = 0;
+  };
+
+  static std::uint64_t fingerprint(std::string_view routing_key, std::string_view payload) {
+    return 3 * hash_bytes(routing_key) + hash_bytes(payload);
+  }
 
   void hear(const amqp_frame_t& frame) {
     if (const auto* taken = method_in<amqp_basic_ack_t>(frame, AMQP_BASIC_ACK_METHOD)) note(*taken, Verdict::Taken);
     if (const auto* rejected = method_in<amqp_basic_nack_t>(frame, AMQP_BASIC_NACK_METHOD)) note(*rejected, Verdict::Rejected);
     if (const auto* block = method_in<amqp_connection_blocked_t>(frame, AMQP_CONNECTION_BLOCKED_METHOD)) blocked_ = view_of(block->reason);
     if (method_in<amqp_connection_unblocked_t>(frame, AMQP_CONNECTION_UNBLOCKED_METHOD) != nullptr) blocked_.reset();
-    if (const auto* returned = method_in<amqp_basic_return_t>(frame, AMQP_BASIC_RETURN_METHOD)) {
-      throw PermanentFailure(connection_.name() + " has no queue for a message; bind one to exchange '" + exchange_ +
-                             "' for the routing key " + quoted_excerpt(view_of(returned->routing_key)));
-    }
+    if (const auto* returned = method_in<amqp_basic_return_t>(frame, AMQP_BASIC_RETURN_METHOD))
+      returned_ = Returned{std::string(view_of(returned->routing_key))};
+    else if (returned_) hear_of_returned(frame);
+  }
+
+  /// It has no number, so it is known by its content.
+  void hear_of_returned(const amqp_frame_t& frame) {
+    if (frame.frame_type == AMQP_FRAME_HEADER) returned_->bytes = frame.payload.properties.body_size;
+    else if (frame.frame_type == AMQP_FRAME_BODY) returned_->payload += view_of(frame.payload.body_fragment);
+    else return;
+    if (returned_->payload.size() < returned_->bytes) return;
+    const std::uint64_t wanted = fingerprint(returned_->routing_key, returned_->payload);
+    const std::string reason = connection_.name() + " has no queue for a message; bind one to exchange '" + exchange_ +
+                               "' for the routing key " + quoted_excerpt(returned_->routing_key);
+    returned_.reset();
+    const auto sent = std::ranges::find_if(
+        sent_, [&](const Sent& one) { return one.fingerprint == wanted && one.verdict == Verdict::Open && one.refusal.empty(); });
+    if (sent == sent_.end()) throw MessageRefused(reason);  // a plugin has changed it
+    sent->refusal = reason;
   }
 
   /// An answer is for one message, or for all open ones up to it.
   void note(const auto& answer, Verdict verdict) {
-    if (answer.delivery_tag <= confirmed_ || answer.delivery_tag > confirmed_ + verdicts_.size()) return;
-    const auto end = verdicts_.begin() + static_cast<std::ptrdiff_t>(answer.delivery_tag - confirmed_);
-    std::replace(answer.multiple != 0 ? verdicts_.begin() : end - 1, end, Verdict::Open, verdict);
+    if (answer.delivery_tag <= confirmed_ || answer.delivery_tag > confirmed_ + sent_.size()) return;
+    const auto end = sent_.begin() + static_cast<std::ptrdiff_t>(answer.delivery_tag - confirmed_);
+    for (auto sent = answer.multiple != 0 ? sent_.begin() : end - 1; sent != end; ++sent) {
+      if (sent->verdict == Verdict::Open) sent->verdict = verdict;
+    }
   }
 
   Connection connection_;
   const std::string exchange_;
   std::uint64_t confirmed_ = 0;         // messages, without gaps
-  std::deque<Verdict> verdicts_;        // of those behind them
+  std::deque<Sent> sent_;               // behind them
   std::optional<std::string> blocked_;  // why
+  std::optional<Returned> returned_;    // that is coming
+  std::vector<RefusedMessage> refused_;
 };
 
 }  // namespace
@@ -220,7 +261,8 @@ StagingOptions RabbitExchange::staging(const QueueRecord& record) const {
   auto connect = [options = *this, queue = record.topic ? "" : routing_key](const StopSignal& stop) {
     return std::make_unique<rabbitmq::ExchangeOutput>(options, queue, stop);
   };
-  return confirmed_staging({routing_key, record, std::move(connect), buffer_bytes, rabbitmq::name_bytes});
+  const std::string place = exchange.empty() ? "queue '" + routing_key + "'" : "exchange '" + exchange + "'";
+  return confirmed_staging({routing_key, record, std::move(connect), buffer_bytes, rabbitmq::name_bytes, errors, place});
 }
 
 }  // namespace weir

@@ -51,8 +51,9 @@ template <class T>
 using RabbitQueue = rabbitmq::Consumed<T, Acknowledging::AfterCheckpoints>;
 
 /// Publishes persistent messages when their checkpoint is complete. Guarantee: at least once; they are kept until the broker has confirmed
-/// them. A message that no queue takes fails the job.
+/// them. A message that no queue takes, or that is too large, is a bad row.
 struct RabbitExchange {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   QueueServer server = {};
@@ -61,6 +62,9 @@ struct RabbitExchange {
   std::string routing_key = {};             // the topic of a TopicMessage is appended to it
   std::optional<RowFormat> format = {};     // empty: text for std::string, otherwise JSON
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
+  BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {

@@ -1,71 +1,34 @@
 #include <weir/redis/redis_sinks.hpp>
 
 #include <algorithm>
-#include <deque>
 
 #include <weir/connectors/staged_fields.hpp>
-#include <weir/connectors/warning.hpp>
+#include <weir/redis/script_publisher.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::string_view kMarkers = "weir:markers";
 constexpr std::size_t kParcelBytes = 256 << 10;  // Redis serves nobody else while it runs a script
 
-/// Takes lane, after and number of a parcel, then each command behind the count of its words, and returns the marker as it was before.
-///
-/// MULTI would set the marker even when a command fails; a script ends there. It begins with a write that changes nothing, since Redis
-/// refuses only a script's first write for lack of memory, and since a marker that may not be written should fail before the rows.
-constexpr std::string_view kPublishScript = R"(
-local marker = redis.call('HGET', KEYS[1], ARGV[1]) or '0'
-if tonumber(marker) > tonumber(ARGV[2]) then return marker end
-redis.call('HSET', KEYS[1], ARGV[1], marker)
-local at = 4
-while ARGV[at] do
-  local last = at + tonumber(ARGV[at])
-  redis.call(unpack(ARGV, at + 1, last))
-  at = last + 1
-end
-redis.call('HSET', KEYS[1], ARGV[1], ARGV[3])
-return marker
-)";
-
-class ScriptPublisher final : public Publisher {
- public:
-  ScriptPublisher(const redis::Database& database, const std::string& stream, const PublisherContext& context)
-      : sink_(context.sink), connection_(database, context.stop) {
-    if (!stream.empty()) connection_.require_stream(stream);
-  }
-
-  std::uint64_t publish(const Parcel& parcel) override {
-    std::deque<std::string> numbers{std::to_string(parcel.after), std::to_string(parcel.number)};
-    redis::Command call{"EVAL", kPublishScript, "1", kMarkers, parcel.lane, numbers[0], numbers[1]};
-    for (StagedFields rows(parcel.rows); !rows.empty();) {
-      const std::size_t count_at = call.size();
-      call.emplace_back();
-      while (const auto word = rows.optional_field()) call.push_back(*word);
-      call[count_at] = numbers.emplace_back(std::to_string(call.size() - count_at - 1));
-    }
-    const std::uint64_t marker = redis::number_in(connection_.ask(call).text);
-    if (marker < parcel.after)
-      warn(sink_, connection_.name() + " has lost rows that it had taken, or their marker; see to its persistence");
-    return marker > parcel.after ? marker : parcel.number;
-  }
-
-  bool has_reached(const std::string& lane, std::uint64_t number) override {
-    return redis::number_in(connection_.ask({"HGET", kMarkers, lane}).text) >= number;
-  }
-
- private:
-  const std::string sink_;
-  redis::Connection connection_;
+struct RedisWriting {
+  redis::Database database;
+  std::string place;
+  std::size_t buffer_bytes;
+  BadRowOptions errors;
+  const ValueType* record = nullptr;
+  std::string stream = {};  // a key that must be one, if any
 };
 
-/// `stream`: a key that must be one, if any.
-ConnectPublisher publisher(redis::Database database, std::string stream = {}) {
-  return [database = std::move(database), stream = std::move(stream)](const PublisherContext& context) {
-    return std::make_unique<ScriptPublisher>(database, stream, context);
-  };
+StagingOptions scripted_staging(const RedisWriting& writing, std::function<void(std::string&, const void*)> encode) {
+  return {
+      .encode = std::move(encode),
+      .connect = [writing](const PublisherContext& context) { return redis::connect_by_script(writing.database, writing.stream, context); },
+      .buffer_bytes = writing.buffer_bytes,
+      .parcel_bytes = kParcelBytes,
+      .errors = writing.errors,
+      .place = writing.place,
+      .record = writing.record,
+      .describe = [](std::string_view rows, const std::string&) { return redis::describe_command(rows); }};
 }
 
 void stage_words(std::string& rows, std::initializer_list<std::string_view> words) {
@@ -125,7 +88,8 @@ class KeyMaker {
       for (std::size_t at = begin; (at = key.find_first_of(":\\", at)) != std::string::npos; at += 2) key.insert(at, 1, '\\');
       key += ':';
     }
-    if (key == kMarkers) throw PermanentFailure("Redis: a record has the key of Weir's own markers, " + key + "; set another .prefix");
+    if (key == redis::kMarkers)
+      throw PermanentFailure("Redis: a record has the key of Weir's own markers, " + key + "; set another .prefix");
     return key;
   }
 
@@ -133,6 +97,21 @@ class KeyMaker {
   std::string prefix_;
   std::vector<ValuePart> fields_;
 };
+
+const ValueType& record_type_of(const redis::RowAccess& access) { return access.sides ? access.sides->change_type() : *access.type; }
+
+/// `stage(rows, key, row)` writes a row under its key.
+auto keyed_stager(const redis::RowAccess& access, KeyMaker keys, auto stage) {
+  return [sides = access.sides, keys = std::move(keys), stage = std::move(stage)](std::string& rows, const void* record) {
+    const void* before = sides ? sides->before(record) : nullptr;
+    const void* after = sides ? sides->after(record) : record;
+    const std::string key = after != nullptr ? keys.of(after) : "";
+    if (before != nullptr) {
+      if (const std::string old = keys.of(before); after == nullptr || old != key) stage_command(rows, {"DEL", old});
+    }
+    if (after != nullptr) stage(rows, key, after);
+  };
+}
 
 }  // namespace
 
@@ -150,7 +129,7 @@ StagingOptions RedisStream::staging(const ValueType& record, RowFormat chosen) c
     else stage_present_fields(rows, record, row);
     end_command(rows);
   };
-  return {std::move(encode), publisher({server, database}, stream), buffer_bytes, kParcelBytes};
+  return scripted_staging({{server, database}, "stream '" + stream + "'", buffer_bytes, errors, &record, stream}, std::move(encode));
 }
 
 StagingOptions RedisChannel::staging(const QueueRecord& record) const {
@@ -160,39 +139,35 @@ StagingOptions RedisChannel::staging(const QueueRecord& record) const {
     stage_message(rows, row);
     end_command(rows);
   };
-  return {std::move(encode), publisher({server}), buffer_bytes, kParcelBytes};
+  return scripted_staging({{server}, "channel '" + channel + "'", buffer_bytes, errors}, std::move(encode));
 }
 
 StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
   require_fields(*access.type, "RedisKeys writes them whole");
-  auto encode = [access, keys = KeyMaker(prefix, key, *access.type), expiry = expiry_ms(expire_after)](std::string& rows,
-                                                                                                       const void* record) {
-    const void* row = access.row(record);
-    const std::string name = keys.of(row);
-    if (access.is_removed(record)) return stage_command(rows, {"DEL", name});
+  const auto stage = [&type = *access.type, expiry = expiry_ms(expire_after)](std::string& rows, const std::string& name, const void* row) {
     stage_words(rows, {"HSET", name});
-    stage_present_fields(rows, *access.type, row);
+    stage_present_fields(rows, type, row);
     end_command(rows);
-    for (const ValuePart& part : access.type->parts) {
+    for (const ValuePart& part : type.parts) {
       if (is_absent(part, row)) stage_command(rows, {"HDEL", name, part.name});
     }
     if (!expiry.empty()) stage_command(rows, {"PEXPIRE", name, expiry});
   };
-  return {std::move(encode), publisher({server, database}), buffer_bytes, kParcelBytes};
+  return scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
+                          keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
 }
 
 StagingOptions RedisKeys::staging(const redis::RowAccess& access) const {
   const ValuePart* stored = value.empty() ? nullptr : &field_named(*access.type, value);
-  auto encode = [access, stored, keys = KeyMaker(prefix, key, *access.type), expiry = expiry_ms(expire_after),
-                 encoder = MessageEncoder(*access.type, {format})](std::string& rows, const void* record) {
-    const void* row = access.row(record);
-    if (access.is_removed(record)) return stage_command(rows, {"DEL", keys.of(row)});
-    stage_words(rows, {"SET", keys.of(row)});
+  const auto stage = [stored, expiry = expiry_ms(expire_after), encoder = MessageEncoder(*access.type, {format})](
+                         std::string& rows, const std::string& name, const void* row) {
+    stage_words(rows, {"SET", name});
     stage_field_by(rows, [&] { stored != nullptr ? append_bare(rows, *stored->type, stored->of(row)) : encoder.append(rows, row); });
     if (!expiry.empty()) stage_words(rows, {"PX", expiry});
     end_command(rows);
   };
-  return {std::move(encode), publisher({server, database}), buffer_bytes, kParcelBytes};
+  return scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
+                          keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
 }
 
 }  // namespace weir

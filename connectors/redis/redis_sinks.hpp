@@ -2,22 +2,19 @@
 //
 //   totals.sink("totals", RedisHashes{.server = {.address = "localhost:6379"}, .prefix = "total:", .key = {"day", "shop"}});
 //
-// Guarantee: exactly once. Records are staged as commands (staged_sink.hpp), which one script runs together with their marker. Markers are
-// the fields of the hash "weir:markers".
-//
-//   row := (word:field+ absent:field)+        see staged_fields.hpp
+// Guarantee: exactly once. Records are staged as commands (staged_sink.hpp), which one script runs together with their marker. See
+// script_publisher.hpp.
 #pragma once
 
+#include <weir/connectors/change_sides.hpp>
 #include <weir/queues/queue_output.hpp>
 #include <weir/redis/connection.hpp>
 
 namespace weir {
 
-template <class T>
-struct Change;
-
 /// Adds an entry for each record.
 struct RedisStream {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   QueueServer server = {};
@@ -27,6 +24,9 @@ struct RedisStream {
   std::optional<RowFormat> format = {};     // of that field; empty: text for std::string, otherwise JSON
   std::uint64_t keep_entries = 0;           // at least so many stay when old ones are trimmed; 0: all
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
+  BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
@@ -39,12 +39,16 @@ struct RedisStream {
 
 /// Publishes each record to those who are subscribed at that moment.
 struct RedisChannel {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   QueueServer server = {};
   std::string channel = {};                 // the topic of a TopicMessage is appended to it
   std::optional<RowFormat> format = {};     // empty: text for std::string, otherwise JSON
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
+  BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
@@ -57,27 +61,27 @@ struct RedisChannel {
 
 namespace redis {
 
-/// How to find the row in a record, which may be a Change of it.
+/// How to find the rows in a record, which may be a Change of them.
 struct RowAccess {
   const ValueType* type;
-  const void* (*row)(const void* record);
-  bool (*is_removed)(const void* record);
+  std::optional<ChangeSides> sides = {};
 };
 
 template <class T>
 RowAccess row_access(const T*) {
-  return {&value_type<T>(), [](const void* record) { return record; }, [](const void*) { return false; }};
+  return {&value_type<T>()};
 }
 template <class T>
 RowAccess row_access(const Change<T>*) {
-  return {&value_type<T>(), [](const void* record) -> const void* { return &static_cast<const Change<T>*>(record)->row(); },
-          [](const void* record) { return !static_cast<const Change<T>*>(record)->after; }};
+  return {&value_type<T>(), ChangeSides(value_type<Change<T>>())};
 }
 
 }  // namespace redis
 
-/// Keeps a hash for each key, with the fields of the key's last record. A Change that removes a row deletes its hash.
+/// Keeps a hash for each key, with the fields of the key's last record. A Change that removes a row, or moves it to another key,
+/// deletes its hash.
 struct RedisHashes {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   QueueServer server = {};
@@ -86,6 +90,9 @@ struct RedisHashes {
   std::vector<std::string> key = {};          // the fields whose values follow the prefix, with colons between them
   std::optional<Duration> expire_after = {};  // since it was last written
   std::size_t buffer_bytes = kStagedBytes;    // per task; see staged_sink.hpp
+  BadRowOptions errors = {};                  // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
@@ -98,6 +105,7 @@ struct RedisHashes {
 
 /// The same with a string for each key.
 struct RedisKeys {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   QueueServer server = {};
@@ -108,6 +116,9 @@ struct RedisKeys {
   RowFormat format = RowFormat::Json;  // of a whole record
   std::optional<Duration> expire_after = {};
   std::size_t buffer_bytes = kStagedBytes;
+  BadRowOptions errors = {};  // rows that the server refuses; see connectors/refused_rows.hpp
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
