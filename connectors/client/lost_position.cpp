@@ -15,11 +15,13 @@ const char* words_for(PositionLoss cause) {
 
 }  // namespace
 
+std::string what_happened(const LostPosition& lost) { return lost.place + words_for(lost.cause) + lost.evidence; }
+
 std::string to_text(const LostPosition& lost) {
   const std::string renamed =
       "to read it anew and keep the job's other state, give the source another name and add --drop-state '" + lost.source + "'";
-  return "source '" + lost.source + "' cannot go on: " + lost.place + words_for(lost.cause) + lost.evidence + "; " +
-         (lost.way_on.empty() ? renamed : lost.way_on) + "; or start over";
+  return "source '" + lost.source + "' cannot go on: " + what_happened(lost) + "; " + (lost.way_on.empty() ? renamed : lost.way_on) +
+         "; or start over";
 }
 
 }  // namespace weir

@@ -31,7 +31,9 @@ struct LostPosition {
   std::string way_on = {};  // "to …, set …", where the connector has a better way than a source of another name
 };
 
-/// The message, also for a warning.
+/// "… is no longer the same: …": for a warning, where the source goes on all the same.
+std::string what_happened(const LostPosition& lost);
+/// The whole message.
 std::string to_text(const LostPosition& lost);
 
 inline PermanentFailure lost_position(const LostPosition& lost) { return PermanentFailure(to_text(lost)); }

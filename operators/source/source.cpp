@@ -48,7 +48,9 @@ SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   if (splits_.empty() && !look_every) return {Poll::State::End, {}};
   Poll waiting{Poll::State::Wait, {}};
   if (wait) waiting.wake_at = context_->now() + *wait;
-  if (splits_.empty() && !idle_) {
+  if (splits_.empty() && !task_splits_.saw_all()) {
+    end_idleness();
+  } else if (splits_.empty() && !idle_) {
     // What grows is read to its end again and again. Its next records are found within a look, and must not be late.
     if (!idle_at_) idle_at_ = context_->now() + (task_splits_.may_grow() ? 2 * *look_every : Duration(0));
     idle_ = context_->now() >= *idle_at_;
@@ -85,6 +87,10 @@ void ReadSplits::on_paused() {
   if (!timed()) return;
   announce();
   for (const auto& [place, split] : splits_) hold_watermark(split);
+  end_idleness();
+}
+
+void ReadSplits::end_idleness() {
   idle_at_.reset();
   if (std::exchange(idle_, false)) context_->emit_watermark(EventTime::min());
 }

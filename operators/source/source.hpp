@@ -62,6 +62,8 @@ class ReadSplits final : public SourceOperator, public PauseListener {
   ReadResult await_checkpoint(Split& split);
   /// Keeps a split that cannot be read from being taken for silent.
   void hold_watermark(const Split& split) { context_->forward({SplitEvent::Kind::Opened, split.name}); }
+  /// Has downstream wait for a task that has no open split, and cannot look for one.
+  void end_idleness();
   Read next_of(Split& split, std::size_t max_records);
   void close(Split split);
 

@@ -149,6 +149,7 @@ bool TaskSplits::mine(const FoundSplit& split) const {
 }
 
 void TaskSplits::look() {
+  if (const LogSplits* log = log_of(source_)) saw_all_ = log->can_discover();
   std::optional<std::vector<FoundSplit>> found;
   if (followed_) {
     found = followed_->look();

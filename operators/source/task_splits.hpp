@@ -57,6 +57,8 @@ class TaskSplits {
   std::optional<ProcessingTime> next_look() const { return next_look_; }
   /// Whether there may soon be more of what was read to its end.
   bool may_grow() const { return followed_ && !known_.empty(); }
+  /// Whether the last look could have found every split that there is.
+  bool saw_all() const { return saw_all_; }
 
   /// Those to be read, in order. Whoever begins one takes it out; it stays where it is until end().
   std::deque<Split*>& waiting() { return waiting_; }
@@ -99,6 +101,7 @@ class TaskSplits {
   FollowedSplits* followed_ = nullptr;  // the source, if its splits are followed
   OperatorContext* context_ = nullptr;
   bool opened_ = false;
+  bool saw_all_ = true;
   Splits known_;
   std::string grown_up_to_;  // the last split that was asked whether it has grown
   std::deque<Split*> waiting_;

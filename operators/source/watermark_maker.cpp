@@ -26,7 +26,7 @@ void WatermarkMaker::open(OperatorContext& context) {
 }
 
 Progress WatermarkMaker::on_watermark(EventTime time) {
-  // Watermarks from upstream mean nothing here, but the end of time does, and so does the word of a source without splits that it is paused.
+  // Watermarks from upstream mean nothing here, but the end of time does, and so does the word of a source without splits that it cannot read.
   if (time == EventTime::min() && by_split_ && splits_.all().empty()) end_idleness();
   if (time == EventTime::max()) {
     if (raise(greatest_) || untold_) tell();

@@ -24,6 +24,8 @@ class LogSplits {
   virtual SplitPosition start_of(const std::string& split) const = 0;
   /// Whether a split that the checkpoint has as ended is read on from its position, since this run ends later than that one, or never.
   virtual bool goes_on(const std::string& /*split*/) const { return false; }
+  /// False while the server is away, so that discover() may miss splits. A task without an open split is not idle then.
+  virtual bool can_discover() const { return true; }
 };
 
 }  // namespace weir

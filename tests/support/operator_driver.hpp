@@ -62,6 +62,7 @@ class OperatorDriver final : public OperatorContext {
 
   OperatorState& state() override { return state_; }
   const std::string& name() const override { return name_; }
+  OperatorMetrics* metrics() override { return &metrics_; }
   std::uint32_t task() const override { return options_.task; }
   std::uint32_t parallelism() const override { return options_.parallelism; }
   void emit(std::uint32_t port, BatchPtr batch) override { emitted_.emplace_back(port, std::move(batch)); }
@@ -84,6 +85,7 @@ class OperatorDriver final : public OperatorContext {
  private:
   DriverOptions options_;
   std::string name_ = "operator";
+  OperatorMetrics metrics_{name_};
   mutable std::mt19937_64 random_;
   OperatorState state_;
   std::unique_ptr<Operator> operator_;
