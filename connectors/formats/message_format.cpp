@@ -1,7 +1,10 @@
 #include <weir/connectors/message_format.hpp>
 
 #include <algorithm>
+#include <cctype>
+#include <utility>
 
+#include <weir/connectors/json_document.hpp>
 #include <weir/connectors/text_scan.hpp>
 
 namespace weir {
@@ -55,6 +58,65 @@ class NumberedParser final : public RowParser {
   Parser parser_;
 };
 
+/// JSON as Kafka Connect and the serializers of a schema registry write it.
+class JsonMessageParser final : public RowParser {
+ public:
+  JsonMessageParser(std::string place, const ValueType& value, const JsonOptions& options)
+      : place_(std::move(place)), value_(value), parser_(place_, value, options) {}
+
+  std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
+    if (!row.text.starts_with('\0')) return parse_json(row, type, records);
+    if (row.text.size() <= kHeadBytes || (row.text[kHeadBytes] != '{' && row.text[kHeadBytes] != '[')) {
+      return format_error(place_, row, 0,
+                          "the message is no JSON in UTF-8; it begins with a zero byte, as Avro from a schema registry does, which needs a "
+                          ".codec: " +
+                              quoted_excerpt(row.text));
+    }
+    // Spaces take the place of the schema's id, so that errors name the right byte.
+    unframed_.assign(kHeadBytes, ' ').append(row.text.substr(kHeadBytes));
+    Row unframed = row;
+    unframed.text = unframed_;
+    return parse_json(unframed, type, records);
+  }
+  std::string take_warning() override { return warning_.empty() ? parser_.take_warning() : std::exchange(warning_, {}); }
+
+ private:
+  static constexpr std::size_t kHeadBytes = 5;  // a zero and the id of a schema
+
+  std::optional<FormatError> parse_json(const Row& row, const ValueType& type, void* records) {
+    auto error = parser_.parse(row, type, records);
+    if (!error && !std::exchange(looked_, true)) look_for_fields(row);
+    return error;
+  }
+
+  /// A record whose fields are all optional is read from any object. The first message shows whether it is the wrong one.
+  void look_for_fields(const Row& row) {
+    const auto same_letter = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
+    const auto is_optional = [](const ValuePart& part) { return part.type->kind == Kind::Optional; };
+    if (value_.kind != Kind::Record || value_.parts.empty() || !std::ranges::all_of(value_.parts, is_optional)) return;
+    JsonDocument json;
+    if (json.parse(row.text) || json.node(0).kind != JsonKind::Object || json.node(0).next == 1) return;
+    bool wrapped = false;
+    for (std::uint32_t member = 1; member < json.node(0).next; member = json.node(member + 1).next) {
+      const std::string_view name = json.text(member);
+      if (std::ranges::any_of(value_.parts, [&](const ValuePart& part) { return std::ranges::equal(part.name, name, same_letter); }))
+        return;
+      wrapped = wrapped || name == "payload";
+    }
+    warning_ = place_ + ":" + std::to_string(row.begin.line) + ": the message has none of the record's fields, such as " +
+               quoted_excerpt(value_.parts.front().name) + ", so the record is empty";
+    if (wrapped)
+      warning_ += "; Kafka Connect has wrapped it: set value.converter.schemas.enable=false, or read a record with a field 'payload'";
+  }
+
+  std::string place_;
+  const ValueType& value_;
+  NumberedParser<JsonRowParser> parser_;
+  std::string unframed_;
+  bool looked_ = false;
+  std::string warning_;
+};
+
 bool fits_csv(const ValueType& value) {
   return value.kind == Kind::Record && std::ranges::all_of(value.parts, [](const ValuePart& part) { return is_plain(*part.type); });
 }
@@ -69,8 +131,7 @@ CsvOptions csv_options(const MessageFormat& format) {
 
 std::unique_ptr<RowParser> make_message_parser(std::string place, const ValueType& value, const MessageFormat& format) {
   switch (format.format) {
-    case RowFormat::Json:
-      return std::make_unique<NumberedParser<JsonRowParser>>(std::move(place), value, JsonOptions{.time_unit = format.time_unit});
+    case RowFormat::Json: return std::make_unique<JsonMessageParser>(std::move(place), value, JsonOptions{.time_unit = format.time_unit});
     case RowFormat::Csv:
       if (!fits_csv(value))
         throw PermanentFailure("records of " + place + " cannot be read from CSV, which has columns for plain fields only; read json");
