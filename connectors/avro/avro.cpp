@@ -30,12 +30,16 @@ class AvroParser final : public CodecParser {
 
   bool ready(std::string_view message) override {
     const auto id = schema_id(message);
-    if (!id || schemas_.contains(*id)) return true;
+    if (!id) return true;
+    if (schemas_.contains(*id) && !forget_if_missing(*id)) return true;
     if (!answer_.valid()) ask(*id);
     if (answer_.wait_for(Duration(0)) != std::future_status::ready) return false;
-    if (schemas_.size() == kMostSchemas) schemas_.clear();
-    schemas_.emplace(asked_, answer_.get());
-    return ready(message);
+    if (schemas_.size() == kMostSchemas) {
+      schemas_.clear();
+      misses_.clear();
+    }
+    if (!schemas_.emplace(asked_, answer_.get()).first->second) misses_[asked_].answered();
+    return asked_ == *id || ready(message);
   }
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
@@ -46,7 +50,10 @@ class AvroParser final : public CodecParser {
     const auto id = schema_id(row.text);
     if (!id) return error(0, "the message does not begin with a zero byte and the id of its schema: " + quoted_excerpt(row.text));
     const Result<AvroSchema>& schema = schemas_.at(*id);
-    if (!schema) return error(1, schema.error().message);
+    if (!schema) {
+      ++misses_[*id].messages;
+      return error(1, schema.error().message);
+    }
     std::optional<AvroFault> fault;
     type.add(records, [&](void* record) {
       fault = read_avro(row.text.substr(kHeadBytes), *schema, *type.element, record);
@@ -56,6 +63,24 @@ class AvroParser final : public CodecParser {
   }
 
  private:
+  /// A registry's replica may learn of a schema late, so one that is missing is asked for again: after 1, 2, 4, … messages, or a second.
+  struct Miss {
+    std::uint64_t messages = 0;
+    std::uint64_t ask_at = 0;  // that count
+    std::chrono::steady_clock::time_point ask_by;
+
+    void answered() {
+      ask_at = 2 * messages + 1;
+      ask_by = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+    }
+  };
+
+  bool forget_if_missing(std::uint32_t id) {
+    if (misses_.empty() || schemas_.at(id)) return false;
+    const Miss& miss = misses_[id];
+    return (miss.messages >= miss.ask_at || std::chrono::steady_clock::now() >= miss.ask_by) && schemas_.erase(id) > 0;
+  }
+
   void ask(std::uint32_t id) {
     std::promise<Result<AvroSchema>> answer;
     asked_ = id;
@@ -79,6 +104,7 @@ class AvroParser final : public CodecParser {
   ServerWait wait_;
   bool may_wait_;
   std::map<std::uint32_t, Result<AvroSchema>> schemas_;
+  std::map<std::uint32_t, Miss> misses_;
   std::uint32_t asked_ = 0;
   std::future<Result<AvroSchema>> answer_;
   std::jthread asking_;
