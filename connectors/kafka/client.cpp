@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <span>
 
 #include <weir/kafka/library.hpp>
 
@@ -13,6 +14,8 @@ constexpr int kScramWorks = 0x020601ff;       // the first librdkafka whose SCRA
 constexpr int kHasQueueBackoff = 0x020200ff;  // the first with fetch.queue.backoff.ms
 
 constexpr Duration kRefusedPatience{1'500};  // when every broker has refused the connection: time for a few more tries
+constexpr Duration kTokenLife{10'000};  // as librdkafka is told it, which asks for the token again before that; the broker knows better
+constexpr const char* kTokenPurpose = "the OAuth token for Kafka";
 
 class ClientSettings {
  public:
@@ -44,13 +47,35 @@ const char* mechanism(KafkaLogin login) {
   switch (login) {
     case KafkaLogin::ScramSha256: return "SCRAM-SHA-256";
     case KafkaLogin::ScramSha512: return "SCRAM-SHA-512";
+    case KafkaLogin::OAuth: return "OAUTHBEARER";
     case KafkaLogin::Plain: break;
   }
   return "PLAIN";
 }
 
+void use_oauth(ClientSettings& settings, const KafkaSecurity& security) {
+  if (security.token.empty() == security.token_endpoint.empty())
+    throw PermanentFailure("Kafka: KafkaLogin::OAuth needs either .security.token or .security.token_endpoint");
+  if (!security.token.empty()) {
+    security.token.read(kTokenPurpose);  // fails now if it is missing
+    return rd_kafka_conf_enable_sasl_queue(settings.get(), 1);
+  }
+  if (settings.value_of("builtin.features").find("oidc") == std::string::npos) {
+    throw PermanentFailure(std::string("Kafka: this librdkafka cannot fetch tokens; have another program write them to a file, and set ") +
+                           ".security.token in place of .token_endpoint: version " + rd_kafka_version_str() + ", built without curl");
+  }
+  settings.set("sasl.oauthbearer.method", "oidc");
+  settings.set("sasl.oauthbearer.token.endpoint.url", security.token_endpoint);
+  settings.set("sasl.oauthbearer.client.id", security.user);
+  settings.set("sasl.oauthbearer.client.secret", security.password.read("the secret of OAuth client '" + security.user + "'"));
+  settings.set_if_any("sasl.oauthbearer.scope", security.scope);
+}
+
 void secure(ClientSettings& settings, const KafkaSecurity& security) {
-  const bool login = !security.user.empty();
+  const bool oauth = security.login == KafkaLogin::OAuth;
+  if (!oauth && (!security.token.empty() || !security.token_endpoint.empty()))
+    throw PermanentFailure("Kafka: a token is given, but no login by OAuth is asked for; set .security.login = KafkaLogin::OAuth");
+  const bool login = oauth || !security.user.empty();
   settings.set("security.protocol", std::string(login ? "sasl_" : "") + (security.tls ? "ssl" : "plaintext"));
   if (security.tls) {
     settings.set_if_any("ssl.ca.location", security.authorities);
@@ -62,6 +87,7 @@ void secure(ClientSettings& settings, const KafkaSecurity& security) {
   }
   if (!login) return;
   settings.set("sasl.mechanism", mechanism(security.login));
+  if (oauth) return use_oauth(settings, security);
   settings.set("sasl.username", security.user);
   settings.set("sasl.password", security.password.read("the password of Kafka user '" + security.user + "'"));
 }
@@ -86,7 +112,9 @@ std::string plain(std::string reason) {
 void KafkaClient::Close::operator()(rd_kafka_s* client) const { rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); }
 
 KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings& own)
-    : brokers_(cluster.brokers), scram_(!cluster.security.user.empty() && cluster.security.login != KafkaLogin::Plain) {
+    : brokers_(cluster.brokers),
+      scram_(!cluster.security.user.empty() && std::string_view(mechanism(cluster.security.login)).starts_with("SCRAM")),
+      token_(cluster.security.token) {
   if (brokers_.empty()) throw PermanentFailure("Kafka: no brokers are named; set .brokers = \"host:9092\"");
   ClientSettings settings;
   settings.set("bootstrap.servers", brokers_);
@@ -103,6 +131,10 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
   rd_kafka_conf_set_opaque(settings.get(), this);
   rd_kafka_conf_set_error_cb(
       settings.get(), [](rd_kafka_t*, int code, const char* reason, void* self) { static_cast<KafkaClient*>(self)->note(code, reason); });
+  if (!token_.empty()) {
+    rd_kafka_conf_set_oauthbearer_token_refresh_cb(
+        settings.get(), [](rd_kafka_t* client, const char*, void* self) { static_cast<KafkaClient*>(self)->renew_token(client); });
+  }
   // What goes wrong is told by problem(), once, not with every attempt to connect.
   if (!cluster.settings.contains("debug"))
     rd_kafka_conf_set_log_cb(settings.get(), [](const rd_kafka_t*, int, const char*, const char*) {});
@@ -112,6 +144,21 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
   handle_.reset(rd_kafka_new(kind, settings.get(), reason.data(), reason.size()));
   if (!handle_) throw PermanentFailure("Kafka: " + plain(reason.data()));
   settings.release();  // the client has it now
+  if (token_.empty()) return;
+  if (const kafka::Fault fault{rd_kafka_sasl_background_callbacks_enable(handle_.get())})
+    throw PermanentFailure(std::string("Kafka: ") + rd_kafka_error_string(fault.get()));
+}
+
+void KafkaClient::renew_token(rd_kafka_s* client) const {
+  std::array<char, 512> reason{};
+  try {
+    const auto until = std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()) + kTokenLife;
+    const auto error = rd_kafka_oauthbearer_set_token(client, token_.read(kTokenPurpose).c_str(), until.count(), "weir", nullptr, 0,
+                                                      reason.data(), reason.size());
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_oauthbearer_set_token_failure(client, reason.data());
+  } catch (const Failure& missing) {  // no exception may pass through librdkafka
+    rd_kafka_oauthbearer_set_token_failure(client, missing.what());
+  }
 }
 
 KafkaClient::~KafkaClient() = default;
@@ -148,15 +195,11 @@ Result<std::int32_t> KafkaClient::partitions(const std::string& topic, Duration 
         rd_kafka_metadata(handle_.get(), 0, handle.get(), &found, static_cast<int>(std::clamp<std::int64_t>(left.count(), 1, 500)));
     hear();
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      if (refused() || left.count() <= 0 || (lost() && patience - left >= kRefusedPatience)) return Error{problem()};
+      if (!worth_waiting(patience - left, patience)) return Error{problem()};
       continue;
     }
     const kafka::Metadata owned(found);
-    {
-      const std::lock_guard lock(mutex_);
-      reason_.clear();
-      lost_ = false;
-    }
+    note_answer();
     const auto state = found->topic_cnt == 1 ? found->topics[0].err : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
     if (state == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return 0;
     if (state == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE && left.count() > 0) {  // it was just made
@@ -166,6 +209,33 @@ Result<std::int32_t> KafkaClient::partitions(const std::string& topic, Duration 
     if (state != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{"Kafka at " + brokers_ + ": topic '" + topic + "': " + rd_kafka_err2str(state)};
     return found->topics[0].partition_cnt;
   }
+}
+
+Result<std::map<std::string, std::int32_t>> KafkaClient::topics(Duration patience) {
+  const auto begun = std::chrono::steady_clock::now();
+  const struct rd_kafka_metadata* found = nullptr;
+  // The list of a large cluster takes long, so one question gets half of the time.
+  while (rd_kafka_metadata(handle_.get(), 1, nullptr, &found, static_cast<int>(patience.count() / 2)) != RD_KAFKA_RESP_ERR_NO_ERROR) {
+    hear();
+    if (!worth_waiting(std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - begun), patience)) return Error{problem()};
+  }
+  const kafka::Metadata owned(found);
+  hear();
+  note_answer();
+  std::map<std::string, std::int32_t> counts;
+  for (const rd_kafka_metadata_topic_t& topic : std::span(found->topics, static_cast<std::size_t>(found->topic_cnt)))
+    counts[topic.topic] = topic.err == RD_KAFKA_RESP_ERR_NO_ERROR ? topic.partition_cnt : 0;
+  return counts;
+}
+
+bool KafkaClient::worth_waiting(Duration waited, Duration patience) {
+  return !refused() && waited < patience && !(lost() && waited >= kRefusedPatience);
+}
+
+void KafkaClient::note_answer() {
+  const std::lock_guard lock(mutex_);
+  reason_.clear();
+  lost_ = false;
 }
 
 std::string KafkaClient::problem() const {

@@ -2,6 +2,7 @@
 // silence; problem() says what is behind that. Any thread may call it.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -32,10 +33,14 @@ class KafkaClient {
 
   /// How many partitions a topic has; 0: there is no such topic. Waits for the answer; the error says why none came.
   Result<std::int32_t> partitions(const std::string& topic, Duration patience);
+  /// The same of all topics that this client may see; 0: the cluster does not tell that now.
+  Result<std::map<std::string, std::int32_t>> topics(Duration patience);
 
   /// Tells a reader that its queues have room. Otherwise it fetches nothing for a second after one was full.
   void fetch_on();
 
+  /// Takes what librdkafka has to tell of its connections, which would pile up otherwise.
+  void hear();
   /// Why the cluster does not answer, as far as that is known: "cannot reach Kafka at localhost:9092: Connection refused".
   std::string problem() const;
   /// Whether no broker could be reached since the last answer.
@@ -47,12 +52,16 @@ class KafkaClient {
   struct Close {
     void operator()(rd_kafka_s* client) const;
   };
-  /// Takes what librdkafka has to tell of its connections.
-  void hear();
   void note(int code, const char* reason);
+  void note_answer();
+  /// Whether to ask again after a question that got no answer.
+  bool worth_waiting(Duration waited, Duration patience);
+  /// Called by a thread of librdkafka.
+  void renew_token(rd_kafka_s* client) const;
 
   const std::string brokers_;
   const bool scram_;
+  const Secret token_;
   std::string user_;
   std::string password_;
   mutable std::mutex mutex_;

@@ -15,7 +15,7 @@
 namespace weir {
 
 /// How a user shows who he is. The SCRAM ones need librdkafka 2.6.1 with Kafka 4.
-enum class KafkaLogin : std::uint8_t { Plain, ScramSha256, ScramSha512 };
+enum class KafkaLogin : std::uint8_t { Plain, ScramSha256, ScramSha512, OAuth };
 
 struct KafkaSecurity {
   bool tls = false;
@@ -26,6 +26,12 @@ struct KafkaSecurity {
   std::string user = {};  // empty: nobody logs in
   Secret password = {};
   KafkaLogin login = KafkaLogin::Plain;
+  /// For KafkaLogin::OAuth: a bearer token, which is read again every few seconds, so that another program can renew it.
+  Secret token = {};
+  /// In its place: the URL of an OpenID Connect provider, which gives tokens for `user` and `password` as client id and secret. This
+  /// needs a librdkafka that was built with curl, as that of Debian 13.
+  std::string token_endpoint = {};
+  std::string scope = {};
 };
 
 struct KafkaCluster {

@@ -1,4 +1,4 @@
-// Reads a topic of Apache Kafka:
+// Reads topics of Apache Kafka:
 //
 //   pipeline.source("bids", Kafka<Bid>{.brokers = "localhost:9092", .topic = "bids"})
 //
@@ -55,7 +55,7 @@ class KafkaSource final : public Source<T>, public TopicReader {
 
   std::vector<std::string> discover() override { return find_partitions(); }
   std::optional<Duration> rediscover() const override {
-    return reading().end == KafkaEnd::Never ? std::optional(Duration(1'000)) : std::nullopt;  // of what the reader's thread has found
+    return reading().bounded() ? std::nullopt : std::optional(Duration(250));  // of what the watch has found
   }
   std::size_t concurrent_splits() const override { return kAllPartitions; }
   std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
@@ -88,16 +88,23 @@ struct Kafka {
   SharedCodec codec = {};  // in place of a format: avro(…)
   KafkaStart start = KafkaStart::beginning();
   KafkaEnd end = KafkaEnd::Never;
-  std::string group = {};  // for KafkaStart::committed()
+  std::string group = {};  // gets the offsets of complete checkpoints; also for KafkaStart::committed()
   KafkaSecurity security = {};
   BadRowOptions errors = {};
   char delimiter = ',';                              // of CSV
   std::optional<TimeUnit> time_unit = {};            // of times that are numbers: milliseconds, unless it is given
   Duration look_every{10'000};                       // for new partitions
   std::map<std::string, std::string> settings = {};  // of librdkafka, for what has no option here
+  std::vector<std::string> topics = {};              // further ones, or all in place of `topic`
+  std::string pattern = {};                          // in place of both: a regular expression for whole names, as "bids-.*"
+  std::optional<EventTime> end_time = {};            // each partition ends before its first message that is not older
+  KafkaOffsets end_offsets = {};                     // these partitions end before these offsets, and others as with KafkaEnd::Now
+  KafkaCommit commit = KafkaCommit::AtCheckpoints;   // to `group`
+  std::size_t prefetch_bytes = kKafkaPrefetchBytes;  // per task: memory for messages that are fetched and not yet read
 
   std::unique_ptr<Source<T>> make() const {
-    KafkaReading reading{{brokers, security, settings}, topic, group, start, end, look_every, errors, detail::KafkaValue<T>::whole};
+    KafkaReading reading{{brokers, security, settings}, topic,  group,   start,    end,         look_every, errors,
+                         detail::KafkaValue<T>::whole,  topics, pattern, end_time, end_offsets, commit,     prefetch_bytes};
     return std::make_unique<detail::KafkaSource<T>>(std::move(reading), MessageFormat{format, delimiter, time_unit}, codec);
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }

@@ -75,10 +75,9 @@ class MessageStager {
     stage_field_by(rows, [&] {
       stage_number(rows, std::max<std::int64_t>(0, static_cast<const EventTime*>(parts[2].of(record))->ms));
       stage_number(rows, partitioning_ == KafkaPartitioning::Given ? load<std::int32_t>(parts[4].of(record)) : -1);
-      for (const auto& [name, value] : *static_cast<const std::vector<std::pair<std::string, std::string>>*>(parts[3].of(record))) {
-        stage_field(rows, name);
-        stage_field(rows, value);
-      }
+      parts[3].type->each(parts[3].of(record), [&](const void* header) {
+        for (const ValuePart& side : parts[3].type->element->parts) stage_key(rows, side, header);
+      });
     });
   }
 

@@ -4,9 +4,11 @@
 //   pipeline.source("bids", Kafka<KafkaMessage<Bid>>{…})       records have key, time and headers, too
 //
 // A value that may be absent, KafkaMessage<std::optional<Bid>>, makes records of the messages by which a compacted topic deletes a key.
-// Written to a KafkaTopic, key, headers and time go with the value.
+// Written to a KafkaTopic, key, headers and time go with the value. A header without a value is read as an empty one, unless the values
+// of headers may be absent too: KafkaMessage<Bid, std::optional<std::string>>.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,25 +19,28 @@
 
 namespace weir {
 
-template <class T>
+template <class T, class Header = std::string>
 struct KafkaMessage {
+  static_assert(std::same_as<Header, std::string> || std::same_as<Header, std::optional<std::string>>,
+                "KafkaMessage: the value of a header is a std::string or an optional one");
+
   std::optional<std::string> key = {};
   T value{};
   EventTime time = EventTime::min();  // by the writer's clock or the broker's, as the topic is set; min(): none
-  std::vector<std::pair<std::string, std::string>> headers = {};
+  std::vector<std::pair<std::string, Header>> headers = {};
   std::int32_t partition = -1;  // this and the offset: of a message that was read
   std::int64_t offset = -1;
 };
 
-template <class T>
-constexpr auto weir_fields(const KafkaMessage<T>*) {
-  using Message = KafkaMessage<T>;
+template <class T, class Header>
+constexpr auto weir_fields(const KafkaMessage<T, Header>*) {
+  using Message = KafkaMessage<T, Header>;
   return std::make_tuple(make_field("key", &Message::key), make_field("value", &Message::value), make_field("time", &Message::time),
                          make_field("headers", &Message::headers), make_field("partition", &Message::partition),
                          make_field("offset", &Message::offset));
 }
-template <class T>
-constexpr std::string_view weir_record_name(const KafkaMessage<T>*) {
+template <class T, class Header>
+constexpr std::string_view weir_record_name(const KafkaMessage<T, Header>*) {
   return "KafkaMessage";
 }
 
@@ -47,13 +52,13 @@ struct KafkaValue {
   using type = T;
   static constexpr bool whole = false;
 };
-template <class T>
-struct KafkaValue<KafkaMessage<T>> {
+template <class T, class Header>
+struct KafkaValue<KafkaMessage<T, Header>> {
   using type = T;
   static constexpr bool whole = true;
 };
-template <class T>
-struct KafkaValue<KafkaMessage<std::optional<T>>> {
+template <class T, class Header>
+struct KafkaValue<KafkaMessage<std::optional<T>, Header>> {
   using type = T;
   static constexpr bool whole = true;
 };

@@ -1,55 +1,59 @@
 #include <weir/kafka/partition_reader.hpp>
 
 #include <algorithm>
-#include <span>
+#include <limits>
+#include <utility>
 
+#include <weir/base/hash.hpp>
 #include <weir/connectors/message_format.hpp>
-#include <weir/kafka/library.hpp>
+#include <weir/connectors/warning.hpp>
+#include <weir/kafka/partition_queue.hpp>
+#include <weir/kafka/topic_watch.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kRoomBytes = 1 << 20;  // taken from a queue before the client is told: about one fetch
-constexpr std::size_t kMessageBytes = 100;   // counted for each message besides, since a queue also limits their number
-constexpr std::size_t kTaken = 48;           // messages at once: taking touches each, and so many are still in the cache when they are read
+constexpr std::size_t kHashedBytes = 256;  // of a message's key and value: with its time and size they tell it from others
+constexpr Duration kEndTimeGrace{2'000};   // for messages that are older than the end and still on their way
 
-kafka::Places place_of(const PartitionOptions& options, std::int64_t offset) {
-  kafka::Places place(rd_kafka_topic_partition_list_new(1));
-  rd_kafka_topic_partition_list_add(place.get(), options.topic.c_str(), options.partition)->offset = offset;
-  return place;
+std::string_view bytes_at(const void* bytes, std::size_t size) { return {static_cast<const char*>(bytes), bytes == nullptr ? 0 : size}; }
+
+/// Checkpoints keep it.
+std::uint64_t hash_of_message(const rd_kafka_message_t& message) {
+  std::uint64_t hash = hash_join(static_cast<std::uint64_t>(rd_kafka_message_timestamp(&message, nullptr)), message.len);
+  hash = hash_join(hash, hash_bytes(bytes_at(message.key, message.key_len).substr(0, kHashedBytes)));
+  return hash_join(hash, hash_bytes(bytes_at(message.payload, message.len).substr(0, kHashedBytes)));
 }
 
-std::vector<std::pair<std::string, std::string>> headers_of(const rd_kafka_message_t& message) {
-  std::vector<std::pair<std::string, std::string>> headers;
+/// `headers` is a list of pairs, whose values are text or optional text.
+void add_headers(const rd_kafka_message_t& message, const ValueType& type, void* headers) {
   rd_kafka_headers_t* found = nullptr;
-  if (rd_kafka_message_headers(&message, &found) != RD_KAFKA_RESP_ERR_NO_ERROR) return headers;
+  if (rd_kafka_message_headers(&message, &found) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+  const std::vector<ValuePart>& sides = type.element->parts;
   const char* name = nullptr;
   const void* value = nullptr;
   std::size_t size = 0;
-  for (std::size_t i = 0; rd_kafka_header_get_all(found, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i)
-    headers.emplace_back(name, std::string(static_cast<const char*>(value), value == nullptr ? 0 : size));
-  return headers;
+  for (std::size_t i = 0; rd_kafka_header_get_all(found, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
+    type.add(headers, [&](void* header) {
+      sides[0].type->set_text(sides[0].of(header), name);
+      if (sides[1].type->kind != Kind::Optional) sides[1].type->set_text(sides[1].of(header), bytes_at(value, size));
+      else if (value != nullptr) static_cast<std::optional<std::string>*>(sides[1].of(header))->emplace(bytes_at(value, size));
+      return true;
+    });
+  }
 }
 
-/// Another thread made the messages, megabytes ago: their bytes are asked for while those before them are read.
-void prefetch(std::span<rd_kafka_message_t* const> coming) {
-  constexpr std::size_t kAhead = 4;  // messages
-  constexpr std::size_t kLineBytes = 64;
-  constexpr std::size_t kMostBytes = 512;  // beyond them the processor sees the pattern
-  if (coming.size() <= kAhead) return;
-  const rd_kafka_message_t& message = *coming[kAhead];
-  for (std::size_t at = 0; at < std::min(message.len, kMostBytes); at += kLineBytes)
-    __builtin_prefetch(static_cast<const char*>(message.payload) + at);
-}
-
-/// Whether librdkafka goes on by itself.
-bool passes(rd_kafka_resp_err_t error) {
+/// Whether librdkafka goes on by itself. Whether a topic that it does not find is gone, the watch finds out.
+bool passes(int error) {
   switch (error) {
     case RD_KAFKA_RESP_ERR__PARTITION_EOF:
     case RD_KAFKA_RESP_ERR__TRANSPORT:
     case RD_KAFKA_RESP_ERR__TIMED_OUT:
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
     case RD_KAFKA_RESP_ERR__RESOLVE:
+    case RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC:
+    case RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION:
+    case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART:
     case RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE:
     case RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION:
     case RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT: return true;
@@ -59,91 +63,98 @@ bool passes(rd_kafka_resp_err_t error) {
 
 }  // namespace
 
-/// The partition's messages as librdkafka fetches them, for as long as this lives.
-struct PartitionReader::Queue {
-  Queue(PartitionReader& reader, std::int64_t offset)
-      : reader(reader),
-        handle(rd_kafka_queue_get_partition(reader.client_.handle(), reader.options_.topic.c_str(), reader.options_.partition)) {
-    rd_kafka_queue_forward(handle.get(), nullptr);  // not into the client's common queue
-    rd_kafka_queue_cb_event_enable(
-        handle.get(), [](rd_kafka_t*, void* waker) { (*static_cast<const Waker*>(waker))(); }, &reader.waker_);
-    const kafka::Places place = place_of(reader.options_, offset);
-    if (const kafka::Fault fault{rd_kafka_incremental_assign(reader.client_.handle(), place.get())})
-      throw Failure("cannot read " + reader.name_ + ": " + rd_kafka_error_string(fault.get()));
-  }
-  ~Queue() {
-    rd_kafka_queue_cb_event_enable(handle.get(), nullptr, nullptr);
-    const kafka::Places place = place_of(reader.options_, RD_KAFKA_OFFSET_INVALID);
-    const kafka::Fault ignored(rd_kafka_incremental_unassign(reader.client_.handle(), place.get()));
-  }
-  Queue(const Queue&) = delete;
-  Queue& operator=(const Queue&) = delete;
-
-  PartitionReader& reader;
-  kafka::Queue handle;
-};
-
 PartitionReader::PartitionReader(KafkaClient& client, std::string name, PartitionOptions options, const SplitPosition& from,
                                  std::unique_ptr<RowParser> parser, OperatorContext& context)
     : client_(client),
       name_(std::move(name)),
       options_(std::move(options)),
-      source_(context.name()),
+      context_(context),
       parser_(std::move(parser)),
       codec_(dynamic_cast<CodecParser*>(parser_.get())),
       bad_rows_(name_, options_.errors, context),
-      next_(from.offset - 1),
-      waker_(context.waker()),
-      queue_(std::make_unique<Queue>(*this, next_ < 0 ? RD_KAFKA_OFFSET_BEGINNING : next_)) {}
-
-PartitionReader::~PartitionReader() {
-  for (rd_kafka_message_t* message : std::span(messages_).subspan(next_message_)) rd_kafka_message_destroy(message);
+      next_(from.offset - 1) {
+  options_.view->next = next_;
+  if (at_end()) return;
+  if (options_.starts_now && next_ > 0) fetch_from(next_ - 1);  // so that there is a last message before the first one comes
+  else fetch_again();
 }
+
+PartitionReader::~PartitionReader() = default;
 
 SplitPosition PartitionReader::position() const { return {next_ + 1, std::max<std::int64_t>(next_, 0)}; }
 
 ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
-  if (at_end()) return ReadResult::end();
-  if (next_message_ == messages_.size() && !take_messages()) return {ReadResult::State::Wait, {}};
-  for (; max_records > 0 && !at_end() && (next_message_ < messages_.size() || take_messages()); --max_records) {
-    if (!can_parse(*messages_[next_message_])) {
-      bad_rows_.flush();
-      return {ReadResult::State::Wait, {}};
-    }
-    prefetch(std::span(messages_).subspan(next_message_));
-    const kafka::Message message(messages_[next_message_++]);
-    room_bytes_ += message->len + kMessageBytes;
-    if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      take_event(*message);
-      continue;
-    }
-    if (options_.end && message->offset >= *options_.end) {
-      next_ = message->offset;
+  if (!at_end() && std::exchange(options_.starts_now, false)) return ReadResult::store_position();
+  if (!at_end()) heed_watch();
+  const ReadResult result = queue_ && !at_end() ? read_messages(batch, type, records, max_records) : wait();
+  options_.view->next.store(next_, std::memory_order_relaxed);
+  bad_rows_.flush();
+  if (const std::string warning = parser_->take_warning(); !warning.empty() && !std::exchange(options_.warned, true))
+    warn(context_.name(), warning);
+  return at_end() ? ReadResult::end() : result;
+}
+
+ReadResult PartitionReader::wait() {
+  if (stage_ == Stage::Gone) return ReadResult::nothing_new();
+  if (stage_ != Stage::Fetching || !options_.view->ends_at(next_)) return ReadResult::cannot_read();
+  if (options_.end_time && context_.now().ms - kEndTimeGrace.count() >= options_.end_time->ms) stage_ = Stage::Ended;
+  return ReadResult::nothing_new();
+}
+
+ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
+  kafka::Message newest;
+  std::optional<ReadResult> waits;
+  for (std::size_t taken = 0; taken < max_records && queue_ && !at_end(); ++taken) {
+    const rd_kafka_message_t* front = queue_->front();
+    if (front == nullptr) {
+      if (std::exchange(markers_may_follow_, false)) next_ = std::max(next_, queue_->passed());
+      if (taken == 0) waits = wait();
       break;
     }
-    if (batch.size() == 0) batch.origin.position = message->offset;
-    next_ = message->offset + 1;
-    add(*message, type, records);
+    const bool is_new = front->err == RD_KAFKA_RESP_ERR_NO_ERROR && front->offset >= next_;
+    if (is_new && lies_behind_end(*front)) {
+      next_ = front->offset;
+      stage_ = Stage::Ended;
+      break;
+    }
+    if (is_new && codec_ != nullptr && !codec_->ready(bytes_at(front->payload, front->len))) {
+      waits = ReadResult::cannot_read();
+      break;
+    }
+    kafka::Message message = queue_->pop();
+    if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      take_event(message->err, message->offset, rd_kafka_message_errstr(message.get()));
+      continue;
+    }
+    if (!recognize(*message)) return ReadResult::more();
+    if (is_new) {
+      if (batch.size() == 0) batch.origin.position = message->offset;
+      next_ = message->offset + 1;
+      add(*message, type, records);
+    }
+    markers_may_follow_ = true;
+    newest = std::move(message);
   }
-  bad_rows_.flush();
-  return at_end() ? ReadResult::end() : ReadResult::more();
+  if (newest) remember(*newest);
+  return waits.value_or(ReadResult::more());
 }
 
-bool PartitionReader::take_messages() {
-  messages_.resize(kTaken);
-  const auto count = rd_kafka_consume_batch_queue(queue_->handle.get(), 0, messages_.data(), kTaken);
-  messages_.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
-  next_message_ = 0;
-  if (room_bytes_ >= kRoomBytes) {
-    room_bytes_ = 0;
-    client_.fetch_on();
-  }
-  return count > 0;
+bool PartitionReader::lies_behind_end(const rd_kafka_message_t& message) const {
+  if (options_.end && message.offset >= *options_.end) return true;
+  return options_.end_time && rd_kafka_message_timestamp(&message, nullptr) >= options_.end_time->ms;
 }
 
-bool PartitionReader::can_parse(const rd_kafka_message_t& message) {
-  return codec_ == nullptr || message.err != RD_KAFKA_RESP_ERR_NO_ERROR ||
-         codec_->ready({static_cast<const char*>(message.payload), message.len});
+bool PartitionReader::recognize(const rd_kafka_message_t& message) {
+  if (message.offset != options_.last.offset || hash_of_message(message) == options_.last.hash) return true;
+  lose_position(PositionLoss::Replaced, "the message at offset " + std::to_string(message.offset) + " is not the one that was read");
+  await_bounds(Stage::Resetting);
+  return false;
+}
+
+void PartitionReader::remember(const rd_kafka_message_t& message) {
+  if (message.offset <= options_.last.offset) return;
+  options_.last.offset = message.offset;
+  options_.last.hash = hash_of_message(message);
 }
 
 void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {
@@ -165,7 +176,7 @@ std::optional<FormatError> PartitionReader::read_whole(const rd_kafka_message_t&
     rd_kafka_timestamp_type_t kind = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
     const std::int64_t time = rd_kafka_message_timestamp(&message, &kind);
     if (kind != RD_KAFKA_TIMESTAMP_NOT_AVAILABLE) static_cast<EventTime*>(parts[2].of(record))->ms = time;
-    *static_cast<std::vector<std::pair<std::string, std::string>>*>(parts[3].of(record)) = headers_of(message);
+    add_headers(message, *parts[3].type, parts[3].of(record));
     *static_cast<std::int32_t*>(parts[4].of(record)) = message.partition;
     *static_cast<std::int64_t*>(parts[5].of(record)) = message.offset;
 
@@ -178,14 +189,71 @@ std::optional<FormatError> PartitionReader::read_whole(const rd_kafka_message_t&
   return error;
 }
 
-void PartitionReader::take_event(const rd_kafka_message_t& event) {
-  if (event.err == RD_KAFKA_RESP_ERR__PARTITION_EOF && options_.end) next_ = std::max(next_, event.offset);
-  if (passes(event.err)) return;
-  if (event.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
-    throw PermanentFailure(name_ + ":" + std::to_string(next_) + ": the topic has no such message any more, so some may be lost; " +
-                           "start over, or keep messages for longer than the job may stand still");
+void PartitionReader::take_event(int error, std::int64_t offset, const std::string& text) {
+  if (error == RD_KAFKA_RESP_ERR__PARTITION_EOF) next_ = std::max(next_, offset);  // behind markers and aborted messages
+  if (passes(error)) return;
+  if (error != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
+    throw Failure("cannot read " + name_ + " behind offset " + std::to_string(next_) + ": " + text);
+  fetched_ = offset;
+  await_bounds(Stage::OutOfRange);
+}
+
+void PartitionReader::heed_watch() {
+  const kafka::PartitionView& view = *options_.view;
+  if (view.gone) {
+    if (stage_ == Stage::Gone) return;
+    lose_position(PositionLoss::Gone, "it was read up to offset " + std::to_string(std::max<std::int64_t>(next_, 0)));
+    queue_.reset();
+    next_ = options_.last.offset = -1;
+    stage_ = bounded() ? Stage::Ended : Stage::Gone;
+  } else if (stage_ == Stage::Gone) {
+    await_bounds(Stage::Resetting);
+  } else if (stage_ != Stage::Fetching) {
+    if (!view.bounds_wanted) judge_bounds();
+  } else if (view.doubts != doubts_) {
+    fetch_again();
   }
-  throw Failure("cannot read " + name_ + " behind offset " + std::to_string(next_) + ": " + rd_kafka_message_errstr(&event));
+}
+
+void PartitionReader::fetch_from(std::int64_t offset) {
+  queue_.reset();
+  stage_ = Stage::Fetching;
+  doubts_ = options_.view->doubts;
+  markers_may_follow_ = false;
+  queue_ = std::make_unique<kafka::PartitionQueue>(client_,
+                                                   kafka::PartitionQueue::Start{name_, offset, options_.prefetch_bytes, context_.waker()});
+}
+
+void PartitionReader::fetch_again() { fetch_from(options_.last.offset < 0 ? next_ : std::min(options_.last.offset, next_)); }
+
+void PartitionReader::await_bounds(Stage stage) {
+  queue_.reset();
+  stage_ = stage;
+  options_.view->bounds_wanted = true;
+}
+
+void PartitionReader::judge_bounds() {
+  const std::int64_t first = options_.view->first;
+  const std::int64_t end = options_.view->end;
+  options_.last.offset = -1;
+  if (stage_ == Stage::OutOfRange) {
+    if (next_ < 0 || (fetched_ < first && first <= next_ && next_ <= end)) return fetch_from(next_);  // only what was read has expired
+    const std::string reached = "the job goes on at offset " + std::to_string(next_);
+    if (next_ < first) lose_position(PositionLoss::Expired, reached + ", and its first message is at " + std::to_string(first));
+    else lose_position(PositionLoss::WentBack, reached + ", and it ended before that, as a topic does that is made again");
+  }
+  next_ = options_.reset == KafkaReset::Latest ? end : first;
+  fetch_from(next_);
+}
+
+void PartitionReader::lose_position(PositionLoss cause, const std::string& evidence) const {
+  LostPosition lost{.source = context_.name(), .place = name_ + " of Kafka at " + options_.brokers, .cause = cause, .evidence = evidence};
+  if (options_.reset == KafkaReset::Fail) {
+    lost.way_on = "to read on from its first message and keep the job's state, set auto.offset.reset to earliest in .settings";
+    throw lost_position(lost);
+  }
+  warn(context_.name(), what_happened(lost) + "; reading on from its " + (options_.reset == KafkaReset::Latest ? "end" : "first message") +
+                            ", as auto.offset.reset says");
 }
 
 }  // namespace weir

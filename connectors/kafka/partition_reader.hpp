@@ -1,13 +1,17 @@
 // Reads one partition of a topic: takes messages as they come, has a parser read their values where they lie, and gives bad ones to their
 // handler. Only for the task of the source.
+//
+// An offset does not say which log it is in, and librdkafka has topic ids only from 2.3. So the reader remembers its last message by a hash.
+// When it is opened, and after every outage, it fetches that message again: another one in its place means that the topic was made again,
+// or was truncated and has grown since.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/lost_position.hpp>
 #include <weir/connectors/message_codec.hpp>
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/client.hpp>
@@ -16,17 +20,39 @@ struct rd_kafka_message_s;
 
 namespace weir {
 
+namespace kafka {
+class PartitionQueue;
+struct PartitionView;
+}  // namespace kafka
+
+/// Part of a source's state.
+struct LastKafkaMessage {
+  std::string partition;
+  std::int64_t offset = -1;  // negative: there is none
+  std::uint64_t hash = 0;
+};
+WEIR_RECORD(LastKafkaMessage, partition, offset, hash);
+
+/// Where reading goes on when its position is lost: what `auto.offset.reset` says.
+enum class KafkaReset : std::uint8_t { Fail, Earliest, Latest };
+
 struct PartitionOptions {
-  std::string topic;
-  std::int32_t partition = 0;
-  std::optional<std::int64_t> end;  // reading ends before this offset
+  std::string brokers;
+  std::optional<std::int64_t> end;    // reading ends before this offset
+  std::optional<EventTime> end_time;  // and before the first message that is not older
   BadRowOptions errors;
   bool whole_messages = false;
+  bool starts_now = false;  // the position depends on the moment at which the job began, and no checkpoint has it
+  KafkaReset reset = KafkaReset::Fail;
+  std::size_t prefetch_bytes = 0;
+  std::shared_ptr<kafka::PartitionView> view;  // owned with the watch while that looks
+  LastKafkaMessage& last;                      // kept up to date by the reader
+  bool& warned;                                // a parser of the task has given its warning, which all would give
 };
 
 class PartitionReader {
  public:
-  /// The client must outlive this.
+  /// The client, and what the options refer to, must outlive this.
   PartitionReader(KafkaClient& client, std::string name, PartitionOptions options, const SplitPosition& from,
                   std::unique_ptr<RowParser> parser, OperatorContext& context);
   ~PartitionReader();
@@ -39,28 +65,49 @@ class PartitionReader {
   SplitPosition position() const;
 
  private:
-  struct Queue;
+  enum class Stage : std::uint8_t {
+    Fetching,
+    OutOfRange,  // the broker has refused the offset, and the watch asks for the partition's bounds
+    Resetting,   // the position is lost, and the watch asks where to go on
+    Gone,
+    Ended,
+  };
 
-  bool at_end() const { return options_.end && next_ >= *options_.end; }
-  bool take_messages();
-  bool can_parse(const rd_kafka_message_s& message);
+  bool at_end() const { return stage_ == Stage::Ended || (options_.end && next_ >= *options_.end); }
+  bool bounded() const { return options_.end || options_.end_time; }
+  /// Acts on what the watch has seen.
+  void heed_watch();
+  void fetch_from(std::int64_t offset);
+  /// From the last message, if there is one.
+  void fetch_again();
+  void await_bounds(Stage stage);
+  void judge_bounds();
+  /// Throws, or warns if the options say where to go on.
+  void lose_position(PositionLoss cause, const std::string& evidence) const;
+
+  ReadResult read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records);
+  ReadResult wait();
+  /// False when the message is not the one that was read at its offset before.
+  bool recognize(const rd_kafka_message_s& message);
+  void remember(const rd_kafka_message_s& message);
+  bool lies_behind_end(const rd_kafka_message_s& message) const;
   void add(const rd_kafka_message_s& message, const ValueType& type, void* records);
   std::optional<FormatError> read_whole(const rd_kafka_message_s& message, const Row& row, const ValueType& type, void* records);
-  void take_event(const rd_kafka_message_s& event);
+  void take_event(int error, std::int64_t offset, const std::string& text);
 
   KafkaClient& client_;
   const std::string name_;
-  const PartitionOptions options_;
-  const std::string source_;
+  PartitionOptions options_;
+  OperatorContext& context_;
   std::unique_ptr<RowParser> parser_;
   CodecParser* codec_;  // the parser, if it may have to wait
   BadRowHandler bad_rows_;
-  std::int64_t next_;                          // offset; negative: the beginning
-  std::vector<rd_kafka_message_s*> messages_;  // taken from the queue; owned from next_message_ on
-  std::size_t next_message_ = 0;
-  std::size_t room_bytes_ = 0;  // read since the client was last told
-  Waker waker_;
-  std::unique_ptr<Queue> queue_;
+  Stage stage_ = Stage::Fetching;
+  std::int64_t next_;                             // offset; negative: the beginning
+  std::int64_t fetched_ = -1;                     // the offset that was last asked for
+  std::uint64_t doubts_ = 0;                      // of the watch, that were acted on
+  bool markers_may_follow_ = false;               // the last message
+  std::unique_ptr<kafka::PartitionQueue> queue_;  // while it is fetching
 };
 
 }  // namespace weir

@@ -46,7 +46,7 @@ Outgoing next_message(StagedFields& rows) {
   if (!extras.empty()) message.headers.reset(rd_kafka_headers_new(1));
   while (!extras.empty()) {
     const std::string_view name = extras.field();
-    const std::string_view value = extras.field();
+    const std::string_view value = extras.optional_field().value_or(std::string_view());  // absent: a null pointer
     rd_kafka_header_add(message.headers.get(), name.data(), std::ssize(name), value.data(), std::ssize(value));
   }
   return message;

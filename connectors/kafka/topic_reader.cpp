@@ -1,169 +1,204 @@
 #include <weir/kafka/topic_reader.hpp>
 
 #include <algorithm>
-#include <charconv>
-#include <chrono>
 
-#include <weir/kafka/library.hpp>
-#include <weir/kafka/partition_reader.hpp>
+#include <weir/connectors/warning.hpp>
+#include <weir/kafka/group_offsets.hpp>
+#include <weir/kafka/partition_offsets.hpp>
+#include <weir/kafka/partition_queue.hpp>
+#include <weir/kafka/topic_watch.hpp>
 
 namespace weir {
 namespace {
 
-constexpr Duration kFirstPatience{8'000};  // who starts a job with a wrong address hears of it within ten seconds
-constexpr Duration kPatience{2'000};       // of a job that will wait anyway
-constexpr Duration kPause{1'000};          // between looks at a cluster that is away
-constexpr int kAnswerMs = 10'000;          // for offsets, of a cluster that has just answered
+constexpr Duration kFirstPatience{8'000};    // who starts a job with a wrong address hears of it within ten seconds
+constexpr Duration kPatience{2'000};         // of a job that will wait anyway
+constexpr Duration kOffsetPatience{10'000};  // of a cluster that has just answered
+constexpr std::size_t kMostUncommitted = 8;  // checkpoints; older ones were given up
 
-KafkaClient::Settings reader_settings(const KafkaReading& reading) {
-  return {
-      {"group.id", reading.group.empty() ? "weir" : reading.group},  // wanted by librdkafka, though no group is joined
-      {"enable.auto.commit", "false"},
-      {"enable.auto.offset.store", "false"},
-      {"auto.offset.reset", "error"},  // else a place that retention has deleted becomes the end, and what is between is lost
-      {"enable.partition.eof", reading.end == KafkaEnd::Now ? "true" : "false"},
-      {"queued.max.messages.kbytes", "8192"},  // of each partition
-      {"fetch.wait.max.ms", "100"},
-  };
+/// librdkafka would reset an offset without a word, so the reader does that, and the setting is taken out.
+KafkaReset take_reset(std::map<std::string, std::string>& settings) {
+  const auto setting = settings.extract("auto.offset.reset");
+  const std::string value = setting ? setting.mapped() : "error";
+  if (value == "error") return KafkaReset::Fail;
+  if (value == "earliest" || value == "smallest" || value == "beginning") return KafkaReset::Earliest;
+  if (value == "latest" || value == "largest" || value == "end") return KafkaReset::Latest;
+  throw PermanentFailure("Kafka setting auto.offset.reset: it is error, earliest or latest, not '" + value + "'");
 }
 
-kafka::Places places_of(const std::string& topic, std::int32_t partitions, std::int64_t offset) {
-  kafka::Places places(rd_kafka_topic_partition_list_new(partitions));
-  for (std::int32_t partition = 0; partition < partitions; ++partition)
-    rd_kafka_topic_partition_list_add(places.get(), topic.c_str(), partition)->offset = offset;
-  return places;
+KafkaOffsets told(Result<KafkaOffsets> offsets, const std::string& whose = {}) {
+  if (!offsets) throw Failure("Kafka does not tell the offsets of " + whose + offsets.error().message);
+  return *std::move(offsets);
+}
+
+void require_partitions(const KafkaOffsets& offsets, const kafka::PartitionNames& partitions, const std::string& option) {
+  const auto wrong =
+      std::ranges::find_if(offsets, [&](const auto& given) { return !partitions.contains(given.first) || given.second < 0; });
+  if (wrong == offsets.end()) return;
+  throw PermanentFailure("Kafka: " + option +
+                         " needs partitions that the source reads and offsets from 0, as in {\"bids/3\", 1042}, not {\"" + wrong->first +
+                         "\", " + std::to_string(wrong->second) + "}");
 }
 
 }  // namespace
 
-TopicReader::TopicReader(KafkaReading reading) : reading_(std::move(reading)) {
-  if (reading_.topic.empty()) throw PermanentFailure("Kafka: no topic is named; set .topic");
+TopicReader::TopicReader(KafkaReading reading)
+    : reading_(std::move(reading)), choice_(reading_), reset_(take_reset(reading_.cluster.settings)) {
   if (reading_.start.kind() == KafkaStart::Kind::Committed && reading_.group.empty())
     throw PermanentFailure("Kafka: whose committed offsets? set .group");
 }
 
-TopicReader::~TopicReader() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.notify_all();
-  if (watch_.joinable()) watch_.join();
-}
+TopicReader::~TopicReader() = default;
 
 void TopicReader::begin(OperatorContext& context, std::vector<std::string> known) {
-  const bool continued = !known.empty();
-  client_ = std::make_unique<KafkaClient>(KafkaClient::Role::Reader, reading_.cluster, reader_settings(reading_));
-  std::int32_t partitions = ask_partitions(continued);
-  if (partitions > 0 && !continued) starts_ = start_offsets(partitions);
-  if (partitions > 0 && reading_.end == KafkaEnd::Now) ends_ = offsets_at(partitions, RD_KAFKA_OFFSET_END);
-  ServerWait wait(context);
-  if (partitions < 0) {
-    wait.begin(client_->problem());
-    for (const std::string& split : known) partitions = std::max(partitions, static_cast<std::int32_t>(number_of(split)) + 1);
-  }
-  partitions_ = partitions;
-  watch_ = std::thread([this, wait] { watch(wait); });
+  take_known(context, known);
+  asker_ = std::make_unique<KafkaClient>(KafkaClient::Role::Reader, reading_.cluster, KafkaClient::Settings{});
+  const auto found = ask_partitions();
+  if (!continued_) at_start_ = *found;
+  kafka::PartitionNames all = at_start_;
+  if (found) all.insert(found->begin(), found->end());
+  make_fetcher(all, context);
+  if (!continued_) starts_ = start_offsets(*found);
+  if (reading_.bounded()) ends_ = end_offsets(*found);
+  watch_ = std::make_unique<kafka::TopicWatch>(kafka::WatchOptions{choice_, *asker_, *fetcher_, reading_.cluster.brokers,
+                                                                   reading_.look_every, std::move(all), found ? "" : found.error().message},
+                                               context);
+  if (!reading_.group.empty() && reading_.commit == KafkaCommit::AtCheckpoints)
+    group_ = std::make_unique<kafka::GroupOffsets>(*asker_, *watch_, reading_.group, context.name());
 }
 
-/// Less than 0: the cluster is away, and the job can wait.
-std::int32_t TopicReader::ask_partitions(bool continued) {
-  const bool waits = continued && reading_.end == KafkaEnd::Never;
-  const auto partitions = client_->partitions(reading_.topic, continued ? kPatience : kFirstPatience);
-  if (!partitions && waits && !client_->refused()) return -1;
-  if (!partitions && continued) throw Failure(partitions.error().message);
-  if (!partitions) throw PermanentFailure(partitions.error().message);
-  if (*partitions == 0 && !continued)
-    throw PermanentFailure("Kafka at " + reading_.cluster.brokers + " has no topic '" + reading_.topic +
-                           "'; create it or correct its name");
-  return *partitions;
+void TopicReader::take_known(OperatorContext& context, const std::vector<std::string>& known) {
+  continued_ = !known.empty();
+  first_attempt_ = context.attempt().attempt <= 1;
+  stored_ = &context.state().list<LastKafkaMessage>("last messages", ChunkKind::Union);
+  for (const LastKafkaMessage& last : *stored_) last_messages_[last.partition] = last;
+  // A source that keeps none of its topics is more likely a mistake: the task misses their partitions, and fails.
+  if (std::ranges::any_of(known, [&](const std::string& split) { return choice_.has(kafka::topic_of(split)); }))
+    at_start_.insert(known.begin(), known.end());
 }
 
-TopicReader::Offsets TopicReader::start_offsets(std::int32_t partitions) const {
+Result<kafka::PartitionNames> TopicReader::ask_partitions() {
+  auto found = choice_.find(*asker_, continued_ ? kPatience : kFirstPatience);
+  if (!found && continued_ && !reading_.bounded() && !asker_->refused()) return found;
+  if (!found && continued_) throw Failure(found.error().message);
+  if (!found) throw PermanentFailure(found.error().message);
+  if (!continued_) choice_.require_in(*found, reading_.cluster.brokers);
+  return found;
+}
+
+void TopicReader::make_fetcher(const kafka::PartitionNames& partitions, const OperatorContext& context) {
+  const auto is_own = [&](const std::string& split) { return number_of(split) % context.parallelism() == context.task(); };
+  prefetch_bytes_ = reading_.prefetch_bytes / std::max<std::size_t>(1, static_cast<std::size_t>(std::ranges::count_if(partitions, is_own)));
+  KafkaClient::Settings settings{
+      {"group.id", reading_.group.empty() ? "weir" : reading_.group},  // wanted by librdkafka, though no group is joined
+      {"enable.auto.commit", "false"},
+      {"enable.auto.offset.store", "false"},
+      {"auto.offset.reset", "error"},
+      {"enable.partition.eof", "true"},
+      {"check.crcs", "true"},
+  };
+  for (auto& setting : kafka::prefetch_settings(prefetch_bytes_)) settings.push_back(std::move(setting));
+  fetcher_ = std::make_unique<KafkaClient>(KafkaClient::Role::Reader, reading_.cluster, settings);
+}
+
+KafkaOffsets TopicReader::start_offsets(const kafka::PartitionNames& partitions) {
+  KafkaOffsets starts;
   switch (reading_.start.kind()) {
     case KafkaStart::Kind::Beginning: break;
-    case KafkaStart::Kind::End: return offsets_at(partitions, RD_KAFKA_OFFSET_END);
-    case KafkaStart::Kind::Committed: return committed_offsets(partitions);
+    case KafkaStart::Kind::End: return told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
+    case KafkaStart::Kind::Committed:
+      starts = told(kafka::committed_offsets(*fetcher_, partitions, kOffsetPatience), "group '" + reading_.group + "' in ");
+      break;
+    case KafkaStart::Kind::Offsets:
+      require_partitions(reading_.start.offsets(), partitions, ".start");
+      starts = reading_.start.offsets();
+      break;
     case KafkaStart::Kind::Time: {
-      Offsets ends = offsets_at(partitions, RD_KAFKA_OFFSET_END);
       // Later than all messages is the end, as it was before the question.
-      for (const auto& [partition, offset] : offsets_at(partitions, std::max<std::int64_t>(0, reading_.start.time().ms)))
-        if (offset >= 0) ends[partition] = offset;
-      return ends;
+      KafkaOffsets ends = told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
+      starts = told(kafka::offsets_at(*asker_, partitions, reading_.start.time(), kOffsetPatience));
+      starts.merge(ends);
+      return starts;
     }
   }
-  return {};
+  // A partition without a leader does not keep the job from starting: its beginning becomes an offset with its first fetch.
+  if (const auto firsts = kafka::first_offsets(*asker_, partitions, kPatience)) starts.insert(firsts->begin(), firsts->end());
+  return starts;
 }
 
-/// Of the first messages that are not older than `time`, in milliseconds, or of what librdkafka has a negative number for.
-TopicReader::Offsets TopicReader::offsets_at(std::int32_t partitions, std::int64_t time) const {
-  const kafka::Places places = places_of(reading_.topic, partitions, time);
-  const auto error = rd_kafka_offsets_for_times(client_->handle(), places.get(), kAnswerMs);
-  Offsets offsets;
-  for (const auto* place = places->elems; place != places->elems + places->cnt; ++place) {
-    const auto fault = error != RD_KAFKA_RESP_ERR_NO_ERROR ? error : place->err;
-    if (fault != RD_KAFKA_RESP_ERR_NO_ERROR)
-      throw Failure("Kafka does not tell the offsets of " + split_name(place->partition) + ": " + rd_kafka_err2str(fault));
-    offsets[place->partition] = place->offset;
+KafkaOffsets TopicReader::end_offsets(const kafka::PartitionNames& partitions) {
+  if (!continued_) require_partitions(reading_.end_offsets, partitions, ".end_offsets");
+  if (reading_.end == KafkaEnd::Never && reading_.end_offsets.empty()) return {};
+  KafkaOffsets ends = told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
+  for (const auto& [split, given] : reading_.end_offsets) {
+    const bool now_comes_first = reading_.end == KafkaEnd::Now && ends.contains(split) && ends.at(split) < given;
+    if (!now_comes_first) ends[split] = given;
   }
-  return offsets;
-}
-
-TopicReader::Offsets TopicReader::committed_offsets(std::int32_t partitions) const {
-  const kafka::Places places = places_of(reading_.topic, partitions, RD_KAFKA_OFFSET_INVALID);
-  if (const auto error = rd_kafka_committed(client_->handle(), places.get(), kAnswerMs); error != RD_KAFKA_RESP_ERR_NO_ERROR)
-    throw Failure("Kafka does not tell the offsets of group '" + reading_.group + "': " + rd_kafka_err2str(error));
-  Offsets offsets;
-  for (const auto* place = places->elems; place != places->elems + places->cnt; ++place)
-    if (place->offset >= 0) offsets[place->partition] = place->offset;
-  return offsets;
-}
-
-std::string TopicReader::split_name(std::int32_t partition) const { return reading_.topic + "/" + std::to_string(partition); }
-
-std::uint64_t TopicReader::number_of(const std::string& split) const {
-  std::uint64_t number = 0;
-  std::from_chars(split.data() + split.rfind('/') + 1, split.data() + split.size(), number);
-  return number;
+  return ends;
 }
 
 SplitPosition TopicReader::start_of(const std::string& split) const {
-  const auto start = starts_.find(static_cast<std::int32_t>(number_of(split)));
-  return start == starts_.end() ? SplitPosition{} : SplitPosition{start->second + 1, start->second};
+  if (const auto start = starts_.find(split); start != starts_.end()) return {start->second + 1, start->second};
+  // A partition that was added to a topic begins at 0, so that it is known what has expired since.
+  const bool added = !at_start_.contains(split) && at_start_.contains(kafka::topic_of(split) + "/0");
+  return added ? SplitPosition{1, 0} : SplitPosition{};
 }
 
-std::vector<std::string> TopicReader::find_partitions() const {
-  std::vector<std::string> names;
-  for (std::int32_t partition = 0; partition < partitions_; ++partition) names.push_back(split_name(partition));
-  return names;
+bool TopicReader::goes_on(const std::string& split) const {
+  // What has ended in an earlier attempt of this job holds the watermark no more.
+  return choice_.has(kafka::topic_of(split)) && (!reading_.bounded() || first_attempt_);
+}
+
+std::vector<std::string> TopicReader::find_partitions() {
+  if (group_) group_->proceed();
+  const kafka::PartitionNames partitions = watch_->partitions();
+  return {partitions.begin(), partitions.end()};
+}
+
+std::optional<std::int64_t> TopicReader::end_of(const std::string& split) const {
+  if (!choice_.has(kafka::topic_of(split))) return INT64_MIN;
+  if (const auto end = ends_.find(split); end != ends_.end()) return end->second;
+  return ends_.empty() && reading_.end == KafkaEnd::Never ? std::nullopt : std::optional(INT64_MAX);  // the watch will say that it is gone
 }
 
 std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& split, const SplitPosition& from,
                                                              std::unique_ptr<RowParser> parser, OperatorContext& context) {
-  PartitionOptions options{.topic = reading_.topic,
-                           .partition = static_cast<std::int32_t>(number_of(split)),
-                           .end = {},
+  using Kind = KafkaStart::Kind;
+  const Kind start = reading_.start.kind();
+  if (!choice_.has(kafka::topic_of(split))) warn(context.name(), split + " is no longer among the source's topics, and is not read on");
+  LastKafkaMessage& last = last_messages_[split];
+  last.partition = split;
+  PartitionOptions options{.brokers = reading_.cluster.brokers,
+                           .end = end_of(split),
+                           .end_time = reading_.end_time,
                            .errors = reading_.errors,
-                           .whole_messages = reading_.whole_messages};
-  if (const auto end = ends_.find(options.partition); end != ends_.end()) options.end = end->second;
-  return std::make_unique<PartitionReader>(*client_, split, std::move(options), from, std::move(parser), context);
+                           .whole_messages = reading_.whole_messages,
+                           .starts_now = starts_.contains(split) && start != Kind::Beginning && start != Kind::Offsets,
+                           .reset = reset_,
+                           .prefetch_bytes = prefetch_bytes_,
+                           .view = watch_->view(split),
+                           .last = last,
+                           .warned = warned_};
+  return std::make_unique<PartitionReader>(*fetcher_, split, std::move(options), from, std::move(parser), context);
 }
 
-void TopicReader::watch(ServerWait wait) {
-  const auto now = std::chrono::steady_clock::now;
-  auto next_look = now();
-  std::unique_lock lock(mutex_);
-  while (!stop_.wait_for(lock, kPause, [&] { return stopping_; })) {
-    lock.unlock();
-    if (wait.waiting() || client_->lost() || now() >= next_look) {
-      const auto partitions = client_->partitions(reading_.topic, kPatience);
-      if (partitions && *partitions > partitions_) partitions_ = *partitions;
-      if (partitions) wait.end();
-      else wait.begin(partitions.error().message);
-      next_look = now() + reading_.look_every;
-    }
-    lock.lock();
+void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) {
+  stored_->clear();
+  KafkaOffsets offsets;
+  for (const auto& [split, position] : positions) {
+    if (const auto last = last_messages_.find(split); last != last_messages_.end()) stored_->push_back(last->second);
+    if (position.offset > 0 && choice_.has(kafka::topic_of(split))) offsets[split] = position.offset - 1;
   }
+  if (!group_) return;
+  if (uncommitted_.size() == kMostUncommitted) uncommitted_.erase(uncommitted_.begin());
+  uncommitted_[checkpoint] = std::move(offsets);
+}
+
+void TopicReader::on_complete(CheckpointId checkpoint) {
+  const auto complete = uncommitted_.find(checkpoint);
+  if (complete == uncommitted_.end()) return;
+  group_->commit(std::move(complete->second));
+  uncommitted_.erase(uncommitted_.begin(), std::next(complete));
 }
 
 }  // namespace weir

@@ -1,70 +1,29 @@
-// What one task reads of a Kafka topic. All its partitions share a client, and each has a queue of its own, so that one that has to wait for
-// others in event time holds up none.
+// What one task reads of Kafka's topics. All its partitions share a client that fetches; a second one asks (topic_watch.hpp) and commits
+// (group_offsets.hpp).
 //
 // A position is that of the next message: offset + 1 is stored, since 0 means the beginning, whichever offset that is by then. A checkpoint
-// keeps positions; the topic's group is neither joined nor told.
-//
-// A thread of its own looks for new partitions, which begin at their first message, and tells people when the cluster cannot be reached, and
-// when it can be again. Reading waits meanwhile and loses nothing.
+// keeps positions, and of each partition the last message (partition_reader.hpp). No group is joined.
 #pragma once
 
-#include <atomic>
-#include <condition_variable>
 #include <map>
 #include <memory>
-#include <mutex>
+#include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
-#include <weir/connectors/bad_rows.hpp>
-#include <weir/connectors/format.hpp>
-#include <weir/connectors/server_wait.hpp>
+#include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
-#include <weir/kafka/client.hpp>
+#include <weir/kafka/partition_reader.hpp>
+#include <weir/kafka/topic_choice.hpp>
 
 namespace weir {
 
-/// Where a job begins to read a topic; one that continues from a checkpoint or savepoint goes on from there.
-class KafkaStart {
- public:
-  enum class Kind : std::uint8_t { Beginning, End, Committed, Time };
+namespace kafka {
+class GroupOffsets;
+class TopicWatch;
+}  // namespace kafka
 
-  static KafkaStart beginning() { return {Kind::Beginning, {}}; }
-  /// With what is written from now on.
-  static KafkaStart end() { return {Kind::End, {}}; }
-  /// Where the group has got to by what was committed for it; at the beginning of partitions without any such offset.
-  static KafkaStart committed() { return {Kind::Committed, {}}; }
-  /// With the first message of each partition that is not older.
-  static KafkaStart at(EventTime time) { return {Kind::Time, time}; }
-
-  Kind kind() const { return kind_; }
-  EventTime time() const { return time_; }
-
- private:
-  KafkaStart(Kind kind, EventTime time) : kind_(kind), time_(time) {}
-
-  Kind kind_;
-  EventTime time_;
-};
-
-/// Where a job ends to read a topic. Now: with what is there when it begins, or when it begins anew after a failure.
-enum class KafkaEnd : std::uint8_t { Never, Now };
-
-struct KafkaReading {
-  KafkaCluster cluster;
-  std::string topic;
-  std::string group;
-  KafkaStart start = KafkaStart::beginning();
-  KafkaEnd end = KafkaEnd::Never;
-  Duration look_every{10'000};
-  BadRowOptions errors;
-  bool whole_messages = false;  // records are KafkaMessages
-};
-
-class PartitionReader;
-
-class TopicReader : public LogSplits {
+class TopicReader : public LogSplits, public CheckpointListener {
  public:
   explicit TopicReader(KafkaReading reading);
   ~TopicReader() override;
@@ -72,35 +31,45 @@ class TopicReader : public LogSplits {
   TopicReader& operator=(const TopicReader&) = delete;
 
   void begin(OperatorContext& context, std::vector<std::string> known) override;
-  std::uint64_t number_of(const std::string& split) const override;
+  std::uint64_t number_of(const std::string& split) const override { return choice_.turn_of(split); }
   SplitPosition start_of(const std::string& split) const override;
+  bool goes_on(const std::string& split) const override;
+  void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
+  void on_complete(CheckpointId checkpoint) override;
 
   /// "bids/0", "bids/1", …
-  std::vector<std::string> find_partitions() const;
+  std::vector<std::string> find_partitions();
   std::unique_ptr<PartitionReader> open_partition(const std::string& split, const SplitPosition& from, std::unique_ptr<RowParser> parser,
                                                   OperatorContext& context);
   const KafkaReading& reading() const { return reading_; }
 
  private:
-  using Offsets = std::map<std::int32_t, std::int64_t>;
+  void take_known(OperatorContext& context, const std::vector<std::string>& known);
+  /// An error: the cluster is away, and the job can wait.
+  Result<kafka::PartitionNames> ask_partitions();
+  void make_fetcher(const kafka::PartitionNames& partitions, const OperatorContext& context);
+  KafkaOffsets start_offsets(const kafka::PartitionNames& partitions);
+  KafkaOffsets end_offsets(const kafka::PartitionNames& partitions);
+  std::optional<std::int64_t> end_of(const std::string& split) const;
 
-  std::string split_name(std::int32_t partition) const;
-  std::int32_t ask_partitions(bool continued);
-  Offsets start_offsets(std::int32_t partitions) const;
-  Offsets offsets_at(std::int32_t partitions, std::int64_t time) const;
-  Offsets committed_offsets(std::int32_t partitions) const;
-  void watch(ServerWait wait);
+  KafkaReading reading_;
+  const kafka::TopicChoice choice_;
+  const KafkaReset reset_;
+  bool continued_ = false;          // from a checkpoint or savepoint
+  bool first_attempt_ = false;      // of this job, which may continue another one's savepoint
+  kafka::PartitionNames at_start_;  // that a checkpoint had, or that a new job found
+  std::size_t prefetch_bytes_ = 0;  // of a partition
+  KafkaOffsets starts_;
+  KafkaOffsets ends_;  // where reading ends, if it does
+  bool warned_ = false;
+  std::map<std::string, LastKafkaMessage> last_messages_;
+  std::vector<LastKafkaMessage>* stored_ = nullptr;
+  std::map<CheckpointId, KafkaOffsets> uncommitted_;
 
-  const KafkaReading reading_;
-  std::unique_ptr<KafkaClient> client_;
-  Offsets starts_;  // of partitions that the job did not begin at their beginning
-  Offsets ends_;    // where reading ends, if it does
-  std::atomic<std::int32_t> partitions_{0};
-
-  std::mutex mutex_;
-  std::condition_variable stop_;
-  bool stopping_ = false;
-  std::thread watch_;
+  std::unique_ptr<KafkaClient> asker_;
+  std::unique_ptr<KafkaClient> fetcher_;
+  std::unique_ptr<kafka::TopicWatch> watch_;
+  std::unique_ptr<kafka::GroupOffsets> group_;  // null unless offsets are committed
 };
 
 }  // namespace weir

@@ -1,0 +1,74 @@
+// What a Kafka source reads, from where and up to where. Values.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <weir/connectors/bad_rows.hpp>
+#include <weir/kafka/cluster.hpp>
+
+namespace weir {
+
+/// By topic and partition: {{"bids/0", 1042}, {"bids/1", 977}}.
+using KafkaOffsets = std::map<std::string, std::int64_t>;
+
+/// Where a job begins to read a topic; one that continues from a checkpoint or savepoint goes on from there.
+class KafkaStart {
+ public:
+  enum class Kind : std::uint8_t { Beginning, End, Committed, Time, Offsets };
+
+  static KafkaStart beginning() { return {Kind::Beginning, {}}; }
+  /// With what is written from now on.
+  static KafkaStart end() { return {Kind::End, {}}; }
+  /// Where the group has got to by what was committed for it; at the beginning of partitions without any such offset.
+  static KafkaStart committed() { return {Kind::Committed, {}}; }
+  /// With the first message of each partition that is not older.
+  static KafkaStart at(EventTime time) { return {Kind::Time, time}; }
+  /// With the messages at these offsets; at the beginning of other partitions.
+  static KafkaStart at_offsets(KafkaOffsets offsets) { return {Kind::Offsets, {}, std::move(offsets)}; }
+
+  Kind kind() const { return kind_; }
+  EventTime time() const { return time_; }
+  const KafkaOffsets& offsets() const { return offsets_; }
+
+ private:
+  KafkaStart(Kind kind, EventTime time, KafkaOffsets offsets = {}) : kind_(kind), time_(time), offsets_(std::move(offsets)) {}
+
+  Kind kind_;
+  EventTime time_;
+  KafkaOffsets offsets_;
+};
+
+/// Where a job ends to read a topic. Now: with what is there when it begins, or when it begins anew after a failure.
+enum class KafkaEnd : std::uint8_t { Never, Now };
+
+/// Whether a source with a group commits its offsets to it.
+enum class KafkaCommit : std::uint8_t { AtCheckpoints, Never };
+
+inline constexpr std::size_t kKafkaPrefetchBytes = std::size_t{192} << 20;  // of a task: 8 MiB for each of 24 partitions
+
+/// The options of Kafka<T>, which explains them.
+struct KafkaReading {
+  KafkaCluster cluster;
+  std::string topic;
+  std::string group;
+  KafkaStart start = KafkaStart::beginning();
+  KafkaEnd end = KafkaEnd::Never;
+  Duration look_every{10'000};
+  BadRowOptions errors;
+  bool whole_messages = false;  // records are KafkaMessages
+  std::vector<std::string> topics = {};
+  std::string pattern = {};
+  std::optional<EventTime> end_time = {};
+  KafkaOffsets end_offsets = {};
+  KafkaCommit commit = KafkaCommit::AtCheckpoints;
+  std::size_t prefetch_bytes = kKafkaPrefetchBytes;
+
+  bool bounded() const { return end == KafkaEnd::Now || end_time || !end_offsets.empty(); }
+};
+
+}  // namespace weir

@@ -1,0 +1,95 @@
+#include <weir/kafka/partition_queue.hpp>
+
+#include <algorithm>
+#include <span>
+
+#include <weir/kafka/topic_choice.hpp>
+
+namespace weir::kafka {
+namespace {
+
+constexpr std::size_t kMessageCost = 320;  // bytes that librdkafka needs for a message beside its content
+constexpr std::size_t kTaken = 48;         // messages at once: taking touches each, and so many are still in the cache when they are read
+constexpr std::size_t kFetchGrowth = 64;   // how much larger small, compressed messages are in memory than in a fetch
+constexpr std::size_t kLargestQueue = 8 << 20;  // bytes of content; a longer one makes reading no faster
+constexpr std::size_t kLargestFetch = 1 << 20;  // bytes; Kafka's default
+
+/// A partition is not fetched while its queue has this many bytes of content, or as many of librdkafka's own. So the queue takes half of
+/// the partition's share, and the last fetch has the other half.
+std::size_t queue_limit(std::size_t prefetch_bytes) { return std::clamp<std::size_t>(prefetch_bytes / 4, 1'000, 4 * kLargestQueue); }
+
+/// Another thread made the messages, megabytes ago: their bytes are asked for while those before them are read.
+void prefetch(std::span<rd_kafka_message_t* const> coming) {
+  constexpr std::size_t kAhead = 4;  // messages
+  constexpr std::size_t kLineBytes = 64;
+  constexpr std::size_t kMostBytes = 512;  // beyond them the processor sees the pattern
+  if (coming.size() <= kAhead) return;
+  const rd_kafka_message_t& message = *coming[kAhead];
+  for (std::size_t at = 0; at < std::min(message.len, kMostBytes); at += kLineBytes)
+    __builtin_prefetch(static_cast<const char*>(message.payload) + at);
+}
+
+}  // namespace
+
+KafkaClient::Settings prefetch_settings(std::size_t bytes) {
+  const std::size_t limit = queue_limit(bytes);
+  return {
+      {"queued.max.messages.kbytes", std::to_string(std::min(limit, kLargestQueue) / 1'000)},
+      {"queued.min.messages", std::to_string(limit / kMessageCost)},
+      {"max.partition.fetch.bytes", std::to_string(std::clamp<std::size_t>(bytes / 2 / kFetchGrowth, 1'000, kLargestFetch))},
+      // A queue that was full is filled again only when the fetch for the empty ones has returned.
+      {"fetch.wait.max.ms", limit < kLargestQueue ? "25" : "100"},
+  };
+}
+
+PartitionQueue::PartitionQueue(KafkaClient& client, Start start)
+    : client_(client),
+      start_(std::move(start)),
+      handle_(rd_kafka_queue_get_partition(client.handle(), topic_of(start_.partition).c_str(), number_in(start_.partition))) {
+  rd_kafka_queue_forward(handle_.get(), nullptr);  // not into the client's common queue
+  const Places from = place(start_.offset < 0 ? RD_KAFKA_OFFSET_BEGINNING : start_.offset);
+  rd_kafka_queue_cb_event_enable(handle_.get(), [](rd_kafka_t*, void* waker) { (*static_cast<const Waker*>(waker))(); }, &start_.waker);
+  if (const Fault fault{rd_kafka_incremental_assign(client_.handle(), from.get())}) {
+    rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
+    throw Failure("cannot read " + start_.partition + ": " + rd_kafka_error_string(fault.get()));
+  }
+}
+
+PartitionQueue::~PartitionQueue() {
+  for (rd_kafka_message_t* message : std::span(taken_).subspan(next_)) rd_kafka_message_destroy(message);
+  rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
+  const Fault ignored(rd_kafka_incremental_unassign(client_.handle(), place(RD_KAFKA_OFFSET_INVALID).get()));
+}
+
+Places PartitionQueue::place(std::int64_t offset) const {
+  Places places(rd_kafka_topic_partition_list_new(1));
+  rd_kafka_topic_partition_list_add(places.get(), topic_of(start_.partition).c_str(), number_in(start_.partition))->offset = offset;
+  return places;
+}
+
+Message PartitionQueue::pop() {
+  prefetch(std::span(taken_).subspan(next_));
+  Message message(taken_[next_++]);
+  room_bytes_ += std::max(message->len, kMessageCost);
+  return message;
+}
+
+bool PartitionQueue::take() {
+  taken_.resize(kTaken);
+  const auto count = rd_kafka_consume_batch_queue(handle_.get(), 0, taken_.data(), kTaken);
+  taken_.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
+  next_ = 0;
+  if (room_bytes_ >= std::min(queue_limit(start_.prefetch_bytes), kLargestQueue) / 4) {
+    room_bytes_ = 0;
+    client_.fetch_on();
+  }
+  return count > 0;
+}
+
+std::int64_t PartitionQueue::passed() const {
+  const Places asked = place(RD_KAFKA_OFFSET_INVALID);
+  rd_kafka_position(client_.handle(), asked.get());
+  return asked->elems[0].offset;
+}
+
+}  // namespace weir::kafka
