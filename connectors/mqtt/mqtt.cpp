@@ -29,6 +29,11 @@ class Subscriber final : public QueueInput {
       : filter_(subscription.filter), connection_(subscription.server, hello_of(subscription), start.stop) {
     if (start.again && !connection_.welcome().has_session)
       warn(start.source, connection_.name() + " has kept no session for '" + subscription.client_id + "'; messages may be lost");
+    const auto kept = connection_.welcome().session_seconds;
+    if (kept && *kept < hello_of(subscription).session_seconds) {
+      warn(start.source, connection_.name() + " keeps the session for only " + std::to_string(*kept) +
+                             " s, so a job that is down for longer loses messages; raise the broker's limit, or lower .keep_session");
+    }
     // The answer comes behind the messages that the session has kept.
     connection_.send(subscribe_packet(filter_));
   }

@@ -16,6 +16,10 @@ namespace weir {
 /// Whether the broker keeps the last message of a topic for those who subscribe later.
 enum class MqttRetain : std::uint8_t { No, Last };
 
+/// When a source acknowledges a message. OnReceipt is not slowed by a broker that has few messages in flight, but a job that fails loses
+/// the messages since its last checkpoint.
+enum class MqttAcknowledge : std::uint8_t { AfterCheckpoint, OnReceipt };
+
 namespace mqtt {
 
 struct Subscription {
@@ -46,10 +50,12 @@ struct Mqtt {
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};        // of times that are numbers: milliseconds, unless it is given
   Duration keep_session = std::chrono::days(7);  // how long the job may be down
+  MqttAcknowledge acknowledge = MqttAcknowledge::AfterCheckpoint;
 
   std::unique_ptr<Source<T>> make() const {
-    return std::make_unique<QueueSource<T>>(QueueReading{topic, mqtt::subscriber({server, topic, client_id, keep_session}),
-                                                         queue_record<T>(format, time_unit), errors, Acknowledging::AfterCheckpoints});
+    const auto when = acknowledge == MqttAcknowledge::OnReceipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints;
+    return std::make_unique<QueueSource<T>>(
+        QueueReading{topic, mqtt::subscriber({server, topic, client_id, keep_session}), queue_record<T>(format, time_unit), errors, when});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

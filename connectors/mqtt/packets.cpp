@@ -177,7 +177,7 @@ Welcome read_welcome(const Packet& packet) {
       case Property::MaximumQos: welcome.greatest_qos = properties.number<std::uint8_t>(); break;
       case Property::MaximumPacketSize: welcome.most_packet_bytes = properties.number<std::uint32_t>(); break;
       case Property::KeepAlive: welcome.keep_alive_seconds = properties.number<std::uint16_t>(); break;
-      case Property::SessionExpiry: properties.number<std::uint32_t>(); break;
+      case Property::SessionExpiry: welcome.session_seconds = properties.number<std::uint32_t>(); break;
       case Property::TopicAliasMaximum: properties.number<std::uint16_t>(); break;
       case Property::RetainAvailable:
       case Property::WildcardsAvailable:

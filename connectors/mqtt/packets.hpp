@@ -56,6 +56,7 @@ struct Welcome {
   std::uint8_t greatest_qos = 2;
   std::uint32_t most_packet_bytes = UINT32_MAX;
   std::uint16_t keep_alive_seconds = kKeepAliveSeconds;
+  std::optional<std::uint32_t> session_seconds = {};  // empty: as the client has asked
 };
 
 struct Publication {

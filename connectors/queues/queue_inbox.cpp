@@ -1,5 +1,8 @@
 #include <weir/queues/queue_inbox.hpp>
 
+#include <weir/base/clock.hpp>
+#include <weir/connectors/warning.hpp>
+
 namespace weir {
 namespace {
 
@@ -8,25 +11,32 @@ constexpr Duration kKeepAlive{1'000};        // far below what any server allows
 
 }  // namespace
 
-QueueInbox::QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behind, OperatorContext& context)
+QueueInbox::QueueInbox(ConnectQueueInput connect, std::optional<QueuePlace> behind, Acknowledgements acknowledgements,
+                       OperatorContext& context)
     : connect_(std::move(connect)),
       source_(context.name()),
       waker_(context.waker()),
+      acknowledgements_(acknowledgements),
       again_(context.state().restored()),
       waiting_{{}, behind},
       thread_(context) {
   thread_.start([this] { serve(); });
 }
 
+QueueInbox::~QueueInbox() {
+  auto lock = thread_.lock_despite_failure();
+  acknowledgement_left_.wait_for(lock, 2 * kReceiveLimit, [&] { return acknowledged_ >= covered_; });
+}
+
 QueueInbox::Taken QueueInbox::take() {
   const auto lock = thread_.lock();
   bytes_ = 0;
   thread_.notify();
-  return {std::exchange(waiting_.messages, {}), waiting_.end};
+  return {std::exchange(waiting_.messages, {}), waiting_.end, std::exchange(waiting_.start, std::nullopt), waiting_.silence};
 }
 
 void QueueInbox::acknowledge(std::uint64_t count) {
-  const auto lock = thread_.lock();
+  const auto lock = thread_.lock_despite_failure();
   covered_ = count;
   thread_.notify();
 }
@@ -36,15 +46,23 @@ void QueueInbox::serve() {
   again_ = true;
   if (!waiting_.end) {
     const auto lock = thread_.lock();
-    waiting_.end = input->start();
+    waiting_.start = waiting_.end = input->start();
   }
   thread_.answered();
-  relay(*input);
+  try {
+    relay(*input);
+  } catch (...) {
+    note_silence(QueueSilence::Unknown, std::nullopt);
+    note_acknowledged(received_);
+    throw;
+  }
 }
 
 /// Messages of an earlier connection cannot be acknowledged on this one; the server sends them again.
 void QueueInbox::relay(QueueInput& input) {
   const std::uint64_t earlier = received_;
+  DeliveryWindow window;
+  if (input.at_end()) note_silence(QueueSilence::AtEnd, std::nullopt);
   for (std::uint64_t acknowledged = earlier;;) {
     auto lock = thread_.lock();
     if (!thread_.await(lock, kKeepAlive, [&] { return bytes_ < kMostBytes || covered_ > acknowledged; })) return;
@@ -53,10 +71,18 @@ void QueueInbox::relay(QueueInput& input) {
     lock.unlock();
     if (covered > acknowledged) {
       input.acknowledge(covered - earlier);
-      acknowledged = covered;
+      window.acknowledged(covered - std::exchange(acknowledged, covered), steady_now());
+      note_acknowledged(covered);
     }
-    if (room) add(input.receive());
-    else input.keep_alive();
+    if (!room) {
+      input.keep_alive();
+      continue;
+    }
+    std::vector<QueueMessage> messages = input.receive();
+    const bool none = messages.empty();
+    if (!none) window.received(messages.size(), steady_now());
+    add(std::move(messages));
+    if (none || input.at_end()) note_silence(judge_silence(input, window), none ? input.start() : std::nullopt);
   }
 }
 
@@ -66,10 +92,36 @@ void QueueInbox::add(std::vector<QueueMessage> messages) {
   if (waiting_.messages.empty()) waker_();
   received_ += messages.size();
   waiting_.end = messages.back().place;
+  waiting_.silence = QueueSilence::Unknown;
   for (QueueMessage& message : messages) {
     bytes_ += sizeof message + message.bytes.size() + message.topic.size();
     waiting_.messages.push_back(std::move(message));
   }
+}
+
+QueueSilence QueueInbox::judge_silence(const QueueInput& input, DeliveryWindow& window) {
+  if (acknowledgements_ == Acknowledgements::Prompt) return QueueSilence::AtEnd;
+  if (const auto known = input.window()) return window.unacknowledged() >= *known ? QueueSilence::HeldBack : QueueSilence::AtEnd;
+  const QueueSilence silence = window.silent(steady_now());
+  if (window.size() && !std::exchange(warned_, true)) {
+    warn(source_, "the server holds messages back while " + std::to_string(*window.size()) +
+                      " are not acknowledged, so the job takes a checkpoint for each so many; raise the server's limit of messages in "
+                      "flight, or set .acknowledge = MqttAcknowledge::OnReceipt");
+  }
+  return silence;
+}
+
+/// `start`: of a queue that is found empty, so that it is known later what it has dropped since.
+void QueueInbox::note_silence(QueueSilence silence, const std::optional<QueuePlace>& start) {
+  const auto lock = thread_.lock_despite_failure();
+  if (!waiting_.end) waiting_.end = start;
+  if (std::exchange(waiting_.silence, silence) != silence) waker_();
+}
+
+void QueueInbox::note_acknowledged(std::uint64_t count) {
+  const auto lock = thread_.lock_despite_failure();
+  acknowledged_ = count;
+  acknowledgement_left_.notify_one();
 }
 
 }  // namespace weir

@@ -23,8 +23,9 @@ struct QueuePlace {
   std::uint64_t offset = 0;
   std::optional<std::uint64_t> sequence = {};  // among the messages of one offset, where a queue has such
   std::uint64_t count = 0;                     // of the messages up to here, where offsets do not tell that
+  std::uint64_t hash = 0;                      // of the message, where a queue that is made again has the same offsets; 0: not known
 };
-WEIR_RECORD(QueuePlace, offset, sequence, count);
+WEIR_RECORD(QueuePlace, offset, sequence, count, hash);
 
 struct QueueMessage {
   std::string bytes;
@@ -42,10 +43,15 @@ class QueueInput {
  public:
   virtual ~QueueInput() = default;
 
-  /// The place behind which reading begins, if the input has chosen it.
+  /// The place behind which reading begins, if the input has chosen it. One that is known before the first receive() stands for "now",
+  /// and is stored before any message is read.
   virtual std::optional<QueuePlace> start() const { return std::nullopt; }
   /// The next messages, about a megabyte at the most; none if none come soon.
   virtual std::vector<QueueMessage> receive() = 0;
+  /// Whether the queue is known to have no more now, for an input whose receive() waits long before it returns none.
+  virtual bool at_end() const { return false; }
+  /// How many unacknowledged messages the server sends, if the input knows that.
+  virtual std::optional<std::uint64_t> window() const { return std::nullopt; }
   /// Called about once a second in place of receive() while the job takes no messages.
   virtual void keep_alive() {}
   /// The server may forget the first `count` messages of this connection.

@@ -1,10 +1,15 @@
 #include <weir/queues/queue_source.hpp>
 
-#include <weir/connectors/snapshot_watch.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/queues/queue_inbox.hpp>
 
 namespace weir {
+namespace {
+
+constexpr Duration kAskForCheckpointAgain{500};  // the request was dropped, or the checkpoint given up
+
+}  // namespace
 
 /// The only split of a source is never read ahead, so all that this has read is emitted before the next snapshot.
 class QueueSplit::Reader final : public UntypedReader {
@@ -22,12 +27,18 @@ class QueueSplit::Reader final : public UntypedReader {
       taken_ = split_.inbox_->take();
       next_ = 0;
     }
+    if (const auto start = std::exchange(taken_.start, std::nullopt)) {
+      *split_.place_ = {*start};
+      return ReadResult::store_position();
+    }
     for (; next_ < taken_.messages.size() && max_records > 0; --max_records) add(taken_.messages[next_++], type, records);
     bad_rows_.flush();
     if (const std::string warning = parser_->take_warning(); !warning.empty()) warn(split_.context_->name(), warning);
     if (const auto& place = next_ == 0 ? taken_.end : taken_.messages[next_ - 1].place) *split_.place_ = {*place};
-    if (!split_.context_->checkpointed()) split_.inbox_->acknowledge(split_.read_);
-    return next_ == 0 ? ReadResult{ReadResult::State::Wait, {}} : ReadResult::more();
+    if (split_.reading_.acknowledging != Acknowledging::No && !split_.acknowledges_late()) split_.inbox_->acknowledge(split_.read_);
+    if (next_ > 0) return ReadResult::more();
+    if (taken_.silence == QueueSilence::HeldBack) return split_.await_checkpoint();
+    return taken_.silence == QueueSilence::AtEnd ? ReadResult::nothing_new() : ReadResult::cannot_read();
   }
 
   SplitPosition position() const override { return {count_, count_ + 1}; }
@@ -71,23 +82,38 @@ void QueueSplit::begin(OperatorContext& context, std::vector<std::string>) {
   context_ = &context;
   place_ = &context.state().list<QueuePlace>("queue place", ChunkKind::Union);
   if (context.task() != 0) place_->clear();
-  if (reading_.acknowledging == Acknowledging::AfterCheckpoints)
-    context.state().declare("snapshots", std::make_unique<SnapshotWatch>([this](SnapshotMode mode) { on_snapshot(mode); }));
 }
 
 std::unique_ptr<UntypedReader> QueueSplit::open_queue(const SplitPosition& from) {
   auto reader = std::make_unique<Reader>(*this, from);
-  inbox_ = std::make_unique<QueueInbox>(reading_.connect, place_->empty() ? std::nullopt : std::optional(place_->front()), *context_);
+  const auto behind = place_->empty() ? std::nullopt : std::optional(place_->front());
+  const auto acknowledgements = acknowledges_late() ? QueueInbox::Acknowledgements::Late : QueueInbox::Acknowledgements::Prompt;
+  inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, *context_);
   return reader;
 }
 
-void QueueSplit::on_snapshot(SnapshotMode mode) {
-  if (!inbox_) return;
-  if (read_ - acknowledged_ == kMostUnacknowledged && !std::exchange(warned_, true))
-    warn(context_->name(), "the server sends only 65535 messages per two checkpoints, which slows the job; take them more often");
-  if (mode == SnapshotMode::Delta) acknowledged_ = frozen_;
+bool QueueSplit::acknowledges_late() const { return reading_.acknowledging == Acknowledging::AfterCheckpoints && context_->checkpointed(); }
+
+ReadResult QueueSplit::await_checkpoint() {
+  if (acknowledged_ == read_) return ReadResult::cannot_read();  // the acknowledgement is on its way
+  const ProcessingTime now = context_->now();
+  if (!requested_ || now >= *requested_ + kAskForCheckpointAgain || now < *requested_) {
+    request_checkpoint(*context_);
+    requested_ = now;
+  }
+  return ReadResult::cannot_read(*requested_ + kAskForCheckpointAgain - now);
+}
+
+void QueueSplit::on_snapshot(CheckpointId checkpoint, const SplitPositions&) {
   frozen_ = read_;
+  frozen_for_ = checkpoint;
+}
+
+void QueueSplit::on_complete(CheckpointId checkpoint) {
+  if (!inbox_ || !acknowledges_late() || checkpoint != frozen_for_) return;
+  acknowledged_ = frozen_;
   inbox_->acknowledge(acknowledged_);
+  if (std::exchange(requested_, std::nullopt)) context_->wake_at(context_->now());  // more may have been read since the snapshot
 }
 
 }  // namespace weir

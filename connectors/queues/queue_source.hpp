@@ -5,13 +5,14 @@
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/untyped_reader.hpp>
+#include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/queues/queue_input.hpp>
 #include <weir/queues/topic_message.hpp>
 
 namespace weir {
 
-enum class Acknowledging : std::uint8_t { No, AfterCheckpoints };
+enum class Acknowledging : std::uint8_t { No, AfterCheckpoints, OnReceipt };
 
 struct QueueReading {
   std::string queue;  // for messages and checkpoints
@@ -24,7 +25,7 @@ struct QueueReading {
 class QueueInbox;
 
 /// The queue of a source, whatever its records are. Lives in the task's thread.
-class QueueSplit : public LogSplits {
+class QueueSplit : public LogSplits, public CheckpointListener {
  public:
   explicit QueueSplit(QueueReading reading);
   ~QueueSplit() override;
@@ -32,6 +33,8 @@ class QueueSplit : public LogSplits {
   void begin(OperatorContext& context, std::vector<std::string> known) override;
   std::uint64_t number_of(const std::string&) const override { return 0; }
   SplitPosition start_of(const std::string&) const override { return {}; }
+  void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
+  void on_complete(CheckpointId checkpoint) override;
 
  protected:
   const std::string& queue() const { return reading_.queue; }
@@ -40,15 +43,18 @@ class QueueSplit : public LogSplits {
  private:
   class Reader;
 
-  void on_snapshot(SnapshotMode mode);
+  bool acknowledges_late() const;
+  /// The server sends no more before a checkpoint covers what was read.
+  ReadResult await_checkpoint();
 
   const QueueReading reading_;
   OperatorContext* context_ = nullptr;
   std::vector<QueuePlace>* place_ = nullptr;  // state: of the last message that was read, if it has one
   std::uint64_t read_ = 0;                    // messages since the task began
   std::uint64_t frozen_ = 0;                  // that count at the last snapshot
+  CheckpointId frozen_for_ = 0;
   std::uint64_t acknowledged_ = 0;
-  bool warned_ = false;
+  std::optional<ProcessingTime> requested_;  // when a checkpoint was last asked for
   std::unique_ptr<QueueInbox> inbox_;
 };
 

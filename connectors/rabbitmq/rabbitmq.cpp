@@ -7,6 +7,8 @@
 #include <poll.h>
 
 #include <weir/base/hash.hpp>
+#include <weir/connectors/lost_position.hpp>
+#include <weir/connectors/warning.hpp>
 #include <weir/rabbitmq/library.hpp>
 
 namespace weir {
@@ -17,15 +19,26 @@ constexpr std::size_t kBatchBytes = 256 << 10;    // received at a time
 constexpr std::uint16_t kStreamPrefetch = 5'000;  // messages on their way; more only fill the broker's memory
 constexpr std::size_t kMostUnconfirmed = 2'000;   // many share one sync of the broker's disk; a broken connection may double as many
 constexpr std::string_view kOffset = "x-stream-offset";
+constexpr std::string_view kDeliveries = "x-delivery-count";
+constexpr std::size_t kHashedBytes = 256;         // of a stream's message: with its size they tell it from others
+constexpr std::uint64_t kHarmlessDeliveries = 2;  // as any job has that is restarted
 
-std::optional<QueuePlace> place_in(const amqp_basic_properties_t& properties) {
-  std::optional<QueuePlace> place;
-  if ((properties._flags & AMQP_BASIC_HEADERS_FLAG) == 0) return place;
+std::optional<std::uint64_t> header_number(const amqp_basic_properties_t& properties, std::string_view name) {
+  std::optional<std::uint64_t> number;
+  if ((properties._flags & AMQP_BASIC_HEADERS_FLAG) == 0) return number;
   for (const amqp_table_entry_t& header : std::span(properties.headers.entries, static_cast<std::size_t>(properties.headers.num_entries))) {
-    if (view_of(header.key) == kOffset && header.value.kind == AMQP_FIELD_KIND_I64)
-      place = {static_cast<std::uint64_t>(header.value.value.i64)};
+    if (view_of(header.key) == name && header.value.kind == AMQP_FIELD_KIND_I64)
+      number = static_cast<std::uint64_t>(header.value.value.i64);
   }
-  return place;
+  return number;
+}
+
+/// How many messages to take at once that were delivered so often before: 4096 after three deliveries, then a quarter each time, and one
+/// after nine. So the messages around one that fails the job stay far below the usual delivery limit of 20.
+std::uint16_t prefetch_after(std::uint64_t deliveries) {
+  constexpr std::uint64_t kSteps = 6;
+  if (deliveries <= kHarmlessDeliveries) return kMostUnacknowledged;
+  return static_cast<std::uint16_t>(1U << 2 * (kSteps - std::min(kSteps, deliveries - kHarmlessDeliveries - 1)));
 }
 
 /// Delivery tags count the messages of the channel from 1.
@@ -33,12 +46,20 @@ class Consumer : public QueueInput {
  public:
   Consumer(const VirtualHost& host, const StopSignal& stop) : connection_(host.server, host.name, stop) {}
 
+  /// Takes the place of the subscription before, since the prefetch count of one cannot be changed. That one ends last: a queue may be
+  /// deleted with its last consumer.
   void subscribe(const std::string& queue, std::uint16_t prefetch, const amqp_table_t& arguments) {
+    const std::string before = std::exchange(tag_, "weir-" + std::to_string(prefetch));
     amqp_basic_qos(connection_.state(), kChannel, 0, prefetch, 0);
     connection_.check_answer();
-    amqp_basic_consume(connection_.state(), kChannel, name_bytes(queue), amqp_empty_bytes, 0, 0, 0, arguments);
+    amqp_basic_consume(connection_.state(), kChannel, name_bytes(queue), bytes_of(tag_), 0, 0, 0, arguments);
+    connection_.check_answer();
+    if (before.empty()) return;
+    amqp_basic_cancel(connection_.state(), kChannel, bytes_of(before));
     connection_.check_answer();
   }
+  /// How often the last message was delivered before; only quorum queues tell that.
+  std::uint64_t deliveries() const { return deliveries_; }
   const std::string& server() const { return connection_.name(); }
 
   std::vector<QueueMessage> receive() override {
@@ -63,7 +84,9 @@ class Consumer : public QueueInput {
       message_.topic = view_of(delivery->routing_key);
     if (frame.frame_type == AMQP_FRAME_HEADER && frame.payload.properties.class_id == AMQP_BASIC_CLASS) {
       message_bytes_ = frame.payload.properties.body_size;
-      message_.place = place_in(*static_cast<const amqp_basic_properties_t*>(frame.payload.properties.decoded));
+      const auto& properties = *static_cast<const amqp_basic_properties_t*>(frame.payload.properties.decoded);
+      if (const auto offset = header_number(properties, kOffset)) message_.place = QueuePlace{*offset};
+      deliveries_ = header_number(properties, kDeliveries).value_or(0);
     } else if (frame.frame_type == AMQP_FRAME_BODY) {
       message_.bytes += view_of(frame.payload.body_fragment);
     } else {
@@ -75,35 +98,58 @@ class Consumer : public QueueInput {
   Connection connection_;
   QueueMessage message_;  // that is coming
   std::uint64_t message_bytes_ = 0;
+  std::uint64_t deliveries_ = 0;
+  std::string tag_;  // of the subscription
 };
 
+/// Each end of a connection counts as a delivery of all its unacknowledged messages, and a quorum queue drops those that reach its delivery
+/// limit. So this takes one message first, and then as many as that one's deliveries allow.
 class QueueConsumer final : public Consumer {
  public:
-  QueueConsumer(const VirtualHost& host, std::string queue, const StopSignal& stop) : Consumer(host, stop), queue_(std::move(queue)) {
-    subscribe(queue_, kMostUnacknowledged, amqp_empty_table);
+  QueueConsumer(const VirtualHost& host, std::string queue, const QueueStart& start)
+      : Consumer(host, start.stop), queue_(std::move(queue)), source_(start.source) {
+    subscribe(queue_, prefetch_, amqp_empty_table);
   }
+
+  std::optional<std::uint64_t> window() const override { return prefetch_; }
 
   /// A stream would begin at its end with each connection, and so lose what came in between.
   std::vector<QueueMessage> receive() override {
     std::vector<QueueMessage> messages = Consumer::receive();
     if (!messages.empty() && messages.front().place)
       throw PermanentFailure("'" + queue_ + "' of " + server() + " is a stream; read it with RabbitStream");
+    if (!messages.empty()) heed_deliveries();
     return messages;
   }
 
  private:
+  void heed_deliveries() {
+    if (deliveries() > kHarmlessDeliveries && !std::exchange(warned_, true)) {
+      warn(source_, "messages of '" + queue_ + "' were delivered " + std::to_string(deliveries()) + " times before, and " + server() +
+                        " drops them at the queue's delivery limit, 20 by default since version 4.0; each restart counts, so remove its "
+                        "cause, or set .errors for a bad message; the job takes few messages at a time meanwhile");
+    }
+    if (prefetch_after(deliveries()) <= prefetch_) return;
+    prefetch_ = prefetch_after(deliveries());
+    subscribe(queue_, prefetch_, amqp_empty_table);
+  }
+
   const std::string queue_;
+  const std::string source_;
+  std::uint16_t prefetch_ = 1;
+  bool warned_ = false;
 };
 
 /// A stream keeps its messages, and an acknowledgement only asks it for more.
 class StreamConsumer final : public QueueInput {
  public:
   StreamConsumer(const VirtualHost& host, std::string queue, const QueueStart& start)
-      : consumer_(host, start.stop), queue_(std::move(queue)) {
+      : consumer_(host, start.stop), queue_(std::move(queue)), source_(start.source) {
     // Asks for the last message once more: where the stream lacks an offset, it begins at another one without a word.
     amqp_table_entry_t offset{bytes_of(kOffset), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}}};
     if (start.behind) {
       last_ = start.behind->offset;
+      last_hash_ = start.behind->hash;
       offset.value = {AMQP_FIELD_KIND_I64, {.i64 = static_cast<std::int64_t>(*last_)}};
     }
     consumer_.subscribe(queue_, kStreamPrefetch, {1, &offset});
@@ -115,11 +161,8 @@ class StreamConsumer final : public QueueInput {
     for (QueueMessage& message : consumer_.receive()) {
       if (!message.place) throw PermanentFailure("'" + queue_ + "' of " + consumer_.server() + " is no stream; read it with RabbitQueue");
       const std::uint64_t offset = message.place->offset;
-      if (received_++ == 0 && last_ && offset != *last_ && offset != *last_ + 1) {
-        throw PermanentFailure(queue_ + ":" + std::to_string(*last_) + ": " + consumer_.server() +
-                               " has no such message any more, so some " +
-                               "may be lost; start over, or keep messages for longer than the job may stand still");
-      }
+      message.place->hash = hash_join(message.bytes.size(), hash_bytes(std::string_view(message.bytes).substr(0, kHashedBytes)));
+      if (received_++ == 0 && last_) require_same_stream(*message.place);
       if (offset <= last_) continue;
       last_ = offset;
       messages.push_back(std::move(message));
@@ -130,9 +173,23 @@ class StreamConsumer final : public QueueInput {
   void keep_alive() override { consumer_.keep_alive(); }
 
  private:
+  void require_same_stream(const QueuePlace& first) const {
+    const auto lost = [&](PositionLoss cause, const std::string& evidence) {
+      return lost_position({source_, "stream '" + queue_ + "' of " + consumer_.server(), cause,
+                            "offset " + std::to_string(*last_) + " was read last, and " + evidence});
+    };
+    const std::string found = std::to_string(first.offset);
+    if (first.offset < *last_) throw lost(PositionLoss::WentBack, "its newest message is at " + found);
+    if (first.offset > *last_ + 1) throw lost(PositionLoss::Expired, "it has no such message any more; its first is at " + found);
+    if (first.offset == *last_ && last_hash_ != 0 && first.hash != last_hash_)
+      throw lost(PositionLoss::Replaced, "another message is there");
+  }
+
   Consumer consumer_;
   const std::string queue_;
+  const std::string source_;
   std::optional<std::uint64_t> last_;  // offset
+  std::uint64_t last_hash_ = 0;        // of the message there when this connection began
   std::uint64_t received_ = 0;         // messages
 };
 
@@ -251,7 +308,7 @@ class ExchangeOutput final : public QueueOutput {
 ConnectQueueInput consumer(VirtualHost host, std::string queue, Acknowledging acknowledging) {
   return [host = std::move(host), queue = std::move(queue), acknowledging](const QueueStart& start) -> std::unique_ptr<QueueInput> {
     if (acknowledging == Acknowledging::No) return std::make_unique<StreamConsumer>(host, queue, start);
-    return std::make_unique<QueueConsumer>(host, queue, start.stop);
+    return std::make_unique<QueueConsumer>(host, queue, start);
   };
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/connectors/lost_position.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir::redis {
@@ -28,16 +29,18 @@ struct StreamInfo {
   std::optional<EntryId> oldest;  // that it still has
   std::uint64_t added = 0;        // entries, ever
   std::uint64_t removed = 0;
+  EntryId deleted = {};  // the newest one that XDEL has removed
 };
 
 class StreamInput final : public QueueInput {
  public:
   StreamInput(StreamOptions options, const ValueType& record, const QueueStart& start)
-      : options_(std::move(options)), record_(record), connection_(options_.database, start.stop) {
+      : options_(std::move(options)), source_(start.source), record_(record), connection_(options_.database, start.stop) {
     connection_.require_stream(options_.stream);
     if (start.behind) {
       last_ = {start.behind->offset, start.behind->sequence.value_or(0)};
       passed_ = start.behind->count;
+      lacks_last_ = connection_.ask({"XRANGE", options_.stream, last_text(), last_text()}).elements.empty();
     } else if (options_.start == RedisStart::End && exists()) {
       const StreamInfo info = info_in(connection_.ask({"XINFO", "STREAM", options_.stream}));
       last_ = info.newest;
@@ -48,12 +51,15 @@ class StreamInput final : public QueueInput {
 
   std::optional<QueuePlace> start() const override { return placed_ ? std::optional(place()) : std::nullopt; }
 
+  bool at_end() const override { return at_end_; }
+
   std::vector<QueueMessage> receive() override {
     if (at_end_) connection_.ask({"XREAD", "COUNT", "1", "BLOCK", kBlockMs, "STREAMS", options_.stream, last_text()});
     const Reply both = connection_.ask({"EVAL", kReadScript, "1", options_.stream, "(" + last_text(), std::to_string(count_)});
     const StreamInfo info = both.elements.empty() ? StreamInfo{} : info_in(both[0]);
     if (!std::exchange(placed_, true)) passed_ = info.removed;
     require_no_gap(info);
+    lacks_last_ = false;
 
     std::vector<QueueMessage> messages;
     std::size_t bytes = 1;
@@ -81,17 +87,28 @@ class StreamInput final : public QueueInput {
     const std::uint64_t length = number_in(field("length").text);
     const std::uint64_t added = number_in(field("entries-added").text);
     const auto oldest = length == 0 ? std::nullopt : std::optional(id_in(field("first-entry")[0].text));
-    return {id_in(field("last-generated-id").text), oldest, added, added - length};
+    return {id_in(field("last-generated-id").text), oldest, added, added - length, id_in(field("max-deleted-entry-id").text)};
   }
 
-  /// Redis skips trimmed entries without a word.
+  /// Redis skips trimmed entries without a word, and a stream has no identity. But it counts the entries that it ever had: one that no longer
+  /// has the last entry that was read has removed exactly those up to that entry.
   void require_no_gap(const StreamInfo& info) const {
-    const std::string where = options_.stream + ":" + last_text() + ": " + connection_.name();
-    if (info.newest < last_) throw PermanentFailure(where + " has lost this entry, or the stream was deleted; start over");
-    if ((!info.oldest || *info.oldest > last_) && info.removed > passed_) {
-      throw PermanentFailure(where + " has removed " + std::to_string(info.removed - passed_) +
-                             " entries that were not read; start over, or keep entries for longer than the job may stand still");
+    const auto lost = [&](PositionLoss cause, const std::string& evidence) {
+      return lost_position({source_, "stream '" + options_.stream + "' of " + connection_.name(), cause, evidence});
+    };
+    const std::string last = "entry " + last_text() + ", which was read last";
+    if (info.newest < last_) throw lost(PositionLoss::WentBack, "it ends before " + last + ": it was restored, or the stream was deleted");
+    const bool begins_later = !info.oldest || *info.oldest > last_;
+    if (info.added < passed_ || (begins_later && info.removed < passed_)) {
+      throw lost(PositionLoss::Replaced, "it had " + std::to_string(passed_) + " entries up to " + last_text() + " and knows of " +
+                                             std::to_string(begins_later ? info.removed : info.added) +
+                                             " now: it was deleted and made again, or restored");
     }
+    if (begins_later && info.removed > passed_) {
+      throw lost(PositionLoss::Expired,
+                 "it has removed " + std::to_string(info.removed - passed_) + " entries that were not read, behind " + last_text());
+    }
+    if (lacks_last_ && !begins_later && info.deleted < last_) throw lost(PositionLoss::WentBack, "it has never had " + last);
   }
 
   QueueMessage message_of(const Reply& fields) const {
@@ -118,11 +135,13 @@ class StreamInput final : public QueueInput {
   }
 
   const StreamOptions options_;
+  const std::string source_;
   const ValueType& record_;
   Connection connection_;
   EntryId last_;
   std::uint64_t passed_ = 0;  // entries that the stream ever had up to that one
   bool placed_ = false;       // whether that count is known
+  bool lacks_last_ = false;   // that entry was not there when this connection began
   bool at_end_ = false;
   std::size_t count_ = kFirstEntries;
 };
@@ -133,6 +152,8 @@ class Subscriber final : public QueueInput {
     connection_.ask({"PSUBSCRIBE", pattern});
     if (start.again) warn(start.source, "subscribed again; " + connection_.name() + " has not kept what was published meanwhile");
   }
+
+  bool at_end() const override { return true; }
 
   std::vector<QueueMessage> receive() override {
     std::vector<QueueMessage> messages;
