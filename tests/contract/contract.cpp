@@ -197,6 +197,7 @@ void check_sink_contract(ContractServer& server, const ContractTerms& terms) {
 void check_source_contract(ContractServer& server, const ContractTerms& terms) {
   check_both_ways(server, terms, "read");
   SUBCASE("the server is slow") { reads_a_slow_server({server, terms, "read"}); }
+  check_source_rules(server, terms);
 }
 
 }  // namespace weir::testing

@@ -37,6 +37,11 @@ class ContractServer {
   /// Makes the server refuse rows for lack of room, until make_room(). False: this server has no such state.
   virtual bool fill(const std::string& /*place*/) { return false; }
   virtual void make_room(const std::string& /*place*/) {}
+
+  /// For sources: puts something there that is no ContractRow. False: this server has no room for such a thing.
+  virtual bool put_bad_row(const std::string& /*place*/) { return false; }
+  /// For sources that keep a position: deletes the place and makes an empty one of its name. False: the source keeps none there.
+  virtual bool replace(const std::string& /*place*/) { return false; }
 };
 
 enum class Delivery : std::uint8_t { ExactlyOnce, AtLeastOnce };
@@ -51,6 +56,7 @@ struct ContractTerms {
   bool goes_back = true;           // a source can read again from a savepoint that later checkpoints have passed
   int kills = 4;                   // and as many broken connections
   std::chrono::seconds outage{0};  // how long the server stays away once the job has noticed; a minute in the long set
+  bool can_start_now = false;      // the job's source heeds ContractJob::starts_now()
 };
 
 /// The terms for the long set.
@@ -62,6 +68,8 @@ inline ContractTerms at_length(ContractTerms terms) {
 
 void check_sink_contract(ContractServer& server, const ContractTerms& terms);
 void check_source_contract(ContractServer& server, const ContractTerms& terms);
+/// A part of that: the rules for every source in connectors/README.md.
+void check_source_rules(ContractServer& server, const ContractTerms& terms);
 
 /// For adapters whose messages are JSON. Reading throws Failure on anything else.
 std::string json_of(const ContractRow& row);

@@ -7,6 +7,8 @@
 //   }
 #pragma once
 
+#include <cstdio>
+
 #include <weir/connectors/secret.hpp>
 #include <weir/weir.hpp>
 
@@ -23,18 +25,27 @@ class ContractJob {
         place(options.get("place")),
         password(Secret::file(options.get("password-file"))),
         pipeline_(pipeline),
-        role_(options.get("role", {.choices = {"write", "write-and-end", "flood", "read"}})),
+        role_(
+            options.get("role", {.choices = {"write", "write-and-end", "flood", "read", "read-timed", "read-from-now", "read-skipping"}})),
         file_(options.get("file")) {}
 
   std::string address() const { return "127.0.0.1:" + std::to_string(port); }
-  bool reads() const { return role_ == "read"; }
+  bool reads() const { return role_.starts_with("read"); }
+  /// Whether the source is to leave out what the server has when the job begins.
+  bool starts_now() const { return role_ == "read-from-now"; }
+  BadRowOptions source_errors() const { return {role_ == "read-skipping" ? BadRows::Skip : BadRows::Fail}; }
 
   template <class Source>
   void read(Source source) const {
+    source.errors = source_errors();
     keep(pipeline_.source("server", std::move(source)));
   }
   /// For a source whose records must be turned into rows first.
-  void keep(const Stream<ContractRow>& rows) const { rows.sink("file", JsonFile{.path = file_}); }
+  void keep(Stream<ContractRow> rows) const {
+    if (role_ == "read-timed") rows = beside_ticks(rows);
+    if (starts_now()) rows = rows.filter([](const ContractRow& row) { return say("read row " + std::to_string(row.n)); });
+    rows.sink("file", JsonFile{.path = file_});
+  }
 
   template <class Sink>
   void write(Sink sink) const {
@@ -46,6 +57,31 @@ class ContractJob {
   const Secret password;
 
  private:
+  static constexpr Duration kDisorder = std::chrono::hours(1);  // rows have their numbers as milliseconds
+
+  static bool say(const std::string& line) { return std::fputs((line + ".\n").c_str(), stderr) >= 0; }
+
+  /// Ticks are rows with the key -1. Says for each one whether the watermark has left the server's rows behind, and spoils a row that is late.
+  struct TellTime {
+    using Out = ContractRow;
+    void process(ContractRow row, auto& context) const {
+      const bool ahead = context.watermark() > EventTime{0} + kDisorder;
+      if (row.key < 0) say(row.text + (ahead ? ": ahead" : ": held"));
+      if (ahead) row.text = "late";
+      if (row.key >= 0) context.emit(std::move(row));
+    }
+  };
+
+  Stream<ContractRow> beside_ticks(const Stream<ContractRow>& rows) const {
+    const auto time_of = [](const ContractRow& row) { return EventTime{row.n}; };
+    const auto ticks =
+        pipeline_.source("ticks", JsonLines<ContractRow>{.path = file_ + ".ticks", .follow = Follow::NewFiles, .look_every = Duration(10)});
+    return rows.event_time(time_of, {.out_of_orderness = kDisorder, .idle_after = Duration(200)})
+        .merge(ticks.event_time(time_of, {}))
+        .key_by(&ContractRow::key)
+        .process("tell time", TellTime{});
+  }
+
   /// A kilobyte that does not compress.
   static ContractRow large_row(std::int64_t n) {
     ContractRow row{n, n % 10, std::string(1'000, ' ')};

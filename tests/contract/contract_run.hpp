@@ -48,7 +48,10 @@ class ContractRun {
   std::string printed() const { return content_of(path("printed")); }
   std::size_t memory_bytes() const;
   std::string path(const std::string& name) const { return directory_ / name; }
-  bool reads() const { return role_ == "read"; }
+  bool reads() const { return role_.starts_with("read"); }
+  bool has_printed(const std::string& text) const { return printed().find(text) != std::string::npos; }
+  /// How many rows were fed.
+  std::int64_t fed() const { return std::ssize(expected_); }
 
   ContractServer& server;
   const ContractTerms& terms;

@@ -47,8 +47,30 @@ class DrivenSource {
     });
     return records;
   }
+  void set_clock(std::int64_t now_ms) { driver_.step_clock(now_ms); }
+  /// Polls until the condition holds, and drops the records that come meanwhile.
+  void await(const std::function<bool()>& holds) {
+    eventually("the source", [&] {
+      set_clock(driver_.now().ms + 1'000);  // so that it looks for new splits
+      while (operator_->poll(100).state == SourceOperator::Poll::State::More) {}
+      driver_.take<T>(0);
+      return holds();
+    });
+  }
   /// A delta tells the source that the snapshot before is complete.
-  Stored snapshot(SnapshotMode mode = SnapshotMode::Full) { return stored_by(driver_, mode); }
+  Stored snapshot(SnapshotMode mode = SnapshotMode::Full) {
+    if (mode == SnapshotMode::Delta) complete();
+    return stored_by(driver_, mode);
+  }
+  /// The last snapshot is complete.
+  void complete() { operator_->on_complete(1); }
+  /// Of a gauge or a counter; 0 while there is none.
+  double metric(const std::string& name) {
+    for (const MetricFigures& one : driver_.metrics()->figures().metrics) {
+      if (one.name == name) return one.value + static_cast<double>(one.count);
+    }
+    return 0;
+  }
 
  private:
   ReadSplits* operator_;  // owned by the driver

@@ -5,6 +5,7 @@
 #include "contract/contract.hpp"
 #include "kafka/broker.hpp"
 #include "kafka/topic.hpp"
+#include "kafka/topic_events.hpp"
 #include "support/loopback_port.hpp"
 
 namespace weir::testing {
@@ -15,7 +16,9 @@ class ContractBroker final : public ContractServer {
     static ContractBroker running;
     return running;
   }
-  static ContractTerms terms() { return {.job = "kafka_contract", .password = kBrokerPassword, .keeps_order = true}; }
+  static ContractTerms terms() {
+    return {.job = "kafka_contract", .password = kBrokerPassword, .keeps_order = true, .can_start_now = true};
+  }
 
   Relay& relay() override { return relay_; }
   void kill() override { broker_.kill(); }
@@ -25,6 +28,15 @@ class ContractBroker final : public ContractServer {
     std::vector<TestMessage> messages;
     for (const ContractRow& row : rows) messages.push_back({.value = json_of(row), .partition = static_cast<int>(row.key % kPartitions)});
     write_topic(broker_.address(), place, messages);
+  }
+  bool put_bad_row(const std::string& place) override {
+    write_topic(broker_.address(), place, {{.value = "no JSON"}});
+    return true;
+  }
+  bool replace(const std::string& place) override {
+    delete_topic(broker_, place);
+    create(place);
+    return true;
   }
   std::vector<ContractRow> get(const std::string& place) override {
     std::vector<ContractRow> rows;

@@ -19,6 +19,12 @@ TEST_CASE("a publication of any length is read back and no beginning of it is a 
   }
 }
 
+TEST_CASE("a broker may shorten the life of a session") {
+  using namespace std::string_literals;
+  CHECK(read_welcome(first_packet("\x20\x08\0\0\5\x11\0\0\1\0"s).value()).session_seconds == 256);
+  CHECK(!read_welcome(first_packet("\x20\3\0\0\0"s).value()).session_seconds);
+}
+
 TEST_CASE("damaged packets are read within their bytes or refused") {
   using namespace std::string_literals;
   const std::vector whole{"\x20\x16\1\0\x13\x21\0\5\x26\0\1k\0\1v\x27\0\0\1\0\x12\0\1i"s, publish_packet({"a/b", "text", 7}),

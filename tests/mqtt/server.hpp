@@ -65,6 +65,7 @@ class TestMosquitto final : public ContractServer {
     for (const ContractRow& row : rows) lines += json_of(row) + '\n';
     output_of(tool({"mosquitto_pub", "-t", place, "-l"}), lines);
   }
+  bool put_bad_row(const std::string& place) override { return output_of(tool({"mosquitto_pub", "-t", place, "-m", "no JSON"})).empty(); }
   /// Reads up to a mark of its own, which comes behind all that the broker has confirmed.
   std::vector<ContractRow> get(const std::string& place) override {
     if (!reader_) {

@@ -36,6 +36,26 @@ TEST_CASE("RabbitMQ hears of exactly the messages that a complete checkpoint cov
   }
 }
 
+TEST_CASE("restarts at a bad message cost none of the good ones of a queue with a delivery limit") {
+  TestRabbit& broker = TestRabbit::shared("quorum");
+  const ContractTerms terms = broker.source_terms();
+  ContractRun run(broker, terms, "read");
+  run.place = "limited";
+  broker.create_queue(run.place, {{"x-delivery-limit", 20}});
+  run.feed(150);
+  broker.put_bad_row(run.place);
+  run.feed(150);
+  bool warned = false;
+  for (int start = 0; start <= 20; ++start) {  // then the broker has dropped it
+    run.resume(1);
+    REQUIRE(run.await_end() != 0);
+    warned = warned || run.has_printed("drops them at the queue's delivery limit");
+  }
+  CHECK(warned);
+  run.resume(1);
+  run.await_all();
+}
+
 TEST_CASE("a queue that is shorter than a checkpoint's rows gets all of them in time") {
   TestRabbit& broker = TestRabbit::shared("classic");
   broker.create_queue("short", {{"x-max-length", 40}});

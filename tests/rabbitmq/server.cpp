@@ -74,15 +74,33 @@ void TestRabbit::create(const std::string& place) {
 }
 
 void TestRabbit::put(const std::string& place, const std::vector<ContractRow>& rows) {
+  std::vector<std::string> messages;
+  messages.reserve(rows.size());
+  for (const ContractRow& row : rows) messages.push_back(json_of(row));
+  publish(place, messages);
+}
+
+bool TestRabbit::put_bad_row(const std::string& place) {
+  publish(place, {"no JSON"});
+  return true;
+}
+
+bool TestRabbit::replace(const std::string& place) {
+  if (type_ != "stream") return false;
+  amqp_queue_delete(connect().state(), kChannel, bytes_of(place), 0, 0);
+  create(place);
+  return true;
+}
+
+void TestRabbit::publish(const std::string& queue, const std::vector<std::string>& messages) {
   auto client = connect();
   amqp_confirm_select(client.state(), kChannel);
   amqp_basic_properties_t persistent{};
   persistent._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
   persistent.delivery_mode = AMQP_DELIVERY_PERSISTENT;
-  for (const ContractRow& row : rows)
-    client.check(
-        amqp_basic_publish(client.state(), kChannel, amqp_empty_bytes, bytes_of(place), 0, 0, &persistent, bytes_of(json_of(row))));
-  for (std::uint64_t confirmed = 0; confirmed < rows.size();) {
+  for (const std::string& message : messages)
+    client.check(amqp_basic_publish(client.state(), kChannel, amqp_empty_bytes, bytes_of(queue), 0, 0, &persistent, bytes_of(message)));
+  for (std::uint64_t confirmed = 0; confirmed < messages.size();) {
     const auto* taken = rabbitmq::method_in<amqp_basic_ack_t>(client.next(std::chrono::minutes(2)).value(), AMQP_BASIC_ACK_METHOD);
     if (taken == nullptr) throw Failure("RabbitMQ does not take the rows");
     confirmed = taken->delivery_tag;

@@ -35,11 +35,14 @@ class TestRabbit final : public ContractServer {
   std::vector<ContractRow> get(const std::string& place) override;
   bool fill(const std::string& place) override;
   void make_room(const std::string& place) override;
+  bool put_bad_row(const std::string& place) override;
+  bool replace(const std::string& place) override;
 
  private:
   TestRabbit();
   std::vector<std::string> command(const std::string& program) const;
   rabbitmq::Connection connect() const { return {{loopback(port_), "weir", Secret::file(folder_ / "password")}, "/", never_}; }
+  void publish(const std::string& queue, const std::vector<std::string>& messages);
   void bind(const std::string& queue, const std::string& exchange);
 
   ServerFolder folder_;

@@ -82,6 +82,33 @@ TEST_CASE_FIXTURE(WithRedis, "a stream may be trimmed up to a job's place and no
   WEIR_CHECK_REFUSED("the stream was deleted", DrivenSource(entries, stored).read());
 }
 
+TEST_CASE_FIXTURE(WithRedis, "a stream that was made again or restored is not read on") {
+  const auto add = [&](const std::string& id) { redis.ask({"XADD", "again", id, "shop", "a", "day", "b"}); };
+  redis.ask({"DEL", "again"});
+  for (const char* id : {"1-0", "2-0", "3-0"}) add(id);
+  const RedisEntries<Total> entries{.server = server, .stream = "again"};
+  DrivenSource first(entries);
+  first.read(3);
+  const Stored stored = first.snapshot();
+  SUBCASE("only the last entry is deleted") {
+    redis.ask({"XDEL", "again", "3-0"});
+    add("4-0");
+    CHECK(DrivenSource(entries, stored).read(1).size() == 1);
+  }
+  SUBCASE("with fewer entries and with more") {
+    redis.ask({"DEL", "again"});
+    for (const char* id : {"6-0", "7-0", "8-0", "9-0"}) {
+      add(id);
+      WEIR_CHECK_REFUSED("is no longer the same", DrivenSource(entries, stored).read());
+    }
+  }
+  SUBCASE("from a backup, and has grown since") {
+    redis.ask({"DEL", "again"});
+    for (const char* id : {"1-0", "2-0", "8-0", "9-0"}) add(id);
+    WEIR_CHECK_REFUSED("has gone back: it has never had entry 3-0", DrivenSource(entries, stored).read());
+  }
+}
+
 TEST_CASE_FIXTURE(WithRedis, "a job may begin at the end of a stream that has whole records in a field") {
   const RedisStream stream{
       .server = server, .database = 3, .stream = "whole", .field = "row", .format = RowFormat::Csv, .keep_entries = 200};

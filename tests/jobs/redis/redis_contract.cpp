@@ -8,6 +8,7 @@ using weir::testing::ContractRow;
 WEIR_JOB(redis_contract) {
   const weir::testing::ContractJob job(pipeline, options);
   const weir::QueueServer server{.address = job.address(), .password = job.password};
-  if (job.reads()) return job.read(weir::RedisEntries<ContractRow>{.server = server, .stream = job.place});
+  const auto start = job.starts_now() ? weir::RedisStart::End : weir::RedisStart::Beginning;
+  if (job.reads()) return job.read(weir::RedisEntries<ContractRow>{.server = server, .stream = job.place, .start = start});
   job.write(weir::RedisStream{.server = server, .stream = job.place, .buffer_bytes = job.buffer_bytes});
 }

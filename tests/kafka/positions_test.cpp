@@ -1,0 +1,222 @@
+// Where a source begins, goes on and ends, while topics change under it.
+#include <doctest/doctest.h>
+
+#include <fstream>
+
+#include <weir/kafka/kafka.hpp>
+
+#include "contract/driven.hpp"
+#include "kafka/topic.hpp"
+#include "kafka/topic_events.hpp"
+
+namespace weir::testing {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+constexpr std::int64_t kFirstTime = 1'700'000'000'000;
+
+struct ChangingTopics {
+  static std::uint16_t oauth_port() {
+    static const std::uint16_t port = new_port();
+    return port;
+  }
+  static Broker& broker() {
+    static Broker running({.settings = {"listener.name.login.sasl.enabled.mechanisms=OAUTHBEARER",
+                                        "listener.name.login.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer."
+                                        "OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"broker\";"},
+                           .login = LoginListener{"SASL_PLAINTEXT", oauth_port(), oauth_port()}});
+    return running;
+  }
+
+  /// Of a new topic.
+  static Kafka<std::string> source_of(const std::string& topic, int partitions = 1) {
+    broker().create(topic, partitions);
+    return {.brokers = broker().address(), .topic = topic};
+  }
+  /// Writes numbers, which are also the milliseconds of their times.
+  static Texts write(const std::string& topic, int first, int end, int partition = 0) {
+    std::vector<TestMessage> messages;
+    Texts texts;
+    for (int n = first; n < end; ++n)
+      messages.push_back({.value = texts.emplace_back(std::to_string(n)), .time_ms = kFirstTime + n, .partition = partition});
+    write_topic(broker().address(), topic, messages);
+    return texts;
+  }
+  static Stored stored_after(const Kafka<std::string>& source, std::size_t count) {
+    DrivenSource reader(source);
+    reader.read(count);
+    return reader.snapshot();
+  }
+  static Kafka<std::string> reading_on(Kafka<std::string> source) {
+    source.settings["auto.offset.reset"] = "earliest";
+    return source;
+  }
+  static Texts sorted(Texts texts) {
+    std::ranges::sort(texts);
+    return texts;
+  }
+};
+
+TEST_CASE_FIXTURE(ChangingTopics, "a position follows markers and aborted messages, and is committed when its checkpoint is complete") {
+  WEIR_NEEDS_BROKER();
+  auto source = source_of("quiet");
+  source.group = "watchers";
+  write_in_transaction(broker(), "quiet", "kept", TransactionEnd::Commit);
+  write_in_transaction(broker(), "quiet", "aborted", TransactionEnd::Abort);
+  Stored stored;
+  {
+    DrivenSource reader(source);
+    CHECK(reader.read(1) == Texts{"kept"});
+    reader.snapshot();
+    CHECK(committed_offset(broker(), "watchers", "quiet") < 0);
+    reader.await([&] {
+      stored = reader.snapshot();
+      reader.complete();
+      return committed_offset(broker(), "watchers", "quiet") == 4;
+    });
+  }
+  expire_before(broker(), "quiet", 4);
+  const Texts more = write("quiet", 0, 3);
+  {
+    DrivenSource reader(source, stored);
+    CHECK(reader.read(3) == more);
+    reader.snapshot();
+    reader.complete();
+  }
+  eventually("the commit of a task's last checkpoint", [&] { return committed_offset(broker(), "watchers", "quiet") == 7; });
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "the lag is the number of messages that are not read yet") {
+  WEIR_NEEDS_BROKER();
+  const auto source = source_of("behind");
+  write("behind", 0, 100);
+  DrivenSource reader(source);
+  reader.read(30);
+  eventually("the lag", [&] { return reader.metric("lag_messages") == 70; });
+  reader.await([&] { return reader.metric("lag_messages") == 0; });
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a live job goes on where a bounded one has ended") {
+  WEIR_NEEDS_BROKER();
+  const auto live = source_of("history");
+  auto history = live;
+  history.end = KafkaEnd::Now;
+  write("history", 0, 10);
+  const Stored stored = stored_after(history, SIZE_MAX);
+  const Texts more = write("history", 10, 15);
+  CHECK(DrivenSource(live, stored).read(5) == more);
+  CHECK(DrivenSource(history, stored).read() == more);
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a topic that was made again fails the job, or is read anew if the settings say so") {
+  WEIR_NEEDS_BROKER();
+  const auto source = source_of("again");
+  write("again", 0, 10);
+  DrivenSource running(source);
+  running.read(10);
+  const Stored stored = running.snapshot();
+  delete_topic(broker(), "again");
+  broker().create("again", 1);
+  const Texts few = write("again", 100, 105);
+  WEIR_CHECK_REFUSED("has gone back: the job goes on at offset 10", DrivenSource(source, stored).read());
+  CHECK(DrivenSource(reading_on(source), stored).read(5) == few);
+  write("again", 105, 115);
+  WEIR_CHECK_REFUSED("is no longer the same: the message at offset 9 is not", DrivenSource(source, stored).read());
+  CHECK(DrivenSource(reading_on(source), stored).read(5) == few);
+  WEIR_CHECK_REFUSED("cannot go on: again/0 of Kafka at", running.read());
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a topic that is deleted under the job fails it") {
+  WEIR_NEEDS_BROKER();
+  DrivenSource running(source_of("deleted"));
+  write("deleted", 0, 1);
+  running.read(1);
+  delete_topic(broker(), "deleted");
+  WEIR_CHECK_REFUSED(" is gone: it was read up to offset 1", running.read());
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "messages that expire are missed also in a partition that was empty so far") {
+  WEIR_NEEDS_BROKER();
+  const auto source = source_of("expiring");
+  const Stored stored = stored_after(source, 0);
+  write("expiring", 0, 10);
+  expire_before(broker(), "expiring", 8);
+  WEIR_CHECK_REFUSED(
+      "has dropped records that were not read: the job goes on at offset 0, and its first message is at 8; to read on from its first "
+      "message and keep the job's state, set auto.offset.reset to earliest",
+      DrivenSource(source, stored).read());
+  CHECK(DrivenSource(reading_on(source), stored).read(2) == Texts{"8", "9"});
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "one source reads several topics, or those of a pattern as they appear") {
+  WEIR_NEEDS_BROKER();
+  auto listed = source_of("shop-1", 2);
+  listed.topics = {source_of("shop-2").topic};
+  listed.end = KafkaEnd::Now;
+  source_of("shop-other");
+  write("shop-1", 0, 2, 1);
+  write("shop-2", 2, 3);
+  write("shop-other", 9, 10);
+  CHECK(sorted(DrivenSource(listed).read()) == Texts{"0", "1", "2"});
+
+  Kafka<std::string> matching{.brokers = listed.brokers, .look_every = Duration(100), .pattern = R"(shop-\d+)"};
+  DrivenSource reader(matching);
+  CHECK(sorted(reader.read(3)) == Texts{"0", "1", "2"});
+  const Stored stored = reader.snapshot();
+  source_of("shop-30");
+  const Texts more = write("shop-30", 3, 5);
+  CHECK(DrivenSource(matching, stored).read(2) == more);
+  listed.topics = {"shop-30"};  // in place of shop-2
+  CHECK(DrivenSource(listed, stored).read() == more);
+
+  matching.pattern = "shop";
+  WEIR_CHECK_REFUSED("has no topic whose whole name matches 'shop'", DrivenSource(matching).read());
+  matching.pattern = "shop-(";
+  WEIR_CHECK_REFUSED(".pattern is no regular expression", matching.make());
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a job begins and ends at given offsets, or ends at a time") {
+  WEIR_NEEDS_BROKER();
+  auto source = source_of("ranges", 2);
+  write("ranges", 0, 5, 0);
+  write("ranges", 5, 8, 1);
+  auto timed = source;
+  timed.end_time = EventTime{kFirstTime + 6};
+  DrivenSource until_time(timed);
+  until_time.set_clock(kFirstTime + 60'000);
+  CHECK(sorted(until_time.read()) == Texts{"0", "1", "2", "3", "4", "5"});
+  source.start = KafkaStart::at_offsets({{"ranges/0", 1}});
+  source.end_offsets = {{"ranges/0", 3}};
+  CHECK(sorted(DrivenSource(source).read()) == Texts{"1", "2", "5", "6", "7"});
+  source.end_offsets = {{"ranges/2", 3}};
+  WEIR_CHECK_REFUSED(R"(not {"ranges/2", 3})", DrivenSource(source).read());
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a header without a value is written and read as such") {
+  WEIR_NEEDS_BROKER();
+  using Whole = KafkaMessage<std::string, std::optional<std::string>>;
+  const std::string address = source_of("headers").brokers;
+  const Whole message{.value = "v", .headers = {{"none", std::nullopt}, {"empty", ""}, {"full", "x"}}};
+  DrivenSink<Whole> sink(KafkaTopic{.brokers = address, .topic = "headers"});
+  sink.publish({message});
+  CHECK(DrivenSource(Kafka<Whole>{.brokers = address, .topic = "headers"}).read(1)[0].headers == message.headers);
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a job logs in with an OAuth token from a file") {
+  WEIR_NEEDS_BROKER();
+  const TemporaryDirectory directory;
+  auto source = source_of("guarded");
+  const Texts texts = write("guarded", 0, 2);
+  source.brokers = loopback(oauth_port());
+  source.security = {.login = KafkaLogin::OAuth, .token = Secret::file(directory / "token")};
+  WEIR_CHECK_REFUSED("the OAuth token for Kafka is missing", DrivenSource(source).read());
+  std::ofstream(directory / "token") << "not.a.token\n";
+  WEIR_CHECK_REFUSED("invalid_token", DrivenSource(source).read());
+  // {"alg":"none"}.{"sub":"weir","exp":4102444800}, without a signature
+  std::ofstream(directory / "token") << "eyJhbGciOiJub25lIn0.eyJzdWIiOiJ3ZWlyIiwiZXhwIjo0MTAyNDQ0ODAwfQ.\n";
+  CHECK(DrivenSource(source).read(2) == texts);
+}
+
+}  // namespace
+}  // namespace weir::testing
