@@ -224,8 +224,27 @@ void Connection::take_results(const std::function<void(Tuple)>& take) {
   }
 }
 
+int Connection::process() const { return PQbackendPID(handle_.get()); }
+
 std::vector<Tuple> Connection::run(const std::string& sql) {
+  ask(sql);
+  return answer();
+}
+
+void Connection::ask(const std::string& sql) {
   if (PQsendQuery(handle_.get(), sql.c_str()) == 0) fail_unreachable();
+  flush();
+}
+
+bool Connection::answers_within(Duration patience) {
+  while (PQisBusy(handle_.get()) != 0) {
+    if (!await(POLLIN, patience)) return false;
+    if (PQconsumeInput(handle_.get()) == 0) fail_unreachable();
+  }
+  return true;
+}
+
+std::vector<Tuple> Connection::answer() {
   std::vector<Tuple> rows;
   take_results([&](Tuple row) { rows.push_back(std::move(row)); });
   return rows;
@@ -275,7 +294,8 @@ void Connection::fail(const pg_result& result) const {
   std::string text = title_ + ": " + or_empty(PQresultErrorField(&result, PG_DIAG_MESSAGE_PRIMARY));
   if (const char* detail = PQresultErrorField(&result, PG_DIAG_MESSAGE_DETAIL)) text.append(": ").append(detail);
   std::ranges::replace(text, '\n', ' ');
-  if (may_pass(state)) throw Failure(text);
+  // The next try would need as much room. The SQLSTATE is also that of a server without a free slot.
+  if (may_pass(state) && text.find("temp_file_limit") == std::string::npos) throw Failure(text);
   const auto field = [&](int code) { return or_empty(PQresultErrorField(&result, code)); };
   throw ServerRefusal(text, {state, field(PG_DIAG_CONTEXT), field(PG_DIAG_SOURCE_FUNCTION), field(PG_DIAG_SCHEMA_NAME),
                              field(PG_DIAG_TABLE_NAME), field(PG_DIAG_COLUMN_NAME), field(PG_DIAG_CONSTRAINT_NAME)});

@@ -79,12 +79,18 @@ class Connection {
 
   /// "PostgreSQL at db:5432"
   const std::string& title() const { return title_; }
+  /// The server's process for this connection.
+  int process() const;
   /// From now on a server that is silent for so long is taken for gone.
   void expect_answers_within(Duration time) { silence_ = time; }
 
   /// Runs statements and returns their rows. Returns early when one of them begins to copy.
   std::vector<Tuple> run(const std::string& sql);
-  /// The same for a result of any size, row by row.
+  /// run() in steps, for a statement that may take long.
+  void ask(const std::string& sql);
+  bool answers_within(Duration patience);
+  std::vector<Tuple> answer();
+  /// Runs a query with a result of any size, row by row.
   void each_row(const std::string& sql, const std::function<void(Tuple)>& take);
   /// After a ServerRefusal: reads the rest of the answer, so that the next statement can roll back.
   void go_on() { take_results({}); }

@@ -1,7 +1,11 @@
 #include <weir/postgres/postgres_changes.hpp>
 
+#include <algorithm>
+
 #include <weir/connectors/snapshot_watch.hpp>
+#include <weir/connectors/warning.hpp>
 #include <weir/postgres/capture.hpp>
+#include <weir/postgres/change_maker.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -10,7 +14,7 @@ constexpr std::size_t kLongestName = 63;  // bytes; the server's limit
 
 class ChangedRows final : public Rows {
  public:
-  ChangedRows(CaptureOptions options, const ValueType& row) : options_(std::move(options)), row_(row) {
+  explicit ChangedRows(CaptureOptions options) : options_(std::move(options)) {
     const std::string& slot = options_.slot;
     if (slot.empty() || slot.size() > kLongestName || slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
       throw PermanentFailure("PostgreSQL: .slot needs a name of up to 63 small letters, digits and underscores, not " +
@@ -18,64 +22,135 @@ class ChangedRows final : public Rows {
   }
 
   void declare_state(OperatorContext& context) override {
-    auto& stored = context.state().list<CaptureProgress>("capture", ChunkKind::Union);
-    stored.resize(context.task() == 0 ? 1 : 0);
-    progress_ = stored.empty() ? nullptr : stored.data();
+    progress_ = &context.state().list<CaptureProgress>("capture", ChunkKind::Union);
+    if (context.task() != 0) progress_->clear();
     context.state().declare("capture watch", std::make_unique<SnapshotWatch>([this](SnapshotMode mode) { on_snapshot(mode); }));
   }
 
-  void open(const SplitPosition& from, OperatorContext& context) override {
+  void open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
+    context_ = &context;
+    split_ = std::make_shared<const std::string>(split);
     count_ = from.record;
-    checkpointed_ = context.checkpointed();
-    records_ = std::make_unique<RecordMaker>(options_.table, row_, options_.errors, context);
-    capture_ = std::make_unique<Capture>(options_, column_names(row_), *progress_);
+    arrange_progress(split);
+    for (std::size_t index = 0; index < options_.tables.size(); ++index) {
+      makers_.emplace_back(options_.tables[index], options_.errors, context).use_key((*progress_)[index].shape.key);
+    }
+    batches_.resize(makers_.size());
+    capture_ = std::make_unique<Capture>(options_, *progress_, context);
     feed_ = std::make_unique<Feed<Captured>>(context, [this](Feed<Captured>& feed) { capture_->run(feed); });
   }
 
   ReadResult read(const ValueType& type, void* records, std::size_t max_records) override {
-    for (; max_records > 0; --max_records) {
-      const Captured* step = feed_->next();
-      if (!step) break;
-      progress_->advance(*step);
-      if (!step->before && !step->after) continue;
-      ++count_;
-      const std::vector<ValuePart>& sides = type.element->parts;
-      type.add(records, [&](void* change) { return fill(change, sides[0], step->before) && fill(change, sides[1], step->after); });
+    std::optional<ReadResult> result;
+    for (; !result && max_records > 0; --max_records) {
+      const Captured* captured = feed_->next();
+      if (!captured) {
+        result = feed_->wait();
+        continue;
+      }
+      if (makers_[captured->step.table].takes(*captured)) add_record(*captured, type, records);
+      if (apply(captured->step)) result = ReadResult::store_position();
     }
-    records_->flush();
-    if (!checkpointed_) capture_->confirm(progress_->place.lsn);
-    return max_records == 0 ? ReadResult::more() : ReadResult{ReadResult::State::Wait, {}};
+    // While the source is behind, a table without records is not silent: the source is busy with others.
+    if (!result && !feed_->caught_up()) context_->forward({SplitEvent::Kind::Opened, split_});
+    flush();
+    if (!context_->checkpointed()) capture_->confirm(needed_from(*progress_));
+    return result.value_or(ReadResult::more());
   }
 
   SplitPosition position() const override { return {0, count_}; }
 
  private:
-  bool fill(void* change, const ValuePart& side, const std::optional<Tuple>& tuple) {
-    return !tuple || side.type->add(side.of(change), [&](void* row) { return records_->fill(row, *tuple, count_); });
+  /// Puts the stored tables in the order of the options. Earlier releases stored one, whose name is that of the split.
+  void arrange_progress(const std::string& split) {
+    SlotProgress stored = std::exchange(*progress_, {});
+    if (stored.size() == 1 && stored[0].name.empty()) stored[0].name = split;
+    for (const CapturedTable& table : options_.tables) {
+      const auto found = std::ranges::find(stored, table.name, &CaptureProgress::name);
+      progress_->emplace_back().name = table.name;
+      if (found == stored.end()) continue;
+      progress_->back() = std::move(*found);
+      stored.erase(found);
+    }
+    for (CaptureProgress& table : stored) {
+      warn(context_->name(), "table '" + table.name + "' is no longer read; drop it from publication '" + options_.slot + "'");
+      progress_->push_back(std::move(table));
+    }
+  }
+
+  /// `records` are those of the first table.
+  void add_record(const Captured& captured, const ValueType& first_type, void* records) {
+    const std::size_t index = captured.step.table;
+    const CapturedTable& table = options_.tables[index];
+    if (index > 0 && !batches_[index]) {
+      batches_[index] = table.batch->make();
+      batches_[index]->origin = {split_, count_};
+    }
+    const ValueType& type = index == 0 ? first_type : *table.records;
+    ++count_;
+    type.add(index == 0 ? records : table.records_of(*batches_[index]),
+             [&](void* record) { return makers_[index].fill(record, *type.element, captured, count_); });
+  }
+
+  /// True when the last of the tables that start now has got its place.
+  bool apply(const CaptureStep& step) {
+    step.apply_to(*progress_);
+    if (const auto* notice = std::get_if<CaptureStep::Notice>(&step.what)) tell(*notice);
+    if (const auto* checked = std::get_if<CaptureStep::Checked>(&step.what)) makers_[step.table].use_key(checked->shape->key);
+    if (!std::holds_alternative<CaptureStep::CopyEnds>(step.what) || options_.tables[step.table].start != PostgresStart::Now) return false;
+    for (std::size_t index = 0; index < options_.tables.size(); ++index) {
+      if (options_.tables[index].start == PostgresStart::Now && !(*progress_)[index].copied) return false;
+    }
+    return true;
+  }
+
+  void tell(const CaptureStep::Notice& notice) {
+    using Notice = CaptureStep::Notice::Kind;
+    if (notice.kind == Notice::Unlogged) count("unlogged_changes");
+    if (notice.kind != Notice::Superseded) return warn(context_->name(), notice.text);
+    count("superseded_changes");
+    if (!superseded_.insert(notice.text).second) return;
+    warn(context_->name(), notice.text + ": an update is skipped, since the log omits its large values and the row has changed again; " +
+                               "the later change follows. REPLICA IDENTITY FULL gives every update");
+  }
+
+  void count(const std::string& metric) {
+    if (context_->metrics() == nullptr) return;
+    const auto cell = context_->metrics()->metric({metric, MetricKind::Counter, 0, 0, {}, {}, {}});
+    cell->add(cell->count, std::uint64_t{1});
+  }
+
+  void flush() {
+    for (std::size_t index = 0; index < makers_.size(); ++index) {
+      makers_[index].flush();
+      if (!batches_[index]) continue;
+      batches_[index]->times.resize(batches_[index]->size(), EventTime::min());
+      context_->emit(options_.tables[index].port, std::move(batches_[index]));
+    }
   }
 
   /// A delta builds on the task's previous snapshot, whose checkpoint is therefore complete.
   void on_snapshot(SnapshotMode mode) {
     if (!capture_) return;
     if (mode == SnapshotMode::Delta) capture_->confirm(frozen_);
-    frozen_ = progress_->place.lsn;
+    frozen_ = needed_from(*progress_);
   }
 
   const CaptureOptions options_;
-  const ValueType& row_;
-  CaptureProgress* progress_ = nullptr;  // of what the task has read; in its state
-  std::int64_t count_ = 0;               // of records
-  bool checkpointed_ = true;
-  Lsn frozen_ = 0;  // the place in the previous snapshot
-  std::unique_ptr<RecordMaker> records_;
+  OperatorContext* context_ = nullptr;
+  std::shared_ptr<const std::string> split_;  // owned with the batches
+  SlotProgress* progress_ = nullptr;          // of what the task has read; in its state
+  std::int64_t count_ = 0;                    // of records
+  Lsn frozen_ = 0;                            // the place in the previous snapshot
+  std::deque<ChangeMaker> makers_;            // by table
+  std::vector<BatchPtr> batches_;             // by table, within one read
+  std::set<std::string> superseded_;          // the tables of which that was told
   std::unique_ptr<Capture> capture_;
   std::unique_ptr<Feed<Captured>> feed_;
 };
 
 }  // namespace
 
-std::unique_ptr<Rows> changed_rows(CaptureOptions options, const ValueType& row) {
-  return std::make_unique<ChangedRows>(std::move(options), row);
-}
+std::unique_ptr<Rows> changed_rows(CaptureOptions options) { return std::make_unique<ChangedRows>(std::move(options)); }
 
 }  // namespace weir::postgres

@@ -1,6 +1,7 @@
 #include <weir/postgres/postgres_query.hpp>
 
 #include <weir/base/hash.hpp>
+#include <weir/connectors/lost_position.hpp>
 #include <weir/postgres/feed.hpp>
 
 namespace weir::postgres {
@@ -22,7 +23,8 @@ class QueryRows final : public Rows {
     sql_ = "SELECT " + quote_names(column_names(row)) + " FROM (" + query + "\n) weir_query";
   }
 
-  void open(const SplitPosition& from, OperatorContext& context) override {
+  void open(const std::string&, const SplitPosition& from, OperatorContext& context) override {
+    source_ = context.name();
     read_ = fetched_ = from;
     records_ = std::make_unique<RecordMaker>(kQuerySplit, row_, options_.errors, context);
     feed_ = std::make_unique<Feed<Fetched>>(context, [this](Feed<Fetched>& feed) { fetch(feed); });
@@ -37,7 +39,7 @@ class QueryRows final : public Rows {
     }
     records_->flush();
     if (max_records == 0) return ReadResult::more();
-    return feed_->ended() ? ReadResult::end() : ReadResult{ReadResult::State::Wait, {}};
+    return feed_->ended() ? ReadResult::end() : ReadResult::cannot_read();
   }
 
   SplitPosition position() const override { return read_; }
@@ -50,13 +52,17 @@ class QueryRows final : public Rows {
 
   void fetch(Feed<Fetched>& feed) {
     Connection server(options_.server, feed.stop());
-    // The job sets the pace, and a scan begins at the table's first row each time.
-    server.run("SET default_transaction_read_only = on; SET statement_timeout = 0; SET synchronize_seqscans = off");
+    lift_time_limits(server);
+    // A scan begins at the table's first row each time.
+    server.run("SET default_transaction_read_only = on; SET synchronize_seqscans = off");
     SplitPosition at;
     const auto require_same_rows = [&] {
       if (at == fetched_) return;
-      throw PermanentFailure(server.title() + ": the query was interrupted and now begins with other rows; give it an ORDER BY over rows " +
-                             "that do not change, and start over; rows read: " + std::to_string(fetched_.record));
+      throw lost_position({.source = source_,
+                           .place = "the result of its query to " + server.title(),
+                           .evidence = "the query was interrupted and now begins with other rows than the " +
+                                       std::to_string(fetched_.record) +
+                                       " that were read, which an ORDER BY over rows that do not change prevents"});
     };
     server.each_row(sql_, [&](Tuple row) {
       feed.reached();
@@ -74,6 +80,7 @@ class QueryRows final : public Rows {
   const QueryOptions options_;
   const ValueType& row_;
   std::string sql_;
+  std::string source_;
   SplitPosition read_;     // by the task
   SplitPosition fetched_;  // by the feed's thread
   std::unique_ptr<RecordMaker> records_;

@@ -8,13 +8,22 @@ std::size_t bytes_of(const Tuple& tuple) {
   return bytes;
 }
 
+void lift_time_limits(Connection& server) {
+  server.run(
+      "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; "
+      "SELECT set_config('transaction_timeout', '0', false) WHERE current_setting('transaction_timeout', true) IS NOT NULL");
+}
+
 bool RecordMaker::fill(void* row, const Tuple& tuple, std::int64_t number) {
-  const auto wrong = parser_.parse(tuple, row);
-  if (!wrong) return true;
+  const auto wrong = parse(tuple, row);
+  if (wrong) reject(tuple, *wrong, number);
+  return !wrong;
+}
+
+void RecordMaker::reject(const Tuple& tuple, const std::string& wrong, std::int64_t number) {
   std::string text;
   for (const auto& column : tuple) text += (&column == tuple.data() ? "" : "\t") + column.value_or("NULL");
-  bad_rows_.handle({.text = text}, {split_ + ":" + std::to_string(number) + ": " + *wrong, static_cast<std::uint64_t>(number), 1});
-  return false;
+  bad_rows_.handle({.text = text}, {split_ + ":" + std::to_string(number) + ": " + wrong, static_cast<std::uint64_t>(number), 1});
 }
 
 }  // namespace weir::postgres

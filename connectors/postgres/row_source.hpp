@@ -14,7 +14,7 @@ class Rows {
   virtual ~Rows() = default;
   /// Called in every task.
   virtual void declare_state(OperatorContext&) {}
-  virtual void open(const SplitPosition& from, OperatorContext& context) = 0;
+  virtual void open(const std::string& split, const SplitPosition& from, OperatorContext& context) = 0;
   /// Adds to `records`, a container of type `type`.
   virtual ReadResult read(const ValueType& type, void* records, std::size_t max_records) = 0;
   virtual SplitPosition position() const = 0;
@@ -22,6 +22,9 @@ class Rows {
 
 /// Roughly, in memory.
 std::size_t bytes_of(const Tuple& tuple);
+
+/// The job sets the pace of a source, so the server's limits on the time of statements and transactions cannot hold for it.
+void lift_time_limits(Connection& server);
 
 /// Makes records of tuples, and treats a tuple that does not fit like a bad row of a file.
 class RecordMaker {
@@ -31,6 +34,9 @@ class RecordMaker {
 
   /// False for a bad row, which messages call by its `number`.
   bool fill(void* row, const Tuple& tuple, std::int64_t number);
+  /// The two halves of fill(). The first returns what is wrong.
+  std::optional<std::string> parse(const Tuple& tuple, void* row) { return parser_.parse(tuple, row); }
+  void reject(const Tuple& tuple, const std::string& wrong, std::int64_t number);
   void flush() { bad_rows_.flush(); }
 
  private:
@@ -44,12 +50,16 @@ class RowSource final : public Source<T>, public LogSplits {
  public:
   RowSource(std::string split, std::unique_ptr<Rows> rows) : split_(std::move(split)), rows_(std::move(rows)) {}
 
-  void begin(OperatorContext& context, std::vector<std::string>) override { rows_->declare_state(context); }
+  /// The split keeps the name that it has in the checkpoint. Whether the source still reads the same is for the rows to find out.
+  void begin(OperatorContext& context, std::vector<std::string> known) override {
+    if (!known.empty()) split_ = std::move(known.front());
+    rows_->declare_state(context);
+  }
   std::uint64_t number_of(const std::string&) const override { return 0; }
   SplitPosition start_of(const std::string&) const override { return {}; }
   std::vector<std::string> discover() override { return {split_}; }
   std::unique_ptr<SplitReader<T>> open(const std::string&, const SplitPosition& from, OperatorContext& context) override {
-    rows_->open(from, context);
+    rows_->open(split_, from, context);
     return std::make_unique<Reader>(*rows_);
   }
 

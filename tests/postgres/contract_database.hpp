@@ -10,7 +10,7 @@ class ContractDatabase final : public ContractServer {
  public:
   /// A replication slot only moves forward.
   static ContractTerms source_terms() {
-    return {.job = "postgres_contract", .password = Database::kPassword, .keeps_order = true, .goes_back = false};
+    return {.job = "postgres_contract", .password = Database::kPassword, .keeps_order = true, .goes_back = false, .can_start_now = true};
   }
   static ContractTerms sink_terms() { return {.job = "postgres_contract", .password = Database::kPassword, .keeps_order = true}; }
 
@@ -44,6 +44,16 @@ class ContractDatabase final : public ContractServer {
     return true;
   }
   void make_room(const std::string& place) override { database().ask("DROP TABLE " + place + "; ALTER TABLE roomy RENAME TO " + place); }
+
+  bool put_bad_row(const std::string& place) override {
+    database().ask("INSERT INTO " + place + " DEFAULT VALUES");
+    return true;
+  }
+  bool replace(const std::string& place) override {
+    database().ask("DROP TABLE " + place);
+    create(place);
+    return true;
+  }
 
  private:
   Relay relay_{database().port()};

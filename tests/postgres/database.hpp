@@ -37,6 +37,12 @@ class Database {
   std::filesystem::path data() const { return directory_ / "data"; }
 
   void kill() { process_->kill(); }
+  /// SIGINT is a fast shutdown, SIGTERM a smart one. False when the server does not end.
+  bool shut_down(int signal = SIGINT) {
+    client_.reset();
+    process_->signal(signal);
+    return process_->wait_for(kPatience).has_value();
+  }
   /// Tries again while the processes of a killed server are still there.
   void start() {
     const std::string password = kPassword;

@@ -11,7 +11,11 @@ WEIR_JOB(postgres_contract) {
   if (!job.reads())
     return job.write(
         weir::PostgresTable{.connection = connection, .password = job.password, .table = job.place, .buffer_bytes = job.buffer_bytes});
-  const weir::PostgresChanges<ContractRow> changes{
-      .connection = connection, .password = job.password, .table = job.place, .slot = job.place};
+  const weir::PostgresChanges<ContractRow> changes{.connection = connection,
+                                                   .password = job.password,
+                                                   .table = job.place,
+                                                   .slot = job.place,
+                                                   .start = job.starts_now() ? weir::PostgresStart::Now : weir::PostgresStart::Snapshot,
+                                                   .errors = job.source_errors()};
   job.keep(pipeline.source("server", changes).map([](const weir::Change<ContractRow>& change) { return change.row(); }));
 }

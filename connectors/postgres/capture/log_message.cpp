@@ -7,7 +7,7 @@
 namespace weir::postgres {
 namespace {
 
-using Kind = LogMessage::Kind;
+using MessageKind = LogMessage::Kind;
 
 void require(bool holds) {
   if (!holds) throw Failure("PostgreSQL has sent a malformed message about its log");
@@ -40,56 +40,77 @@ class Cursor {
   std::string_view rest_;
 };
 
-Tuple read_tuple(Cursor& in, const std::optional<Tuple>& old) {
+Tuple read_old_row(Cursor& in) {
   Tuple tuple;
   for (auto columns = in.number(2); columns > 0; --columns) {
     const char tag = in.tag();
-    require(tag == 'n' || tag == 't' || (tag == 'u' && old && tuple.size() < old->size()));
-    if (tag == 't') tuple.emplace_back(in.take(in.number(4)));
-    else tuple.push_back(tag == 'u' && old ? (*old)[tuple.size()] : std::nullopt);
+    require(tag == 'n' || tag == 't');
+    tuple.push_back(tag == 't' ? std::optional<std::string>(in.take(in.number(4))) : std::nullopt);
   }
   return tuple;
 }
 
-LogMessage read_change(Cursor& in, char verb) {
+LogMessage read_change(Cursor& in, MessageKind kind) {
   LogMessage message;
+  message.kind = kind;
   message.tables = {in.table()};
-  message.kind = verb == 'I' || in.tag() == 'O' ? Kind::Change : Kind::PartialChange;
-  if (message.kind == Kind::PartialChange) return message;
-  if (verb != 'I') message.before = read_tuple(in, std::nullopt);
-  if (verb == 'D') return message;
-  require(in.tag() == 'N');
-  message.after = read_tuple(in, message.before);
+  char part = in.tag();
+  if (kind != MessageKind::Insert && (part == 'O' || part == 'K')) {
+    message.whole_before = part == 'O';
+    message.before = read_old_row(in);
+    if (kind == MessageKind::Delete) return message;
+    part = in.tag();
+  }
+  require(kind != MessageKind::Delete && part == 'N');
+  Tuple& after = message.after.emplace();
+  for (auto columns = in.number(2); columns > 0; --columns) {
+    const char tag = in.tag();
+    require(tag == 'n' || tag == 't' || tag == 'u');
+    const std::size_t index = after.size();
+    std::optional<std::string>& value = after.emplace_back();
+    if (tag == 't') value = in.take(in.number(4));
+    if (tag == 'u' && message.before && index < message.before->size()) value = (*message.before)[index];
+    if (tag == 'u' && !value) message.unchanged.push_back(index);
+  }
   return message;
 }
 
 LogMessage read_columns(Cursor& in) {
   LogMessage message;
-  message.kind = Kind::Columns;
+  message.kind = MessageKind::Columns;
   message.tables = {in.table()};
   in.name();
-  in.name();
-  in.take(1);
+  message.name = in.name();
+  message.full_identity = in.tag() == 'f';
   for (auto columns = in.number(2); columns > 0; --columns) {
-    in.take(1);
-    message.columns.push_back(in.name());
-    in.take(8);
+    LoggedColumn& column = message.columns.emplace_back();
+    column.identifies = (in.number(1) & 1) != 0;
+    column.name = in.name();
+    column.type = in.number(8);
   }
   return message;
 }
 
 LogMessage read_truncate(Cursor& in) {
   LogMessage message;
-  message.kind = Kind::Truncate;
+  message.kind = MessageKind::Truncate;
   auto tables = in.number(4);
   for (in.take(1); tables > 0; --tables) message.tables.push_back(in.table());
   return message;
 }
 
-LogMessage read_place(Cursor& in, Kind kind) {
+LogMessage read_place(Cursor& in, MessageKind kind) {
   LogMessage message;
   message.kind = kind;
   message.lsn = in.number(8);
+  return message;
+}
+
+LogMessage read_begin(Cursor& in) {
+  constexpr std::int64_t kYear2000 = 946'684'800'000;  // milliseconds since 1970
+  LogMessage message = read_place(in, MessageKind::Begin);
+  message.committed = {kYear2000 + static_cast<std::int64_t>(in.number(8)) / 1'000};
+  message.xid = static_cast<std::uint32_t>(in.number(4));
   return message;
 }
 
@@ -115,17 +136,17 @@ Lsn parse_lsn(std::string_view text) {
 LogMessage parse_log_message(std::string_view bytes) {
   Cursor in(bytes);
   const char envelope = in.tag();
-  if (envelope == 'k') return read_place(in, Kind::Keepalive);
+  if (envelope == 'k') return read_place(in, MessageKind::Keepalive);
   require(envelope == 'w');
   in.take(24);
-  switch (const char tag = in.tag()) {
-    case 'B': return read_place(in, Kind::Begin);
-    case 'C': in.take(9); return read_place(in, Kind::Commit);
+  switch (in.tag()) {
+    case 'B': return read_begin(in);
+    case 'C': in.take(9); return read_place(in, MessageKind::Commit);
     case 'R': return read_columns(in);
     case 'T': return read_truncate(in);
-    case 'I':
-    case 'U':
-    case 'D': return read_change(in, tag);
+    case 'I': return read_change(in, MessageKind::Insert);
+    case 'U': return read_change(in, MessageKind::Update);
+    case 'D': return read_change(in, MessageKind::Delete);
     default: return {};
   }
 }

@@ -1,0 +1,36 @@
+// Reads tables and then their changes, with nothing missing and nothing twice, wherever the reading is interrupted. Each connection goes
+// through the same stages, and skips what is done:
+//
+//   replication_slot   is this the server, and has its slot the job's place?
+//   catalog_watch      can the tables be captured, and are they the same?
+//   table_copy         their rows, under a snapshot
+//   log_reader         their changes
+//
+// For the thread of a feed, except confirm().
+#pragma once
+
+#include <atomic>
+
+#include <weir/postgres/catalog_watch.hpp>
+
+namespace weir::postgres {
+
+class Capture {
+ public:
+  Capture(CaptureOptions options, SlotProgress progress, OperatorContext& context)
+      : session_(std::move(options), std::move(progress), context), watch_(session_) {}
+
+  /// Goes on from where the last call got to. Ends only by throwing.
+  void run(Feed<Captured>& feed);
+  /// The job will never need the log before this place again.
+  void confirm(Lsn lsn) { confirmed_ = lsn; }
+
+ private:
+  void prepare();
+
+  CaptureSession session_;
+  CatalogWatch watch_;
+  std::atomic<Lsn> confirmed_{0};
+};
+
+}  // namespace weir::postgres

@@ -1,0 +1,53 @@
+// What a job says about change capture, and the same without record types, as the reader takes it.
+#pragma once
+
+#include <weir/connectors/bad_rows.hpp>
+#include <weir/postgres/columns.hpp>
+
+namespace weir {
+
+/// Where a new job begins. Snapshot: with the rows that the table has, as inserts. Now: with the oldest change that the slot keeps, which
+/// for a new slot is the next one.
+enum class PostgresStart : std::uint8_t { Snapshot, Now };
+
+/// What a change says of the old row.
+///
+///   Full  `before` is the whole row. The table and its partitions need REPLICA IDENTITY FULL.
+///   Key   Changes are upserts and deletes by key, and the default replica identity will do. An update has no `before`, and the `before` of
+///         a delete has only the fields of the key. For consumers that replace rows by key, not for those that retract the old row.
+enum class PostgresIdentity : std::uint8_t { Full, Key };
+
+/// What happens when rows come, go or change and the log does not say which, as when a partition is dropped. Warn: the job goes on with
+/// what it has, and counts the event in the metric `unlogged_changes`.
+enum class PostgresUnlogged : std::uint8_t { Fail, Warn };
+
+/// How often a running job looks for migrations in the catalog.
+inline constexpr Duration kPostgresCheckEvery{2'000};
+
+namespace postgres {
+
+struct CapturedTable {
+  std::string name;
+  PostgresStart start = PostgresStart::Snapshot;
+  PostgresIdentity identity = PostgresIdentity::Full;
+  const ValueType* row = nullptr;
+  bool events = false;  // its records are PostgresEvent<Row>, not Change<Row>
+
+  // Of all tables but the first, whose batches the source's task makes.
+  std::uint32_t port = 0;
+  const RecordType* batch = nullptr;
+  const ValueType* records = nullptr;  // a vector of them
+  void* (*records_of)(AnyBatch& batch) = nullptr;
+};
+
+struct CaptureOptions {
+  Server server;
+  std::string slot;
+  std::vector<CapturedTable> tables;
+  BadRowOptions errors;
+  PostgresUnlogged unlogged = PostgresUnlogged::Fail;
+  Duration check_every = kPostgresCheckEvery;
+};
+
+}  // namespace postgres
+}  // namespace weir

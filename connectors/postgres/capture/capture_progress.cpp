@@ -1,0 +1,53 @@
+#include <weir/postgres/capture_progress.hpp>
+
+#include <algorithm>
+
+namespace weir::postgres {
+namespace {
+
+struct StepApplier {
+  SlotProgress& all;
+  CaptureProgress& table;
+
+  void operator()(const CaptureStep::Identified& step) const {
+    all.resize(step.tables);
+    for (CaptureProgress& each : all) each.server = step.server;
+  }
+  void operator()(const CaptureStep::Passed& step) const {
+    for (CaptureProgress& each : all) each.place = std::max(each.place, LogPlace{step.lsn, 0});
+  }
+  void operator()(const CaptureStep::Checked& step) const {
+    table.shape = *step.shape;
+    table.table = table.shape.number;
+    table.truncated = false;
+  }
+  void operator()(const CaptureStep::RangeBegins& step) const {
+    if (table.begun() && table.ranges.back().after == table.last_copied) table.ranges.pop_back();  // no row was copied under that snapshot
+    if (!table.begun()) table.order = CopyOrder::Index;
+    table.ranges.push_back({table.last_copied, step.lsn});
+    table.place = {table.ranges.front().lsn, 0};
+    table.last = {table.place.lsn, 0, {}};
+  }
+  void operator()(const CaptureStep::Copied& step) const { table.last_copied = step.key; }
+  void operator()(const CaptureStep::CopyEnds&) const { table.copied = true; }
+  void operator()(const CaptureStep::Logged& step) const {
+    table.place = step.place;
+    table.last = step.transaction;
+    if (step.action == PostgresAction::Truncate) table.truncated = true;
+  }
+  void operator()(const CaptureStep::Notice&) const {}
+};
+
+}  // namespace
+
+Lsn needed_from(const SlotProgress& progress) {
+  Lsn least = 0;
+  for (const CaptureProgress& table : progress) {
+    if (table.begun() && (least == 0 || table.place.lsn < least)) least = table.place.lsn;
+  }
+  return least;
+}
+
+void CaptureStep::apply_to(SlotProgress& progress) const { std::visit(StepApplier{progress, progress.at(table)}, what); }
+
+}  // namespace weir::postgres

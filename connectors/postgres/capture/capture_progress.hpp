@@ -1,0 +1,118 @@
+// How far change capture has got, and the steps by which it gets there. The thread that reads the server hands each step to the task. Both
+// apply it to a progress of their own: the thread goes on from its one after a lost connection, and checkpoints keep the task's.
+#pragma once
+
+#include <variant>
+
+#include <weir/postgres/postgres_event.hpp>
+#include <weir/postgres/table_shape.hpp>
+
+namespace weir::postgres {
+
+/// The columns of a primary key, as text.
+using RowKey = std::vector<std::string>;
+
+/// Reaches up to the next range.
+struct CopiedRange {
+  RowKey after;  // empty: from the first key
+  Lsn lsn = 0;   // the copy has the transactions that commit before this
+};
+WEIR_RECORD(CopiedRange, after, lsn);
+
+struct LogPlace {
+  Lsn lsn = 0;              // the transactions that commit before this were read
+  std::uint64_t steps = 0;  // and so many changes of the table in the one that commits here
+  friend auto operator<=>(const LogPlace&, const LogPlace&) = default;
+};
+WEIR_RECORD(LogPlace, lsn, steps);
+
+/// Without an xid it is a place between two transactions.
+struct Transaction {
+  Lsn lsn = 0;  // of its commit
+  std::uint32_t xid = 0;
+  EventTime committed;
+  friend bool operator==(const Transaction&, const Transaction&) = default;
+};
+WEIR_RECORD(Transaction, lsn, xid, committed);
+
+/// Which log a place is in.
+struct ServerIdentity {
+  std::string system;  // initdb chooses it, and standbys and backups share it; empty: not known
+  std::uint32_t timeline = 0;
+};
+WEIR_RECORD(ServerIdentity, system, timeline);
+
+/// The order in which a table is copied. Earlier releases knew only that of the key's text.
+enum class CopyOrder : std::uint8_t { Text, Index };
+
+/// Of one table. Checkpoints of earlier releases have the first five fields.
+struct CaptureProgress {
+  std::uint32_t table = 0;  // the server's number of it
+  std::vector<CopiedRange> ranges;
+  RowKey last_copied;
+  bool copied = false;
+  LogPlace place;
+  std::string name;
+  ServerIdentity server;
+  CopyOrder order = CopyOrder::Text;
+  Transaction last;  // that changed the table before `place`
+  TableShape shape;
+  bool truncated = false;  // the log has said so since `shape` was taken
+
+  bool begun() const { return !ranges.empty(); }
+};
+WEIR_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated);
+
+/// In the order of the source's tables. Until the first step, those that the job no longer reads follow.
+using SlotProgress = std::vector<CaptureProgress>;
+
+/// The job needs no transaction that commits before this; 0 until a table has begun.
+Lsn needed_from(const SlotProgress& progress);
+
+struct CaptureStep {
+  /// Of all tables: the server is the one that the progress is about.
+  struct Identified {
+    ServerIdentity server;
+    std::size_t tables = 0;
+  };
+  /// Of all tables: the log has no more changes before this place.
+  struct Passed {
+    Lsn lsn = 0;
+  };
+  struct Checked {
+    std::shared_ptr<const TableShape> shape;  // owned by the copies of the step
+  };
+  struct RangeBegins {
+    Lsn lsn = 0;
+  };
+  struct Copied {
+    RowKey key;
+    Transaction snapshot;
+  };
+  struct CopyEnds {};
+  struct Logged {
+    LogPlace place;
+    Transaction transaction;
+    PostgresAction action = PostgresAction::Insert;
+  };
+  /// Something that the records do not show.
+  struct Notice {
+    enum class Kind : std::uint8_t { Caution, Unlogged, Superseded };
+    Kind kind = Kind::Caution;
+    std::string text;
+  };
+
+  std::size_t table = 0;
+  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, Logged, Notice> what;
+
+  void apply_to(SlotProgress& progress) const;
+};
+
+/// A step with its rows, whose columns are in the order of the record's fields.
+struct Captured {
+  CaptureStep step;
+  std::optional<Tuple> before = {};
+  std::optional<Tuple> after = {};
+};
+
+}  // namespace weir::postgres

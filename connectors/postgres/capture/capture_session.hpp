@@ -1,0 +1,60 @@
+// What the parts of change capture share: the options, the progress, the way to the task, and one wording of what went wrong. It lasts from
+// the start of the task to its end, over any number of connections. For the thread of the feed.
+#pragma once
+
+#include <weir/connectors/lost_position.hpp>
+#include <weir/postgres/capture_options.hpp>
+#include <weir/postgres/capture_progress.hpp>
+#include <weir/postgres/feed.hpp>
+
+namespace weir::postgres {
+
+class CaptureSession {
+ public:
+  CaptureSession(CaptureOptions options, SlotProgress progress, OperatorContext& context);
+
+  /// Before anything else.
+  void attach(Feed<Captured>& feed) { feed_ = &feed; }
+  Feed<Captured>& feed() const { return *feed_; }
+
+  const CaptureOptions& options() const { return options_; }
+  std::size_t tables() const { return options_.tables.size(); }
+  const CapturedTable& table(std::size_t index) const { return options_.tables[index]; }
+  /// Those that the table's record has fields for.
+  const std::vector<std::string>& columns(std::size_t index) const { return columns_[index]; }
+  /// Of what the feed has taken.
+  const SlotProgress& progress() const { return progress_; }
+  /// Whether the job has a place in the log.
+  bool begun() const { return needed_from(progress_) != 0; }
+
+  /// A connection without the server's time limits, since the job sets the pace, and without row-level security, like the log.
+  std::unique_ptr<Connection> connect(Connection::Mode mode);
+  /// Runs a statement that may have to wait for the transactions of others, and tells meanwhile which.
+  std::vector<Tuple> run_telling_waits(Connection& server, const std::string& sql);
+
+  /// Waits for room in the feed, and calls `meanwhile` twice a second until there is some.
+  void hand_on(Captured captured, const std::function<void()>& meanwhile = {});
+
+  /// "PostgreSQL at db:5432"
+  const std::string& server() const { return server_; }
+  [[noreturn]] void refuse(const std::string& why) const { throw PermanentFailure(server_ + ": " + why); }
+  /// Fails the job, and says how to read the tables anew. `better` is a way on without that, if there is one.
+  [[noreturn]] void lose(const std::string& place, PositionLoss cause, const std::string& evidence, const std::string& better = {}) const;
+  /// The table has changed in a way that the log does not tell. Fails the job, or returns the notice to hand on.
+  Captured unlogged(std::size_t index, const std::string& what) const;
+  /// "table 'orders' of PostgreSQL at db:5432"
+  std::string title_of(std::size_t index) const { return "table '" + table(index).name + "' of " + server_; }
+
+ private:
+  std::string blockers_of(const Connection& waiting);
+
+  const CaptureOptions options_;
+  const std::string source_;
+  OperatorMetrics* const metrics_;
+  std::vector<std::vector<std::string>> columns_;
+  SlotProgress progress_;
+  Feed<Captured>* feed_ = nullptr;
+  std::string server_;
+};
+
+}  // namespace weir::postgres

@@ -1,0 +1,201 @@
+#include <weir/postgres/catalog_watch.hpp>
+
+#include <algorithm>
+
+#include <weir/base/text.hpp>
+#include <weir/postgres/table_drift.hpp>
+
+namespace weir::postgres {
+namespace {
+
+using Notice = CaptureStep::Notice;
+
+/// What keeps the log from having the old rows that the job wants, with the remedy.
+std::vector<std::string> identity_faults(const CapturedTable& table, const TableShape& shape) {
+  const bool full = table.identity == PostgresIdentity::Full;
+  const auto suffices = [&](ReplicaIdentity has) { return full ? has == ReplicaIdentity::Full : has != ReplicaIdentity::Other; };
+  const auto fault = [&](const std::string& what, const std::string& name) {
+    return "the log lacks the " + std::string(full ? "old rows" : "keys") + " of " + what + "; run ALTER TABLE " + name +
+           (full ? " REPLICA IDENTITY FULL, or read upserts by .identity = PostgresIdentity::Key" : " REPLICA IDENTITY DEFAULT or FULL");
+  };
+  std::vector<std::string> faults;
+  if (!suffices(shape.identity)) faults.push_back(fault("'" + table.name + "'", quote_table(table.name)));
+  for (const LeafShape& leaf : shape.leaves) {
+    if (shape.partitioned && !suffices(leaf.identity))
+      faults.push_back(fault("partition '" + leaf.name + "' of '" + table.name + "'", leaf.name));
+  }
+  return faults;
+}
+
+/// What makes the changes differ from the table for as long as it lasts, with the remedy.
+std::vector<std::string> lasting_losses(const TableShape& shape, const std::string& publication) {
+  std::vector<std::string> losses;
+  if (!shape.publication.left_out.empty()) {
+    losses.push_back("publication '" + publication + "' has no " + shape.publication.left_out + "; run ALTER PUBLICATION " +
+                     quote_name(publication) + " SET (publish = 'insert, update, delete, truncate')");
+  }
+  if (shape.deferrable_key)
+    losses.emplace_back("its key is deferrable, so two rows may have it for a while and be taken for one; make it NOT DEFERRABLE");
+  for (const LeafShape& leaf : shape.leaves) {
+    if (!leaf.logged) losses.push_back("'" + leaf.name + "' is unlogged; run ALTER TABLE " + leaf.name + " SET LOGGED");
+  }
+  return losses;
+}
+
+void carry_former_names(const TableShape& before, TableShape& now) {
+  for (ColumnShape& column : now.columns) {
+    const auto same = std::ranges::find(before.columns, column.number, &ColumnShape::number);
+    if (same == before.columns.end()) continue;
+    column.former_names = same->former_names;
+    if (same->name != column.name) column.former_names.push_back(same->name);
+  }
+}
+
+/// Whether keys still have to be sorted into the ranges of an interrupted copy.
+bool depends_on_key_order(const CaptureProgress& progress) {
+  return !progress.last_copied.empty() && (!progress.copied || progress.place.lsn < progress.ranges.back().lsn);
+}
+
+bool have_one_order(const KeyColumn& one, const KeyColumn& other) {
+  return one == other || (one.name == other.name && one.is_integer() && other.is_integer());
+}
+
+}  // namespace
+
+TableShape CatalogWatch::read_same_table(Connection& server, std::size_t index) const {
+  const std::string& name = session_.table(index).name;
+  const CaptureProgress& progress = session_.progress()[index];
+  if (!progress.begun()) server.find_table(name);
+  std::optional<TableShape> shape = read_table_shape(server, name, session_.options().slot);
+  if (!shape) {
+    session_.lose(session_.title_of(index), PositionLoss::Gone, "it was dropped or renamed",
+                  "if it was renamed, give it its name again and resume");
+  }
+  if (progress.begun() && progress.table != shape->number) {
+    session_.lose(session_.title_of(index), PositionLoss::Replaced,
+                  "it was replaced by another table of that name; its OID was " + std::to_string(progress.table) + " and is " +
+                      std::to_string(shape->number));
+  }
+  return std::move(*shape);
+}
+
+void CatalogWatch::require_key(std::size_t index, const TableShape& shape) const {
+  const CapturedTable& table = session_.table(index);
+  if (shape.key.empty()) session_.refuse("changes are read by primary key; give '" + table.name + "' one");
+  for (const KeyColumn& column : shape.key) {
+    if (table.identity == PostgresIdentity::Key && std::ranges::count(session_.columns(index), column.name) == 0)
+      session_.refuse("upserts need the key of '" + table.name + "'; give its record the field '" + column.name + "'");
+  }
+}
+
+std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
+  if (server.run("SHOW wal_level").at(0).at(0) != "logical")
+    throw PermanentFailure(server.title() + " does not log changes; set wal_level = logical and restart it");
+  const SlotProgress& progress = session_.progress();
+  const auto first_begun = std::ranges::find_if(progress, &CaptureProgress::begun);
+  if (first_begun != progress.end() && first_begun - progress.begin() >= std::ssize(session_.options().tables)) {
+    session_.lose(session_.title_of(0), PositionLoss::Replaced, "the source has read '" + first_begun->name + "' so far",
+                  "name that table again and resume");
+  }
+  std::vector<TableShape> shapes;
+  for (std::size_t index = 0; index < session_.tables(); ++index) {
+    const CapturedTable& table = session_.table(index);
+    const TableShape& shape = shapes.emplace_back(read_same_table(server, index));
+    if (progress[index].begun()) continue;
+    if (table.identity == PostgresIdentity::Key) require_key(index, shape);  // which is the identity then
+    if (const auto faults = identity_faults(table, shape); !faults.empty()) session_.refuse(faults.front());
+    require_key(index, shape);
+    for (std::size_t other = 0; other < progress.size(); ++other) {
+      const CaptureProgress& read = progress[other];
+      if (other < index ? shapes[other].number == shape.number : read.begun() && read.table == shape.number)
+        session_.refuse("'" + table.name + "' is the table that the source reads as '" + read.name + "'; use only that name");
+    }
+    // Missing columns and rights are found before a slot is made, which would keep the log.
+    session_.run_telling_waits(server, "SELECT " + quote_names(session_.columns(index)) + " FROM " + quote_table(table.name) + " LIMIT 0");
+  }
+  return shapes;
+}
+
+void CatalogWatch::require_published(std::size_t index, const TableShape& shape) const {
+  const std::string& table = session_.table(index).name;
+  const std::string& publication = session_.options().slot;
+  if (shape.publication.version.empty()) {
+    const std::string lacks = "publication '" + publication + "' lacks table '" + table + "'";
+    if (session_.progress()[index].begun()) session_.lose(session_.server(), PositionLoss::Expired, lacks);
+    session_.refuse(lacks + "; choose another .slot if that is another job's, or run ALTER PUBLICATION " + quote_name(publication) +
+                    " ADD TABLE " + quote_table(table) + (shape.partitioned ? " and set its publish_via_partition_root" : ""));
+  }
+  const auto require_column = [&](const std::string& name) {
+    const ColumnShape* column = shape.column(name);
+    const std::string about = "column '" + name + "' of '" + table + "' ";
+    if (column == nullptr) session_.refuse(about + "is gone; remove or rename its field, and resume");
+    if (!column->published)
+      session_.refuse(about + "is not in the log: it is generated, or publication '" + publication + "' leaves it out");
+  };
+  for (const std::string& name : session_.columns(index)) require_column(name);
+  for (const KeyColumn& column : shape.key) require_column(column.name);
+}
+
+/// Partitions get new files when their table is truncated, which the log tells, and when one of them is, which it does not.
+bool CatalogWatch::awaits_log(std::size_t index) {
+  const CaptureProgress& progress = session_.progress()[index];
+  const TableShape& now = shapes_[index];
+  if (awaited_[index] == 0 && now.partitioned && has_new_files(progress.shape, now)) awaited_[index] = now.seen_at;
+  if (progress.place.lsn < awaited_[index]) return true;
+  awaited_[index] = 0;
+  return false;
+}
+
+/// A loss that the job has lived with so far is only told.
+std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
+  const CaptureProgress& progress = session_.progress()[index];
+  const TableShape& now = shapes_[index];
+  const std::string& publication = session_.options().slot;
+  const std::string about = session_.title_of(index) + ": ";
+  std::vector<Captured> notices;
+  const auto tell = [&](Notice::Kind kind, const std::string& text) {
+    if (told_.insert(text).second) notices.push_back({{index, Notice{kind, text}}});
+  };
+  const std::vector<std::string> known = lasting_losses(progress.shape.number == 0 ? now : progress.shape, publication);
+  for (const std::string& loss : lasting_losses(now, publication)) {
+    if (session_.options().unlogged == PostgresUnlogged::Fail) {
+      if (!progress.begun()) throw PermanentFailure(about + loss + ", or set .unlogged = PostgresUnlogged::Warn");
+      if (std::ranges::count(known, loss) == 0) session_.unlogged(index, loss);
+    }
+    tell(Notice::Kind::Unlogged, about + loss);
+  }
+  for (const std::string& fault : identity_faults(session_.table(index), now))
+    tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there ends the job");
+  if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' has no truncations");
+  return notices;
+}
+
+std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index) {
+  const CaptureProgress& progress = session_.progress()[index];
+  TableShape& now = shapes_[index] = read_same_table(server, index);
+  require_key(index, now);
+  require_published(index, now);
+  std::vector<Captured> found = standing_notices(index);
+  if (progress.begun() && progress.shape.number != 0) {
+    carry_former_names(progress.shape, now);
+    if (depends_on_key_order(progress) && !std::ranges::equal(progress.shape.key, now.key, have_one_order))
+      session_.lose(session_.title_of(index), PositionLoss::Replaced, "its key has changed while it was copied");
+    if (awaits_log(index)) return found;
+    const TableDrift drift = find_drift(server, {session_.table(index).name, session_.columns(index), progress, now});
+    if (!drift.certain.empty()) found.push_back(session_.unlogged(index, joined(drift.certain, "; ")));
+    for (const std::string& doubt : drift.possible)
+      found.push_back({{index, Notice{Notice::Kind::Unlogged, session_.title_of(index) + ": " + doubt}}});
+  }
+  found.push_back({{index, CaptureStep::Checked{std::make_shared<const TableShape>(now)}}});
+  return found;
+}
+
+std::vector<Captured> CatalogWatch::check_all(Connection& server) {
+  std::vector<Captured> found;
+  server.run("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
+  for (std::size_t index = 0; index < session_.tables(); ++index) std::ranges::move(check(server, index), std::back_inserter(found));
+  server.run("COMMIT");
+  return found;
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,44 @@
+#include <weir/postgres/key_order.hpp>
+
+#include <weir/base/text.hpp>
+
+namespace weir::postgres {
+namespace {
+
+bool is_ordered_like_its_text(const KeyColumn& column) { return column.type == "uuid"; }
+
+}  // namespace
+
+std::string KeyOrder::comparable(const KeyColumn& column, const std::string& value) const {
+  const bool natural = order_ == CopyOrder::Index || column.is_integer() || is_ordered_like_its_text(column);
+  return natural ? value : "convert_to(concat(" + value + "), 'UTF8')";
+}
+
+std::string KeyOrder::columns() const {
+  std::vector<std::string> columns;
+  columns.reserve(key_.size());
+  for (const KeyColumn& column : key_) columns.push_back(comparable(column, quote_name(column.name)));
+  return joined(columns, ", ");
+}
+
+std::string KeyOrder::row_of(const RowKey& key) const {
+  std::vector<std::string> values;
+  values.reserve(key_.size());
+  for (const KeyColumn& column : key_) {
+    const std::string collate = column.collation.empty() ? "" : " COLLATE " + column.collation;
+    values.push_back(comparable(column, quote_text(key.at(values.size())) + "::" + column.type + collate));
+  }
+  return "ROW(" + joined(values, ", ") + ")";
+}
+
+bool KeyOrder::is_behind(const RowKey& key, const RowKey& bound, const Connect& connect) const {
+  for (std::size_t i = 0; i < bound.size(); ++i) {
+    if (key.at(i) == bound[i]) continue;
+    if (key_.at(i).is_integer()) return std::stoll(key[i]) > std::stoll(bound[i]);
+    if (order_ == CopyOrder::Text || is_ordered_like_its_text(key_[i])) return key[i] > bound[i];
+    return connect().run("SELECT " + row_of(key) + " > " + row_of(bound)).at(0).at(0) == "t";
+  }
+  return bound.empty();
+}
+
+}  // namespace weir::postgres

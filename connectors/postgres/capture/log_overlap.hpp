@@ -1,0 +1,35 @@
+// A server that was restored from a disk snapshot keeps its identity and its timeline, and soon its log is as long as before, with other
+// transactions in it. So a connection asks for the log from the last transaction that the job has read of each table. Up to the job's place
+// it must bring that transaction, unless the slot has moved past it, and no later one. Pure.
+#pragma once
+
+#include <weir/postgres/capture_progress.hpp>
+
+namespace weir::postgres {
+
+class LogOverlap {
+ public:
+  /// The slot keeps the log from `slot` on.
+  LogOverlap(const SlotProgress& progress, Lsn slot);
+
+  /// Where to ask for the log.
+  Lsn start() const { return start_; }
+
+  // Each returns how the log differs from the one that was read, if it does.
+  /// The server has sent all transactions that commit before this.
+  std::optional<std::string> passed(Lsn lsn) const;
+  std::optional<std::string> begins(const Transaction& transaction);
+  std::optional<std::string> changes(std::size_t table, const Transaction& transaction) const;
+
+ private:
+  struct Unchanged {
+    Lsn from = 0;
+    Lsn until = 0;
+  };
+
+  Lsn start_ = 0;
+  std::vector<Unchanged> unchanged_;   // by table
+  std::vector<Transaction> expected_;  // that have not come yet
+};
+
+}  // namespace weir::postgres

@@ -1,0 +1,139 @@
+#include <weir/postgres/log_reader.hpp>
+
+#include <algorithm>
+
+#include <weir/postgres/replication_slot.hpp>
+
+namespace weir::postgres {
+namespace {
+
+constexpr Duration kStatusEvery{250};      // far below any sensible wal_sender_timeout
+constexpr Duration kCaughtUpFor{1'000};    // a server that says nothing for longer may be away
+constexpr Duration kLogSilence{120'000};   // a server that decodes a large transaction may be silent for half a minute
+constexpr Duration kRenewEvery{10'000};    // a smart shutdown waits for every ordinary connection
+constexpr int kCheckShare = 20;            // checks of very many tables take one part in so many of the time,
+constexpr Duration kLongestCheck{30'000};  // but are no further apart for that
+
+}  // namespace
+
+void LogReader::run() {
+  start();
+  for (auto heard = Clock::now(); Clock::now() < heard + kLogSilence;) {
+    if (Clock::now() >= next_status_) tell_status();
+    if (Clock::now() >= next_check_) check_catalog();
+    const auto wait = std::chrono::ceil<Duration>(std::min(next_status_, next_check_) - Clock::now());
+    const auto bytes = log_->receive(std::max(wait, Duration(0)));
+    if (!bytes) continue;
+    take(parse_log_message(*bytes));
+    heard = Clock::now();
+  }
+  throw Failure("cannot reach " + log_->title() + ": it does not answer");
+}
+
+void LogReader::start() {
+  log_ = session_.connect(Connection::Mode::Replication);
+  log_->expect_answers_within(kLogSilence);
+  session_.hand_on({{0, CaptureStep::Identified{identify_server(*log_, session_), session_.tables()}}});
+  slot_ = require_slot(*log_, session_);
+  overlap_.emplace(session_.progress(), slot_);
+  const Connect connect = [this]() -> Connection& { return queries(); };
+  for (std::size_t index = 0; index < session_.tables(); ++index) decoders_.emplace_back(session_, watch_, index, connect);
+  log_end_ = watch_.shape(0).seen_at;
+  next_check_ = Clock::now() + session_.options().check_every;
+  queries();  // the server works only if it takes both connections
+  const std::string slot = quote_name(session_.options().slot);
+  log_->run("START_REPLICATION SLOT " + slot + " LOGICAL " + lsn_text(overlap_->start()) + " (proto_version '1', publication_names '" +
+            slot + "')");
+  session_.feed().reached();
+}
+
+Connection& LogReader::queries() {
+  if (Clock::now() >= next_renewal_) {
+    queries_.reset();
+    queries_ = session_.connect(Connection::Mode::Queries);
+    queries_->expect_answers_within(kLogSilence);
+    queries_->run("SET lock_timeout = '10s'");  // the wait is then reported
+    next_renewal_ = Clock::now() + kRenewEvery;
+  }
+  return *queries_;
+}
+
+/// Confirms nothing that this connection has not brought, so that the slot keeps what shows that the log is another one.
+void LogReader::tell_status() {
+  const Lsn end = parse_lsn(queries().run(std::string("SELECT ") + kLogEnd).at(0).at(0).value_or(""));
+  session_.feed().caught_up_for(received_ >= log_end_ ? kCaughtUpFor : Duration(0));
+  log_end_ = end;
+  const Lsn confirmed = std::min(confirmed_.load(), received_);
+  log_->send(status_message(received_, confirmed > slot_ ? confirmed : 0));  // some servers would move the slot back
+  next_status_ = Clock::now() + kStatusEvery;
+}
+
+void LogReader::check_catalog() {
+  const auto began = Clock::now();
+  Connection& server = queries();
+  std::vector<Captured> found = watch_.check_all(server);
+  const auto took = std::chrono::duration_cast<Duration>(Clock::now() - began);
+  hand_on(std::move(found));
+  next_check_ = Clock::now() + std::max(session_.options().check_every, std::min(kCheckShare * took, kLongestCheck));
+}
+
+void LogReader::take(const LogMessage& message) {
+  using Message = LogMessage::Kind;
+  switch (message.kind) {
+    case Message::Begin:
+      open_ = {message.lsn, message.xid, message.committed};
+      require_same_log(overlap_->begins(*open_));
+      break;
+    case Message::Commit: open_.reset(); [[fallthrough]];
+    case Message::Keepalive:
+      if (!open_) pass(message.lsn);
+      break;
+    case Message::Columns: take_columns(message); break;
+    case Message::Insert:
+    case Message::Update:
+    case Message::Delete:
+    case Message::Truncate: take_change(message); break;
+    case Message::Other: break;
+  }
+}
+
+void LogReader::take_columns(const LogMessage& message) {
+  other_columns_.reset();
+  if (const auto index = index_of(message.tables.at(0))) decoders_[*index].describe(message);
+  else other_columns_ = message;
+}
+
+/// The first change of a partition follows the columns of its table and then its own.
+void LogReader::take_change(const LogMessage& message) {
+  if (!open_) throw Failure(log_->title() + " has sent a change outside a transaction");
+  const std::optional<LogMessage> partition = std::exchange(other_columns_, std::nullopt);
+  for (const std::uint32_t table : message.tables) {
+    const std::optional<std::size_t> index = index_of(table);
+    if (!index) continue;
+    if (partition && message.kind != LogMessage::Kind::Truncate) decoders_[*index].describe(*partition);
+    require_same_log(overlap_->changes(*index, *open_));
+    hand_on(decoders_[*index].decode(message, *open_));
+  }
+}
+
+void LogReader::pass(Lsn lsn) {
+  require_same_log(overlap_->passed(lsn));
+  received_ = std::max(received_, lsn);
+  if (lsn > needed_from(session_.progress())) hand_on({{{0, CaptureStep::Passed{lsn}}}});
+}
+
+void LogReader::require_same_log(const std::optional<std::string>& difference) const {
+  if (difference) session_.lose(log_->title(), PositionLoss::WentBack, *difference);
+}
+
+std::optional<std::size_t> LogReader::index_of(std::uint32_t table) const {
+  const SlotProgress& progress = session_.progress();
+  const auto found = std::ranges::find(progress, table, &CaptureProgress::table);
+  return found == progress.end() ? std::nullopt : std::optional(static_cast<std::size_t>(found - progress.begin()));
+}
+
+void LogReader::hand_on(std::vector<Captured> steps) {
+  for (Captured& step : steps) session_.hand_on(std::move(step), [this] { tell_status(); });
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,149 @@
+#include <weir/postgres/replication_slot.hpp>
+
+#include <algorithm>
+#include <sstream>
+
+#include <weir/base/text.hpp>
+
+namespace weir::postgres {
+namespace {
+
+struct SlotState {
+  Lsn confirmed = 0;
+  std::optional<std::string> reader;  // its process
+  bool ours = false;                  // for pgoutput, in this database
+  bool invalidated = false;
+  bool synced = false;          // it is a standby's copy of the primary's
+  bool lacks_failover = false;  // on a server that knows that
+};
+
+std::optional<SlotState> find_slot(Connection& server, const std::string& name) {
+  const auto slots = server.run(
+      "SELECT coalesce(confirmed_flush_lsn, '0/0'), active_pid, plugin = 'pgoutput' AND database = current_database(), "
+      "wal_status = 'lost' OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL, pg_is_in_recovery() AND to_jsonb(s) ->> 'synced' = "
+      "'true', NOT pg_is_in_recovery() AND to_jsonb(s) ->> 'failover' = 'false' FROM pg_replication_slots s WHERE slot_name = " +
+      quote_text(name));
+  if (slots.empty()) return std::nullopt;
+  const Tuple& slot = slots[0];
+  return SlotState{
+      parse_lsn(slot.at(0).value_or("")), slot.at(1), slot.at(2) == "t", slot.at(3) == "t", slot.at(4) == "t", slot.at(5) == "t"};
+}
+
+/// What a standby lacks it may yet get, or the address may lead to the primary again.
+void wait_if_standby(Connection& server, const std::string& lack) {
+  if (server.run("SELECT pg_is_in_recovery()").at(0).at(0) == "t") throw Failure(server.title() + " is a standby, and " + lack);
+}
+
+/// Where the server's history left a timeline; empty if it never was on it. Each line of the history begins with these two.
+std::optional<Lsn> end_of_timeline(Connection& server, std::uint32_t timeline, std::uint32_t current) {
+  if (timeline > current) return std::nullopt;
+  std::istringstream history(server.run("TIMELINE_HISTORY " + std::to_string(current)).at(0).at(1).value_or(""));
+  for (std::string line; std::getline(history, line);) {
+    std::istringstream words(line);
+    std::uint32_t left = 0;
+    if (std::string lsn; words >> left >> lsn && left == timeline) return parse_lsn(lsn);
+  }
+  return std::nullopt;
+}
+
+void require_place(Connection& server, const CaptureSession& session, const CaptureProgress& table, const Tuple& identified) {
+  const std::string system = identified.at(0).value_or("");
+  const auto timeline = static_cast<std::uint32_t>(std::stoul(identified.at(1).value_or("0")));
+  const Lsn place = std::max(table.place.lsn, table.ranges.back().lsn);
+  const std::string job_is = "; the job has read up to " + lsn_text(place);
+  const bool known = !table.server.system.empty();
+  if (known && system != table.server.system)
+    session.lose(server.title(), PositionLoss::Replaced, "its system identifier was " + table.server.system + " and is " + system);
+  if (known && timeline != table.server.timeline) {
+    const std::string old = "timeline " + std::to_string(table.server.timeline);
+    const auto end = end_of_timeline(server, table.server.timeline, timeline);
+    if (!end) wait_if_standby(server, "has not got to " + old);
+    if (!end) session.lose(server.title(), PositionLoss::WentBack, "its history lacks " + old + ", which the job has read");
+    if (*end < place) session.lose(server.title(), PositionLoss::WentBack, "it left " + old + " at " + lsn_text(*end) + job_is);
+  }
+  if (const Lsn end = parse_lsn(identified.at(2).value_or("")); end < place) {
+    wait_if_standby(server, "its log ends before the job's place");
+    session.lose(server.title(), PositionLoss::WentBack, "its log ends before the job's place, at " + lsn_text(end) + job_is);
+  }
+}
+
+void make_slot(Connection& server, CaptureSession& session) {
+  session.run_telling_waits(server,
+                            "CREATE_REPLICATION_SLOT " + quote_name(session.options().slot) + " LOGICAL pgoutput NOEXPORT_SNAPSHOT");
+}
+
+void require_unread_log(Connection& server, const CaptureSession& session, const std::optional<SlotState>& slot) {
+  const std::string name = "replication slot '" + session.options().slot + "'";
+  if (!slot) {
+    wait_if_standby(server, "has no " + name);
+    session.lose(server.title() + ": " + name, PositionLoss::Gone, "it kept the changes that the job has not read");
+  }
+  if (slot->invalidated)
+    session.lose(server.title(), PositionLoss::Expired, "it has invalidated " + name + ", as it does beyond max_slot_wal_keep_size");
+  if (const Lsn needed = needed_from(session.progress()); slot->confirmed > needed) {
+    session.lose(
+        server.title(), PositionLoss::Expired,
+        name + " has moved on since this state was taken; it is at " + lsn_text(slot->confirmed) + ", the job at " + lsn_text(needed),
+        "resume from the newest checkpoint");
+  }
+}
+
+}  // namespace
+
+ServerIdentity identify_server(Connection& server, const CaptureSession& session) {
+  const Tuple identified = server.run("IDENTIFY_SYSTEM").at(0);
+  for (const CaptureProgress& table : session.progress()) {
+    if (table.begun()) require_place(server, session, table, identified);
+  }
+  return {identified.at(0).value_or(""), static_cast<std::uint32_t>(std::stoul(identified.at(1).value_or("0")))};
+}
+
+void prepare_publication(Connection& server, CaptureSession& session, const std::vector<TableShape>& shapes) {
+  const std::string& name = session.options().slot;
+  std::vector<std::string> lacking;
+  for (std::size_t i = 0; i < session.tables(); ++i) {
+    if (!session.progress()[i].begun() && shapes[i].publication.version.empty())
+      lacking.push_back("ONLY " + quote_table(session.table(i).name));
+  }
+  if (lacking.empty()) return;
+  const std::string tables = " TABLE " + joined(lacking, ", ");
+  const auto found = server.run("SELECT EXISTS (SELECT FROM pg_publication_tables t WHERE t.pubname = p.pubname) FROM pg_publication p " +
+                                ("WHERE pubname = " + quote_text(name)));
+  if (!found.empty()) {
+    // One that has only other tables may be another job's, whose slot this one would move on.
+    const bool foreign = found[0].at(0) == "t" && lacking.size() == session.tables();
+    if (!foreign) session.run_telling_waits(server, "ALTER PUBLICATION " + quote_name(name) + " ADD" + tables);
+  } else if (!session.begun()) {
+    session.run_telling_waits(server,
+                              "CREATE PUBLICATION " + quote_name(name) + " FOR" + tables + " WITH (publish_via_partition_root = true)");
+    // The server cannot decode changes that are older than the publication.
+    const auto slot = find_slot(server, name);
+    if (slot && slot->ours && !slot->invalidated && !slot->reader)
+      server.run("SELECT pg_replication_slot_advance(" + quote_text(name) + ", " + kLogEnd + ")");
+  }
+}
+
+Lsn require_slot(Connection& server, CaptureSession& session) {
+  const std::string& name = session.options().slot;
+  const std::string about = server.title() + ": replication slot '" + name + "' ";
+  std::optional<SlotState> slot = find_slot(server, name);
+  if (slot && !slot->ours) throw PermanentFailure(about + "is for another database or plugin; choose another .slot");
+  if (slot && slot->synced) throw Failure(about + "cannot be read before this standby is promoted");
+  if (slot && slot->reader) throw Failure(about + "is in use by another reader, process " + *slot->reader);
+  if (session.begun()) {
+    require_unread_log(server, session, slot);
+  } else if (!slot || slot->invalidated) {
+    if (slot) {
+      server.run("DROP_REPLICATION_SLOT " + quote_name(name));
+      session.hand_on({{0, CaptureStep::Notice{CaptureStep::Notice::Kind::Caution, about + "was invalidated, and is made anew"}}});
+    }
+    make_slot(server, session);
+    slot = find_slot(server, name);
+    if (!slot) throw Failure(about + "was dropped as soon as it was made");
+  }
+  // Standbys keep a copy of such a slot, so that the job outlasts a failover.
+  if (slot->lacks_failover) server.run("ALTER_REPLICATION_SLOT " + quote_name(name) + " (FAILOVER true)");
+  return slot->confirmed;
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,19 @@
+// The server, the publication and the slot that a job's place in the log belongs to. Left to itself, the server would skip what it no
+// longer has, or does not have yet, without an error.
+#pragma once
+
+#include <weir/postgres/capture_session.hpp>
+
+namespace weir::postgres {
+
+/// On a replication connection: fails the job unless the server's log has the job's place.
+ServerIdentity identify_server(Connection& server, const CaptureSession& session);
+
+/// Makes the publication, and adds to it the tables that the job has not begun to read. `shapes` are those of all tables.
+void prepare_publication(Connection& server, CaptureSession& session, const std::vector<TableShape>& shapes);
+
+/// On a replication connection: makes the slot of a new job, or checks that of one that continues. Returns the place from which the slot
+/// keeps the log.
+Lsn require_slot(Connection& server, CaptureSession& session);
+
+}  // namespace weir::postgres

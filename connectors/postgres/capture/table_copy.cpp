@@ -1,0 +1,75 @@
+#include <weir/postgres/table_copy.hpp>
+
+#include <weir/base/text.hpp>
+#include <weir/postgres/key_order.hpp>
+
+namespace weir::postgres {
+namespace {
+
+/// Only the making of a slot tells the exact place of a snapshot in the log.
+Transaction take_snapshot(Connection& server, CaptureSession& session, const std::string& slot) {
+  server.run("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
+  const Tuple made =
+      session.run_telling_waits(server, "CREATE_REPLICATION_SLOT " + slot + " TEMPORARY LOGICAL pgoutput USE_SNAPSHOT").at(0);
+  const Tuple now = server.run("SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint").at(0);
+  return {parse_lsn(made.at(1).value_or("")), 0, {std::stoll(now.at(0).value_or("0"))}};
+}
+
+/// To a snapshot, a table that was rewritten later looks empty. The lock of a query keeps that from happening from now on.
+void hold_table(Connection& server, CaptureSession& session, CatalogWatch& watch, std::size_t index) {
+  const std::string& name = session.table(index).name;
+  session.run_telling_waits(server, "SELECT " + quote_names(session.columns(index)) + " FROM " + quote_table(name) + " LIMIT 0");
+  std::vector<Captured> found = watch.check(server, index);
+  std::vector<std::string> files{"true"};
+  for (const LeafShape& leaf : watch.shape(index).leaves) {
+    files.push_back("pg_relation_filenode(" + std::to_string(leaf.number) + "::oid) = " + std::to_string(leaf.file) + "::oid");
+  }
+  if (server.run("SELECT " + joined(files, " AND ")).at(0).at(0) != "t")
+    throw Failure(session.title_of(index) + " was rewritten while its snapshot was taken");
+  for (Captured& captured : found) session.hand_on(std::move(captured));
+}
+
+/// The record's columns and then the key's.
+std::string copy_query(const CaptureSession& session, std::size_t index, const TableShape& shape) {
+  const CaptureProgress& progress = session.progress()[index];
+  const KeyOrder order(shape.key, progress.order);
+  std::vector<std::string> columns = session.columns(index);
+  for (const KeyColumn& column : shape.key) columns.push_back(column.name);
+  std::string where = shape.publication.row_filter.empty() ? "true" : shape.publication.row_filter;
+  if (!progress.last_copied.empty()) where = "(" + where + ") AND " + order.behind(progress.last_copied);
+  return "SELECT " + quote_names(columns) + " FROM " + shape.in_query(session.table(index).name) + " WHERE " + where + " ORDER BY " +
+         order.columns();
+}
+
+void copy_table(Connection& server, CaptureSession& session, std::size_t index, const std::pair<TableShape, Transaction>& as_of) {
+  const Transaction& snapshot = as_of.second;
+  const std::size_t fields = session.columns(index).size();
+  session.hand_on({{index, CaptureStep::RangeBegins{snapshot.lsn}}});
+  server.each_row(copy_query(session, index, as_of.first), [&](Tuple row) {
+    RowKey key;
+    for (std::size_t i = fields; i < row.size(); ++i) key.push_back(row[i].value_or(""));
+    row.resize(fields);
+    session.hand_on({.step = {index, CaptureStep::Copied{std::move(key), snapshot}}, .after = std::move(row)});
+  });
+  session.hand_on({{index, CaptureStep::CopyEnds{}}});
+}
+
+}  // namespace
+
+void copy_tables(Connection& server, CaptureSession& session, CatalogWatch& watch) {
+  std::vector<std::size_t> uncopied;
+  for (std::size_t index = 0; index < session.tables(); ++index) {
+    if (!session.progress()[index].copied) uncopied.push_back(index);
+  }
+  if (uncopied.empty()) return;
+  const std::string slot = quote_name("weir_copy_" + std::to_string(server.process()));
+  const Transaction snapshot = take_snapshot(server, session, slot);
+  session.feed().reached();
+  server.run("SET LOCAL enable_sort = off");  // a sort needs room for the whole table, and gives no row before it is done
+  for (const std::size_t index : uncopied) hold_table(server, session, watch, index);
+  for (const std::size_t index : uncopied) copy_table(server, session, index, {watch.shape(index), snapshot});
+  server.run("COMMIT");
+  server.run("DROP_REPLICATION_SLOT " + slot);
+}
+
+}  // namespace weir::postgres

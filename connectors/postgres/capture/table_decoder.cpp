@@ -1,0 +1,197 @@
+#include <weir/postgres/table_decoder.hpp>
+
+#include <algorithm>
+
+#include <weir/base/text.hpp>
+
+namespace weir::postgres {
+namespace {
+
+constexpr Duration kVisibleAgain{10};  // between two looks whether a commit is visible
+
+bool identifies(const LogMessage& leaf, const std::string& column) {
+  const auto found = std::ranges::find(leaf.columns, column, &LoggedColumn::name);
+  return found != leaf.columns.end() && found->identifies;
+}
+
+/// The log sends a commit before queries see it, under synchronous replication long before. It has the lower half of the xid.
+bool is_visible(Connection& server, std::uint32_t xid) {
+  return server
+             .run("SELECT txid_visible_in_snapshot(m + (" + std::to_string(xid) +
+                  " - m % 4294967296 + 6442450944) % 4294967296 - 2147483648, s) FROM txid_current_snapshot() s, txid_snapshot_xmax(s) m")
+             .at(0)
+             .at(0) == "t";
+}
+
+}  // namespace
+
+void TableDecoder::describe(const LogMessage& columns) {
+  const std::uint32_t number = columns.tables.at(0);
+  if (number == shape().number) {
+    logged_ = columns.columns;
+    binding_.reset();
+    if (shape().partitioned) return;
+  }
+  if (columns.full_identity) weak_.erase(number);
+  else weak_[number] = columns;
+}
+
+std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) const {
+  const auto found = std::ranges::find(logged_, column, &LoggedColumn::name);
+  if (found != logged_.end()) return static_cast<std::size_t>(found - logged_.begin());
+  const auto former = std::ranges::find_first_of(logged_, shape().column(column)->former_names, {}, &LoggedColumn::name);
+  if (former != logged_.end()) return static_cast<std::size_t>(former - logged_.begin());
+  return std::nullopt;
+}
+
+void TableDecoder::bind() {
+  Binding binding{.key_columns = shape().key};
+  for (const ValuePart& field : table().row->parts) {
+    const std::string name(field.name);
+    if (binding.fields.emplace_back(find_logged(name))) continue;
+    const std::string about = "column '" + name + "' of '" + table().name + "' ";
+    // The catalog had the column when the log ended there.
+    if (transaction_.lsn >= shape().seen_at) session_.refuse(about + "is gone; remove or rename its field, and resume");
+    if (field.type->kind != Kind::Optional)
+      session_.refuse(about + "is newer than changes that the job has yet to read; make its field a std::optional, and resume");
+  }
+  for (const KeyColumn& column : shape().key) {
+    const auto found = find_logged(column.name);
+    if (!found) session_.lose(session_.title_of(index_), PositionLoss::Replaced, "its changes lack the key's column '" + column.name + "'");
+    binding.key.push_back(*found);
+  }
+  binding_ = std::move(binding);
+}
+
+/// The log marks an old row as whole by the identity of the table, also where that of its partition has left only the key.
+void TableDecoder::require_old_row(const LogMessage& change) const {
+  const auto may_be_from = [&](const LogMessage& leaf) {
+    bool lacks_any = false;
+    for (std::size_t i = 0; i < logged_.size(); ++i) {
+      if (identifies(leaf, logged_[i].name)) continue;
+      if (change.before->at(i)) return false;
+      lacks_any = true;
+    }
+    return lacks_any;
+  };
+  std::vector<std::string> leaves;
+  for (const auto& [number, leaf] : weak_) {
+    if (!change.whole_before || may_be_from(leaf)) leaves.push_back(leaf.name);
+  }
+  if (change.whole_before && leaves.empty()) return;
+  session_.lose(session_.title_of(index_), PositionLoss::Expired,
+                "the log lacks the old row of a change, since '" + (leaves.empty() ? table().name : joined(leaves, "' or '")) +
+                    "' did not have REPLICA IDENTITY FULL",
+                "if the job applies changes by key, set .identity = PostgresIdentity::Key and resume");
+}
+
+void TableDecoder::require_old_key() const {
+  for (const auto& [number, leaf] : weak_) {
+    for (const std::size_t column : binding_->key) {
+      if (identifies(leaf, logged_[column].name)) continue;
+      session_.lose(session_.title_of(index_), PositionLoss::Expired,
+                    "the log lacks the old key of a change, since the replica identity of '" + leaf.name + "' had other columns");
+    }
+  }
+}
+
+RowKey TableDecoder::key_of(const Tuple& row) const {
+  RowKey key;
+  key.reserve(binding_->key.size());
+  for (const std::size_t index : binding_->key) key.push_back(row.at(index).value_or(""));
+  return key;
+}
+
+Tuple TableDecoder::fields_of(const Tuple& row) const {
+  Tuple fields;
+  fields.reserve(binding_->fields.size());
+  for (const auto& index : binding_->fields) fields.push_back(index ? row.at(*index) : std::nullopt);
+  return fields;
+}
+
+/// Later ranges have later snapshots, so it is enough that the key lies behind the beginning of the first whose snapshot has the commit.
+bool TableDecoder::was_copied(const RowKey& key) const {
+  const auto range = std::ranges::find_if(progress().ranges, [&](const CopiedRange& each) { return transaction_.lsn < each.lsn; });
+  return range != progress().ranges.end() && KeyOrder(shape().key, progress().order).is_behind(key, range->after, connect_);
+}
+
+/// The log omits a large value that an update did not change, unless it has the old row. The table still has it, as long as the row is as
+/// the update left it. Otherwise this returns nothing: a later change of the row will come, and no row is made of two versions.
+std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const RowKey& key) {
+  Tuple fields = fields_of(*change.after);
+  const auto is_omitted = [&](const std::optional<std::size_t>& index) {
+    return index && std::ranges::count(change.unchanged, *index) > 0;
+  };
+  if (change.unchanged.empty() || std::ranges::none_of(binding_->fields, is_omitted)) return fields;
+  while (!visible_) {
+    visible_ = is_visible(connect_(), transaction_.xid);
+    if (!visible_ && !session_.feed().stop().sleep(kVisibleAgain)) throw Failure("the task ends");
+  }
+  const std::vector<std::string>& columns = session_.columns(index_);
+  std::vector<std::string> same_key;
+  same_key.reserve(key.size());
+  for (std::size_t i = 0; i < key.size(); ++i) same_key.push_back(quote_name(shape().key.at(i).name) + " = " + quote_text(key[i]));
+  auto rows =
+      connect_().run("SELECT " + quote_names(columns) + " FROM " + shape().in_query(table().name) + " WHERE " + joined(same_key, " AND "));
+  if (rows.empty()) return std::nullopt;
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    const auto& index = binding_->fields[i];
+    const bool comparable = index && !is_omitted(index) && logged_[*index].type == shape().column(columns[i])->logged_type;
+    if (comparable && rows[0].at(i) != fields[i]) return std::nullopt;
+  }
+  return std::move(rows[0]);
+}
+
+std::optional<Captured> TableDecoder::next_step(PostgresAction action) {
+  const LogPlace place{transaction_.lsn, ++steps_};
+  if (place <= progress().place) return std::nullopt;
+  return Captured{{index_, CaptureStep::Logged{place, transaction_, action}}};
+}
+
+std::vector<Captured> TableDecoder::truncation() {
+  std::optional<Captured> step = next_step(PostgresAction::Truncate);
+  if (!step) return {};
+  const std::string truncated = "'" + table().name + "' was truncated";
+  if (!table().events) return {session_.unlogged(index_, truncated + ", and the log does not say which rows it had"), std::move(*step)};
+  // The event would also remove the rows that were copied after it.
+  if (transaction_.lsn < progress().ranges.back().lsn)
+    session_.lose(session_.title_of(index_), PositionLoss::Replaced, truncated + " while its copy was interrupted");
+  return {std::move(*step)};
+}
+
+/// A row that gets another key is removed and inserted.
+std::vector<Captured> TableDecoder::decode(const LogMessage& change, const Transaction& transaction) {
+  if (transaction != transaction_) {
+    transaction_ = transaction;
+    steps_ = 0;
+    visible_ = false;
+  }
+  if (transaction.lsn < progress().place.lsn) return {};
+  if (change.kind == LogMessage::Kind::Truncate) return truncation();
+  if (!binding_ || binding_->key_columns != shape().key) bind();
+  const bool inserts = change.kind == LogMessage::Kind::Insert;
+  const bool by_key = table().identity == PostgresIdentity::Key;
+  if (!inserts && by_key) require_old_key();
+  if (!inserts && !by_key) require_old_row(change);
+
+  const RowKey old_key = key_of(change.before ? *change.before : *change.after);
+  const RowKey new_key = key_of(change.after ? *change.after : *change.before);
+  const bool moves = old_key != new_key;
+  std::vector<Captured> steps;
+  if (auto step = moves || !change.after ? next_step(PostgresAction::Delete) : std::nullopt) {
+    if (!was_copied(old_key)) step->before = fields_of(*change.before);
+    steps.push_back(std::move(*step));
+  }
+  const bool updates = !inserts && !moves;
+  if (auto step = change.after ? next_step(updates ? PostgresAction::Update : PostgresAction::Insert) : std::nullopt) {
+    if (!was_copied(new_key)) {
+      if (updates && !by_key) step->before = fields_of(*change.before);
+      step->after = whole_row(change, new_key);
+      if (!step->after) steps.push_back({{index_, CaptureStep::Notice{CaptureStep::Notice::Kind::Superseded, session_.title_of(index_)}}});
+    }
+    steps.push_back(std::move(*step));
+  }
+  return steps;
+}
+
+}  // namespace weir::postgres

@@ -1,0 +1,58 @@
+// Turns the logged changes of one table into steps with the columns of its record. The log describes a table anew whenever its definition
+// has changed, so each change is read by the columns that the table had at the time. It lasts as long as one connection to the log.
+#pragma once
+
+#include <map>
+
+#include <weir/postgres/catalog_watch.hpp>
+#include <weir/postgres/key_order.hpp>
+
+namespace weir::postgres {
+
+class TableDecoder {
+ public:
+  TableDecoder(const CaptureSession& session, const CatalogWatch& watch, std::size_t index, Connect connect)
+      : session_(session), watch_(watch), index_(index), connect_(std::move(connect)) {}
+
+  /// Takes the columns of the table, or of one of its partitions.
+  void describe(const LogMessage& columns);
+  /// The steps of a change or truncation, less those that the session has had.
+  std::vector<Captured> decode(const LogMessage& change, const Transaction& transaction);
+
+ private:
+  /// Where the log has the columns.
+  struct Binding {
+    std::vector<KeyColumn> key_columns;
+    std::vector<std::size_t> key = {};
+    std::vector<std::optional<std::size_t>> fields = {};  // empty: the column was added later
+  };
+
+  const CapturedTable& table() const { return session_.table(index_); }
+  const CaptureProgress& progress() const { return session_.progress()[index_]; }
+  const TableShape& shape() const { return watch_.shape(index_); }
+
+  std::optional<std::size_t> find_logged(const std::string& column) const;
+  void bind();
+  void require_old_row(const LogMessage& change) const;
+  void require_old_key() const;
+  /// Empty when the session has had the next step.
+  std::optional<Captured> next_step(PostgresAction action);
+  std::vector<Captured> truncation();
+  RowKey key_of(const Tuple& row) const;
+  Tuple fields_of(const Tuple& row) const;
+  bool was_copied(const RowKey& key) const;
+  std::optional<Tuple> whole_row(const LogMessage& change, const RowKey& key);
+
+  const CaptureSession& session_;
+  const CatalogWatch& watch_;
+  const std::size_t index_;
+  const Connect connect_;
+  std::vector<LoggedColumn> logged_;
+  std::optional<Binding> binding_;            // made at the first change that is new, since older ones may lack columns
+  std::map<std::uint32_t, LogMessage> weak_;  // by number, the descriptions of leaves without REPLICA IDENTITY FULL
+  Transaction transaction_;                   // of the last change
+  std::uint64_t steps_ = 0;                   // in it so far
+  bool visible_ = false;                      // queries see what it has written
+};
+
+}  // namespace weir::postgres

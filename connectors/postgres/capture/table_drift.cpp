@@ -1,0 +1,131 @@
+#include <weir/postgres/table_drift.hpp>
+
+#include <algorithm>
+
+#include <weir/base/text.hpp>
+
+namespace weir::postgres {
+namespace {
+
+constexpr std::size_t kMostNamedLeaves = 5;  // in one sentence
+
+std::string xid_text(std::uint32_t xid) { return "'" + std::to_string(xid) + "'::xid"; }
+
+class DriftFinder {
+ public:
+  DriftFinder(Connection& server, const ComparedTable& table)
+      : server_(server), table_(table), before_(table.before.shape), now_(table.now) {}
+
+  TableDrift find() {
+    compare_columns();
+    compare_partitions();
+    // The log tells when a whole table is truncated.
+    if (now_.partitioned ? !table_.before.truncated : !now_.publication.truncates) compare_files();
+    if (!std::ranges::equal(before_.key, now_.key, {}, &KeyColumn::name, &KeyColumn::name))
+      drift_.possible.emplace_back("its key has other columns or names now; outputs that go by the old key may keep rows that are gone");
+    if (before_.publication.version != now_.publication.version)
+      drift_.possible.emplace_back("its publication was altered; changes that it left out meanwhile are missing");
+    return std::move(drift_);
+  }
+
+ private:
+  void compare_columns() {
+    const bool rewritten = has_new_files(before_, now_);
+    for (const std::string& name : table_.columns) {
+      const ColumnShape& column = *now_.column(name);
+      const ColumnShape* was = before_.column(name);
+      if (was != nullptr && was->number != column.number) {
+        drift_.certain.push_back("column '" + name + "' was replaced by another of that name, whose values the log does not have");
+      } else if (was != nullptr && was->altered_by != column.altered_by && rewritten) {
+        const std::string what = was->type == column.type
+                                     ? "column '" + name + "' was altered"
+                                     : "the type of '" + name + "' has changed from " + was->type + " to " + column.type;
+        drift_.possible.push_back(what +
+                                  ", and the table was rewritten; if that changed values, as USING may, the job keeps the old ones " +
+                                  "until their rows change: then empty what it has written and start over");
+      }
+    }
+  }
+
+  void compare_partitions() {
+    if (!now_.partitioned) return;
+    std::vector<std::string> gone;
+    std::vector<std::string> brought;
+    std::vector<std::string> unknown;
+    for (const LeafShape& leaf : before_.leaves) {
+      if (now_.leaf(leaf.number) == nullptr) gone.push_back(leaf.name);
+    }
+    for (const LeafShape& leaf : now_.leaves) {
+      const LeafShape* was = before_.leaf(leaf.number);
+      if (was != nullptr && was->attached_by == leaf.attached_by) continue;
+      if (now_.wholly_readable && has_row(leaf, written_before_attachment(leaf))) brought.push_back(leaf.name);
+      else if (leaf.file != leaf.number || was != nullptr || (!now_.wholly_readable && leaf.created_by != leaf.attached_by))
+        unknown.push_back(leaf.name);
+    }
+    if (!gone.empty()) drift_.certain.push_back(named(gone) + " detached or dropped, and the log does not say which rows went");
+    if (!brought.empty()) drift_.certain.push_back(named(brought) + " attached with rows that the log does not have");
+    if (!unknown.empty()) drift_.possible.push_back(named(unknown) + " added, and rows may have come or gone there unseen");
+  }
+
+  /// An older transaction may write to a partition that is new, so there only the one that made it counts. Whoever deletes
+  /// a row overwrites its cmin.
+  static std::string written_before_attachment(const LeafShape& leaf) {
+    const std::string xid = xid_text(leaf.attached_by);
+    const std::string same = "(xmin = " + xid + " AND xmax = '0' AND cmin::text::bigint < " + std::to_string(leaf.attached_at) + ")";
+    return leaf.created_by == leaf.attached_by ? same : same + " OR age(xmin) > age(" + xid + ")";
+  }
+
+  /// A file that has a row from before the last look was not truncated since.
+  void compare_files() {
+    const bool same_columns = std::ranges::equal(before_.columns, now_.columns, {}, &ColumnShape::altered_by, &ColumnShape::altered_by);
+    std::vector<std::string> truncated;
+    std::vector<std::string> unknown;
+    for (const LeafShape& leaf : now_.leaves) {
+      const LeafShape* was = before_.leaf(leaf.number);
+      if (was == nullptr || was->file == leaf.file) continue;
+      if (now_.wholly_readable && has_row(leaf, "age(xmin) > age(" + xid_text(before_.horizon) + ")")) continue;
+      (now_.wholly_readable && same_columns && !leaf.counted ? truncated : unknown).push_back(leaf.name);
+    }
+    if (!truncated.empty()) drift_.certain.push_back(named(truncated) + " truncated, and the log does not say which rows went");
+    if (!unknown.empty())
+      drift_.possible.push_back(named(unknown) + " rewritten or truncated; after a TRUNCATE the job keeps the old rows");
+  }
+
+  /// Asks through the table, since the user may have no rights on its partitions. The bounds keep the server from reading the others.
+  bool has_row(const LeafShape& leaf, const std::string& condition) {
+    const std::string number = std::to_string(leaf.number) + "::oid";
+    const std::string bounds = server_.run("SELECT pg_get_partition_constraintdef(" + number + ")").at(0).at(0).value_or("true");
+    return !server_
+                .run("SELECT FROM " + now_.in_query(table_.name) + " WHERE " + bounds + " AND tableoid = " + number + " AND (" + condition +
+                     ") LIMIT 1")
+                .empty();
+  }
+
+  /// "partition 'low' was", "partitions 'a', 'b' were"
+  std::string named(std::vector<std::string> leaves) const {
+    if (!now_.partitioned) return "it was";
+    if (leaves.size() == 1) return "partition '" + leaves[0] + "' was";
+    const std::size_t more = leaves.size() - std::min(leaves.size(), kMostNamedLeaves);
+    leaves.resize(leaves.size() - more);
+    return "partitions '" + joined(leaves, "', '") + (more == 0 ? "' were" : "' and " + std::to_string(more) + " more were");
+  }
+
+  Connection& server_;
+  const ComparedTable& table_;
+  const TableShape& before_;
+  const TableShape& now_;
+  TableDrift drift_;
+};
+
+}  // namespace
+
+bool has_new_files(const TableShape& before, const TableShape& now) {
+  return std::ranges::any_of(now.leaves, [&](const LeafShape& leaf) {
+    const LeafShape* was = before.leaf(leaf.number);
+    return was != nullptr && was->file != leaf.file;
+  });
+}
+
+TableDrift find_drift(Connection& server, const ComparedTable& table) { return DriftFinder(server, table).find(); }
+
+}  // namespace weir::postgres

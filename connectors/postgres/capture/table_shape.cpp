@@ -1,0 +1,130 @@
+// Columns that only newer servers have are read through to_jsonb(), which gives NULL for them on older ones.
+#include <weir/postgres/table_shape.hpp>
+
+#include <algorithm>
+
+#include <weir/base/text.hpp>
+
+namespace weir::postgres {
+namespace {
+
+/// Of the relation `c`, as a ReplicaIdentity.
+constexpr const char* kIdentityOfRelation = R"(
+  CASE WHEN c.relreplident = 'f' THEN 0
+       WHEN (SELECT indimmediate AND (c.relreplident = 'd' AND indisprimary OR c.relreplident = 'i' AND indisreplident) FROM pg_index
+             WHERE indrelid = c.oid AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1) THEN 1
+       ELSE 2 END)";
+
+std::string table_query(const std::string& number) {
+  return std::string("SELECT 'table', relkind = 'p', ") + kIdentityOfRelation + ", has_table_privilege(oid, 'SELECT'), " + kLogEnd +
+         ", txid_snapshot_xmin(txid_current_snapshot()) % 4294967296 FROM pg_class c WHERE oid = " + number;
+}
+
+/// The row `t` of pg_publication_tables for the table.
+std::string published_table(const std::string& number, const std::string& publication) {
+  return " pg_publication_tables t JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON relnamespace = n.oid AND "
+         "relname = tablename AND c.oid = " +
+         number + " AND t.pubname = " + quote_text(publication);
+}
+
+/// Before PostgreSQL 18 the list of published columns has the generated ones, but the log does not.
+std::string columns_query(const std::string& number, const std::string& publication) {
+  return "SELECT 'column', attnum, attname, format_type(atttypid, atttypmod), atttypid, atttypmod, xmin, "
+         "(attgenerated = '' OR current_setting('server_version_num')::int >= 180000) AND coalesce((SELECT to_jsonb(t) -> 'attnames' FROM" +
+         published_table(number, publication) + ") ? attname::text, true) FROM pg_attribute WHERE attrelid = " + number +
+         " AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
+}
+
+std::string key_query(const std::string& number) {
+  return "SELECT 'key', attname, format_type(atttypid, atttypmod), nullif(attcollation, 0)::regcollation, NOT indimmediate FROM "
+         "(SELECT * FROM pg_index WHERE indrelid = " +
+         number +
+         " AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1) i, "
+         "unnest(indkey::int2[]) WITH ORDINALITY k (number, place), pg_attribute "
+         "WHERE attrelid = indrelid AND attnum = k.number AND place <= indnkeyatts ORDER BY place";
+}
+
+/// A leaf is a part of the table since the youngest link above it. The definition of its column ctid is written only when it is created.
+std::string leaves_query(const std::string& number) {
+  return "WITH RECURSIVE tree (relid, attached_by, attached_at) AS (SELECT " + number + R"(::oid, NULL::xid, NULL::cid UNION ALL
+            SELECT inhrelid, CASE WHEN age(attached_by) < age(i.xmin) THEN attached_by ELSE i.xmin END,
+                   CASE WHEN age(attached_by) < age(i.xmin) THEN attached_at ELSE i.cmin END
+            FROM tree JOIN pg_class p ON p.oid = relid AND p.relkind = 'p' JOIN pg_inherits i ON inhparent = relid
+            WHERE to_jsonb(i) ->> 'inhdetachpending' IS DISTINCT FROM 'true')
+          SELECT 'leaf', c.oid, c.oid::regclass, relfilenode, a.xmin, attached_by, attached_at, )" +
+         kIdentityOfRelation + R"(, relpersistence = 'p', reltuples >= 0
+          FROM tree JOIN pg_class c ON c.oid = relid AND relkind <> 'p' LEFT JOIN pg_attribute a ON attrelid = relid AND attnum = -1
+          ORDER BY c.oid)";
+}
+
+std::string publication_query(const std::string& number, const std::string& publication) {
+  return "SELECT 'publication', concat_ws(' ', p.oid, p.xmin, (SELECT oid FROM pg_publication_rel WHERE prpubid = p.oid AND "
+         "prrelid = c.oid)), concat_ws(', ', CASE WHEN NOT pubinsert THEN 'inserts' END, CASE WHEN NOT pubupdate THEN 'updates' END, "
+         "CASE WHEN NOT pubdelete THEN 'deletes' END), pubtruncate, to_jsonb(t) ->> 'rowfilter' FROM" +
+         published_table(number, publication) + " JOIN pg_publication p ON p.pubname = t.pubname";
+}
+
+/// Takes the columns of a row from left to right.
+class CatalogRow {
+ public:
+  explicit CatalogRow(const Tuple& row) : row_(row) {}
+
+  std::string text() { return row_.at(next_++).value_or(""); }
+  bool flag() { return text() == "t"; }
+  std::uint32_t number() { return static_cast<std::uint32_t>(std::stoll(row_.at(next_++).value_or("0"))); }
+  ReplicaIdentity identity() { return static_cast<ReplicaIdentity>(number()); }
+  std::uint64_t logged_type() {
+    const std::uint64_t type = number();
+    return type << 32 | number();
+  }
+
+ private:
+  const Tuple& row_;
+  std::size_t next_ = 0;
+};
+
+}  // namespace
+
+const ColumnShape* TableShape::column(const std::string& name) const {
+  const auto found = std::ranges::find(columns, name, &ColumnShape::name);
+  return found == columns.end() ? nullptr : &*found;
+}
+
+const LeafShape* TableShape::leaf(std::uint32_t leaf_number) const {
+  const auto found = std::ranges::lower_bound(leaves, leaf_number, {}, &LeafShape::number);
+  return found == leaves.end() || found->number != leaf_number ? nullptr : &*found;
+}
+
+std::optional<TableShape> read_table_shape(Connection& server, const std::string& table, const std::string& publication) {
+  const auto number = server.run("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid").at(0).at(0);
+  if (!number) return std::nullopt;
+  const std::vector<std::string> queries{table_query(*number), columns_query(*number, publication), key_query(*number),
+                                         leaves_query(*number), publication_query(*number, publication)};
+  TableShape shape;
+  for (const Tuple& tuple : server.run(joined(queries, "; "))) {
+    CatalogRow row(tuple);
+    const std::string kind = row.text();
+    if (kind == "table") {
+      shape.number = static_cast<std::uint32_t>(std::stoul(*number));
+      shape.partitioned = row.flag();
+      shape.identity = row.identity();
+      shape.wholly_readable = row.flag();
+      shape.seen_at = parse_lsn(row.text());
+      shape.horizon = row.number();
+    } else if (kind == "column") {
+      shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}});
+    } else if (kind == "key") {
+      shape.key.push_back({row.text(), row.text(), row.text()});
+      shape.deferrable_key = row.flag();
+    } else if (kind == "leaf") {
+      shape.leaves.push_back(
+          {row.number(), row.text(), row.number(), row.number(), row.number(), row.number(), row.identity(), row.flag(), row.flag()});
+    } else {
+      shape.publication = {row.text(), row.text(), row.flag(), row.text()};
+    }
+  }
+  if (shape.number == 0) throw Failure(server.title() + ": '" + table + "' was created while the job looked for it");
+  return shape;
+}
+
+}  // namespace weir::postgres

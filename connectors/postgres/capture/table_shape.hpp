@@ -1,0 +1,83 @@
+// Much that a migration does to a table is not in the log of its changes. The shape of a table is what the catalog says of it at one
+// moment. Checkpoints keep it, so that it can be compared with a later one (catalog_watch.hpp). Reading it locks no table.
+#pragma once
+
+#include <weir/postgres/log_message.hpp>
+#include <weir/record/codec.hpp>
+
+namespace weir::postgres {
+
+/// What the log has of an old row. Other: another index than the key's, or nothing.
+enum class ReplicaIdentity : std::uint8_t { Full, Key, Other };
+
+struct ColumnShape {
+  std::uint32_t number = 0;  // stays when the column is renamed
+  std::string name;
+  std::string type;                       // as SQL writes it
+  std::uint64_t logged_type = 0;          // as LoggedColumn has it
+  std::uint32_t altered_by = 0;           // the transaction that last wrote its definition
+  bool published = true;                  // the log has its values
+  std::vector<std::string> former_names;  // under which older changes may have it
+};
+WEIR_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names);
+
+struct KeyColumn {
+  std::string name;
+  std::string type;
+  std::string collation;  // empty if the type has none
+
+  bool is_integer() const { return type == "smallint" || type == "integer" || type == "bigint"; }
+  friend bool operator==(const KeyColumn&, const KeyColumn&) = default;
+};
+WEIR_RECORD(KeyColumn, name, type, collation);
+
+/// What stores rows: a partition that has no partitions, or such a table itself.
+struct LeafShape {
+  std::uint32_t number = 0;
+  std::string name;        // as SQL writes it
+  std::uint32_t file = 0;  // TRUNCATE and every rewrite give it a new one
+  std::uint32_t created_by = 0;
+  std::uint32_t attached_by = 0;  // the transaction and its command that made it a part of the table
+  std::uint32_t attached_at = 0;
+  ReplicaIdentity identity = ReplicaIdentity::Full;
+  bool logged = true;
+  bool counted = false;  // the server has counted the rows of this file, which a rewrite does and TRUNCATE does not
+};
+WEIR_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted);
+
+struct PublicationShape {
+  std::string version;   // changes when the publication is altered for this table; empty: it lacks the table
+  std::string left_out;  // "updates, deletes"
+  bool truncates = true;
+  std::string row_filter;
+};
+WEIR_RECORD(PublicationShape, version, left_out, truncates, row_filter);
+
+struct TableShape {
+  std::uint32_t number = 0;  // 0: the table was never looked at
+  bool partitioned = false;
+  ReplicaIdentity identity = ReplicaIdentity::Full;
+  bool wholly_readable = true;  // the user may select all columns, and so those of the system
+  std::vector<ColumnShape> columns;
+  std::vector<KeyColumn> key;  // the primary key, or else the index of the replica identity
+  bool deferrable_key = false;
+  std::vector<LeafShape> leaves;  // by number
+  PublicationShape publication;
+  Lsn seen_at = 0;            // the end of the log at that moment
+  std::uint32_t horizon = 0;  // all older transactions had ended
+
+  const ColumnShape* column(const std::string& name) const;
+  const LeafShape* leaf(std::uint32_t leaf_number) const;
+  /// The table in a FROM clause, without tables that inherit from it.
+  std::string in_query(const std::string& name) const { return (partitioned ? "" : "ONLY ") + quote_table(name); }
+};
+WEIR_RECORD(TableShape, number, partitioned, identity, wholly_readable, columns, key, deferrable_key, leaves, publication, seen_at,
+            horizon);
+
+/// The end of the log in SQL, also on a standby.
+inline constexpr const char* kLogEnd = "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END";
+
+/// Empty when there is no such table. The parts agree with each other within a transaction of repeatable reads.
+std::optional<TableShape> read_table_shape(Connection& server, const std::string& table, const std::string& publication);
+
+}  // namespace weir::postgres

@@ -1,0 +1,231 @@
+// Change capture while tables are altered, partitioned and replaced.
+#include <doctest/doctest.h>
+
+#include "postgres/capture_trial.hpp"
+
+using namespace weir;
+using namespace weir::testing;
+using namespace weir::testing::capture;
+
+namespace {
+
+struct NextAccount {
+  std::int64_t id = 0;
+  std::optional<std::string> address;
+  std::optional<std::string> country;
+};
+WEIR_RECORD(NextAccount, id, address, country);
+
+void add_partition(const std::string& table, const std::string& name, int from) {
+  database().ask("CREATE TABLE " + name + " PARTITION OF " + table + " FOR VALUES FROM (" + std::to_string(from) + ") TO (" +
+                 std::to_string(from + 10) + "); ALTER TABLE " + name + " REPLICA IDENTITY FULL");
+}
+
+/// With the row (1, 'a', 10) in the partition TABLE_low.
+void create_partitioned(const std::string& table) {
+  database().ask("CREATE TABLE " + table + kAccountColumns + " PARTITION BY RANGE (id); ALTER TABLE " + table + " REPLICA IDENTITY FULL");
+  add_partition(table, table + "_low", 0);
+  database().ask("INSERT INTO " + table + " VALUES (1, 'a', 10)");
+}
+
+/// Reads the first row, and waits until the copy has let go of the table.
+void read_first_row(CaptureTrial& trial, const std::string& table) {
+  CHECK(trial.read(1) == Lines{"none > {1, a, 10}"});
+  trial.run_until([&] { return is_streaming(table); });
+}
+
+}  // namespace
+
+TEST_CASE("changes from before a column was widened keep their values, and the rewrite is told") {
+  create_accounts("widened");
+  CaptureTrial trial(changes_of("widened"));
+  read_first_row(trial, "widened");
+  trial.stop();
+  database().ask("INSERT INTO widened VALUES (4, 'd', -40)");
+  database().ask("ALTER TABLE widened ALTER cents TYPE bigint");
+  database().ask("INSERT INTO widened VALUES (5, 'e', 5000000000)");
+  trial.resume();
+  CHECK(trial.read(2) == Lines{"none > {4, d, -40}", "none > {5, e, 5000000000}"});
+  WEIR_CHECK_SAYS(trial.errors.text(), "the type of 'cents' has changed from integer to bigint, and the table was rewritten");
+  CHECK(trial.metric("unlogged_changes") == 1);
+}
+
+TEST_CASE("a column that is rewritten under a running job is told, and a table that is only compacted is not") {
+  create_accounts("rewritten");
+  CaptureTrial trial(changes_of("rewritten"));
+  read_first_row(trial, "rewritten");
+  database().ask("VACUUM FULL rewritten");
+  database().ask("ALTER TABLE rewritten ALTER cents TYPE integer USING cents * 100");
+  trial.await_warning("column 'cents' was altered, and the table was rewritten");
+  CHECK(trial.metric("unlogged_changes") == 1);
+}
+
+TEST_CASE("a table that is replaced, renamed or no longer named fails the job by name") {
+  create_accounts("swapped");
+  create_accounts("fresh");
+  CaptureTrial trial(changes_of("swapped"));
+  read_first_row(trial, "swapped");
+  trial.stored = trial.task->snapshot();
+  database().ask("ALTER TABLE swapped RENAME TO aside");
+  WEIR_CHECK_SAYS(trial.failure(), "is gone: it was dropped or renamed");
+  database().ask("ALTER TABLE aside RENAME TO swapped; INSERT INTO swapped VALUES (2, 'b', 20)");
+
+  auto other = changes_of("swapped");
+  other.table = "fresh";
+  trial.resume(other);
+  WEIR_CHECK_SAYS(trial.failure(), "the source has read 'swapped' so far");
+
+  trial.resume(changes_of("swapped"));
+  CHECK(trial.read(1) == Lines{"none > {2, b, 20}"});
+  database().ask("DROP TABLE swapped; ALTER TABLE fresh RENAME TO swapped");
+  const std::string failure = trial.failure();
+  WEIR_CHECK_SAYS(failure, "table 'swapped' of PostgreSQL at 127.0.0.1");
+  WEIR_CHECK_SAYS(failure, "it was replaced by another table of that name");
+  WEIR_CHECK_SAYS(failure, "first empty what the job has written from it");
+
+  trial.task.reset();
+  await_release("swapped");
+  trial.stored.reset();
+  trial.resume();
+  CHECK(trial.read(1) == Lines{"none > {1, a, 10}"});
+}
+
+TEST_CASE("partitions whose rows come or go unseen fail the job by name, or are told if the job asks for that") {
+  struct Case {
+    std::string table;
+    std::string statement;
+    const char* said;
+  };
+  const std::string filled = std::string(" ") + kAccountColumns + "; INSERT INTO high VALUES (11, 'k', 5); ";
+  const std::vector<Case> cases{
+      {"emptied", "TRUNCATE emptied_low; INSERT INTO emptied VALUES (3, 'c', 3)", "partition 'emptied_low' was truncated"},
+      {"detached", "ALTER TABLE detached DETACH PARTITION detached_low", "partition 'detached_low' was detached or dropped"},
+      {"dropped", "DROP TABLE dropped_low", "partition 'dropped_low' was detached or dropped"},
+      {"attached", "CREATE TABLE high" + filled + "ALTER TABLE attached ATTACH PARTITION high FOR VALUES FROM (10) TO (20)",
+       "partition 'high' was attached with rows"},
+      {"returned",
+       "ALTER TABLE returned DETACH PARTITION returned_low; ALTER TABLE returned ATTACH PARTITION returned_low FOR VALUES FROM (0) TO (9)",
+       "partition 'returned_low' was attached with rows"}};
+  for (const Case& each : cases) {
+    INFO(each.table);
+    create_partitioned(each.table);
+    add_partition(each.table, each.table + "_top", 90);
+    auto source = changes_of(each.table);
+    CaptureTrial trial(source);
+    read_first_row(trial, each.table);
+    trial.stored = trial.task->snapshot();
+    database().ask(each.statement);
+    const std::string failure = trial.failure();
+    WEIR_CHECK_SAYS(failure, each.said);
+    WEIR_CHECK_SAYS(failure, "set .unlogged = PostgresUnlogged::Warn and resume");
+
+    source.unlogged = PostgresUnlogged::Warn;
+    trial.resume(source);
+    trial.await_warning(each.said);
+    CHECK(trial.metric("unlogged_changes") == 1);
+    database().ask("INSERT INTO " + each.table + " VALUES (91, 'z', 0)");
+    while (trial.read(1).back() != "none > {91, z, 0}") {}
+  }
+}
+
+TEST_CASE("partitions that are created, attached empty or compacted are no loss") {
+  create_partitioned("growing");
+  CaptureTrial trial(changes_of("growing"));
+  read_first_row(trial, "growing");
+  trial.stop();
+  database().ask("VACUUM FULL growing");
+  database().ask("BEGIN");
+  add_partition("growing", "growing_next", 10);
+  database().ask("INSERT INTO growing VALUES (11, 'k', 5); COMMIT");
+  database().ask(std::string("CREATE TABLE growing_late") + kAccountColumns + "; ALTER TABLE growing_late REPLICA IDENTITY FULL");
+  database().ask("ALTER TABLE growing ATTACH PARTITION growing_late FOR VALUES FROM (20) TO (30); INSERT INTO growing VALUES (21, 'u', 5)");
+  database().ask("ALTER PUBLICATION growing SET (publish = 'insert, update, delete, truncate')");  // its warning shows a check
+  trial.resume();
+  CHECK(trial.read(2) == Lines{"none > {11, k, 5}", "none > {21, u, 5}"});
+  trial.await_warning("its publication was altered");
+  CHECK(trial.metric("unlogged_changes") == 1);
+}
+
+TEST_CASE("a partition without the old rows is named when it appears, and a job that goes by key goes on") {
+  create_partitioned("weak");
+  auto source = changes_of("weak");
+  CaptureTrial trial(source);
+  read_first_row(trial, "weak");
+  database().ask(
+      "CREATE TABLE weak_high PARTITION OF weak FOR VALUES FROM (10) TO (20); INSERT INTO weak VALUES (11, 'k', 5), (12, 'l', 5)");
+  trial.await_warning("run ALTER TABLE weak_high REPLICA IDENTITY FULL");
+  database().ask("UPDATE weak SET cents = 11 WHERE id = 1");
+  CHECK(trial.read(3).back() == "{1, a, 10} > {1, a, 11}");
+  trial.stored = trial.task->snapshot();
+  database().ask("DELETE FROM weak WHERE id = 12; UPDATE weak SET cents = 6 WHERE id = 11");  // the first claims to have the old row
+  WEIR_CHECK_SAYS(trial.failure(), "'weak_high' did not have REPLICA IDENTITY FULL");
+  source.identity = PostgresIdentity::Key;
+  trial.resume(source);
+  CHECK(trial.read(2) == Lines{"{12, , none} > none", "none > {11, k, 6}"});
+
+  auto another = changes_of("weak");
+  another.slot = "weak_again";
+  WEIR_CHECK_SAYS(CaptureTrial(another).failure(), "partition 'weak_high' of 'weak'");
+}
+
+TEST_CASE("a field is empty in changes that are older than its column, follows a renamed one, and does not outlast a dropped one") {
+  create_accounts("extended");
+  CaptureTrial trial(changes_of("extended"));
+  read_first_row(trial, "extended");
+  trial.stop();
+  database().ask("INSERT INTO extended VALUES (4, 'd', 40)");
+  database().ask("ALTER TABLE extended ADD country text; ALTER TABLE extended RENAME mail TO address");
+  database().ask("INSERT INTO extended VALUES (5, 'e', 50, 'NZ')");
+  trial.resume(changes_of<NextAccount>("extended"));
+  CHECK(trial.read<NextAccount>(2) == Lines{"none > {4, d, none}", "none > {5, e, NZ}"});
+  trial.stored = trial.task->snapshot();
+  database().ask("ALTER TABLE extended DROP country; INSERT INTO extended VALUES (6, 'f', 60)");
+  WEIR_CHECK_SAYS(trial.failure(), "column 'country' of 'extended' is gone");
+  CHECK(trial.task->take<Change<NextAccount>>().empty());
+  database().ask("ALTER TABLE extended ADD country text DEFAULT 'AU'");
+  trial.resume();
+  WEIR_CHECK_SAYS(trial.failure(), "column 'country' was replaced by another of that name");
+}
+
+TEST_CASE("a publication that leaves changes out and a deferrable key are refused before there is a slot") {
+  create_accounts("narrow");
+  database().ask("CREATE PUBLICATION narrow FOR TABLE narrow WITH (publish = 'insert, update')");
+  auto narrow = changes_of("narrow");
+  WEIR_CHECK_SAYS(CaptureTrial(narrow).failure(), "publication 'narrow' has no deletes");
+  database().ask("CREATE TABLE shifted (id int PRIMARY KEY DEFERRABLE, mail text, cents int); ALTER TABLE shifted REPLICA IDENTITY FULL");
+  WEIR_CHECK_SAYS(CaptureTrial(changes_of("shifted")).failure(), "its key is deferrable");
+  create_accounts("partial");
+  database().ask("CREATE PUBLICATION partial FOR TABLE partial (id, mail)");
+  WEIR_CHECK_SAYS(CaptureTrial(changes_of("partial")).failure(), "column 'cents' of 'partial' is not in the log");
+  CHECK(database().ask("SELECT FROM pg_replication_slots WHERE slot_name IN ('narrow', 'shifted', 'partial')").empty());
+
+  narrow.unlogged = PostgresUnlogged::Warn;
+  CaptureTrial trial(narrow);
+  read_first_row(trial, "narrow");
+  WEIR_CHECK_SAYS(trial.errors.text(), "publication 'narrow' has no deletes");
+  database().ask("TRUNCATE narrow");
+  trial.await_warning("it was truncated");
+}
+
+TEST_CASE("the copy keeps to the publication's row filter, and a publication that is narrowed later fails the job") {
+  create_accounts("filtered");
+  database().ask("INSERT INTO filtered VALUES (0, 'zero', 0); CREATE PUBLICATION filtered FOR TABLE filtered WHERE (id > 0)");
+  CaptureTrial trial(changes_of("filtered"));
+  read_first_row(trial, "filtered");
+  database().ask("ALTER PUBLICATION filtered SET (publish = 'insert')");
+  WEIR_CHECK_SAYS(trial.failure(), "publication 'filtered' has no updates, deletes");
+}
+
+TEST_CASE("a bad row that is mended is an insert, and a row that turns bad is a delete") {
+  create_accounts("mended");
+  database().ask("INSERT INTO mended VALUES (2, NULL, 20)");
+  auto source = changes_of("mended");
+  source.errors = {BadRows::Skip};
+  CaptureTrial trial(source);
+  read_first_row(trial, "mended");
+  database().ask("UPDATE mended SET mail = 'b' WHERE id = 2; UPDATE mended SET mail = NULL WHERE id = 1; DELETE FROM mended");
+  CHECK(trial.read(3) == Lines{"none > {2, b, 20}", "{1, a, 10} > none", "{2, b, 20} > none"});
+  trial.run_until([&] { return trial.metric("bad_rows") == 3; });
+  trial.task->advance(std::chrono::seconds(2));
+  trial.await_warning("bad rows of mended skipped; the first: mended:2: column 'mail' is NULL");
+}
