@@ -111,10 +111,11 @@ std::string plain(std::string reason) {
 
 void KafkaClient::Close::operator()(rd_kafka_s* client) const { rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); }
 
-KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings& own)
+KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings& own, KafkaWriterReports reports)
     : brokers_(cluster.brokers),
       scram_(!cluster.security.user.empty() && std::string_view(mechanism(cluster.security.login)).starts_with("SCRAM")),
-      token_(cluster.security.token) {
+      token_(cluster.security.token),
+      reports_(std::move(reports)) {
   if (brokers_.empty()) throw PermanentFailure("Kafka: no brokers are named; set .brokers = \"host:9092\"");
   ClientSettings settings;
   settings.set("bootstrap.servers", brokers_);
@@ -134,6 +135,14 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
   if (!token_.empty()) {
     rd_kafka_conf_set_oauthbearer_token_refresh_cb(
         settings.get(), [](rd_kafka_t* client, const char*, void* self) { static_cast<KafkaClient*>(self)->renew_token(client); });
+  }
+  if (reports_.delivered) {
+    rd_kafka_conf_set_dr_msg_cb(settings.get(), [](rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
+      static_cast<KafkaClient*>(self)->reports_.delivered(message->err);
+    });
+    rd_kafka_conf_set_throttle_cb(settings.get(), [](rd_kafka_t*, const char*, std::int32_t, int ms, void* self) {
+      static_cast<KafkaClient*>(self)->reports_.throttled(Duration(ms));
+    });
   }
   // What goes wrong is told by problem(), once, not with every attempt to connect.
   if (!cluster.settings.contains("debug"))

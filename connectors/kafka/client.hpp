@@ -2,6 +2,7 @@
 // silence; problem() says what is behind that. Any thread may call it.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -18,13 +19,19 @@ struct rd_kafka_s;
 
 namespace weir {
 
+/// What a writer hears while it flushes or polls, on its own thread. Both or none.
+struct KafkaWriterReports {
+  std::function<void(int error)> delivered = {};
+  std::function<void(Duration)> throttled = {};
+};
+
 class KafkaClient {
  public:
   enum class Role : std::uint8_t { Reader, Writer };
   using Settings = std::vector<std::pair<std::string, std::string>>;
 
   /// `own`: settings of librdkafka that the cluster's own may replace. Throws PermanentFailure on settings that cannot be.
-  KafkaClient(Role role, const KafkaCluster& cluster, const Settings& own);
+  KafkaClient(Role role, const KafkaCluster& cluster, const Settings& own, KafkaWriterReports reports = {});
   ~KafkaClient();
   KafkaClient(const KafkaClient&) = delete;
   KafkaClient& operator=(const KafkaClient&) = delete;
@@ -62,6 +69,7 @@ class KafkaClient {
   const std::string brokers_;
   const bool scram_;
   const Secret token_;
+  const KafkaWriterReports reports_;
   std::string user_;
   std::string password_;
   mutable std::mutex mutex_;

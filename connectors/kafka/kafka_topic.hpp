@@ -6,9 +6,13 @@
 // complete, and then go in by a short transaction, together with a marker in a compacted topic (connectors/publisher.hpp). No transaction
 // stays open between checkpoints, so a job may stand still for longer than any timeout of the broker.
 //
-// Records are values, or KafkaMessage<T> with key, headers and time (message.hpp).
+// With KafkaDelivery::AtLeastOnce messages go as they come, without transactions or markers, and again after a restart.
+//
+// Records are values, or KafkaMessage<T> with key, headers and time (message.hpp). With a `key`, a Change<Row> is written as its new row,
+// and as a tombstone for a key that is gone.
 #pragma once
 
+#include <weir/connectors/change_sides.hpp>
 #include <weir/connectors/message_codec.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/staged_sink.hpp>
@@ -24,7 +28,16 @@ enum class KafkaPartitioning : std::uint8_t {
   Given,  // to the `partition` of each KafkaMessage, and by key where that is -1
 };
 
+enum class KafkaDelivery : std::uint8_t { ExactlyOnce, AtLeastOnce };
+
+/// The time of a message that brings none of its own.
+enum class KafkaTimestamps : std::uint8_t {
+  Publishing,
+  EventTime,  // of its record, if that has one. Kafka deletes messages whose time is older than the topic's retention
+};
+
 struct KafkaTopic {
+  using Rejected = RefusedRow;
   static constexpr bool may_refuse = true;
 
   std::string brokers = {};  // one or more to begin with, as host:port,host:port
@@ -40,15 +53,32 @@ struct KafkaTopic {
   std::string markers = "weir-markers";              // the compacted topic for markers; made if it is missing
   std::size_t buffer_bytes = kStagedBytes;           // of unpublished messages, per task
   std::map<std::string, std::string> settings = {};  // of librdkafka, for what has no option here
+  BadRowOptions errors = {};                         // messages that the broker refuses; see connectors/refused_rows.hpp
+  std::string topic_field = {};                      // the field of the record whose value is appended to `topic`
+  KafkaDelivery delivery = KafkaDelivery::ExactlyOnce;
+  KafkaTimestamps timestamps = KafkaTimestamps::Publishing;
+  std::string transactional_prefix = "weir-";  // of the transactional ids
+
+  bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<StagedWriter<T>>(staging(value_type<T>(), value_type<typename detail::KafkaValue<T>::type>()));
+    return std::make_unique<StagedWriter<T>>(staging_of(static_cast<const T*>(nullptr)));
   }
 
  private:
-  /// The two types differ when records are KafkaMessages.
-  StagingOptions staging(const ValueType& record, const ValueType& value) const;
+  template <class T>
+  StagingOptions staging_of(const T*) const {
+    return staging(value_type<T>(), value_type<typename detail::KafkaValue<T>::type>(), std::nullopt);
+  }
+  template <class T>
+  StagingOptions staging_of(const Change<T>*) const {
+    const ValueType& change = value_type<Change<T>>();
+    if (key.empty() || key == "before" || key == "after") return staging(change, change, std::nullopt);  // both rows in one message
+    return staging(change, value_type<T>(), ChangeSides(change));
+  }
+  /// The two types differ when records are KafkaMessages, or changes that are written by their sides.
+  StagingOptions staging(const ValueType& record, const ValueType& value, const std::optional<ChangeSides>& sides) const;
 };
 
 }  // namespace weir

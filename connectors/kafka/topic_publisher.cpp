@@ -1,190 +1,207 @@
 #include <weir/kafka/topic_publisher.hpp>
 
-#include <weir/connectors/staged_fields.hpp>
-#include <weir/kafka/library.hpp>
+#include <algorithm>
+#include <charconv>
+#include <set>
+
 #include <weir/kafka/marker_topic.hpp>
+#include <weir/kafka/message_producer.hpp>
+#include <weir/kafka/topic_rules.hpp>
 
 namespace weir {
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using StagedMessages = std::vector<StagedKafkaMessage>;
 
-constexpr Duration kFirstPatience{8'000};  // a wrong address is told within ten seconds
-constexpr Duration kPatience{2'000};       // for a new connection when all are broken
-constexpr Duration kSilence{20'000};       // without any progress; then the wait is reported and the transaction is tried anew
-constexpr int kStepMs = 200;               // between two looks at the stop signal
-
-bool is_permanent(rd_kafka_resp_err_t error) {
-  switch (error) {
-    case RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE:
-    case RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE:
-    case RD_KAFKA_RESP_ERR_INVALID_RECORD:
-    case RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP:
-    case RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT:
-    case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
-    case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
-    case RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
-    case RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION: return true;
-    default: return false;
-  }
-}
-
-struct Outgoing {
-  std::optional<std::string_view> key;
-  std::optional<std::string_view> value;
-  std::int64_t time_ms = 0;
-  std::int32_t partition = RD_KAFKA_PARTITION_UA;
-  kafka::Headers headers = {};
-};
-
-Outgoing next_message(StagedFields& rows) {
-  Outgoing message{rows.optional_field(), rows.optional_field()};
-  StagedFields extras(rows.field());
-  if (extras.empty()) return message;
-  message.time_ms = extras.number();
-  message.partition = static_cast<std::int32_t>(extras.number());
-  if (!extras.empty()) message.headers.reset(rd_kafka_headers_new(1));
-  while (!extras.empty()) {
-    const std::string_view name = extras.field();
-    const std::string_view value = extras.optional_field().value_or(std::string_view());  // absent: a null pointer
-    rd_kafka_header_add(message.headers.get(), name.data(), std::ssize(name), value.data(), std::ssize(value));
-  }
-  return message;
-}
-
-/// The holder of a lane's transactional id. Of no use after it has thrown.
-class LaneProducer {
- public:
-  LaneProducer(const KafkaWriting& writing, const std::string& lane, const StopSignal& stop)
-      : writing_(writing),
-        stop_(stop),
-        client_(KafkaClient::Role::Writer, writing.cluster,
-                {{"transactional.id", "weir-" + lane},
-                 {"compression.codec", writing.codec},
-                 {"partitioner", "murmur2_random"},
-                 {"allow.auto.create.topics", "false"},
-                 {"socket.nagle.disable", "true"},
-                 {"retry.backoff.ms", "20"}}),  // a transaction that follows another at once is refused at first
-        rows_(rd_kafka_topic_new(client_.handle(), writing.topic.c_str(), nullptr)),
-        markers_(rd_kafka_topic_new(client_.handle(), writing.markers.c_str(), nullptr)) {
-    for (const std::string& topic : {writing.topic, writing.markers}) client_.partitions(topic, kFirstPatience).or_throw();
-    complete(rd_kafka_init_transactions);
-  }
-  /// An open transaction would hold up the topic's readers until it times out.
-  ~LaneProducer() {
-    if (open_) const kafka::Fault ignored(rd_kafka_abort_transaction(client_.handle(), 5 * kStepMs));
-  }
-  LaneProducer(const LaneProducer&) = delete;
-  LaneProducer& operator=(const LaneProducer&) = delete;
-
-  void publish(const Parcel& parcel) {
-    complete([](rd_kafka_t* client, int) { return rd_kafka_begin_transaction(client); });
-    open_ = true;
-    for (StagedFields rows(parcel.rows); !rows.empty();) send(rows_, next_message(rows));
-    flush();  // the marker comes last, since other sinks cannot read theirs while it is undecided
-    send(markers_, {.key = parcel.lane, .value = std::to_string(parcel.number), .partition = 0});
-    flush();
-    complete(rd_kafka_commit_transaction);
-    open_ = false;
-  }
-
- private:
-  void send(const kafka::Topic& topic, Outgoing message) {
-    const std::string_view key = message.key.value_or(std::string_view());
-    const std::string_view value = message.value.value_or(std::string_view());
-    const auto produce = [&] {
-      return rd_kafka_producev(client_.handle(), RD_KAFKA_V_RKT(topic.get()), RD_KAFKA_V_PARTITION(message.partition),
-                               RD_KAFKA_V_KEY(key.data(), key.size()), RD_KAFKA_V_VALUE(const_cast<char*>(value.data()), value.size()),
-                               RD_KAFKA_V_TIMESTAMP(message.time_ms), RD_KAFKA_V_HEADERS(message.headers.get()),
-                               RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_END);
-    };
-    auto error = produce();
-    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
-      flush();
-      error = produce();
-    }
-    // The transaction has failed already, and only an attempt to commit it tells why.
-    if (error == RD_KAFKA_RESP_ERR__STATE || error == RD_KAFKA_RESP_ERR__FATAL) complete(rd_kafka_commit_transaction);
-    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) fail(error, rd_kafka_err2str(error));
-    std::ignore = message.headers.release();  // librdkafka has them now
-  }
-
-  void flush() {
-    auto progress = Clock::now();
-    for (int waiting = 0; rd_kafka_flush(client_.handle(), kStepMs) != RD_KAFKA_RESP_ERR_NO_ERROR;) {
-      if (const int left = rd_kafka_outq_len(client_.handle()); std::exchange(waiting, left) != left) progress = Clock::now();
-      require_hope(progress, "it does not take the messages; it may lack replicas or disk space");
-    }
-  }
-
-  /// Repeats a call of the transaction API, which goes on where it timed out.
-  void complete(rd_kafka_error_t* (*call)(rd_kafka_t*, int)) {
-    const auto began = Clock::now();
-    while (const kafka::Fault fault{call(client_.handle(), kStepMs)}) {
-      if (rd_kafka_error_is_retriable(fault.get()) == 0) fail(rd_kafka_error_code(fault.get()), rd_kafka_error_string(fault.get()));
-      require_hope(began, std::string("its transaction coordinator does not answer: ") + rd_kafka_error_string(fault.get()));
-    }
-  }
-
-  void require_hope(Clock::time_point progress, const std::string& otherwise) {
-    if (!stop_.sleep(Duration(0)) || Clock::now() > progress + kSilence) fail(RD_KAFKA_RESP_ERR__TIMED_OUT, otherwise);
-    if (client_.lost()) client_.partitions(writing_.topic, kPatience).or_throw();
-  }
-
-  [[noreturn]] void fail(rd_kafka_resp_err_t error, const std::string& reason) const {
-    const std::string text = "cannot write topic '" + writing_.topic + "' of Kafka at " + writing_.cluster.brokers + ": " + reason;
-    if (is_permanent(error)) throw PermanentFailure(text);
-    throw Failure(text);
-  }
-
-  const KafkaWriting& writing_;
-  const StopSignal& stop_;
-  KafkaClient client_;
-  kafka::Topic rows_;
-  kafka::Topic markers_;
-  bool open_ = false;  // a transaction
-};
+constexpr std::size_t kUsualBatchBytes = 1'000'000;  // librdkafka's default
+constexpr std::size_t kLeastBatchBytes = 64;         // less than a batch of one empty message
+constexpr std::size_t kBatchOverhead = 128;          // bytes that a batch of one message has beside the staged ones, at the most
 
 class TopicPublisher final : public Publisher {
  public:
-  TopicPublisher(KafkaWriting writing, const PublisherContext& context)
-      : writing_(std::move(writing)), stop_(context.stop), lanes_(context.lanes) {
-    KafkaClient client(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}});
-    if (client.partitions(writing_.topic, kFirstPatience).or_throw() == 0)
-      throw Failure("Kafka at " + writing_.cluster.brokers + " has no topic '" + writing_.topic + "'; create it or correct its name");
-    require_marker_topic(client, writing_);
+  TopicPublisher(KafkaWriting writing, PublisherContext context)
+      : writing_(std::move(writing)),
+        context_(std::move(context)),
+        client_(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}}) {
+    if (const auto size = writing_.cluster.settings.find("batch.size"); size != writing_.cluster.settings.end())
+      std::from_chars(size->second.data(), size->second.data() + size->second.size(), batch_bytes_);
+    if (!writing_.by_record) look_at("");
+    else if (!has_markers()) read_topic_rules(client_, writing_.cluster.brokers, "weir");  // any answer shows that the cluster is there
+    if (has_markers()) require_marker_topic(client_, writing_, context_.sink);
+    take_lanes();  // now, so that a missing right shows before a checkpoint has rows
   }
 
   std::uint64_t publish(const Parcel& parcel) override {
-    take_lanes();
+    client_.hear();
     // Lanes are published one after the other.
-    for (; lanes_.at(0) != parcel.lane; lanes_.erase(lanes_.begin())) producers_.erase(lanes_.front());
-    std::uint64_t& marker = markers_[parcel.lane];
-    if (marker > parcel.after) return marker;
-    producers_.at(parcel.lane).publish(parcel);
-    return marker = parcel.number;
+    for (auto& lanes = context_.lanes; lanes.at(0) != parcel.lane; lanes.erase(lanes.begin())) producers_.erase(lanes.front());
+    refusals_.clear();
+    StagedMessages messages;
+    for (std::size_t at = 0; at < parcel.rows.size();) at += messages.emplace_back(staged_message_at(parcel.rows, at, parcel.layout)).bytes;
+    if (!has_markers()) {
+      send_unmarked(parcel, messages);
+      return parcel.number;
+    }
+    while (!is_published(parcel)) {
+      if (transact(parcel, messages)) return markers_.numbers[parcel.lane] = parcel.number;
+    }
+    refusals_ = markers_.refusals_of(parcel.lane);
+    return markers_.numbers[parcel.lane];
   }
 
+  std::vector<Refusal> take_refusals() override { return std::exchange(refusals_, {}); }
+
   bool has_reached(const std::string& lane, std::uint64_t number) override {
-    take_lanes();
-    if (markers_[lane] >= number) return true;
-    for (const auto& [name, found] : read_markers(writing_, stop_)) markers_[name] = std::max(markers_[name], found);
-    return markers_[lane] >= number;
+    if (!has_markers()) return true;
+    std::uint64_t& known = markers_.numbers[lane];
+    if (known < number) known = std::max(known, read_markers(writing_, {lane}, context_.stop).numbers[lane]);
+    return known >= number;
   }
 
  private:
+  bool has_markers() const { return !writing_.markers.empty(); }
+
   /// All of them before any marker is read, since a transaction that was left open in one would halt the reading.
   void take_lanes() {
-    if (!producers_.empty()) return;
-    for (const std::string& lane : lanes_) producers_.try_emplace(lane, writing_, lane, stop_);
-    markers_ = read_markers(writing_, stop_);
+    if (!producers_.empty() || !has_markers()) return;
+    for (const std::string& lane : context_.lanes)
+      producers_.try_emplace(lane, writing_, ProducerOptions{writing_.transactional_prefix + lane, batch_bytes_}, context_);
+    markers_ = read_markers(writing_, context_.lanes, context_.stop);
+  }
+
+  bool is_published(const Parcel& parcel) {
+    take_lanes();
+    return markers_.numbers[parcel.lane] > parcel.after;
+  }
+
+  /// New producers take their ids anew, after which the markers must be read again.
+  void limit_batches(std::size_t bytes) {
+    if (bytes >= batch_bytes_) return;
+    batch_bytes_ = std::max(bytes, kLeastBatchBytes);
+    producers_.clear();
+  }
+
+  /// `topic`: as a staged message has it.
+  const TopicRules& look_at(std::string_view topic) {
+    const std::string name = writing_.topic + std::string(topic);
+    TopicRules rules = read_topic_rules(client_, writing_.cluster.brokers, name);
+    if (name == writing_.markers) rules.unusable = rules.title + " is that of the markers";
+    if (!writing_.by_record && topic.empty() && !rules.unusable.empty()) throw Failure(rules.unusable);
+    if (writing_.known) writing_.known->set(topic, rules);
+    limit_batches(rules.batch_bytes);
+    return rules_.insert_or_assign(std::string(topic), std::move(rules)).first->second;
+  }
+
+  /// The settings may have changed, so they are read again before they refuse a message.
+  void apply_rules(const Parcel& parcel, StagedMessages& messages) {
+    std::set<std::string_view> fresh;
+    std::erase_if(messages, [&](const StagedKafkaMessage& message) {
+      const auto known = rules_.find(message.topic);
+      if (known != rules_.end() && !known->second.fault_of(message)) return false;
+      const TopicRules& rules = fresh.insert(message.topic).second ? look_at(message.topic) : known->second;
+      std::optional<RowFault> fault = rules.fault_of(message);
+      if (fault) refusals_.push_back(leave_out(parcel, message.offset, *std::move(fault)));
+      return fault.has_value();
+    });
+  }
+
+  /// Whether it is too large unless it compresses well.
+  bool is_oversized(const StagedKafkaMessage& message) const {
+    const auto rules = rules_.find(message.topic);
+    return message.bytes + kBatchOverhead > std::min(kUsualBatchBytes, rules == rules_.end() ? SIZE_MAX : rules->second.batch_bytes);
+  }
+
+  /// False when it must be tried again, with fewer messages or smaller batches.
+  bool transact(const Parcel& parcel, StagedMessages& messages) {
+    apply_rules(parcel, messages);
+    if (producers_.empty()) return false;
+    MessageProducer& producer = producers_.at(parcel.lane);
+    producer.begin();
+    if (const auto refusal = producer.send(messages)) {
+      producer.abort();
+      find_cause(parcel, messages, *refusal);
+      return false;
+    }
+    // The marker comes last, since other sinks cannot read theirs while it is undecided.
+    const bool went_back = markers_.numbers[parcel.lane] < parcel.after && !parcel.layout.ends_with(kLayoutUnmarked);
+    const std::vector<MarkerEntry> entries = markers_.advance(parcel, refusals_);
+    StagedMessages marks;
+    marks.reserve(entries.size());
+    for (const MarkerEntry& entry : entries) marks.push_back({.key = entry.key, .value = entry.value, .partition = 0});
+    producer.send_markers(marks);
+    producer.commit();
+    if (went_back) warn_of_lost_rows(context_.sink, "Kafka at " + writing_.cluster.brokers);
+    return true;
+  }
+
+  /// Tries the cheap explanations first. Leaves messages out or makes batches smaller, or throws.
+  void find_cause(const Parcel& parcel, StagedMessages& messages, const SendRefusal& refusal) {
+    const std::size_t before = messages.size();
+    const auto is_explained = [&] { return messages.size() < before || producers_.empty(); };
+    rules_.clear();
+    apply_rules(parcel, messages);
+    if (is_explained()) return;
+    const std::size_t largest = std::ranges::max(messages, {}, &StagedKafkaMessage::bytes).bytes;
+    if (refusal.too_large && 2 * (largest + kBatchOverhead) <= batch_bytes_) return limit_batches(batch_bytes_ / 2);
+    StagedMessages oversized;
+    std::ranges::copy_if(messages, std::back_inserter(oversized), [&](const StagedKafkaMessage& message) { return is_oversized(message); });
+    remove_refused(parcel, oversized, messages);
+    if (!is_explained()) remove_refused(parcel, messages, messages);
+    if (is_explained()) return;
+    if (!refusal.too_large || batch_bytes_ <= kLeastBatchBytes) throw Failure(refusal.fault.reason);
+    limit_batches(batch_bytes_ / 2);
+  }
+
+  /// Finds the refused ones among the suspects by transactions that it aborts.
+  void remove_refused(const Parcel& parcel, std::span<const StagedKafkaMessage> suspects, StagedMessages& messages) {
+    MessageProducer& producer = producers_.at(parcel.lane);
+    const auto try_messages = [&](std::size_t first, std::size_t end) {
+      producer.begin();
+      const auto refusal = producer.send(suspects.subspan(first, end - first));
+      producer.abort();
+      return refusal ? std::optional(refusal->fault) : std::nullopt;
+    };
+    std::set<std::size_t> refused;  // offsets
+    sift_rows(suspects.size(), try_messages, [&](std::size_t index, RowFault fault) {
+      refusals_.push_back(leave_out(parcel, suspects[index].offset, std::move(fault)));
+      refused.insert(suspects[index].offset);
+    });
+    std::erase_if(messages, [&](const StagedKafkaMessage& message) { return refused.contains(message.offset); });
+  }
+
+  /// A message that may be too large goes by itself, so that no others are sent again on its account.
+  void send_unmarked(const Parcel& parcel, StagedMessages& messages) {
+    apply_rules(parcel, messages);
+    for (std::span<const StagedKafkaMessage> rest = messages; !rest.empty();) {
+      const auto usual =
+          std::ranges::find_if(rest, [&](const StagedKafkaMessage& message) { return is_oversized(message); }) - rest.begin();
+      const auto some = rest.first(std::max<std::size_t>(1, static_cast<std::size_t>(usual)));
+      rest = rest.subspan(some.size());
+      const auto try_messages = [&](std::size_t first, std::size_t end) {
+        return try_unmarked(parcel.lane, some.subspan(first, end - first));
+      };
+      sift_rows(some.size(), try_messages,
+                [&](std::size_t index, RowFault fault) { refusals_.push_back(leave_out(parcel, some[index].offset, std::move(fault))); });
+    }
+    if (!refusals_.empty()) rules_.clear();  // they may have changed, and explain the next refusal
+  }
+
+  std::optional<RowFault> try_unmarked(const std::string& lane, std::span<const StagedKafkaMessage> messages) {
+    const auto refusal = producers_.try_emplace(lane, writing_, ProducerOptions{"", batch_bytes_}, context_).first->second.send(messages);
+    if (!refusal) return std::nullopt;
+    const std::size_t largest = std::ranges::max(messages, {}, &StagedKafkaMessage::bytes).bytes;
+    if (refusal->too_large && messages.size() > 1 && 2 * (largest + kBatchOverhead) <= batch_bytes_) limit_batches(batch_bytes_ / 2);
+    return refusal->fault;
   }
 
   const KafkaWriting writing_;
-  const StopSignal& stop_;
-  std::vector<std::string> lanes_;
-  std::map<std::string, LaneProducer> producers_;
-  std::map<std::string, std::uint64_t> markers_;
+  PublisherContext context_;  // without the lanes that are done
+  KafkaClient client_;        // for questions about topics
+  std::map<std::string, TopicRules, std::less<>> rules_;
+  std::size_t batch_bytes_ = kUsualBatchBytes;
+  std::map<std::string, MessageProducer> producers_;  // by lane
+  Markers markers_;
+  std::vector<Refusal> refusals_;
 };
 
 }  // namespace

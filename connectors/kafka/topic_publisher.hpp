@@ -1,8 +1,8 @@
-// Publishes staged messages to a topic. Every lane has a transactional id of its own, "weir-LANE". Taking that id aborts what its last
-// holder left open and shuts the holder out, so a marker that is read afterwards stays true until this publisher changes it.
+// Publishes staged messages (staged_message.hpp). Every lane has a transactional id of its own, "weir-LANE". Taking that id aborts what its
+// last holder left open and shuts the holder out, so a marker that is read afterwards stays true until this publisher changes it.
 //
-//   rows    := (key:field value:field extras:field)*                             see connectors/staged_fields.hpp
-//   extras  := nothing | time:number partition:number (name:field value:field)*  time 0: now; partition -1: by key
+// Messages that break a rule of their topic (topic_rules.hpp) are left out before they are sent. What else the broker refuses is found by
+// sending fewer and fewer messages, in transactions that are aborted. Without transactions those that it takes meanwhile may come twice.
 #pragma once
 
 #include <weir/connectors/publisher.hpp>
@@ -10,11 +10,16 @@
 
 namespace weir {
 
+class KnownRules;
+
 struct KafkaWriting {
   KafkaCluster cluster;
-  std::string topic;
-  std::string markers;  // their topic
+  std::string topic;    // with `by_record`: what all topics begin with
+  std::string markers;  // their topic; empty: at least once, without transactions
   std::string codec;    // librdkafka's name of the compression
+  std::string transactional_prefix = "weir-";
+  bool by_record = false;
+  std::shared_ptr<KnownRules> known = nullptr;  // owned with the sink's task, which reads it; may be null
 };
 
 std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const PublisherContext& context);
