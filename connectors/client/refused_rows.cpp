@@ -20,7 +20,8 @@ void append_json_bytes(std::string& out, std::string_view bytes) {
 }
 
 std::string one_line(const RefusedRow& row) {
-  return row.text.empty() ? row.message : row.message + "; the row: " + quoted_excerpt(row.text, kShownRowBytes);
+  const std::string reason = row.message.substr(0, row.message.find_last_not_of('.') + 1);
+  return row.text.empty() ? reason : reason + "; the row: " + quoted_excerpt(row.text, kShownRowBytes);
 }
 
 void fail_for(const RefusedRow& row) {

@@ -192,6 +192,7 @@ void check_sink_contract(ContractServer& server, const ContractTerms& terms) {
   SUBCASE("all is published when the job ends") { publishes_before_it_ends({server, terms, "write-and-end"}); }
   SUBCASE("the job waits for a full server") { waits_for_room({server, terms, "write"}); }
   SUBCASE("memory stays flat before a slow server") { holds_back_for_a_slow_server({server, terms, "flood"}); }
+  check_refusal_contract(server, terms);
 }
 
 void check_source_contract(ContractServer& server, const ContractTerms& terms) {

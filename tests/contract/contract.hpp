@@ -37,6 +37,8 @@ class ContractServer {
   /// Makes the server refuse rows for lack of room, until make_room(). False: this server has no such state.
   virtual bool fill(const std::string& /*place*/) { return false; }
   virtual void make_room(const std::string& /*place*/) {}
+  /// Makes the server refuse rows with a text of ContractTerms::refused_bytes, unless it always does.
+  virtual void refuse_long_texts(const std::string& /*place*/) {}
 
   /// For sources: puts something there that is no ContractRow. False: this server has no room for such a thing.
   virtual bool put_bad_row(const std::string& /*place*/) { return false; }
@@ -57,6 +59,8 @@ struct ContractTerms {
   int kills = 4;                   // and as many broken connections
   std::chrono::seconds outage{0};  // how long the server stays away once the job has noticed; a minute in the long set
   bool can_start_now = false;      // the job's source heeds ContractJob::starts_now()
+  std::size_t refused_bytes = 0;   // of a text that the server refuses only when a checkpoint has it; 0: it takes any row
+  std::string refused_column = {};  // how the sink's message then names the column
 };
 
 /// The terms for the long set.
@@ -67,6 +71,8 @@ inline ContractTerms at_length(ContractTerms terms) {
 }
 
 void check_sink_contract(ContractServer& server, const ContractTerms& terms);
+/// A part of that: no row blocks a checkpoint for ever.
+void check_refusal_contract(ContractServer& server, const ContractTerms& terms);
 void check_source_contract(ContractServer& server, const ContractTerms& terms);
 /// A part of that: the rules for every source in connectors/README.md.
 void check_source_rules(ContractServer& server, const ContractTerms& terms);

@@ -27,7 +27,8 @@ class ContractJob {
         pipeline_(pipeline),
         role_(
             options.get("role", {.choices = {"write", "write-and-end", "flood", "read", "read-timed", "read-from-now", "read-skipping"}})),
-        file_(options.get("file")) {}
+        file_(options.get("file")),
+        refused_(options.get("refused", {.fallback = "fail", .choices = {"fail", "skip", "collect"}})) {}
 
   std::string address() const { return "127.0.0.1:" + std::to_string(port); }
   bool reads() const { return role_.starts_with("read"); }
@@ -49,7 +50,13 @@ class ContractJob {
 
   template <class Sink>
   void write(Sink sink) const {
-    rows().key_by(&ContractRow::key).stream().sink("server", std::move(sink));
+    const Stream<ContractRow> keyed = rows().key_by(&ContractRow::key).stream();
+    if constexpr (RejectingSink<Sink>) {
+      sink.errors = {refused_ == "fail" ? BadRows::Fail : refused_ == "skip" ? BadRows::Skip : BadRows::Collect};
+      if (sink.emits_rejected())
+        return keyed.sink_with_bad_rows("server", std::move(sink)).sink("refused", JsonFile{.path = file_ + ".refused"});
+    }
+    keyed.sink("server", std::move(sink));
   }
 
   const std::uint16_t port;
@@ -99,6 +106,7 @@ class ContractJob {
   Pipeline& pipeline_;
   std::string role_;
   std::string file_;
+  std::string refused_;  // what becomes of rows that the server refuses
 };
 
 }  // namespace weir::testing

@@ -18,6 +18,7 @@ class Unplugged final : public ContractServer {
   std::vector<ContractRow> get(const std::string& place) override { return server_.get(place); }
   bool fill(const std::string& place) override { return server_.fill(place); }
   void make_room(const std::string& place) override { server_.make_room(place); }
+  void refuse_long_texts(const std::string& place) override { server_.refuse_long_texts(place); }
   bool put_bad_row(const std::string& place) override { return server_.put_bad_row(place); }
   bool replace(const std::string& place) override { return server_.replace(place); }
 

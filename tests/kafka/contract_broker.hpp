@@ -4,6 +4,7 @@
 
 #include "contract/contract.hpp"
 #include "kafka/broker.hpp"
+#include "kafka/cluster_setup.hpp"
 #include "kafka/topic.hpp"
 #include "kafka/topic_events.hpp"
 #include "support/loopback_port.hpp"
@@ -17,7 +18,7 @@ class ContractBroker final : public ContractServer {
     return running;
   }
   static ContractTerms terms() {
-    return {.job = "kafka_contract", .password = kBrokerPassword, .keeps_order = true, .can_start_now = true};
+    return {.job = "kafka_contract", .password = kBrokerPassword, .keeps_order = true, .can_start_now = true, .refused_bytes = 60'000};
   }
 
   Relay& relay() override { return relay_; }
@@ -29,6 +30,7 @@ class ContractBroker final : public ContractServer {
     for (const ContractRow& row : rows) messages.push_back({.value = json_of(row), .partition = static_cast<int>(row.key % kPartitions)});
     write_topic(broker_.address(), place, messages);
   }
+  void refuse_long_texts(const std::string& place) override { configure_topic(broker_, place, {{"max.message.bytes", "20000"}}); }
   bool put_bad_row(const std::string& place) override {
     write_topic(broker_.address(), place, {{.value = "no JSON"}});
     return true;

@@ -1,5 +1,7 @@
 #include <doctest/doctest.h>
 
+#include <set>
+
 #include <weir/mqtt/mqtt.hpp>
 
 #include "contract/queue_checks.hpp"
@@ -38,6 +40,17 @@ TEST_CASE_FIXTURE(WithMosquitto, "what the broker will never take fails the job"
   WEIR_CHECK_REFUSED("takes packets of 1000000 bytes", publish({"a", std::string(1'000'000, 'x')}));
   WEIR_CHECK_REFUSED("set .client_id", Mqtt<Said>{.server = server, .topic = "a"}.make());
   WEIR_CHECK_REFUSED("refuses", DrivenSource(Mqtt<Said>{.server = server, .topic = "a/#/b", .client_id = "wrong"}).read());
+}
+
+TEST_CASE_FIXTURE(WithMosquitto, "what the broker refuses or ends the connection for is skipped") {
+  broker.create("picked");
+  const BadRowOptions errors{BadRows::Skip, std::make_shared<BadRowCount>()};
+  DrivenSink<TopicMessage<ContractRow>> sink(MqttTopic{.server = server, .errors = errors});
+  sink.publish({{"picked", contract_row(0)}, {"forbidden"}, {"a/#"}, {"picked", contract_row(1)}, {"a\x7f"}, {"picked", contract_row(2)}});
+  sink.await([&] { return sink.snapshot(), errors.count->value() == 3; });
+  std::set<std::int64_t> got;
+  for (const ContractRow& row : broker.get("picked")) got.insert(row.n);
+  CHECK(got.size() == 3);
 }
 
 }  // namespace weir::testing

@@ -20,7 +20,11 @@ class TestMosquitto final : public ContractServer {
     return running;
   }
   static ContractTerms terms() {
-    return {.job = "mqtt_contract", .delivery = Delivery::AtLeastOnce, .password = kServerPassword, .places_must_exist = false};
+    return {.job = "mqtt_contract",
+            .delivery = Delivery::AtLeastOnce,
+            .password = kServerPassword,
+            .places_must_exist = false,
+            .refused_bytes = 1'100'000};
   }
   /// Only the source keeps order: without markers the sink's tasks cannot wait for each other after a change of parallelism.
   static ContractTerms source_terms() {

@@ -12,7 +12,13 @@ class ContractDatabase final : public ContractServer {
   static ContractTerms source_terms() {
     return {.job = "postgres_contract", .password = Database::kPassword, .keeps_order = true, .goes_back = false, .can_start_now = true};
   }
-  static ContractTerms sink_terms() { return {.job = "postgres_contract", .password = Database::kPassword, .keeps_order = true}; }
+  static ContractTerms sink_terms() {
+    return {.job = "postgres_contract",
+            .password = Database::kPassword,
+            .keeps_order = true,
+            .refused_bytes = 2'000,
+            .refused_column = "column 'text'"};
+  }
 
   Relay& relay() override { return relay_; }
   void kill() override { database().kill(); }
@@ -33,6 +39,8 @@ class ContractDatabase final : public ContractServer {
       rows.push_back(row_of_json(json));
     return rows;
   }
+
+  void refuse_long_texts(const std::string& place) override { database().ask("ALTER TABLE " + place + " ALTER text TYPE varchar(100)"); }
 
   /// Puts a table in its place whose file is /dev/full.
   bool fill(const std::string& place) override {

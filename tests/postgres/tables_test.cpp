@@ -126,7 +126,8 @@ TEST_CASE("a table that does not fit is refused with the reason") {
   const auto said = [](const PostgresTable& table) { return failure_of([&] { write<Total>({{"a", 0}}, table); }); };
   CHECK(said({.table = "narrow"}) == server + ": column \"sum\" of relation \"narrow\" does not exist");
   CHECK(said({.table = "strict", .key = {"shop"}}).starts_with(server + ": there is no unique"));
-  CHECK(said({.table = "strict"}).ends_with("Failing row contains (a, 0)."));
+  CHECK(said({.table = "strict"}).starts_with(server + ": column 'sum': new row for relation \"strict\" violates check constraint"));
+  CHECK(said({.table = "strict"}).find(R"(Failing row contains (a, 0); the row: '{"shop":"a","sum":"0"}')") != std::string::npos);
   CHECK(said({.table = "strict", .key = {"id"}}) == "the records have no field 'id'; they have shop, sum");
   CHECK(said({.connection = database().connection() + " password=x"}).starts_with("PostgreSQL: .connection has a password"));
   CHECK(failure_of([] { write<Change<Total>>({}, {.table = "strict"}); }).ends_with("set .key"));

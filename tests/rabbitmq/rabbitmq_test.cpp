@@ -79,6 +79,17 @@ TEST_CASE("large and empty messages keep their routing keys and one that no queu
                      DrivenSink<Said>(RabbitExchange{broker.by_tls()}).publish({{"nowhere", "x"}}).await_failure());
 }
 
+TEST_CASE("messages that no queue takes are skipped and the others come once") {
+  TestRabbit& broker = TestRabbit::shared("classic");
+  broker.create("some");
+  std::vector<TopicMessage<ContractRow>> messages;
+  for (const ContractRow& row : contract_rows(0, 100)) messages.insert(messages.end(), {{"some", row}, {"nowhere", row}});
+  const BadRowOptions errors{BadRows::Skip, std::make_shared<BadRowCount>()};
+  DrivenSink<TopicMessage<ContractRow>> sink(RabbitExchange{.server = broker.by_tls(), .errors = errors});
+  sink.publish(messages).await([&] { return sink.snapshot(), errors.count->value() == 100; });
+  CHECK(broker.get("some") == contract_rows(0, 100));
+}
+
 TEST_CASE("a classic queue that is taken for a stream keeps its messages") {
   TestRabbit& broker = TestRabbit::shared("classic");
   broker.create("mistaken");

@@ -16,7 +16,11 @@ TestRabbit& TestRabbit::shared(std::string type) {
 }
 
 ContractTerms TestRabbit::sink_terms() const {
-  return {.job = "rabbitmq_contract", .options = {"--type", type_}, .delivery = Delivery::AtLeastOnce, .password = kServerPassword};
+  return {.job = "rabbitmq_contract",
+          .options = {"--type", type_},
+          .delivery = Delivery::AtLeastOnce,
+          .password = kServerPassword,
+          .refused_bytes = 600'000};
 }
 
 ContractTerms TestRabbit::source_terms() const {
@@ -32,7 +36,7 @@ TestRabbit::TestRabbit()
   std::ofstream(folder_ / "settings.conf")
       << "listeners.tcp.1 = " << loopback(port_) << "\nlisteners.ssl.1 = " << loopback(tls_port_)
       << "\nssl_options.certfile = certificate.pem\nssl_options.keyfile = key.pem\nlog.console = true\nlog.file = false\n"
-      << "log.console.level = error\ndefault_user = weir\ndefault_pass = " << kServerPassword << '\n';
+      << "max_message_size = 550000\nlog.console.level = error\ndefault_user = weir\ndefault_pass = " << kServerPassword << '\n';
   mapper_.start([&] { return is_open(mapper_port_); });
   start();
 }

@@ -55,6 +55,39 @@ TEST_CASE_FIXTURE(WithRedis, "rows that Redis has refused are written after the 
   DrivenSink<ContractRow>(hashes, stored).await([&] { return redis.ask({"KEYS", "taken:*"}).size() == 3; });
 }
 
+TEST_CASE_FIXTURE(WithRedis, "a change that moves a row to another key deletes the old one") {
+  const std::vector changes{Change<Total>::insert({"old", "c", 1}), Change<Total>::update({"old", "c", 1}, {"new", "c", 1})};
+  const auto write = [&](const auto& sink) {
+    DrivenSink<Change<Total>>(sink).publish(changes).await(
+        [&] { return redis.ask({"KEYS", sink.prefix + "*"}) == Words{sink.prefix + "new"}; });
+  };
+  write(RedisHashes{.server = server, .prefix = "moved hash:", .key = {"shop"}});
+  write(RedisKeys{.server = server, .prefix = "moved key:", .key = {"shop"}});
+}
+
+TEST_CASE_FIXTURE(WithRedis, "a row whose key has another type is skipped and that key is left alone") {
+  redis.ask({"SET", "typed:1", "text"});
+  const RedisHashes hashes{
+      .server = server, .prefix = "typed:", .key = {"n"}, .expire_after = std::chrono::days(1), .errors = {BadRows::Skip}};
+  DrivenSink<ContractRow>(hashes).publish(contract_rows(0, 3)).await([&] { return redis.ask({"KEYS", "typed:*"}).size() == 3; });
+  CHECK(redis.ask({"TTL", "typed:1"}) == Words{"-1"});
+}
+
+TEST_CASE_FIXTURE(WithRedis, "what was published before a refused message is not published again") {
+  redis.ask({"ACL", "SETUSER", "narrow", "on", std::string(">") + kServerPassword, "~*", "+@all", "resetchannels", "&open.*"});
+  DrivenSource subscriber(RedisMessages<std::string>{.server = server, .channels = "open.*"});
+  eventually("the subscription", [&] { return redis.ask({"PUBLISH", "open.a", "first"}) == Words{"1"}; });
+  RedisChannel channels{.server = server};
+  channels.server.user = "narrow";
+  DrivenSink<TopicMessage<std::string>> first(channels);
+  first.write({{"open.a", "1"}, {"closed", "2"}, {"open.b", "3"}});
+  const Stored stored = first.snapshot();
+  WEIR_CHECK_REFUSED(R"(["PUBLISH","closed","2"])", first.publish({}).await_failure());
+  channels.errors = {BadRows::Skip};
+  const DrivenSink<TopicMessage<std::string>> second(channels, stored);
+  CHECK(subscriber.read(3) == Words{"first", "1", "3"});
+}
+
 TEST_CASE_FIXTURE(WithRedis, "a subscriber gets what is published to the channels of its pattern") {
   DrivenSource subscriber(RedisMessages<TopicMessage<std::string>>{.server = server, .channels = "news.*"});
   eventually("the subscription", [&] { return redis.ask({"PUBSUB", "NUMPAT"}) == Words{"1"}; });

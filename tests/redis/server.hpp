@@ -19,7 +19,12 @@ class TestRedis final : public ContractServer {
     return running;
   }
   static ContractTerms terms() {
-    return {.job = "redis_contract", .password = kServerPassword, .places_must_exist = false, .keeps_order = true, .can_start_now = true};
+    return {.job = "redis_contract",
+            .password = kServerPassword,
+            .places_must_exist = false,
+            .keeps_order = true,
+            .can_start_now = true,
+            .refused_bytes = 1'100'000};
   }
 
   QueueServer by_tls() const { return {loopback(tls_port_), "", Secret::file(folder_ / "password"), true, folder_ / "certificate.pem"}; }
@@ -56,6 +61,7 @@ class TestRedis final : public ContractServer {
   }
   bool fill(const std::string&) override { return ask({"CONFIG", "SET", "maxmemory", "1"}) == Words{"OK"}; }
   void make_room(const std::string&) override { ask({"CONFIG", "SET", "maxmemory", "0"}); }
+  void refuse_long_texts(const std::string&) override { ask({"CONFIG", "SET", "proto-max-bulk-len", "1mb"}); }
   bool put_bad_row(const std::string& place) override { return !ask({"XADD", place, "*", "n", "many"}).empty(); }
   bool replace(const std::string& place) override { return ask({"DEL", place}) == Words{"1"}; }
 
