@@ -37,13 +37,13 @@ struct Reordered {
 WEIR_RECORD(Reordered, cents, id);
 
 struct Rich {
-  std::vector<std::optional<std::string>> tags;
-  std::vector<std::vector<double>> grid;
-  std::vector<std::uint8_t> bytes;
-  std::vector<std::vector<std::uint8_t>> blobs;
-  std::vector<Account> owners;
-  std::vector<Duration> laps;
-  std::vector<EventTime> times;
+  std::vector<std::optional<std::string>> tags = {};
+  std::vector<std::vector<double>> grid = {};
+  std::vector<std::uint8_t> bytes = {};
+  std::vector<std::vector<std::uint8_t>> blobs = {};
+  std::vector<Account> owners = {};
+  std::vector<Duration> laps = {};
+  std::vector<EventTime> times = {};
   Duration took{0};
   EventTime at;
   std::string price;
