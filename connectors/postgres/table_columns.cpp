@@ -73,7 +73,10 @@ std::string staged_string(std::string_view json) {
   for (std::size_t at = 1; at + 1 < json.size(); ++at) {
     if (json[at] != '\\') {
       text += json[at];
-    } else if (json[++at] == 'u' && at + kCodeDigits < json.size()) {
+      continue;
+    }
+    ++at;
+    if (json[at] == 'u' && at + kCodeDigits < json.size()) {
       std::uint8_t code = 0;
       std::from_chars(&json[at + 1], &json[at + 1] + kCodeDigits, code, 16);
       text += static_cast<char>(code);

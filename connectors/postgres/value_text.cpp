@@ -98,7 +98,8 @@ std::optional<std::string> bytes_in(std::string_view text) {
   std::string bytes;
   for (; !text.empty(); text.remove_prefix(2)) {
     std::uint8_t byte = 0;
-    if (std::from_chars(text.data(), text.data() + 2, byte, 16).ptr != text.data() + 2) return std::nullopt;
+    const std::string_view digits = text.substr(0, 2);
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16).ptr != digits.data() + digits.size()) return std::nullopt;
     bytes += static_cast<char>(byte);
   }
   return bytes;

@@ -75,6 +75,7 @@ std::vector<RefusedRow> write_rows(std::vector<T> records, PostgresTable table) 
 
 Texts columns_of(const std::vector<RefusedRow>& rows) {
   Texts columns;
+  columns.reserve(rows.size());
   for (const RefusedRow& row : rows) columns.push_back(row.column);
   return columns;
 }
@@ -314,7 +315,8 @@ TEST_CASE("sink and lookup work through a pooler in transaction mode and leave n
   CHECK(look_up({{0, "1"}}, {.connection = connection, .table = "pooled", .key = "id"}, &Account::mail) == Texts{"b"});
   CHECK(output_of({std::string("PGPASSWORD=") + Database::kPassword, "psql", "-XAt", connection, "-c",
                    "SELECT name FROM pg_settings WHERE source = 'session' AND name NOT IN ('application_name', 'client_encoding') "
-                   "UNION SELECT to_regclass('pg_temp.weir_staged')::text"}) == "");
+                   "UNION SELECT to_regclass('pg_temp.weir_staged')::text"})
+            .empty());
 }
 
 }  // namespace

@@ -103,6 +103,7 @@ class TopicPublisher final : public Publisher {
       if (fault) refusals_.push_back(leave_out(parcel, message.offset, *std::move(fault)));
       return fault.has_value();
     });
+    std::erase_if(rules_, [](const auto& entry) { return !entry.second.unusable.empty(); });  // records may name any number of those
   }
 
   /// Whether it is too large unless it compresses well.
