@@ -46,3 +46,7 @@ TEST_CASE("a progress line never wraps, and a shorter one leaves nothing of a lo
   CHECK(shown(progress_for_terminal("0123456789", 80) + progress_for_terminal("abc", 80)) == std::vector<std::string>{"abc"});
   CHECK(shown(progress_for_terminal("abc", 0)) == std::vector<std::string>{""});
 }
+
+TEST_CASE("escape codes in a line are shown and not obeyed") {
+  CHECK(lines_for_terminal("\033[31mred\r\tü\xc2\x9b\n") == std::string(kClearLine) + "\\x1b[31mred\\x0d\tü\\x9b\n");
+}

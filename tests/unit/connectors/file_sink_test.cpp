@@ -248,15 +248,31 @@ TEST_CASE("rows that wait in memory for their part's file are few megabytes") {
   for (const std::string& name : names_in(out)) CHECK(std::filesystem::file_size(out / name) == 10 * (kRowBytes + 1));
 }
 
-TEST_CASE("a bucket that leads out of the directory is refused") {
-  const TemporaryDirectory directory;
-  for (const std::string bucket : {"../x", "/x", "a/../b", ".x", "a/", "a//.b"}) {
-    CAPTURE(bucket);
-    TaskHarness task(factory(Files{.directory = directory / "out"}.partitioned_by(
-        [bucket](const TrialRow&) { return bucket; })));
-    CHECK_THROWS_WITH_AS(push(task, 0, 1), doctest::Contains("cannot be a bucket of part files"),
-                         Failure);
+TEST_CASE("what is no name in a bucket is escaped, so that it stays in the directory") {
+  const std::vector<std::pair<std::string, std::string>> folders{
+      {"../x", "%2E./x"}, {"/x", "%empty/x"}, {"a/../b", "a/%2E./b"},       {".NET 100%", "%2ENET 100%"},
+      {"a/", "a/%empty"}, {"_a", "_a"},       {"\033[1m\xff", "%1B[1m%FF"}, {std::string("a\0b", 3), "a%00b"}};
+  for (const auto& folder : folders) {
+    const TemporaryDirectory directory;
+    TaskHarness task(factory(Files{.directory = directory / "out"}.partitioned_by([folder](const TrialRow&) { return folder.first; })));
+    push(task, 0, 1);
+    task.end_of_input();
+    (void)task.snapshot();
+    task.complete();
+    CHECK(names_in(directory.path()) == Names{"out/" + folder.second + "/part-0-0.csv"});
   }
+}
+
+TEST_CASE("any text makes the name of one folder, which no other text makes") {
+  CHECK(partition_name("Zürich HB") == "Zürich HB");
+  CHECK(partition_name("_in/out: 5%") == "%5Fin%2Fout%3A 5%25");
+  CHECK(partition_name("") == "%empty");
+  CHECK(partition_name("%empty") == "%25empty");
+  const std::string long_text(300, '/');
+  CHECK(partition_name(long_text).size() <= 255);
+  CHECK(partition_name(long_text) != partition_name(long_text + "/"));
+  CHECK(partition_path(partition_name(long_text)) == partition_name(long_text));
+  CHECK(partition_path(std::string(5'000, '/')).size() <= 768);
 }
 
 TEST_CASE("a fresh start replaces this sink's files, once a checkpoint is complete, and no others") {

@@ -3,6 +3,8 @@
 #include <atomic>
 #include <thread>
 
+#include <sys/socket.h>
+
 #include <weir/connectors/connectors.hpp>
 #include <weir/connectors/retry.hpp>
 #include <weir/operators/operators.hpp>
@@ -281,4 +283,32 @@ TEST_CASE("where rows may be dropped, a server that reads nothing holds nothing 
   CHECK(server.receive(lines.size()) == lines);
   sender.add("sent\n");
   CHECK(server.receive(5) == "sent\n");
+}
+
+TEST_CASE("a server that talks and reads late gets every row, and then the end of the stream") {
+  LoopbackServer server;
+  TaskHarness task(sink({.host = "127.0.0.1", .port = server.port(), .format = RowFormat::Text}));
+  server.accept();
+  server.send("ready\n");
+  std::string all;
+  for (std::size_t n = 0; n < 500; ++n) {
+    const std::string line = long_line(n);
+    all += line;
+    task.push<std::string>({{line.substr(0, line.size() - 1), 0}});
+  }
+  task.end_of_input();
+  server.send(std::string(20 << 20, 'x'));  // more than buffers hold
+  CHECK_FALSE(task.finished());
+  CHECK(server.receive(all.size() + 1) == all);
+  server.close();
+  run_to_end(task);
+}
+
+TEST_CASE("a connection has keepalive") {
+  const LoopbackServer server;
+  const TcpSocket socket = TcpSocket::connect({"127.0.0.1", server.port()}, Duration(60'000), StopSignal()).or_throw();
+  int on = 0;
+  socklen_t size = sizeof on;
+  ::getsockopt(socket.descriptor(), SOL_SOCKET, SO_KEEPALIVE, &on, &size);
+  CHECK(on == 1);
 }

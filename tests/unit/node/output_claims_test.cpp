@@ -121,4 +121,7 @@ TEST_CASE("a job does not write into what it reads") {
   std::filesystem::create_directory(directory / "sub");
   CHECK(!refused(directory / "*.txt", directory / "sub/new.txt"));
   CHECK(!refused(directory.path(), directory / "sub/new.csv"));
+  CHECK(refused(directory.path(), directory / "day=1/hour=2/new.csv"));
+  CHECK(refused(directory / "**/*.txt", directory / "sub/new.txt"));
+  CHECK(!refused(directory / "**/*.txt", directory / "sub/new.csv"));
 }

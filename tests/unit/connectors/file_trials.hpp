@@ -1,0 +1,81 @@
+// What tests of files that are compressed, followed or piped have in common.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <weir/base/descriptor.hpp>
+#include <weir/connectors/file_source.hpp>
+#include <weir/operators/source.hpp>
+
+#include "support/process.hpp"
+#include "support/task_harness.hpp"
+#include "support/temporary_directory.hpp"
+
+namespace weir::testing::file_trials {
+
+using Lines = std::vector<std::string>;
+
+inline void put(const std::filesystem::path& path, const std::string& bytes) { std::ofstream(path, std::ios::binary) << bytes; }
+inline void append(const std::filesystem::path& path, const std::string& bytes) {
+  std::ofstream(path, std::ios::binary | std::ios::app) << bytes;
+}
+
+/// As if nothing had changed there for a minute.
+inline void make_old(const std::filesystem::path& path) {
+  std::filesystem::last_write_time(path, std::filesystem::file_time_type::clock::now() - std::chrono::minutes(1));
+}
+
+inline Lines numbered(const std::string& word, int first, int end) {
+  Lines lines;
+  while (first < end) lines.push_back(word + std::to_string(first++));
+  return lines;
+}
+
+inline std::string joined(const Lines& lines) {
+  std::string text;
+  for (const std::string& line : lines) text.append(line).append("\n");
+  return text;
+}
+
+template <class S>
+OperatorFactory reader_of(const S& source) {
+  return [source] { return std::make_unique<ReadSplits>(source.make()); };
+}
+
+/// What came out, as text, in order.
+template <class T>
+Lines taken(TaskHarness& task) {
+  Lines records;
+  for (const auto& row : task.take<T>()) records.push_back(describe(row.record));
+  return records;
+}
+
+template <class S>
+Lines read_all(const S& source) {
+  TaskHarness task(reader_of(source));
+  task.run();
+  return taken<typename S::Record>(task);
+}
+
+/// What is written to standard error meanwhile.
+inline std::string warnings_of(const std::function<void()>& work) {
+  struct Restore {
+    Descriptor before{::dup(STDERR_FILENO)};
+    ~Restore() { ::dup2(before.get(), STDERR_FILENO); }
+  };
+  const TemporaryDirectory directory;
+  const Restore restore;
+  ::dup2(Descriptor(::creat((directory / "printed").c_str(), 0600)).get(), STDERR_FILENO);
+  work();
+  return content_of(directory / "printed");
+}
+
+}  // namespace weir::testing::file_trials

@@ -1,0 +1,208 @@
+// What a followed file gives while ordinary programs write, copy and rotate it.
+#include <doctest/doctest.h>
+
+#include <algorithm>
+
+#include "unit/connectors/file_trials.hpp"
+
+using namespace std::chrono_literals;
+using namespace weir;
+using namespace weir::testing;
+using namespace weir::testing::file_trials;
+
+namespace {
+
+struct Receipt {
+  std::int64_t id = 0;
+  std::string note;
+};
+WEIR_RECORD(Receipt, id, note);
+
+class Followers {
+ public:
+  Followers(const std::filesystem::path& path, std::uint32_t parallelism, const std::vector<Snapshot>& stored = {}) {
+    std::vector<const Snapshot*> from(stored.size());
+    std::ranges::transform(stored, from.begin(), [](const Snapshot& snapshot) { return &snapshot; });
+    for (std::uint32_t task = 0; task < parallelism; ++task) {
+      tasks_.push_back(std::make_unique<TaskHarness>(reader_of(TextLines{.path = path, .follow = Follow::NewFiles}),
+                                                     HarnessOptions{.task = task, .parallelism = parallelism}, from));
+    }
+  }
+
+  /// What they read when they look again, sorted.
+  Lines look() {
+    Lines lines;
+    for (auto& task : tasks_) {
+      task->advance(1s);
+      for (std::string& line : taken<std::string>(*task)) lines.push_back(std::move(line));
+    }
+    std::ranges::sort(lines);
+    return lines;
+  }
+  std::vector<Snapshot> snapshot() {
+    std::vector<Snapshot> stored(tasks_.size());
+    std::ranges::transform(tasks_, stored.begin(), [](auto& task) { return task->snapshot(); });
+    return stored;
+  }
+
+ private:
+  std::vector<std::unique_ptr<TaskHarness>> tasks_;
+};
+
+/// As rsync does it.
+void replace_by_copy(const std::filesystem::path& path, const std::string& text) {
+  const auto copy = path.parent_path() / ".copy";
+  put(copy, text);
+  std::filesystem::rename(copy, path);
+}
+
+}  // namespace
+
+TEST_CASE("half a row waits for as long as its writer has the file open, and does not keep its task from being idle") {
+  const TemporaryDirectory directory;
+  const auto log = directory / "log";
+  std::ofstream writer(log);
+  writer << "one\n123" << std::flush;
+  make_old(log);
+  TaskHarness task(reader_of(TextLines{.path = log, .follow = Follow::NewFiles}));
+  task.advance(30s);
+  const Lines said = task.take_log<std::string>();
+  CHECK(std::ranges::count_if(said, [](const std::string& line) { return line.find('@') != std::string::npos; }) == 1);
+  CHECK(said.back() == "idle");
+  writer << "4.56\nlast" << std::flush;
+  make_old(log);
+  task.advance(3s);
+  CHECK(taken<std::string>(task) == Lines{"1234.56"});
+  writer.close();
+  task.advance(1s);
+  CHECK(taken<std::string>(task) == Lines{"last"});
+}
+
+TEST_CASE("a log behind a link is read to its end when it is rotated beside the link's target") {
+  for (const std::uint32_t parallelism : {1U, 3U}) {
+    const TemporaryDirectory directory;
+    for (const char* folder : {"links", "pods", "other"}) std::filesystem::create_directory(directory / folder);
+    const auto log = directory / "pods/0.log";
+    put(log, "a1\n");
+    std::filesystem::create_symlink("../pods/0.log", directory / "links/till.log");
+    make_old(directory / "links");
+    Followers tasks(directory / "links/*.log", parallelism);
+    CHECK(tasks.look() == Lines{"a1"});
+    const auto stored = tasks.snapshot();
+    append(log, "a2\n");
+    std::filesystem::rename(log, directory / "pods/0.log.1");
+    CHECK(tasks.look() == Lines{"a2"});  // the link leads nowhere
+    put(log, "b1\n");
+    CHECK(tasks.look() == Lines{"b1"});
+    CHECK(Followers(directory / "links/*.log", 2, stored).look() == Lines{"a2", "b1"});
+
+    append(log, "b2\n");
+    put(directory / "other/1.log", "c1\n");
+    std::filesystem::remove(directory / "links/till.log");
+    std::filesystem::create_symlink(directory / "other/1.log", directory / "links/till.log");
+    CHECK(tasks.look() == Lines{"b2", "c1"});
+  }
+}
+
+TEST_CASE("logs that longer copies replace are read on, by whichever task has them") {
+  for (const std::uint32_t parallelism : {1U, 3U}) {
+    const TemporaryDirectory directory;
+    const Lines names{"a", "b", "c", "d"};
+    for (const std::string& name : names) put(directory / name, joined(numbered(name, 0, 2'000)));
+    Followers tasks(directory.path(), parallelism);
+    CHECK(tasks.look().size() == 8'000);
+    for (int end = 2'001; end < 2'006; ++end) {
+      Lines added;
+      for (const std::string& name : names) {
+        replace_by_copy(directory / name, joined(numbered(name, 0, end)));
+        added.push_back(name + std::to_string(end - 1));
+      }
+      CHECK(tasks.look() == added);
+    }
+    CHECK(Followers(directory.path(), 2, tasks.snapshot()).look().empty());
+    replace_by_copy(directory / "a", joined(numbered("a", 0, 1'500)) + joined(numbered("x", 1'500, 2'010)));
+    CHECK(tasks.look().size() == 2'010);  // it only begins the same
+  }
+}
+
+TEST_CASE("a log that a longer copy replaces while it is read, or waits to be, is read once") {
+  const TemporaryDirectory directory;
+  put(directory / "a", "a0\na1\na");
+  put(directory / "b", "b0\n");
+  TaskHarness task(reader_of(TextLines{.path = directory.path(), .follow = Follow::NewFiles, .side_by_side = 1, .rows_per_second = 1}));
+  task.run();
+  task.advance(1s);
+  for (const char* name : {"a", "b"}) replace_by_copy(directory / name, joined(numbered(name, 0, 4)));
+  task.advance(30s);
+  Lines lines = taken<std::string>(task);
+  std::ranges::sort(lines);
+  CHECK(lines == Lines{"a0", "a1", "a2", "a3", "b0", "b1", "b2", "b3"});
+}
+
+TEST_CASE("a file that is rewritten at the same size is read anew, and one that is only touched is not") {
+  const TemporaryDirectory directory;
+  const auto path = directory / "export";
+  for (const int same : {0, 5'000}) {
+    const std::string head = joined(numbered("same", 0, same));
+    put(path, head + "old\n");
+    Followers tasks(path, 2);
+    CHECK(tasks.look().size() == static_cast<std::size_t>(same) + 1);
+    make_old(path);
+    CHECK(tasks.look().empty());
+    const auto stored = tasks.snapshot();
+    put(path, head + "new\n");
+    CHECK(std::ranges::count(tasks.look(), "new") == 1);
+    CHECK(std::ranges::count(Followers(path, 1, stored).look(), "new") == 1);
+  }
+}
+
+TEST_CASE("a quote that is not closed in a followed table is told, and given up when many lines wait behind it") {
+  const TemporaryDirectory directory;
+  const auto path = directory / "day.csv";
+  std::ofstream writer(path);
+  writer << "id,note\n1,tea\n2,\"big jam\n3,tea\n" << std::flush;
+  TaskHarness task(reader_of(Csv<Receipt>{.path = path, .follow = Follow::NewFiles, .errors = {BadRows::Collect}}), {.ports = 2});
+  const std::string said = warnings_of([&] { task.advance(20s); });
+  CHECK(said.find("day.csv:3: a quote in this row is not closed") != std::string::npos);
+  CHECK(std::ranges::count(said, '\n') == 1);
+  CHECK(taken<Receipt>(task) == Lines{"{1, tea}"});
+  for (int id = 4; id < 1'100; ++id) writer << id << ",tea\n";
+  writer << "1100,te" << std::flush;
+  task.advance(1s);
+  CHECK(taken<Receipt>(task).size() == 1'097);
+  CHECK(task.take<BadRow>(1).size() == 1);
+}
+
+TEST_CASE("the zero bytes that copytruncate leaves before a writer's next line are passed over") {
+  for (const int count : {1, 5'000}) {
+    const TemporaryDirectory directory;
+    const auto log = directory / "log";
+    std::ofstream writer(log);  // it does not append
+    writer << joined(numbered("a", 0, count)) << std::flush;
+    Followers tasks(log, 1);
+    CHECK(tasks.look().size() == static_cast<std::size_t>(count));
+    for (const std::string line : {"b", "c"}) {
+      std::filesystem::resize_file(log, 0);
+      writer << line << '\n' << std::flush;
+      CHECK(tasks.look() == Lines{line});
+    }
+    writer << "d\n" << std::flush;
+    CHECK(tasks.look() == Lines{"d"});
+    CHECK(read_all(TextLines{.path = log}) == Lines{"c", "d"});
+  }
+}
+
+TEST_CASE("partitions that appear below a followed folder are read") {
+  for (const char* pattern : {"", "**", "**/*.txt"}) {
+    const TemporaryDirectory directory;
+    std::filesystem::create_directories(directory / "day=1/hour=1");
+    for (const char* folder : {"", "day=1", "day=1/hour=1"}) make_old(directory / folder);
+    Followers tasks(directory / pattern, 2);
+    CHECK(tasks.look().empty());
+    put(directory / "day=1/hour=1/a.txt", "one\n");
+    CHECK(tasks.look() == Lines{"one"});
+    std::filesystem::create_directories(directory / "day=2/hour=1");
+    put(directory / "day=2/hour=1/a.txt", "two\n");
+    CHECK(tasks.look() == Lines{"two"});
+  }
+}
