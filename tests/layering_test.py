@@ -66,7 +66,7 @@ THIRD_PARTY = {
     "capnp/": {"record", "state", "wire", "consensus"},
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
-    "nlohmann/": {"avro", "connectors", "hdfs", "node", "cli"},
+    "nlohmann/": {"avro", "connectors", "hdfs", "s3", "node", "cli"},
     "openssl/": {"actors", "node", "queues", "s3"},
     "curl/": {"objects"},
     "tinyxml2.h": {"s3"},

@@ -19,6 +19,8 @@ class Secret {
   bool empty() const { return place_ == Place::Nowhere; }
   /// Throws PermanentFailure when it is not there, saying what it is for: "the password of Kafka user 'weir'".
   std::string read(const std::string& purpose) const;
+  /// Whether both are found in the same place.
+  friend bool operator==(const Secret&, const Secret&) = default;
 
  private:
   enum class Place { Nowhere, Environment, File };

@@ -21,6 +21,20 @@ const JsonValue& member(const JsonValue& value, std::initializer_list<const char
 std::string text_of(const JsonValue& value) { return value.is_string() ? value.get<std::string>() : ""; }
 JsonValue json_of(const StoreAnswer& answer) { return JsonValue::parse(answer.body, nullptr, false); }
 
+/// A file keeps its id when it is appended to, and one that replaces it has another.
+std::string tag_of(const JsonValue& status) {
+  const JsonValue& id = member(status, {"fileId"});
+  return id.is_number() ? id.dump() : "";
+}
+
+std::string folder_of_pieces(const std::string& name) {
+  // Commas separate the sources of CONCAT, so the pieces lie above any folder that has one in its name.
+  const std::string folder = name.substr(0, name.rfind('/', name.find(',')) + 1);
+  std::string file = name.substr(name.rfind('/') + 1);
+  std::erase(file, ',');
+  return folder + "." + file + ".inprogress";
+}
+
 /// Whether waiting cannot help. The status does not tell: WebHDFS answers 403 also in safe mode and when a quota is used up.
 bool is_refusal(long status, const std::string& exception) {
   return status == 400 || status == 401 || status == 404 || exception == "AccessControlException" || exception == "SecurityException" ||
@@ -47,7 +61,13 @@ class HdfsStore final : public ObjectStore {
   void check(const std::string& prefix) override { status({.operation = "GETFILESTATUS", .path = prefix, .limit = kFirstRequestLimit}); }
 
   std::vector<std::string> list(const std::string& path) override {
-    std::vector<std::string> files;
+    std::vector<std::string> names;
+    for (ListedObject& file : list_versions(path)) names.push_back(std::move(file.name));
+    return names;
+  }
+
+  std::vector<ListedObject> list_versions(const std::string& path) override {
+    std::vector<ListedObject> files;
     for (std::vector<std::string> folders{path}; !folders.empty();) {
       const Call call{.operation = "LISTSTATUS", .path = std::move(folders.back())};
       folders.pop_back();
@@ -61,13 +81,20 @@ class HdfsStore final : public ObjectStore {
         const std::string name = text_of(member(entry, {"pathSuffix"}));  // empty when the path is a file
         if (is_hidden_name(name)) continue;
         const bool folder = text_of(member(entry, {"type"})) == "DIRECTORY" && !name.empty();
-        (folder ? folders : files).push_back(call.path + (name.empty() || call.path.ends_with('/') ? "" : "/") + name);
+        std::string found = call.path + (name.empty() || call.path.ends_with('/') ? "" : "/") + name;
+        if (folder) folders.push_back(std::move(found));
+        else files.push_back({std::move(found), tag_of(entry)});
       }
     }
     return files;
   }
 
-  std::optional<std::uint64_t> size(const std::string& name) override { return status({.operation = "GETFILESTATUS", .path = name}); }
+  std::optional<std::uint64_t> size(const std::string& name) override {
+    const auto found = version(name);
+    return found ? std::optional(found->bytes) : std::nullopt;
+  }
+
+  std::optional<ObjectVersion> version(const std::string& name) override { return status({.operation = "GETFILESTATUS", .path = name}); }
 
   std::string read(const std::string& name, std::uint64_t offset, std::uint64_t bytes) override {
     const std::string range = "&offset=" + std::to_string(offset) + "&length=" + std::to_string(bytes);
@@ -75,11 +102,13 @@ class HdfsStore final : public ObjectStore {
   }
 
   std::string begin(const std::string& name) override {
-    // Commas separate the sources of CONCAT, so the pieces lie above any folder that has one in its name.
-    const std::string folder = name.substr(0, name.rfind('/', name.find(',')) + 1);
-    std::string file = name.substr(name.rfind('/') + 1);
-    std::erase(file, ',');
-    return folder + "." + file + ".inprogress";
+    std::string folder = folder_of_pieces(name);
+    ask({"PUT", "MKDIRS", folder});
+    return folder;
+  }
+
+  void require_open(const ObjectUpload& upload) override {
+    if (!size(upload.id)) throw UploadGone(server_ + " has lost pieces of " + upload.name + " from " + upload.id);
   }
 
   std::string add(const ObjectUpload& upload, std::string_view piece) override {
@@ -101,16 +130,16 @@ class HdfsStore final : public ObjectStore {
     ask({"PUT", "RENAME", first, "&renameoptions=OVERWRITE&destination=" + percent_encoded(upload.name)});
   }
 
-  void tidy(const std::string& name) override { ask({"DELETE", "DELETE", begin(name), "&recursive=true"}); }
+  void tidy(const std::string& name) override { ask({"DELETE", "DELETE", folder_of_pieces(name), "&recursive=true"}); }
 
  private:
-  std::optional<std::uint64_t> status(const Call& call) {
+  std::optional<ObjectVersion> status(const Call& call) {
     const StoreAnswer answer = send(call);
     const JsonValue json = json_of(answer);
     if (answer.status == 404 && json.contains("RemoteException")) return std::nullopt;
     const JsonValue& length = member(json, {"FileStatus", "length"});
     if (!length.is_number_unsigned()) fail(call, answer);
-    return length.get<std::uint64_t>();
+    return ObjectVersion{length.get<std::uint64_t>(), tag_of(member(json, {"FileStatus"}))};
   }
 
   StoreAnswer send(const Call& call) {
@@ -158,7 +187,7 @@ class HdfsStore final : public ObjectStore {
 }  // namespace
 
 ObjectServer object_server(const HdfsServer& cluster) {
-  return {"hdfs://", [cluster](const StopSignal& stop) { return std::make_unique<HdfsStore>(cluster, stop); }};
+  return {"hdfs://", [cluster](const StopSignal& stop) { return std::make_unique<HdfsStore>(cluster, stop); }, ":"};
 }
 
 }  // namespace weir

@@ -54,6 +54,7 @@ void describe(CURL* transfer, const StoreRequest& request) {
   curl_easy_setopt(transfer, CURLOPT_LOW_SPEED_LIMIT, 1L);
   curl_easy_setopt(transfer, CURLOPT_LOW_SPEED_TIME, kSilentSeconds);
   curl_easy_setopt(transfer, CURLOPT_TIMEOUT_MS, static_cast<long>(request.limit.count()));
+  if (request.direct) curl_easy_setopt(transfer, CURLOPT_PROXY, "");
   if (request.method == "HEAD") curl_easy_setopt(transfer, CURLOPT_NOBODY, 1L);
   if (request.method == "PUT" || request.method == "POST") {
     curl_easy_setopt(transfer, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
@@ -115,6 +116,7 @@ StoreAnswer StoreHttpClient::send(const StoreRequest& request) {
   curl_easy_getinfo(transfer, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
   answer.length = length;
   answer.tag = header_of(transfer, "ETag");
+  answer.range = header_of(transfer, "Content-Range");
   answer.location = header_of(transfer, "Location");
   return answer;
 }

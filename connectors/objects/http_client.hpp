@@ -20,6 +20,7 @@ struct StoreRequest {
   std::vector<std::string> headers = {};  // "name: value"
   std::string_view body = {};             // of PUT and POST
   Duration limit{0};                      // for all of it; 0: as long as bytes move
+  bool direct = false;                    // not by a proxy that the environment names
 };
 
 struct StoreAnswer {
@@ -28,6 +29,7 @@ struct StoreAnswer {
   std::string tag;           // the header ETag
   std::string location;      // of a redirection
   std::int64_t length = -1;  // the header Content-Length
+  std::string range = {};    // the header Content-Range
 };
 
 class StoreHttpClient {

@@ -4,6 +4,7 @@
 
 #include <fnmatch.h>
 
+#include <weir/connectors/lost_position.hpp>
 #include <weir/objects/object_names.hpp>
 
 namespace weir {
@@ -24,7 +25,7 @@ bool is_wanted(const ObjectReading& reading, const std::string& name) {
 }  // namespace
 
 ObjectFetcher::ObjectFetcher(const ObjectReading& reading, std::vector<std::string> known, OperatorContext& context)
-    : reading_(reading), splits_(std::move(known)), thread_(context) {
+    : reading_(reading), source_(context.name()), splits_(std::move(known)), thread_(context) {
   store_ = reading_.server.open(thread_.stop());
   const std::string place = reading_.server.root + reading_.path;
   std::erase_if(splits_, [&](const std::string& split) { return !split.starts_with(place); });
@@ -47,6 +48,18 @@ std::vector<std::string> ObjectFetcher::splits() const {
   return splits_;
 }
 
+bool ObjectFetcher::is_up_to_date() const {
+  constexpr Duration kLongestListing{2'000};  // a server that takes longer may be gone without a word
+  const auto lock = thread_.lock();
+  return next_look_ && std::chrono::steady_clock::now() < *next_look_ + reading_.look_every.value_or(kIdle) + kLongestListing;
+}
+
+std::string ObjectFetcher::listed_tag(const std::string& split) const {
+  const auto lock = thread_.lock();
+  const auto found = tags_.find(split);
+  return found == tags_.end() ? "" : found->second;
+}
+
 SharedBlock ObjectFetcher::fetch(ObjectBlock wanted) {
   const auto lock = thread_.lock();
   thread_.notify();
@@ -59,8 +72,18 @@ bool ObjectFetcher::has_fetched(const ObjectBlock& block) const {
 }
 
 void ObjectFetcher::serve() {
+  try {
+    serve_until_failure();
+  } catch (const Failure&) {
+    const auto lock = thread_.lock();
+    next_look_.reset();
+    throw;
+  }
+}
+
+void ObjectFetcher::serve_until_failure() {
   while (true) {
-    if (reading_.look_every && std::chrono::steady_clock::now() >= next_look_) look();
+    if (reading_.look_every && (!next_look_ || std::chrono::steady_clock::now() >= *next_look_)) look();
     auto lock = thread_.lock();
     if (!thread_.await(lock, reading_.look_every.value_or(kIdle), [&] { return !wanted_.empty(); })) return;
     if (wanted_.empty()) continue;
@@ -78,29 +101,40 @@ void ObjectFetcher::serve() {
 
 void ObjectFetcher::look() {
   std::vector<std::string> splits;
-  for (const std::string& name : store_->list(reading_.path)) {
-    if (is_wanted(reading_, name)) splits.push_back(reading_.server.root + name);
+  std::map<std::string, std::string> tags;
+  for (ListedObject& object : store_->list_versions(reading_.path)) {
+    if (!is_wanted(reading_, object.name)) continue;
+    splits.push_back(reading_.server.root + object.name);
+    if (reading_.look_every) tags.emplace(splits.back(), std::move(object.tag));
   }
   std::ranges::sort(splits);
   {
     const auto lock = thread_.lock();
     splits_ = std::move(splits);
+    tags_ = std::move(tags);
+    next_look_ = std::chrono::steady_clock::now() + reading_.look_every.value_or(kIdle);
   }
-  next_look_ = std::chrono::steady_clock::now() + reading_.look_every.value_or(kIdle);
   thread_.answered();
 }
 
 void ObjectFetcher::load(ObjectBlock& block) {
   const std::string name = block.split.substr(reading_.server.root.size());
-  if (!block.object_bytes) block.object_bytes = store_->size(name);
-  if (!block.object_bytes) throw PermanentFailure(block.split + " is gone before it was read to its end; bring it back or start over");
-  const std::uint64_t end = std::min(block.offset + kBlockBytes, *block.object_bytes);
-  if (block.offset < end) block.bytes = store_->read(name, block.offset, end - block.offset);
-  if (block.offset + block.bytes.size() >= end && block.offset <= end) return;
+  auto range = store_->read_version(name, block.offset, kBlockBytes, block.version ? block.version->tag : "");
+  if (!range) throw PermanentFailure(block.split + " is gone before it was read to its end; bring it back or start over");
+  const ObjectVersion version = block.version.value_or(range->version);  // a file of HDFS may have grown since
+  if (range->version.tag != version.tag || range->version.bytes < version.bytes) {
+    const auto text = [](const ObjectVersion& one) { return std::to_string(one.bytes) + " bytes, version '" + one.tag + "'"; };
+    throw lost_position({.source = source_,
+                         .place = block.split,
+                         .cause = PositionLoss::Replaced,
+                         .evidence = "it was changed while it was read, from " + text(version) + " to " + text(range->version)});
+  }
+  const std::uint64_t wanted = std::min(kBlockBytes, version.bytes - std::min(block.offset, version.bytes));
   // A DataNode that ends in the middle of its answer looks like a short file.
-  if (block.offset < end && store_->size(name) == block.object_bytes) throw Failure("only a part of " + block.split + " has come");
-  throw PermanentFailure(block.split + " was changed while it was read, at byte " + std::to_string(block.offset) +
-                         "; restore it or start over");
+  if (range->bytes.size() < wanted) throw Failure("only a part of " + block.split + " has come");
+  range->bytes.resize(wanted);
+  block.bytes = std::move(range->bytes);
+  block.version = version;
 }
 
 }  // namespace weir

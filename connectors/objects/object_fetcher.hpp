@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 
 #include <weir/connectors/server_thread.hpp>
 #include <weir/objects/object_source.hpp>
@@ -12,7 +13,7 @@ namespace weir {
 struct ObjectBlock {
   std::string split;
   std::uint64_t offset = 0;
-  std::optional<std::uint64_t> object_bytes = {};  // found out with an object's first block
+  std::optional<ObjectVersion> version = {};  // that the bytes must be of; found out with an object's first block
   std::string bytes = {};
   bool fetched = false;
 };
@@ -27,19 +28,26 @@ class ObjectFetcher {
 
   /// Sorted.
   std::vector<std::string> splits() const;
+  /// Whether they are of a recent listing, and the server has not failed since.
+  bool is_up_to_date() const;
+  /// As the last listing had it; empty where that does not tell.
+  std::string listed_tag(const std::string& split) const;
   SharedBlock fetch(ObjectBlock wanted);
   /// The task is woken when this becomes true. From then on the block is the reader's alone.
   bool has_fetched(const ObjectBlock& block) const;
 
  private:
   void serve();
+  void serve_until_failure();
   void look();
   void load(ObjectBlock& block);
 
   const ObjectReading& reading_;
+  const std::string source_;  // its name
   std::unique_ptr<ObjectStore> store_;
-  std::chrono::steady_clock::time_point next_look_;
+  std::optional<std::chrono::steady_clock::time_point> next_look_;  // empty while the server is away
   std::vector<std::string> splits_;
+  std::map<std::string, std::string> tags_;  // by split, of objects that are followed
   std::deque<SharedBlock> wanted_;
   ServerThread thread_;
 };

@@ -38,34 +38,46 @@ void ObjectParts::write(const std::string& partition, const void* record) {
   auto found = open_.find(partition);
   if (found == open_.end()) found = open_part(partition);
   OpenPart& open = found->second;
-  rest_bytes_ -= open.rest.size();
-  encoder_.append(open.rest, record);
-  open.rest += '\n';
-  for (; open.rest.size() >= kObjectPieceBytes; open.piece_bytes += kObjectPieceBytes) {
-    std::string piece = std::exchange(open.rest, open.rest.substr(kObjectPieceBytes));
-    piece.resize(kObjectPieceBytes);
-    uploader_->add(*open.part, std::move(piece));
-  }
-  rest_bytes_ += open.rest.size();
+  const bool compresses = writing_.compression != Compression::None;
+  std::string& rows = compresses ? open.uncompressed : open.rest;
+  rest_bytes_ -= rows.size();
+  encoder_.append(rows, record);
+  rows += '\n';
+  rest_bytes_ += rows.size();
+  if (rows.size() >= (compresses ? std::min<std::uint64_t>(kCompressedPieceBytes, writing_.roll_bytes) : kObjectPieceBytes)) pack(open);
   if (open.piece_bytes + open.rest.size() >= writing_.roll_bytes) close(found);
-  if (rest_bytes_ > kMostRestBytes) close(std::ranges::max_element(open_, {}, [](const auto& entry) { return entry.second.rest.size(); }));
+  const auto held_bytes = [](const auto& entry) { return entry.second.rest.size() + entry.second.uncompressed.size(); };
+  if (rest_bytes_ > kMostRestBytes) close(std::ranges::max_element(open_, {}, held_bytes));
+}
+
+void ObjectParts::pack(OpenPart& part) {
+  rest_bytes_ -= part.rest.size() + part.uncompressed.size();
+  if (!part.uncompressed.empty()) part.rest += compressed(writing_.compression, std::exchange(part.uncompressed, std::string()));
+  for (; part.rest.size() >= kObjectPieceBytes; part.piece_bytes += kObjectPieceBytes) {
+    std::string piece = std::exchange(part.rest, part.rest.substr(kObjectPieceBytes));
+    piece.resize(kObjectPieceBytes);
+    uploader_->add(*part.part, std::move(piece));
+  }
+  rest_bytes_ += part.rest.size();
 }
 
 ObjectParts::OpenParts::iterator ObjectParts::open_part(const std::string& partition) {
-  if (!partition.empty() && !is_visible_path(partition))
-    throw PermanentFailure(quoted_excerpt(partition) +
-                           " cannot be a partition: it must be a relative path, and no part of it may begin with . or _");
+  const std::string folder = partition_path(partition, {.not_first = "_", .nowhere = writing_.server.not_in_names});
   const auto now = std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch());
   const RowFormat format = writing_.format.format;
-  std::string name = writing_.directory + partition + (partition.empty() ? "" : "/") + writing_.prefix +
+  std::string name = writing_.directory + folder + (folder.empty() ? "" : "/") + writing_.prefix +
                      utc_text(EventTime{now.count()}, "-%Y%m%dT%H%M%S-") + random_name() + ".";
   name += format == RowFormat::Text ? "txt" : name_of(format);
+  name += extension_of(writing_.compression);
+  OpenPart part{&uploader_->open(std::move(name)), context_->now(), {}};
+  (writing_.compression == Compression::None ? part.rest : part.uncompressed) = header_;
   rest_bytes_ += header_.size();
-  return open_.emplace(partition, OpenPart{&uploader_->open(std::move(name)), context_->now(), header_}).first;
+  return open_.emplace(partition, std::move(part)).first;
 }
 
 ObjectParts::OpenParts::iterator ObjectParts::close(OpenParts::iterator part) {
   OpenPart& open = part->second;
+  pack(open);
   rest_bytes_ -= open.rest.size();
   if (!open.rest.empty()) uploader_->add(*open.part, std::move(open.rest));
   uploader_->close(*open.part);
@@ -85,8 +97,13 @@ void ObjectParts::on_processing_time(ProcessingTime now) {
 
 void ObjectParts::before_snapshot(CheckpointId checkpoint) {
   const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
-  if (context_->last_snapshot() || (snapshot != nullptr && snapshot->is_savepoint())) close_all();
-  else on_processing_time(context_->now());
+  if (context_->last_snapshot() || (snapshot != nullptr && snapshot->is_savepoint())) {
+    close_all();
+    uploader_->await_uploads();
+  } else {
+    on_processing_time(context_->now());
+  }
+  for (auto& [partition, open] : open_) pack(open);
   std::map<std::string_view, std::string_view> rests;  // by the name of their part
   for (const auto& [partition, open] : open_) rests.emplace(open.part->upload.name, open.rest);
   *stored_ = uploader_->snapshot(checkpoint);

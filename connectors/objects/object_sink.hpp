@@ -1,11 +1,13 @@
 // Writes part files to an object store, from all tasks side by side. S3Files and HdfsFiles are this description.
 //
-//   name := directory "/" (partition "/")? prefix "-" time "-" random "." format      time: when the part was begun, in UTC
+//   name := directory "/" (partition "/")? prefix "-" time "-" random "." format (".gz" | ".zst")?
+//
+// The time is when the part was begun, in UTC. What is no name in a partition is escaped: partition_name.hpp.
 //
 // Guarantee: exactly once. A part goes up in pieces that no reader sees. A checkpoint has the receipts of these pieces and the rows that
 // are in no piece yet. A part is closed when it is large or old enough, with a savepoint, and when the job ends; it appears when the
-// checkpoint that covers its last row is complete. A restore closes every part where the checkpoint has it, and completes those that are
-// not there yet. Without checkpoints parts appear when the job has ended.
+// checkpoint that covers its last row is complete. A restore closes every part where the checkpoint has it, and completes those whose
+// upload is still there. Without checkpoints parts appear when the job has ended.
 //
 // No name is used twice and nothing is ever removed, so a job that starts over adds its parts to those of earlier runs.
 #pragma once
@@ -26,6 +28,7 @@ struct ObjectWriting {
   MessageFormat format;
   std::uint64_t roll_bytes = 0;
   Duration roll_after{0};
+  Compression compression = Compression::None;
 };
 
 /// The open parts of one task, whatever its records are. Lives in the task's thread.
@@ -48,10 +51,13 @@ class ObjectParts {
     ProcessingTime since;
     std::string rest;               // the rows that are in no piece yet
     std::uint64_t piece_bytes = 0;  // of those that are
+    std::string uncompressed = {};  // rows that wait until they are enough for a member
   };
   using OpenParts = std::map<std::string, OpenPart>;  // by partition
 
   OpenParts::iterator open_part(const std::string& partition);
+  /// Compresses the rows that wait for that, and passes on whole pieces.
+  void pack(OpenPart& part);
   OpenParts::iterator close(OpenParts::iterator part);
 
   ObjectWriting writing_;
@@ -105,18 +111,19 @@ struct ObjectSink {
   Duration roll_after{60'000};           // since the part was begun
   TimeStyle times = TimeStyle::Iso;
   Partition partition = {};
+  Compression compression = Compression::None;  // `roll_bytes` then counts compressed bytes
 
   /// `partition_of(record)` or `partition_of(record, event_time)` names the folder below `directory`: "day=2015-07-15".
   template <class Function>
   ObjectSink<Server, Function> partitioned_by(Function partition_of) const {
-    return {server, directory, format, prefix, roll_bytes, roll_after, times, std::move(partition_of)};
+    return {server, directory, format, prefix, roll_bytes, roll_after, times, std::move(partition_of), compression};
   }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     const MessageFormat rows{.format = format.value_or(kUsualFormat<T>), .times = times};
     return std::make_unique<detail::ObjectWriter<T, Partition>>(
-        ObjectWriting{object_server(server), directory, prefix, rows, roll_bytes, roll_after}, partition);
+        ObjectWriting{object_server(server), directory, prefix, rows, roll_bytes, roll_after, compression}, partition);
   }
 };
 

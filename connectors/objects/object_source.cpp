@@ -1,12 +1,27 @@
 #include <weir/objects/object_source.hpp>
 
 #include <weir/base/hash.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/stream_text.hpp>
+#include <weir/connectors/text_rows.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/objects/object_fetcher.hpp>
 
 namespace weir {
 namespace {
+
+/// The parser of messages takes any text, also a line that was cut.
+class WholeLines final : public RowParser {
+ public:
+  WholeLines(std::string split, std::unique_ptr<RowParser> parser) : split_(std::move(split)), parser_(std::move(parser)) {}
+
+  std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
+    return row.cut ? row_too_long(split_, row) : parser_->parse(row, type, records);
+  }
+
+ private:
+  const std::string split_;
+  const std::unique_ptr<RowParser> parser_;
+};
 
 struct RowReading {
   std::unique_ptr<AnyScanner> scanner;
@@ -17,116 +32,56 @@ RowReading row_reading(const ObjectReading& reading, const std::string& split, c
   auto parser = make_message_parser(split, record, reading.format);  // refuses records that do not fit the format
   switch (reading.format.format) {
     case RowFormat::Json: return {make_json_scanner({}), std::move(parser)};
-    case RowFormat::Text: return {any_scanner([](FilePosition start) { return TextFormat().scanner(start); }), std::move(parser)};
+    case RowFormat::Text:
+      return {any_scanner([](FilePosition start) { return TextFormat().scanner(start); }),
+              std::make_unique<WholeLines>(split, std::move(parser))};
     case RowFormat::Csv: break;
   }
   const CsvOptions csv{.delimiter = reading.format.delimiter, .header = reading.header, .time_unit = reading.format.time_unit};
   return {make_csv_scanner(csv), std::make_unique<CsvRowParser>(split, record, csv)};
 }
 
-/// Reads the rows of one block while the next one is fetched.
-class ObjectRows final : public UntypedReader {
+/// Gives the bytes of one block while the next one is fetched.
+class ObjectBytes final : public ByteInput {
  public:
-  struct Start {
-    std::string split;
-    FilePosition from;
-    RowReading rows;
-    BadRowOptions errors;
-  };
+  using Learn = std::function<void(const ObjectVersion&)>;
 
-  ObjectRows(Start start, ObjectFetcher& fetcher, OperatorContext& context)
-      : split_(std::move(start.split)),
-        source_(context.name()),
-        from_(start.from),
-        scanner_(std::move(start.rows.scanner)),
-        parser_(std::move(start.rows.parser)),
-        bad_rows_(split_, start.errors, context),
+  /// Without a `version` the first block decides, and `learn` hears of it.
+  ObjectBytes(std::string split, std::optional<ObjectVersion> version, Learn learn, ObjectFetcher& fetcher)
+      : split_(std::move(split)),
+        version_(std::move(version)),
+        learn_(std::move(learn)),
         fetcher_(fetcher),
-        before_header_(parser_->expects_header()) {
-    start_at(before_header_ ? FilePosition{} : from_);
-  }
+        next_(fetcher_.fetch({split_, 0, version_})) {}
 
-  ReadResult read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) override {
-    std::size_t rows = 0;
-    for (std::optional<Row> row; rows < max_records && (row = next_row()); ++rows) {
-      if (batch.size() == 0) batch.origin.position = static_cast<std::int64_t>(row->begin.line);
-      if (before_header_) bind(*row);
-      else if (const auto error = parse(*row, type, records); error && !error->empty) leave_out(*row, *error);
+  Bytes at(std::uint64_t offset, std::size_t most) override {
+    if (!block_ || offset < block_->offset || offset >= block_->offset + block_->bytes.size()) {
+      if (block_ && offset == version_->bytes) return {};
+      if (!next_ || next_->offset != offset) next_ = fetcher_.fetch({split_, offset, version_});
+      if (!fetcher_.has_fetched(*next_)) return {.wait = ReadResult::cannot_read()};
+      take_block();
     }
-    bad_rows_.flush();
-    if (const std::string warning = parser_->take_warning(); !warning.empty()) warn(source_, warning);
-    if (rows > 0) return ReadResult::more();
-    return at_end_ ? ReadResult::end() : ReadResult{ReadResult::State::Wait, {}};
-  }
-
-  SplitPosition position() const override {
-    const FilePosition at = before_header_ ? from_ : scanner_->position();
-    return {static_cast<std::int64_t>(at.offset), static_cast<std::int64_t>(at.line)};
+    return {std::string_view(block_->bytes).substr(offset - block_->offset, most)};
   }
 
  private:
-  void bind(const Row& header) {
-    if (const auto error = parser_->bind(header)) throw PermanentFailure(error->message);
-    before_header_ = false;
-    if (from_.offset > 0) start_at(from_);
-  }
-
-  std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) {
-    if (row.cut && type.element->kind == Kind::Text) return row_too_long(split_, row);  // the parser of text takes anything
-    return parser_->parse(row, type, records);
-  }
-
-  /// Of a row with a quote that is not closed only the first line is bad; see bad_rows.hpp.
-  void leave_out(Row row, const FormatError& error) {
-    const std::size_t line_end = error.swallows_lines ? row.text.find('\n') : std::string_view::npos;
-    row.text = row.text.substr(0, line_end);
-    bad_rows_.handle(row, error);
-    if (line_end != std::string_view::npos) start_at({row.begin.offset + line_end + 1, row.begin.line + 1});
-  }
-
-  void start_at(const FilePosition& position) {
-    scanner_->start_at(position);
-    at_end_ = false;
-    if (block_ && position.offset >= block_->offset && position.offset <= block_->offset + block_->bytes.size())
-      return scanner_->feed(std::string_view(block_->bytes).substr(position.offset - block_->offset));
-    block_ = nullptr;
-    next_ = fetcher_.fetch({split_, position.offset});
-  }
-
-  /// Empty at the end, and while the next block is on its way.
-  std::optional<Row> next_row() {
-    while (true) {
-      if (auto row = scanner_->next()) {
-        row->not_utf8 = !ascii_ && !is_utf8(row->text);
-        return row;
-      }
-      if (at_end_ || (next_ && !fetcher_.has_fetched(*next_))) return std::nullopt;
-      at_end_ = !next_;
-      if (at_end_) scanner_->finish();
-      else take_block();
-    }
-  }
-
   void take_block() {
     block_ = std::exchange(next_, nullptr);
+    if (!version_) learn_(version_.emplace(*block_->version));
+    if (block_->offset > version_->bytes) {  // checkpoints of an older Weir have no version
+      throw PermanentFailure(split_ + " was changed while it was read, at byte " + std::to_string(block_->offset) +
+                             "; restore it or start over");
+    }
     const std::uint64_t end = block_->offset + block_->bytes.size();
-    if (end < block_->object_bytes) next_ = fetcher_.fetch({split_, end, block_->object_bytes});
-    if (!parser_->checks_utf8()) ascii_ = ascii_ && is_ascii(block_->bytes);
-    scanner_->feed(block_->bytes);
+    if (end < version_->bytes) next_ = fetcher_.fetch({split_, end, version_});
   }
 
   const std::string split_;
-  const std::string source_;
-  const FilePosition from_;
-  std::unique_ptr<AnyScanner> scanner_;
-  std::unique_ptr<RowParser> parser_;
-  BadRowHandler bad_rows_;
+  std::optional<ObjectVersion> version_;
+  const Learn learn_;
   ObjectFetcher& fetcher_;
   SharedBlock block_;
   SharedBlock next_;  // null behind the last one
-  bool before_header_;
-  bool at_end_ = false;
-  bool ascii_ = true;  // all blocks so far: then their rows need not be looked at one by one
 };
 
 }  // namespace
@@ -140,18 +95,47 @@ ObjectSplits::~ObjectSplits() = default;
 
 void ObjectSplits::begin(OperatorContext& context, std::vector<std::string> known) {
   context_ = &context;
+  read_ = &context.state().list<ReadObject>("versions", ChunkKind::Union);
+  std::erase_if(*read_, [&](const ReadObject& object) { return number_of(object.split) % context.parallelism() != context.task(); });
+  for (std::size_t i = 0; i < read_->size(); ++i) index_.emplace((*read_)[i].split, i);
   fetcher_ = std::make_unique<ObjectFetcher>(reading_, std::move(known), context);
 }
 
 std::uint64_t ObjectSplits::number_of(const std::string& split) const { return hash_bytes(split); }
 
-std::vector<std::string> ObjectSplits::found() const { return fetcher_->splits(); }
+bool ObjectSplits::can_discover() const { return !reading_.look_every || fetcher_->is_up_to_date(); }
+
+std::vector<std::string> ObjectSplits::found() {
+  for (const ReadObject& object : *read_) {
+    std::string tag = fetcher_->listed_tag(object.split);
+    if (tag.empty() || object.version.tag.empty() || tag == object.version.tag || std::exchange(replaced_[object.split], tag) == tag)
+      continue;
+    warn(context_->name(), object.split + " was replaced after it was opened, and is not read again; give new rows a new name");
+  }
+  return fetcher_->splits();
+}
+
+void ObjectSplits::remember(const std::string& split, const ObjectVersion& version) {
+  const auto [at, is_new] = index_.try_emplace(split, read_->size());
+  if (is_new) read_->push_back({split, version});
+  else (*read_)[at->second].version = version;
+  replaced_[split] = fetcher_->listed_tag(split);  // the listing may be older than the bytes
+  if (replaced_[split].empty() || replaced_[split] == version.tag) replaced_.erase(split);
+}
 
 std::unique_ptr<UntypedReader> ObjectSplits::open_object(const std::string& split, const SplitPosition& from, const ValueType& record) {
-  FilePosition position;
-  if (from.offset > 0) position = {static_cast<std::uint64_t>(from.offset), static_cast<std::uint64_t>(from.record)};
-  return std::make_unique<ObjectRows>(ObjectRows::Start{split, position, row_reading(reading_, split, record), reading_.errors}, *fetcher_,
-                                      *context_);
+  RowReading rows = row_reading(reading_, split, record);
+  const auto known = from.offset > 0 ? index_.find(split) : index_.end();
+  auto bytes = std::make_unique<ObjectBytes>(
+      split, known == index_.end() ? std::nullopt : std::optional((*read_)[known->second].version),
+      [this, split](const ObjectVersion& version) { remember(split, version); }, *fetcher_);
+  return std::make_unique<TextRows>(TextRows::Start{.name = split,
+                                                    .from = from,
+                                                    .text = std::make_unique<StreamText>(TextOrigin{split}, std::move(bytes)),
+                                                    .scanner = std::move(rows.scanner),
+                                                    .parser = std::move(rows.parser),
+                                                    .errors = reading_.errors},
+                                    *context_);
 }
 
 }  // namespace weir

@@ -1,8 +1,11 @@
 // Reads the objects of a store as a file source reads files. S3<T> and Hdfs<T> are this description.
 //
-// Guarantee: exactly once, as long as objects do not change. Every object is a split, read by the task that its name decides, and
-// checkpoints keep byte and line. A task opens its objects in the order of their names. Hidden ones are left out: object_names.hpp.
+// Guarantee: exactly once. Every object is a split, read by the task that its name decides, and checkpoints keep its version, byte and
+// line. An object that is replaced while it is read fails the job; one that is followed and replaced later gets a warning. A task opens its
+// objects in the order of their names. Hidden ones are left out: object_names.hpp.
 #pragma once
+
+#include <map>
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/file_set.hpp>
@@ -25,6 +28,13 @@ struct ObjectReading {
   std::size_t side_by_side = 1;
 };
 
+/// What an object was when it was read.
+struct ReadObject {
+  std::string split;
+  ObjectVersion version;
+};
+WEIR_RECORD(ReadObject, split, version);
+
 class ObjectFetcher;
 
 /// The objects of a source, whatever its records are. Lives in the task's thread.
@@ -36,15 +46,21 @@ class ObjectSplits : public LogSplits {
   void begin(OperatorContext& context, std::vector<std::string> known) override;
   std::uint64_t number_of(const std::string& split) const override;
   SplitPosition start_of(const std::string&) const override { return {}; }
+  bool can_discover() const override;
 
  protected:
   const ObjectReading& reading() const { return reading_; }
-  std::vector<std::string> found() const;
+  std::vector<std::string> found();
   std::unique_ptr<UntypedReader> open_object(const std::string& split, const SplitPosition& from, const ValueType& record);
 
  private:
+  void remember(const std::string& split, const ObjectVersion& version);
+
   const ObjectReading reading_;
   OperatorContext* context_ = nullptr;
+  std::vector<ReadObject>* read_ = nullptr;      // state: this task's
+  std::map<std::string, std::size_t> index_;     // into that, by split
+  std::map<std::string, std::string> replaced_;  // the tag that each of these was last listed with, where that is another one
   std::unique_ptr<ObjectFetcher> fetcher_;
 };
 

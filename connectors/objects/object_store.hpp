@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/base/result.hpp>
 #include <weir/connectors/tcp_socket.hpp>
 #include <weir/record/record.hpp>
 
@@ -27,6 +28,30 @@ struct ObjectUpload {
 };
 WEIR_RECORD(ObjectUpload, name, id, tags, bytes);
 
+/// The upload is no longer there: it was completed or aborted.
+class UploadGone : public PermanentFailure {
+ public:
+  using PermanentFailure::PermanentFailure;
+};
+
+/// Tells an object from another that takes its name.
+struct ObjectVersion {
+  std::uint64_t bytes = 0;
+  std::string tag = {};  // S3's ETag, the file id of HDFS; empty where the store has none
+};
+WEIR_RECORD(ObjectVersion, bytes, tag);
+
+struct ListedObject {
+  std::string name;
+  std::string tag = {};
+};
+
+/// Bytes of an object, with the version that they are of.
+struct ObjectRange {
+  ObjectVersion version;
+  std::string bytes = {};
+};
+
 class ObjectStore {
  public:
   virtual ~ObjectStore() = default;
@@ -40,8 +65,17 @@ class ObjectStore {
   /// Fewer bytes than asked for when the object has become shorter.
   virtual std::string read(const std::string& name, std::uint64_t offset, std::uint64_t bytes) = 0;
 
+  // The same three with versions. Unless a store has better ones, they are made of those above, and know sizes only.
+  virtual std::vector<ListedObject> list_versions(const std::string& prefix);
+  virtual std::optional<ObjectVersion> version(const std::string& name);
+  /// Empty when there is no such object. No bytes need to come when it has another tag than `tag`, if that is given.
+  virtual std::optional<ObjectRange> read_version(const std::string& name, std::uint64_t offset, std::uint64_t bytes,
+                                                  const std::string& tag);
+
   /// The id of a new upload.
   virtual std::string begin(const std::string& name) = 0;
+  /// Throws UploadGone if it is. Only needed of a store whose add() would not.
+  virtual void require_open(const ObjectUpload&) {}
   /// Sends the piece that follows those of `upload`, and returns its tag.
   virtual std::string add(const ObjectUpload& upload, std::string_view piece) = 0;
   /// Makes the object of exactly the pieces that `upload` names.
@@ -54,6 +88,7 @@ struct ObjectServer {
   std::string root;  // what messages and checkpoints put before an object's name: "s3://bids/"
   /// Sends nothing yet. The signal must outlive the store.
   std::function<std::unique_ptr<ObjectStore>(const StopSignal&)> open;
+  std::string not_in_names = {};  // characters that the store refuses in a folder's name
 };
 
 }  // namespace weir

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/connectors/warning.hpp>
+
 namespace weir {
 namespace {
 
@@ -11,13 +13,15 @@ constexpr Duration kIdle{60'000};                              // between two wa
 }  // namespace
 
 ObjectUploader::ObjectUploader(const ObjectServer& server, std::string folder, std::vector<StoredObject> restored, OperatorContext& context)
-    : root_(server.root), folder_(std::move(folder)), thread_(context) {
+    : root_(server.root), folder_(std::move(folder)), sink_(context.name()), begins_early_(context.checkpointed()), thread_(context) {
   store_ = server.open(thread_.stop());
   for (StoredObject& stored : restored) {
     if (stored.root != root_)
       throw PermanentFailure("the checkpoint has rows for " + stored.root + ", not for " + root_ +
                              "; give the sink another name to write there");
     Part& part = parts_.emplace_back(Part{.upload = std::move(stored.upload), .closed = true, .restored = true, .checkpoint = 1});
+    part.restored_open = !stored.closed;
+    part.may_be_complete = stored.closed && !part.upload.id.empty();
     for (std::string& piece : stored.pieces) add(part, std::move(piece));
   }
   thread_.start([this] { serve(); });
@@ -25,6 +29,7 @@ ObjectUploader::ObjectUploader(const ObjectServer& server, std::string folder, s
 
 ObjectUploader::Part& ObjectUploader::open(std::string name) {
   const auto lock = thread_.lock();
+  thread_.notify();
   return parts_.emplace_back(Part{.upload = {std::move(name)}});
 }
 
@@ -40,12 +45,22 @@ void ObjectUploader::close(Part& part) {
   part.closed = true;
 }
 
+void ObjectUploader::await_uploads() const {
+  constexpr Duration kLookEvery{5};
+  constexpr Duration kLongestWait{1'000};  // a server that takes longer is away, and gets no part before the job has ended
+  const auto are_begun = [&] {
+    const auto lock = thread_.lock();
+    return std::ranges::none_of(parts_, [&](const Part& part) { return lacks_upload(part); });
+  };
+  for (Duration waited{0}; waited < kLongestWait && !are_begun(); waited += kLookEvery) thread_.stop().sleep(kLookEvery);
+}
+
 std::vector<StoredObject> ObjectUploader::snapshot(CheckpointId checkpoint) {
   const auto lock = thread_.lock();
   std::vector<StoredObject> stored;
   for (Part& part : parts_) {
     if (part.closed && part.checkpoint == 0) part.checkpoint = checkpoint;
-    stored.push_back({root_, part.upload, {part.pieces.begin(), part.pieces.end()}});
+    stored.push_back({root_, part.upload, {part.pieces.begin(), part.pieces.end()}, part.closed && !part.restored_open});
   }
   return stored;
 }
@@ -66,10 +81,12 @@ bool ObjectUploader::has_published(CheckpointId checkpoint) const {
   return !thread_.checking() && std::ranges::none_of(parts_, [&](const Part& part) { return part.is_covered_by(checkpoint); });
 }
 
-/// A few small parts wait here for their checkpoint, so that a crash leaves no unfinished uploads of them.
+/// The pieces of a few small parts wait here for their checkpoint, so that a crash leaves no bytes of them on the server.
 std::list<ObjectUploader::Part>::iterator ObjectUploader::next_work() {
   const auto due = std::ranges::find_if(parts_, [&](const Part& part) { return part.is_covered_by(released_); });
-  if (due != parts_.end() || held_bytes_ < kObjectPieceBytes) return due;
+  if (due != parts_.end()) return due;
+  const auto fresh = std::ranges::find_if(parts_, [&](const Part& part) { return lacks_upload(part); });
+  if (fresh != parts_.end() || held_bytes_ < kObjectPieceBytes) return fresh;
   return std::ranges::find_if(parts_, [](const Part& part) { return !part.restored && !part.pieces.empty(); });
 }
 
@@ -85,6 +102,7 @@ void ObjectUploader::serve() {
     const bool due = part->is_covered_by(released_);
     lock.unlock();
     if (due) publish(part);
+    else if (lacks_upload(*part)) begin_upload(*part);
     else send_piece(*part);
     thread_.answered();
     lock.lock();
@@ -115,7 +133,7 @@ void ObjectUploader::send_piece(Part& part) {
 void ObjectUploader::publish(std::list<Part>::iterator part) {
   const std::string& name = part->upload.name;
   try {
-    if (!store_->size(name)) complete(*part);
+    if (!store_->size(name)) complete_unless_published(*part);
   } catch (const PermanentFailure& refusal) {
     const char* advice = "; if it was published and has been removed since, put an empty one in its place";
     // A process that was taken for dead may have completed it meanwhile.
@@ -127,6 +145,27 @@ void ObjectUploader::publish(std::list<Part>::iterator part) {
   parts_.erase(part);
 }
 
+void ObjectUploader::complete_unless_published(Part& part) {
+  try {
+    if (!part.upload.id.empty() && (part.restored || part.may_be_complete)) store_->require_open(part.upload);
+    complete(part);
+  } catch (const UploadGone&) {
+    if (store_->size(part.upload.name)) return;
+    if (part.may_be_complete) {
+      warn(sink_,
+           root_ + part.upload.name + " is gone, and so is its upload; it counts as published and removed, and is not written again");
+      return;
+    }
+    if (!part.upload.tags.empty()) throw;
+    // The upload was aborted, but the server had none of the rows.
+    {
+      const auto lock = thread_.lock();
+      part.upload.id.clear();
+    }
+    complete(part);
+  }
+}
+
 /// Every try sends the remaining pieces again: a process that was taken for dead may have replaced the last one with a longer one.
 void ObjectUploader::complete(Part& part) {
   begin_upload(part);
@@ -135,6 +174,7 @@ void ObjectUploader::complete(Part& part) {
     upload.tags.push_back(store_->add(upload, piece));
     upload.bytes += piece.size();
   }
+  part.may_be_complete = true;
   store_->complete(upload);
 }
 

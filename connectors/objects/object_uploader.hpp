@@ -1,5 +1,8 @@
 // The parts that a sink's task has not published yet, and the thread that sends their pieces to an object store and completes them. All
 // functions are for the task's thread, and throw what has ended the other. The task is woken whenever their answers may have changed.
+//
+// A restore must know whether a part of its checkpoint was published, also when a reader has removed it since. Completing a part ends its
+// upload, so the upload is begun with the part and the checkpoint has its id: a closed part whose upload is gone was published.
 #pragma once
 
 #include <deque>
@@ -18,8 +21,9 @@ struct StoredObject {
   std::string root;
   ObjectUpload upload;
   std::vector<std::string> pieces = {};  // that the server does not have yet
+  bool closed = false;                   // so it is published when the checkpoint is complete
 };
-WEIR_RECORD(StoredObject, root, upload, pieces);
+WEIR_RECORD(StoredObject, root, upload, pieces, closed);
 
 class ObjectUploader {
  public:
@@ -29,6 +33,8 @@ class ObjectUploader {
     bool closed = false;
     bool restored = false;
     CheckpointId checkpoint = 0;  // of a closed part: the first that covers it; 0: none yet
+    bool restored_open = false;   // the checkpoint that it is of did not publish it
+    bool may_be_complete = false;  // by an earlier run, or by a request whose answer was lost
 
     bool is_covered_by(CheckpointId complete) const { return checkpoint != 0 && checkpoint <= complete; }
   };
@@ -41,6 +47,8 @@ class ObjectUploader {
   void add(Part& part, std::string piece);
   void close(Part& part);
 
+  /// Waits a moment for the uploads that are not begun yet, before a checkpoint that may be the last.
+  void await_uploads() const;
   /// Has the checkpoint cover the closed parts. Returns all parts.
   std::vector<StoredObject> snapshot(CheckpointId checkpoint);
   /// The checkpoint is complete.
@@ -54,10 +62,14 @@ class ObjectUploader {
   void begin_upload(Part& part);
   void send_piece(Part& part);
   void publish(std::list<Part>::iterator part);
+  void complete_unless_published(Part& part);
   void complete(Part& part);
+  bool lacks_upload(const Part& part) const { return begins_early_ && !part.restored && part.upload.id.empty(); }
 
   const std::string root_;
   const std::string folder_;
+  const std::string sink_;   // its name
+  const bool begins_early_;  // uploads, since there are checkpoints
   std::unique_ptr<ObjectStore> store_;
   std::list<Part> parts_;
   std::size_t held_bytes_ = 0;  // of their pieces

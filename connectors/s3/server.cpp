@@ -1,44 +1,42 @@
 #include <weir/s3/server.hpp>
 
-#include <array>
-#include <ctime>
+#include <charconv>
 #include <map>
 
-#include <tinyxml2.h>
-
 #include <weir/objects/http_client.hpp>
+#include <weir/s3/key_chain.hpp>
+#include <weir/s3/library.hpp>
 #include <weir/s3/signature.hpp>
 
 namespace weir {
 namespace {
 
-std::string text_of(const tinyxml2::XMLElement* parent, const char* name) {
-  const tinyxml2::XMLElement* child = parent != nullptr ? parent->FirstChildElement(name) : nullptr;
-  return child != nullptr && child->GetText() != nullptr ? child->GetText() : "";
+/// Listings and headers differ in its quotes.
+std::string bare_tag(std::string tag) {
+  std::erase(tag, '"');
+  return tag;
 }
 
-/// The body of an answer; it has no elements unless it is XML.
-class Xml {
- public:
-  explicit Xml(const std::string& text) { document_.Parse(text.data(), text.size()); }
-  const tinyxml2::XMLElement* root(const char* name) const { return document_.FirstChildElement(name); }
+/// The size that ends a Content-Range: "bytes 0-99/1234".
+std::optional<std::uint64_t> whole_size(std::string_view range) {
+  const std::string_view digits = range.substr(range.rfind('/') + 1);
+  std::uint64_t bytes = 0;
+  const bool is_number = std::from_chars(digits.data(), digits.data() + digits.size(), bytes).ec == std::errc();
+  return is_number ? std::optional(bytes) : std::nullopt;
+}
 
- private:
-  tinyxml2::XMLDocument document_;
-};
-
-std::string time_of_request() {
-  const std::time_t now = std::time(nullptr);
-  std::tm parts{};
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &parts))};
+/// Whether other keys might have been accepted. The answer to HEAD gives no reason.
+bool refuses_keys(const StoreAnswer& answer) {
+  if (answer.status != 400 && answer.status != 403) return false;
+  const std::string code = xml_text(XmlAnswer(answer.body).root("Error"), "Code");
+  return answer.status == 403 || code.empty() || code.find("Token") != std::string::npos;
 }
 
 /// Whether the same request may succeed later.
 bool passes(long status, const std::string& code) {
   return status == 200 || status == 408 || status == 409 || status == 429 || (status >= 500 && status != 501) || code == "RequestTimeout" ||
          code == "RequestTimeTooSkewed" || code == "IncompleteBody" || code == "ExpiredToken" || code == "InvalidPart" ||
-         code.ends_with("QuotaExceeded");
+         code == "BadDigest" || code.ends_with("QuotaExceeded");
 }
 
 struct Call {
@@ -54,20 +52,22 @@ struct Call {
 /// Amazon wants the bucket in the host's name, where its certificate allows that; other servers want it in the path.
 bool names_host(const S3Server& options) { return options.endpoint.empty() && options.bucket.find('.') == std::string::npos; }
 
-HttpOrigin origin_of(const S3Server& options) {
-  for (const std::string& word : {options.bucket, options.region}) {
+HttpOrigin origin_of(const S3Server& options, const std::string& region) {
+  for (const std::string& word : {options.bucket, region}) {
     if (word.empty() || word.starts_with('.') || percent_encoded(word) != word)
       throw PermanentFailure("S3: a bucket and its region need names of letters, digits, dots and hyphens, not '" + word + "'");
   }
   if (!options.endpoint.empty()) return http_origin(options.endpoint, "S3: .endpoint");
-  return {"https://", (names_host(options) ? options.bucket + "." : "") + "s3." + options.region + ".amazonaws.com"};
+  return {"https://", (names_host(options) ? options.bucket + "." : "") + aws_host("s3", region)};
 }
 
 class S3Store final : public ObjectStore {
  public:
   S3Store(S3Server options, const StopSignal& stop)
       : options_(std::move(options)),
-        origin_(origin_of(options_)),
+        key_services_("the service that gives keys for S3", "", stop),
+        keys_(options_, AwsEnvironment::of_process(), [this](const StoreRequest& request) { return key_services_.send(request); }),
+        origin_(origin_of(options_, keys_.region())),
         server_("S3 at " + origin_.host),
         http_(server_, options_.authorities, stop) {}
 
@@ -78,50 +78,77 @@ class S3Store final : public ObjectStore {
 
   std::vector<std::string> list(const std::string& prefix) override {
     std::vector<std::string> names;
+    for (ListedObject& object : list_versions(prefix)) names.push_back(std::move(object.name));
+    return names;
+  }
+
+  std::vector<ListedObject> list_versions(const std::string& prefix) override {
+    std::vector<ListedObject> objects;
     Call call{.purpose = "list", .query = {{"list-type", "2"}, {"prefix", prefix}}};
     while (true) {
       const auto xml = ask(call, "ListBucketResult");
       const tinyxml2::XMLElement* page = xml->root("ListBucketResult");
       for (const auto* entry = page->FirstChildElement("Contents"); entry != nullptr; entry = entry->NextSiblingElement("Contents"))
-        names.push_back(text_of(entry, "Key"));
-      if (text_of(page, "IsTruncated") != "true") return names;
-      const std::string token = text_of(page, "NextContinuationToken");
+        objects.push_back({xml_text(entry, "Key"), bare_tag(xml_text(entry, "ETag"))});
+      if (xml_text(page, "IsTruncated") != "true") return objects;
+      const std::string token = xml_text(page, "NextContinuationToken");
       if (std::exchange(call.query["continuation-token"], token) == token || token.empty())
         throw PermanentFailure(server_ + " lists only some objects and does not say how to go on; it must support ListObjectsV2");
     }
   }
 
   std::optional<std::uint64_t> size(const std::string& name) override {
+    const auto found = version(name);
+    return found ? std::optional(found->bytes) : std::nullopt;
+  }
+
+  std::optional<ObjectVersion> version(const std::string& name) override {
     const Call call{.purpose = "look at", .method = "HEAD", .key = name};
     const StoreAnswer answer = send(call);
     if (answer.status == 404) return std::nullopt;
-    if (answer.status == 200 && answer.length >= 0) return answer.length;
+    if (answer.status == 200 && answer.length >= 0) return ObjectVersion{static_cast<std::uint64_t>(answer.length), bare_tag(answer.tag)};
     check(name);  // the answer to HEAD has no body that would give the reason
     fail(call, answer);
   }
 
   std::string read(const std::string& name, std::uint64_t offset, std::uint64_t bytes) override {
-    const std::string range = "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + bytes - 1);
-    const Call call{.purpose = "read", .key = name, .headers = {{"range", range}}};
+    auto range = read_version(name, offset, bytes, "");
+    return range ? std::move(range->bytes) : "";
+  }
+
+  /// The answer to GET tells size and tag, so that no HEAD is needed.
+  std::optional<ObjectRange> read_version(const std::string& name, std::uint64_t offset, std::uint64_t bytes,
+                                          const std::string& tag) override {
+    Call call{.purpose = "read",
+              .key = name,
+              .headers = {{"range", "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + bytes - 1)}}};
+    if (!tag.empty() && !tag.starts_with("W/")) call.headers["if-match"] = '"' + tag + '"';  // a weak tag never matches
     StoreAnswer answer = send(call);
-    if (answer.status == 416) return {};
-    if (answer.status != 206 && !(answer.status == 200 && offset == 0)) fail(call, answer);
-    return std::move(answer.body);
+    if (answer.status == 404 && xml_text(XmlAnswer(answer.body).root("Error"), "Code") != "NoSuchBucket") return std::nullopt;
+    if (answer.status == 412 || answer.status == 416) {  // it is another one, or has no such bytes
+      const auto found = version(name);
+      return found ? std::optional(ObjectRange{*found}) : std::nullopt;
+    }
+    const auto whole = answer.status == 200 && offset == 0 ? std::optional<std::uint64_t>(answer.body.size()) : whole_size(answer.range);
+    if ((answer.status != 206 && !(answer.status == 200 && offset == 0)) || !whole) fail(call, answer);
+    return ObjectRange{{*whole, bare_tag(answer.tag)}, std::move(answer.body)};
   }
 
   std::string begin(const std::string& name) override {
     const auto xml = ask({.purpose = "write", .method = "POST", .key = name, .query = {{"uploads", ""}}}, "InitiateMultipartUploadResult");
-    std::string id = text_of(xml->root("InitiateMultipartUploadResult"), "UploadId");
+    std::string id = xml_text(xml->root("InitiateMultipartUploadResult"), "UploadId");
     if (id.empty()) throw Failure(server_ + " gives no id to the upload of " + name);
     return id;
   }
 
   std::string add(const ObjectUpload& upload, std::string_view piece) override {
-    const Call call{.purpose = "write",
-                    .method = "PUT",
-                    .key = upload.name,
-                    .query = {{"partNumber", std::to_string(upload.tags.size() + 1)}, {"uploadId", upload.id}},
-                    .body = piece};
+    Call call{.purpose = "write",
+              .method = "PUT",
+              .key = upload.name,
+              .query = {{"partNumber", std::to_string(upload.tags.size() + 1)}, {"uploadId", upload.id}},
+              .body = piece};
+    // Buckets with Object Lock take no piece without it.
+    if (std::string digest = s3_content_md5(piece); !digest.empty()) call.headers["content-md5"] = std::move(digest);
     const StoreAnswer answer = send(call);
     if (answer.status != 200 || answer.tag.empty()) fail(call, answer);
     return answer.tag;
@@ -144,28 +171,37 @@ class S3Store final : public ObjectStore {
 
  private:
   /// An answer whose root is `result`. The status alone does not tell: an error may come with 200.
-  std::unique_ptr<Xml> ask(const Call& call, const char* result) {
+  std::unique_ptr<XmlAnswer> ask(const Call& call, const char* result) {
     const StoreAnswer answer = send(call);
-    auto xml = std::make_unique<Xml>(answer.body);
+    auto xml = std::make_unique<XmlAnswer>(answer.body);
     if (answer.status != 200 || xml->root(result) == nullptr) fail(call, answer);
     return xml;
   }
 
+  /// Keys that are refused may have been replaced a moment ago. Then the new ones get a try.
   StoreAnswer send(const Call& call) {
+    const AwsKeys keys = keys_.keys();
+    StoreAnswer answer = send(call, keys);
+    if (refuses_keys(answer)) {
+      keys_.forget();
+      if (const AwsKeys newer = keys_.keys(); newer != keys) answer = send(call, newer);
+    }
+    if (!refuses_keys(answer)) keys_.accepted();
+    return answer;
+  }
+
+  StoreAnswer send(const Call& call, const AwsKeys& keys) {
     S3SignedParts parts{
         call.method, (names_host(options_) ? "/" : "/" + options_.bucket + "/") + percent_encoded(call.key, "/"), {}, call.headers};
     for (const auto& [name, value] : call.query)
       parts.query.append(parts.query.empty() ? "" : "&").append(name).append("=").append(percent_encoded(value));
     parts.headers["host"] = origin_.host;
     if (call.method == "PUT" || call.method == "POST") parts.headers["content-type"] = "application/octet-stream";
-    if (!options_.access_key.empty()) {
-      parts.headers["x-amz-date"] = time_of_request();
+    if (!keys.access_key.empty()) {
+      parts.headers["x-amz-date"] = s3_time_of_request();
       parts.headers["x-amz-content-sha256"] = s3_content_hash(call.body);
-      if (!options_.session_token.empty())
-        parts.headers["x-amz-security-token"] = options_.session_token.read("the session token for " + server_);
-      const S3Signer signer{options_.access_key.read("the access key for " + server_),
-                            options_.secret_key.read("the secret key for " + server_), options_.region};
-      parts.headers.emplace("authorization", s3_authorization(signer, parts));
+      if (!keys.session_token.empty()) parts.headers["x-amz-security-token"] = keys.session_token;
+      parts.headers.emplace("authorization", s3_authorization({keys.access_key, keys.secret_key, keys_.region()}, parts));
     }
     StoreRequest request{.method = call.method, .url = origin_.scheme + origin_.host + parts.path, .body = call.body, .limit = call.limit};
     if (!parts.query.empty()) request.url += "?" + parts.query;
@@ -173,19 +209,23 @@ class S3Store final : public ObjectStore {
     return http_.send(request);
   }
 
-  [[noreturn]] void fail(const Call& call, const StoreAnswer& answer) const {
-    const Xml xml(answer.body);
-    const std::string code = text_of(xml.root("Error"), "Code");
+  [[noreturn]] void fail(const Call& call, const StoreAnswer& answer) {
+    const XmlAnswer xml(answer.body);
+    const std::string code = xml_text(xml.root("Error"), "Code");
     if (code == "NoSuchBucket") throw PermanentFailure(server_ + " has no bucket '" + options_.bucket + "'; create it or correct its name");
-    const std::string said = text_of(xml.root("Error"), "Message");
+    const std::string said = xml_text(xml.root("Error"), "Message");
     const std::string message =
         server_ + " does not " + call.purpose + " s3://" + options_.bucket + "/" + call.key + ": " +
         (code.empty() ? "HTTP status " + std::to_string(answer.status) : code + ": " + said.substr(0, said.find('\n')));
+    if (code == "NoSuchUpload") throw UploadGone(message);
+    if (refuses_keys(answer) && keys_.may_be_changing()) throw Failure(message);
     if (passes(answer.status, code)) throw Failure(message);
     throw PermanentFailure(message);
   }
 
   const S3Server options_;
+  StoreHttpClient key_services_;
+  S3KeyChain keys_;
   const HttpOrigin origin_;
   const std::string server_;
   StoreHttpClient http_;

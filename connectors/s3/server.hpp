@@ -1,7 +1,8 @@
-// Where a bucket of S3 is and how to get in. The keys come from their Secrets and from nowhere else. They are read for each request, so
-// that keys in files may be replaced while the job runs.
+// Where a bucket of S3 is and how to get in. Keys that are given as Secrets are read for each request, so that keys in files may be
+// replaced while the job runs. Without them Weir looks where Amazon's tools do: key_chain.hpp.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include <weir/connectors/secret.hpp>
@@ -9,14 +10,20 @@
 
 namespace weir {
 
+/// Whether the job takes the role of the EC2 instance that it runs on. The instance metadata service is asked only if this, or the
+/// credential_source of a profile, says so.
+enum class S3InstanceRole : std::uint8_t { No, Yes };
+
 struct S3Server {
   std::string bucket = {};
   std::string endpoint = {};  // of a server that is not Amazon's: "http://localhost:9000"
-  std::string region = "us-east-1";
+  std::string region = {};    // empty: AWS_REGION, AWS_DEFAULT_REGION, the profile's, or else us-east-1
   Secret access_key = Secret::environment("AWS_ACCESS_KEY_ID");  // none: requests are not signed, as for a public bucket
   Secret secret_key = Secret::environment("AWS_SECRET_ACCESS_KEY");
-  Secret session_token = {};     // of temporary keys
+  Secret session_token = {};     // of temporary keys; with the usual access key, AWS_SESSION_TOKEN if that is set
   std::string authorities = {};  // file of the certificates (PEM) that the server's is signed with; empty: those of this system
+  std::string profile = {};      // of ~/.aws/credentials and ~/.aws/config, in place of the keys above
+  S3InstanceRole instance_role = S3InstanceRole::No;
 };
 
 ObjectServer object_server(const S3Server& options);

@@ -1,7 +1,10 @@
 #include <weir/s3/signature.hpp>
 
 #include <array>
+#include <ctime>
 
+#include <openssl/err.h>
+#include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
@@ -32,6 +35,24 @@ std::string s3_content_hash(std::string_view bytes) {
   return hexadecimal(digest);
 }
 
+std::string s3_content_md5(std::string_view bytes) {
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned size = 0;
+  if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), &size, EVP_md5(), nullptr) != 1) {
+    ERR_clear_error();
+    return {};
+  }
+  std::array<unsigned char, 2 * EVP_MAX_MD_SIZE> text{};
+  return {text.begin(), text.begin() + EVP_EncodeBlock(text.data(), digest.data(), static_cast<int>(size))};
+}
+
+std::string s3_time_of_request() {
+  const std::time_t now = std::time(nullptr);
+  std::tm parts{};
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &parts))};
+}
+
 std::string s3_authorization(const S3Signer& signer, const S3SignedParts& request) {
   std::string names;
   std::string canonical = request.method + "\n" + request.path + "\n" + request.query + "\n";
@@ -43,9 +64,9 @@ std::string s3_authorization(const S3Signer& signer, const S3SignedParts& reques
 
   const std::string& time = request.headers.at("x-amz-date");
   const std::string day = time.substr(0, time.find('T'));
-  const std::string scope = day + "/" + signer.region + "/s3/aws4_request";
+  const std::string scope = day + "/" + signer.region + "/" + signer.service + "/aws4_request";
   Digest key = keyed_hash("AWS4" + signer.secret_key, day);
-  for (const char* part : {signer.region.c_str(), "s3", "aws4_request"}) key = keyed_hash(key, part);
+  for (const char* part : {signer.region.c_str(), signer.service.c_str(), "aws4_request"}) key = keyed_hash(key, part);
   const Digest signature = keyed_hash(key, "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + s3_content_hash(canonical));
   return "AWS4-HMAC-SHA256 Credential=" + signer.access_key + "/" + scope + ",SignedHeaders=" + names +
          ",Signature=" + hexadecimal(signature);

@@ -11,6 +11,7 @@ struct S3Signer {
   std::string access_key;
   std::string secret_key;
   std::string region;
+  std::string service = "s3";
 };
 
 /// The parts of a request that are signed, as they are sent.
@@ -26,5 +27,11 @@ std::string s3_authorization(const S3Signer& signer, const S3SignedParts& reques
 
 /// The value of the header x-amz-content-sha256.
 std::string s3_content_hash(std::string_view bytes);
+
+/// The value of the header Content-MD5. Empty where OpenSSL refuses MD5, as in FIPS mode.
+std::string s3_content_md5(std::string_view bytes);
+
+/// The value of the header x-amz-date.
+std::string s3_time_of_request();
 
 }  // namespace weir

@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include <random>
+
 #include <weir/objects/object_sink.hpp>
 #include <weir/objects/object_source.hpp>
 
@@ -85,13 +87,98 @@ void check_rolling(ObjectContractServer& server, const auto& sink_at) {
   sink.roll_bytes = 250'000;
   DrivenSink<ContractRow>(sink).publish(wide_rows(0, 7)).await([&] { return server.get("rolled").size() == 7; });
   CHECK(server.visible_names("rolled").size() == 3);
-  WEIR_CHECK_REFUSED("cannot be a partition", DrivenSink<ContractRow>(sink.partitioned_by(&ContractRow::text)).write({{0, 0, "../up"}}));
+  DrivenSink<ContractRow>(sink.partitioned_by(&ContractRow::text)).publish({{7, 7, "../_up"}}).await([&] {
+    return server.visible_names("rolled").size() == 4;
+  });
+  CHECK(server.visible_names("rolled")[0].starts_with("%2E./%5Fup/part-"));
+}
+
+/// Rows of 100 kB that hardly get smaller.
+inline std::vector<ContractRow> noisy_rows(std::int64_t first, std::int64_t end) {
+  std::vector<ContractRow> rows = contract_rows(first, end);
+  for (ContractRow& row : rows) {
+    std::mt19937 random(static_cast<std::uint32_t>(row.n));
+    for (int i = 0; i < 100'000; ++i) row.text += static_cast<char>('#' + random() % 90);
+  }
+  return rows;
+}
+
+void check_compression(ObjectContractServer& server, const auto& sink_at) {
+  server.create("packed");
+  auto sink = sink_at("packed");
+  sink.format = RowFormat::Csv;
+  sink.compression = Compression::Zstd;
+  const std::vector<ContractRow> rows = noisy_rows(0, 73);
+  const auto some = [&](std::ptrdiff_t first, std::ptrdiff_t end) { return std::vector(rows.begin() + first, rows.begin() + end); };
+  Stored stored;
+  {
+    DrivenSink<ContractRow> dying(sink);
+    dying.write(some(0, 70));
+    stored = dying.snapshot();
+    dying.write(some(70, 73));
+  }
+  sink.compression = Compression::Gzip;
+  sink.prefix = "rest";
+  DrivenSink<ContractRow>(sink, stored).publish(some(70, 73)).await([&] { return server.visible_names("packed").size() == 2; });
+  const std::vector<std::string> names = server.visible_names("packed");
+  CHECK((names[0].ends_with(".csv.zst") && names[1].ends_with(".csv.gz")));
+
+  auto source = source_at<ContractRow>(sink);
+  source.format = RowFormat::Csv;
+  source.side_by_side = 1;
+  stored.clear();
+  for (const auto& [first, end] : {std::pair(0, 60), std::pair(60, 71), std::pair(71, 73)}) {
+    DrivenSource reader(source, stored);
+    CHECK(reader.read(static_cast<std::size_t>(end - first)) == some(first, end));
+    stored = reader.snapshot();
+  }
+  server.put_object("packed", "cut", server.get_object("packed", names[1]).substr(0, 1'000));
+  source.names = "cut";
+  WEIR_CHECK_REFUSED("packed/cut is truncated", DrivenSource(source).read());
+}
+
+void check_replaced_object(ObjectContractServer& server, const auto& sink_at) {
+  server.create("replaced");
+  server.put_object("replaced", "export", "old 1\nold 2\n");
+  const auto source = source_at<std::string>(sink_at("replaced"));
+  DrivenSource reader(source);
+  CHECK(reader.read(1) == std::vector<std::string>{"old 1"});
+  const Stored stored = reader.snapshot();
+  server.put_object("replaced", "export", "new 1\nnew 2\n");
+  WEIR_CHECK_REFUSED("/replaced/export is no longer the same", DrivenSource(source, stored).read());
+}
+
+inline std::vector<StoredObject> parts_in(const Stored& stored) {
+  struct Reader final : Operator {
+    void open(OperatorContext&) override {}
+    void process(BatchPtr, std::uint32_t) override {}
+    void on_split(const SplitEvent&) override {}
+  };
+  OperatorDriver driver([] { return std::make_unique<Reader>(); }, {}, stored);
+  return driver.state().list<StoredObject>("objects", ChunkKind::Split);
+}
+
+void check_collected_part(ObjectContractServer& server, const auto& sink_at) {
+  server.create("collected");
+  auto sink = sink_at("collected");
+  sink.roll_bytes = 1;
+  DrivenSink<ContractRow> first(sink);
+  first.write(contract_rows(0, 1));
+  Stored stored;
+  first.await([&] { return !parts_in(stored = first.snapshot()).at(0).upload.id.empty(); });
+  first.publish({}).await([&] { return parts_in(first.snapshot()).empty(); });
+  server.remove_object("collected", server.visible_names("collected").at(0));
+  DrivenSink<ContractRow>(sink, stored).publish(contract_rows(1, 2)).await([&] { return !server.visible_names("collected").empty(); });
+  CHECK(server.get("collected") == contract_rows(1, 2));
 }
 
 void check_objects(ObjectContractServer& server, const auto& sink_at) {
   SUBCASE("a large part ends where its checkpoint has it and is read on from any row") { check_large_part(server, sink_at); }
   SUBCASE("objects are chosen by name and their bad rows are named") { check_names_and_bad_rows(server, sink_at); }
   SUBCASE("parts roll by size and stay in their directory") { check_rolling(server, sink_at); }
+  SUBCASE("compressed parts end where their checkpoint has them and are read on from any row") { check_compression(server, sink_at); }
+  SUBCASE("an object that is replaced while it is half read is not continued") { check_replaced_object(server, sink_at); }
+  SUBCASE("a part that a reader has removed is not written again") { check_collected_part(server, sink_at); }
 }
 
 }  // namespace weir::testing

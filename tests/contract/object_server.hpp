@@ -13,6 +13,7 @@ class ObjectContractServer : public ContractServer {
  public:
   virtual void put_object(const std::string& place, const std::string& name, const std::string& bytes) = 0;
   virtual std::string get_object(const std::string& place, const std::string& name) = 0;
+  virtual void remove_object(const std::string& place, const std::string& name) = 0;
   /// Sorted.
   virtual std::vector<std::string> visible_names(const std::string& place) = 0;
 
@@ -20,6 +21,10 @@ class ObjectContractServer : public ContractServer {
     std::string lines;
     for (const ContractRow& row : rows) lines += json_of(row) + '\n';
     put_object(place, std::to_string(rows.front().n) + ".json", lines);
+  }
+  bool put_bad_row(const std::string& place) final {
+    put_object(place, "bad.json", "no row\n");
+    return true;
   }
   std::vector<ContractRow> get(const std::string& place) final {
     std::vector<ContractRow> rows;

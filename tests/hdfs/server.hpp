@@ -37,6 +37,7 @@ class TestHdfs final : public ObjectContractServer {
     ask("PUT", path + "._COPYING_", "RENAME&renameoptions=OVERWRITE&destination=/" + percent_encoded(path));
   }
   std::string get_object(const std::string& place, const std::string& name) override { return ask("GET", place + "/" + name, "OPEN"); }
+  void remove_object(const std::string& place, const std::string& name) override { ask("DELETE", place + "/" + name, "DELETE"); }
   std::vector<std::string> visible_names(const std::string& place) override {
     const std::string listing = ask("GET", place, "LISTSTATUS");
     const std::vector<std::string> entries = texts_in(listing, R"("pathSuffix":")", '"');

@@ -76,7 +76,7 @@ void TestS3::start() {
 std::string TestS3::ask(const char* method, const std::string& place, const std::string& rest, std::string_view body) {
   StoreAnswer answer =
       http_.send({method, "http://" + loopback(port_) + "/" + bucket_of(place) + rest, {"Content-Type: application/octet-stream"}, body});
-  if (answer.status != 200) throw Failure("SeaweedFS answers " + answer.body);
+  if (answer.status / 100 != 2) throw Failure("SeaweedFS answers " + answer.body);
   return std::move(answer.body);
 }
 

@@ -25,6 +25,7 @@ class TestS3 final : public ObjectContractServer {
   void create(const std::string& place) override { ask("PUT", place, ""); }
   void put_object(const std::string& place, const std::string& name, const std::string& bytes) override;
   std::string get_object(const std::string& place, const std::string& name) override;
+  void remove_object(const std::string& place, const std::string& name) override { ask("DELETE", place, "/" + percent_encoded(name, "/")); }
   std::vector<std::string> visible_names(const std::string& place) override;
   bool fill(const std::string& place) override;
   void make_room(const std::string& place) override;
