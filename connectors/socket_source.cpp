@@ -1,6 +1,7 @@
 #include <weir/connectors/socket_source.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <deque>
@@ -23,14 +24,17 @@ struct SocketReceiver::Shared {
   std::size_t queued_bytes = 0;
   std::string failure;  // why the thread has ended, if it was a failure
   bool stopped = false;
-  std::thread thread;  // not guarded
+  std::thread thread;  // not guarded, nor is the next
+  std::atomic<bool> connected = false;
 
   void run() {
     try {
       Reconnection connection({options.host, options.port}, options.retry_for, stop);
       while (auto socket = connection.next()) {
         connection.reached();
+        connected = true;
         const Event::Kind how = receive(*socket, connection);
+        connected = false;
         if (!push({how, {}}) || options.on_close == SocketLines::OnClose::End) return;
       }
     } catch (const std::exception& exception) {
@@ -104,7 +108,11 @@ std::optional<SocketReceiver::Event> SocketReceiver::take() {
   return event;
 }
 
+bool SocketReceiver::is_connected() const { return shared_->connected; }
+
 namespace {
+
+constexpr Duration kLookForConnection{100};  // its silence counts from when the task hears of it
 
 class SocketReader final : public SplitReader<std::string> {
  public:
@@ -128,7 +136,7 @@ class SocketReader final : public SplitReader<std::string> {
       }
       if (ended_) return ReadResult::end();
       auto event = receiver_.take();
-      if (!event) return {ReadResult::State::Wait, {}};
+      if (!event) return receiver_.is_connected() ? ReadResult::nothing_new() : ReadResult::cannot_read(kLookForConnection);
       apply(std::move(*event));
     }
     return ReadResult::more();

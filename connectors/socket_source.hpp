@@ -52,6 +52,7 @@ class SocketReceiver {
   /// The next event, if there is one by now; the waker is called when there is again. Throws Failure when the server
   /// cannot be reached.
   std::optional<Event> take();
+  bool is_connected() const;
 
  private:
   struct Shared;

@@ -10,6 +10,7 @@
 #include <weir/operators/operators.hpp>
 
 #include "support/loopback_server.hpp"
+#include "support/operator_driver.hpp"
 #include "support/task_harness.hpp"
 
 using namespace weir;
@@ -311,4 +312,15 @@ TEST_CASE("a connection has keepalive") {
   socklen_t size = sizeof on;
   ::getsockopt(socket.descriptor(), SOL_SOCKET, SO_KEEPALIVE, &on, &size);
   CHECK(on == 1);
+}
+
+TEST_CASE("a socket source is silent only while it is connected") {
+  LoopbackServer server;
+  OperatorDriver context(source({.host = "127.0.0.1", .port = server.port()}), {});
+  Batch<std::string> batch;
+  const auto reader_at = [&](std::uint16_t port) { return SocketLines{.host = "127.0.0.1", .port = port}.make()->open("in", {}, context); };
+  const std::uint16_t nobody = LoopbackServer().port();
+  CHECK(reader_at(nobody)->read(batch, 1).reason == ReadResult::Reason::CannotRead);
+  const auto reader = reader_at(server.port());
+  while (reader->read(batch, 1).reason != ReadResult::Reason::NothingNew) std::this_thread::yield();
 }
