@@ -2,7 +2,6 @@
 
 #include <capnp/message.h>
 
-#include <weir/wire/capnp_values.hpp>
 #include <weir/wire/flat_message.hpp>
 #include <weir/wire/job_change_codec.hpp>
 
@@ -23,6 +22,10 @@ static_assert(static_cast<int>(ClusterNode::Role::Eligible) == static_cast<int>(
 static_assert(static_cast<int>(ClusterNode::Role::WorkerOnly) == static_cast<int>(schema::NodeRole::WORKER_ONLY));
 
 using Afterwards = Barrier::Afterwards;
+
+std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
+capnp::Text::Reader text(const std::string& ours) { return {ours.data(), ours.size()}; }
+capnp::uint size_of(const auto& list) { return static_cast<capnp::uint>(list.size()); }
 
 capnp::Data::Reader data(const std::vector<std::byte>& bytes) {
   return {reinterpret_cast<const capnp::byte*>(bytes.data()), bytes.size()};

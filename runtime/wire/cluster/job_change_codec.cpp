@@ -2,7 +2,6 @@
 
 #include <capnp/message.h>
 
-#include <weir/wire/capnp_values.hpp>
 #include <weir/wire/flat_message.hpp>
 
 #include "job_change.capnp.h"
@@ -13,6 +12,10 @@ namespace {
 using Numbers = capnp::List<schema::Number>;
 using Places = capnp::List<schema::Place>;
 using Texts = capnp::List<capnp::Text>;
+
+std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
+capnp::Text::Reader text(const std::string& ours) { return {ours.data(), ours.size()}; }
+capnp::uint size_of(const auto& list) { return static_cast<capnp::uint>(list.size()); }
 
 void write_texts(const auto& ours, Texts::Builder stored) {
   capnp::uint next = 0;

@@ -5,13 +5,16 @@
 
 #include <capnp/message.h>
 
-#include <weir/wire/capnp_values.hpp>
 #include <weir/wire/flat_message.hpp>
 
 #include "job_shape.capnp.h"
 
 namespace weir::wire {
 namespace {
+
+std::string text(capnp::Text::Reader stored) { return {stored.begin(), stored.size()}; }
+capnp::Text::Reader text(const std::string& ours) { return {ours.data(), ours.size()}; }
+capnp::uint size_of(const auto& list) { return static_cast<capnp::uint>(list.size()); }
 
 ShapeVertex read_vertex(schema::ShapeVertex::Reader stored) {
   ShapeVertex vertex;
