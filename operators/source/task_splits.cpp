@@ -68,9 +68,11 @@ std::uint64_t number_of(std::string_view name) {
 bool in_one_place(const SplitRecord& record, const FoundSplit& now) { return record.device == now.device && record.inode == now.inode; }
 
 /// Whether a file has the first and last bytes that were read of a split.
-bool has_bytes_of(const SplitRecord& record, FollowedSplits& files, const std::string& name) {
-  return (record.head_bytes == 0 || files.hash_of_head(name, record.head_bytes) == record.head_hash) &&
-         (record.tail_end == 0 || files.hash_before(name, record.tail_end) == record.tail_hash);
+bool has_bytes_of(const SplitRecord& record, FollowedSplits& files, const FoundSplit& now) {
+  // Splits that take turns are asked at each turn.
+  if (now.version > 0 && now.version == record.version && in_one_place(record, now)) return true;
+  return (record.head_bytes == 0 || files.hash_of_head(now.name, record.head_bytes) == record.head_hash) &&
+         (record.tail_end == 0 || files.hash_before(now.name, record.tail_end) == record.tail_hash);
 }
 
 /// A split that is not begun yet, with its first bytes. They tell it from a successor that takes its name.
@@ -198,6 +200,7 @@ void TaskSplits::match(const std::vector<FoundSplit>& found) {
       known.key() = id_of(*split);
       known.mapped().record.device = split->device;
       known.mapped().record.inode = split->inode;
+      known.mapped().record.version = 0;
       keep(std::move(known), *split);
     } else if (mine(*split)) {
       take_up(*split);
@@ -228,6 +231,7 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
   read_on_if_changed(split.record, now);
   // What is known by its name may have lost that to another before it was read to its end. Then the other one follows.
   if (!opened_ || split.record.ended || in_one_place(split.record, now)) {
+    if (!in_one_place(split.record, now)) split.record.version = 0;
     split.record.split = now.name;
     split.record.device = now.device;
     split.record.inode = now.inode;
@@ -311,14 +315,14 @@ void TaskSplits::read_on_if_changed(SplitRecord& record, const FoundSplit& now) 
 bool TaskSplits::begins_as(const SplitRecord& record, const FoundSplit& now) const {
   if (now.bytes < static_cast<std::uint64_t>(record.position.offset)) return false;
   if (record.head_bytes == 0) return !opened_ || in_one_place(record, now);
-  return has_bytes_of(record, *followed_, now.name);
+  return has_bytes_of(record, *followed_, now);
 }
 
 void TaskSplits::require_unchanged(const SplitRecord& record) const {
   FollowedSplits* files = files_of(source_);
   const auto now = files != nullptr ? files->look_at(record.split) : std::nullopt;
   // Its reader tells of one that is gone or too short.
-  if (!now || now->bytes < static_cast<std::uint64_t>(record.position.offset) || has_bytes_of(record, *files, record.split)) return;
+  if (!now || now->bytes < static_cast<std::uint64_t>(record.position.offset) || has_bytes_of(record, *files, *now)) return;
   throw PermanentFailure("source '" + context_->name() + "' cannot go on: " + record.split +
                          " is no longer the same: the bytes before line " + std::to_string(record.position.record) +
                          " are not those that were read; restore it or start over");
@@ -332,7 +336,10 @@ void TaskSplits::remember_bytes(SplitRecord& record) const {
   if (files == nullptr || (read == 0 && !record.ended) || (record.head_bytes == head_bytes && record.tail_end == tail_end)) return;
   const auto now = files->look_at(record.split);
   // It may have been renamed or replaced a moment ago.
-  if (!now || !(followed_ ? in_one_place(record, *now) && begins_as(record, *now) : has_bytes_of(record, *files, record.split))) return;
+  if (!now || !(followed_ ? in_one_place(record, *now) && begins_as(record, *now) : has_bytes_of(record, *files, *now))) return;
+  record.device = now->device;
+  record.inode = now->inode;
+  record.version = now->version;
   record.head_bytes = head_bytes;
   record.head_hash = files->hash_of_head(record.split, head_bytes);
   record.tail_end = tail_end;
@@ -355,7 +362,8 @@ void TaskSplits::locate(Split& split) {
   SplitRecord& record = split.record;
   if (!followed_) {
     require_unchanged(record);
-    return remember_bytes(record);
+    if (record.version <= 0) remember_bytes(record);
+    return;
   }
   std::optional<FoundSplit> now = under_its_name(record);
   if (!now) {

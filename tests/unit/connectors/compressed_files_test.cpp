@@ -6,9 +6,8 @@
 
 #include <weir/connectors/connectors.hpp>
 #include <weir/operators/operators.hpp>
-#include <weir/testing/plan_runner.hpp>
 
-#include "support/script.hpp"
+#include "support/operator_driver.hpp"
 #include "support/sink_trial.hpp"
 #include "unit/connectors/file_trials.hpp"
 
@@ -114,9 +113,10 @@ TEST_CASE("a compressed table goes on behind the row of any checkpoint, with its
     for (bool more = true; more;) {
       TaskHarness task(reader_of(source(name)), {.ports = 2, .batch_records = 300},
                        stored ? std::vector<const Snapshot*>{&*stored} : std::vector<const Snapshot*>{});
-      more = task.step(steps) && !task.finished();
+      task.step(steps);
+      more = !task.finished();
       stored = task.snapshot();
-      for (std::string& row : taken<Note>(task)) rows.push_back(std::move(row));
+      for (std::string& row : taken_before_barrier<Note>(task)) rows.push_back(std::move(row));
     }
     return rows;
   };
@@ -190,25 +190,29 @@ TEST_CASE("a small file that inflates hugely is refused at the limit of a row, o
   CHECK(taken<std::string>(task) == Lines{"next"});
 }
 
-TEST_CASE("compressed files that take turns in event time are not decompressed again for each turn") {
+TEST_CASE("a compressed file that is closed for others to take their turn is not decompressed again from its start") {
   const TemporaryDirectory directory;
-  constexpr int kRows = 20'000;
+  constexpr int kRows = 40'000;
   std::mt19937_64 random(1);
-  std::uint64_t bytes = 0;
-  for (const char* name : {"a", "b", "c"}) {
-    std::string text = "id,text\n";
-    for (int id = 0; id < kRows; ++id) text += std::to_string(id) + "," + noise(random) + noise(random) + noise(random) + "\n";
-    put(directory / name, compressed(Compression::Gzip, text));
-    bytes += std::filesystem::file_size(directory / name);
+  std::string text = "id,text\n";
+  for (int id = 0; id < kRows; ++id) text += std::to_string(id) + "," + noise(random) + noise(random) + noise(random) + "\n";
+  const Csv<Note> notes{.path = directory / "notes"};
+  for (const Compression compression : kCompressions) {
+    put(notes.path, compressed(compression, text));
+    OperatorDriver context(reader_of(notes), {});
+    const auto source = notes.make();
+    const std::uint64_t before = bytes_read_by_process();
+    SplitPosition position;
+    for (std::int64_t id = 0; id < kRows; id += 1'000) {
+      const auto reader = source->open(notes.path, position, context);
+      Batch<Note> batch;
+      reader->read(batch, 1'000);
+      REQUIRE(batch.records.size() == 1'000);
+      CHECK(batch.records[0].id == id);
+      position = reader->position();
+    }
+    CHECK(bytes_read_by_process() - before < 5 * std::filesystem::file_size(notes.path));  // twenty times, if it were
   }
-  Pipeline pipeline("job");
-  const auto read = receive(pipeline.source("notes", Csv<Note>{.path = directory.path(), .side_by_side = 1})
-                                .event_time([](const Note& note) { return EventTime{note.id}; }, {}),
-                            "all");
-  const std::uint64_t before = bytes_read_by_process();
-  PlanRunner(pipeline.graph(), {.parallelism = 1}, 1).run();
-  CHECK(read->records.size() == 3 * kRows);
-  CHECK(bytes_read_by_process() - before < 8 * bytes);
 }
 
 TEST_CASE("a followed compressed file is read as it grows, also across a resume") {

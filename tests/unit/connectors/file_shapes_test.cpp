@@ -83,7 +83,7 @@ TEST_CASE("lines may end in CR alone, but a CR among other line ends is part of 
   const Snapshot stored = task.snapshot();
   TaskHarness resumed(reader_of(Csv<Parcel>{.path = path}), {}, {&stored});
   resumed.run();
-  CHECK(taken<Parcel>(task).size() + taken<Parcel>(resumed).size() == 3);
+  CHECK(taken_before_barrier<Parcel>(task).size() + taken<Parcel>(resumed).size() == 3);
   put(path, "{\"id\":1,\"note\":\"a\"}\r{\"id\":2,\"note\":\"b\"}\r");
   CHECK(read_all(JsonLines<Parcel>{.path = path}) == Lines{"{1, a}", "{2, b}"});
   put(path, "10%\r100%\ndone\r\n");
@@ -94,11 +94,11 @@ TEST_CASE("a file that was replaced while it was half read is not continued") {
   const TemporaryDirectory directory;
   const auto path = directory / "export";
   const std::string head = joined(numbered("same", 0, 1'000));
-  put(path, head + joined(numbered("old", 0, 5'000)));
+  put(path, head + joined(numbered("old", 0, 50'000)));
   TaskHarness task(reader_of(TextLines{.path = path}));
-  task.step(3);
+  for (std::size_t rows = 0; rows <= 1'000; rows += taken<std::string>(task).size()) task.step();
   const Snapshot stored = task.snapshot();
-  put(path, head + joined(numbered("new", 0, 5'000)));
+  put(path, head + joined(numbered("new", 0, 50'000)));
   CHECK_THROWS_WITH_AS(TaskHarness(reader_of(TextLines{.path = path}), {}, {&stored}), doctest::Contains("export is no longer the same"),
                        PermanentFailure);
 }

@@ -58,6 +58,17 @@ Lines taken(TaskHarness& task) {
   return records;
 }
 
+/// The same up to a checkpoint's barrier. A source goes on while its snapshot is taken.
+template <class T>
+Lines taken_before_barrier(TaskHarness& task) {
+  Lines records;
+  for (const std::string& line : task.take_log<T>()) {
+    if (line.starts_with("barrier")) break;
+    if (const std::size_t at = line.rfind('@'); at != std::string::npos) records.push_back(line.substr(0, at));
+  }
+  return records;
+}
+
 template <class S>
 Lines read_all(const S& source) {
   TaskHarness task(reader_of(source));

@@ -65,6 +65,7 @@ TEST_CASE("half a row waits for as long as its writer has the file open, and doe
   writer << "one\n123" << std::flush;
   make_old(log);
   TaskHarness task(reader_of(TextLines{.path = log, .follow = Follow::NewFiles}));
+  task.run();
   task.advance(30s);
   const Lines said = task.take_log<std::string>();
   CHECK(std::ranges::count_if(said, [](const std::string& line) { return line.find('@') != std::string::npos; }) == 1);
@@ -162,6 +163,7 @@ TEST_CASE("a quote that is not closed in a followed table is told, and given up 
   std::ofstream writer(path);
   writer << "id,note\n1,tea\n2,\"big jam\n3,tea\n" << std::flush;
   TaskHarness task(reader_of(Csv<Receipt>{.path = path, .follow = Follow::NewFiles, .errors = {BadRows::Collect}}), {.ports = 2});
+  task.run();
   const std::string said = warnings_of([&] { task.advance(20s); });
   CHECK(said.find("day.csv:3: a quote in this row is not closed") != std::string::npos);
   CHECK(std::ranges::count(said, '\n') == 1);
