@@ -163,6 +163,7 @@ MessageProducer::Trouble MessageProducer::settle() {
 void MessageProducer::flush() {
   auto progress = Clock::now();
   for (int waiting = 0; rd_kafka_flush(client_.handle(), kProducerStepMs) != RD_KAFKA_RESP_ERR_NO_ERROR;) {
+    if (open_ && error_ != 0) return;  // a failed transaction holds its other messages back until it is aborted
     if (const int left = rd_kafka_outq_len(client_.handle()); std::exchange(waiting, left) != left) progress = Clock::now();
     require_hope(progress, "it does not take the messages; it may lack replicas or disk space");
   }
