@@ -30,7 +30,7 @@ std::unique_ptr<Connection> CaptureSession::connect(Connection::Mode mode) {
   auto server = std::make_unique<Connection>(options_.server, feed_->stop(), mode);
   server_ = server->title();
   lift_time_limits(*server);
-  server->run("SET row_security = off");
+  server->run("SET row_security = off; SET jit = off");  // compiling a query of the catalog would take far longer than running it
   return server;
 }
 

@@ -65,8 +65,8 @@ void copy_tables(Connection& server, CaptureSession& session, CatalogWatch& watc
   const std::string slot = quote_name("weir_copy_" + std::to_string(server.process()));
   const Transaction snapshot = take_snapshot(server, session, slot);
   session.feed().reached();
-  server.run("SET LOCAL enable_sort = off");  // a sort needs room for the whole table, and gives no row before it is done
   for (const std::size_t index : uncopied) hold_table(server, session, watch, index);
+  server.run("SET LOCAL enable_sort = off");  // a sort needs room for the whole table, and gives no row before it is done
   for (const std::size_t index : uncopied) copy_table(server, session, index, {watch.shape(index), snapshot});
   server.run("COMMIT");
   server.run("DROP_REPLICATION_SLOT " + slot);
