@@ -218,8 +218,10 @@ TEST_CASE("tables with keys of text and uuid are copied without a sort, and a qu
     auto source = changes_of<Named>(table);
     source.connection = limited;
     CaptureTrial trial(source);
-    const std::size_t first = trial.take<Change<Named>>(100).size();
-    trial.stop();
+    std::size_t first = trial.take<Change<Named>>(100).size();
+    trial.stored = trial.task->snapshot();
+    first += take_until_barrier<Change<Named>>(*trial.task).size();
+    trial.task.reset();
     database().ask("UPDATE " + table + " SET count = 0");
     trial.resume();
     const auto rest = trial.take<Change<Named>>(5'000);

@@ -56,6 +56,7 @@ struct Copy {
 
 TEST_CASE("tables that keep changing are mirrored by one slot, with old rows or by key, wherever the reading is interrupted") {
   const std::array<std::string, 2> tables{"with_rows", "with_keys"};
+  const std::array ports{0U, kSecondPort};
   const std::array identities{PostgresIdentity::Full, PostgresIdentity::Key};
   for (const std::string& table : tables) {
     database().ask("CREATE TABLE " + table + kAccountColumns + "; ALTER TABLE " + table + " ALTER mail SET STORAGE EXTERNAL; INSERT INTO " +
@@ -71,7 +72,7 @@ TEST_CASE("tables that keep changing are mirrored by one slot, with old rows or 
   const auto read_until = [&](const std::function<bool()>& holds) {
     trial.run_until([&] {
       for (std::size_t i = 0; i < copies.size(); ++i) {
-        for (const auto& [change, time] : trial.task->take<Change<Account>>(i == 0 ? 0 : kSecondPort)) {
+        for (const auto& [change, time] : trial.task->take<Change<Account>>(ports[i])) {
           copies[i].apply(change, identities[i]);
           ++changes;
         }
@@ -92,7 +93,10 @@ TEST_CASE("tables that keep changing are mirrored by one slot, with old rows or 
     }
     database().ask(transaction);
     read_until([&, wanted = changes + 1 + random() % 14] { return changes >= wanted; });
-    trial.stop();
+    trial.stored = trial.task->snapshot();
+    for (std::size_t i = 0; i < copies.size(); ++i) {
+      for (const auto& change : take_until_barrier<Change<Account>>(*trial.task, ports[i])) copies[i].apply(change, identities[i]);
+    }
     trial.resume();
   }
   database().ask("INSERT INTO with_rows VALUES (0, '', 0); INSERT INTO with_keys VALUES (0, '', 0)");

@@ -47,6 +47,18 @@ OperatorFactory factory_of(const PostgresChanges<T>& source) {
   return [source] { return std::make_unique<ReadSplits>(source.make()); };
 }
 
+/// After a snapshot: the records that it covers and that were not taken yet, such as those of a partial batch.
+template <class Record>
+std::vector<Record> take_until_barrier(TaskHarness& task, std::uint32_t port = 0) {
+  std::vector<Record> records;
+  for (Element& element : task.take_elements(port)) {
+    if (std::holds_alternative<Barrier>(element)) break;
+    if (!is_batch(element)) continue;
+    for (const Record& record : batch_of<Record>(*std::get<BatchPtr>(element)).records) records.push_back(record);
+  }
+  return records;
+}
+
 /// Keeps what the process writes to standard error while this lives.
 class ErrorOutput {
  public:

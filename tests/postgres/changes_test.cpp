@@ -9,6 +9,7 @@
 #include <weir/postgres/postgres_changes.hpp>
 
 #include "contract/relay.hpp"
+#include "postgres/capture_trial.hpp"
 #include "postgres/database.hpp"
 #include "support/seeds.hpp"
 #include "support/task_harness.hpp"
@@ -60,6 +61,13 @@ class Mirror {
     read_until([this, wanted = changes + more] { return changes >= wanted; });
   }
 
+  /// What the task reads behind the barrier is not applied.
+  Snapshot snapshot() {
+    Snapshot stored = task->snapshot();
+    for (const auto& change : capture::take_until_barrier<Change<Stock>>(*task)) apply(change);
+    return stored;
+  }
+
   Relay relay{database().port()};
   std::unique_ptr<TaskHarness> task;
   std::map<std::pair<std::string, std::int64_t>, Stock> rows;
@@ -98,7 +106,7 @@ TEST_CASE("a table that keeps changing is mirrored exactly, wherever the copy or
     if (random() % 4 == 0) {
       mirror.relay.cut();
     } else {
-      const Snapshot stored = mirror.task->snapshot();  // what the task reads behind the barrier is not applied
+      const Snapshot stored = mirror.snapshot();
       mirror.restore({&stored});
     }
   }
