@@ -151,19 +151,21 @@ MessageProducer::Trouble MessageProducer::settle() {
   flush();
   const int code = std::exchange(error_, 0);
   if (code == 0) return {};
-  if (open_ && !is_fault_of_messages(code)) {
-    // Messages are dropped when their transaction has failed, and only a call of the transaction API tells why. This one changes nothing.
-    const kafka::Fault why(rd_kafka_begin_transaction(client_.handle()));
-    if (why && rd_kafka_error_code(why.get()) != RD_KAFKA_RESP_ERR__STATE)
-      return {rd_kafka_error_code(why.get()), rd_kafka_error_string(why.get())};
-  }
+  if (Trouble cause = is_fault_of_messages(code) ? Trouble() : transaction_trouble(); cause.code != 0) return cause;
   return {code, rd_kafka_err2str(static_cast<rd_kafka_resp_err_t>(code))};
+}
+
+/// A failed transaction drops its messages or holds them back, and only a call of the transaction API tells why. This one changes nothing.
+MessageProducer::Trouble MessageProducer::transaction_trouble() {
+  const kafka::Fault why(open_ ? rd_kafka_begin_transaction(client_.handle()) : nullptr);
+  if (!why || rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR__STATE) return {};
+  return {rd_kafka_error_code(why.get()), rd_kafka_error_string(why.get())};
 }
 
 void MessageProducer::flush() {
   auto progress = Clock::now();
   for (int waiting = 0; rd_kafka_flush(client_.handle(), kProducerStepMs) != RD_KAFKA_RESP_ERR_NO_ERROR;) {
-    if (open_ && error_ != 0) return;  // a failed transaction holds its other messages back until it is aborted
+    if (const int code = transaction_trouble().code; code != 0) return note_error(code);
     if (const int left = rd_kafka_outq_len(client_.handle()); std::exchange(waiting, left) != left) progress = Clock::now();
     require_hope(progress, "it does not take the messages; it may lack replicas or disk space");
   }

@@ -37,7 +37,7 @@ class MessageProducer {
   MessageProducer& operator=(const MessageProducer&) = delete;
 
   void begin();
-  /// After a refusal a transaction can only be aborted.
+  /// After a refusal a transaction can only be aborted, and no other can follow: librdkafka leaves a gap in its sequence numbers.
   std::optional<SendRefusal> send(std::span<const StagedKafkaMessage> messages);
   /// To the topic of markers.
   void send_markers(std::span<const StagedKafkaMessage> messages);
@@ -58,6 +58,7 @@ class MessageProducer {
   rd_kafka_topic_s* topic_named(const std::string& name);
   bool produce(rd_kafka_topic_s* topic, const StagedKafkaMessage& message);
   Trouble settle();
+  Trouble transaction_trouble();
   void flush();
   void note_error(int code);
   void note_throttle(Duration time);

@@ -120,6 +120,7 @@ class TopicPublisher final : public Publisher {
     producer.begin();
     if (const auto refusal = producer.send(messages)) {
       producer.abort();
+      producers_.clear();
       find_cause(parcel, messages, *refusal);
       return false;
     }
@@ -138,7 +139,7 @@ class TopicPublisher final : public Publisher {
   /// Tries the cheap explanations first. Leaves messages out or makes batches smaller, or throws.
   void find_cause(const Parcel& parcel, StagedMessages& messages, const SendRefusal& refusal) {
     const std::size_t before = messages.size();
-    const auto is_explained = [&] { return messages.size() < before || producers_.empty(); };
+    const auto is_explained = [&, batch_bytes = batch_bytes_] { return messages.size() < before || batch_bytes_ < batch_bytes; };
     rules_.clear();
     apply_rules(parcel, messages);
     if (is_explained()) return;
@@ -155,11 +156,13 @@ class TopicPublisher final : public Publisher {
 
   /// Finds the refused ones among the suspects by transactions that it aborts.
   void remove_refused(const Parcel& parcel, std::span<const StagedKafkaMessage> suspects, StagedMessages& messages) {
-    MessageProducer& producer = producers_.at(parcel.lane);
+    std::optional<MessageProducer> producer;
     const auto try_messages = [&](std::size_t first, std::size_t end) {
-      producer.begin();
-      const auto refusal = producer.send(suspects.subspan(first, end - first));
-      producer.abort();
+      if (!producer) producer.emplace(writing_, ProducerOptions{writing_.transactional_prefix + parcel.lane, batch_bytes_}, context_);
+      producer->begin();
+      const auto refusal = producer->send(suspects.subspan(first, end - first));
+      producer->abort();
+      if (refusal) producer.reset();
       return refusal ? std::optional(refusal->fault) : std::nullopt;
     };
     std::set<std::size_t> refused;  // offsets
