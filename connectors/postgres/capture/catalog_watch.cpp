@@ -173,6 +173,7 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
 std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index) {
   const CaptureProgress& progress = session_.progress()[index];
   TableShape& now = shapes_[index] = read_same_table(server, index);
+  if (now.publication.version.empty()) read_same_table(server, index);  // it may have been dropped in the middle of the look
   require_key(index, now);
   require_published(index, now);
   std::vector<Captured> found = standing_notices(index);

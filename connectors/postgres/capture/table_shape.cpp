@@ -1,4 +1,5 @@
-// Columns that only newer servers have are read through to_jsonb(), which gives NULL for them on older ones.
+// Columns that only newer servers have are read through to_jsonb(), which gives NULL for them on older ones. Casts to regclass do not keep
+// to the snapshot, and give a number for a table that was dropped a moment ago.
 #include <weir/postgres/table_shape.hpp>
 
 #include <algorithm>
@@ -51,7 +52,9 @@ std::string leaves_query(const std::string& number) {
                    CASE WHEN age(attached_by) < age(i.xmin) THEN attached_at ELSE i.cmin END
             FROM tree JOIN pg_class p ON p.oid = relid AND p.relkind = 'p' JOIN pg_inherits i ON inhparent = relid
             WHERE to_jsonb(i) ->> 'inhdetachpending' IS DISTINCT FROM 'true')
-          SELECT 'leaf', c.oid, c.oid::regclass, relfilenode, a.xmin, attached_by, attached_at, )" +
+          SELECT 'leaf', c.oid,
+                 concat(CASE WHEN NOT pg_table_is_visible(c.oid) THEN relnamespace::regnamespace || '.' END, quote_ident(relname)),
+                 relfilenode, a.xmin, attached_by, attached_at, )" +
          kIdentityOfRelation + R"(, relpersistence = 'p', reltuples >= 0
           FROM tree JOIN pg_class c ON c.oid = relid AND relkind <> 'p' LEFT JOIN pg_attribute a ON attrelid = relid AND attnum = -1
           ORDER BY c.oid)";
