@@ -25,11 +25,11 @@ std::optional<std::uint64_t> whole_size(std::string_view range) {
   return is_number ? std::optional(bytes) : std::nullopt;
 }
 
-/// Whether other keys might have been accepted. The answer to HEAD gives no reason.
+/// Whether the keys are at fault, and not their permissions. The answer to HEAD gives no reason.
 bool refuses_keys(const StoreAnswer& answer) {
   if (answer.status != 400 && answer.status != 403) return false;
   const std::string code = xml_text(XmlAnswer(answer.body).root("Error"), "Code");
-  return answer.status == 403 || code.empty() || code.find("Token") != std::string::npos;
+  return code.empty() || code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch" || code.find("Token") != std::string::npos;
 }
 
 /// Whether the same request may succeed later.

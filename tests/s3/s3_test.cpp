@@ -35,6 +35,29 @@ TEST_CASE("a listing of several pages has all objects under its prefix") {
   CHECK(object_server(s3.by_tls("many")).open(never)->list("a+b/c ").size() == 1'005);
 }
 
+TEST_CASE("keys that do not fit together while they are replaced are a passing failure") {
+  if (TestS3::is_missing()) return;
+  TestS3::shared().create("rotated");
+  const ServerFolder secrets;
+  S3Server server = TestS3::shared().by_tls("rotated");
+  server.secret_key = Secret::file(secrets.write("secret", kServerPassword));
+  const StopSignal never;
+  const auto store = object_server(server).open(never);
+  store->check("");
+  secrets.write("secret", "the next one");
+  CHECK_THROWS_WITH_AS(object_server(server).open(never)->check(""), doctest::Contains("SignatureDoesNotMatch"), PermanentFailure);
+  const auto check_passing = [&] {
+    try {
+      store->check("");
+    } catch (const PermanentFailure&) {
+      FAIL("the job would end");
+    }
+  };
+  CHECK_THROWS_AS(check_passing(), Failure);
+  secrets.write("secret", kServerPassword);
+  CHECK_NOTHROW(store->check(""));
+}
+
 TEST_CASE("settings that could send keys elsewhere or add a header are refused") {
   if (TestS3::is_missing()) return;
   const ServerFolder stranger;
