@@ -144,7 +144,8 @@ std::optional<FoundSplit> FollowedFiles::describe(const std::string& name, Name 
   if (!keeps_inodes(name, file.device)) return file;
   file.inode = status.stx_ino;
   const std::int64_t born_ns = (status.stx_mask & STATX_BTIME) != 0 ? nanoseconds_of(status.stx_btime) : 0;
-  const FileLineage::File identity{absolute_name(name), file.device, file.inode, born_ns};
+  const bool is_own_name = kind == Name::Any && name.starts_with('/');  // as the engine asks for many files at every look
+  const FileLineage::File identity{is_own_name ? name : absolute_name(name), file.device, file.inode, born_ns};
   file.first_name = kind == Name::Followed ? FileLineage::of_process().enter(identity) : FileLineage::of_process().first_name(identity);
   return file;
 }
