@@ -3,6 +3,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/connectors/lost_position.hpp>
 #include <weir/postgres/feed.hpp>
+#include <weir/postgres/lock_wait.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -25,6 +26,7 @@ class QueryRows final : public Rows {
 
   void open(const std::string&, const SplitPosition& from, OperatorContext& context) override {
     source_ = context.name();
+    lock_wait_.emplace(options_.server, context);
     read_ = fetched_ = from;
     records_ = std::make_unique<RecordMaker>(kQuerySplit, row_, options_.errors, context);
     feed_ = std::make_unique<Feed<Fetched>>(context, [this](Feed<Fetched>& feed) { fetch(feed); });
@@ -55,6 +57,7 @@ class QueryRows final : public Rows {
     lift_time_limits(server);
     // A scan begins at the table's first row each time.
     server.run("SET default_transaction_read_only = on; SET synchronize_seqscans = off");
+    lock_wait_->run(server, sql_ + " LIMIT 0", feed.stop());  // needs the same locks
     SplitPosition at;
     const auto require_same_rows = [&] {
       if (at == fetched_) return;
@@ -81,6 +84,7 @@ class QueryRows final : public Rows {
   const ValueType& row_;
   std::string sql_;
   std::string source_;
+  std::optional<LockWait> lock_wait_;
   SplitPosition read_;     // by the task
   SplitPosition fetched_;  // by the feed's thread
   std::unique_ptr<RecordMaker> records_;

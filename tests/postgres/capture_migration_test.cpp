@@ -60,6 +60,21 @@ TEST_CASE("a column that is rewritten under a running job is told, and a table t
   CHECK(trial.metric("unlogged_changes") == 1);
 }
 
+TEST_CASE("a value of an enum that is renamed is told, and a new one is not") {
+  database().ask(R"(CREATE TYPE letter AS ENUM ('a'); CREATE TABLE labelled (id bigint PRIMARY KEY, mail letter, cents integer);
+                    ALTER TABLE labelled REPLICA IDENTITY FULL; INSERT INTO labelled VALUES (1, 'a', 10))");
+  CaptureTrial trial(changes_of("labelled"));
+  read_first_row(trial, "labelled");
+  trial.stop();
+  database().ask("ALTER TYPE letter ADD VALUE 'b' BEFORE 'a'");
+  database().ask("INSERT INTO labelled VALUES (2, 'b', 20)");
+  trial.resume();
+  CHECK(trial.read(1) == Lines{"none > {2, b, 20}"});
+  CHECK(trial.metric("unlogged_changes") == 0);
+  database().ask("ALTER TYPE letter RENAME VALUE 'a' TO 'z'");
+  trial.await_warning("the value 'a' of column 'mail' was renamed");
+}
+
 TEST_CASE("a table that is replaced, renamed or no longer named fails the job by name") {
   create_accounts("swapped");
   create_accounts("fresh");
@@ -101,6 +116,8 @@ TEST_CASE("partitions whose rows come or go unseen fail the job by name, or are 
       {"emptied", "TRUNCATE emptied_low; INSERT INTO emptied VALUES (3, 'c', 3)", "partition 'emptied_low' was truncated"},
       {"detached", "ALTER TABLE detached DETACH PARTITION detached_low", "partition 'detached_low' was detached or dropped"},
       {"dropped", "DROP TABLE dropped_low", "partition 'dropped_low' was detached or dropped"},
+      {"fleeting", "CREATE TABLE brief PARTITION OF fleeting DEFAULT; INSERT INTO fleeting VALUES (50, 'b', 5); DROP TABLE brief",
+       "partition 'brief' was detached or dropped"},
       {"attached", "CREATE TABLE high" + filled + "ALTER TABLE attached ATTACH PARTITION high FOR VALUES FROM (10) TO (20)",
        "partition 'high' was attached with rows"},
       {"returned",

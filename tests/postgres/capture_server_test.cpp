@@ -208,6 +208,16 @@ TEST_CASE("a job that has to wait for an open transaction names its process") {
   CHECK(trial.figures().waits.empty());
 }
 
+TEST_CASE("a query that has to wait for a lock names the process that holds it") {
+  create_accounts("locked");
+  const std::string process = database().ask("BEGIN; LOCK locked; SELECT pg_backend_pid()").at(0);
+  const PostgresQuery<Account> query{database().connection(), database().password(), "TABLE locked"};
+  CaptureTrial trial([query] { return std::make_unique<ReadSplits>(query.make()); });
+  trial.await_warning("the open transaction of process " + process);
+  database().ask("ROLLBACK");
+  CHECK(trial.take<Account>(1).size() == 1);
+}
+
 TEST_CASE("tables with keys of text and uuid are copied without a sort, and a query that needs too much room fails") {
   const std::string limited = database().connection() + " options='-c temp_file_limit=0 -c work_mem=64kB'";
   for (const std::string type : {"text", "uuid"}) {

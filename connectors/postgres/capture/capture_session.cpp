@@ -3,13 +3,10 @@
 #include <algorithm>
 
 #include <weir/base/text.hpp>
-#include <weir/connectors/warning.hpp>
 #include <weir/postgres/row_source.hpp>
 
 namespace weir::postgres {
 namespace {
-
-constexpr Duration kTellWaitAfter{1'000};  // ordinary transactions are over by then
 
 /// Roughly, in memory.
 std::size_t bytes_of_captured(const Captured& captured) {
@@ -21,7 +18,7 @@ std::size_t bytes_of_captured(const Captured& captured) {
 }  // namespace
 
 CaptureSession::CaptureSession(CaptureOptions options, SlotProgress progress, OperatorContext& context)
-    : options_(std::move(options)), source_(context.name()), metrics_(context.metrics()), progress_(std::move(progress)) {
+    : options_(std::move(options)), source_(context.name()), lock_wait_(options_.server, context), progress_(std::move(progress)) {
   columns_.reserve(tables());
   for (const CapturedTable& table : options_.tables) columns_.push_back(column_names(*table.row));
 }
@@ -32,33 +29,6 @@ std::unique_ptr<Connection> CaptureSession::connect(Connection::Mode mode) {
   lift_time_limits(*server);
   server->run("SET row_security = off; SET jit = off");  // compiling a query of the catalog would take far longer than running it
   return server;
-}
-
-std::vector<Tuple> CaptureSession::run_telling_waits(Connection& server, const std::string& sql) {
-  std::string told;
-  server.ask(sql);
-  while (!server.answers_within(kTellWaitAfter)) {
-    const std::string blockers = blockers_of(server);
-    if (blockers.empty() || blockers == told) continue;
-    told = blockers;
-    const std::string why = server_ + " cannot begin before the open transaction of " + blockers + " has ended";
-    warn(source_, why + "; waiting for it, nothing is lost");
-    if (metrics_ != nullptr) metrics_->show_wait(why);
-  }
-  if (!told.empty() && metrics_ != nullptr) metrics_->show_wait({});
-  return server.answer();
-}
-
-std::string CaptureSession::blockers_of(const Connection& waiting) {
-  std::vector<std::string> blockers;
-  for (const Tuple& row : Connection(options_.server, feed_->stop())
-                              .run("SELECT DISTINCT pid, usename, application_name FROM unnest(pg_blocking_pids(" +
-                                   std::to_string(waiting.process()) + ")) pid LEFT JOIN pg_stat_activity USING (pid) ORDER BY pid")) {
-    blockers.push_back(row.at(0) == "0" ? "a two-phase commit (see pg_prepared_xacts)"
-                                        : "process " + row.at(0).value_or("") + " (user '" + row.at(1).value_or("") + "', application '" +
-                                              row.at(2).value_or("") + "')");
-  }
-  return joined(blockers, " and ");
 }
 
 /// The step counts only once the feed has it, since the connection may break while the feed is full.

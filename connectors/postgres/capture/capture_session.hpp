@@ -6,6 +6,7 @@
 #include <weir/postgres/capture_options.hpp>
 #include <weir/postgres/capture_progress.hpp>
 #include <weir/postgres/feed.hpp>
+#include <weir/postgres/lock_wait.hpp>
 
 namespace weir::postgres {
 
@@ -30,7 +31,9 @@ class CaptureSession {
   /// A connection without the server's time limits, since the job sets the pace, and without row-level security, like the log.
   std::unique_ptr<Connection> connect(Connection::Mode mode);
   /// Runs a statement that may have to wait for the transactions of others, and tells meanwhile which.
-  std::vector<Tuple> run_telling_waits(Connection& server, const std::string& sql);
+  std::vector<Tuple> run_telling_waits(Connection& server, const std::string& sql) const {
+    return lock_wait_.run(server, sql, feed_->stop());
+  }
 
   /// Waits for room in the feed, and calls `meanwhile` twice a second until there is some.
   void hand_on(Captured captured, const std::function<void()>& meanwhile = {});
@@ -46,11 +49,9 @@ class CaptureSession {
   std::string title_of(std::size_t index) const { return "table '" + table(index).name + "' of " + server_; }
 
  private:
-  std::string blockers_of(const Connection& waiting);
-
   const CaptureOptions options_;
   const std::string source_;
-  OperatorMetrics* const metrics_;
+  const LockWait lock_wait_;
   std::vector<std::vector<std::string>> columns_;
   SlotProgress progress_;
   Feed<Captured>* feed_ = nullptr;

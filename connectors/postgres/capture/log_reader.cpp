@@ -110,10 +110,16 @@ void LogReader::take_change(const LogMessage& message) {
   for (const std::uint32_t table : message.tables) {
     const std::optional<std::size_t> index = index_of(table);
     if (!index) continue;
-    if (partition && message.kind != LogMessage::Kind::Truncate) decoders_[*index].describe(*partition);
     require_same_log(overlap_->changes(*index, *open_));
+    if (partition && message.kind != LogMessage::Kind::Truncate) take_partition(*index, *partition);
     hand_on(decoders_[*index].decode(message, *open_));
   }
+}
+
+void LogReader::take_partition(std::size_t index, const LogMessage& columns) {
+  decoders_[index].describe(columns);
+  if (!decoders_[index].has_vanished(columns.tables.at(0), *open_)) return;
+  hand_on({session_.unlogged(index, "partition '" + columns.name + "' was detached or dropped, and the log does not say which rows went")});
 }
 
 void LogReader::pass(Lsn lsn) {

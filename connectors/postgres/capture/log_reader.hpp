@@ -32,6 +32,7 @@ class LogReader {
   void take(const LogMessage& message);
   void take_columns(const LogMessage& message);
   void take_change(const LogMessage& message);
+  void take_partition(std::size_t index, const LogMessage& columns);
   void pass(Lsn lsn);
   void require_same_log(const std::optional<std::string>& difference) const;
   std::optional<std::size_t> index_of(std::uint32_t table) const;

@@ -1,6 +1,7 @@
 #include <weir/postgres/table_decoder.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/base/text.hpp>
 
@@ -34,6 +35,21 @@ void TableDecoder::describe(const LogMessage& columns) {
   }
   if (columns.full_identity) weak_.erase(number);
   else weak_[number] = columns;
+}
+
+void TableDecoder::await_visible(const Transaction& transaction) const {
+  while (!is_visible(connect_(), transaction.xid)) {
+    if (!session_.feed().stop().sleep(kVisibleAgain)) throw Failure("the task ends");
+  }
+}
+
+bool TableDecoder::has_vanished(std::uint32_t partition, const Transaction& transaction) const {
+  if (shape().leaf(partition) != nullptr || transaction.lsn < std::max(progress().place.lsn, progress().ranges.back().lsn)) return false;
+  await_visible(transaction);
+  return connect_()
+      .run("SELECT FROM pg_partition_ancestors(" + std::to_string(partition) + "::oid) WHERE relid = " + std::to_string(shape().number) +
+           "::oid")
+      .empty();
 }
 
 std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) const {
@@ -123,10 +139,7 @@ std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const Row
     return index && std::ranges::count(change.unchanged, *index) > 0;
   };
   if (change.unchanged.empty() || std::ranges::none_of(binding_->fields, is_omitted)) return fields;
-  while (!visible_) {
-    visible_ = is_visible(connect_(), transaction_.xid);
-    if (!visible_ && !session_.feed().stop().sleep(kVisibleAgain)) throw Failure("the task ends");
-  }
+  if (!std::exchange(visible_, true)) await_visible(transaction_);
   const std::vector<std::string>& columns = session_.columns(index_);
   std::vector<std::string> same_key;
   same_key.reserve(key.size());

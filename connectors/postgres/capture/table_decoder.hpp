@@ -16,6 +16,8 @@ class TableDecoder {
 
   /// Takes the columns of the table, or of one of its partitions.
   void describe(const LogMessage& columns);
+  /// For the first change of a partition: whether that has come and gone between two checks of the catalog.
+  bool has_vanished(std::uint32_t partition, const Transaction& transaction) const;
   /// The steps of a change or truncation, less those that the session has had.
   std::vector<Captured> decode(const LogMessage& change, const Transaction& transaction);
 
@@ -33,6 +35,7 @@ class TableDecoder {
 
   std::optional<std::size_t> find_logged(const std::string& column) const;
   void bind();
+  void await_visible(const Transaction& transaction) const;
   void require_old_row(const LogMessage& change) const;
   void require_old_key() const;
   /// Empty when the session has had the next step.

@@ -43,8 +43,18 @@ class DriftFinder {
         drift_.possible.push_back(what +
                                   ", and the table was rewritten; if that changed values, as USING may, the job keeps the old ones " +
                                   "until their rows change: then empty what it has written and start over");
+      } else if (was != nullptr) {
+        compare_labels(*was, column);
       }
     }
+  }
+
+  void compare_labels(const ColumnShape& was, const ColumnShape& column) {
+    const auto renamed =
+        std::ranges::find_if(was.labels, [&](const std::string& label) { return std::ranges::count(column.labels, label) == 0; });
+    if (renamed == was.labels.end()) return;
+    drift_.possible.push_back("the value '" + *renamed + "' of column '" + column.name +
+                              "' was renamed; the job keeps the old name until a row changes");
   }
 
   void compare_partitions() {

@@ -36,6 +36,13 @@ std::string columns_query(const std::string& number, const std::string& publicat
          " AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
 }
 
+/// Also for an array of an enum, and for a domain over one.
+std::string labels_query(const std::string& number) {
+  return "SELECT 'label', attnum, enumlabel FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_enum ON enumtypid IN (t.oid, "
+         "typelem, typbasetype) WHERE NOT attisdropped AND attrelid = " +
+         number;
+}
+
 std::string key_query(const std::string& number) {
   return "SELECT 'key', attname, format_type(atttypid, atttypmod), nullif(attcollation, 0)::regcollation, NOT indimmediate FROM "
          "(SELECT * FROM pg_index WHERE indrelid = " +
@@ -101,7 +108,8 @@ const LeafShape* TableShape::leaf(std::uint32_t leaf_number) const {
 std::optional<TableShape> read_table_shape(Connection& server, const std::string& table, const std::string& publication) {
   const auto number = server.run("SELECT to_regclass(" + quote_text(quote_table(table)) + ")::oid").at(0).at(0);
   if (!number) return std::nullopt;
-  const std::vector<std::string> queries{table_query(*number), columns_query(*number, publication), key_query(*number),
+  const std::vector<std::string> queries{table_query(*number),  columns_query(*number, publication),
+                                         labels_query(*number), key_query(*number),
                                          leaves_query(*number), publication_query(*number, publication)};
   TableShape shape;
   for (const Tuple& tuple : server.run(joined(queries, "; "))) {
@@ -115,7 +123,10 @@ std::optional<TableShape> read_table_shape(Connection& server, const std::string
       shape.seen_at = parse_lsn(row.text());
       shape.horizon = row.number();
     } else if (kind == "column") {
-      shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}});
+      shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}});
+    } else if (kind == "label") {
+      const auto column = std::ranges::find(shape.columns, row.number(), &ColumnShape::number);
+      if (column != shape.columns.end()) column->labels.push_back(row.text());
     } else if (kind == "key") {
       shape.key.push_back({row.text(), row.text(), row.text()});
       shape.deferrable_key = row.flag();

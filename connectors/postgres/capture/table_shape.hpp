@@ -18,8 +18,9 @@ struct ColumnShape {
   std::uint32_t altered_by = 0;           // the transaction that last wrote its definition
   bool published = true;                  // the log has its values
   std::vector<std::string> former_names;  // under which older changes may have it
+  std::vector<std::string> labels;        // of an enum
 };
-WEIR_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names);
+WEIR_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels);
 
 struct KeyColumn {
   std::string name;

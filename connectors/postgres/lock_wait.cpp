@@ -1,0 +1,43 @@
+#include <weir/postgres/lock_wait.hpp>
+
+#include <weir/base/text.hpp>
+#include <weir/connectors/warning.hpp>
+
+namespace weir::postgres {
+namespace {
+
+constexpr Duration kTellWaitAfter{1'000};  // ordinary transactions are over by then
+
+}  // namespace
+
+std::vector<Tuple> LockWait::run(Connection& connection, const std::string& sql, const StopSignal& stop) const {
+  std::string told;
+  connection.ask(sql);
+  while (!connection.answers_within(kTellWaitAfter)) {
+    const std::string blockers = blockers_of(connection, stop);
+    if (blockers.empty() || blockers == told) continue;
+    told = blockers;
+    const std::string why = connection.title() + " cannot begin before the open transaction of " + blockers + " has ended";
+    warn(source_, why + "; waiting for it, nothing is lost");
+    if (metrics_ != nullptr) metrics_->show_wait(why);
+  }
+  if (!told.empty() && metrics_ != nullptr) metrics_->show_wait({});
+  return connection.answer();
+}
+
+std::string LockWait::blockers_of(const Connection& waiting, const StopSignal& stop) const {
+  Connection second(server_, stop);
+  const std::vector<Tuple> rows =
+      second.run("SELECT DISTINCT pid, usename, application_name FROM unnest(pg_blocking_pids(" + std::to_string(waiting.process()) +
+                 ")) pid LEFT JOIN pg_stat_activity USING (pid) ORDER BY pid");
+  std::vector<std::string> blockers;
+  blockers.reserve(rows.size());
+  for (const Tuple& row : rows) {
+    const auto text = [&](std::size_t column) { return row.at(column).value_or(""); };
+    blockers.push_back(text(0) == "0" ? "a two-phase commit (see pg_prepared_xacts)"
+                                      : "process " + text(0) + " (user '" + text(1) + "', application '" + text(2) + "')");
+  }
+  return joined(blockers, " and ");
+}
+
+}  // namespace weir::postgres
