@@ -50,7 +50,8 @@ class ContractJob {
 
   template <class Sink>
   void write(Sink sink) const {
-    const Stream<ContractRow> keyed = rows().key_by(&ContractRow::key).stream();
+    const auto tell_bad = [](const ContractRow& row) { return row.n >= 0 || say("read a bad row: " + std::to_string(row.n)); };
+    const Stream<ContractRow> keyed = (refused_ == "collect" ? rows().filter(tell_bad) : rows()).key_by(&ContractRow::key).stream();
     if constexpr (RejectingSink<Sink>) {
       sink.errors = {refused_ == "fail" ? BadRows::Fail : refused_ == "skip" ? BadRows::Skip : BadRows::Collect};
       if (sink.emits_rejected())

@@ -36,8 +36,10 @@ class RefusalRun : public ContractRun {
   }
 
   /// With no checkpoint but those that the job asks for.
-  void resume_rarely(const std::string& refused) {
-    start({"--state-dir", path("state"), "--resume", "--checkpoint-interval", "1h", "--parallelism", "2", "--refused", refused});
+  void resume_rarely(const std::string& refused, std::vector<std::string> words = {}) {
+    words.insert(words.end(),
+                 {"--state-dir", path("state"), "--resume", "--checkpoint-interval", "1h", "--parallelism", "2", "--refused", refused});
+    start(words);
   }
   void await_printed(const std::string& text) {
     await("'" + text + "'", [&] { return has_printed(text); });
@@ -85,13 +87,14 @@ void skips_after_a_failure(RefusalRun&& run) {
   run.check_failure();
   run.resume(1);
   run.check_failure();
-  run.resume(3, {"--refused", "skip"});
+  run.resume(3, {"--refused", "skip", "--stats", run.path("stats")});
   run.await_printed("1 bad row of ");
   CHECK(run.has_printed(RefusalRun::name_of(0)));
   run.feed_mixed();
   run.await_all();
   run.stop();
   run.check();
+  CHECK(content_of(run.path("stats")).find("bad_rows") != std::string::npos);
 }
 
 /// The second run publishes the good rows and is killed before any checkpoint knows of the bad one.
@@ -102,6 +105,20 @@ void remembers_a_refusal(RefusalRun&& run) {
   run.resume_rarely("skip");
   run.await_printed("1 bad row of ");
   run.resume(3, {"--refused", "collect"});
+  run.await_all();
+  run.await_collected();
+  run.stop();
+  run.check_collected();
+}
+
+void collects_after_a_stop(RefusalRun&& run) {
+  run.feed_mixed();
+  run.resume_rarely("collect", {"--savepoint", run.path("savepoint")});
+  run.await_printed("read a bad row");
+  run.stop();
+  CHECK_MESSAGE(run.has_printed("reach their stream only when it is resumed: 1; the first: "), run.printed());
+  run.forget_checkpoints();
+  run.resume(3, {"--refused", "collect", "--from-savepoint", run.path("savepoint")});
   run.await_all();
   run.await_collected();
   run.stop();
@@ -131,6 +148,7 @@ void check_refusal_contract(ContractServer& server, const ContractTerms& terms) 
   if (terms.refused_bytes == 0) return;
   SUBCASE("a refused row fails the job by name and is skipped when the job is resumed") { skips_after_a_failure({server, terms, "write"}); }
   SUBCASE("a row that was refused just before a kill is still collected") { remembers_a_refusal({server, terms, "write"}); }
+  SUBCASE("a row that is refused when the job stops is told and comes when it goes on") { collects_after_a_stop({server, terms, "write"}); }
   SUBCASE("refused rows are collected once through kills and lost answers") { collects_through_kills({server, terms, "write"}); }
   SUBCASE("refused rows are collected before the job ends") {
     RefusalRun run(server, terms, "write-and-end");

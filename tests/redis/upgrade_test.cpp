@@ -1,5 +1,8 @@
-// A job on a node whose sink waits for a server that is not there.
+// Jobs on a node that are changed while their sink waits or has bad rows.
 #include <doctest/doctest.h>
+
+#include <algorithm>
+#include <fstream>
 
 #include "redis/server.hpp"
 #include "support/daemons.hpp"
@@ -27,6 +30,37 @@ TEST_CASE("an upgrade corrects the address of a sink that waits, and the rows of
   nodes.ask({"upgrade", id, "--set", right});
   nodes.ask({"stop", id, "--wait"});
   CHECK(redis.get("rows") == std::vector<ContractRow>{{1, 1, "a"}, {2, 1, "b"}});
+}
+
+TEST_CASE("rows that are refused while a job is rescaled are collected once") {
+  TestRedis& redis = TestRedis::shared();
+  redis.create("rows");
+  redis.refuse_long_texts("rows");
+  ServerFolder folder;
+  Daemons nodes(folder / "cluster", 1, {});
+  std::int64_t fed = 0;
+  const auto feed = [&] {
+    const ContractRow bad{-1 - fed, fed, std::string(TestRedis::terms().refused_bytes, 'x')};
+    std::ofstream(folder / "rows.json", std::ios::app) << json_of(bad) + "\n" + json_of(contract_row(fed)) + "\n";
+    ++fed;
+  };
+  feed();
+  const std::string id = std::to_string(nodes.submit(
+      "redis_contract",
+      {"--set", "port=" + std::to_string(redis.relay().port()), "--set", "place=rows", "--set", "password-file=" + folder / "password",
+       "--set", "role=write", "--set", "refused=collect", "--set", "file=" + folder / "rows.json", "--checkpoint-interval", "1h"}));
+  // Each change takes the first checkpoint that has the last bad row.
+  for (const char* tasks : {"3", "2"}) {
+    eventually("the bad row", [&] { return nodes.ask({"logs", id}).find("read a bad row: " + std::to_string(-fed)) != std::string::npos; });
+    nodes.ask({"rescale", id, "server", tasks});
+    feed();
+  }
+  nodes.ask({"tune", id, "--checkpoint-interval", "50ms"});
+  const auto collected = [&] { return std::ranges::count(content_of(folder / "rows.json.refused"), '\n'); };
+  eventually("all rows", [&] { return std::ssize(redis.get("rows")) >= fed && collected() >= fed; });
+  nodes.ask({"stop", id, "--wait"});
+  CHECK(std::ssize(redis.get("rows")) == fed);
+  CHECK(collected() == fed);
 }
 
 }  // namespace weir::testing
