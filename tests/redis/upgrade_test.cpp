@@ -55,7 +55,7 @@ TEST_CASE("rows that are refused while a job is rescaled are collected once") {
     nodes.ask({"rescale", id, "server", tasks});
     feed();
   }
-  nodes.ask({"tune", id, "--checkpoint-interval", "50ms"});
+  nodes.ask({"tune", id, "checkpoint-interval=50ms"});
   const auto collected = [&] { return std::ranges::count(content_of(folder / "rows.json.refused"), '\n'); };
   eventually("all rows", [&] { return std::ssize(redis.get("rows")) >= fed && collected() >= fed; });
   nodes.ask({"stop", id, "--wait"});

@@ -53,11 +53,11 @@ struct KafkaTopic {
   std::string markers = "weir-markers";              // the compacted topic for markers; made if it is missing
   std::size_t buffer_bytes = kStagedBytes;           // of unpublished messages, per task
   std::map<std::string, std::string> settings = {};  // of librdkafka, for what has no option here
+  std::string transactional_prefix = "weir-";        // of the transactional ids
   BadRowOptions errors = {};                         // messages that the broker refuses; see connectors/refused_rows.hpp
   std::string topic_field = {};                      // the field of the record whose value is appended to `topic`
   KafkaDelivery delivery = KafkaDelivery::ExactlyOnce;
   KafkaTimestamps timestamps = KafkaTimestamps::Publishing;
-  std::string transactional_prefix = "weir-";  // of the transactional ids
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
