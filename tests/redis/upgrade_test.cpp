@@ -50,7 +50,7 @@ TEST_CASE("rows that are refused while a job is rescaled are collected once") {
       {"--set", "port=" + std::to_string(redis.relay().port()), "--set", "place=rows", "--set", "password-file=" + folder / "password",
        "--set", "role=write", "--set", "refused=collect", "--set", "file=" + folder / "rows.json", "--checkpoint-interval", "1h"}));
   // Each change takes the first checkpoint that has the last bad row.
-  for (const char* tasks : {"3", "2"}) {
+  for (const char* tasks : {"2", "1"}) {
     eventually("the bad row", [&] { return nodes.ask({"logs", id}).find("read a bad row: " + std::to_string(-fed)) != std::string::npos; });
     nodes.ask({"rescale", id, "server", tasks});
     feed();

@@ -61,7 +61,8 @@ TEST_CASE("a note gives its refusals back and a damaged one is read or refused")
     std::string damaged = note.substr(0, 1 + random() % note.size());
     damaged[random() % damaged.size()] = static_cast<char>(random());
     try {
-      REQUIRE(refusals_in(damaged).size() <= 2);
+      const std::size_t read = refusals_in(damaged).size();
+      REQUIRE(read <= 2);
     } catch (const PermanentFailure& failure) {
       REQUIRE(std::string_view(failure.what()).starts_with("a note of refused rows"));
     }
