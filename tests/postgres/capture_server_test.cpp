@@ -220,7 +220,7 @@ TEST_CASE("a query that has to wait for a lock names the process that holds it")
 
 TEST_CASE("tables with keys of text and uuid are copied without a sort, and a query that needs too much room fails") {
   const std::string limited = database().connection() + " options='-c temp_file_limit=0 -c work_mem=64kB'";
-  for (const std::string type : {"text", "uuid"}) {
+  const auto copy_with_key = [&](const std::string& type) {
     const std::string table = "keyed_" + type;
     database().ask("CREATE TABLE " + table + " (name " + type + " PRIMARY KEY, count int); ALTER TABLE " + table +
                    " REPLICA IDENTITY FULL; INSERT INTO " + table + " SELECT md5(n::text)::" + type +
@@ -236,7 +236,9 @@ TEST_CASE("tables with keys of text and uuid are copied without a sort, and a qu
     trial.resume();
     const auto rest = trial.take<Change<Named>>(5'000);
     CHECK(std::ranges::count_if(rest, [](const Change<Named>& change) { return change.before.has_value(); }) == first);
-  }
+  };
+  copy_with_key("text");
+  copy_with_key("uuid");
 
   database().ask("CREATE TABLE sorted_names AS SELECT 'a' AS name, 0 AS count");
   const PostgresQuery<Named> query{limited, database().password(), "TABLE sorted_names UNION ALL (TABLE keyed_text ORDER BY count)"};

@@ -58,10 +58,10 @@ TEST_CASE("tables that keep changing are mirrored by one slot, with old rows or 
   const std::array<std::string, 2> tables{"with_rows", "with_keys"};
   const std::array ports{0U, kSecondPort};
   const std::array identities{PostgresIdentity::Full, PostgresIdentity::Key};
-  for (const std::string& table : tables) {
+  std::ranges::for_each(tables, [](const std::string& table) {
     database().ask("CREATE TABLE " + table + kAccountColumns + "; ALTER TABLE " + table + " ALTER mail SET STORAGE EXTERNAL; INSERT INTO " +
                    table + " SELECT n, repeat('x', n % 2 * 3000), 0 FROM generate_series(1, 60) n");
-  }
+  });
   database().ask("ALTER TABLE with_rows REPLICA IDENTITY FULL");
   const auto add_tables = [&](PostgresSlot& shop) {
     for (std::size_t i = 0; i < tables.size(); ++i) shop.changes<Account>(tables[i], {.identity = identities[i]});
@@ -201,7 +201,7 @@ TEST_CASE("the streams of a slot reach their operators at any parallelism") {
     const auto bad = shop.bad_rows().map([](const BadRow&) { return std::int64_t{1}; });
     const auto sum = std::make_shared<std::atomic<std::int64_t>>(0);
     const auto end_at_all = [sum](std::int64_t more) {
-      if ((*sum += more) == 111) throw PermanentFailure("all have come");
+      if (sum->fetch_add(more) + more == 111) throw PermanentFailure("all have come");
       return more;
     };
     left.merge(right).merge(bad).map(end_at_all).sink("nowhere", Blackhole{});
