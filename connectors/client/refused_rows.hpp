@@ -51,7 +51,8 @@ class RefusedRows {
   void add(RefusedRow row);
   /// Emits what was collected, and warns if it is time to.
   void flush();
-  bool empty() const { return collected_.empty(); }
+  /// Those that are not yet emitted.
+  const std::vector<RefusedRow>& collected() const { return collected_; }
 
  private:
   const BadRowOptions options_;

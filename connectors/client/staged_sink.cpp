@@ -85,6 +85,12 @@ std::vector<LanePlace> lane_ends(const std::vector<SharedRows>& staged) {
   return ends;
 }
 
+void warn_of_held_rows(const std::string& sink, const std::vector<RefusedRow>& rows) {
+  if (rows.empty()) return;
+  warn(sink, "the job stops, so bad rows of its last checkpoint reach their stream only when it is resumed: " +
+                 std::to_string(rows.size()) + "; the first: " + one_line(rows.front()));
+}
+
 }  // namespace
 
 struct StagedSink::Opened {
@@ -209,6 +215,7 @@ void StagedSink::before_snapshot(CheckpointId checkpoint) {
   if (snapshot != nullptr && snapshot->is_savepoint()) opened_->outbox.keep_refusals();
   Outbox::Snapshot held = opened_->outbox.snapshot(checkpoint);
   for (RefusedRow& row : held.refused) opened_->refused.add(std::move(row));
+  if (stopping_) warn_of_held_rows(context_->name(), opened_->refused.collected());
   opened_->published = std::move(held.published);
   opened_->ends = lane_ends(held.staged);
   opened_->table.set(std::move(held.staged));
@@ -224,10 +231,7 @@ void StagedSink::on_complete(CheckpointId checkpoint) {
 
 void StagedSink::hear_refusals() {
   std::vector<RefusedRow> rows = opened_->outbox.take_refused();
-  if (stopping_ && !rows.empty() && options_.errors.rows == BadRows::Collect) {
-    warn(context_->name(), "the job stops, so bad rows of its last checkpoint reach their stream only when it is resumed: " +
-                               std::to_string(rows.size()) + "; the first: " + one_line(rows.front()));
-  }
+  if (stopping_ && options_.errors.rows == BadRows::Collect) warn_of_held_rows(context_->name(), rows);
   for (RefusedRow& row : rows) opened_->refused.add(std::move(row));
 }
 
@@ -247,7 +251,7 @@ void StagedSink::ask_for_checkpoint() {
 bool StagedSink::drained() const {
   if (options_.errors.rows != BadRows::Collect) return true;
   const Outbox::Status status = opened_->outbox.status();
-  return rows_.empty() && pieces_.empty() && status.bytes == 0 && !status.has_refused && opened_->refused.empty();
+  return rows_.empty() && pieces_.empty() && status.bytes == 0 && !status.has_refused && opened_->refused.collected().empty();
 }
 
 }  // namespace weir

@@ -116,7 +116,8 @@ void collects_after_a_stop(RefusalRun&& run) {
   run.resume_rarely("collect", {"--savepoint", run.path("savepoint")});
   run.await_printed("read a bad row");
   run.stop();
-  CHECK_MESSAGE(run.has_printed("reach their stream only when it is resumed: 1; the first: "), run.printed());
+  const bool came = run.collected().at(0) == 1;  // from a sink that does not wait for checkpoints
+  CHECK_MESSAGE((came || run.has_printed("reach their stream only when it is resumed: 1; the first: ")), run.printed());
   run.forget_checkpoints();
   run.resume(3, {"--refused", "collect", "--from-savepoint", run.path("savepoint")});
   run.await_all();
