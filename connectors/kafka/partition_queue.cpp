@@ -58,10 +58,13 @@ PartitionQueue::PartitionQueue(KafkaClient& client, Start start)
 PartitionQueue::~PartitionQueue() {
   for (rd_kafka_message_t* message : std::span(taken_).subspan(next_)) rd_kafka_message_destroy(message);
   rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
-  // What stays in the queue refers to its partition. If that is deleted, librdkafka 2.0 no longer finds it there, and its client never ends.
-  // A queue that is destroyed drops all that it has and gets.
-  rd_kafka_queue_forward(handle_.get(), Queue(rd_kafka_queue_new(client_.handle())).get());
   const Fault ignored(rd_kafka_incremental_unassign(client_.handle(), place(RD_KAFKA_OFFSET_INVALID).get()));
+  // Stopping leaves events in the queue, which refer to their partition. If that is deleted, librdkafka 2.0 no longer finds them, and its
+  // client never ends. The same thread answers this question when it has stopped, and a destroyed queue drops all that it gets.
+  rd_kafka_topic_partition_list_t* assigned = nullptr;
+  rd_kafka_assignment(client_.handle(), &assigned);
+  const Places answer(assigned);
+  rd_kafka_queue_forward(handle_.get(), Queue(rd_kafka_queue_new(client_.handle())).get());
 }
 
 Places PartitionQueue::place(std::int64_t offset) const {
