@@ -60,14 +60,23 @@ std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) 
   return std::nullopt;
 }
 
+/// Of a column that the log lacks. The last check has found it, but may not have seen a commit that was in the log by then.
+bool TableDecoder::was_added_later(const std::string& column) const {
+  if (transaction_.lsn >= shape().seen_at) return false;
+  await_visible(transaction_);
+  return !connect_()
+              .run("SELECT FROM pg_attribute WHERE attrelid = " + std::to_string(shape().number) +
+                   " AND attnum = " + std::to_string(shape().column(column)->number) + " AND attname = " + quote_text(column))
+              .empty();
+}
+
 void TableDecoder::bind() {
   Binding binding{.key_columns = shape().key};
   for (const ValuePart& field : table().row->parts) {
     const std::string name(field.name);
     if (binding.fields.emplace_back(find_logged(name))) continue;
     const std::string about = "column '" + name + "' of '" + table().name + "' ";
-    // The catalog had the column when the log ended there.
-    if (transaction_.lsn >= shape().seen_at) session_.refuse(about + "is gone; remove or rename its field, and resume");
+    if (!was_added_later(name)) session_.refuse(about + "is gone; remove or rename its field, and resume");
     if (field.type->kind != Kind::Optional)
       session_.refuse(about + "is newer than changes that the job has yet to read; make its field a std::optional, and resume");
   }

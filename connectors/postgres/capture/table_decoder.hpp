@@ -34,6 +34,7 @@ class TableDecoder {
   const TableShape& shape() const { return watch_.shape(index_); }
 
   std::optional<std::size_t> find_logged(const std::string& column) const;
+  bool was_added_later(const std::string& column) const;
   void bind();
   void await_visible(const Transaction& transaction) const;
   void require_old_row(const LogMessage& change) const;
