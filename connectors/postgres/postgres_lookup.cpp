@@ -25,11 +25,11 @@ std::vector<std::string> key_values(std::string_view key) {
 }
 
 /// The value of a key for each of the columns.
-std::vector<ValuePart> key_parts(const ValueType& key, const KeyColumns& columns) {
-  if (columns.names().empty()) throw PermanentFailure("PostgreSQL: a lookup needs the columns by which rows are found; set .key");
-  if (columns.names().size() == 1 && (key.kind != Kind::Tuple || key.parts.size() != 1)) return {{{}, 0, &key}};
-  if (key.parts.size() != columns.names().size())
-    throw PermanentFailure("PostgreSQL: a record's key must be a tuple with a value for each column of .key: " + std::string(columns));
+std::vector<ValuePart> key_parts(const ValueType& key, const std::vector<std::string>& columns) {
+  if (columns.empty()) throw PermanentFailure("PostgreSQL: a lookup needs the columns by which rows are found; set .key");
+  if (columns.size() == 1 && (key.kind != Kind::Tuple || key.parts.size() != 1)) return {{{}, 0, &key}};
+  if (key.parts.size() != columns.size())
+    throw PermanentFailure("PostgreSQL: a record's key must be a tuple with a value for each column of its key: " + joined(columns, ", "));
   return key.parts;
 }
 
@@ -96,7 +96,7 @@ class RowFinder::Running {
         parser_(*options.row),
         cache_(options.cache_rows, options.cache_for),
         thread_(ServerWait(metrics != nullptr ? metrics->figures().name : options.table, metrics)) {
-    for (std::size_t i = 0; i < parts_.size(); ++i) fields_.push_back(shape_of(options.key.names()[i], *parts_[i].type));
+    for (std::size_t i = 0; i < parts_.size(); ++i) fields_.push_back(shape_of(options.key[i], *parts_[i].type));
     thread_.start([this] { run(); });
   }
 
@@ -247,7 +247,5 @@ void RowFinder::find(const ValueType& type, const void* key, Found found) {
   if (!running_) running_ = std::make_unique<Running>(options_, type.kind == Kind::Optional ? *type.element : type, metrics_);
   running_->find(present, std::move(found));
 }
-
-KeyColumns::operator std::string() const { return joined(names_, ", "); }
 
 }  // namespace weir::postgres

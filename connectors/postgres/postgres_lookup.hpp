@@ -5,7 +5,7 @@
 //     return Sale{order.amount, customer ? customer->country : "unknown"};
 //   }));
 //
-// With several columns, `.key = {"day", "shop"}`, a record's key is a tuple or record of as many values, in that order.
+// With several columns, `.key_columns = {"day", "shop"}`, a record's key is a tuple or record of as many values, in that order.
 //
 // Each task has a connection and a cache of its own, and asks for all keys that are waiting in one query. While the server is away, records
 // wait. A record gets the row as it is at that moment, or was up to `cache_for` ago, so a replay may give another result.
@@ -18,27 +18,10 @@
 namespace weir {
 namespace postgres {
 
-/// One name or several: "id", or {"day", "shop"}.
-class KeyColumns {
- public:
-  KeyColumns() = default;
-  KeyColumns(const char* name) : names_{name} {}
-  KeyColumns(std::string name) : names_{std::move(name)} {}
-  KeyColumns(std::initializer_list<std::string> names) : names_(names) {}
-  KeyColumns(std::vector<std::string> names) : names_(std::move(names)) {}
-
-  const std::vector<std::string>& names() const { return names_; }
-  /// With commas between them.
-  operator std::string() const;
-
- private:
-  std::vector<std::string> names_;
-};
-
 struct LookupOptions {
   Server server;
   std::string table;
-  KeyColumns key;
+  std::vector<std::string> key;
   std::size_t cache_rows = 0;
   Duration cache_for{0};
   const ValueType* row = nullptr;
@@ -74,16 +57,19 @@ struct PostgresLookup {
   std::string connection = {};  // libpq's: "host=db dbname=shop user=weir", or a URI
   Secret password = {};
   std::string table = {};            // or "schema.table"; may be a view
-  postgres::KeyColumns key = {};     // one column or several, whose values are unique
+  std::string key = {};              // a column whose values are unique
   std::size_t cache_rows = 100'000;  // per task, keys without a row included; the least recently used go first
   Duration cache_for{60'000};
+  std::vector<std::string> key_columns = {};  // several, in place of `key`
 
   /// `key_of(record)` is the key, and `combine(record, const T* row)` the result; `row` is null if there is none. Each call of `combine` works
   /// on its own copy of it, on any thread.
   template <class KeyOf, class Combine>
   auto join(KeyOf key_of, Combine combine) const {
     const auto make_row = []() -> std::shared_ptr<void> { return std::make_shared<T>(); };
-    postgres::RowFinder finder({{connection, password}, table, key, cache_rows, cache_for, &value_type<T>(), make_row});
+    if (!key.empty() && !key_columns.empty()) throw Failure("the lookup in '" + table + "' has both .key and .key_columns; set one");
+    const std::vector<std::string> columns = key.empty() ? key_columns : std::vector{key};
+    postgres::RowFinder finder({{connection, password}, table, columns, cache_rows, cache_for, &value_type<T>(), make_row});
     return [finder, key_of, combine](const auto& record, auto reply) mutable {
       const auto& wanted = std::invoke(key_of, record);
       const auto found = [record, reply, combine](const Result<const void*>& row) {

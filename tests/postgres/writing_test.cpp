@@ -285,12 +285,13 @@ TEST_CASE("a lookup goes by several columns and a key that they cannot hold has 
   ask("CREATE DOMAIN short AS varchar(2); CREATE TABLE people (id smallint, mail text, code short, wait interval);"
       "INSERT INTO people VALUES (1, 'a', 'xy', '2 s'), (1, 'b', 'z', '1 s'), (2, 'c', 'z', '1 s')");
   const auto both = [](const Account& account) { return std::tuple(account.id, account.mail); };
-  CHECK(look_up({{1, "z"}, {70'000, "z"}, {2, "z"}, {1, "xyz"}, {1, "xy"}}, {.table = "people", .key = {"id", "code"}}, both) ==
+  CHECK(look_up({{1, "z"}, {70'000, "z"}, {2, "z"}, {1, "xyz"}, {1, "xy"}}, {.table = "people", .key_columns = {"id", "code"}}, both) ==
         Texts{"b", "none", "c", "none", "a"});
   CHECK(look_up({{0, ""}, {0, "2"}, {0, "two"}}, {.table = "people", .key = "id"}, &Account::mail) == Texts{"none", "c", "none"});
   CHECK(look_up({{2'000, ""}}, {.table = "people", .key = "wait"}, [](const Account& account) { return Duration(account.id); }) ==
         Texts{"a"});
-  CHECK(has(failure_of([] { look_up({{}}, {.table = "people", .key = {"id", "code"}}, &Account::mail); }), "a value for each column"));
+  CHECK(has(failure_of([] { look_up({{}}, {.table = "people", .key_columns = {"id", "code"}}, &Account::mail); }),
+            "a value for each column"));
 }
 
 TEST_CASE("sink and lookup work through a pooler in transaction mode and leave nothing in its session") {
