@@ -182,7 +182,8 @@ TEST_CASE("a partition without the old rows is named when it appears, and a job 
 
   auto another = changes_of("weak");
   another.slot = "weak_again";
-  WEIR_CHECK_SAYS(CaptureTrial(another).failure(), "partition 'weak_high' of 'weak'");
+  trial.stop();
+  CaptureTrial(another).await_warning("partition 'weak_high' of 'weak'");
 }
 
 TEST_CASE("a field is empty in changes that are older than its column, follows a renamed one, and does not outlast a dropped one") {
@@ -204,24 +205,29 @@ TEST_CASE("a field is empty in changes that are older than its column, follows a
   WEIR_CHECK_SAYS(trial.failure(), "column 'country' was replaced by another of that name");
 }
 
-TEST_CASE("a publication that leaves changes out and a deferrable key are refused before there is a slot") {
+TEST_CASE("a publication that leaves changes out is told at the start") {
   create_accounts("narrow");
   database().ask("CREATE PUBLICATION narrow FOR TABLE narrow WITH (publish = 'insert, update')");
-  auto narrow = changes_of("narrow");
-  WEIR_CHECK_SAYS(CaptureTrial(narrow).failure(), "publication 'narrow' has no deletes");
-  database().ask("CREATE TABLE shifted (id int PRIMARY KEY DEFERRABLE, mail text, cents int); ALTER TABLE shifted REPLICA IDENTITY FULL");
-  WEIR_CHECK_SAYS(CaptureTrial(changes_of("shifted")).failure(), "its key is deferrable");
-  create_accounts("partial");
-  database().ask("CREATE PUBLICATION partial FOR TABLE partial (id, mail)");
-  WEIR_CHECK_SAYS(CaptureTrial(changes_of("partial")).failure(), "column 'cents' of 'partial' is not in the log");
-  CHECK(database().ask("SELECT FROM pg_replication_slots WHERE slot_name IN ('narrow', 'shifted', 'partial')").empty());
-
-  narrow.unlogged = PostgresUnlogged::Warn;
-  CaptureTrial trial(narrow);
+  CaptureTrial trial(changes_of("narrow"));
   read_first_row(trial, "narrow");
   WEIR_CHECK_SAYS(trial.errors.text(), "publication 'narrow' has no deletes");
   database().ask("TRUNCATE narrow");
-  trial.await_warning("it was truncated");
+  WEIR_CHECK_SAYS(trial.failure(), "it was truncated");
+}
+
+TEST_CASE("a deferrable key is told at the start") {
+  database().ask("CREATE TABLE shifted (id int PRIMARY KEY DEFERRABLE, mail text, cents int); ALTER TABLE shifted REPLICA IDENTITY FULL");
+  database().ask("INSERT INTO shifted VALUES (1, 'a', 10)");
+  CaptureTrial trial(changes_of("shifted"));
+  read_first_row(trial, "shifted");
+  WEIR_CHECK_SAYS(trial.errors.text(), "its key is deferrable");
+}
+
+TEST_CASE("a publication that lacks a column is refused before there is a slot") {
+  create_accounts("partial");
+  database().ask("CREATE PUBLICATION partial FOR TABLE partial (id, mail)");
+  WEIR_CHECK_SAYS(CaptureTrial(changes_of("partial")).failure(), "column 'cents' of 'partial' is not in the log");
+  CHECK(database().ask("SELECT FROM pg_replication_slots WHERE slot_name = 'partial'").empty());
 }
 
 TEST_CASE("the copy keeps to the publication's row filter, and a publication that is narrowed later fails the job") {

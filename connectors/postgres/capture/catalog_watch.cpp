@@ -10,18 +10,21 @@ namespace {
 
 using Notice = CaptureStep::Notice;
 
+bool has_old_rows(const CapturedTable& table, ReplicaIdentity identity) {
+  return table.identity == PostgresIdentity::Full ? identity == ReplicaIdentity::Full : identity != ReplicaIdentity::Other;
+}
+
 /// What keeps the log from having the old rows that the job wants, with the remedy.
 std::vector<std::string> identity_faults(const CapturedTable& table, const TableShape& shape) {
   const bool full = table.identity == PostgresIdentity::Full;
-  const auto suffices = [&](ReplicaIdentity has) { return full ? has == ReplicaIdentity::Full : has != ReplicaIdentity::Other; };
   const auto fault = [&](const std::string& what, const std::string& name) {
     return "the log lacks the " + std::string(full ? "old rows" : "keys") + " of " + what + "; run ALTER TABLE " + name +
            (full ? " REPLICA IDENTITY FULL, or read upserts by .identity = PostgresIdentity::Key" : " REPLICA IDENTITY DEFAULT or FULL");
   };
   std::vector<std::string> faults;
-  if (!suffices(shape.identity)) faults.push_back(fault("'" + table.name + "'", quote_table(table.name)));
+  if (!has_old_rows(table, shape.identity)) faults.push_back(fault("'" + table.name + "'", quote_table(table.name)));
   for (const LeafShape& leaf : shape.leaves) {
-    if (shape.partitioned && !suffices(leaf.identity))
+    if (shape.partitioned && !has_old_rows(table, leaf.identity))
       faults.push_back(fault("partition '" + leaf.name + "' of '" + table.name + "'", leaf.name));
   }
   return faults;
@@ -103,7 +106,7 @@ std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
     const TableShape& shape = shapes.emplace_back(read_same_table(server, index));
     if (progress[index].begun()) continue;
     if (table.identity == PostgresIdentity::Key) require_key(index, shape);  // which is the identity then
-    if (const auto faults = identity_faults(table, shape); !faults.empty()) session_.refuse(faults.front());
+    if (!has_old_rows(table, shape.identity)) session_.refuse(identity_faults(table, shape).front());
     require_key(index, shape);
     for (std::size_t other = 0; other < progress.size(); ++other) {
       const CaptureProgress& read = progress[other];
@@ -146,7 +149,7 @@ bool CatalogWatch::awaits_log(std::size_t index) {
   return false;
 }
 
-/// A loss that the job has lived with so far is only told.
+/// A loss that was there when the job began is only told: a table that is only appended to, or whose keys stay, loses nothing by it.
 std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   const CaptureProgress& progress = session_.progress()[index];
   const TableShape& now = shapes_[index];
@@ -158,10 +161,8 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   };
   const std::vector<std::string> known = lasting_losses(progress.shape.number == 0 ? now : progress.shape, publication);
   for (const std::string& loss : lasting_losses(now, publication)) {
-    if (session_.options().unlogged == PostgresUnlogged::Fail) {
-      if (!progress.begun()) throw PermanentFailure(about + loss + ", or set .unlogged = PostgresUnlogged::Warn");
-      if (std::ranges::count(known, loss) == 0) session_.unlogged(index, loss);
-    }
+    const bool is_new = progress.begun() && std::ranges::count(known, loss) == 0;
+    if (is_new && session_.options().unlogged == PostgresUnlogged::Fail) session_.unlogged(index, loss);
     tell(Notice::Kind::Unlogged, about + loss);
   }
   for (const std::string& fault : identity_faults(session_.table(index), now))

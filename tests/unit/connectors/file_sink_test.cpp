@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include <weir/connectors/file_sink.hpp>
+#include <weir/operators/sink.hpp>
 
 #include "support/sink_trial.hpp"
 #include "support/temporary_directory.hpp"
