@@ -60,9 +60,10 @@ void TopicReader::begin(OperatorContext& context, std::vector<std::string> known
   make_fetcher(all, context);
   if (!continued_) starts_ = start_offsets(*found);
   if (reading_.bounded()) ends_ = end_offsets(*found);
-  watch_ = std::make_unique<kafka::TopicWatch>(kafka::WatchOptions{choice_, *asker_, *fetcher_, reading_.cluster.brokers,
-                                                                   reading_.look_every, std::move(all), found ? "" : found.error().message},
-                                               context);
+  watch_ =
+      std::make_unique<kafka::TopicWatch>(kafka::WatchOptions{choice_, *asker_, *fetcher_, reading_.cluster.brokers, reading_.look_every,
+                                                              std::move(all), found ? "" : found.error().message, !reading_.bounded()},
+                                          context);
   if (!reading_.group.empty() && reading_.commit == KafkaCommit::AtCheckpoints)
     group_ = std::make_unique<kafka::GroupOffsets>(*asker_, *watch_, reading_.group, context.name());
 }
@@ -146,7 +147,9 @@ SplitPosition TopicReader::start_of(const std::string& split) const {
 
 bool TopicReader::goes_on(const std::string& split) const {
   // What has ended in an earlier attempt of this job holds the watermark no more.
-  return choice_.has(kafka::topic_of(split)) && (!reading_.bounded() || first_attempt_);
+  const bool reads_on = choice_.has(kafka::topic_of(split)) && (!reading_.bounded() || first_attempt_);
+  if (reads_on) at_start_ended_.insert(split);
+  return reads_on;
 }
 
 std::vector<std::string> TopicReader::find_partitions() {
@@ -166,6 +169,7 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
   using Kind = KafkaStart::Kind;
   const Kind start = reading_.start.kind();
   if (!choice_.has(kafka::topic_of(split))) warn(context.name(), split + " is no longer among the source's topics, and is not read on");
+  if (!at_start_.empty() && split == *at_start_.begin()) warn_if_time_has_ended(context);
   LastKafkaMessage& last = last_messages_[split];
   last.partition = split;
   PartitionOptions options{.brokers = reading_.cluster.brokers,
@@ -180,6 +184,13 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
                            .last = last,
                            .warned = warned_};
   return std::make_unique<PartitionReader>(*fetcher_, split, std::move(options), from, std::move(parser), context);
+}
+
+void TopicReader::warn_if_time_has_ended(OperatorContext& context) const {
+  if (at_start_ended_ != at_start_ || !context.split_time({})) return;
+  warn(context.name(),
+       "it had ended in the job that this one continues, and so had event time: windows and joins behind it take all records for late; "
+       "to keep them open, let the first job run with KafkaEnd::Never and stop it with a savepoint");
 }
 
 void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) {

@@ -51,6 +51,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   KafkaOffsets start_offsets(const kafka::PartitionNames& partitions);
   KafkaOffsets end_offsets(const kafka::PartitionNames& partitions);
   std::optional<std::int64_t> end_of(const std::string& split) const;
+  void warn_if_time_has_ended(OperatorContext& context) const;
 
   KafkaReading reading_;
   const kafka::TopicChoice choice_;
@@ -58,6 +59,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   bool continued_ = false;          // from a checkpoint or savepoint
   bool first_attempt_ = false;      // of this job, which may continue another one's savepoint
   kafka::PartitionNames at_start_;  // that a checkpoint had, or that a new job found
+  mutable kafka::PartitionNames at_start_ended_;  // those that the task has asked goes_on() about
   std::size_t prefetch_bytes_ = 0;  // of a partition
   KafkaOffsets starts_;
   KafkaOffsets ends_;  // where reading ends, if it does

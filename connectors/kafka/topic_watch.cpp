@@ -23,7 +23,8 @@ TopicWatch::TopicWatch(WatchOptions options, OperatorContext& context)
       wait_(context),
       next_search_(Clock::now() + options_.look_every),
       partitions_(options_.found) {
-  if (OperatorMetrics* metrics = context.metrics()) lag_ = metrics->metric({"lag_messages", MetricKind::Gauge, 0, 0, {}, {}, {}});
+  OperatorMetrics* metrics = context.metrics();
+  if (metrics != nullptr && options_.shows_lag) lag_ = metrics->metric({"lag_messages", MetricKind::Gauge, 0, 0, {}, {}, {}});
   if (!options_.problem.empty()) lose({}, options_.problem);
   thread_ = std::thread([this] { run(); });
 }

@@ -46,6 +46,7 @@ struct WatchOptions {
   Duration look_every;   // for new partitions
   PartitionNames found;  // so far
   std::string problem;   // why the cluster does not answer at the start; empty: it does
+  bool shows_lag = true;
 };
 
 class TopicWatch {

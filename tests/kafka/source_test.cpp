@@ -10,6 +10,7 @@
 #include "kafka/broker.hpp"
 #include "kafka/copy_run.hpp"
 #include "kafka/topic.hpp"
+#include "support/daemons.hpp"
 #include "support/loopback_port.hpp"
 
 using namespace weir;
@@ -135,6 +136,17 @@ TEST_CASE("a job begins at a time, at what a group has committed, or with what i
   CHECK(from(KafkaStart::committed()) == 10);
   commit_offset(address, "readers", "times", 0, 4);
   CHECK(from(KafkaStart::committed()) == 6);
+}
+
+TEST_CASE("a cluster's job that begins at the end takes a checkpoint at once, whatever its interval") {
+  WEIR_NEEDS_BROKER();
+  const TemporaryDirectory directory;
+  broker().create("latest", 2);
+  testing::Daemons nodes(directory / "cluster", 1, {});
+  const std::uint64_t job =
+      nodes.submit("kafka_copy", {"--set", "brokers=" + broker().address(), "--set", "topic=latest", "--set", "from=end", "--set",
+                                  "output=" + (directory / "out.csv").string(), "--checkpoint-interval", "1h"});
+  CHECK_FALSE(nodes.await_checkpoint(job, 0).ended());
 }
 
 TEST_CASE("a message that cannot be read is named by topic, partition and offset") {

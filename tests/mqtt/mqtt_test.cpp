@@ -20,6 +20,17 @@ TEST_CASE_FIXTURE(WithMosquitto, "MQTT hears of exactly the messages that a comp
   check_acknowledgements(broker, "covered", Mqtt<ContractRow>{.server = server, .topic = "covered", .client_id = "covered"});
 }
 
+TEST_CASE_FIXTURE(WithMosquitto, "a source may acknowledge on receipt, without any checkpoint") {
+  broker.create("prompt");
+  const Mqtt<ContractRow> source{.server = server, .topic = "prompt", .client_id = "prompt", .acknowledge = MqttAcknowledge::OnReceipt};
+  std::int64_t n = 0;
+  eventually("the acknowledgements", [&] {  // nothing tells when they have arrived
+    broker.put("prompt", contract_rows(n, n + 1));
+    ++n;
+    return DrivenSource(source).read(1)[0].n > 0;
+  });
+}
+
 TEST_CASE_FIXTURE(WithMosquitto, "records choose and learn their topics and a retained one comes to a later subscriber") {
   const std::string large(300'000, 'x');
   DrivenSink<Said> sink(MqttTopic{.server = server, .topic = "rooms/", .retain = MqttRetain::Last});
