@@ -3,17 +3,14 @@
 
 #include <thread>
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <doctest/doctest.h>
 
-#include <weir/base/descriptor.hpp>
 #include <weir/operators/changelog.hpp>
 #include <weir/operators/source.hpp>
 #include <weir/postgres/postgres_changes.hpp>
 
 #include "postgres/database.hpp"
+#include "support/printed_errors.hpp"
 #include "support/task_harness.hpp"
 
 namespace weir::testing::capture {
@@ -58,24 +55,6 @@ std::vector<Record> take_until_barrier(TaskHarness& task, std::uint32_t port = 0
   }
   return records;
 }
-
-/// Keeps what the process writes to standard error while this lives.
-class ErrorOutput {
- public:
-  ErrorOutput() {
-    const Descriptor file(::open((directory_ / "errors").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-    ::dup2(file.get(), STDERR_FILENO);
-  }
-  ~ErrorOutput() { ::dup2(original_.get(), STDERR_FILENO); }
-  ErrorOutput(const ErrorOutput&) = delete;
-  ErrorOutput& operator=(const ErrorOutput&) = delete;
-
-  std::string text() const { return content_of(directory_ / "errors"); }
-
- private:
-  TemporaryDirectory directory_;
-  Descriptor original_{::dup(STDERR_FILENO)};
-};
 
 class CaptureTrial {
  public:
@@ -137,7 +116,7 @@ class CaptureTrial {
     return {};
   }
   void await_warning(const std::string& text) {
-    run_until([&] { return errors.text().find(text) != std::string::npos; });
+    run_until([&] { return errors.has(text); });
   }
   OperatorFigures figures() const { return task->task().operator_metrics().at(0)->figures(); }
   std::uint64_t metric(const std::string& name) const {
@@ -146,7 +125,7 @@ class CaptureTrial {
     return found == all.end() ? 0 : found->count;
   }
 
-  ErrorOutput errors;
+  PrintedErrors errors;
   std::optional<Snapshot> stored;
   std::unique_ptr<TaskHarness> task;
 

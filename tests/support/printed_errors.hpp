@@ -22,7 +22,8 @@ class PrintedErrors {
   PrintedErrors(const PrintedErrors&) = delete;
   PrintedErrors& operator=(const PrintedErrors&) = delete;
 
-  bool has(const std::string& text) const { return content_of(directory_ / "errors").find(text) != std::string::npos; }
+  std::string text() const { return content_of(directory_ / "errors"); }
+  bool has(const std::string& part) const { return text().find(part) != std::string::npos; }
 
  private:
   TemporaryDirectory directory_;

@@ -4,6 +4,10 @@
 #include <algorithm>
 #include <array>
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <weir/base/descriptor.hpp>
 #include <weir/connectors/standard_input.hpp>
 
 #include "unit/connectors/file_trials.hpp"

@@ -8,13 +8,10 @@
 #include <string>
 #include <vector>
 
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <weir/base/descriptor.hpp>
 #include <weir/connectors/file_source.hpp>
 #include <weir/operators/source.hpp>
 
+#include "support/printed_errors.hpp"
 #include "support/process.hpp"
 #include "support/task_harness.hpp"
 #include "support/temporary_directory.hpp"
@@ -78,15 +75,9 @@ Lines read_all(const S& source) {
 
 /// What is written to standard error meanwhile.
 inline std::string warnings_of(const std::function<void()>& work) {
-  struct Restore {
-    Descriptor before{::dup(STDERR_FILENO)};
-    ~Restore() { ::dup2(before.get(), STDERR_FILENO); }
-  };
-  const TemporaryDirectory directory;
-  const Restore restore;
-  ::dup2(Descriptor(::creat((directory / "printed").c_str(), 0600)).get(), STDERR_FILENO);
+  const PrintedErrors printed;
   work();
-  return content_of(directory / "printed");
+  return printed.text();
 }
 
 }  // namespace weir::testing::file_trials
