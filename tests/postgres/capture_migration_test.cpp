@@ -163,6 +163,46 @@ TEST_CASE("partitions that are created, attached empty or compacted are no loss"
   CHECK(trial.metric("unlogged_changes") == 1);
 }
 
+TEST_CASE("rows that an older transaction writes to a partition that was attached empty are no loss") {
+  create_partitioned("hot");
+  CaptureTrial trial(changes_of("hot"));
+  read_first_row(trial, "hot");
+  trial.stop();
+  const std::unique_ptr<PGconn, decltype(&PQfinish)> older(
+      PQconnectdb((database().connection() + " password=" + Database::kPassword).c_str()), PQfinish);
+  const auto attach_during_insert = [&](const std::string& name, int id) {
+    PQclear(PQexec(older.get(), "BEGIN; SELECT txid_current()"));
+    database().ask("ALTER TABLE hot ATTACH PARTITION " + name + " FOR VALUES FROM (" + std::to_string(id) + ") TO (" +
+                   std::to_string(id + 10) + ")");
+    PQclear(PQexec(older.get(), ("INSERT INTO hot VALUES (" + std::to_string(id) + ", 'k', 5); COMMIT").c_str()));
+  };
+  database().ask("CREATE TABLE hot_empty (LIKE hot); CREATE TABLE hot_filled (LIKE hot); INSERT INTO hot_filled VALUES (21, 'u', 5)");
+  attach_during_insert("hot_empty", 10);
+  trial.resume();
+  CHECK(trial.read(1) == Lines{"none > {10, k, 5}"});
+  trial.await_warning("partition 'hot_empty' was added");
+  database().ask("INSERT INTO hot VALUES (2, 'b', 20)");
+  CHECK(trial.read(1) == Lines{"none > {2, b, 20}"});
+  trial.stop();
+
+  attach_during_insert("hot_filled", 20);
+  trial.resume();
+  WEIR_CHECK_SAYS(trial.failure(), "partition 'hot_filled' was attached with rows");
+}
+
+TEST_CASE("an empty partition that moves to another tablespace does not fail the job") {
+  create_partitioned("moved");
+  add_partition("moved", "moved_top", 90);
+  database().ask("SET allow_in_place_tablespaces = on");
+  database().ask("CREATE TABLESPACE elsewhere LOCATION ''");
+  CaptureTrial trial(changes_of("moved"));
+  read_first_row(trial, "moved");
+  database().ask("ALTER TABLE moved_low SET TABLESPACE elsewhere; ALTER TABLE moved_top SET TABLESPACE elsewhere");
+  trial.await_warning("partition 'moved_top' was rewritten or truncated");
+  database().ask("INSERT INTO moved VALUES (91, 'z', 0)");
+  CHECK(trial.read(1) == Lines{"none > {91, z, 0}"});
+}
+
 TEST_CASE("a partition without the old rows is named when it appears, and a job that goes by key goes on") {
   create_partitioned("weak");
   auto source = changes_of("weak");

@@ -20,6 +20,7 @@ struct StepApplier {
     table.shape = *step.shape;
     table.table = table.shape.number;
     table.truncated = false;
+    table.oldest_writer = 0;
   }
   void operator()(const CaptureStep::RangeBegins& step) const {
     if (table.begun() && table.ranges.back().after == table.last_copied) table.ranges.pop_back();  // no row was copied under that snapshot
@@ -34,8 +35,15 @@ struct StepApplier {
     table.place = step.place;
     table.last = step.transaction;
     if (step.action == PostgresAction::Truncate) table.truncated = true;
+    if (table.oldest_writer != 0) note_writer(step.transaction.xid);
   }
+  void operator()(const CaptureStep::NewPartition& step) const { note_writer(step.xid); }
   void operator()(const CaptureStep::Notice&) const {}
+
+  /// The numbers of transactions wrap around.
+  void note_writer(std::uint32_t xid) const {
+    if (table.oldest_writer == 0 || static_cast<std::int32_t>(xid - table.oldest_writer) < 0) table.oldest_writer = xid;
+  }
 };
 
 }  // namespace

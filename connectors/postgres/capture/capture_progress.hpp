@@ -58,10 +58,11 @@ struct CaptureProgress {
   Transaction last;  // that changed the table before `place`
   TableShape shape;
   bool truncated = false;  // the log has said so since `shape` was taken
+  std::uint32_t oldest_writer = 0;  // the least xid in the table's log since a change of a partition that `shape` lacks; 0: no such change
 
   bool begun() const { return !ranges.empty(); }
 };
-WEIR_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated);
+WEIR_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer);
 
 /// In the order of the source's tables. Until the first step, those that the job no longer reads follow.
 using SlotProgress = std::vector<CaptureProgress>;
@@ -95,6 +96,10 @@ struct CaptureStep {
     Transaction transaction;
     PostgresAction action = PostgresAction::Insert;
   };
+  /// A transaction has changed a partition that the table's shape lacks.
+  struct NewPartition {
+    std::uint32_t xid = 0;
+  };
   /// Something that the records do not show.
   struct Notice {
     enum class Kind : std::uint8_t { Caution, Unlogged, Superseded };
@@ -103,7 +108,7 @@ struct CaptureStep {
   };
 
   std::size_t table = 0;
-  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, Logged, Notice> what;
+  std::variant<Identified, Passed, Checked, RangeBegins, Copied, CopyEnds, Logged, NewPartition, Notice> what;
 
   void apply_to(SlotProgress& progress) const;
 };

@@ -1,9 +1,9 @@
 #include <weir/postgres/catalog_watch.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/base/text.hpp>
-#include <weir/postgres/table_drift.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -139,14 +139,19 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
   for (const KeyColumn& column : shape.key) require_column(column.name);
 }
 
-/// Partitions get new files when their table is truncated, which the log tells, and when one of them is, which it does not.
-bool CatalogWatch::awaits_log(std::size_t index) {
+/// The log tells whether partitions have new files since their whole table was truncated, and whether a new partition has got its rows
+/// after it was attached. So these are judged by a later check, when the log is read up to the moment at which they were first seen.
+std::optional<TableDrift> CatalogWatch::judge_drift(Connection& server, std::size_t index) {
   const CaptureProgress& progress = session_.progress()[index];
   const TableShape& now = shapes_[index];
-  if (awaited_[index] == 0 && now.partitioned && has_new_files(progress.shape, now)) awaited_[index] = now.seen_at;
-  if (progress.place.lsn < awaited_[index]) return true;
-  awaited_[index] = 0;
-  return false;
+  if (progress.place.lsn < awaited_[index]) return std::nullopt;
+  const bool may_wait = std::exchange(awaited_[index], 0) == 0 && now.partitioned;
+  if (!may_wait || !has_new_files(progress.shape, now)) {
+    TableDrift drift = find_drift(server, {session_.table(index).name, session_.columns(index), progress, now});
+    if (!may_wait || !drift.has_attached_rows) return drift;
+  }
+  awaited_[index] = now.seen_at;
+  return std::nullopt;
 }
 
 /// A loss that was there when the job began is only told: a table that is only appended to, or whose keys stay, loses nothing by it.
@@ -182,10 +187,10 @@ std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index)
     carry_former_names(progress.shape, now);
     if (depends_on_key_order(progress) && !std::ranges::equal(progress.shape.key, now.key, have_one_order))
       session_.lose(session_.title_of(index), PositionLoss::Replaced, "its key has changed while it was copied");
-    if (awaits_log(index)) return found;
-    const TableDrift drift = find_drift(server, {session_.table(index).name, session_.columns(index), progress, now});
-    if (!drift.certain.empty()) found.push_back(session_.unlogged(index, joined(drift.certain, "; ")));
-    for (const std::string& doubt : drift.possible)
+    const std::optional<TableDrift> drift = judge_drift(server, index);
+    if (!drift) return found;
+    if (!drift->certain.empty()) found.push_back(session_.unlogged(index, joined(drift->certain, "; ")));
+    for (const std::string& doubt : drift->possible)
       found.push_back({{index, Notice{Notice::Kind::Unlogged, session_.title_of(index) + ": " + doubt}}});
   }
   found.push_back({{index, CaptureStep::Checked{std::make_shared<const TableShape>(now)}}});

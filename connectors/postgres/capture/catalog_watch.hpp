@@ -6,6 +6,7 @@
 #include <set>
 
 #include <weir/postgres/capture_session.hpp>
+#include <weir/postgres/table_drift.hpp>
 
 namespace weir::postgres {
 
@@ -26,12 +27,13 @@ class CatalogWatch {
   TableShape read_same_table(Connection& server, std::size_t index) const;
   void require_key(std::size_t index, const TableShape& shape) const;
   void require_published(std::size_t index, const TableShape& shape) const;
-  bool awaits_log(std::size_t index);
+  /// Empty while it waits for the log.
+  std::optional<TableDrift> judge_drift(Connection& server, std::size_t index);
   std::vector<Captured> standing_notices(std::size_t index);
 
   CaptureSession& session_;
   std::vector<TableShape> shapes_;
-  std::vector<Lsn> awaited_;    // by table: the log before this says whether it was truncated as a whole; 0: that is not in question
+  std::vector<Lsn> awaited_;    // by table: the log before this may explain its drift; 0: nothing is in question
   std::set<std::string> told_;  // of what lasts
 };
 

@@ -173,6 +173,7 @@ std::optional<Captured> TableDecoder::next_step(PostgresAction action) {
 std::vector<Captured> TableDecoder::truncation() {
   std::optional<Captured> step = next_step(PostgresAction::Truncate);
   if (!step) return {};
+  if (shape().partitioned) await_visible(transaction_);  // the next check must see the new files, since a later one would not expect them
   const std::string truncated = "'" + table().name + "' was truncated";
   if (!table().events) return {session_.unlogged(index_, truncated + ", and the log does not say which rows it had"), std::move(*step)};
   // The event would also remove the rows that were copied after it.

@@ -11,6 +11,9 @@ constexpr std::size_t kMostNamedLeaves = 5;  // in one sentence
 
 std::string xid_text(std::uint32_t xid) { return "'" + std::to_string(xid) + "'::xid"; }
 
+/// The condition for a row of an older transaction. The age of a very old one is negative, and a cast to oid makes it unsigned.
+std::string written_before(std::uint32_t xid) { return "age(xmin)::oid > age(" + xid_text(xid) + ")::oid"; }
+
 class DriftFinder {
  public:
   DriftFinder(Connection& server, const ComparedTable& table)
@@ -67,11 +70,13 @@ class DriftFinder {
     }
     for (const LeafShape& leaf : now_.leaves) {
       const LeafShape* was = before_.leaf(leaf.number);
-      if (was != nullptr && was->attached_by == leaf.attached_by) continue;
-      if (now_.wholly_readable && has_row(leaf, written_before_attachment(leaf))) brought.push_back(leaf.name);
+      if (was != nullptr && was->links == leaf.links) continue;
+      if (now_.wholly_readable && has_row(leaf, written_before_attachment(leaf)))
+        (has_unlogged_row(leaf) ? brought : unknown).push_back(leaf.name);
       else if (leaf.file != leaf.number || was != nullptr || (!now_.wholly_readable && leaf.created_by != leaf.attached_by))
         unknown.push_back(leaf.name);
     }
+    drift_.has_attached_rows = !brought.empty();
     if (!gone.empty()) drift_.certain.push_back(named(gone) + " detached or dropped, and the log does not say which rows went");
     if (!brought.empty()) drift_.certain.push_back(named(brought) + " attached with rows that the log does not have");
     if (!unknown.empty()) drift_.possible.push_back(named(unknown) + " added, and rows may have come or gone there unseen");
@@ -82,7 +87,14 @@ class DriftFinder {
   static std::string written_before_attachment(const LeafShape& leaf) {
     const std::string xid = xid_text(leaf.attached_by);
     const std::string same = "(xmin = " + xid + " AND xmax = '0' AND cmin::text::bigint < " + std::to_string(leaf.attached_at) + ")";
-    return leaf.created_by == leaf.attached_by ? same : same + " OR age(xmin) > age(" + xid + ")";
+    return leaf.created_by == leaf.attached_by ? same : same + " OR " + written_before(leaf.attached_by);
+  }
+
+  /// Of a partition with rows that look older than its attachment. A transaction that began before that may have written them afterwards,
+  /// but then the log has it.
+  bool has_unlogged_row(const LeafShape& leaf) {
+    const std::uint32_t writer = table_.before.oldest_writer;
+    return writer == 0 || static_cast<std::int32_t>(writer - leaf.attached_by) >= 0 || has_row(leaf, written_before(writer));
   }
 
   /// A file that has a row from before the last look was not truncated since.
@@ -93,8 +105,9 @@ class DriftFinder {
     for (const LeafShape& leaf : now_.leaves) {
       const LeafShape* was = before_.leaf(leaf.number);
       if (was == nullptr || was->file == leaf.file) continue;
-      if (now_.wholly_readable && has_row(leaf, "age(xmin) > age(" + xid_text(before_.horizon) + ")")) continue;
-      (now_.wholly_readable && same_columns && !leaf.counted ? truncated : unknown).push_back(leaf.name);
+      if (now_.wholly_readable && has_row(leaf, written_before(before_.horizon))) continue;
+      const bool may_be_rewritten = !same_columns || leaf.counted || was->tablespace != leaf.tablespace;
+      (now_.wholly_readable && !may_be_rewritten ? truncated : unknown).push_back(leaf.name);
     }
     if (!truncated.empty()) drift_.certain.push_back(named(truncated) + " truncated, and the log does not say which rows went");
     if (!unknown.empty())

@@ -17,6 +17,7 @@ struct ComparedTable {
 struct TableDrift {
   std::vector<std::string> certain;
   std::vector<std::string> possible;  // it looks the same as a migration that keeps all values
+  bool has_attached_rows = false;     // changes that the job has yet to read may show that the log has them
 };
 
 bool has_new_files(const TableShape& before, const TableShape& now);

@@ -53,16 +53,17 @@ std::string key_query(const std::string& number) {
 }
 
 /// A leaf is a part of the table since the youngest link above it. The definition of its column ctid is written only when it is created.
+/// The age of a very old transaction is negative, and a cast to oid makes it unsigned.
 std::string leaves_query(const std::string& number) {
-  return "WITH RECURSIVE tree (relid, attached_by, attached_at) AS (SELECT " + number + R"(::oid, NULL::xid, NULL::cid UNION ALL
-            SELECT inhrelid, CASE WHEN age(attached_by) < age(i.xmin) THEN attached_by ELSE i.xmin END,
-                   CASE WHEN age(attached_by) < age(i.xmin) THEN attached_at ELSE i.cmin END
+  return "WITH RECURSIVE tree (relid, attached_by, attached_at, links) AS (SELECT " + number + R"(::oid, NULL::xid, NULL::cid, '' UNION ALL
+            SELECT inhrelid, CASE WHEN age(attached_by)::oid < age(i.xmin)::oid THEN attached_by ELSE i.xmin END,
+                   CASE WHEN age(attached_by)::oid < age(i.xmin)::oid THEN attached_at ELSE i.cmin END, concat(links, ' ', i.xmin)
             FROM tree JOIN pg_class p ON p.oid = relid AND p.relkind = 'p' JOIN pg_inherits i ON inhparent = relid
             WHERE to_jsonb(i) ->> 'inhdetachpending' IS DISTINCT FROM 'true')
           SELECT 'leaf', c.oid,
                  concat(CASE WHEN NOT pg_table_is_visible(c.oid) THEN relnamespace::regnamespace || '.' END, quote_ident(relname)),
                  relfilenode, a.xmin, attached_by, attached_at, )" +
-         kIdentityOfRelation + R"(, relpersistence = 'p', reltuples >= 0
+         kIdentityOfRelation + R"(, relpersistence = 'p', reltuples >= 0, reltablespace, links
           FROM tree JOIN pg_class c ON c.oid = relid AND relkind <> 'p' LEFT JOIN pg_attribute a ON attrelid = relid AND attnum = -1
           ORDER BY c.oid)";
 }
@@ -131,8 +132,8 @@ std::optional<TableShape> read_table_shape(Connection& server, const std::string
       shape.key.push_back({row.text(), row.text(), row.text()});
       shape.deferrable_key = row.flag();
     } else if (kind == "leaf") {
-      shape.leaves.push_back(
-          {row.number(), row.text(), row.number(), row.number(), row.number(), row.number(), row.identity(), row.flag(), row.flag()});
+      shape.leaves.push_back({row.number(), row.text(), row.number(), row.number(), row.number(), row.number(), row.identity(), row.flag(),
+                              row.flag(), row.number(), row.text()});
     } else {
       shape.publication = {row.text(), row.text(), row.flag(), row.text()};
     }

@@ -43,8 +43,10 @@ struct LeafShape {
   ReplicaIdentity identity = ReplicaIdentity::Full;
   bool logged = true;
   bool counted = false;  // the server has counted the rows of this file, which a rewrite does and TRUNCATE does not
+  std::uint32_t tablespace = 0;
+  std::string links;  // the transactions of all attachments up to the table; which is the youngest changes when their numbers wrap around
 };
-WEIR_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted);
+WEIR_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted, tablespace, links);
 
 struct PublicationShape {
   std::string version;   // changes when the publication is altered for this table; empty: it lacks the table
