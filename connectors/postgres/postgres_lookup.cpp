@@ -184,7 +184,7 @@ class RowFinder::Running {
     const auto try_keys = [&](std::size_t first, std::size_t end) -> std::optional<RowFault> {
       const std::vector<std::string> some(wanted.begin() + static_cast<std::ptrdiff_t>(first),
                                           wanted.begin() + static_cast<std::ptrdiff_t>(end));
-      if (!select_unless_unfit(server, "VALUES " + joined(some, ", "))) return RowFault{};
+      if (!select_unless_unfit(server, values_list(some))) return RowFault{};
       fitting.insert(fitting.end(), some.begin(), some.end());
       return std::nullopt;
     };
@@ -195,9 +195,16 @@ class RowFinder::Running {
   std::string values_row(std::size_t index) const {
     std::string row = "(" + std::to_string(index);
     const std::vector<std::string> values = key_values(keys_[index]);
-    for (std::size_t i = 0; i < values.size(); ++i)
-      row.append(", ").append(quote_text(text_for(columns_[i], fields_[i], values[i]))).append("::").append(columns_[i].base);
+    for (std::size_t i = 0; i < values.size(); ++i) row.append(", ").append(quote_text(text_for(columns_[i], fields_[i], values[i])));
     return row + ")";
+  }
+
+  /// A first row of NULLs gives the keys the types that their columns have now, without domains and limits.
+  std::string values_list(const std::vector<std::string>& rows) const {
+    std::string list = "VALUES (NULL";
+    for (const FieldShape& field : fields_)
+      list.append(", (SELECT ").append(quote_name(field.name)).append(" FROM ").append(quote_table(options_.table)).append(" WHERE false)");
+    return list + "), " + joined(rows, ", ");
   }
 
   /// The last column says which key a row is for: the server may write a key differently than it was given.
@@ -209,8 +216,8 @@ class RowFinder::Running {
       names.append(", ").append(name);
       conditions.push_back(quote_name(field.name).append(" = ").append(name));
     }
-    return "SELECT " + quote_names(column_names(*options_.row)) + ", weir_number FROM (VALUES " + joined(rows, ", ") + ") weir_keys (" +
-           names + ") JOIN " + quote_table(options_.table) + " ON " + joined(conditions, " AND ");
+    return "SELECT " + quote_names(column_names(*options_.row)) + ", weir_number FROM (" + values_list(rows) + ") weir_keys (" + names +
+           ") JOIN " + quote_table(options_.table) + " ON " + joined(conditions, " AND ");
   }
 
   void answer(const std::string& key, const Result<SharedRow>& row) {

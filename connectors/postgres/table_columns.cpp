@@ -19,10 +19,10 @@ std::string columns_query(const std::string& table) {
          ") AND attnum > 0 AND NOT attisdropped UNION ALL "
          "SELECT relation, number, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, in_array OR typtype <> 'd' "
          "FROM kinds JOIN pg_type ON pg_type.oid = type WHERE typtype = 'd' OR typoutput = 'array_out'::regproc) "
-         "SELECT attname, format_type(atttypid, atttypmod), format_type(type, -1), base.typcategory, in_array, own.typtype = 'd', "
+         "SELECT attname, format_type(atttypid, atttypmod), format_type(type, -1), base.typcategory, in_array, "
          "attgenerated <> '', attidentity = 'a', relkind <> 'v' AND NOT row_security_active(relation) "
          "FROM kinds JOIN pg_type base ON base.oid = type AND base.typtype <> 'd' AND base.typoutput <> 'array_out'::regproc "
-         "JOIN pg_attribute ON attrelid = relation AND attnum = number JOIN pg_type own ON own.oid = atttypid "
+         "JOIN pg_attribute ON attrelid = relation AND attnum = number "
          "JOIN pg_class ON pg_class.oid = relation ORDER BY number";
 }
 
@@ -169,8 +169,7 @@ TableColumns columns_of(Connection& server, const std::string& table) {
   TableColumns found{{}, rows.front().back() == "t"};
   for (const Tuple& row : rows) {
     const auto text = [&](std::size_t column) { return row.at(column).value_or(""); };
-    found.columns.push_back({text(0), text(1), text(2) + (text(4) == "t" ? "[]" : ""), form_of_type(text(2), text(3)), text(4) == "t",
-                             text(5) == "t", text(6) == "t", text(7) == "t"});
+    found.columns.push_back({text(0), text(1), form_of_type(text(2), text(3)), text(4) == "t", text(5) == "t", text(6) == "t"});
   }
   return found;
 }

@@ -21,10 +21,8 @@ struct TableColumn {
 
   std::string name = {};
   std::string declared = "text";  // its type in SQL
-  std::string base = "text";      // the same without domains and limits, so that a cast to it cuts nothing off
   Form form = Form::Other;        // of an array: of its elements
   bool is_array = false;
-  bool is_domain = false;
   bool is_generated = false;
   bool is_identity = false;  // GENERATED ALWAYS, so that UPDATE cannot set it
 };

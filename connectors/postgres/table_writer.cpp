@@ -59,8 +59,9 @@ bool is_fault_of_rows(const ServerRefusal& refusal) {
   const ServerReport& report = refusal.report();
   if (report.state == "42501") return report.routine == "ExecWithCheckOptions";  // a policy, and not a privilege
   if (report.state == "42601") return report.context.starts_with("COPY ");       // the syntax of a value, such as a tsquery
-  // By SQLSTATE: features, transactions, logins, names, the state of objects, settings, foreign servers, the server's own errors.
-  constexpr std::array kNotOfRows{"0A", "25", "28", "3D", "3F", "42", "55", "F0", "HV", "XX"};
+  // By SQLSTATE: features, a sequence at its end, transactions, logins, names, the state of objects, settings, foreign servers, the
+  // server's own errors.
+  constexpr std::array kNotOfRows{"0A", "2200H", "25", "28", "3D", "3F", "42", "55", "F0", "HV", "XX"};
   return std::ranges::none_of(kNotOfRows, [&](const char* begin) { return report.state.starts_with(begin); });
 }
 
@@ -85,6 +86,8 @@ TableWriter::TableWriter(Connection& server, TableWriting writing)
   }
   server_.run(create_statement());
   copy_ = "COPY pg_temp.weir_staged FROM STDIN";
+  copy_keys_ = "COPY pg_temp.weir_staged (" + quote_names(names([](const Field& field) { return field.is_key; })) +
+               ", weir_gone, weir_order) FROM STDIN";
   merge_ = merge_statements();
 }
 
@@ -147,15 +150,15 @@ void TableWriter::try_without_rows() {
   if (!direct_) server_.run(merge_);
 }
 
-void TableWriter::append_row(std::string& out, std::string_view line, std::size_t number) const {
+/// Only the key of a deleted row is sent: the table may refuse its other values, and a domain may refuse NULL in their place.
+void TableWriter::append_row(CopyData& data, std::string_view line, std::size_t number) const {
   const bool gone = !writing_.layout.key.empty() && line.ends_with('t');
+  std::string& out = gone ? data.keys : data.rows;
   const std::size_t begin = out.size();
   for (const Field& field : fields_) {
     const std::string_view text = take_copy_field(line);
-    if (!field.is_sent) continue;
-    // What else a deleted row held does not matter, and may be what the table has refused before. A domain may refuse NULL, too.
-    if (gone && !field.is_key && !field.column.is_domain) out += kCopyNull;
-    else if (field.is_converted && text != kCopyNull) append_copy_field(out, text_for(field.column, field.shape, copy_field_text(text)));
+    if (!field.is_sent || (gone && !field.is_key)) continue;
+    if (field.is_converted && text != kCopyNull) append_copy_field(out, text_for(field.column, field.shape, copy_field_text(text)));
     else out += text;
     out += '\t';
   }
@@ -167,21 +170,24 @@ void TableWriter::append_row(std::string& out, std::string_view line, std::size_
 /// Rows that are refused together are applied in smaller and smaller parts, in the order in which they came. That finds the bad ones, and
 /// also lets a unique value pass from one row to another.
 std::vector<Refusal> TableWriter::write(const Parcel& parcel) {
-  std::string rows;
-  rows.reserve(parcel.rows.size());
-  std::vector<std::size_t> offsets;    // in the parcel
-  std::vector<std::size_t> begins{0};  // in `rows`
+  CopyData data;
+  data.rows.reserve(parcel.rows.size());
+  std::vector<std::size_t> offsets;  // in the parcel
+  std::vector<std::size_t> in_rows{0};
+  std::vector<std::size_t> in_keys{0};
   for (std::size_t at = 0; at < parcel.rows.size();) {
     const std::string_view line = std::string_view(parcel.rows).substr(at, parcel.rows.find('\n', at) - at);
-    append_row(rows, line, offsets.size());
+    append_row(data, line, offsets.size());
     offsets.push_back(at);
-    begins.push_back(rows.size());
+    in_rows.push_back(data.rows.size());
+    in_keys.push_back(data.keys.size());
     at += line.size() + 1;
   }
   std::vector<Refusal> refusals;
   bool tried = false;  // without rows
   const auto try_rows = [&](std::size_t first, std::size_t end) -> std::optional<RowFault> {
-    const auto refusal = attempt(std::string_view(rows).substr(begins[first], begins[end] - begins[first]));
+    const auto refusal = attempt(std::string_view(data.rows).substr(in_rows[first], in_rows[end] - in_rows[first]),
+                                 std::string_view(data.keys).substr(in_keys[first], in_keys[end] - in_keys[first]));
     if (!refusal) return std::nullopt;
     if (!std::exchange(tried, true)) try_without_rows();
     return end - first == 1 ? fault_of(*refusal) : RowFault{};
@@ -192,10 +198,11 @@ std::vector<Refusal> TableWriter::write(const Parcel& parcel) {
 }
 
 /// Leaves nothing behind when it is refused.
-std::optional<ServerRefusal> TableWriter::attempt(std::string_view rows) {
+std::optional<ServerRefusal> TableWriter::attempt(std::string_view rows, std::string_view keys) {
   if (!direct_ && std::exchange(used_, true)) server_.run("TRUNCATE pg_temp.weir_staged");
   try {
     server_.copy_in("SAVEPOINT weir; " + copy_, rows);
+    if (!keys.empty()) server_.copy_in(copy_keys_, keys);
     server_.run(merge_ + "RELEASE weir");
     return std::nullopt;
   } catch (const ServerRefusal& refusal) {

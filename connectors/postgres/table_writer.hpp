@@ -56,11 +56,17 @@ class TableWriter {
     bool is_converted = false;
   };
 
-  void append_row(std::string& out, std::string_view line, std::size_t number) const;
+  /// In the text format of COPY.
+  struct CopyData {
+    std::string rows;
+    std::string keys;  // of the rows to be deleted
+  };
+
+  void append_row(CopyData& data, std::string_view line, std::size_t number) const;
   std::string create_statement() const;
   std::string merge_statements() const;
   std::vector<std::string> names(const std::function<bool(const Field&)>& wanted) const;
-  std::optional<ServerRefusal> attempt(std::string_view rows);
+  std::optional<ServerRefusal> attempt(std::string_view rows, std::string_view keys);
   RowFault fault_of(const ServerRefusal& refusal);
   std::string constrained_columns(const ServerRefusal& refusal);
 
@@ -69,6 +75,7 @@ class TableWriter {
   std::vector<Field> fields_;
   bool direct_ = false;  // no temporary table is needed
   std::string copy_;
+  std::string copy_keys_;
   std::string merge_;
   bool used_ = false;                               // the temporary table may have rows
   std::map<std::string, std::string> constraints_;  // their columns, by table and name

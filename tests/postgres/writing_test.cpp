@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <cmath>
+#include <future>
 
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -111,6 +112,16 @@ TEST_CASE("what is wrong with the table is not blamed on its rows") {
       "CREATE TRIGGER t BEFORE INSERT ON audited FOR EACH ROW EXECUTE FUNCTION audit(); CREATE TABLE flags (id boolean[], mail text)");
   CHECK(failure_of([] { write_rows<Account>({{1, "a"}}, {.table = "audited"}); }).ends_with("relation \"missing\" does not exist"));
   CHECK(has(failure_of([] { write_rows<Account>({}, {.table = "flags"}); }), "column 'id' of 'flags' cannot hold its field"));
+  ask("CREATE TABLE counted (id bigint, mail text, number int GENERATED ALWAYS AS IDENTITY (MAXVALUE 2))");
+  CHECK(has(failure_of([] { write_rows<Account>({{1, "a"}, {2, "b"}, {3, "c"}}, {.table = "counted"}); }), "reached maximum value"));
+}
+
+TEST_CASE("a row is deleted by its key whatever a domain says of its other fields") {
+  ask("CREATE DOMAIN filled AS text NOT NULL CHECK (VALUE <> ''); CREATE TABLE domained (mail filled, id bigint PRIMARY KEY);"
+      "INSERT INTO domained VALUES ('a', 1), ('b', 2), ('c', 3)");
+  const std::vector changes{Changed::remove({1, ""}), Changed::remove({2, ""}), Changed::insert({4, ""}), Changed::insert({2, "z"})};
+  CHECK(columns_of(write_rows(changes, {.table = "domained", .key = {"id"}})) == Texts{"mail"});
+  CHECK(ask("TABLE domained ORDER BY id") == Texts{"z|2", "c|3"});
 }
 
 TEST_CASE("a sink that collects bad rows needs a reader for them and no other has them") {
@@ -292,6 +303,23 @@ TEST_CASE("a lookup goes by several columns and a key that they cannot hold has 
         Texts{"a"});
   CHECK(has(failure_of([] { look_up({{}}, {.table = "people", .key_columns = {"id", "code"}}, &Account::mail); }),
             "a value for each column"));
+}
+
+TEST_CASE("a lookup finds the keys that its column holds since it was widened") {
+  ask("CREATE TABLE grown (id integer, mail text); INSERT INTO grown VALUES (1, 'a')");
+  const auto make_row = []() -> std::shared_ptr<void> { return std::make_shared<Account>(); };
+  postgres::RowFinder finder({{database().connection(), database().password()}, "grown", {"id"}, 0, {}, &value_type<Account>(), make_row});
+  const auto mail_of = [&](std::int64_t id) {
+    const auto mail = std::make_shared<std::promise<std::string>>();  // shared with the finder's thread
+    finder.find(value_type<std::int64_t>(), &id, [mail](const Result<const void*>& row) {
+      if (!row) mail->set_value(row.error().message);
+      else mail->set_value(*row != nullptr ? static_cast<const Account*>(*row)->mail : "none");
+    });
+    return mail->get_future().get();
+  };
+  CHECK(mail_of(1) == "a");
+  ask("ALTER TABLE grown ALTER id TYPE bigint; INSERT INTO grown VALUES (5000000000, 'b')");
+  CHECK(mail_of(5'000'000'000) == "b");
 }
 
 TEST_CASE("sink and lookup work through a pooler in transaction mode and leave nothing in its session") {
