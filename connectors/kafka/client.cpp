@@ -11,6 +11,7 @@ namespace weir {
 namespace {
 
 constexpr int kScramWorks = 0x020601ff;       // the first librdkafka whose SCRAM Kafka 4 takes
+constexpr int kHasTelemetry = 0x020500ff;     // the first with enable.metrics.push
 constexpr int kHasQueueBackoff = 0x020200ff;  // the first with fetch.queue.backoff.ms
 
 constexpr Duration kRefusedPatience{1'500};  // when every broker has refused the connection: time for a few more tries
@@ -124,6 +125,7 @@ KafkaClient::KafkaClient(Role role, const KafkaCluster& cluster, const Settings&
   settings.set("socket.keepalive.enable", "true");
   settings.set("reconnect.backoff.max.ms", "1000");  // so that a broker that is back is noticed soon
   if (role == Role::Reader && rd_kafka_version() >= kHasQueueBackoff) settings.set("fetch.queue.backoff.ms", "10");
+  if (rd_kafka_version() >= kHasTelemetry) settings.set("enable.metrics.push", "false");  // it often delays the end of a client by a second
   secure(settings, cluster.security);
   for (const auto& [name, value] : own) settings.set(name, value);
   for (const auto& [name, value] : cluster.settings) settings.set(name, value);

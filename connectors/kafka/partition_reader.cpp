@@ -122,6 +122,7 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       break;
     }
     kafka::Message message = queue_->pop();
+    markers_may_follow_ = message->err == RD_KAFKA_RESP_ERR_NO_ERROR;  // after an event, passed() of librdkafka 2.8 is one too far
     if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       take_event(message->err, message->offset, rd_kafka_message_errstr(message.get()));
       continue;
@@ -132,7 +133,6 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       next_ = message->offset + 1;
       add(*message, type, records);
     }
-    markers_may_follow_ = true;
     newest = std::move(message);
   }
   if (newest) remember(*newest);
