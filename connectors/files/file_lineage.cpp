@@ -9,13 +9,13 @@ FileLineage& FileLineage::of_process() {
   return lineage;
 }
 
-std::string FileLineage::enter(const File& file) {
+std::string FileLineage::enter(const File& file, Clock::time_point now) {
   const std::lock_guard lock(mutex_);
-  const Entry entry{find(file), Clock::now()};
+  const Entry entry{find(file)};
   files_[{file.device, file.inode, file.born_ns}] = {file.name, entry};
   if (entry.first_name == file.name) names_.erase(file.name);
   else names_[file.name] = entry;
-  forget_old();
+  forget_old(now);
   return entry.first_name;
 }
 
@@ -31,17 +31,29 @@ std::string FileLineage::find(const File& file) const {
   return taken == names_.end() ? file.name : taken->second.first_name;
 }
 
-void FileLineage::forget_old() {
+/// A file that is not under its name may have been renamed a moment ago, however long it had rested. So it is only noted at first.
+void FileLineage::forget_old(Clock::time_point now) {
   constexpr std::size_t kFew = 1024;        // files, which are not worth the look
   constexpr std::chrono::hours kUnseen{1};  // by then every task has noticed that a file is gone
-  if (files_.size() < 2 * kept_ + kFew) return;
-  const Clock::time_point old = Clock::now() - kUnseen;
+  if (files_.size() < kept_ + present_ + kFew) return;
   struct stat status{};
-  std::erase_if(files_, [&](const auto& file) {
-    const auto& [name, entry] = file.second;
-    return entry.seen < old && (::stat(name.c_str(), &status) != 0 || status.st_ino != std::get<1>(file.first));
-  });
-  std::erase_if(names_, [&](const auto& name) { return name.second.seen < old && ::stat(name.first.c_str(), &status) != 0; });
+  present_ = 0;
+  for (auto& [identity, file] : files_) {
+    auto& [name, entry] = file;
+    if (::stat(name.c_str(), &status) == 0 && status.st_ino == std::get<1>(identity)) {
+      entry.missed.reset();
+      ++present_;
+    } else if (!entry.missed) {
+      entry.missed = now;
+    }
+  }
+  for (auto& [name, entry] : names_) {
+    if (::stat(name.c_str(), &status) == 0) entry.missed.reset();
+    else if (!entry.missed) entry.missed = now;
+  }
+  const auto is_old = [&](const Entry& entry) { return entry.missed && now - *entry.missed > kUnseen; };
+  std::erase_if(files_, [&](const auto& file) { return is_old(file.second.second); });
+  std::erase_if(names_, [&](const auto& name) { return is_old(name.second); });
   kept_ = files_.size();
 }
 

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <tuple>
 
@@ -18,6 +19,8 @@ namespace weir {
 
 class FileLineage {
  public:
+  using Clock = std::chrono::steady_clock;
+
   struct File {
     std::string name;  // absolute
     std::uint64_t device = 0;
@@ -28,25 +31,25 @@ class FileLineage {
   static FileLineage& of_process();
 
   /// The first name of a file that is followed under its present one.
-  std::string enter(const File& file);
+  std::string enter(const File& file, Clock::time_point now = Clock::now());
   /// The same for any file, without noting it: one that is still written under a temporary name must take over the name that it will get.
   std::string first_name(const File& file) const;
 
  private:
-  using Clock = std::chrono::steady_clock;
   using Identity = std::tuple<std::uint64_t, std::uint64_t, std::int64_t>;
   struct Entry {
     std::string first_name;
-    Clock::time_point seen;
+    std::optional<Clock::time_point> missed = {};  // since when its name does not lead to it
   };
 
   std::string find(const File& file) const;
-  void forget_old();
+  void forget_old(Clock::time_point now);
 
   mutable std::mutex mutex_;
   std::map<Identity, std::pair<std::string, Entry>> files_;  // each with its last name
   std::map<std::string, Entry> names_;                       // that are not the first one of the file that had them last
-  std::size_t kept_ = 0;                                     // files, when old ones were last forgotten
+  std::size_t kept_ = 0;                                     // files, when old ones were last forgotten,
+  std::size_t present_ = 0;                                  // and those of them that were not missed
 };
 
 }  // namespace weir

@@ -27,6 +27,15 @@ bool is_marker(std::string_view name) {
   return name.starts_with("_committed_") || name.starts_with("_started_") || name.ends_with("._COPYING_");
 }
 
+/// Whether a wildcard has matched a marker, be it the file or a folder on the way. A part that begins with an underscore asks for them.
+bool has_matched_marker(const std::filesystem::path& pattern, const std::filesystem::path& name) {
+  auto part = pattern.begin();
+  for (auto matched = name.begin(); matched != name.end() && part != pattern.end(); ++matched, ++part) {
+    if (is_marker(matched->native()) && *part != *matched && !part->native().starts_with('_')) return true;
+  }
+  return false;
+}
+
 /// Calls `take` with the entries that are neither hidden nor markers.
 void for_entries(const std::string& directory, FileListing& listing, const auto& take) {
   std::error_code error;
@@ -129,13 +138,14 @@ void list_pattern(const std::string& pattern, MatchedFolders folders, FileListin
   }
   if (deep != std::string::npos) {
     const std::string rest = pattern.substr(deep).starts_with("**/") ? pattern.substr(deep + 3) : pattern.substr(deep + 1);
-    for (const std::string& folder : deep == 0 ? std::vector<std::string>(1) : names_like(pattern.substr(0, deep)))
-      list_below(folder, rest.empty() ? "*" : rest, listing);
+    for (const std::string& folder : deep == 0 ? std::vector<std::string>(1) : names_like(pattern.substr(0, deep))) {
+      if (!has_matched_marker(pattern, folder)) list_below(folder, rest.empty() ? "*" : rest, listing);
+    }
     return;
   }
-  const bool asks_for_markers = pattern.substr(pattern.rfind('/') + 1).starts_with('_');
+  const std::filesystem::path parts = pattern;
   for (std::string& name : names_like(pattern)) {
-    if (!asks_for_markers && is_marker(std::string_view(name).substr(name.rfind('/') + 1))) continue;
+    if (has_matched_marker(parts, name)) continue;
     std::error_code gone;
     if (std::filesystem::is_directory(name, gone)) {
       if (folders == MatchedFolders::LeftOut) leave_out_folder(name, listing);

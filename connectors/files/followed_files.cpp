@@ -130,6 +130,12 @@ std::vector<FoundSplit> FollowedFiles::list() {
     if (auto file = describe(name, Name::Followed)) found.push_back(*std::move(file));
     if (auto folder = has_links_ ? folder_of_target(name) : std::nullopt) targets_[absolute_name(name)] = *std::move(folder);
   }
+  // A file that was replaced meanwhile has left its inode to the copy of a later one, as when rsync goes through a folder.
+  std::map<std::pair<std::uint64_t, std::uint64_t>, FoundSplit*> by_inode;
+  for (FoundSplit& file : found) {
+    FoundSplit* earlier = file.inode == 0 ? nullptr : std::exchange(by_inode[{file.device, file.inode}], &file);
+    if (auto now = earlier != nullptr ? describe(earlier->name, Name::Followed) : std::nullopt) *earlier = *std::move(now);
+  }
   return found;
 }
 
@@ -186,11 +192,13 @@ std::uint64_t FollowedFiles::hash_before(const std::string& name, std::uint64_t 
 bool FollowedFiles::awaits_writer(const FoundSplit& split) { return last_rows_->awaits_writer(split.name, split.bytes); }
 
 bool FollowedFiles::removed(const std::string& name, std::uint64_t device) {
-  return std::ranges::any_of(folders_of(name), [&](std::filesystem::path directory) {
+  const bool is_removed = std::ranges::any_of(folders_of(name), [&](std::filesystem::path directory) {
     while (!status_of(directory) && directory.has_relative_path()) directory = directory.parent_path();
     const auto status = status_of(directory.empty() ? "." : directory.string());
     return status && status->st_dev == device;
   });
+  if (is_removed && context_ != nullptr) last_rows_->give_up(name, *context_);
+  return is_removed;
 }
 
 }  // namespace weir

@@ -91,6 +91,13 @@ bool LastRows::may_be_completed(const End& end) {
   return true;
 }
 
+void LastRows::give_up(const std::string& file, OperatorContext& context) {
+  const auto wait = waits_.extract(file);
+  if (!wait) return;
+  const std::string line = wait.mapped().line > 0 ? ":" + std::to_string(wait.mapped().line) : "";
+  warn(context.name(), file + line + ": the last row is left out, since the file was removed while that waited for its end");
+}
+
 bool LastRows::awaits_writer(const std::string& file, std::uint64_t bytes) const {
   const auto wait = waits_.find(file);
   if (wait == waits_.end() || wait->second.rests_at != bytes) return false;

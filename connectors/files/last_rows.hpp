@@ -36,6 +36,8 @@ class LastRows {
   bool may_be_completed(const End& end);
   /// Whether reading a file of this size again would only find the same row waiting.
   bool awaits_writer(const std::string& file, std::uint64_t bytes) const;
+  /// The file is gone. Warns if a row of it was waiting.
+  void give_up(const std::string& file, OperatorContext& context);
 
  private:
   struct Wait {

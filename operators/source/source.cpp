@@ -10,6 +10,15 @@ namespace weir {
 namespace {
 
 constexpr Duration kRequestAgain{500};  // for a checkpoint: the request was dropped, or the checkpoint given up
+constexpr int kMostOpenings = 16;       // of a split whose name is never the same before and after
+
+/// A followed split is opened by its name, and may be rotated at that very moment. In a cluster, its name is all that it is known by.
+bool has_just_lost_name(const SplitRecord& record, AnySource& source, const OperatorContext& context) {
+  auto* files = source.rediscover() ? dynamic_cast<FollowedSplits*>(&source) : nullptr;
+  if (files == nullptr || record.inode == 0 || context.attempt().job != 0) return false;
+  const auto now = files->look_at(record.split);
+  return !now || now->device != record.device || now->inode != record.inode;
+}
 
 }  // namespace
 
@@ -132,9 +141,20 @@ bool ReadSplits::begin_next() {
 void ReadSplits::open(Split& split) {
   if (open_ == source_->concurrent_splits()) pause_one();
   split.known->record.position = split.position;
-  task_splits_.locate(*split.known);
-  const MetricScope scope(context_->metrics());
-  split.reader = source_->open_any(split.known->record.split, split.position, *context_);
+  const SplitRecord& record = split.known->record;
+  for (int tries = 1;; ++tries) {
+    task_splits_.locate(*split.known);
+    const auto was_another = [&] { return tries < kMostOpenings && has_just_lost_name(record, *source_, *context_); };
+    const MetricScope scope(context_->metrics());
+    try {
+      split.reader = source_->open_any(record.split, split.position, *context_);
+    } catch (const Failure&) {
+      if (was_another()) continue;
+      throw;
+    }
+    if (!was_another()) break;
+    split.reader.reset();
+  }
   if (context_->metrics()) context_->metrics()->check();
   ++open_;
 }

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint64_t kHeadBytes = 4096;  // enough to go beyond what files of one kind have in common
 constexpr std::size_t kAskedAtATime = 500;  // splits: a thousandth of a second's work
+constexpr int kMostLooks = 4;               // for a split that has lost its name: it may lose the next one, too, before it is opened
 
 SplitRecord unread(const FoundSplit& split) {
   SplitRecord record;
@@ -67,6 +68,13 @@ std::uint64_t number_of(std::string_view name) {
 
 bool in_one_place(const SplitRecord& record, const FoundSplit& now) { return record.device == now.device && record.inode == now.inode; }
 
+/// Bytes are read by name. Where a file has lost that since it was found, they may be another one's.
+bool has_lost_name(FollowedSplits& files, const FoundSplit& found) {
+  if (found.inode == 0) return false;
+  const auto now = files.look_at(found.name);
+  return !now || now->device != found.device || now->inode != found.inode;
+}
+
 /// Whether a file has the first and last bytes that were read of a split.
 bool has_bytes_of(const SplitRecord& record, FollowedSplits& files, const FoundSplit& now) {
   // Splits that take turns are asked at each turn.
@@ -80,7 +88,23 @@ SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files) {
   SplitRecord record = unread(split);
   record.head_bytes = std::min(kHeadBytes, split.bytes);
   record.head_hash = files.hash_of_head(split.name, record.head_bytes);
-  return record;
+  return has_lost_name(files, split) ? unread(split) : record;
+}
+
+/// Then any file that has its name may be a longer copy of it.
+bool is_blank(const SplitRecord& record) { return record.position.offset == 0 && record.head_bytes == 0; }
+
+/// An older Weir took markers such as _SUCCESS for data. Nothing is lost with one that is empty.
+bool is_empty_file(const SplitRecord& record, FollowedSplits* files) {
+  const auto now = files != nullptr && is_blank(record) ? files->look_at(record.split) : std::nullopt;
+  return now && now->bytes == 0;
+}
+
+template <class Splits>
+std::map<std::string, std::string> ids_by_name(const Splits& splits) {
+  std::map<std::string, std::string> ids;
+  for (const auto& [id, split] : splits) ids.emplace(split.record.split, id);
+  return ids;
 }
 
 }  // namespace
@@ -101,6 +125,10 @@ void TaskSplits::open(OperatorContext& context) {
     for (auto& [id, split] : known_) split.record.ended = split.record.ended && !log->goes_on(split.record.split);
   }
   look();
+  std::erase_if(known_, [&](const auto& entry) {
+    const Split& split = entry.second;
+    return split.gone && !split.record.ended && is_empty_file(split.record, files_of(source_));
+  });
   for (const auto& [id, split] : known_) {
     if (!split.record.ended && split.gone) fail_gone(split.record);
   }
@@ -173,28 +201,36 @@ void TaskSplits::look() {
 /// Finds out which of the splits are known, and takes up the others that fall to this task.
 void TaskSplits::match(const std::vector<FoundSplit>& found) {
   Splits before = std::exchange(known_, {});
-  Splits displaced;  // whose inodes other splits have now
   std::vector<const FoundSplit*> others;
   for (const FoundSplit& split : found) {
-    const std::string id = id_of(split);
-    const auto known = before.find(id);
-    if (known != before.end() && is_same(known->second.record, split)) {
-      keep(before.extract(known), split);
-    } else if (!known_.contains(id)) {  // links may lead to one file
-      if (known != before.end()) displaced.insert(before.extract(known));
-      others.push_back(&split);
-    }
+    const auto known = before.find(id_of(split));
+    const bool has_stayed = known != before.end() && known->second.record.split == split.name && is_same(known->second.record, split);
+    if (has_stayed) keep(before.extract(known), split);
+    else others.push_back(&split);
+  }
+  std::map<std::string, std::string> ids;  // by name, of those that were not found
+  if (followed_) ids = ids_by_name(before);
+  // A copy may get the inode of a file that was empty, or had only the header that all have.
+  const auto is_copy_of_another = [&](const FoundSplit& split, const SplitRecord& record) {
+    const auto named = ids.contains(split.name) ? before.find(ids.at(split.name)) : before.end();
+    return named != before.end() && named->second.record.head_bytes > record.head_bytes && begins_as(named->second.record, split);
+  };
+  Splits displaced;  // whose inodes other splits have now
+  for (const FoundSplit* split : others) {
+    const auto known = before.find(id_of(*split));
+    if (known == before.end()) continue;
+    const SplitRecord& record = known->second.record;
+    if (is_same(record, *split) && !is_copy_of_another(*split, record)) keep(before.extract(known), *split);
+    else displaced.insert(before.extract(known));
   }
   if (followed_ && opened_) keep_renamed(before);  // first: the successor of a rotated log is no copy of it, however it begins
   before.merge(displaced);
-  std::map<std::string, std::string> ids;  // by name, of those that were not found
-  if (followed_) {
-    for (const auto& [id, split] : before) ids.emplace(split.record.split, id);
-  }
+  if (followed_) ids = ids_by_name(before);
   for (const FoundSplit* split : others) {
-    if (known_.contains(id_of(*split))) continue;
+    if (known_.contains(id_of(*split))) continue;  // it was renamed, or links lead to one file
     const auto named = ids.find(split->name);
-    if (named != ids.end() && (!opened_ || mine(*split)) && begins_as(before.at(named->second).record, *split)) {
+    const SplitRecord* record = named != ids.end() && (!opened_ || mine(*split)) ? &before.at(named->second).record : nullptr;
+    if (record != nullptr && (is_blank(*record) || begins_as(*record, *split))) {
       auto known = before.extract(named->second);
       ids.erase(named);
       known.key() = id_of(*split);
@@ -266,6 +302,10 @@ void TaskSplits::keep_renamed(Splits& gone) {
     // leaves out what was read.
     if (!opened_ && (record.head_bytes == 0 || (record.ended && record.split == now.name))) return;
     if (!begins_as(record, now)) return;
+    // A file that was never followed has the inode: a copy has replaced this one, and the next copy is being made.
+    const auto successor =
+        opened_ && now.first_name == now.name && now.name != record.split ? followed_->look_at(record.split) : std::nullopt;
+    if (successor && (is_blank(record) || begins_as(record, *successor))) return;
     const std::string id = known->first;
     keep(gone.extract(known), now);
     deal_unread(id);
@@ -310,12 +350,14 @@ void TaskSplits::read_on_if_changed(SplitRecord& record, const FoundSplit& now) 
   }
   record.version = now.version;
   record.ended = now.bytes == read || followed_->awaits_writer(now);
+  if (!record.ended && is_blank(record)) record = unread_with_head(now, *followed_);
 }
 
 bool TaskSplits::begins_as(const SplitRecord& record, const FoundSplit& now) const {
   if (now.bytes < static_cast<std::uint64_t>(record.position.offset)) return false;
   if (record.head_bytes == 0) return !opened_ || in_one_place(record, now);
-  return has_bytes_of(record, *followed_, now);
+  // Of one that was renamed a moment ago, the next look compares the bytes.
+  return has_bytes_of(record, *followed_, now) || (in_one_place(record, now) && has_lost_name(*followed_, now));
 }
 
 void TaskSplits::require_unchanged(const SplitRecord& record) const {
@@ -337,13 +379,16 @@ void TaskSplits::remember_bytes(SplitRecord& record) const {
   const auto now = files->look_at(record.split);
   // It may have been renamed or replaced a moment ago.
   if (!now || !(followed_ ? in_one_place(record, *now) && begins_as(record, *now) : has_bytes_of(record, *files, *now))) return;
+  const std::uint64_t head_hash = files->hash_of_head(record.split, head_bytes);
+  const std::uint64_t tail_hash = tail_end > 0 ? files->hash_before(record.split, tail_end) : 0;
+  if (followed_ && has_lost_name(*files, *now)) return;
   record.device = now->device;
   record.inode = now->inode;
   record.version = now->version;
   record.head_bytes = head_bytes;
-  record.head_hash = files->hash_of_head(record.split, head_bytes);
+  record.head_hash = head_hash;
   record.tail_end = tail_end;
-  record.tail_hash = tail_end > 0 ? files->hash_before(record.split, tail_end) : 0;
+  record.tail_hash = tail_hash;
 }
 
 void TaskSplits::deal_unread(const std::string& id) {
@@ -366,7 +411,7 @@ void TaskSplits::locate(Split& split) {
     return;
   }
   std::optional<FoundSplit> now = under_its_name(record);
-  if (!now) {
+  for (int looks = 0; !now && looks < kMostLooks; ++looks) {
     look();
     now = under_its_name(record);
   }
@@ -391,7 +436,8 @@ void TaskSplits::end(Split& split) {
 void TaskSplits::store() {
   stored_->clear();
   for (auto& [id, split] : known_) {
-    if (!split.record.ended) remember_bytes(split.record);
+    // One that is followed may have lost its name just when it ended.
+    if (!split.record.ended || followed_) remember_bytes(split.record);
     stored_->push_back(split.record);
   }
 }

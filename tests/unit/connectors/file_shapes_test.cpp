@@ -63,6 +63,9 @@ TEST_CASE("a folder is read with its partitions, and two stars stand for any fol
   CHECK(read("**") == all);
   CHECK(read("**/*.txt") == Lines(all.begin(), all.end() - 1));
   CHECK(read("**.log") == Lines{all.back()});
+  CHECK(read("*/**/*.txt") == Lines{all[1], all[2]});
+  CHECK(read("*/*/*.txt") == Lines{all[2]});
+  CHECK(read("_temporary/*/*") == Lines{"_temporary/0/e.txt"});
   CHECK(read("day=*/**/hour=*/**/*.log") == Lines{all.back()});
 }
 

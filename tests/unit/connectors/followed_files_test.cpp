@@ -442,3 +442,11 @@ TEST_CASE("positions that an older Weir stored are continued") {
   CHECK_THROWS_WITH_AS(Follower(directory.path(), 1, older::snapshot_of(unread)),
                        doctest::Contains("but it is gone; bring it back or start over"), Failure);
 }
+
+TEST_CASE("an empty marker that an older Weir was yet to read is not missed") {
+  const TemporaryDirectory directory;
+  put(directory / "2024", "a1\na2\n");
+  put(directory / "_SUCCESS", "");
+  const std::vector<older::SplitRecord> splits{{directory / "2024", {3, 2}, false}, {directory / "_SUCCESS", {}, false}};
+  CHECK(Follower(directory.path(), 2, older::snapshot_of(splits)).look() == Lines{"a2"});
+}
