@@ -209,6 +209,14 @@ class S3Store final : public ObjectStore {
     return http_.send(request);
   }
 
+  /// Some servers, such as moto, fail without a reason at a call for an upload that is gone, and tell it only when its pieces are listed.
+  bool has_lost_upload(const Call& failed) {
+    const auto id = failed.query.find("uploadId");
+    if (id == failed.query.end()) return false;
+    const StoreAnswer answer = send({.purpose = "list", .key = failed.key, .query = {{"max-parts", "1"}, *id}});
+    return answer.status == 404 && xml_text(XmlAnswer(answer.body).root("Error"), "Code") == "NoSuchUpload";
+  }
+
   [[noreturn]] void fail(const Call& call, const StoreAnswer& answer) {
     const XmlAnswer xml(answer.body);
     const std::string code = xml_text(xml.root("Error"), "Code");
@@ -217,7 +225,7 @@ class S3Store final : public ObjectStore {
     const std::string message =
         server_ + " does not " + call.purpose + " s3://" + options_.bucket + "/" + call.key + ": " +
         (code.empty() ? "HTTP status " + std::to_string(answer.status) : code + ": " + said.substr(0, said.find('\n')));
-    if (code == "NoSuchUpload") throw UploadGone(message);
+    if (code == "NoSuchUpload" || (answer.status == 500 && code.empty() && has_lost_upload(call))) throw UploadGone(message);
     if (refuses_keys(answer) && keys_.may_be_changing()) throw Failure(message);
     if (passes(answer.status, code)) throw Failure(message);
     throw PermanentFailure(message);
