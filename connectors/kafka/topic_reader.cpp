@@ -65,7 +65,7 @@ void TopicReader::begin(OperatorContext& context, std::vector<std::string> known
                                                               std::move(all), found ? "" : found.error().message, !reading_.bounded()},
                                           context);
   if (!reading_.group.empty() && reading_.commit == KafkaCommit::AtCheckpoints)
-    group_ = std::make_unique<kafka::GroupOffsets>(*asker_, *watch_, reading_.group, context.name());
+    group_ = std::make_unique<kafka::GroupOffsets>(reading_.cluster, *watch_, reading_.group, context.name());
 }
 
 void TopicReader::take_known(OperatorContext& context, const std::vector<std::string>& known) {
