@@ -126,6 +126,7 @@ void StagedSink::open(OperatorContext& context) {
   outbox.describe = options_.describe;
   outbox.place = options_.place;
   outbox.at_once = options_.publishing == Publishing::AtOnce;
+  // NOLINTNEXTLINE(modernize-make-unique): its members cannot be moved
   opened_.reset(new Opened{table, ends, published, own, {options_.place, options_.errors, context}, Outbox(std::move(outbox), context)});
   context.wake_at(context.now() + kLookEvery);
 }

@@ -5,7 +5,7 @@
 //   field := plain | '"' (any byte but '"' | '""')* '"'
 //   plain := bytes without delimiter and line feed; a quote that is not its first byte stands for itself
 //
-// Blank lines are no rows. CR counts only as part of CRLF. Bytes are not checked to be UTF-8: file_rows.hpp does that.
+// Blank lines are no rows. CR counts only as part of CRLF. Bytes are not checked to be UTF-8: text_rows.hpp does that.
 #pragma once
 
 #include <bit>

@@ -26,9 +26,9 @@ KafkaReset take_reset(std::map<std::string, std::string>& settings) {
   throw PermanentFailure("Kafka setting auto.offset.reset: it is error, earliest or latest, not '" + value + "'");
 }
 
-KafkaOffsets told(Result<KafkaOffsets> offsets, const std::string& whose = {}) {
+KafkaOffsets told(const Result<KafkaOffsets>& offsets, const std::string& whose = {}) {
   if (!offsets) throw Failure("Kafka does not tell the offsets of " + whose + offsets.error().message);
-  return *std::move(offsets);
+  return *offsets;
 }
 
 void require_partitions(const KafkaOffsets& offsets, const kafka::PartitionNames& partitions, const std::string& option) {

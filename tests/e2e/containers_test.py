@@ -349,7 +349,7 @@ class Image(unittest.TestCase):
             else:
                 self.fail(f"{library} is of no package")
         (install,) = [line for line in instructions("RUN") if "apt-get install" in line]
-        listed = set(re.findall(r"\blib\S+", install.split("&&")[1]))
+        listed = set(re.findall(r"\bz?lib\S+", install.split("&&")[1]))
         # of every Debian system, and of libstdc++6
         self.assertEqual(listed, packages - {"libc6", "libgcc-s1"})
 

@@ -51,7 +51,7 @@ kafka::Headers headers_to_send(std::string_view staged) {
   for (StagedFields fields(staged); !fields.empty();) {
     const std::string_view name = fields.field();
     const std::string_view value = fields.optional_field().value_or(std::string_view());  // absent: a null pointer
-    rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(), std::ssize(value));
+    rd_kafka_header_add(headers.get(), name.data(), static_cast<ssize_t>(name.size()), value.data(), static_cast<ssize_t>(value.size()));
   }
   return headers;
 }

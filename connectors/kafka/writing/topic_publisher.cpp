@@ -100,8 +100,9 @@ class TopicPublisher final : public Publisher {
       if (known != rules_.end() && !known->second.fault_of(message)) return false;
       const TopicRules& rules = fresh.insert(message.topic).second ? look_at(message.topic) : known->second;
       std::optional<RowFault> fault = rules.fault_of(message);
-      if (fault) refusals_.push_back(leave_out(parcel, message.offset, *std::move(fault)));
-      return fault.has_value();
+      if (!fault) return false;
+      refusals_.push_back(leave_out(parcel, message.offset, *std::move(fault)));
+      return true;
     });
     std::erase_if(rules_, [](const auto& entry) { return !entry.second.unusable.empty(); });  // records may name any number of those
   }

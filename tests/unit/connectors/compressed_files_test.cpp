@@ -8,6 +8,7 @@
 #include <weir/operators/operators.hpp>
 
 #include "support/operator_driver.hpp"
+#include "support/seeds.hpp"
 #include "support/sink_trial.hpp"
 #include "unit/connectors/file_trials.hpp"
 
@@ -193,7 +194,7 @@ TEST_CASE("a small file that inflates hugely is refused at the limit of a row, o
 TEST_CASE("a compressed file that is closed for others to take their turn is not decompressed again from its start") {
   const TemporaryDirectory directory;
   constexpr int kRows = 40'000;
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(weir::testing::Seeds(1).first);
   std::string text = "id,text\n";
   for (int id = 0; id < kRows; ++id) text += std::to_string(id) + "," + noise(random) + noise(random) + noise(random) + "\n";
   const Csv<Note> notes{.path = directory / "notes"};

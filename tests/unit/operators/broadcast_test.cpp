@@ -31,7 +31,7 @@ struct Check {
 };
 
 OperatorFactory check() {
-  return operator_of<CardPayment, Limit>([](auto payments, auto limits) {
+  return operator_of<CardPayment, Limit>([](const auto& payments, const auto& limits) {
     return payments.key_by(&CardPayment::first).connect(limits.broadcast()).process("check", Check{});
   });
 }
@@ -107,7 +107,7 @@ struct Greedy {
 };
 
 TEST_CASE("there is no key where broadcast records are processed") {
-  TaskHarness task(operator_of<CardPayment, int>([](auto payments, auto numbers) {
+  TaskHarness task(operator_of<CardPayment, int>([](const auto& payments, const auto& numbers) {
                      return payments.key_by(&CardPayment::first).connect(numbers.broadcast()).process("greedy", Greedy{});
                    }),
                    two_inputs());
