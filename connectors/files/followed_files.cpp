@@ -25,7 +25,7 @@ constexpr std::int64_t kCoarsestClock = 2;      // seconds: of file systems; two
 constexpr std::uint64_t kTailBytes = 16 << 10;  // few enough to be read again whenever a file has grown
 
 std::optional<struct stat> status_of(const std::string& name) {
-  struct stat status {};
+  struct stat status{};
   return ::stat(name.c_str(), &status) == 0 ? std::optional(status) : std::nullopt;
 }
 
@@ -35,7 +35,7 @@ std::int64_t nanoseconds_of(const statx_timestamp& time) {
 
 /// FUSE (sshfs, s3fs) and SMB may number a file anew whenever it is looked at, and need not tell when a directory changes.
 bool has_lasting_inodes(const std::string& name) {
-  struct statfs system {};
+  struct statfs system{};
   if (::statfs(name.c_str(), &system) != 0) return true;
   switch (static_cast<std::uint32_t>(system.f_type)) {
     case 0x65735546:            // FUSE

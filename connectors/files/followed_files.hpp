@@ -69,10 +69,10 @@ class FollowedFiles : public FollowedSplits {
   bool looked_ = false;
   bool has_links_ = false;
   bool warned_of_folders_ = false;
-  std::vector<std::string> searched_;                // directories, at the last listing
-  std::map<std::uint64_t, bool> keeps_inodes_;       // by device
-  std::optional<std::vector<Directory>> unchanged_;  // as they were at the last look, if every later change can be told from that
-  std::map<std::string, std::string> targets_;       // of links, by their absolute names: the folder at the last look,
+  std::vector<std::string> searched_;                   // directories, at the last listing
+  std::map<std::uint64_t, bool> keeps_inodes_;          // by device
+  std::optional<std::vector<Directory>> unchanged_;     // as they were at the last look, if every later change can be told from that
+  std::map<std::string, std::string> targets_;          // of links, by their absolute names: the folder at the last look,
   std::map<std::string, std::string> earlier_targets_;  // and at the one before
 };
 

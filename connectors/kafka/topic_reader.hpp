@@ -56,11 +56,11 @@ class TopicReader : public LogSplits, public CheckpointListener {
   KafkaReading reading_;
   const kafka::TopicChoice choice_;
   const KafkaReset reset_;
-  bool continued_ = false;          // from a checkpoint or savepoint
-  bool first_attempt_ = false;      // of this job, which may continue another one's savepoint
-  kafka::PartitionNames at_start_;  // that a checkpoint had, or that a new job found
+  bool continued_ = false;                        // from a checkpoint or savepoint
+  bool first_attempt_ = false;                    // of this job, which may continue another one's savepoint
+  kafka::PartitionNames at_start_;                // that a checkpoint had, or that a new job found
   mutable kafka::PartitionNames at_start_ended_;  // those that the task has asked goes_on() about
-  std::size_t prefetch_bytes_ = 0;  // of a partition
+  std::size_t prefetch_bytes_ = 0;                // of a partition
   KafkaOffsets starts_;
   KafkaOffsets ends_;  // where reading ends, if it does
   bool warned_ = false;

@@ -57,7 +57,7 @@ struct CaptureProgress {
   CopyOrder order = CopyOrder::Text;
   Transaction last;  // that changed the table before `place`
   TableShape shape;
-  bool truncated = false;  // the log has said so since `shape` was taken
+  bool truncated = false;           // the log has said so since `shape` was taken
   std::uint32_t oldest_writer = 0;  // the least xid in the table's log since a change of a partition that `shape` lacks; 0: no such change
 
   bool begun() const { return !ranges.empty(); }
