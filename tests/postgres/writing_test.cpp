@@ -173,7 +173,7 @@ TEST_CASE("arrays and bytes and intervals and exact numbers are written and read
       "laps interval[], times timestamptz[], took interval, at bigint, price numeric); CREATE TABLE as_json (tags jsonb, grid jsonb, bytes "
       "jsonb, blobs jsonb, owners jsonb, laps jsonb, times json, took bigint, at timestamptz, price text)");
   const Rich row{{"a \"b\",\\{\n", std::nullopt, "NULL", "", std::string("\0\\u0000", 7)},
-                 {{0.1, NAN}, {-INFINITY, 2}},
+                 {{0.1, std::nan("")}, {-HUGE_VAL, 2}},
                  {0, 92, 255},
                  {{1}, {}},
                  {{1, "x\"y"}},
@@ -342,10 +342,10 @@ TEST_CASE("sink and lookup work through a pooler in transaction mode and leave n
   for (const char* mail : {"a", "b"})
     CHECK(write_rows<Account>({{1, mail}}, {.connection = connection, .table = "pooled", .key = {"id"}}).empty());
   CHECK(look_up({{0, "1"}}, {.connection = connection, .table = "pooled", .key = "id"}, &Account::mail) == Texts{"b"});
-  CHECK(output_of({std::string("PGPASSWORD=") + Database::kPassword, "psql", "-XAt", connection, "-c",
-                   "SELECT name FROM pg_settings WHERE source = 'session' AND name NOT IN ('application_name', 'client_encoding') "
-                   "UNION SELECT to_regclass('pg_temp.weir_staged')::text"})
-            .empty());
+  const std::string left_behind =
+      "SELECT name FROM pg_settings WHERE source = 'session' AND name NOT IN ('application_name', 'client_encoding') "
+      "UNION SELECT to_regclass('pg_temp.weir_staged')::text";
+  CHECK(output_of({std::string("PGPASSWORD=") + Database::kPassword, "psql", "-XAt", connection, "-c", left_behind}).empty());
 }
 
 }  // namespace
