@@ -8,6 +8,7 @@
 #include "support/count_rows.hpp"
 #include "support/daemons.hpp"
 #include "support/loopback_server.hpp"
+#include "support/sanitized.hpp"
 #include "support/temporary_directory.hpp"
 
 using namespace weir;
@@ -80,7 +81,7 @@ bool has(const std::string& text, const std::string& part) { return text.find(pa
 TEST_CASE("a job that is rescaled, moved and spread anew, and whose node is drained, has the output that it has undisturbed") {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 3, kNodes);
-  constexpr std::int64_t kRecords = 300'000;
+  constexpr std::int64_t kRecords = testing::kSanitized ? 1'200'000 : 300'000;  // it must outlast five changes
   const std::uint64_t job = nodes.submit("slow_count", count_job_on("2", "200ms", directory / "out.csv", kRecords));
   nodes.await_checkpoint(job, 0);
 

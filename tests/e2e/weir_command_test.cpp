@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -326,7 +327,7 @@ TEST_CASE("cancel, stop and savepoint say what they want") {
 TEST_CASE("savepoint --keep-running --wait returns when the savepoint is written, or will not be") {
   api::JobInfo running = job(7, "q5", "running");
   running.live_savepoint = api::LiveSavepointInfo{"/save/here", "taking", ""};
-  int looks = 0;
+  std::atomic<int> looks = 0;
   const ApiServer node([&](const ApiRequest& request) -> ApiReply {
     if (request.method == "GET" && ++looks == 3) running.live_savepoint->status = "written";
     if (looks == 6) running.live_savepoint = api::LiveSavepointInfo{"/save/here", "failed", "the disk is full"};
