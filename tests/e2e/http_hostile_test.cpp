@@ -11,6 +11,8 @@
 #include <support/http_trial.hpp>
 #include <weir/node/api_types.hpp>
 
+#include "support/sanitized.hpp"
+
 namespace weir {
 namespace {
 
@@ -18,11 +20,8 @@ using testing::HttpTrial;
 using testing::HttpWire;
 
 constexpr int kRequests = 10'000;
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::size_t kMostGrowth = 512 << 20;  // bytes; a sanitizer keeps what is freed, and notes on every access
-#else
-constexpr std::size_t kMostGrowth = 64 << 20;   // bytes: what allocators keep
-#endif
+// Bytes: what allocators keep. A sanitizer keeps what is freed, and notes on every access.
+constexpr std::size_t kMostGrowth = weir::testing::kSanitized ? 512 << 20 : 64 << 20;
 
 std::uint64_t seed() {
   const char* given = std::getenv("WEIR_SEED");

@@ -18,17 +18,15 @@
 #include "support/loopback_port.hpp"
 #include "support/nexmark_run.hpp"
 #include "support/process_ports.hpp"
+#include "support/sanitized.hpp"
 #include "support/temporary_directory.hpp"
 
 using namespace weir::testing;
 
 namespace {
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::size_t kMostBytes = std::size_t{1} << 30;  // that a process may have; a sanitizer keeps what is freed, and notes on every access
-#else
-constexpr std::size_t kMostBytes = std::size_t{512} << 20;  // that a process may have
-#endif
+// Bytes that a process may have. A sanitizer keeps what is freed, and notes on every access.
+constexpr std::size_t kMostBytes = weir::testing::kSanitized ? std::size_t{1} << 30 : std::size_t{512} << 20;
 
 std::uint16_t port_of(const std::string& address) { return static_cast<std::uint16_t>(std::stoi(address.substr(address.rfind(':') + 1))); }
 
