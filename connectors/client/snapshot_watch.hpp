@@ -1,4 +1,4 @@
-// A source that lets its server forget what was read must know which checkpoints are complete, and sources are not told. Declared as state,
+// A source that lets its server forget what was read must know which checkpoints are complete; see also CheckpointListener. Declared as state,
 // a SnapshotWatch hears of every snapshot of its task. A delta builds on the snapshot before it, whose checkpoint is therefore complete.
 #pragma once
 
