@@ -139,12 +139,15 @@ void Daemons::await_votes() const {
   const std::string given = " has a vote";
   const std::size_t wanted = nodes_.size() - (nodes_.size() % 2 == 0 ? 1 : 0);
   for (const Deadline deadline("all nodes have votes");; deadline.wait()) {
-    std::size_t votes = 1;  // who began the cluster has one
+    std::set<std::string> voters{nodes_.front().address};  // who began the cluster has one, whether its log says so or not
     for (std::size_t node = 0; node < nodes_.size(); ++node) {
       const std::string text = log(node);
-      for (std::size_t at = text.find(given); at != std::string::npos; at = text.find(given, at + 1)) ++votes;
+      for (std::size_t at = text.find(given); at != std::string::npos; at = text.find(given, at + 1)) {
+        const std::size_t address = text.rfind(' ', at - 1) + 1;
+        voters.insert(text.substr(address, at - address));
+      }
     }
-    if (votes >= wanted) return;
+    if (voters.size() >= wanted) return;
   }
 }
 
