@@ -89,6 +89,12 @@ class AsyncCall final : public ContextOperator {
   }
 
   bool accepts(std::uint32_t) const override { return requests_.size() < options_.capacity; }
+  double capacity_in_use() const override {
+    const auto share = [](std::size_t used, std::size_t all) {
+      return std::min(1.0, static_cast<double>(used) / static_cast<double>(all));
+    };
+    return std::max(share(under_way_, options_.capacity), kQueues ? share(under_way_ - settled_.size(), options_.threads) : 0);
+  }
   bool drained() const override { return requests_.empty(); }
   bool makes_watermarks() const override { return true; }
   void on_wake() override { work(); }

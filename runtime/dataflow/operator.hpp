@@ -138,6 +138,8 @@ class Operator {
 
   /// Whether the operator takes batches of this input now. Asked before each batch.
   virtual bool accepts(std::uint32_t) const { return true; }
+  /// Of an operator that works outside its task's thread: the share of its threads or requests that is in use, from 0 to 1.
+  virtual double capacity_in_use() const { return 0; }
   /// Whether watermarks from upstream end here.
   virtual bool makes_watermarks() const { return false; }
   /// Of an operator that makes them of its own: what holds them back, for messages. Empty: nothing, or what holds its input's.

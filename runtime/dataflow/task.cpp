@@ -293,6 +293,20 @@ bool Task::blocked() const {
   return std::any_of(edges_.begin(), edges_.end(), [](const auto& edge) { return edge->blocked(); });
 }
 
+TaskWait Task::waits_for() const {
+  if (blocked()) return TaskWait::Credit;
+  if (finish_waits_) return TaskWait::Operator;
+  for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
+    if (gate_.queued_batches(channel) > 0 && !nodes_[0].op->accepts(input_specs_[channel].channel.input)) return TaskWait::Operator;
+  }
+  return TaskWait::Input;
+}
+
+double Task::capacity_in_use() const {
+  const double share = nodes_[0].op->capacity_in_use();
+  return share > 0 && blocked() ? 0 : share;
+}
+
 std::size_t Task::batch_records() const {
   if (options_.isolating) return 1;
   std::size_t records = options_.credit.batch_records;

@@ -34,6 +34,7 @@
 #include <weir/dataflow/output_edge.hpp>
 #include <weir/dataflow/source_limit.hpp>
 #include <weir/dataflow/task_parts.hpp>
+#include <weir/dataflow/task_wait.hpp>
 
 namespace weir {
 
@@ -161,6 +162,10 @@ class Task {
   /// What holds it back, for people: a split, or the task at the far end of a channel. Empty when nothing does.
   std::string watermark_holder() const;
   bool blocked() const;
+  /// After a run that left nothing to do right away.
+  TaskWait waits_for() const;
+  /// Of its first operator: see Operator. 0 while the task is held back, since answers then wait for the task.
+  double capacity_in_use() const;
   std::size_t state_bytes() const;
 
  private:

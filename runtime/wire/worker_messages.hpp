@@ -152,9 +152,13 @@ struct TaskFigures {
   std::vector<OperatorFigures> operators;  // those that have something to show
   std::uint64_t ran_ns = 0;
   std::map<std::uint32_t, std::vector<std::uint64_t>> key_loads = {};  // what it sent, as KeyLoads has it
+  std::uint64_t held_back_ns = 0;                                      // it lacked credit
+  std::uint64_t idle_ns = 0;                                           // it waited for input
+  std::uint64_t refusing_ns = 0;       // its first operator took no input: an asynchronous step or a sink that was full
+  std::uint64_t capacity_used_ns = 0;  // of an asynchronous step: time, weighted by the share of its threads or capacity in use
 };
 WEIR_LAZY_RECORD(TaskFigures, task, records_in, records_out, records_read, records_written, records_dropped, busy_ns, longest_pause_ns,
-                 state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads);
+                 state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads, held_back_ns, idle_ns, refusing_ns, capacity_used_ns);
 
 struct Figures {
   std::vector<TaskFigures> tasks;

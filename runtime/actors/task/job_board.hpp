@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include <weir/actors/hang_guard.hpp>
+#include <weir/actors/wait_board.hpp>
 #include <weir/base/time.hpp>
 #include <weir/dataflow/operator_metrics.hpp>
 #include <weir/state/manifest.hpp>
@@ -97,11 +99,29 @@ struct TaskCell {
   std::atomic<bool> blocked{false};
   OperatorBoard operators;
   KeyLoadBoard key_loads;
+  WaitBoard waits;
 
   /// Of the task with this number, which has run for so long.
   wire::TaskFigures figures(std::uint32_t task, std::uint64_t ran_ns) {
-    return {task,        records_in,   records_out, records_read,        records_written, records_dropped, busy_ns, longest_pause_ns,
-            state_bytes, watermark_ms, blocked,     operators.figures(), ran_ns,          key_loads.look()};
+    const WaitTimes waited = waits.look(std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count());
+    return {task,
+            records_in,
+            records_out,
+            records_read,
+            records_written,
+            records_dropped,
+            busy_ns,
+            longest_pause_ns,
+            state_bytes,
+            watermark_ms,
+            blocked,
+            operators.figures(),
+            ran_ns,
+            key_loads.look(),
+            waited.held_back_ns,
+            waited.idle_ns,
+            waited.refusing_ns,
+            waited.capacity_used_ns};
   }
 };
 

@@ -147,8 +147,12 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     const CrashNote note(*this);
     guarded([&] {
       const std::int64_t start = ticks_ns();
+      cell().waits.note(start, TaskWait::Nothing, capacity_in_use_);
       const bool more = task_->run(kStepsPerRun);
-      report(ticks_ns() - start - std::exchange(waited_ns_, 0));
+      const std::int64_t end = ticks_ns();
+      capacity_in_use_ = task_->capacity_in_use();
+      cell().waits.note(end, more ? TaskWait::Nothing : task_->waits_for(), capacity_in_use_);
+      report(end - start - std::exchange(waited_ns_, 0));
       if (watch_.any()) self_->send(options_.job, message::Seen{watch_.take()});
       if (more) schedule();
     });
@@ -182,8 +186,11 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     if (!credit_wait_) credit_wait_.emplace(self_, cell().call);
     report(0);
     const std::int64_t start = ticks_ns();
+    cell().waits.note(start, TaskWait::Credit, 0);
     const std::vector<message::Credit> credits = credit_wait_->next();
-    waited_ns_ += ticks_ns() - start;
+    const std::int64_t end = ticks_ns();
+    cell().waits.note(end, TaskWait::Nothing, 0);
+    waited_ns_ += end - start;
     for (const message::Credit& credit : credits) take(credit);
     return !credits.empty();
   }
@@ -337,6 +344,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   std::size_t storing_bytes_ = 0;  // on their way to the writer
   Parcels parcels_{self_};         // empty between two messages
   std::uint64_t runs_ = 0;
+  double capacity_in_use_ = 0;  // at the end of the last run
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published
   bool still_publishing_ = false;
