@@ -17,6 +17,13 @@ bool same_key(const Schema& stored, const Schema& mine) {
 
 }  // namespace
 
+void detail::append_key_number(std::string& bytes, Scaled number) {
+  const auto [units, scale] = without_trailing_zeros(number);
+  append_key_word(bytes, static_cast<std::uint64_t>(units));
+  append_key_word(bytes, static_cast<std::uint64_t>(units >> 64));
+  bytes += static_cast<char>(scale);
+}
+
 void require_same_key(const std::string& name, const Schema& stored, const Schema& mine) {
   if (same_key(stored, mine)) return;
   throw Failure("state '" + name + "' cannot be restored: its keys were stored as " + to_text(stored) + " and are now " +
@@ -28,6 +35,11 @@ std::string key_shape(const Schema& schema) {
     case Kind::Text: return "text";
     case Kind::Float32:
     case Kind::Float64: return "float";
+    case Kind::Decimal64:
+    case Kind::Decimal128:
+    case Kind::Date:
+    case Kind::TimeOfDay:
+    case Kind::Timestamp: return std::string(name_of(schema.kind));
     case Kind::Optional: return "optional " + key_shape(schema.fields.front().second);
     case Kind::List: return "list of " + key_shape(schema.fields.front().second);
     case Kind::Map:

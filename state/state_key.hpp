@@ -3,9 +3,10 @@
 // bytes, with the hash that decides its group; operators, which know the type, make one per record.
 //
 //   key bytes := integer, bool, enum, event time: 8 bytes | floating point: 8 bytes | text: length, bytes
+//              | date, time of day: 8 bytes | timestamp: 16 bytes | decimal: units, 16 bytes, and scale, 1 byte
 //              | optional: 1 byte, value? | list, map: length, elements | record, tuple: fields
 //
-// Equal keys have equal bytes, also after an integer field became wider. Any other change of the key's type
+// Equal keys have equal bytes, also after an integer or a decimal became wider. Any other change of the key's type
 // changes the bytes; key_shape() tells such types apart, so that old state is refused instead of never found.
 #pragma once
 
@@ -32,7 +33,7 @@ inline std::uint64_t group_hash(const StateKey& key) { return key.group; }
 std::string key_shape(const Schema& schema);
 
 /// Throws Failure when keys of state `name` that were stored with one schema are others, and perhaps another task's, when
-/// read with another: of a key only integers may become wider, and float double.
+/// read with another: of a key only integers and decimals may become wider, and float double.
 void require_same_key(const std::string& name, const Schema& stored, const Schema& mine);
 
 namespace detail {
@@ -41,6 +42,7 @@ inline void append_key_word(std::string& bytes, std::uint64_t word) {
   std::memcpy(raw, &word, sizeof word);
   bytes.append(raw, sizeof word);
 }
+void append_key_number(std::string& bytes, Scaled number);
 }  // namespace detail
 
 /// Appends the key bytes of a value.
@@ -60,6 +62,15 @@ void append_key(std::string& bytes, const T& value) {
     detail::append_key_word(bytes, static_cast<std::uint64_t>(value.ms));
   } else if constexpr (std::is_same_v<T, Duration>) {
     detail::append_key_word(bytes, static_cast<std::uint64_t>(value.count()));
+  } else if constexpr (detail::kIsDecimal<T>) {
+    detail::append_key_number(bytes, detail::scaled(value));
+  } else if constexpr (std::is_same_v<T, Date>) {
+    detail::append_key_word(bytes, static_cast<std::uint64_t>(value.days));
+  } else if constexpr (std::is_same_v<T, TimeOfDay>) {
+    detail::append_key_word(bytes, static_cast<std::uint64_t>(value.nanos));
+  } else if constexpr (std::is_same_v<T, Timestamp>) {
+    detail::append_key_word(bytes, static_cast<std::uint64_t>(value.nanos()));
+    detail::append_key_word(bytes, static_cast<std::uint64_t>(value.nanos() >> 64));
   } else if constexpr (detail::IsOptional<T>::value) {
     bytes += value ? '\1' : '\0';
     if (value) append_key(bytes, *value);

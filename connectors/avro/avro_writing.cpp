@@ -68,6 +68,12 @@ void append_avro(std::string& out, const ValueType& type, const void* value) {
     case Kind::Bool:
     case Kind::Float32:
     case Kind::Float64: out.append(static_cast<const char*>(value), width_of(type.kind)); break;
+    case Kind::Decimal64:
+    case Kind::Decimal128:
+    case Kind::Date:
+    case Kind::TimeOfDay:
+    case Kind::Timestamp:
+      throw PermanentFailure("a field of the type " + std::string(name_of(type.kind)) + " cannot be written in this format");
     case Kind::Int8: return append_long(out, load<std::int8_t>(value));
     case Kind::Int16: return append_long(out, load<std::int16_t>(value));
     case Kind::Int32: return append_long(out, load<std::int32_t>(value));

@@ -52,6 +52,11 @@ std::optional<Duration> read_duration(std::string_view text) {
 
 void append_integer(std::string& out, Kind kind, const void* value) {
   switch (kind) {
+    case Kind::Decimal64:
+    case Kind::Decimal128:
+    case Kind::Date:
+    case Kind::TimeOfDay:
+    case Kind::Timestamp: throw PermanentFailure("a field of the type " + std::string(name_of(kind)) + " cannot be written in this format");
     case Kind::Int8: return detail::append_number(out, load<std::int8_t>(value));
     case Kind::Int16: return detail::append_number(out, load<std::int16_t>(value));
     case Kind::Int32: return detail::append_number(out, load<std::int32_t>(value));

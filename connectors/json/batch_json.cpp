@@ -40,7 +40,19 @@ class ColumnsAsJson {
       case Kind::UInt16: return scalar(in_.next<std::uint16_t>(at, schema.kind));
       case Kind::UInt32: return scalar(in_.next<std::uint32_t>(at, schema.kind));
       case Kind::UInt64: return scalar(in_.next<std::uint64_t>(at, schema.kind));
+      case Kind::Decimal64: return append_decimal(out_, {in_.next<std::int64_t>(at, schema.kind), schema.digits.scale});
+      case Kind::Decimal128: return append_decimal(out_, {in_.next<Int128>(at, schema.kind), schema.digits.scale});
+      case Kind::Date: return calendar<Date>(schema, at);
+      case Kind::TimeOfDay: return calendar<TimeOfDay>(schema, at);
+      case Kind::Timestamp: return calendar<Timestamp>(schema, at);
     }
+  }
+
+  template <class T>
+  void calendar(const Schema& schema, std::size_t at) {
+    T one;
+    in_.next_logical(at, schema.kind, &one);
+    append_json_text(out_, to_text(one));
   }
 
   void scalar(auto one) { detail::append_json(out_, one, TimeStyle::Iso); }

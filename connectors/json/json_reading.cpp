@@ -145,6 +145,11 @@ bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
       if (node(at).kind != JsonKind::Boolean) return refuse(at, Fault::Kind, Kind::Bool);
       *static_cast<bool*>(value) = node(at).boolean;
       return true;
+    case Kind::Decimal64:
+    case Kind::Decimal128:
+    case Kind::Date:
+    case Kind::TimeOfDay:
+    case Kind::Timestamp: return refuse(at, Fault::Kind, type.kind);
     case Kind::Time: return read_time(at, *static_cast<EventTime*>(value));
     case Kind::Duration: return read_duration(at, *static_cast<Duration*>(value));
     case Kind::Float64: return read_real(at, type.kind, std::numeric_limits<double>::max(), *static_cast<double*>(value));

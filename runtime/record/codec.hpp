@@ -128,6 +128,25 @@ struct Codec<T> {
   static void read(Cursors&, std::size_t, T&) {}
 };
 
+template <LogicalType T>
+struct Codec<T> {
+  static constexpr std::size_t columns = 1;
+  static constexpr DecimalType digits = [] {
+    if constexpr (detail::kIsDecimal<T>) return T::kType;
+    else return DecimalType{};
+  }();
+  static constexpr Kind kind = std::is_same_v<T, Date>        ? Kind::Date
+                               : std::is_same_v<T, TimeOfDay> ? Kind::TimeOfDay
+                               : std::is_same_v<T, Timestamp> ? Kind::Timestamp
+                                                              : kind_of(digits);
+
+  static Schema schema() { return {kind, {}, {}, digits}; }
+  static void write(Columns& block, std::size_t at, const T& value) { block.columns[at].data.append(value); }
+  static void read(Cursors& in, std::size_t at, T& value) {
+    if (!in.absent(at)) in.next_logical(at, kind, &value);
+  }
+};
+
 template <TextType T>
 struct Codec<T> {
   static constexpr std::size_t columns = 1;
@@ -335,6 +354,14 @@ std::uint64_t hash_of(const T& value) {
     return hash_integer(static_cast<std::uint64_t>(value.ms));
   } else if constexpr (std::is_same_v<T, Duration>) {
     return hash_integer(static_cast<std::uint64_t>(value.count()));
+  } else if constexpr (detail::kIsDecimal<T>) {
+    return hash_decimal(detail::scaled(value));
+  } else if constexpr (std::is_same_v<T, Date>) {
+    return hash_integer(static_cast<std::uint64_t>(value.days));
+  } else if constexpr (std::is_same_v<T, TimeOfDay>) {
+    return hash_integer(static_cast<std::uint64_t>(value.nanos));
+  } else if constexpr (std::is_same_v<T, Timestamp>) {
+    return hash_timestamp(value);
   } else if constexpr (detail::IsOptional<T>::value) {
     return value ? hash_join(1, hash_of(*value)) : 0;
   } else if constexpr (detail::IsVector<T>::value) {

@@ -194,6 +194,29 @@ std::string_view Cursors::next_text(std::size_t column) {
   return text;
 }
 
+void Cursors::next_logical(std::size_t column, Kind native, void* value) {
+  Cursor& cursor = cursors_[column];
+  const Kind stored = cursor.binding.stored;
+  const std::size_t width = width_of(stored);
+  if (cursor.left < width) exhausted(column);
+  if (stored == native && cursor.binding.zeros == 0) {
+    std::memcpy(value, cursor.data, width);
+  } else {
+    // An event time is the first half of a timestamp. Integers and decimals keep their sign, and gain the zeros of a finer scale.
+    const bool has_sign = is_decimal(stored) || (stored >= Kind::Int8 && stored <= Kind::Int64);
+    Int128 units = has_sign && cursor.data[width - 1] >= std::byte{0x80} ? -1 : 0;
+    std::memcpy(&units, cursor.data, width);
+    if (is_decimal(native)) {
+      const auto widened = rescale({units, 0}, {kMaxPrecision, cursor.binding.zeros}, Rounding::Refuse);
+      if (!widened) throw Failure("a block of columns is corrupt: a decimal in column " + std::to_string(column) + " has too many digits");
+      units = *widened;
+    }
+    std::memcpy(value, &units, width_of(native));
+  }
+  cursor.data += width;
+  cursor.left -= width;
+}
+
 void Cursors::exhausted(std::size_t column) const {
   throw Failure("a block of columns is corrupt: column " + std::to_string(column) + " ends too early");
 }

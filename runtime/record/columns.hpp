@@ -145,6 +145,9 @@ class Cursors {
 
   std::string_view next_text(std::size_t column);
 
+  /// Copies the next entry of a column to a value of a logical type, converted when it was stored narrower.
+  void next_logical(std::size_t column, Kind native, void* value);
+
   /// The next `count` entries of a column: put(i, entry) for each. The bounds are checked once for all of them.
   template <class Number, class Put>
   void next_run(std::size_t column, Kind native, std::size_t count, Put put) {

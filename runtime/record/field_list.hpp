@@ -13,3 +13,6 @@
 #define WEIR_FIELDS(Type, field, ...) \
   ::weir::make_field(#field, &Type::field) __VA_OPT__(, WEIR_FIELDS_AGAIN WEIR_PARENS(Type, __VA_ARGS__))
 #define WEIR_FIELDS_AGAIN() WEIR_FIELDS
+#define WEIR_SYMBOLS(Type, symbol, ...) \
+  ::weir::EnumSymbol{#symbol, static_cast<::std::int64_t>(Type::symbol)} __VA_OPT__(, WEIR_SYMBOLS_AGAIN WEIR_PARENS(Type, __VA_ARGS__))
+#define WEIR_SYMBOLS_AGAIN() WEIR_SYMBOLS

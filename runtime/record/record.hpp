@@ -4,12 +4,12 @@
 //   struct Reading { std::string host; double cpu; weir::EventTime at; };
 //   WEIR_RECORD(Reading, host, cpu, at);
 //
-// Everything else is derived. Fields are scalars, texts (std::string, or Text, which is cheaper), enums, event times, durations, optionals, vectors, maps,
-// pairs, tuples and other records, which are named first. A record is default-constructible: a field that stored bytes do not
-// have keeps its default.
+// Everything else is derived. Fields are scalars, texts (std::string, or Text, which is cheaper), enums, event times, durations, decimals, dates, times of day, timestamps, optionals, vectors, maps, pairs, tuples and other records, which are named first. A record is default-constructible: a field that stored bytes do not have keeps its default.
 #pragma once
 
+#include <array>
 #include <concepts>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,6 +20,8 @@
 #include <vector>
 
 #include <weir/base/time.hpp>
+#include <weir/record/calendar.hpp>
+#include <weir/record/decimal.hpp>
 #include <weir/record/field_list.hpp>
 #include <weir/record/text.hpp>
 
@@ -59,6 +61,20 @@ constexpr void for_each_field(Visitor&& visit) {
   std::apply([&](const auto&... field) { (visit(field), ...); }, fields_of<T>());
 }
 
+/// A named value of an enum.
+struct EnumSymbol {
+  std::string_view name;
+  std::int64_t number = 0;
+};
+
+/// An enum whose symbols WEIR_ENUM names.
+template <class T>
+concept NamedEnum = std::is_enum_v<T> && requires(const T* value) { weir_symbols(value); };
+
+/// Decimals, dates, times of day and timestamps. The bytes of such a value are its entry in a column.
+template <class T>
+concept LogicalType = detail::kIsDecimal<T> || std::same_as<T, Date> || std::same_as<T, TimeOfDay> || std::same_as<T, Timestamp>;
+
 /// A value without meaning of its own: what flows where only a key or the mere arrival matters.
 struct Nothing {
   friend constexpr auto operator<=>(const Nothing&, const Nothing&) = default;
@@ -93,7 +109,7 @@ constexpr bool all_elements(std::index_sequence<I...>) {
 template <class T>
 constexpr bool is_record() {
   if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T> || TextType<T> || std::is_same_v<T, EventTime> ||
-                std::is_same_v<T, Duration>) {
+                std::is_same_v<T, Duration> || LogicalType<T>) {
     return true;
   } else if constexpr (NamedRecord<T>) {
     return all_members(static_cast<const decltype(fields_of<T>())*>(nullptr));
@@ -117,8 +133,10 @@ namespace detail {
 template <class T>
 constexpr bool require_record() {
   constexpr bool is = Record<T>;
-  static_assert(is, "this type is not a Record; name its fields with WEIR_RECORD(Type, fields...), which may be numbers, bool, "
-                    "enums, std::string, EventTime, Duration, and optional, vector, map, pair and tuple of these or other records");
+  static_assert(is,
+                "this type is not a Record; name its fields with WEIR_RECORD(Type, fields...), which may be numbers, bool, "
+                "enums, std::string, EventTime, Duration, Decimal, Date, TimeOfDay, Timestamp, and optional, vector, map, pair and tuple "
+                "of these or other records");
   return is;
 }
 }  // namespace detail
@@ -174,7 +192,14 @@ using RecordOr = std::conditional_t<RequireRecord<T>::value, T, detail::Assumed<
   static_assert(::std::default_initializable<Type>, "WEIR_RECORD(" #Type "): the struct must be default-constructible");             \
   static_assert(::weir::RequireRecord<Type>::value || true)
 
-/// The same for Weir's own messages, which many sources include and few encode: the fields are listed only where they are asked for, and
+/// Names the symbols of an enum, so that formats read and write them by name: WEIR_ENUM(Color, Red, Green). At namespace scope, beside the
+/// type. State and channels keep the numbers.
+#define WEIR_ENUM(Type, ...)                                                                                      \
+  constexpr auto weir_symbols(const Type*) { return ::std::array{WEIR_EXPAND(WEIR_SYMBOLS(Type, __VA_ARGS__))}; } \
+  constexpr ::std::string_view weir_enum_name(const Type*) { return #Type; }                                      \
+  static_assert(::std::is_enum_v<Type>, "WEIR_ENUM(" #Type "): the type must be an enum")
+
+/// WEIR_RECORD for Weir's own messages, which many sources include and few encode: the fields are listed only where they are asked for, and
 /// a field that is no Record is reported only there.
 #define WEIR_LAZY_RECORD(Type, ...)                                                    \
   template <class Self = Type>                                                         \

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <optional>
 
 namespace weir {
@@ -12,11 +13,11 @@ struct KindInfo {
   std::size_t width;
 };
 
-constexpr std::array<KindInfo, 19> kKinds = {{{"bool", 1},   {"int8", 1},    {"int16", 2},   {"int32", 4},  {"int64", 8},
-                                              {"uint8", 1},  {"uint16", 2},  {"uint32", 4},  {"uint64", 8}, {"float32", 4},
-                                              {"float64", 8}, {"text", 0},   {"time", 8},    {"optional", 1}, {"list", 4},
-                                              {"map", 4},    {"record", 0},  {"tuple", 0},
-                                              {"duration", 8}}};
+constexpr std::array<KindInfo, 24> kKinds = {{{"bool", 1},     {"int8", 1},   {"int16", 2},       {"int32", 4},     {"int64", 8},
+                                              {"uint8", 1},    {"uint16", 2}, {"uint32", 4},      {"uint64", 8},    {"float32", 4},
+                                              {"float64", 8},  {"text", 0},   {"time", 8},        {"optional", 1},  {"list", 4},
+                                              {"map", 4},      {"record", 0}, {"tuple", 0},       {"duration", 8},  {"decimal", 8},
+                                              {"decimal", 16}, {"date", 4},   {"time_of_day", 8}, {"timestamp", 16}}};
 
 const KindInfo& info(Kind kind) { return kKinds[static_cast<std::size_t>(kind)]; }
 
@@ -31,8 +32,38 @@ bool widens(Kind from, Kind to) {
   if (is_unsigned(from) && is_integer(to)) {
     return is_unsigned(to) ? width_of(from) <= width_of(to) : width_of(from) < width_of(to);
   }
+  if (to == Kind::Timestamp) return from == Kind::Time;
   if (to == Kind::Float64) return from == Kind::Float32 || (is_integer(from) && width_of(from) <= 4);
   return from == Kind::Bool && is_integer(to);
+}
+
+/// The decimal that holds every value of an integer or a decimal.
+std::optional<DecimalType> digits_needed(const Schema& schema) {
+  if (is_decimal(schema.kind)) return schema.digits;
+  if (!is_integer(schema.kind)) return std::nullopt;
+  const std::size_t bits = 8 * width_of(schema.kind) - (is_signed(schema.kind) ? 1 : 0);
+  return DecimalType{static_cast<int>(std::to_string(~std::uint64_t{0} >> (64 - bits)).size()), 0};
+}
+
+bool can_read(const Schema& reader, const Schema& writer) {
+  if (is_decimal(reader.kind)) {
+    const auto stored = digits_needed(writer);
+    const auto [precision, scale] = reader.digits;
+    return stored && stored->scale <= scale && stored->precision - stored->scale <= precision - scale;
+  }
+  return reader.kind == writer.kind ||
+         (reader.fields.empty() && writer.fields.empty() && widens(writer.kind, reader.kind) && has_column(reader.kind));
+}
+
+std::string kind_text(const Schema& schema) { return is_decimal(schema.kind) ? to_text(schema.digits) : std::string(name_of(schema.kind)); }
+
+Error unreadable_field(const std::string& path, const Schema& reader, const Schema& writer) {
+  Error error{"field '" + path + "' was stored as " + kind_text(writer) + " and cannot be read as " + kind_text(reader)};
+  if (const auto stored = digits_needed(writer); stored && is_decimal(reader.kind)) {
+    error.message += "; it needs " + std::to_string(stored->precision - stored->scale) + " digits before the point and " +
+                     std::to_string(stored->scale) + " behind it";
+  }
+  return error;
 }
 
 class Binder {
@@ -55,16 +86,13 @@ class Binder {
       bind(reader.fields[0].second, writer, at, path);
       return;
     }
-    const bool same = reader.kind == writer->kind;
-    if (!same && !(reader.fields.empty() && writer->fields.empty() && widens(writer->kind, reader.kind) &&
-                   has_column(reader.kind))) {
-      error_ = Error{"field '" + path + "' was stored as " + std::string(name_of(writer->kind)) +
-                     " and cannot be read as " + std::string(name_of(reader.kind))};
+    if (!can_read(reader, *writer)) {
+      error_ = unreadable_field(path, reader, *writer);
       return;
     }
     std::int32_t child = at;
     if (has_column(reader.kind)) {
-      bindings_.push_back({at, writer->kind});
+      bindings_.push_back({at, writer->kind, static_cast<std::uint8_t>(reader.digits.scale - writer->digits.scale)});
       ++child;
     }
     if (reader.kind == Kind::Record) {
@@ -106,7 +134,7 @@ class Binder {
   std::optional<Error> error_;
 };
 
-/// Reads what to_text writes: kind [':' type-name] ['{' [field ' '] schema (',' …)* '}'].
+/// Reads what to_text writes: kind ['(' precision ',' scale ')'] [':' type-name] ['{' [field ' '] schema (',' …)* '}'].
 class SchemaReader {
  public:
   explicit SchemaReader(std::string_view text) : rest_(text) {}
@@ -114,11 +142,13 @@ class SchemaReader {
   std::optional<Schema> read(int depth = 0) {
     constexpr int kMaxDepth = 64;  // types nest a few levels; hostile text must not exhaust the stack
     if (depth > kMaxDepth) return std::nullopt;
+    if (rest_.starts_with(kDecimal)) return read_decimal();
     Schema schema;
     const std::string_view word = take_word();
     const auto kind = std::find_if(kKinds.begin(), kKinds.end(), [&](const KindInfo& k) { return k.name == word; });
     if (kind == kKinds.end()) return std::nullopt;
     schema.kind = static_cast<Kind>(kind - kKinds.begin());
+    if (is_decimal(schema.kind)) return std::nullopt;  // without its digits
     if (take(':')) schema.name = take_word();
     if (take('{') && !take('}')) {
       do {
@@ -141,6 +171,23 @@ class SchemaReader {
   bool at_end() const { return rest_.empty(); }
 
  private:
+  static constexpr std::string_view kDecimal = "decimal(";
+
+  std::optional<Schema> read_decimal() {
+    rest_.remove_prefix(kDecimal.size());
+    const DecimalType digits{take_number_before(','), take_number_before(')')};
+    if (digits.precision < 1 || digits.precision > kMaxPrecision || digits.scale < 0 || digits.scale > digits.precision)
+      return std::nullopt;
+    return Schema{kind_of(digits), {}, {}, digits};
+  }
+
+  /// Takes the sign too. Negative when either is missing.
+  int take_number_before(char sign) {
+    int number = -1;
+    rest_.remove_prefix(static_cast<std::size_t>(std::from_chars(rest_.data(), rest_.data() + rest_.size(), number).ptr - rest_.data()));
+    return take(sign) ? number : -1;
+  }
+
   std::string_view take_word() {
     const std::size_t length = std::min(rest_.find_first_of(" ,{}"), rest_.size());
     std::size_t end = std::min(rest_.substr(0, length).find(':'), length);
@@ -180,7 +227,7 @@ std::size_t column_count(const Schema& schema) {
 }
 
 std::string to_text(const Schema& schema) {
-  std::string text(name_of(schema.kind));
+  std::string text = kind_text(schema);
   if (!schema.name.empty()) text += ":" + schema.name;
   if (schema.fields.empty()) return text;
   text += '{';

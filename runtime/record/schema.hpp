@@ -1,9 +1,10 @@
 // Stored bytes outlive the code that wrote them. Every chunk therefore carries the schema it was written
 // with, and a reader binds its own schema to that one by field name before it reads a row: fields that the
 // writer had and the reader lacks are skipped, fields that only the reader has keep their defaults,
-// numbers may have become wider. Anything else is refused with the path of the field.
+// numbers may have become wider: also an integer or a decimal a decimal that holds all its values, and an
+// event time a timestamp. Anything else is refused with the path of the field.
 //
-//   schema  := kind name? (field-name schema)*
+//   schema  := kind (precision scale)? name? (field-name schema)*
 //   columns := one per scalar, text, optional (presence), list and map (length), in pre-order
 #pragma once
 
@@ -16,14 +17,41 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/record/decimal_units.hpp>
 
 namespace weir {
 
 enum class Kind : std::uint8_t {
-  Bool, Int8, Int16, Int32, Int64, UInt8, UInt16, UInt32, UInt64, Float32, Float64,
-  Text, Time, Optional, List, Map, Record, Tuple,
+  Bool,
+  Int8,
+  Int16,
+  Int32,
+  Int64,
+  UInt8,
+  UInt16,
+  UInt32,
+  UInt64,
+  Float32,
+  Float64,
+  Text,
+  Time,
+  Optional,
+  List,
+  Map,
+  Record,
+  Tuple,
   Duration,  // milliseconds
+  // The logical types:
+  Decimal64,   // the units of a decimal of up to 18 digits
+  Decimal128,  // of up to 38
+  Date,        // days, in 4 bytes
+  TimeOfDay,   // nanoseconds
+  Timestamp,   // milliseconds, then the nanoseconds beyond them, in 8 bytes each
 };
+
+constexpr bool is_logical(Kind kind) { return kind >= Kind::Decimal64 && kind <= Kind::Timestamp; }
+constexpr bool is_decimal(Kind kind) { return kind == Kind::Decimal64 || kind == Kind::Decimal128; }
+constexpr Kind kind_of(DecimalType type) { return type.precision <= kMaxShortPrecision ? Kind::Decimal64 : Kind::Decimal128; }
 
 /// A word for people: "int64", "text", "list".
 std::string_view name_of(Kind kind);
@@ -36,6 +64,7 @@ struct Schema {
   Kind kind = Kind::Record;
   std::string name;                                    // of a record's type, for messages only
   std::vector<std::pair<std::string, Schema>> fields;  // of a record; elements of the others
+  DecimalType digits{};                                // of a decimal
 
   friend bool operator==(const Schema&, const Schema&) = default;
 };
@@ -64,6 +93,7 @@ struct Binding {
 
   std::int32_t column = kAbsent;
   Kind stored = Kind::Bool;
+  std::uint8_t zeros = 0;  // that the stored units of a decimal lack: the reader's scale less the writer's
 };
 
 /// Binds every column of `reader` to a column of `writer`. Fails on a field whose type cannot be read.

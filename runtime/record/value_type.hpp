@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstring>
+#include <span>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -42,6 +43,10 @@ struct ValueType {
   void (*clear)(void* container) = nullptr;
   bool (*add_element)(void* container, void* context, bool (*fill)(void* context, void* element)) = nullptr;
   void (*visit_elements)(const void* container, void* context, void (*visit)(void* context, const void* element)) = nullptr;
+
+  DecimalType digits{};                   // of a decimal; logical_value.hpp reads and writes such values
+  std::span<const EnumSymbol> symbols{};  // of an enum that WEIR_ENUM names, in that order; otherwise empty
+  std::string_view enum_name{};           // of such an enum, as it was written there
 
   std::string_view text(const void* value) const {
     return is_string ? std::string_view(*static_cast<const std::string*>(value)) : static_cast<const Text*>(value)->view();
@@ -151,7 +156,15 @@ ValueType make_value_type() {
   } else if constexpr (TextType<T>) {
     type.kind = Kind::Text;
     type.is_string = std::is_same_v<T, std::string>;
+  } else if constexpr (LogicalType<T>) {
+    type.kind = Codec<T>::kind;
+    type.digits = Codec<T>::digits;
   } else {
+    if constexpr (NamedEnum<T>) {
+      static constexpr auto kSymbols = weir_symbols(static_cast<const T*>(nullptr));
+      type.symbols = kSymbols;
+      type.enum_name = weir_enum_name(static_cast<const T*>(nullptr));
+    }
     type.kind = Scalar<T>::kind;
     if (std::is_enum_v<T> && type.kind == Kind::Bool) type.kind = Kind::UInt8;  // enums are numbers
   }

@@ -60,6 +60,7 @@ class Rows {
       case Kind::Float64: return hash_number(next<double>(schema, at));
       case Kind::Int8: return hash_integer(static_cast<std::uint64_t>(next<std::int8_t>(schema, at)));
       case Kind::Int16: return hash_integer(static_cast<std::uint64_t>(next<std::int16_t>(schema, at)));
+      case Kind::Date:
       case Kind::Int32: return hash_integer(static_cast<std::uint64_t>(next<std::int32_t>(schema, at)));
       case Kind::Bool:
       case Kind::UInt8: return hash_integer(next<std::uint8_t>(schema, at));
@@ -68,7 +69,15 @@ class Rows {
       case Kind::Int64:
       case Kind::UInt64:
       case Kind::Time:
+      case Kind::TimeOfDay:
       case Kind::Duration: return hash_integer(next<std::uint64_t>(schema, at));
+      case Kind::Decimal64: return hash_decimal({next<std::int64_t>(schema, at), schema.digits.scale});
+      case Kind::Decimal128: return hash_decimal({next<Int128>(schema, at), schema.digits.scale});
+      case Kind::Timestamp: {
+        Timestamp time;
+        in_.next_logical(at, schema.kind, &time);
+        return hash_timestamp(time);
+      }
     }
     return 0;
   }
@@ -89,6 +98,7 @@ class Rows {
       case 1: children = copy_number<std::uint8_t>(schema, at, to); break;
       case 2: copy_number<std::uint16_t>(schema, at, to); break;
       case 4: children = copy_number<std::uint32_t>(schema, at, to); break;
+      case 16: copy_number<Int128>(schema, at, to); break;
       default: copy_number<std::uint64_t>(schema, at, to);
     }
     if (fields.empty()) return;
