@@ -121,8 +121,10 @@ if(WEIR_BUILD_TESTS)
   if(TARGET auction_bids AND TARGET Weir::avro)
     weir_add_tests(servers TIMEOUT 1200
       LINK weir_contract Weir::kafka Weir::avro PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
-    target_sources(servers PRIVATE kafka/broker.cpp kafka/topic.cpp)
-    add_dependencies(servers weir auction_bids auction_bids_bundle order_changes)
+    target_sources(servers PRIVATE kafka/broker.cpp kafka/topic.cpp kafka/topic_events.cpp)
+    weir_add_job(shop_totals jobs/servers/shop_totals.cpp CONNECTORS kafka postgres)
+    weir_optimize_less(shop_totals -O0)
+    add_dependencies(servers weir auction_bids auction_bids_bundle order_changes shop_totals_bundle)
   endif()
 
   add_custom_target(unit)
