@@ -1,11 +1,4 @@
-// What a connector cannot pass on as a failure or a record, but people should see: one line on standard error.
+// Connectors warn as other operators do.
 #pragma once
 
-#include <string>
-
-namespace weir {
-
-/// "flights: warning: …". Lines of several threads do not mix.
-void warn(const std::string& operator_name, const std::string& text);
-
-}  // namespace weir
+#include <weir/base/operator_warning.hpp>

@@ -1,4 +1,4 @@
-#include <weir/connectors/warning.hpp>
+#include <weir/base/operator_warning.hpp>
 
 #include <cstdio>
 
