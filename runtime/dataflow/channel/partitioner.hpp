@@ -10,6 +10,7 @@
 #include <vector>
 
 #include <weir/dataflow/batch.hpp>
+#include <weir/dataflow/frequent_keys.hpp>
 #include <weir/state/key_ranges.hpp>
 
 namespace weir {
@@ -26,6 +27,8 @@ class Partitioner {
   virtual bool broadcasts() const { return false; }
   /// Of a partitioner by key: the records of each bin of key groups since the last call; see bin_shift().
   virtual std::vector<std::uint32_t> take_loads() { return {}; }
+  /// Of a partitioner by key: the key that most of its recent records had, if one stands out.
+  virtual std::optional<FrequentKey> frequent_key() const { return std::nullopt; }
 };
 
 using PartitionerFactory = std::function<std::unique_ptr<Partitioner>(std::uint32_t sender)>;
@@ -38,9 +41,11 @@ class GroupPartitioner : public Partitioner {
 
   std::optional<std::uint32_t> whole(std::uint32_t channels) override;
   std::vector<std::uint32_t> take_loads() override;
+  std::optional<FrequentKey> frequent_key() const override { return frequent_.most_frequent(); }
 
  protected:
   std::uint32_t groups() const { return ranges_.groups; }
+  FrequentKeys& frequent() { return frequent_; }
   /// Replaces each key group by the channel of its owner.
   void to_channels(std::span<std::uint32_t> targets, std::uint32_t channels);
 
@@ -48,6 +53,7 @@ class GroupPartitioner : public Partitioner {
   KeyRanges ranges_;
   std::vector<std::uint16_t> owners_;  // by group
   std::vector<std::uint32_t> loads_;   // by bin
+  FrequentKeys frequent_;
 };
 
 /// Record i to the owner of its key's group.
@@ -66,9 +72,15 @@ class KeyPartitioner final : public GroupPartitioner {
       *next++ = key_group_of(hash, groups());
     }
     to_channels(added, channels);
+    if (!added.empty()) sample(static_cast<const Batch<T>&>(batch).records[frequent().pick(added.size())]);
   }
 
  private:
+  [[gnu::noinline]] void sample(const T& record) {
+    const auto& key = std::invoke(key_of_, record);
+    if (std::string* text = frequent().count(hash_of<std::decay_t<decltype(key)>>(key))) *text = key_text(key);
+  }
+
   KeyOf key_of_;
 };
 

@@ -1,0 +1,68 @@
+// More tasks do not help a job whose records mostly have one key, and people want to know which key that is. A partitioner shows this
+// class one record of each batch, and it counts the keys that recur (Misra and Gries, Finding repeated elements, 1982): one that has more
+// than a ninth of the records is found. One thread.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <type_traits>
+
+#include <weir/base/time.hpp>
+#include <weir/record/record.hpp>
+
+namespace weir {
+
+struct FrequentKey {
+  std::uint64_t hash = 0;
+  std::string text;
+};
+
+class FrequentKeys {
+ public:
+  /// Which record of a batch of this size to show; it follows no pattern of the records.
+  std::size_t pick(std::size_t records);
+  /// Counts a key. Where it recurs and has no text yet, returns the place for it.
+  std::string* count(std::uint64_t hash);
+  /// Empty when none recurs.
+  std::optional<FrequentKey> most_frequent() const;
+
+ private:
+  struct Counter {
+    FrequentKey key;
+    std::uint32_t count = 0;
+  };
+
+  std::array<Counter, 8> counters_;
+  std::uint64_t picked_ = 0;
+};
+
+/// A key for people: 17, 'Oslo', (3, 'a').
+template <class K>
+std::string key_text(const K& key) {
+  if constexpr (std::is_arithmetic_v<K>) {
+    return std::to_string(key);
+  } else if constexpr (std::is_enum_v<K>) {
+    return std::to_string(static_cast<std::underlying_type_t<K>>(key));
+  } else if constexpr (std::is_convertible_v<const K&, std::string_view>) {
+    return "'" + std::string(std::string_view(key).substr(0, 100)) + "'";
+  } else if constexpr (std::is_same_v<K, EventTime>) {
+    return to_text(key);
+  } else if constexpr (detail::IsOptional<K>::value) {
+    return key ? key_text(*key) : "none";
+  } else if constexpr (detail::IsTuple<K>::value || NamedRecord<K>) {
+    std::string text;
+    const auto add = [&text](const auto& part) { text.append(text.empty() ? "" : ", ").append(key_text(part)); };
+    if constexpr (NamedRecord<K>) for_each_field<K>([&](const auto& field) { add(key.*field.member); });
+    else std::apply([&](const auto&... part) { (add(part), ...); }, key);
+    return "(" + text + ")";
+  } else {
+    return "?";
+  }
+}
+
+}  // namespace weir
