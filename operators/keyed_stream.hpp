@@ -22,17 +22,22 @@ struct PairWindowOptions;
 enum class JoinKind : std::uint8_t;
 enum class Keep : std::uint8_t;
 
+/// In which order the records of a key come.
+enum class KeyOrder : std::uint8_t { Arrival, EventTime };
+
 template <class T, class KeyOf>
 class KeyedStream {
  public:
   using RecordType = T;
   using KeyType = KeyOfResult<T, KeyOf>;
 
-  KeyedStream(Stream<T> stream, KeyOf key_of) : stream_(std::move(stream)), key_of_(std::move(key_of)) {}
+  KeyedStream(Stream<T> stream, KeyOf key_of, KeyOrder order = KeyOrder::Arrival)
+      : stream_(std::move(stream)), key_of_(std::move(key_of)), order_(order) {}
 
   /// The stream, routed by key.
   const Stream<T>& stream() const { return stream_; }
   const KeyOf& key_of() const { return key_of_; }
+  KeyOrder order() const { return order_; }
 
   // Rolling: every record yields the key's new value.
   template <class F> Stream<T> reduce(const std::string& name, F combine, StepOptions options = {}) const;
@@ -107,6 +112,7 @@ class KeyedStream {
  private:
   Stream<T> stream_;
   KeyOf key_of_;
+  KeyOrder order_;
 };
 
 template <class T>

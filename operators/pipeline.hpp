@@ -95,6 +95,10 @@ class Pipeline {
   /// Gives the job another name: stored state belongs to a job by its name.
   void rename(std::string name) { graph_.name = std::move(name); }
 
+  /// For a job over history that another one continues from its savepoint: at the end of input, windows and timers that no watermark has
+  /// reached stay in state, as when a job is stopped. Otherwise they fire with what they have, and later records are late for them.
+  void keep_windows_open() { graph_.keeps_time_open = true; }
+
   /// Runs the pipeline in this process to its end, once; see local_run.hpp and collect(). Not for use in WEIR_JOB, whose
   /// program runs what was built.
   void run(const LocalRun& options = {}) { run_locally(std::exchange(graph_, {}), options); }

@@ -45,6 +45,8 @@ class BroadcastTable final : public Table {
     }
   }
 
+  std::string row_schema() const override { return to_text(Codec<Entry>::schema()); }
+
   std::size_t memory_bytes() const override { return entries.size() * (sizeof(Entry) + 4 * sizeof(void*)); }
 
  private:

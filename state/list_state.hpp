@@ -50,6 +50,8 @@ class ListState final : public Table {
     seen_ = 0;
   }
 
+  std::string row_schema() const override { return to_text(Codec<T>::schema()); }
+
   std::size_t memory_bytes() const override { return items.capacity() * sizeof(T); }
 
  private:

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/base/operator_warning.hpp>
+
 namespace weir {
 
 void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table) {
@@ -17,8 +19,21 @@ void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table
 std::optional<std::string> OperatorState::label(const std::string& name, const std::string& text) {
   const std::vector<std::string> stored = std::exchange(list<std::string>(name, ChunkKind::Union), {text});
   labels_.insert(name);
+  declared_.labels[name] = text;
   const auto other = std::ranges::find_if(stored, [&](const std::string& before) { return before != text; });
   return other == stored.end() ? std::nullopt : std::optional(*other);
+}
+
+void OperatorState::setting(const std::string& name, std::string value, std::string effect) {
+  declared_.settings[name] = {std::move(value), std::move(effect)};
+}
+
+StateOutline OperatorState::outline() const {
+  StateOutline outline = declared_;
+  for (const auto& [name, table] : tables_) {
+    if (!labels_.contains(name)) outline.tables[name] = table->row_schema();
+  }
+  return outline;
 }
 
 void OperatorState::begin_round() {
@@ -39,6 +54,16 @@ void OperatorState::restore(StateChunk chunk) {
     restoring_->restore(chunk);
   } catch (const Failure& failure) {
     throw Failure("operator '" + scope_.operator_name + "': " + failure.what());
+  }
+  warn_of_dropped_fields(chunk);
+}
+
+void OperatorState::warn_of_dropped_fields(const StateChunk& chunk) {
+  if (chunk.block.rows == 0 || chunk.kind == ChunkKind::Tombstones || warned_.contains(chunk.table)) return;
+  if (chunk.kind == ChunkKind::Union && scope_.task != 0) return;  // every task has these rows
+  for (const std::string& field : changed_fields(chunk.schema, restoring_->row_schema()).dropped) {
+    warned_.insert(chunk.table);
+    warn(scope_.operator_name, "state '" + chunk.table + "' has a field " + field + " that the code no longer has; its values are dropped");
   }
 }
 

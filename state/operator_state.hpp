@@ -15,6 +15,7 @@
 #include <weir/state/scoped.hpp>
 #include <weir/state/slot_marks.hpp>
 #include <weir/state/state_key.hpp>
+#include <weir/state/state_outline.hpp>
 
 namespace weir {
 
@@ -64,6 +65,11 @@ class OperatorState {
   template <class Made>
   Made& declare(const std::string& name, std::unique_ptr<Made> made) { return add(name, std::move(made)); }
 
+  /// Declares something that decides what is kept, so that a change can say what another value does. It is not stored.
+  void setting(const std::string& name, std::string value, std::string effect);
+  /// All that was declared.
+  StateOutline outline() const;
+
   const StateScope& scope() const { return scope_; }
 
   /// Whether this run continues an earlier one in which the operator had state.
@@ -98,6 +104,7 @@ class OperatorState {
     return table;
   }
   void insert(const std::string& name, std::unique_ptr<Table> table);
+  void warn_of_dropped_fields(const StateChunk& chunk);
 
   StateScope scope_;
   std::vector<StateChunk> restored_;
@@ -105,6 +112,8 @@ class OperatorState {
   std::map<std::string, std::unique_ptr<Table>> tables_;
   std::set<std::string> labels_;  // names of tables
   Table* restoring_ = nullptr;    // got the last chunk, and has not been told to finish
+  StateOutline declared_;         // without the tables
+  std::set<std::string> warned_;  // tables whose dropped fields were told
 };
 
 }  // namespace weir

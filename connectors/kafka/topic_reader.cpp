@@ -189,8 +189,8 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
 void TopicReader::warn_if_time_has_ended(OperatorContext& context) const {
   if (at_start_ended_ != at_start_ || !context.split_time({})) return;
   warn(context.name(),
-       "it had ended in the job that this one continues, and so had event time: windows and joins behind it take all records for late; "
-       "to keep them open, let the first job run with KafkaEnd::Never and stop it with a savepoint");
+       "it had ended in the job that this one continues; unless that job called pipeline.keep_windows_open(), its last windows have fired, "
+       "and records for them are late");
 }
 
 void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) {

@@ -11,7 +11,7 @@
 // no result is late. Bounds are inclusive unless told otherwise.
 //
 // State: each record once, until the watermark has passed the last partner it could have; up to a quarter of the interval, and
-// at least a tenth of a second, longer.
+// at least a tenth of a second, longer. Other bounds hold from the restore on, for the records that are still kept.
 #pragma once
 
 #include <algorithm>
@@ -57,6 +57,7 @@ class IntervalJoin final : public ContextOperator {
     const Duration span(detail::saturating_add(upper_.count(), -lower_.count()));
     left_.open(context, "left", upper_, span, keeps_left(kind_) ? Unmatched::Kept : Unmatched::Dropped);
     right_.open(context, "right", -lower_, span, keeps_right(kind_) ? Unmatched::Kept : Unmatched::Dropped);
+    declare_interval(context, lower_, upper_);
   }
 
   bool opens_ahead() const override { return true; }
@@ -86,7 +87,10 @@ class IntervalJoin final : public ContextOperator {
     }
     flush();
     const bool done = left_.forget() == Progress::Done && right_.forget() == Progress::Done;
-    return done ? Progress::Done : Progress::More;
+    if (!done) return Progress::More;
+    left_.passed(time);
+    right_.passed(time);
+    return Progress::Done;
   }
 
  private:
@@ -135,10 +139,10 @@ class IntervalJoin final : public ContextOperator {
   }
 
   void left_alone(const A& record, EventTime time) {
-    if (keeps_left(kind_)) results_.emit(join_records<F, A, B>(join_, &record, nullptr), std::max(time, time + upper_));
+    if (keeps_left(kind_)) results_.emit(join_records<F, A, B>(join_, &record, nullptr), left_.time_of_alone(time));
   }
   void right_alone(const B& record, EventTime time) {
-    if (keeps_right(kind_)) results_.emit(join_records<F, A, B>(join_, nullptr, &record), std::max(time, time - lower_));
+    if (keeps_right(kind_)) results_.emit(join_records<F, A, B>(join_, nullptr, &record), right_.time_of_alone(time));
   }
 
   void flush() {

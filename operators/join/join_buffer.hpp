@@ -13,6 +13,12 @@ namespace weir {
 /// Whether a join's result tells of the records of a side that have no partner.
 enum class Unmatched : std::uint8_t { Dropped, Kept };
 
+/// Lets a change of the job say what other bounds do.
+void declare_interval(OperatorContext& context, Duration lower, Duration upper);
+/// The row that a task begins with, given those of earlier tasks. Throws Failure when records without a partner are now wanted, and
+/// the stored ones do not say whether they have had one.
+DoneWith resume_join_side(const std::string& join, const std::vector<DoneWith>& stored, Unmatched unmatched);
+
 template <class K, class T>
 class JoinBuffer {
  public:
@@ -25,10 +31,14 @@ class JoinBuffer {
     unmatched_ = unmatched;
     const Duration width = std::clamp(span / kBucketsPerSpan, kNarrowest, kWidest);
     table_ = &context.state().declare(name, std::make_unique<Table>(name, context.state().scope(), width));
-    table_->settle();
+    join_ = context.name();
+    catch_up();
   }
   /// Its state is now that of a later checkpoint.
-  void catch_up() { table_->settle(); }
+  void catch_up() {
+    table_->settle();
+    table_->progress() = resume_join_side(join_, table_->restored_progress(), unmatched_);
+  }
 
   /// `hash` is that of the record's key.
   void add(std::uint64_t hash, Row&& row) { table_->add(hash, std::move(row)); }
@@ -74,6 +84,14 @@ class JoinBuffer {
     table_->set_matched(*next.bucket, next.row);  // so that it is not told again
   }
 
+  /// The time of the result for a record without a partner: the end of its interval. One that has become shorter may have ended before a
+  /// watermark that is passed on already.
+  EventTime time_of_alone(EventTime time) const { return std::max({time, time + wait_, table_->progress().passed + Duration(1)}); }
+  /// The join is done with this watermark.
+  void passed(EventTime watermark) {
+    if (watermark != EventTime::max()) table_->progress().passed = std::max(table_->progress().passed, watermark);
+  }
+
   /// Forgets the records that get no partner any more; call when all have been told of.
   Progress forget() { return table_->drop_until(reached_); }
 
@@ -105,6 +123,7 @@ class JoinBuffer {
   /// The time of the last records that get no partner behind a watermark.
   EventTime last_done(EventTime watermark) const { return watermark == EventTime::max() ? watermark : watermark - wait_; }
 
+  std::string join_;  // its name
   Duration wait_{0};
   Unmatched unmatched_ = Unmatched::Dropped;
   Table* table_ = nullptr;

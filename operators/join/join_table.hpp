@@ -35,8 +35,10 @@ struct DoneWith {
   std::uint32_t first_group = 0;
   std::uint32_t end_group = 0;
   EventTime until;
+  EventTime passed = EventTime::min();  // the last watermark that the join has passed on, before the end of time
+  bool marks_matched = true;            // whether records are marked when they find a partner
 };
-WEIR_RECORD(DoneWith, first_group, end_group, until);
+WEIR_RECORD(DoneWith, first_group, end_group, until, passed, marks_matched);
 
 template <class K, class T>
 class JoinTable final : public Table {
@@ -92,6 +94,12 @@ class JoinTable final : public Table {
   /// Whether a later checkpoint than the one that brought the record is done with it. It stays until its bucket goes.
   bool is_gone(Bucket& bucket, std::uint32_t row) const { return bucket.is_restored(row) && is_gone(bucket[row].key, bucket[row].time); }
 
+  /// The rows of the checkpoint that was restored last.
+  const std::vector<DoneWith>& restored_progress() const { return gone_; }
+  /// This task's row for the next snapshots, which fill in its groups and `until`.
+  DoneWith& progress() { return progress_; }
+  const DoneWith& progress() const { return progress_; }
+
   /// Takes in what was restored. Call after each checkpoint that is, before all else.
   void settle() {
     gone_ = done_with_.items;
@@ -111,7 +119,7 @@ class JoinTable final : public Table {
     WEIR_CHECK(!writing_, "a table was frozen before its last snapshot was written:", rows_.table());
     for (const auto& [start, bucket] : buckets_) bucket->marks.freeze(mode);
     rows_.freeze(mode);
-    done_with_.items = {{ownership_.range.first, ownership_.range.end, done_until_}};
+    done_with_.items = {{ownership_.range.first, ownership_.range.end, done_until_, progress_.passed, progress_.marks_matched}};
     done_with_.freeze(mode);
     writing_ = true;
     next_ = EventTime::min();
@@ -147,6 +155,8 @@ class JoinTable final : public Table {
   }
 
   void forget_items() override { done_with_.forget_items(); }
+
+  std::string row_schema() const override { return rows_.schema(); }
 
   std::size_t memory_bytes() const override {
     std::size_t bytes = 0;
@@ -226,6 +236,7 @@ class JoinTable final : public Table {
   std::unique_ptr<Bucket> leaving_;  // while its records are being removed
   std::unique_ptr<Bucket> spare_;    // empty, for its memory
   EventTime done_until_ = EventTime::min();
+  DoneWith progress_;
   std::optional<StateTable<Place, Buffered<T>>> restored_;  // until settle()
   std::vector<DoneWith> gone_;                              // by the checkpoint that was restored last
 

@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include <weir/base/operator_warning.hpp>
+
 namespace weir {
 namespace {
 
@@ -17,7 +19,29 @@ std::set<NodeId> upstream_of(const JobGraph& graph, NodeId node) {
   return found;
 }
 
+/// State that only a restore makes, and that no snapshot has.
+struct InheritedMark final : Table {
+  void freeze(SnapshotMode) override {}
+  bool write_some(std::size_t, const ChunkSink&) override { return true; }
+  void discard() override {}
+  void restore(const StateChunk&) override { restored = true; }
+  std::size_t memory_bytes() const override { return 0; }
+
+  bool restored = false;
+};
+
 }  // namespace
+
+void SurplusRows::open(OperatorContext& context) {
+  inherited_ = context.state().declare(kInheritedTable, std::make_unique<InheritedMark>()).restored;
+}
+
+void SurplusRows::refuse(const OperatorContext& context) {
+  const std::string way = "to read the table anew, resume or upgrade the job with --drop-state '" + context.name() + "/rows'";
+  if (inherited_) throw PermanentFailure("the lookup has the table of its checkpoint, and its source now gives other rows; " + way);
+  if (context.task() != 0 || std::exchange(warned_, true)) return;
+  warn(context.name(), "the table is complete, so rows that its source has found since are left out; " + way);
+}
 
 void refuse_common_source(const std::string& name, const StreamBase& stream, const StreamBase& table) {
   const JobGraph& graph = stream.graph();

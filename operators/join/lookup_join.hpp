@@ -8,8 +8,9 @@
 //
 // Every task reads the whole table and keeps it in memory; the stream's records stay in the tasks where they are. Until
 // the table's end no record of the stream is taken, unless a checkpoint waits for it: those taken then wait
-// in state. The table is part of every checkpoint, so that a resumed job neither reads it again nor sees another one. Its event times
-// mean nothing to the stream.
+// in state. The table is part of every checkpoint, so that a restart or a rescale neither reads it again nor sees another one. An upgrade,
+// a resume and a start from a savepoint read it anew where that can be done (coordination/lookup_tables.hpp). Its event times mean
+// nothing to the stream.
 //
 // The table must have a source of its own: a source that also feeds the stream would wait for itself, and is refused.
 #pragma once
@@ -30,6 +31,18 @@ struct LookupProgress {
   bool loaded = false;
 };
 WEIR_RECORD(LookupProgress, loaded);
+
+/// Rows that come for a table which is complete would be joined beside those that they are meant to replace.
+class SurplusRows {
+ public:
+  void open(OperatorContext& context);
+  /// Throws PermanentFailure when the table is that of another run, since the user expects the new one then. Otherwise warns, once.
+  void refuse(const OperatorContext& context);
+
+ private:
+  bool inherited_ = false;
+  bool warned_ = false;
+};
 
 template <class T, class U, class KeyOf, class TableKeyOf, class Join, JoinKind Kind>
 struct LookupTypes {
@@ -56,7 +69,9 @@ class LookupJoin final : public ContextOperator {
     waiting_ = &context.state().template list<std::pair<EventTime, T>>("waiting", ChunkKind::Split);
     progress_ = &context.state().template list<LookupProgress>("progress", ChunkKind::Union);
     for (const LookupProgress& progress : *progress_) loaded_ = progress.loaded;  // the same in all tasks
+    surplus_.open(context);
   }
+  bool opens_dry() const override { return true; }
 
   /// Before the table's end, records of the stream are taken only when a checkpoint waits for a barrier behind them.
   bool accepts(std::uint32_t input) const override {
@@ -65,6 +80,7 @@ class LookupJoin final : public ContextOperator {
 
   void process(BatchPtr batch, std::uint32_t input) override {
     if (input == kTableInput) {
+      if (loaded_) return surplus_.refuse(context());
       for (U& row : batch_of<U>(*batch).records.own()) rows_->add(std::move(row));
       return;
     }
@@ -122,6 +138,7 @@ class LookupJoin final : public ContextOperator {
   Rows* rows_ = nullptr;
   std::vector<std::pair<EventTime, T>>* waiting_ = nullptr;
   std::vector<LookupProgress>* progress_ = nullptr;
+  SurplusRows surplus_;
   bool loaded_ = false;
   bool stopped_ = false;  // before the table's end
   bool idle_ = false;

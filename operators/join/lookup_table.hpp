@@ -72,6 +72,8 @@ class LookupTable final : public Table {
     }
   }
 
+  std::string row_schema() const override { return to_text(Codec<U>::schema()); }
+
   std::size_t memory_bytes() const override {
     return rows_.capacity() * sizeof(U) + next_.capacity() * sizeof(std::uint32_t) +
            chains_.size() * (sizeof(K) + sizeof(Chain) + 2 * sizeof(void*));

@@ -28,8 +28,8 @@ class KeyedBroadcastProcess final : public KeyedFunction<KeyOfResult<T, KeyOf>, 
  public:
   using K = KeyOfResult<T, KeyOf>;
 
-  KeyedBroadcastProcess(std::shared_ptr<const FunctionPrototype<F>> prototype, KeyOf key_of)
-      : KeyedFunction<K, F>(std::move(prototype)), key_of_(std::move(key_of)) {}
+  KeyedBroadcastProcess(std::shared_ptr<const FunctionPrototype<F>> prototype, KeyOf key_of, KeyOrder order = KeyOrder::Arrival)
+      : KeyedFunction<K, F>(std::move(prototype), order), key_of_(std::move(key_of)) {}
 
   void process(BatchPtr batch, std::uint32_t input) override {
     const std::size_t records = batch->size();
@@ -141,7 +141,7 @@ class KeyedBroadcastConnected {
       auto prototype = std::make_shared<FunctionPrototype<F>>(std::move(function));
       const auto results = keyed_.stream().template step<typename F::Out>(
           "process", named("process", name, options),
-          [prototype, key_of = keyed_.key_of()] { return std::make_unique<Made>(prototype, key_of); });
+          [prototype, key_of = keyed_.key_of(), order = keyed_.order()] { return std::make_unique<Made>(prototype, key_of, order); });
       shared_.feed(results.node(), 1);
       return Processed<F>(results, prototype);
     } else {

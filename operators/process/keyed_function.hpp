@@ -22,8 +22,8 @@ class KeyedFunction : public ContextOperator {
  public:
   using Out = typename F::Out;
 
-  explicit KeyedFunction(std::shared_ptr<const FunctionPrototype<F>> prototype)
-      : prototype_(std::move(prototype)), function_(prototype_->function()) {}
+  explicit KeyedFunction(std::shared_ptr<const FunctionPrototype<F>> prototype, KeyOrder order = KeyOrder::Arrival)
+      : prototype_(std::move(prototype)), function_(prototype_->function()), order_(order) {}
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
@@ -33,12 +33,14 @@ class KeyedFunction : public ContextOperator {
     open_function(function_, *state_);
     state_->opened(Codec<K>::schema());
     if constexpr (HasTimer<F, K>) {
+      if (order_ == KeyOrder::EventTime) timers_.index_by_key();
       timers_.open(context);
       context_of_function_.use(&timers_);
     }
   }
 
   bool opens_ahead() const override { return true; }
+  bool opens_dry() const final { return true; }
   void catch_up() override {
     if constexpr (HasTimer<F, K>) timers_.catch_up();
   }
@@ -71,8 +73,13 @@ class KeyedFunction : public ContextOperator {
   /// Calls call(record, context) for the records of a batch, each with the function's context for its key.
   template <class T, class KeyOf, class Call>
   void each(const Batch<T>& in, const KeyOf& key_of, Call&& call) {
-    for_each_key(*state_, in.records, key_of, lookups_,
-                 [&](std::size_t i, const K& key, const Lookup& lookup) { call(in.records[i], enter(key, lookup, in.times[i])); });
+    for_each_key(*state_, in.records, key_of, lookups_, [&](std::size_t i, const K& key, const Lookup& lookup) {
+      if constexpr (HasTimer<F, K>) {
+        if (order_ == KeyOrder::EventTime) [[unlikely]]
+          fire_before(in.times[i], key, lookup.hash);
+      }
+      call(in.records[i], enter(key, lookup, in.times[i]));
+    });
   }
   KeyedContext<K, Out>& enter(const K& key, const Lookup& lookup, EventTime time) {
     state_->enter(key, lookup);
@@ -91,6 +98,15 @@ class KeyedFunction : public ContextOperator {
   }
 
  private:
+  /// No earlier record of the key will come, so its time has reached `time` whatever the watermark says.
+  [[gnu::noinline]] void fire_before(EventTime time, const K& key, std::uint64_t hash) {
+    if constexpr (HasTimer<F, K>) {
+      while (const auto due = timers_.take_before(key, hash, time)) {
+        function_.on_timer(Timer{TimeDomain::Event, *due}, enter(key, Lookup{hash}, EventTime{*due}));
+      }
+    }
+  }
+
   Progress fire(TimeDomain domain, std::int64_t ms) {
     if constexpr (HasTimer<F, K>) {
       const auto prepare = [this](std::vector<Lookup>& lookups) { state_->locate(lookups); };
@@ -106,6 +122,7 @@ class KeyedFunction : public ContextOperator {
 
   std::shared_ptr<const FunctionPrototype<F>> prototype_;  // shared by the pipeline's streams and the operator's tasks
   F function_;
+  KeyOrder order_;
   std::optional<KeyedState> state_;
   TimerService<K> timers_;
   KeyedContext<K, Out> context_of_function_;

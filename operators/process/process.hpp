@@ -32,8 +32,8 @@ class KeyedProcess final : public KeyedFunction<KeyOfResult<T, KeyOf>, F> {
  public:
   using K = KeyOfResult<T, KeyOf>;
 
-  KeyedProcess(std::shared_ptr<const FunctionPrototype<F>> prototype, KeyOf key_of)
-      : KeyedFunction<K, F>(std::move(prototype)), key_of_(std::move(key_of)) {}
+  KeyedProcess(std::shared_ptr<const FunctionPrototype<F>> prototype, KeyOf key_of, KeyOrder order = KeyOrder::Arrival)
+      : KeyedFunction<K, F>(std::move(prototype), order), key_of_(std::move(key_of)) {}
 
   void process(BatchPtr batch, std::uint32_t) override {
     const auto& in = batch_of<T>(*batch);
@@ -73,7 +73,7 @@ auto KeyedStream<T, KeyOf>::process(const std::string& name, F function, StepOpt
     auto prototype = std::make_shared<FunctionPrototype<F>>(std::move(function));
     const auto results = stream_.template step<typename F::Out>(
         "process", named("process", name, options),
-        [key_of = key_of_, prototype] { return std::make_unique<KeyedProcess<T, KeyOf, F>>(prototype, key_of); });
+        [key_of = key_of_, order = order_, prototype] { return std::make_unique<KeyedProcess<T, KeyOf, F>>(prototype, key_of, order); });
     return Processed<F>(results, prototype);
   } else {
     return without_process<F>(stream_);

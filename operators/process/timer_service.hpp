@@ -2,7 +2,8 @@
 // timer is its key and its time: setting it twice is setting it once. Which timers there are is keyed state; the queue
 // that knows the next one is in memory and made anew on restore.
 //
-// Order: by time; at one time by the key's hash. So it is the same in every run, at every parallelism.
+// Order: by time; at one time by the key's hash. So it is the same in every run, at every parallelism. Behind sorted() a
+// key's timers also fire before its later records, which may be ahead of the watermark.
 //
 // Firing is in steps. A timer is taken out of the state just before it fires, so that between two steps the state says
 // exactly which timers are still to fire. A timer set for a time that has passed fires with the next watermark, or at once
@@ -13,6 +14,8 @@
 
 #include <limits>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include <weir/dataflow/operator.hpp>
@@ -49,11 +52,13 @@ class TimerQueue {
     timers_->edit({key, ms});
     if (timers_->size() == before) return false;
     queue_.push({ms, hash, key});
+    if (by_key_) by_key_->emplace(hash, ms);
     return true;
   }
 
   void cancel(const K& key, std::int64_t ms) {
     if (!timers_->erase({key, ms})) return;
+    if (by_key_) by_key_->erase({hash_of(key), ms});
     if (queue_.size() > 2 * timers_->size() + kSlack) rebuild();
   }
 
@@ -77,7 +82,22 @@ class TimerQueue {
     for (auto next = queue_.next(); next && *next <= up_to; next = queue_.next()) {
       Due due = queue_.pop();
       if (prepared_ > 0) --prepared_;
+      if (by_key_) by_key_->erase({due.hash, due.ms});
       if (timers_->erase({due.key, due.ms})) return due;
+    }
+    return std::nullopt;
+  }
+
+  /// Makes take_before() work, at the cost of a second index. Call before open().
+  void index_by_key() { by_key_.emplace(); }
+  /// Takes the first timer of a key before `ms`, and returns its time.
+  std::optional<std::int64_t> take_before(const K& key, std::uint64_t hash, std::int64_t ms) {
+    auto at = by_key_->lower_bound({hash, std::numeric_limits<std::int64_t>::min()});
+    for (; at != by_key_->end() && at->first == hash && at->second < ms; ++at) {
+      const std::int64_t due = at->second;
+      if (timers_->find({key, due}) == nullptr) continue;
+      cancel(key, due);
+      return due;
     }
     return std::nullopt;
   }
@@ -95,15 +115,21 @@ class TimerQueue {
 
   void rebuild() {
     queue_ = {};
+    if (by_key_) by_key_->clear();
     timers_->for_each([&](const Scoped<K, std::int64_t>& at, Nothing) { enqueue(at); });
   }
-  void enqueue(const Scoped<K, std::int64_t>& at) { queue_.push({at.scope, hash_of(at.key), at.key}); }
+  void enqueue(const Scoped<K, std::int64_t>& at) {
+    const std::uint64_t hash = hash_of(at.key);
+    queue_.push({at.scope, hash, at.key});
+    if (by_key_) by_key_->emplace(hash, at.scope);
+  }
 
   StateTable<Scoped<K, std::int64_t>, Nothing>* timers_ = nullptr;
   std::vector<Lookup> keys_;
   std::vector<Lookup> places_;
   std::size_t prepared_ = 0;  // timers that are next
   TimerBuckets<K> queue_;     // may hold cancelled timers, and one twice that was cancelled and set again
+  std::optional<std::set<std::pair<std::uint64_t, std::int64_t>>> by_key_;  // the key's hash, then the time
 };
 
 /// Both domains of one operator.
@@ -115,6 +141,12 @@ class TimerService {
     event_.open(context.state(), "timers:event");
     processing_.open(context.state(), "timers:processing");
     wake();
+  }
+
+  /// For records that come in order of time: see TimerQueue.
+  void index_by_key() { event_.index_by_key(); }
+  std::optional<std::int64_t> take_before(const K& key, std::uint64_t hash, EventTime time) {
+    return event_.take_before(key, hash, time.ms);
   }
 
   /// More timers were restored.

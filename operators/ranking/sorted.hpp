@@ -5,11 +5,15 @@
 // Records come from several files, tasks and streams, and in the order in which these were read. Here each waits in state until the
 // watermark has reached it; so the stream is behind by as much as records may be out of order. Records of one time keep the order in which
 // they came. One that is late when it comes goes to `late`.
+//
+// A function that reads the sorted stream directly gets its event-time timers between the records: before a record, those of its key that
+// are set for an earlier time.
 #pragma once
 
 #include <vector>
 
 #include <weir/operators/emitter.hpp>
+#include <weir/operators/firing_progress.hpp>
 #include <weir/operators/keyed_stream.hpp>
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/timer_service.hpp>
@@ -32,14 +36,17 @@ class SortByTime final : public ContextOperator {
     late_.open_late(context);
     times_.open(context.state(), "times");
     records_ = &context.state().table<Scoped<K, std::int64_t>, std::vector<T>>("records");
+    progress_.open(context);
   }
+  void catch_up() override { progress_.read(); }
 
   void process(BatchPtr batch, std::uint32_t) override {
     auto& in = batch_of<T>(*batch);
     for (std::size_t i = 0; i < in.records.size(); ++i) {
       const EventTime time = in.times[i];
       if (time == EventTime::min()) throw Failure("sorted: a record has no event time; give it one with .event_time(...) before");
-      if (time <= context().watermark()) {
+      const bool overtaken = time <= progress_.last_forgotten() && progress_.has_forgotten(time, std::invoke(key_of_, in.records[i]));
+      if (time <= context().watermark() || overtaken) {
         late_.emit(in.records.take(i), time);
         continue;
       }
@@ -60,6 +67,9 @@ class SortByTime final : public ContextOperator {
     return progress;
   }
 
+  /// The end of input lets records go that no watermark has reached, and the job may be continued.
+  void before_snapshot(CheckpointId) override { progress_.save(last_emitted_, 0, last_emitted_ - Duration(1)); }
+
  private:
   static constexpr std::size_t kTimesPerStep = 256;  // so that a snapshot in progress and new input get their turn
 
@@ -70,6 +80,7 @@ class SortByTime final : public ContextOperator {
     const Scoped<K, std::int64_t> at{due->key, due->ms};
     for (const T& record : *records_->find(at)) results_.emit(record, EventTime{due->ms});
     records_->erase(at);
+    last_emitted_ = std::max(last_emitted_, EventTime{due->ms});
     return true;
   }
 
@@ -78,13 +89,15 @@ class SortByTime final : public ContextOperator {
   Emitter<T> late_{1};
   TimerQueue<K> times_;  // of a key's records
   StateTable<Scoped<K, std::int64_t>, std::vector<T>>* records_ = nullptr;
+  FiringProgress progress_;
+  EventTime last_emitted_ = EventTime::min();
 };
 
 /// What sorted() returns: the same keys' records in order, and those that came too late for that.
 template <class T, class KeyOf>
 struct SortedStream : KeyedStream<T, KeyOf> {
   SortedStream(const Stream<T>& sorted, const KeyOf& key_of)
-      : KeyedStream<T, KeyOf>(sorted.key_by(key_of)), late(sorted.graph(), sorted.node(), 1) {}
+      : KeyedStream<T, KeyOf>(sorted.key_by(key_of).stream(), key_of, KeyOrder::EventTime), late(sorted.graph(), sorted.node(), 1) {}
   Stream<T> late;
 };
 

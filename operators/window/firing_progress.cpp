@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <weir/base/text.hpp>
+#include <weir/operators/window_grid.hpp>
+
 namespace weir {
 
 void FiringProgress::open(OperatorContext& context) {
@@ -12,8 +15,15 @@ void FiringProgress::open(OperatorContext& context) {
 
 void FiringProgress::read() {
   restored_.clear();
-  for (const FiredUpTo& row : *stored_) {
-    if (row.first_group < ownership_.range.end && ownership_.range.first < row.end_group) restored_.push_back(row);
+  last_forgotten_ = EventTime::min();
+  for (FiredUpTo row : *stored_) {
+    // Earlier releases stored the end of time, which would close all windows of a job that goes on behind the end of its input.
+    if (row.fired_before >= WindowGrid::clamp(EventTime::max())) continue;
+    row.first_group = std::max<std::uint32_t>(row.first_group, ownership_.range.first);
+    row.end_group = std::min<std::uint32_t>(row.end_group, ownership_.range.end);
+    if (row.first_group >= row.end_group) continue;
+    restored_.push_back(row);
+    last_forgotten_ = std::max(last_forgotten_, row.forgotten);
   }
 }
 
@@ -39,10 +49,27 @@ EventTime FiringProgress::first_unfired(std::uint32_t order) const {
   return first;
 }
 
-void FiringProgress::save(EventTime fired_before, std::uint32_t order) {
-  std::erase_if(restored_, [&](const FiredUpTo& row) { return row.fired_before < fired_before; });
+EventTime FiringProgress::forgotten_until(std::uint64_t key_hash) const {
+  const KeyGroup group = key_group_of(key_hash, ownership_.groups);
+  EventTime until = EventTime::min();
+  for (const FiredUpTo& row : restored_) {
+    if (row.first_group <= group && group < row.end_group) until = std::max(until, row.forgotten);
+  }
+  return until;
+}
+
+void FiringProgress::save(EventTime fired_before, std::uint32_t order, EventTime forgotten) {
+  std::erase_if(restored_, [&](const FiredUpTo& row) { return row.fired_before < fired_before && row.forgotten <= forgotten; });
   *stored_ = restored_;
-  stored_->push_back({ownership_.range.first, ownership_.range.end, fired_before, order});
+  for (FiredUpTo& row : *stored_) {
+    // One that stays for what it has forgotten must not hold the next restore back.
+    if (row.fired_before < fired_before) row = {row.first_group, row.end_group, fired_before, 0, row.forgotten};
+  }
+  stored_->push_back({ownership_.range.first, ownership_.range.end, fired_before, order, forgotten});
+}
+
+void declare_lateness(OperatorContext& context, Duration lateness) {
+  context.state().setting("allowed lateness", to_text(lateness), "no window fires again for that, and those that were dropped stay closed");
 }
 
 }  // namespace weir

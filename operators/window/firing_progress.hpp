@@ -3,9 +3,13 @@
 // order of their hash, so one row says it all:
 //
 //   of the keys in these groups, every window that ends before `fired_before` has fired, and of the windows that end
-//   then, those of keys whose order is less than `order`
+//   then, those of keys whose order is less than `order`; windows that end at `forgotten` or before are dropped
 //
-// A task after a restore has the rows of all tasks before it, and obeys those for its own groups. One thread.
+// New code may allow more lateness, and a job may go on behind the end of its input. Neither brings back what was dropped, so records
+// for such windows stay late.
+//
+// A task after a restore has the rows of all tasks before it, and obeys those for its own groups. The end of time is not
+// stored, only the last window that it fired: the job may be continued with more input. One thread.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +28,9 @@ struct FiredUpTo {
   std::uint32_t end_group = 0;
   EventTime fired_before;
   std::uint32_t order = 0;
+  EventTime forgotten = EventTime::min();
 };
-WEIR_RECORD(FiredUpTo, first_group, end_group, fired_before, order);
+WEIR_RECORD(FiredUpTo, first_group, end_group, fired_before, order, forgotten);
 
 class FiringProgress {
  public:
@@ -41,13 +46,27 @@ class FiringProgress {
   /// Windows of keys of this order that end before this have fired, as far as the run restored from tells.
   EventTime first_unfired(std::uint32_t order) const;
 
+  /// The latest end of a window that the run restored from has dropped, for any key.
+  EventTime last_forgotten() const { return last_forgotten_; }
+  /// Whether it has dropped this key's windows that end at `end`.
+  template <class K>
+  bool has_forgotten(EventTime end, const K& key) const {
+    return end <= last_forgotten_ && end <= forgotten_until(hash_of(key));
+  }
+
   /// For before_snapshot: how far this task is.
-  void save(EventTime fired_before, std::uint32_t order);
+  void save(EventTime fired_before, std::uint32_t order, EventTime forgotten);
 
  private:
+  EventTime forgotten_until(std::uint64_t key_hash) const;
+
   std::vector<FiredUpTo>* stored_ = nullptr;
-  std::vector<FiredUpTo> restored_;
+  std::vector<FiredUpTo> restored_;  // cut to this task's groups
+  EventTime last_forgotten_ = EventTime::min();
   KeyOwnership ownership_;
 };
+
+/// Lets a change of the job say what another allowed lateness does to windows.
+void declare_lateness(OperatorContext& context, Duration lateness);
 
 }  // namespace weir

@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include <weir/operators/slice_buffer.hpp>
@@ -41,6 +42,7 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
     receiver_ = &receiver;
     slices_.open(context);
     progress_.open(context);
+    declare_lateness(context, lateness_);
     if (const auto resumed = progress_.resumed()) {
       resume_at_ = grid().first_end(grid().slice_of(*resumed - Duration(1)));
       fired_for_some_ = progress_.furthest();
@@ -66,11 +68,17 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   void find(const KeyRow<K>& keys, std::span<const EventTime> times, Accumulator** found) override {
     slices_.find(keys, times, open_from_, found,
                  [this](const Bucket& bucket, const Entry& entry, std::uint64_t hash) { note(bucket.number(), entry, hash); });
+    if (progress_.last_forgotten() <= end_) return;
+    // The run restored from has fired and dropped windows that the watermark has not reached.
+    for (std::size_t i = 0; i < times.size(); ++i) {
+      const Slice slice = grid().slice_of(times[i]);
+      if (grid().in_some_window(slice) && progress_.has_forgotten(grid().last_end(slice), keys[i])) found[i] = nullptr;
+    }
   }
 
   Accumulator* find_late(const K& key, EventTime time) override {
     const Slice slice = grid().slice_of(time);
-    if (grid().last_end(slice) + lateness_ <= closed_) return nullptr;
+    if (grid().last_end(slice) + lateness_ <= closed_ || progress_.has_forgotten(grid().last_end(slice), key)) return nullptr;
     std::size_t endless = std::numeric_limits<std::size_t>::max();
     take_before(open_from_, endless);
     const std::uint64_t hash = hash_of(key);
@@ -85,7 +93,7 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   /// The windows around the slice that are over, but not for longer than the allowed lateness.
   void fire_late() override {
     EventTime first = grid().first_end(late_.slice);
-    while (first + lateness_ <= closed_) first = first + grid().slide();
+    while (first + lateness_ <= closed_ || progress_.has_forgotten(first, keys_.key(late_.id))) first = first + grid().slide();
     const EventTime last = std::min(grid().last_end(late_.slice), end_);
     if (first > last) return;
     keys_.each_window_around(late_.id, late_.slice, first, last, grid(), [&](EventTime end, const Accumulator& accumulator) {
@@ -94,7 +102,11 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
     });
   }
 
-  Progress on_watermark(EventTime watermark) override { return slide_to(WindowGrid::clamp(watermark) + Duration(1)); }
+  Progress on_watermark(EventTime watermark) override {
+    if (watermark == EventTime::max() && !last_closed_) last_closed_ = closed_;
+    limit_ = std::max(limit_, WindowGrid::clamp(watermark) + Duration(1));
+    return slide_to(WindowGrid::clamp(watermark) + Duration(1));
+  }
 
   /// Windows that end at `limit` or before are over.
   Progress slide_to(EventTime limit) {
@@ -119,18 +131,20 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   }
 
   void before_snapshot() override {
+    const EventTime closed = last_closed_ ? std::max(*last_closed_, yielded_end_) : std::max(closed_, fired_end_);
+    const EventTime forgotten = std::min(limit_ - lateness_, closed);
     switch (phase_) {
-      case Phase::Between: return progress_.save(std::max(closed_, fired_end_) + Duration(1), 0);
+      case Phase::Between: return progress_.save(closed + Duration(1), 0, forgotten);
       case Phase::Take:
       case Phase::Enter:
       case Phase::Unfold:
       case Phase::Flip:
-      case Phase::Remake: return progress_.save(end_, 0);
+      case Phase::Remake: return progress_.save(end_, 0, forgotten);
       case Phase::Fire:
-        if (cursor_ < keys_.members().size()) return progress_.save(end_, keys_.members()[cursor_].order());
+        if (cursor_ < keys_.members().size()) return progress_.save(end_, keys_.members()[cursor_].order(), forgotten);
         [[fallthrough]];
       case Phase::Leave:
-      case Phase::Prune: return progress_.save(end_ + Duration(1), 0);
+      case Phase::Prune: return progress_.save(end_ + Duration(1), 0, forgotten);
     }
   }
 
@@ -322,6 +336,7 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
       fire_lot(end);
     }
     fired_end_ = end_;
+    if (!keys_.members().empty()) yielded_end_ = end_;
     at_slice_ = window_.from;
     phase_ = Phase::Leave;
     return Progress::Done;
@@ -404,6 +419,9 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   EventTime resume_at_ = EventTime::min();
   EventTime fired_for_some_ = EventTime::min();  // windows that end before this had fired for some keys in the run before
   EventTime fired_for_all_ = EventTime::min();
+  EventTime limit_ = EventTime::min();        // windows that end here or before are over
+  EventTime yielded_end_ = EventTime::min();  // of the last window that has fired and had keys
+  std::optional<EventTime> last_closed_;      // closed_ when the end of time came
 };
 
 /// Windows of many slices share entries of state.

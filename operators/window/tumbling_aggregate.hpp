@@ -3,7 +3,7 @@
 // record fires it again.
 //
 // Firing may be interrupted by a snapshot. Without lateness the state says what is left to fire: what is there. With
-// lateness keys fire in order, and firing_progress.hpp says how far.
+// lateness keys fire in order, and firing_progress.hpp says how far. The lateness may differ from that of the run restored from.
 #pragma once
 
 #include <algorithm>
@@ -36,6 +36,7 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
     receiver_ = &receiver;
     slices_.open(context);
     progress_.open(context);
+    declare_lateness(context, lateness_);
     catch_up();
   }
 
@@ -60,7 +61,7 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
     const Slice slice = slices_.grid().slice_of(time);
     const std::uint64_t hash = hash_of(key);
     const bool fired = slice < open_from_ || has_fired(hash, slice);
-    if (fired && (!retains() || end_of(slice) + lateness_ <= closed_)) return nullptr;
+    if (fired && (!retains() || end_of(slice) + lateness_ <= closed_ || progress_.has_forgotten(end_of(slice), key))) return nullptr;
     const auto [entry, accumulator, fresh] = slices_.find(key, hash, slice);
     if (!fired) pending(slice);
     late_ = fired ? &entry : nullptr;
@@ -74,18 +75,23 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
 
   Progress on_watermark(EventTime watermark) override {
     const EventTime limit = WindowGrid::clamp(watermark) + Duration(1);  // windows that end here or before are over
+    limit_ = std::max(limit_, limit);
     std::size_t budget = kFiringStep;
     while (!pending_.empty() && end_of(*pending_.begin()) <= limit) {
       if (fire(*pending_.begin(), budget) == Progress::More) return Progress::More;
     }
     if (clean_up(limit, budget) == Progress::More) return Progress::More;
+    if (watermark == EventTime::max() && !last_closed_) last_closed_ = closed_;
     close(std::max(closed_, limit));
     return Progress::Done;
   }
 
   void before_snapshot() override {
-    if (firing_.empty()) progress_.save(closed_ + Duration(1), 0);
-    else progress_.save(end_of(*pending_.begin()), firing_[fired_].order());
+    const EventTime closed = last_closed_.value_or(closed_);
+    const bool fires = !pending_.empty() && end_of(*pending_.begin()) <= limit_;  // and may have dropped some of its keys
+    const EventTime forgotten = std::min(limit_ - lateness_, fires ? end_of(*pending_.begin()) : closed);
+    if (firing_.empty()) progress_.save(closed + Duration(1), 0, forgotten);
+    else progress_.save(end_of(*pending_.begin()), firing_[fired_].order(), forgotten);
   }
 
  private:
@@ -115,7 +121,7 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
   }
 
   void restore(const Bucket& bucket) {
-    if (!retains() || bucket.number() >= mixed_until_) return pending(bucket.number());
+    if (bucket.number() >= mixed_until_) return pending(bucket.number());
     if (bucket.number() < open_from_) return;
     bool unfired = false;
     bucket.for_each([&](const Entry& entry) { unfired |= !has_fired(hash_of(entry.key), bucket.number()); });
@@ -142,12 +148,16 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
 
   Progress fire_and_drop(Bucket& bucket, std::size_t& budget) {
     const Window window = slices_.grid().window_ending(end_of(bucket.number()));
+    const bool mixed = bucket.number() < mixed_until_;  // a run with lateness keeps the keys that it has fired
     while (bucket.size() > 0) {
       if (budget == 0) return Progress::More;
       const std::span<const Entry> entries = bucket.last_some(std::min(kFiringCheck, budget));
       budget -= entries.size();
-      for (std::size_t i = 0; i < entries.size(); ++i) totals_[i] = {&entries[i].key, &entries[i].value.slices[0]};
-      receiver_->take(std::span(totals_).first(entries.size()), window);
+      std::size_t count = 0;
+      for (const Entry& entry : entries) {
+        if (!mixed || !has_fired(hash_of(entry.key), bucket.number())) totals_[count++] = {&entry.key, &entry.value.slices[0]};
+      }
+      receiver_->take(std::span(totals_).first(count), window);
       slices_.chunks().drop_last(bucket, entries.size());
       if (context_->output_full()) return Progress::More;
     }
@@ -203,6 +213,8 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
   const Entry* late_ = nullptr;  // what find_late() found, if its window has fired
   Slice late_slice_ = 0;
   EventTime closed_;                     // windows that end here or before have fired
+  EventTime limit_ = EventTime::min();   // windows that end here or before are over
+  std::optional<EventTime> last_closed_;  // at the end of time: closed_ behind the last window that there was
   Slice open_from_ = 0;                  // slices from here on belong to no fired window
   Slice mixed_until_ = std::numeric_limits<Slice>::min();  // after a restore: slices before this one have fired for some keys
 };

@@ -35,6 +35,10 @@ class WindowCore : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
+    if constexpr (requires { assigner_.grid.to_text(); }) {
+      context.state().setting("window", assigner_.grid.to_text(), "open windows keep their bounds, and new ones lack the records so far");
+    }
+    if (kEventAligned) declare_lateness(context, lateness_);
     panes_.open(context);
     body_.open(context);
     progress_.open(context);
@@ -49,13 +53,14 @@ class WindowCore : public ContextOperator {
   bool opens_ahead() const override { return true; }
   void catch_up() override {
     progress_.read();
-    if (const auto resumed = progress_.resumed()) watermark_ = *resumed;
+    if (const auto resumed = progress_.resumed()) watermark_ = reached_ = *resumed;
     wake();
   }
 
   Progress on_watermark(EventTime watermark) override {
     watermark_ = std::max(watermark_, watermark);
     if (watermark == EventTime::max()) reach_end_of_time();
+    else reached_ = std::max(reached_, watermark);
     Progress progress = fire_due(event_timers_, watermark_.ms, [this](const Item& item) { return on_event_timer(item); });
     if (progress == Progress::Done && kProcessing && watermark == EventTime::max()) {
       // A bounded input is over: what waits for the clock would be lost.
@@ -73,7 +78,9 @@ class WindowCore : public ContextOperator {
     return progress;
   }
 
-  void before_snapshot(CheckpointId) override { progress_.save(watermark_, 0); }
+  void before_snapshot(CheckpointId) override {
+    progress_.save(reached_, 0, kEventAligned ? std::max(dropped_end_, reached_ + Duration(1) - lateness_) : EventTime::min());
+  }
 
  protected:
   /// Adds a record to its windows by put(contents, id). False when it is too late for all of them.
@@ -85,7 +92,7 @@ class WindowCore : public ContextOperator {
     bool placed = false;
     const EventTime at = kProcessing ? EventTime{context().now().ms} : time;
     assigner_.each_window(record, at, [&](const Window& window) {
-      if (is_over(panes_.whole(key, window))) {
+      if (is_over(key, panes_.whole(key, window))) {
         late = true;
         return;
       }
@@ -127,7 +134,9 @@ class WindowCore : public ContextOperator {
   EventTime cleanup_time(const Window& window) const {
     return kEventAligned ? window.last() + lateness_ : EventTime::max();
   }
-  bool is_over(const Window& window) const { return kEventAligned && cleanup_time(window) <= watermark_; }
+  bool is_over(const K& key, const Window& window) const {
+    return kEventAligned && (cleanup_time(window) <= watermark_ || progress_.has_forgotten(window.end, key));
+  }
   bool ended(const Window& window) const {
     return kProcessing ? context().now().ms >= window.end.ms : window.last() <= watermark_;
   }
@@ -296,6 +305,7 @@ class WindowCore : public ContextOperator {
 
   void drop(const K& key, const At& at) {
     body_.drop(firing(key, at, watermark_), at.pane->contents);
+    dropped_end_ = std::max(dropped_end_, at.window.end);
     panes_.erase(key, at.id);
   }
 
@@ -320,6 +330,8 @@ class WindowCore : public ContextOperator {
   FiringProgress progress_;
   Emitter<Out> out_;
   EventTime watermark_ = EventTime::min();
+  EventTime reached_ = EventTime::min();      // the last watermark before the end of time
+  EventTime dropped_end_ = EventTime::min();  // the latest end of a pane that was dropped
   bool at_end_of_time_ = false;
 };
 

@@ -110,6 +110,8 @@ class Operator {
   /// Whether the operator may be opened while the one whose place it takes still works. It must touch nothing outside then, and take in
   /// state that is restored after open(). Other operators are opened, with all their state, while the job stands still.
   virtual bool opens_ahead() const { return false; }
+  /// Whether it may be opened without state and without a task, only to learn what state it declares.
+  virtual bool opens_dry() const { return opens_ahead(); }
   /// Of an operator that was opened ahead: its state is now that of a later checkpoint. Emits nothing.
   virtual void catch_up() {}
 

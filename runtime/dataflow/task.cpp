@@ -194,8 +194,9 @@ bool Task::step_work() {
   if (head_watermark_) {
     enter(0);
     const EventTime time = *head_watermark_;
-    contexts_[0]->watermark_ = time;
-    if (nodes_[0].op->on_watermark(time) == Progress::Done) {
+    const bool withheld = time == EventTime::max() && nodes_[0].keeps_time_open && !nodes_[0].op->makes_watermarks();
+    if (!withheld) contexts_[0]->watermark_ = time;
+    if (withheld || nodes_[0].op->on_watermark(time) == Progress::Done) {
       head_watermark_.reset();
       if (!nodes_[0].op->makes_watermarks()) forward_watermark(0, time);
     }
@@ -272,7 +273,7 @@ bool Task::step_gate() {
 void Task::consume(GateEvent event) {
   const std::size_t records = event.batch->size();
   metrics_.records_in += records;
-  was_finished_ = false;
+  if (input_specs_[event.channel].channel.kind != InputChannel::Kind::Table) was_finished_ = false;
   ++metrics_.batches_in;
   origin_ = event.batch->origin;
   if (input_specs_[event.channel].channel.kind == InputChannel::Kind::Feedback) loop_->on_batch();

@@ -30,6 +30,7 @@ struct TaskNode {
   // Of a node behind the head: its one input, for records that were in flight to it when it was not fused.
   const RecordType* input_type = nullptr;
   std::uint32_t input = 0;
+  bool keeps_time_open = false;  // as a head it is not told of the end of time, unless it makes watermarks
 };
 
 /// A node with its operator, whose functions find their metrics.

@@ -94,6 +94,8 @@ void Task::restore_meta() {
     was_finished_ &= meta.finished;
   }
   metas.clear();
+  // Sources that had ended may have more now. If they have not, the end of time comes again.
+  if (watermark == EventTime::max() && (was_finished_ || nodes_.front().keeps_time_open)) watermark = EventTime::min();
   restore_watermark(watermark);
   if (watermark != EventTime::min() && !source_) head_watermark_ = watermark;  // what it had not fired is still to do
 }

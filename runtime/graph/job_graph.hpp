@@ -82,10 +82,14 @@ struct GraphEdge {
   bool in_loop = false;             // both ends belong to the same loop
 };
 
+/// A restore adds an empty chunk of this name to a lookup's state when it leaves the lookup the table of another run.
+constexpr const char* kInheritedTable = "inherited";
+
 struct JobGraph {
   std::string name;
   std::vector<GraphNode> nodes;
   std::vector<GraphEdge> edges;
+  bool keeps_time_open = false;  // the end of input fires no window and no timer
 
   /// Throws Failure naming the first fault: no source, two nodes of one name, an empty path, a stream that leads to no sink.
   void validate() const;

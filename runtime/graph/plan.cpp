@@ -244,6 +244,7 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
   for (std::size_t index = 0; index < ids.size(); ++index) {
     TaskNode& node = made.emplace_back(make_node(graph.nodes[ids[index]].name, graph.nodes[ids[index]].make));
     node.ports = std::move(ports[index]);
+    node.keeps_time_open = graph.keeps_time_open && graph.nodes[ids[index]].kind == GraphNode::Kind::Operator;
     if (index == 0) continue;
     const GraphEdge& only = *std::ranges::find(graph.edges, ids[index], &GraphEdge::to);
     node.input_type = only.type;

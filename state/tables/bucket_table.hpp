@@ -195,6 +195,8 @@ class BucketTable final : public Table {
     rows_.read(chunk, put, [this](const Place& place) { forget(place); });
   }
 
+  std::string row_schema() const override { return rows_.schema(); }
+
   std::size_t memory_bytes() const override {
     std::size_t bytes = 0;
     for (const auto& [number, bucket] : buckets_) bytes += sizeof(Bucket) + bucket->slots_.memory_bytes();

@@ -128,6 +128,8 @@ class ChainTable : public Table {
     stored_.discard();
   }
 
+  std::string row_schema() const override { return stored_.schema(); }
+
   std::size_t memory_bytes() const override {
     return rows_->memory_bytes(part_) + marks_.memory_bytes() + size_ * (sizeof(Entry) + sizeof(Mark));
   }

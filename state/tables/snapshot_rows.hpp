@@ -21,6 +21,8 @@ class SnapshotRows {
   /// The table's name.
   const std::string& table() const { return table_; }
 
+  static std::string schema() { return to_text(ChunkWriter<K, V>::schema()); }
+
   /// An entry is written out.
   void add(const K& key, const V& value) { entries_.add(key, value); }
   /// An entry that some snapshot has is gone.

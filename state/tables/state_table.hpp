@@ -143,6 +143,8 @@ class StateTable final : public Table {
     rows_.read(chunk, put, [this](const K& key) { erase(key); });
   }
 
+  std::string row_schema() const override { return rows_.schema(); }
+
   std::size_t memory_bytes() const override { return slots_.memory_bytes(); }
 
   /// Drops everything, unrecorded: only for a table that no snapshot has seen.

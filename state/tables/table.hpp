@@ -63,6 +63,9 @@ class Table {
   /// The chunks of a later snapshot are about to come: a list forgets its items.
   virtual void forget_items() {}
 
+  /// The schema of its rows as text; empty where they are not records of the job's.
+  virtual std::string row_schema() const { return {}; }
+
   virtual std::size_t memory_bytes() const = 0;
 };
 

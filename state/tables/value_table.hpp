@@ -85,6 +85,8 @@ class ValueTable final : public Table {
     stored_.read(chunk, put, forget);
   }
 
+  std::string row_schema() const override { return stored_.schema(); }
+
   std::size_t memory_bytes() const override { return rows_->memory_bytes(part_) + marks_.memory_bytes(); }
 
  private:
