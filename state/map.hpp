@@ -10,6 +10,7 @@
 
 #include <weir/record/keep_texts.hpp>
 #include <weir/state/chain_table.hpp>
+#include <weir/state/key_comparison.hpp>
 #include <weir/state/ordered_places.hpp>
 #include <weir/state/state_cell.hpp>
 #include <weir/state/state_table.hpp>
@@ -37,7 +38,7 @@ class MapHead {
 
   /// None when there is none.
   Place find(const K& key) const {
-    if (index_ == nullptr) return entries.find_if([&](const Entry& entry) { return entry.key == key; });
+    if (index_ == nullptr) return entries.find_if([&](const Entry& entry) { return keys_equal(entry.key, key); });
     const Place* const place = index_->places.find(key);
     return place == nullptr ? Place() : *place;
   }
@@ -73,7 +74,7 @@ class MapHead {
     if (index_ != nullptr) return index_->places.visit(from, visit);
     const Sorted sorted(entries);
     for (std::size_t i = 0; i < sorted.size; ++i) {
-      if (from != nullptr && sorted.places[i].entry().key < *from) continue;
+      if (from != nullptr && key_before(sorted.places[i].entry().key, *from)) continue;
       if (!visit(sorted.places[i])) return;
     }
   }
@@ -97,7 +98,7 @@ class MapHead {
   struct Sorted {
     explicit Sorted(const EntryChain<Entry>& entries) {
       entries.for_each([this](Place place) { places[size++] = place; });
-      std::sort(places.begin(), places.begin() + size, [](Place a, Place b) { return a.entry().key < b.entry().key; });
+      std::sort(places.begin(), places.begin() + size, [](Place a, Place b) { return key_before(a.entry().key, b.entry().key); });
     }
     std::array<Place, kSmall> places;
     std::size_t size = 0;

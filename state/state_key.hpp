@@ -52,10 +52,7 @@ void append_key(std::string& bytes, const T& value) {
     detail::append_key_word(bytes, value.size());
     bytes += value;
   } else if constexpr (std::is_floating_point_v<T>) {
-    const double number = value == 0 ? 0.0 : static_cast<double>(value);  // one zero
-    std::uint64_t word = 0;
-    std::memcpy(&word, &number, sizeof word);
-    detail::append_key_word(bytes, word);
+    detail::append_key_word(bytes, key_bits(value));
   } else if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
     detail::append_key_word(bytes, static_cast<std::uint64_t>(value));
   } else if constexpr (std::is_same_v<T, EventTime>) {

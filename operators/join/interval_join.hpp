@@ -22,6 +22,7 @@
 #include <weir/operators/keyed_stream.hpp>
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/state/key_comparison.hpp>
 
 namespace weir {
 
@@ -105,6 +106,7 @@ class IntervalJoin final : public ContextOperator {
     const A& record = records[i];
     if (late(time)) return late_left_.emit(record, time);
     const K& key = std::invoke(left_key_, record);
+    if (joins_nothing(key)) return left_alone(record, time);
     const std::uint64_t hash = hash_of<K>(key);
     bool matched = false;
     right_.for_range(hash, key, time + lower_, time + upper_, [&](const B& partner, EventTime at) {
@@ -119,6 +121,7 @@ class IntervalJoin final : public ContextOperator {
     const B& record = records[i];
     if (late(time)) return late_right_.emit(record, time);
     const K& key = std::invoke(right_key_, record);
+    if (joins_nothing(key)) return right_alone(record, time);
     const std::uint64_t hash = hash_of<K>(key);
     bool matched = false;
     left_.for_range(hash, key, time - upper_, time - lower_, [&](const A& partner, EventTime at) {

@@ -12,6 +12,7 @@
 
 #include <weir/record/codec.hpp>
 #include <weir/state/chunk_writer.hpp>
+#include <weir/state/key_comparison.hpp>
 #include <weir/state/table.hpp>
 
 namespace weir {
@@ -26,8 +27,10 @@ class LookupTable final : public Table {
 
   void add(U row) {
     const auto number = static_cast<std::uint32_t>(rows_.size());
-    const auto [chain, added] = chains_.try_emplace(std::invoke(key_of_, std::as_const(row)), Chain{number, number});
-    if (!added) next_[std::exchange(chain->second.last, number)] = number;
+    if (const K& key = std::invoke(key_of_, std::as_const(row)); !joins_nothing(key)) {
+      const auto [chain, added] = chains_.try_emplace(key, Chain{number, number});
+      if (!added) next_[std::exchange(chain->second.last, number)] = number;
+    }
     rows_.push_back(std::move(row));
     next_.push_back(kNone);
   }

@@ -16,6 +16,7 @@
 
 #include <weir/operators/join_kind.hpp>
 #include <weir/operators/window_pair.hpp>
+#include <weir/state/key_comparison.hpp>
 
 namespace weir {
 
@@ -34,12 +35,15 @@ class WindowJoinBody : public PairBody<K, A, B> {
     if (rights == 0 && !keeps_left(kind_)) return Progress::Done;
     typename ElementStore<K, A>::Reader left(this->left_, firing.key, firing.id, contents.left);
     typename ElementStore<K, B>::Reader right(this->right_, firing.key, firing.id, contents.right);
-    const std::uint64_t pairs = std::max<std::uint64_t>(lefts, 1) * std::max<std::uint64_t>(rights, 1);
+    const bool apart = lefts == 0 || rights == 0 || joins_nothing(firing.key);  // each record comes alone, the left ones first
+    const std::uint64_t lone_lefts = keeps_left(kind_) ? lefts : 0;
+    const std::uint64_t pairs = apart ? lone_lefts + (keeps_right(kind_) ? rights : 0) : lefts * rights;
     for (std::uint64_t done = 0; contents.emitted < pairs; ++contents.emitted, ++done) {
       if (done > 0 && done % kCheck == 0 && (done == kStep || this->output_full())) return Progress::More;
-      const std::uint64_t i = contents.emitted / std::max<std::uint64_t>(rights, 1);
-      const std::uint64_t j = contents.emitted % std::max<std::uint64_t>(rights, 1);
-      out.emit(join_records(join_, lefts == 0 ? nullptr : &left[i], rights == 0 ? nullptr : &right[j]), firing.time);
+      const std::uint64_t at = contents.emitted;
+      const A* const of_left = !apart ? &left[at / rights] : at < lone_lefts ? &left[at] : nullptr;
+      const B* const of_right = !apart ? &right[at % rights] : at < lone_lefts ? nullptr : &right[at - lone_lefts];
+      out.emit(join_records(join_, of_left, of_right), firing.time);
     }
     contents.emitted = 0;
     return Progress::Done;

@@ -28,6 +28,7 @@
 #include <weir/operators/slice_chunk.hpp>
 #include <weir/operators/sort_by_order.hpp>
 #include <weir/operators/window_grid.hpp>
+#include <weir/state/key_comparison.hpp>
 #include <weir/state/slot_index.hpp>
 
 namespace weir {
@@ -213,7 +214,7 @@ class SlidingKeys {
   static bool in_window(const Place& place) { return place.front_slices > 0 || place.recent_any; }
 
   Id find_or_make(const K& key, std::uint64_t hash) {
-    const Id found = index_.find(hash, [&](Id id) { return places_[id].key == key; });
+    const Id found = index_.find(hash, [&](Id id) { return keys_equal(places_[id].key, key); });
     if (found != SlotIndex::kNone) return found;
     if (free_.empty()) {
       free_.push_back(static_cast<Id>(places_.size()));

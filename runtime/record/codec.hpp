@@ -338,16 +338,23 @@ struct Codec<T> {
   }
 };
 
-/// The stable hash of a value; see base/hash.hpp. Floating-point zeroes of either sign hash alike.
+/// The bits of a floating-point number in a key: there is one zero and one NaN.
+inline std::uint64_t key_bits(double number) {
+  constexpr std::uint64_t kQuietNan = 0x7ff8'0000'0000'0000;
+  if (number == 0) return 0;
+  if (__builtin_isnan(number)) return kQuietNan;
+  std::uint64_t bits = 0;
+  std::memcpy(&bits, &number, sizeof bits);
+  return bits;
+}
+
+/// The stable hash of a value; see base/hash.hpp.
 template <class T>
 std::uint64_t hash_of(const T& value) {
   if constexpr (TextType<T>) {
     return hash_bytes(value);
   } else if constexpr (std::is_floating_point_v<T>) {
-    const double number = value == 0 ? 0.0 : static_cast<double>(value);
-    std::uint64_t bits = 0;
-    std::memcpy(&bits, &number, sizeof bits);
-    return hash_integer(bits);
+    return hash_integer(key_bits(value));
   } else if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
     return hash_integer(static_cast<std::uint64_t>(value));
   } else if constexpr (std::is_same_v<T, EventTime>) {

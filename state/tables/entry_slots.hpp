@@ -14,6 +14,7 @@
 
 #include <weir/base/check.hpp>
 #include <weir/base/page_allocator.hpp>
+#include <weir/state/key_comparison.hpp>
 #include <weir/state/slot_index.hpp>
 #include <weir/state/slot_marks.hpp>
 
@@ -53,12 +54,10 @@ class EntrySlots {
 
   /// The slot of a key; SlotIndex::kNone when it has none.
   std::uint32_t find(const K& key, std::uint64_t hash) const {
-    return index_.find(hash, [&](std::uint32_t slot) { return at(slot).key == key; });
+    return index_.find(hash, [&](std::uint32_t slot) { return keys_equal(at(slot).key, key); });
   }
   /// Whether a guessed slot has the entry of this key.
-  bool holds(std::uint32_t slot, const K& key) const {
-    return slot < marks_.size() && marks_.live(slot) && at(slot).key == key;
-  }
+  bool holds(std::uint32_t slot, const K& key) const { return slot < marks_.size() && marks_.live(slot) && keys_equal(at(slot).key, key); }
 
   /// Calls visit(entry) for every entry, in no particular order. The visitor must not add or remove any.
   template <class Visitor>
@@ -91,7 +90,7 @@ class EntrySlots {
   /// The slot of a key, and whether its entry had to be made.
   std::pair<std::uint32_t, bool> find_or_add(const K& key, std::uint64_t hash) {
     return index_.find_or_add(
-        hash, [&](std::uint32_t slot) { return at(slot).key == key; },
+        hash, [&](std::uint32_t slot) { return keys_equal(at(slot).key, key); },
         [&] {
           const std::uint32_t slot = take_slot();
           std::construct_at(&at(slot), Entry{key, V{}});

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include <weir/state/key_comparison.hpp>
+
 namespace weir {
 
 template <class K, class P>
@@ -15,7 +17,7 @@ class OrderedPlaces {
   /// nullptr when the key is not there.
   const P* find(const K& key) const {
     const auto [piece, item] = lower_bound(key);
-    return piece < pieces_.size() && !(key < pieces_[piece][item].key) ? &pieces_[piece][item].place : nullptr;
+    return piece < pieces_.size() && !key_before(key, pieces_[piece][item].key) ? &pieces_[piece][item].place : nullptr;
   }
 
   /// Adds a key that is not there.
@@ -69,9 +71,10 @@ class OrderedPlaces {
 
   /// The piece and the item in it of the first key not less than this one; the end of the pieces when there is none.
   std::pair<std::size_t, std::size_t> lower_bound(const K& key) const {
-    const auto piece = std::partition_point(pieces_.begin(), pieces_.end(), [&](const auto& items) { return items.back().key < key; });
+    const auto piece =
+        std::partition_point(pieces_.begin(), pieces_.end(), [&](const auto& items) { return key_before(items.back().key, key); });
     if (piece == pieces_.end()) return {pieces_.size(), 0};
-    const auto item = std::partition_point(piece->begin(), piece->end(), [&](const Item& other) { return other.key < key; });
+    const auto item = std::partition_point(piece->begin(), piece->end(), [&](const Item& other) { return key_before(other.key, key); });
     return {static_cast<std::size_t>(piece - pieces_.begin()), static_cast<std::size_t>(item - piece->begin())};
   }
 

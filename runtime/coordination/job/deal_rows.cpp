@@ -112,12 +112,7 @@ class Rows {
   }
 
  private:
-  static std::uint64_t hash_number(double number) {
-    if (number == 0) number = 0;  // of either sign
-    std::uint64_t bits = 0;
-    std::memcpy(&bits, &number, sizeof bits);
-    return hash_integer(bits);
-  }
+  static std::uint64_t hash_number(double number) { return hash_integer(key_bits(number)); }
 
   template <class Number>
   Number next(const Schema& schema, std::size_t at) {

@@ -1,0 +1,93 @@
+// NaN is not equal to itself, so a table that compared keys with == would make a new entry for each record whose key holds one. As keys,
+// all NaNs are one value, as in SQL's GROUP BY, however deep in the key they lie. Keys without floating-point numbers pay nothing for it.
+#pragma once
+
+#include <string>
+#include <type_traits>
+
+#include <weir/state/state_key.hpp>
+
+namespace weir {
+
+namespace detail {
+
+/// Whether a value of the type may hold a floating-point number.
+template <class T>
+constexpr bool has_reals() {
+  if constexpr (NamedRecord<T>) {
+    return []<class... F>(const std::tuple<F...>*) {
+      return (has_reals<typename F::type>() || ...);
+    }(static_cast<const decltype(fields_of<T>())*>(nullptr));
+  } else if constexpr (IsOptional<T>::value || IsVector<T>::value || IsMap<T>::value) {
+    return has_reals<std::remove_const_t<typename T::value_type>>();
+  } else if constexpr (IsTuple<T>::value) {
+    return []<std::size_t... I>(std::index_sequence<I...>) {
+      return (has_reals<std::remove_const_t<std::tuple_element_t<I, T>>>() || ...);
+    }(std::make_index_sequence<std::tuple_size_v<T>>());
+  } else {
+    return std::is_floating_point_v<T>;
+  }
+}
+
+template <class T>
+bool holds_nan(const T& value) {
+  if constexpr (!has_reals<T>()) {
+    return false;
+  } else if constexpr (std::is_floating_point_v<T>) {
+    return __builtin_isnan(value);
+  } else if constexpr (IsOptional<T>::value) {
+    return value && holds_nan(*value);
+  } else if constexpr (IsTuple<T>::value) {
+    return std::apply([](const auto&... part) { return (holds_nan(part) || ...); }, value);
+  } else if constexpr (NamedRecord<T>) {
+    return std::apply([&](const auto&... field) { return (holds_nan(value.*field.member) || ...); }, fields_of<T>());
+  } else {
+    for (const auto& element : value) {
+      if (holds_nan(element)) return true;
+    }
+    return false;
+  }
+}
+
+template <class K>
+std::string key_bytes(const K& key) {
+  std::string bytes;
+  append_key(bytes, key);
+  return bytes;
+}
+
+}  // namespace detail
+
+/// The key's own ==, and also true of keys that are alike but for the sign or the payload of a NaN.
+template <class K>
+bool keys_equal(const K& a, const K& b) {
+  if constexpr (!detail::has_reals<K>()) return a == b;
+  else if constexpr (std::is_floating_point_v<K>) return a == b || (detail::holds_nan(a) && detail::holds_nan(b));
+  else return a == b || (detail::holds_nan(a) && detail::key_bytes(a) == detail::key_bytes(b));
+}
+
+/// The key's own <, with keys that hold a NaN behind all others.
+template <class K>
+bool key_before(const K& a, const K& b) {
+  if constexpr (detail::has_reals<K>()) {
+    if (detail::holds_nan(a)) return detail::holds_nan(b) && detail::key_bytes(a) < detail::key_bytes(b);
+    if (detail::holds_nan(b)) return true;
+  }
+  return a < b;
+}
+
+/// Whether a join finds no partner for a key, as for SQL's NULL: the key, or a part of a key of several, is an absent optional or NaN.
+template <class K>
+bool joins_nothing(const K& key) {
+  if constexpr (detail::IsOptional<K>::value) {
+    return !key || joins_nothing(*key);
+  } else if constexpr (detail::IsTuple<K>::value) {
+    return std::apply([](const auto&... part) { return (joins_nothing(part) || ...); }, key);
+  } else if constexpr (NamedRecord<K>) {
+    return std::apply([&](const auto&... field) { return (joins_nothing(key.*field.member) || ...); }, fields_of<K>());
+  } else {
+    return detail::holds_nan(key);
+  }
+}
+
+}  // namespace weir
