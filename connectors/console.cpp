@@ -8,6 +8,7 @@
 
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
+#include <weir/record/logical_value.hpp>
 
 namespace weir {
 namespace {
@@ -28,21 +29,17 @@ namespace detail {
 std::string rounded(double number) {
   constexpr std::size_t kReadable = 8;  // characters that need no rounding
   constexpr int kDigits = 6;
+  constexpr int kCents = 2;  // digits behind the point that stay however large the number is
   std::array<char, 64> text{};
-  auto end = std::to_chars(text.data(), text.data() + text.size(), number).ptr;
-  if (static_cast<std::size_t>(end - text.data()) <= kReadable || !std::isfinite(number))
-    return {text.data(), end};
+  const auto print = [&](auto... format) { return std::to_chars(text.data(), text.data() + text.size(), number, format...).ptr; };
   const double size = std::abs(number);
-  if (size < 1e-4 || size >= 1e15) {
-    end = std::to_chars(text.data(), text.data() + text.size(), number,
-                        std::chars_format::scientific, kDigits - 1)
-              .ptr;
-    return {text.data(), end};
-  }
-  const int whole = std::max(1, static_cast<int>(std::floor(std::log10(size))) + 1);
-  end = std::to_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed,
-                      std::max(0, kDigits - whole))
-            .ptr;
+  const bool plain = size >= 1e-9 && size < 1e21;  // beyond these the zeros are too many to count
+  char* end = plain ? print(std::chars_format::fixed) : print();
+  if (static_cast<std::size_t>(end - text.data()) <= kReadable) return {text.data(), end};
+  if (!plain) return {text.data(), print(std::chars_format::scientific, kDigits - 1)};
+  const int exponent = static_cast<int>(std::floor(std::log10(size)));
+  const int whole = size < 1e-4 ? exponent + 1 : std::max(1, exponent + 1);
+  end = print(std::chars_format::fixed, std::max(kCents, kDigits - whole));
   std::string_view shown(text.data(), static_cast<std::size_t>(end - text.data()));
   if (shown.find('.') != std::string_view::npos) {
     shown = shown.substr(0, shown.find_last_not_of('0') + 1);
@@ -71,6 +68,14 @@ std::string in_one_line(std::string_view text) {
 
 namespace {
 
+/// The double with the digits that a float is printed with: widening it would show digits that nobody wrote.
+double as_printed(float number) {
+  std::array<char, 32> text{};
+  double wide = number;
+  std::from_chars(text.data(), std::to_chars(text.data(), text.data() + text.size(), number).ptr, wide);
+  return wide;
+}
+
 TableCell table_cell(const ValueType& type, const void* value, TimeStyle times) {
   TableCell cell;
   switch (type.kind) {
@@ -78,10 +83,16 @@ TableCell table_cell(const ValueType& type, const void* value, TimeStyle times) 
     case Kind::Text: return {in_one_line(type.text(value))};
     case Kind::Time: append_time(cell.text, load<EventTime>(value), times); return cell;
     case Kind::Duration: return {to_text(load<Duration>(value)), TableCell::Align::Right};
-    case Kind::Float32: return {rounded(load<float>(value)), TableCell::Align::Right};
+    case Kind::Float32: return {rounded(as_printed(load<float>(value))), TableCell::Align::Right};
     case Kind::Float64: return {rounded(load<double>(value)), TableCell::Align::Right};
+    case Kind::Decimal64:
+    case Kind::Decimal128: cell.align = TableCell::Align::Right; [[fallthrough]];
+    case Kind::Date:
+    case Kind::TimeOfDay:
+    case Kind::Timestamp: append_logical(cell.text, type, value); return cell;
     default: break;
   }
+  if (const auto symbol = symbol_of(type, value)) return {std::string(*symbol)};
   append_json(cell.text, type, value, times);
   if (type.kind >= Kind::Int8 && type.kind <= Kind::UInt64) cell.align = TableCell::Align::Right;
   return cell;

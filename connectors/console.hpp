@@ -56,7 +56,7 @@ class ConsoleScreen {
 
 namespace detail {
 
-/// A number for people: at most six digits where that needs a fraction.
+/// A number for people: plain digits, with a fraction that is rounded to six digits in all but keeps the cents.
 std::string rounded(double number);
 /// Text in one line: control characters as \n, \t, \xNN.
 std::string in_one_line(std::string_view text);

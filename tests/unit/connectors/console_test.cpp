@@ -89,10 +89,17 @@ TEST_CASE("fractions are rounded for reading only where they are long") {
   CHECK(detail::rounded(0.1) == "0.1");
   CHECK(detail::rounded(2.0 / 3) == "0.66667");
   CHECK(detail::rounded(12.339166666) == "12.3392");
-  CHECK(detail::rounded(123456789.123) == "123456789");
+  CHECK(detail::rounded(123456789.123) == "123456789.12");
   CHECK(detail::rounded(-123.456789) == "-123.457");
   CHECK(detail::rounded(34185930072.0) == "34185930072");
-  CHECK(detail::rounded(0.000012345678) == "1.23457e-05");
+  CHECK(detail::rounded(0.000012345678) == "0.0000123457");
+  CHECK(detail::rounded(1.2345678e-12) == "1.23457e-12");
+  CHECK(detail::rounded(249999.99) == "249999.99");
+  CHECK(detail::rounded(-12345.67) == "-12345.67");
+  CHECK(detail::rounded(300000) == "300000");
+  CHECK(detail::rounded(1e15) == "1000000000000000");
+  CHECK(detail::rounded(0.0005) == "0.0005");
+  CHECK(detail::rounded(0) == "0");
   CHECK(detail::rounded(99999.99999) == "100000");
   CHECK(detail::rounded(1e300) == "1e+300");
 }
