@@ -11,7 +11,7 @@
 // four functions.
 //
 // All of a member skip missing values, absent optionals and NaN, as SQL does with null. Where every value is missing, the result is an empty
-// optional if the member is optional; otherwise the sum is 0 and the others are NaN.
+// optional if the member is optional; otherwise the sum is 0 and the others are NaN. Sums and means of decimals are exact decimals.
 #pragma once
 
 #include <cmath>
@@ -57,6 +57,9 @@ template <class V>
 struct WithinOptional<std::optional<V>> {
   using type = V;
 };
+
+template <class Number>
+concept Summable = std::is_arithmetic_v<Number> || kIsDecimal<Number>;
 
 /// Whether a member has no value in a record: it is an absent optional, or NaN.
 template <class V>
@@ -128,24 +131,43 @@ struct Count {
   Result result(const Accumulator& count) const { return count; }
 };
 
-/// Integers are summed as int64, those without a sign of that width as uint64, others as double; optional ones as an optional of that.
+struct MeanAccumulator;
+template <int Scale>
+struct DecimalMeanAccumulator;
+
+namespace detail {
+/// What numbers of a type are summed and averaged as.
+template <class Number>
+struct Totals {
+  static constexpr bool kUnsigned = std::is_unsigned_v<Number> && sizeof(Number) == sizeof(std::uint64_t);
+  using Sum = std::conditional_t<std::is_integral_v<Number>, std::conditional_t<kUnsigned, std::uint64_t, std::int64_t>, double>;
+  using Mean = double;
+  using Accumulator = MeanAccumulator;
+};
+template <int Precision, int Scale>
+struct Totals<Decimal<Precision, Scale>> {
+  using Sum = Decimal<kMaxPrecision, Scale>;
+  using Mean = Decimal<kMaxPrecision, (Scale > 6 ? Scale : 6)>;
+  using Accumulator = DecimalMeanAccumulator<Scale>;
+};
+}  // namespace detail
+
+/// Integers are summed as int64, those without a sign of that width as uint64, Decimal<P, S> as Decimal<38, S>, others as double; optional ones as an optional of that.
 template <class Member>
 struct Sum {
   Member member;
   using Value = std::decay_t<typename detail::MemberValue<Member>::type>;
   using Number = typename detail::WithinOptional<Value>::type;
-  static constexpr bool kUnsigned = std::is_unsigned_v<Number> && sizeof(Number) == sizeof(std::uint64_t);
-  using Integer = std::conditional_t<kUnsigned, std::uint64_t, std::int64_t>;
-  using Total = std::conditional_t<std::is_integral_v<Number>, Integer, double>;
+  using Total = typename detail::Totals<Number>::Sum;
   using Accumulator = std::conditional_t<detail::IsOptional<Value>::value, std::optional<Total>, Total>;
   using Merging = Adding<Accumulator>;
   using Result = Accumulator;
   Accumulator create() const { return {}; }
-  static_assert(std::is_arithmetic_v<Number>, "sum: give a member, or a function of one record, that is a number");
+  static_assert(detail::Summable<Number>, "sum: give a member, or a function of one record, that is a number");
   template <class T>
     requires std::invocable<const Member&, const T&>
   void add(Accumulator& sum, const T& record) const {
-    if constexpr (std::is_arithmetic_v<Number>) {
+    if constexpr (detail::Summable<Number>) {
       const Value& value = std::invoke(member, record);
       if (detail::is_missing(value)) return;
       if constexpr (detail::IsOptional<Value>::value) merge(sum, static_cast<Total>(*value));
@@ -167,15 +189,38 @@ struct MeanAccumulator {
 };
 WEIR_RECORD(MeanAccumulator, sum, count);
 
+template <int Scale>
+struct DecimalMeanAccumulator {
+  Decimal<kMaxPrecision, Scale> sum;
+  std::int64_t count = 0;
+  DecimalMeanAccumulator& operator+=(const DecimalMeanAccumulator& other) {
+    sum += other.sum;
+    count += other.count;
+    return *this;
+  }
+};
+template <int Scale>
+constexpr auto weir_fields(const DecimalMeanAccumulator<Scale>*) {
+  using Type = DecimalMeanAccumulator<Scale>;
+  return std::make_tuple(make_field("sum", &Type::sum), make_field("count", &Type::count));
+}
+template <int Scale>
+constexpr std::string_view weir_record_name(const DecimalMeanAccumulator<Scale>*) {
+  return "MeanAccumulator";
+}
+
+/// A double; of Decimal<P, S> a decimal of 38 digits, S of them behind the point and at least 6.
 template <class Member>
 struct Mean {
   Member member;
   using Value = std::decay_t<typename detail::MemberValue<Member>::type>;
-  using Accumulator = MeanAccumulator;
+  using Number = typename detail::WithinOptional<Value>::type;
+  using Average = typename detail::Totals<Number>::Mean;
+  using Accumulator = typename detail::Totals<Number>::Accumulator;
   using Merging = Adding<Accumulator>;
-  using Result = std::conditional_t<detail::IsOptional<Value>::value, std::optional<double>, double>;
+  using Result = std::conditional_t<detail::IsOptional<Value>::value, std::optional<Average>, Average>;
   Accumulator create() const { return {}; }
-  static constexpr bool kNumber = std::is_arithmetic_v<typename detail::WithinOptional<Value>::type>;
+  static constexpr bool kNumber = detail::Summable<Number>;
   static_assert(kNumber, "mean: give a member, or a function of one record, that is a number");
   template <class T>
     requires std::invocable<const Member&, const T&>
@@ -183,15 +228,16 @@ struct Mean {
     if constexpr (kNumber) {
       const Value& value = std::invoke(member, record);
       if (detail::is_missing(value)) return;
-      if constexpr (detail::IsOptional<Value>::value) mean.sum += static_cast<double>(*value);
-      else mean.sum += static_cast<double>(value);
+      if constexpr (detail::IsOptional<Value>::value) mean.sum += static_cast<decltype(mean.sum)>(*value);
+      else mean.sum += static_cast<decltype(mean.sum)>(value);
       ++mean.count;
     }
   }
   void merge(Accumulator& mean, const Accumulator& other) const { mean += other; }
   Result result(const Accumulator& mean) const {
     if (mean.count == 0) return detail::missing<Result>();
-    return mean.sum / static_cast<double>(mean.count);
+    if constexpr (detail::kIsDecimal<Number>) return Average::result_of(detail::scaled(mean.sum), '/', detail::scaled(mean.count));
+    else return mean.sum / static_cast<double>(mean.count);
   }
 };
 

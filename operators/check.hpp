@@ -27,9 +27,17 @@ template <class F, class T>
 concept Combine = std::copy_constructible<F> && std::invocable<F&, const T&, const T&> &&
                   std::convertible_to<std::invoke_result_t<F&, const T&, const T&>, T>;
 
+/// What an event time is taken from. A timestamp counts as its millisecond, and a date as its midnight in UTC.
+constexpr EventTime event_time_of(EventTime time) { return time; }
+template <class Time>
+  requires std::same_as<Time, Timestamp> || std::same_as<Time, Date>
+constexpr EventTime event_time_of(Time time) {
+  return time.event_time();
+}
+
 template <class F, class T>
 concept TimeFunction = std::copy_constructible<F> && std::invocable<F&, const T&> &&
-                       std::convertible_to<std::invoke_result_t<F&, const T&>, EventTime>;
+                       requires(std::invoke_result_t<F&, const T&> time) { weir::event_time_of(time); };
 
 namespace detail {
 

@@ -26,7 +26,7 @@ class AssignEventTime final : public WatermarkMaker {
     for (std::size_t i = 0; i < in.records.size(); ++i) {
       // Often the first to read records, which may come from far away; how far ahead is not critical.
       if (i + kAhead < in.records.size()) prefetch(records + i + kAhead);
-      const EventTime time = std::invoke(time_of_, in.records[i]);
+      const EventTime time = weir::event_time_of(std::invoke(time_of_, in.records[i]));
       in.times[i] = time;
       if (time.ms <= bound(greatest).ms) {
         if (time == EventTime::min()) fail_no_time();  // always found here: no bound is less
@@ -55,7 +55,7 @@ class AssignEventTime final : public WatermarkMaker {
   }
 
   EventTime time_of_first(const AnyBatch& batch) const override {
-    return std::invoke(time_of_, static_cast<const Batch<T>&>(batch).records[0]);
+    return weir::event_time_of(std::invoke(time_of_, static_cast<const Batch<T>&>(batch).records[0]));
   }
 
   void emit_range(Batch<T>& in, std::size_t begin, std::size_t end) {
@@ -73,7 +73,7 @@ template <class T>
 template <class F>
 Stream<T> Stream<T>::event_time(F time_of, EventTimeOptions options) const {
   constexpr bool valid = TimeFunction<F, T>;
-  static_assert(valid, "event_time: give a member or a function of one record that is a weir::EventTime");
+  static_assert(valid, "event_time: give a member or a function of one record that is a weir::EventTime, Timestamp or Date");
   if constexpr (valid) {
     // As parallel as what it reads, so that it shares the source's task and sees its splits.
     const StepOptions beside{.name = {}, .parallelism = graph().nodes[node()].parallelism};

@@ -9,6 +9,7 @@
 #include <compare>
 #include <cstdint>
 #include <iosfwd>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,8 @@ namespace weir {
 struct Date {
   std::int32_t days = 0;
 
+  static constexpr Date min() { return {std::numeric_limits<std::int32_t>::min()}; }
+  static constexpr Date max() { return {std::numeric_limits<std::int32_t>::max()}; }
   /// Throws PermanentFailure for a day that the calendar does not have.
   static Date of(int year, int month, int day);
   /// The day in UTC. Throws PermanentFailure for a time that is millions of years away.

@@ -98,7 +98,9 @@ class Decimal {
   /// From an integer or another decimal; explicit where it rounds.
   template <detail::ExactNumber Number>
   explicit(detail::digits_of<Number>().scale > Scale) Decimal(Number number) {
-    set(detail::checked_units(detail::scaled(number), kType));
+    constexpr DecimalType from = detail::digits_of<Number>();
+    if constexpr (from.scale == Scale && from.precision <= Precision) set(detail::scaled(number).units);
+    else set(detail::checked_units(detail::scaled(number), kType));
   }
   /// Rounds the digits with which the double is printed.
   template <std::same_as<double> Real>

@@ -226,7 +226,7 @@ std::string describe(const T& value) {
   else if constexpr (std::is_enum_v<T>) out << static_cast<long long>(value);
   else if constexpr (std::is_same_v<T, bool>) out << (value ? "true" : "false");
   else if constexpr (std::is_integral_v<T>) out << static_cast<std::conditional_t<std::is_signed_v<T>, long long, unsigned long long>>(value);
-  else if constexpr (std::is_floating_point_v<T>) out << value;
+  else if constexpr (std::is_floating_point_v<T> || LogicalType<T>) out << value;
   else if constexpr (weir::detail::IsOptional<T>::value) out << (value ? describe(*value) : "none");
   else if constexpr (weir::detail::IsVector<T>::value) list(value, '[', ']');
   else if constexpr (weir::detail::IsMap<T>::value) list(value, '<', '>');

@@ -116,7 +116,7 @@ TEST_CASE("a field that became narrower is refused by name") {
         "field 'Fare.amount' was stored as decimal(12,2) and cannot be read as decimal(12,3); it needs 10 digits before the point and 2 "
         "behind it");
   CHECK(stored_and_read<Fare<Decimal<12, 2>, EventTime>>(stored).error().message ==
-        "field 'Fare.at' was stored as timestamp and cannot be read as time");
+        "field 'Fare.at[0]' was stored as timestamp and cannot be read as time");
   CHECK_FALSE(stored_and_read<Decimal<38, 1>>(stored.amount).ok());
   CHECK_FALSE(stored_and_read<double>(stored.amount).ok());
   CHECK_FALSE(stored_and_read<Decimal<38, 10>>(0.5).ok());
