@@ -121,10 +121,10 @@ TEST_CASE("with a key the last record of each key holds, and changes delete rows
 }
 
 TEST_CASE("a table that does not fit is refused with the reason") {
-  database().ask("CREATE TABLE narrow (shop text); CREATE TABLE strict (shop text, sum bigint CHECK (sum > 0))");
+  database().ask("CREATE TABLE sumless (shop text); CREATE TABLE strict (shop text, sum bigint CHECK (sum > 0))");
   const std::string server = "PostgreSQL at 127.0.0.1:" + std::to_string(database().port());
   const auto said = [](const PostgresTable& table) { return failure_of([&] { write<Total>({{"a", 0}}, table); }); };
-  CHECK(said({.table = "narrow"}) == server + ": column \"sum\" of relation \"narrow\" does not exist");
+  CHECK(said({.table = "sumless"}) == server + ": column \"sum\" of relation \"sumless\" does not exist");
   CHECK(said({.table = "strict", .key = {"shop"}}).starts_with(server + ": there is no unique"));
   CHECK(said({.table = "strict"}).starts_with(server + ": column 'sum': new row for relation \"strict\" violates check constraint"));
   CHECK(said({.table = "strict"}).find(R"(Failing row contains (a, 0); the row: '{"shop":"a","sum":"0"}')") != std::string::npos);
