@@ -1,6 +1,7 @@
 // Keyed state dealt out to more tasks than wrote it: each must find what it would have found in the whole.
 #include <doctest/doctest.h>
 
+#include <cmath>
 #include <functional>
 #include <map>
 #include <optional>
@@ -85,6 +86,10 @@ TEST_CASE("each task gets the rows of its keys, and no others, whatever the type
   check([](int i) { return std::map<std::string, bool>{{std::to_string(i), i % 2 == 0}, {"", true}}; });
   check([](int i) { return std::pair(i, std::to_string(i % 7)); });
   check([](int i) { return Place{std::to_string(i), -i, i % 3 == 0 ? std::nullopt : std::optional(i / 8.0F)}; });
+  check([](int i) {
+    return std::tuple(Decimal<9, 2>::from_units(i - 100), Decimal<38, 30>(-i), Date{-i}, TimeOfDay{i}, Timestamp::from_nanos(-i),
+                      std::copysign(std::nan(""), i - 100));
+  });
 }
 
 TEST_CASE("rows of a key with a scope, and of functions' state, go to the task of the key alone") {
