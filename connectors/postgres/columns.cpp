@@ -5,6 +5,7 @@
 #include <weir/base/text.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/postgres/value_text.hpp>
+#include <weir/record/logical_value.hpp>
 
 namespace weir::postgres {
 namespace {
@@ -40,10 +41,10 @@ bool read_time(std::string_view text, void* value) {
   return time.has_value();
 }
 
-bool read_interval(std::string_view text, void* value) {
-  const std::optional<Duration> duration = interval_in(text);
-  if (duration) *static_cast<Duration*>(value) = *duration;
-  return duration.has_value();
+template <class T>
+bool store_if_read(const std::optional<T>& read, void* value) {
+  if (read) *static_cast<T*>(value) = *read;
+  return read.has_value();
 }
 
 bool read_bytes(std::string_view text, const ValueType& list, void* value) {
@@ -76,12 +77,13 @@ void append_reals(std::string& out, const ValueType& type, const void* value) {
 }
 
 bool read_plain(std::string_view text, const ValueType& type, void* value) {
+  if (parse_symbol(text, type, value)) return true;
   switch (type.kind) {
     case Kind::Bool: store(value, text == "t"); return text == "t" || text == "f";
     case Kind::Int8: return read_number<std::int8_t>(text, value);
     case Kind::Int16: return read_number<std::int16_t>(text, value);
     case Kind::Int32: return read_number<std::int32_t>(text, value);
-    case Kind::Duration: return read_number<std::int64_t>(text, value) || read_interval(text, value);
+    case Kind::Duration: return read_number<std::int64_t>(text, value) || store_if_read(interval_in(text), value);
     case Kind::Int64: return read_number<std::int64_t>(text, value);
     case Kind::UInt8: return read_number<std::uint8_t>(text, value);
     case Kind::UInt16: return read_number<std::uint16_t>(text, value);
@@ -90,6 +92,9 @@ bool read_plain(std::string_view text, const ValueType& type, void* value) {
     case Kind::Float32: return read_number<float>(text, value);
     case Kind::Float64: return read_number<double>(text, value);
     case Kind::Time: return read_time(text, value);
+    case Kind::Date: return store_if_read(date_in(text), value);
+    case Kind::TimeOfDay: return store_if_read(time_of_day_in(text), value);
+    case Kind::Timestamp: return store_if_read(timestamp_in(text), value);
     case Kind::Text: type.set_text(value, text); return true;
     default: return false;
   }
@@ -107,12 +112,18 @@ std::vector<std::string> column_names(const ValueType& record) {
 }
 
 std::optional<std::string> column_text(const ValueType& type, const void* value) {
+  if (const auto symbol = symbol_of(type, value)) return std::string(*symbol);
   std::optional<std::string> text;
   switch (type.kind) {
     case Kind::Optional: type.each(value, [&](const void* present) { text = column_text(*type.element, present); }); break;
     case Kind::Text: return storable(type.text(value));
     case Kind::Float32: detail::append_number(text.emplace(), load<float>(value)); break;
     case Kind::Float64: detail::append_number(text.emplace(), load<double>(value)); break;
+    case Kind::Decimal64:
+    case Kind::Decimal128:
+    case Kind::TimeOfDay: append_logical(text.emplace(), type, value); break;
+    case Kind::Date: return date_text(*static_cast<const Date*>(value));
+    case Kind::Timestamp: return timestamp_text(*static_cast<const Timestamp*>(value));
     case Kind::List:
       if (holds_reals(type)) append_reals(text.emplace(), type, value);
       else append_bare(text.emplace(), type, value);
@@ -185,6 +196,10 @@ std::optional<std::string> TupleParser::read(std::string_view text, const ValueT
     if (text == "null" && !is_plain(type)) type.clear(value);  // JSON's
     else type.add(value, [&](void* present) { return !(wrong = read(text, *type.element, present)); });
     return wrong;
+  }
+  if (is_decimal(type.kind)) {
+    const Result<void> read = parse_logical(text, type, value);
+    return read ? std::nullopt : std::optional(" (" + to_text(type.digits) + "): " + quoted_excerpt(text) + " " + read.error().message);
   }
   if (is_plain(type)) return read_plain(text, type, value) ? std::nullopt : std::optional(misfit());
   if (type.kind == Kind::List && looks_like_array(text)) return read_array(text, type, value);

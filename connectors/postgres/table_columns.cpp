@@ -108,7 +108,21 @@ std::string with_nulls(std::string_view list) {
   return text;
 }
 
-std::string plain_for(ColumnForm form, Kind kind, std::string_view text) {
+/// A column of integers takes 4 and refuses 4.00.
+std::string_view without_zero_fraction(std::string_view number) {
+  const std::size_t last = number.find_last_not_of('0');
+  return last != std::string_view::npos && number[last] == '.' ? number.substr(0, last) : number;
+}
+
+std::string plain_for(const TableColumn& column, const FieldShape& field, std::string_view text) {
+  const ColumnForm form = column.form;
+  const Kind kind = field.kind;
+  if (is_decimal(kind) && column.is_integer) return std::string(without_zero_fraction(text));
+  if (const auto date = kind == Kind::Date ? parse_date(text) : std::nullopt) return date_text(*date);
+  if (const auto time = kind == Kind::Timestamp ? parse_timestamp(text) : std::nullopt) return timestamp_text(*time);
+  if (field.symbols && form == ColumnForm::Number) {
+    if (const auto symbol = field.symbols->find(std::string(text)); symbol != field.symbols->end()) return std::to_string(symbol->second);
+  }
   if (kind == Kind::Duration && form == ColumnForm::Interval) {
     if (const auto duration = read_duration(text)) return interval_text(*duration);
   }
@@ -138,8 +152,8 @@ void append_array(std::string& out, const TableColumn& column, const FieldShape&
     if (element == "null") out += "NULL";
     else if (lists == 2 && takes_bytes(column, field)) append_array_item(out, staged_bytes(element));
     else if (lists > 1) append_array(out, column, field, element, lists - 1);
-    else if (element.starts_with('"')) append_array_item(out, plain_for(column.form, field.kind, staged_string(element)));
-    else append_array_item(out, plain_for(column.form, field.kind, element));
+    else if (element.starts_with('"')) append_array_item(out, plain_for(column, field, staged_string(element)));
+    else append_array_item(out, plain_for(column, field, element));
   }
   out += '}';
 }
@@ -152,6 +166,8 @@ FieldShape shape_of(std::string_view name, const ValueType& type) {
   for (; inner->kind == Kind::Optional || inner->kind == Kind::List; inner = inner->element)
     shape.lists += inner->kind == Kind::List ? 1 : 0;
   shape.kind = inner->kind;
+  if (!inner->symbols.empty()) shape.symbols.emplace();
+  for (const EnumSymbol& symbol : inner->symbols) shape.symbols->emplace(symbol.name, symbol.number);
   return shape;
 }
 
@@ -169,7 +185,8 @@ TableColumns columns_of(Connection& server, const std::string& table) {
   TableColumns found{{}, rows.front().back() == "t"};
   for (const Tuple& row : rows) {
     const auto text = [&](std::size_t column) { return row.at(column).value_or(""); };
-    found.columns.push_back({text(0), text(1), form_of_type(text(2), text(3)), text(4) == "t", text(5) == "t", text(6) == "t"});
+    const bool is_integer = text(2) == "smallint" || text(2) == "integer" || text(2) == "bigint";
+    found.columns.push_back({text(0), text(1), form_of_type(text(2), text(3)), text(4) == "t", text(5) == "t", text(6) == "t", is_integer});
   }
   return found;
 }
@@ -184,6 +201,11 @@ bool can_hold(const TableColumn& column, const FieldShape& field) {
     case Kind::Bool: return is_none_of({ColumnForm::Number, ColumnForm::Time, ColumnForm::TimeOfDay, ColumnForm::Interval});
     case Kind::Duration: return is_none_of({ColumnForm::Bool, ColumnForm::Time, ColumnForm::TimeOfDay});
     case Kind::Time: return is_none_of({ColumnForm::Bool, ColumnForm::Interval});
+    case Kind::Decimal64:
+    case Kind::Decimal128: return is_none_of({ColumnForm::Bool, ColumnForm::Time, ColumnForm::TimeOfDay, ColumnForm::Interval});
+    case Kind::Date:
+    case Kind::Timestamp: return is_none_of({ColumnForm::Bool, ColumnForm::Number, ColumnForm::TimeOfDay, ColumnForm::Interval});
+    case Kind::TimeOfDay: return is_none_of({ColumnForm::Bool, ColumnForm::Number, ColumnForm::Time});
     default: return true;
   }
 }
@@ -192,12 +214,13 @@ bool needs_conversion(const TableColumn& column, const FieldShape& field) {
   if (field.lists > 0 && (column.is_array || is_real(field.kind) || takes_bytes(column, field))) return true;
   if (field.lists > 0 || is_compound(field.kind)) return column.form == ColumnForm::Jsonb;
   return (field.kind == Kind::Duration && column.form == ColumnForm::Interval) ||
-         (field.kind == Kind::Time && column.form == ColumnForm::Number);
+         ((field.kind == Kind::Time || field.symbols) && column.form == ColumnForm::Number) ||
+         (is_decimal(field.kind) && column.is_integer);
 }
 
 std::string text_for(const TableColumn& column, const FieldShape& field, std::string_view text) {
   if (!needs_conversion(column, field)) return std::string(text);
-  if (field.lists == 0) return is_compound(field.kind) ? without_zeros(text) : plain_for(column.form, field.kind, text);
+  if (field.lists == 0) return is_compound(field.kind) ? without_zeros(text) : plain_for(column, field, text);
   if (column.is_array) {
     std::string array;
     append_array(array, column, field, without_zeros(text), field.lists);

@@ -1,5 +1,5 @@
 // A field is staged before anything is known of its column, since the server may be away. When it is sent, the column's type says what it
-// becomes: a list is JSON, an array or bytes, and a Duration is a number or an interval.
+// becomes: a list is JSON, an array or bytes, a Duration is a number or an interval, and an enum a name or a number.
 #pragma once
 
 #include <weir/postgres/columns.hpp>
@@ -11,8 +11,9 @@ struct FieldShape {
   std::string name;
   Kind kind = Kind::Text;   // within all its lists and optionals
   std::uint32_t lists = 0;  // how deep they are nested
+  std::optional<std::map<std::string, std::int64_t>> symbols = {};  // of an enum that has names
 };
-WEIR_RECORD(FieldShape, name, kind, lists);
+WEIR_RECORD(FieldShape, name, kind, lists, symbols);
 
 FieldShape shape_of(std::string_view name, const ValueType& type);
 
@@ -25,6 +26,7 @@ struct TableColumn {
   bool is_array = false;
   bool is_generated = false;
   bool is_identity = false;  // GENERATED ALWAYS, so that UPDATE cannot set it
+  bool is_integer = false;   // or an array of them
 };
 
 struct TableColumns {

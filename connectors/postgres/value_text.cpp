@@ -59,6 +59,29 @@ std::optional<std::int64_t> clock_milliseconds(std::string_view text) {
   return ms;
 }
 
+constexpr std::string_view kBeforeChrist = " BC";
+
+std::string year_digits(std::int64_t year) {
+  const std::string digits = std::to_string(year);
+  return std::string(4 - std::min<std::size_t>(4, digits.size()), '0') + digits;
+}
+
+/// ISO 8601 has a sign where a year is not one of 0 to 9999, and its year 0 is 1 BC.
+std::string with_iso_year(std::string_view moment) {
+  const bool before_christ = moment.ends_with(kBeforeChrist);
+  if (!before_christ) return (moment.find('-') > 4 ? "+" : "") + std::string(moment);
+  moment.remove_suffix(kBeforeChrist.size());
+  const auto year = take_leading_number<std::uint32_t>(moment);
+  return year && *year > 0 ? "-" + year_digits(*year - 1) + std::string(moment) : "";
+}
+
+std::string with_server_year(std::string_view iso) {
+  skip_prefix(iso, "+");
+  if (!iso.starts_with('-') && !iso.starts_with("0000")) return std::string(iso);
+  const std::int64_t year = take_leading_number<std::int64_t>(iso).value_or(0);
+  return year_digits(1 - year).append(iso).append(kBeforeChrist);
+}
+
 }  // namespace
 
 bool looks_like_array(std::string_view text) {
@@ -135,6 +158,37 @@ std::string interval_text(Duration duration) {
   const std::uint64_t ms = duration < Duration(0) ? 0 - count : count;
   return (duration < Duration(0) ? "-" : "") + std::to_string(ms / 3'600'000) + ":" + std::to_string(ms / 60'000 % 60) + ":" +
          std::to_string(ms / 1'000 % 60) + "." + std::to_string(1'000 + ms % 1'000).substr(1);
+}
+
+std::optional<Timestamp> timestamp_in(std::string_view text) {
+  if (text == "infinity") return EventTime::max();
+  if (text == "-infinity") return EventTime::min();
+  return parse_timestamp(with_iso_year(text));
+}
+
+std::string timestamp_text(Timestamp time) {
+  if (time == EventTime::max()) return "infinity";
+  if (time == EventTime::min()) return "-infinity";
+  return with_server_year(to_text(time));
+}
+
+std::optional<Date> date_in(std::string_view text) {
+  if (text == "infinity") return Date::max();
+  if (text == "-infinity") return Date::min();
+  const std::optional<Timestamp> time = timestamp_in(text);
+  const bool is_day = time && time->time_of_day() == TimeOfDay() && *time > Date::min().event_time() && *time < Date::max().event_time();
+  return is_day ? std::optional(time->date()) : std::nullopt;
+}
+
+std::string date_text(Date date) {
+  if (date == Date::max()) return "infinity";
+  if (date == Date::min()) return "-infinity";
+  return with_server_year(to_text(date));
+}
+
+std::optional<TimeOfDay> time_of_day_in(std::string_view text) {
+  if (text.ends_with("+00")) text.remove_suffix(3);
+  return parse_time_of_day(text);
 }
 
 }  // namespace weir::postgres

@@ -50,6 +50,29 @@ TEST_CASE("changes from before a column was widened keep their values, and the r
   CHECK(trial.metric("unlogged_changes") == 1);
 }
 
+struct Booking {
+  Timestamp at;
+  Decimal<30, 4> amount;
+  std::optional<Date> due;
+  std::vector<TimeOfDay> reminders;
+};
+WEIR_RECORD(Booking, at, amount, due, reminders);
+
+TEST_CASE("decimals and microseconds are exact in the snapshot and in the log, also after the column got more digits") {
+  database().ask(
+      "CREATE TABLE bookings (at timestamptz PRIMARY KEY, amount numeric(22,2), due date, reminders time[]);"
+      "ALTER TABLE bookings REPLICA IDENTITY FULL;"
+      "INSERT INTO bookings VALUES ('2024-03-05 09:15:00.000251+01', 12345678901234567890.12, '2024-02-29', '{08:00:00.000001}')");
+  CaptureTrial trial(changes_of<Booking>("bookings"));
+  const auto booking = [](const std::string& amount) {
+    return "{2024-03-05T08:15:00.000251Z, " + amount + ", 2024-02-29, [08:00:00.000001]}";
+  };
+  CHECK(trial.read<Booking>(1) == Lines{"none > " + booking("12345678901234567890.1200")});
+  database().ask("ALTER TABLE bookings ALTER amount TYPE numeric");
+  database().ask("UPDATE bookings SET amount = -0.0001");
+  CHECK(trial.read<Booking>(1) == Lines{booking("12345678901234567890.1200") + " > " + booking("-0.0001")});
+}
+
 TEST_CASE("a column that is rewritten under a running job is told, and a table that is only compacted is not") {
   create_accounts("rewritten");
   CaptureTrial trial(changes_of("rewritten"));

@@ -44,6 +44,9 @@ TEST_CASE("random lists and bytes and durations come back from their text") {
     REQUIRE(bytes_in(bytea_text(bytes)) == bytes);
     const Duration duration(static_cast<std::int64_t>(random()) >> (12 + random() % 50));
     REQUIRE((interval_in(interval_text(duration)) == duration));
+    const Timestamp time = Timestamp::from_nanos(Int128{duration.count()} * 1'000'003);
+    REQUIRE((timestamp_in(timestamp_text(time)) == time));
+    REQUIRE((date_in(date_text(time.date())) == time.date()));
   }
 }
 
@@ -57,6 +60,7 @@ TEST_CASE("any text is read as an array or bytes or an interval or is refused") 
     text_for({.is_array = true}, {"texts", Kind::Text, 2}, text);
     if (const auto bytes = bytes_in("\\x" + random_text(random, "09afg-+ ", 6))) REQUIRE(bytes->size() <= 3);
     interval_in(random_text(random, "99-", 11) + (seed % 2 == 0 ? " days " : "") + random_text(random, "0999::.-+", 20));
+    date_in(random_text(random, "0019-+", 10) + "-01-01" + random_text(random, " 01:.", 3) + (seed % 2 == 0 ? " BC" : ""));
   }
   CHECK_FALSE(array_items(R"({"a": 1})"));
   CHECK_FALSE(array_items("{1,}"));

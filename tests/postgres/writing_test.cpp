@@ -51,6 +51,25 @@ struct Rich {
 };
 WEIR_RECORD(Rich, tags, grid, bytes, blobs, owners, laps, times, took, at, price);
 
+enum class Cabin : std::uint8_t { Economy = 1, First = 7 };
+WEIR_ENUM(Cabin, Economy, First);
+
+struct Ticket {
+  Decimal<38, 18> price = {};
+  std::optional<Decimal<6, 2>> seats = {};
+  Timestamp sold = {};
+  Date day = {};
+  TimeOfDay leaves = {};
+  Cabin cabin = Cabin::Economy;
+  std::vector<std::optional<Decimal<6, 2>>> fees = {};
+  std::vector<Timestamp> scans = {};
+  std::vector<Date> valid = {};
+  std::vector<Cabin> upgrades = {};
+
+  friend bool operator==(const Ticket&, const Ticket&) = default;
+};
+WEIR_RECORD(Ticket, price, seats, sold, day, leaves, cabin, fees, scans, valid, upgrades);
+
 Texts ask(const std::string& sql) { return database().ask(sql); }
 bool has(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
 
@@ -207,6 +226,50 @@ TEST_CASE("arrays and bytes and intervals and exact numbers are written and read
   CHECK(has(failure_of([&] { with("tags", "'{{NULL}}'::float8[]", "took"); }), "an element is NULL"));
 }
 
+TEST_CASE("decimals and timestamps and dates and enums are written and read with all their digits") {
+  PostgresTable table{.table = "tickets"};
+  std::string cabin = "First";
+  ask("CREATE TYPE cabin AS ENUM ('Economy', 'First'); CREATE TABLE tickets (price numeric(38,18), seats integer, sold timestamptz, "
+      "day date, leaves time, cabin cabin, fees numeric[], scans timestamptz[], valid date[], upgrades cabin[], UNIQUE (price, sold))");
+  SUBCASE("appended") {}
+  SUBCASE("by key, with enums as numbers") {
+    table.key = {"price", "sold"};
+    ask("ALTER TABLE tickets ALTER cabin TYPE smallint USING 0, ALTER upgrades TYPE bigint[] USING '{}'");
+    cabin = "7";
+  }
+  const Timestamp sold = *parse_timestamp("2024-03-05T08:15:00.000251Z");
+  const Timestamp ides = *parse_timestamp("-0043-03-15T12:00:00Z");
+  const std::vector<Ticket> tickets{{.sold = EventTime::min(), .day = Date::of(0, 1, 1)},
+                                    {Decimal<38, 18>("12345678901234567890.123456789012345678"),
+                                     40,
+                                     sold,
+                                     Date::of(2024, 2, 29),
+                                     *parse_time_of_day("23:59:59.999999"),
+                                     Cabin::First,
+                                     {Decimal<6, 2>("-0.10"), std::nullopt},
+                                     {ides, EventTime::max()},
+                                     {Date::of(12'345, 1, 1), Date::min()},
+                                     {Cabin::First}}};
+  CHECK(write_rows(tickets, table).empty());
+  CHECK(ask("SELECT * FROM tickets WHERE price > 0") ==
+        Texts{"12345678901234567890.123456789012345678|40|2024-03-05 08:15:00.000251+00|2024-02-29|23:59:59.999999|" + cabin +
+              R"(|{-0.10,NULL}|{"0044-03-15 12:00:00+00 BC",infinity}|{12345-01-01,-infinity}|{)" + cabin + "}"});
+  CHECK(query<Ticket>("TABLE tickets ORDER BY price") == tickets);
+  CHECK(columns_of(write_rows<Ticket>({{.seats = Decimal<6, 2>("1.50")}}, table)) == Texts{"seats"});
+
+  const auto with_fee = [](const std::string& fee) {
+    return failure_of([&] {
+      query<Ticket>("SELECT price, seats, sold, day, leaves, cabin, '{" + fee + "}'::numeric[] fees, scans, valid, upgrades FROM tickets");
+    });
+  };
+  CHECK(has(with_fee("1.005"), "column 'fees' does not fit its field (decimal(6,2)): '1.005' has more than 2 digits behind the point"));
+  CHECK(has(with_fee("10000"), "has more than 4 digits before the point"));
+  CHECK(has(with_fee("NaN"), "is not a decimal number"));
+  ask("ALTER TABLE tickets ALTER day TYPE integer USING 0");
+  CHECK(has(failure_of([&] { write_rows(tickets, table); }), "column 'day' of 'tickets' cannot hold its field"));
+  ask("DROP TABLE tickets; DROP TYPE cabin");
+}
+
 TEST_CASE("restored rows go to the columns that they were staged for") {
   ask("CREATE TABLE evolved (id bigint PRIMARY KEY, mail text, cents bigint)");
   PostgresTable table = located(PostgresTable{.table = "evolved"});
@@ -303,6 +366,16 @@ TEST_CASE("a lookup goes by several columns and a key that they cannot hold has 
         Texts{"a"});
   CHECK(has(failure_of([] { look_up({{}}, {.table = "people", .key_columns = {"id", "code"}}, &Account::mail); }),
             "a value for each column"));
+}
+
+TEST_CASE("a lookup goes by a decimal and a timestamp to their last digit") {
+  ask("CREATE TABLE tariffs (id integer, mail text, since timestamptz);"
+      "INSERT INTO tariffs VALUES (1, 'a', '1970-01-01 00:00:00.000100Z'), (1, 'b', '1970-01-01 00:00:00.000101Z')");
+  const auto key = [](const Account& account) {
+    return std::tuple(Decimal<6, 2>(account.mail), Timestamp() + std::chrono::microseconds(account.id));
+  };
+  CHECK(look_up({{101, "1"}, {100, "1"}, {100, "1.01"}, {102, "1"}}, {.table = "tariffs", .key_columns = {"id", "since"}}, key) ==
+        Texts{"b", "a", "none", "none"});
 }
 
 TEST_CASE("a lookup finds the keys that its column holds since it was widened") {
