@@ -18,6 +18,20 @@ struct Total {
 };
 WEIR_RECORD(Total, shop, day, sum);
 
+enum class Tender : std::uint8_t { Cash, Card };
+WEIR_ENUM(Tender, Cash, Card);
+
+struct Receipt {
+  Decimal<30, 2> amount;
+  std::optional<Decimal<4, 2>> tip;
+  Date day;
+  TimeOfDay opens;
+  Timestamp at;
+  Tender tender = Tender::Cash;
+  friend bool operator==(const Receipt&, const Receipt&) = default;
+};
+WEIR_RECORD(Receipt, amount, tip, day, opens, at, tender);
+
 struct WithRedis {
   TestRedis& redis = TestRedis::shared();
   QueueServer server = redis.by_tls();
@@ -40,6 +54,27 @@ TEST_CASE_FIXTURE(WithRedis, "hashes and keys follow changing rows and expire") 
   CHECK(redis.ask({"GET", "whole:a:b:c"}) == Words{R"({"shop":"a","day":"b:c","sum":2.5})"});
   write(RedisKeys{.server = server, .prefix = "sum:", .key = {"shop", "day"}, .value = "sum", .expire_after = std::chrono::days(1)});
   CHECK(redis.ask({"GET", "sum:a:b:c"}) == Words{"2.5"});
+}
+
+TEST_CASE_FIXTURE(WithRedis, "decimals and dates and timestamps are plain text with all their digits and are read back") {
+  const std::vector<Receipt> receipts{{Decimal<30, 2>("12345678901234567890.10"),
+                                       {},
+                                       Date::of(2024, 2, 29),
+                                       *parse_time_of_day("08:15"),
+                                       *parse_timestamp("2024-02-29T08:15:00.000000251Z"),
+                                       Tender::Card}};
+  DrivenSink<Receipt>(RedisHashes{.server = server, .prefix = "receipt:", .key = {"day", "amount"}}).publish(receipts).await([&] {
+    return redis.ask({"KEYS", "receipt:*"}).size() == 1;
+  });
+  CHECK(redis.ask({"HMGET", "receipt:2024-02-29:12345678901234567890.10", "amount", "opens", "at", "tender"}) ==
+        Words{"12345678901234567890.10", "08:15:00", "2024-02-29T08:15:00.000000251Z", "Card"});
+  for (const std::string field : {"", "row"}) {
+    const std::string stream = "receipts " + field;
+    DrivenSink<Receipt>(RedisStream{.server = server, .stream = stream, .field = field}).publish(receipts).await([&] {
+      return redis.ask({"EXISTS", stream}) == Words{"1"};
+    });
+    CHECK(DrivenSource(RedisEntries<Receipt>{.server = server, .stream = stream, .field = field}).read(1) == receipts);
+  }
 }
 
 TEST_CASE_FIXTURE(WithRedis, "rows that Redis has refused are written after the cause is removed") {
