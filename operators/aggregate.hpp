@@ -152,7 +152,8 @@ struct Totals<Decimal<Precision, Scale>> {
 };
 }  // namespace detail
 
-/// Integers are summed as int64, those without a sign of that width as uint64, Decimal<P, S> as Decimal<38, S>, others as double; optional ones as an optional of that.
+/// Integers are summed as int64, those without a sign of that width as uint64, Decimal<P, S> as Decimal<38, S>, others as
+/// double; optional ones as an optional of that.
 template <class Member>
 struct Sum {
   Member member;

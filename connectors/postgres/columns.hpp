@@ -16,8 +16,9 @@ namespace postgres {
 /// Throws PermanentFailure unless the type is a record with fields.
 std::vector<std::string> column_names(const ValueType& record);
 
-/// Empty for an absent value. Zero bytes and bytes that are not UTF-8, which no column of text takes, become U+FFFD. An enum is its symbol if it has one. Lists, maps and
-/// records are JSON, but lists of numbers may have NaN, Infinity and -Infinity; text_for() makes of that what a column takes.
+/// Empty for an absent value. Zero bytes and bytes that are not UTF-8, which no column of text takes, become U+FFFD. An enum is its
+/// symbol if it has one. Lists, maps and records are JSON, but lists of numbers may have NaN, Infinity and -Infinity; text_for() makes of
+/// that what a column takes.
 std::optional<std::string> column_text(const ValueType& type, const void* value);
 
 /// A text as a field of COPY's text format, and back.

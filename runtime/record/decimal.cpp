@@ -45,6 +45,12 @@ Int128 checked_units(Scaled a, char sign, Scaled b, DecimalType to) {
   return *units;
 }
 
+ParsedUnits parsed_units(std::string_view text, DecimalType to, Rounding rounding) {
+  const Result<Int128> units = parse_decimal(text, to, rounding);
+  if (!units) return {0, {"'" + std::string(text) + "' " + units.error().message}};
+  return {*units, {}};
+}
+
 std::ostream& print_decimal(std::ostream& out, Scaled number) { return out << scaled_text(number); }
 
 }  // namespace weir::detail

@@ -18,6 +18,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 
 #include <weir/record/decimal_units.hpp>
 
@@ -76,6 +77,13 @@ Int128 checked_units(double number, DecimalType to);
 Int128 checked_units(std::string_view text, DecimalType to);
 Int128 checked_units(Scaled a, char sign, Scaled b, DecimalType to);
 
+/// Stands for Result<Int128>, which every program would have to compile if this header used it.
+struct ParsedUnits {
+  Int128 units = 0;
+  Error error;  // without a message when there is none
+};
+ParsedUnits parsed_units(std::string_view text, DecimalType to, Rounding rounding);
+
 std::ostream& print_decimal(std::ostream& out, Scaled number);
 
 /// Units in 16 bytes that need no more alignment than a record's other fields.
@@ -112,9 +120,9 @@ class Decimal {
 
   /// The same for a text that may be wrong.
   static Result<Decimal> parse(std::string_view text, Rounding rounding = Rounding::Refuse) {
-    const Result<Int128> units = parse_decimal(text, kType, rounding);
-    if (!units) return Error{"'" + std::string(text) + "' " + units.error().message};
-    return from_units(*units);
+    detail::ParsedUnits parsed = detail::parsed_units(text, kType, rounding);
+    if (!parsed.error.message.empty()) return std::move(parsed.error);
+    return from_units(parsed.units);
   }
   /// From a count of the last digit: Decimal<12, 2>::from_units(490) is 4.90.
   static Decimal from_units(Int128 units) {

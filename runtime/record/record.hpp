@@ -4,7 +4,9 @@
 //   struct Reading { std::string host; double cpu; weir::EventTime at; };
 //   WEIR_RECORD(Reading, host, cpu, at);
 //
-// Everything else is derived. Fields are scalars, texts (std::string, or Text, which is cheaper), enums, event times, durations, decimals, dates, times of day, timestamps, optionals, vectors, maps, pairs, tuples and other records, which are named first. A record is default-constructible: a field that stored bytes do not have keeps its default.
+// Everything else is derived. Fields are scalars, texts (std::string, or Text, which is cheaper), enums, event times,
+// durations, decimals, dates, times of day, timestamps, optionals, vectors, maps, pairs, tuples and other records, which are named first.
+// A record is default-constructible: a field that stored bytes do not have keeps its default.
 #pragma once
 
 #include <array>

@@ -1,8 +1,8 @@
 // Stored bytes outlive the code that wrote them. Every chunk therefore carries the schema it was written
 // with, and a reader binds its own schema to that one by field name before it reads a row: fields that the
 // writer had and the reader lacks are skipped, fields that only the reader has keep their defaults,
-// numbers may have become wider: also an integer or a decimal a decimal that holds all its values, and an
-// event time a timestamp. Anything else is refused with the path of the field.
+// numbers may have become wider. An integer or a decimal is read as any decimal that holds all its values,
+// and an event time as a timestamp. Anything else is refused with the path of the field.
 //
 //   schema  := kind (precision scale)? name? (field-name schema)*
 //   columns := one per scalar, text, optional (presence), list and map (length), in pre-order

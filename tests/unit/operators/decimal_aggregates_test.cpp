@@ -53,7 +53,7 @@ TEST_CASE("a window by a fine timestamp sums the fares of a decimal key exactly,
   ride(Timestamp() + 1s);
   job.end();
   std::string told;
-  for (const auto& result : sums.take()) told += to_text(result.key) + " " + to_text(result.value) + "; ";
+  for (const auto& result : sums.take()) told.append(to_text(result.key)).append(" ").append(to_text(result.value)).append("; ");
   CHECK(told == "2.5 3.10; 2.5 0.10; ");
 }
 

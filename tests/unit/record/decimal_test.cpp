@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include "support/seeds.hpp"
+
 namespace weir {
 namespace {
 
@@ -89,7 +91,7 @@ TEST_CASE("results whose steps need more than 128 bits are exact") {
 }
 
 TEST_CASE("a product divided by one factor is the other, and a sum less one term the other") {
-  std::mt19937_64 random(38);
+  std::mt19937_64 random(testing::Seeds(1).first);
   const auto draw = [&] { return Scaled{static_cast<std::int64_t>(random()) >> random() % 63, static_cast<int>(random() % 19)}; };
   for (int i = 0; i < 5000; ++i) {
     const Scaled a = draw();
