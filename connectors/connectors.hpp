@@ -10,3 +10,4 @@
 #include <weir/connectors/socket_sink.hpp>
 #include <weir/connectors/socket_source.hpp>
 #include <weir/connectors/system_stats.hpp>
+#include <weir/connectors/time_format.hpp>

@@ -108,14 +108,16 @@ struct Console {
   TimeStyle times = TimeStyle::Iso;
   std::shared_ptr<ConsoleScreen> screen =
       std::make_shared<ConsoleScreen>();  // with the writers of all tasks
+  Notation notation = {};                 // of CSV and JSON; see notation.hpp
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     if (style == ConsoleStyle::Table) return std::make_unique<TableWriter<T>>(screen, times);
     const RowFormat format = style == ConsoleStyle::Csv ? RowFormat::Csv : RowFormat::Json;
-    return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-      return std::make_unique<LineWriter<decltype(made)>>(std::move(made), screen);
-    });
+    return with_format<T>(
+        format, times,
+        [&](auto made) -> std::unique_ptr<SinkWriter<T>> { return std::make_unique<LineWriter<decltype(made)>>(std::move(made), screen); },
+        notation);
   }
 };
 

@@ -99,6 +99,7 @@ struct SocketSink {
   Duration retry_for{30'000};
   std::size_t buffer_bytes = 1 << 20;
   WhileAway while_away = WhileAway::Keep;
+  Notation notation = {};  // names of fields, formats and zones of times; see notation.hpp
 
   static constexpr bool may_refuse = true;
 
@@ -106,9 +107,12 @@ struct SocketSink {
   std::unique_ptr<SinkWriter<T>> make() const {
     if (host.empty() || port == 0) throw Failure("a socket sink needs a host and a port");
     const SocketSinkOptions options{{host, port}, retry_for, buffer_bytes, while_away};
-    return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-      return std::make_unique<SocketWriter<decltype(made)>>(std::move(made), options);
-    });
+    return with_format<T>(
+        format, times,
+        [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
+          return std::make_unique<SocketWriter<decltype(made)>>(std::move(made), options);
+        },
+        notation);
   }
 };
 

@@ -26,6 +26,7 @@ RUN apt-get update && \
       libcaf-core0.17 \
       libcaf-io0.17 \
       libcapnp-0.9.2 \
+      libcctz2 \
       libcpp-httplib0.11 \
       libcurl4 \
       libfmt9 \
@@ -42,6 +43,7 @@ RUN apt-get update && \
       libtinyxml2-9 \
       libxxhash0 \
       libzstd1 \
+      tzdata \
       zlib1g && \
     rm -rf /var/lib/apt/lists/*
 

@@ -76,6 +76,7 @@ THIRD_PARTY = {
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "xxhash.h": {"base"},
+    "cctz/": {"connectors"},
     "zlib.h": {"connectors"},
     "zstd": {"connectors"},
 }

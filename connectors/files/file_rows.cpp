@@ -42,12 +42,12 @@ std::unique_ptr<UntypedReader> FileRows::open_rows(const std::string& split, con
                         .errors = options_.errors,
                         .max_row_bytes = options_.max_row_bytes.value_or(std::numeric_limits<std::uint64_t>::max()),
                         .rows_per_second = options_.rows_per_second,
-                        .may_warn = [this, split] { return warned_.insert(split).second; }};
+                        .may_warn = [this, split](const std::string& advice) { return warned_.insert(split + advice).second; }};
   if (options_.path == kStandardInputPath) {
     if (context.attempt().job != 0) throw PermanentFailure("a job in a cluster has no standard input; name a file in place of '-'");
     return StandardInput::of_process().open(std::move(start), options_.encoding, context);
   }
-  start.text = open_file_text({.origin = {split, options_.encoding, options_.max_row_bytes.value_or(kMaxRowBytes)},
+  start.text = open_file_text({.origin = {split, options_.encoding, options_.max_row_bytes.value_or(kMaxRowBytes), start.parser->content()},
                                .from_byte = static_cast<std::uint64_t>(from.offset),
                                .last_rows = look_every() ? last_rows() : nullptr,
                                .parked = parked_},

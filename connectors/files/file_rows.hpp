@@ -62,7 +62,7 @@ class FileRows : public FollowedFiles {
  private:
   const FileOptions options_;
   std::shared_ptr<ParkedTexts> parked_;  // owned with the readers
-  std::set<std::string> warned_;         // files that people were warned of, since some are opened more than once
+  std::set<std::string> warned_;         // files and the advice that was given on each, since some are opened more than once
 };
 
 }  // namespace weir

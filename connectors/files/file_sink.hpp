@@ -106,6 +106,7 @@ struct Files {
   TimeStyle times = TimeStyle::Iso;
   std::size_t max_open_parts = 64;  // per task, where files are partitioned: how many stay open; there may be more
   Compression compression = Compression::None;  // `roll_bytes` then counts compressed bytes
+  Notation notation = {};                       // names of fields, formats and zones of times; see notation.hpp
 
   /// `bucket_of(record)` or `bucket_of(record, event_time)` names the directory below `directory`: "2015-07-15/09". For a text that may be
   /// empty or have slashes, see partition_name().
@@ -124,9 +125,12 @@ struct Files {
   template <class T, class B>
   std::unique_ptr<SinkWriter<T>> make_with(const B& bucket_of) const {
     const PartOptions options{directory, prefix, "." + suffix(), {}, roll_bytes, roll_after, max_open_parts, compression};
-    return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-      return std::make_unique<FilesWriter<decltype(made), B>>(std::move(made), bucket_of, options);
-    });
+    return with_format<T>(
+        format, times,
+        [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
+          return std::make_unique<FilesWriter<decltype(made), B>>(std::move(made), bucket_of, options);
+        },
+        notation);
   }
 
  private:

@@ -27,6 +27,7 @@
 #include <weir/connectors/file_rows.hpp>
 #include <weir/connectors/json_format.hpp>
 #include <weir/connectors/text_lines.hpp>
+#include <weir/connectors/timed_line.hpp>
 #include <weir/dataflow/source.hpp>
 
 namespace weir {
@@ -127,6 +128,7 @@ struct Csv {
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given; see time_numbers.hpp
   Encoding encoding = Encoding::Utf8;      // of files without a byte order mark; see text_encoding.hpp
   char decimal_point = '.';                // or a comma
+  Notation notation = {};                  // names of fields, formats and zones of times; see notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
     const CsvFormat<T> format({.delimiter = delimiter,
@@ -134,7 +136,8 @@ struct Csv {
                                .max_row_bytes = max_row_bytes,
                                .quotes = quotes,
                                .time_unit = time_unit,
-                               .decimal_point = decimal_point});
+                               .decimal_point = decimal_point},
+                              notation);
     return std::make_unique<FileSource<CsvFormat<T>>>(
         format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding, max_row_bytes});
   }
@@ -142,7 +145,7 @@ struct Csv {
   std::vector<std::string> reads() const { return {path}; }
 };
 
-/// One JSON value per line; see json_format.hpp.
+/// One JSON value per line, or objects in one array; see json_format.hpp.
 template <class T>
 struct JsonLines {
   using Record = T;
@@ -158,15 +161,18 @@ struct JsonLines {
   double rows_per_second = 0;  // of each file; 0: as many as it can
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given; see time_numbers.hpp
   Encoding encoding = Encoding::Utf8;      // of files without a byte order mark; see text_encoding.hpp
+  Notation notation = {};                  // names of fields, formats and zones of times; see notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
-    const JsonFormat<T> format({.max_row_bytes = max_row_bytes, .time_unit = time_unit});
+    const JsonFormat<T> format({.max_row_bytes = max_row_bytes, .time_unit = time_unit}, notation);
     return std::make_unique<FileSource<JsonFormat<T>>>(
         format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding, max_row_bytes});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::vector<std::string> reads() const { return {path}; }
 };
+
+struct TimedLines;
 
 /// Lines as they are.
 struct TextLines {
@@ -183,9 +189,25 @@ struct TextLines {
   double rows_per_second = 0;  // of each file; 0: as many as it can
   Encoding encoding = Encoding::Utf8;  // of files without a byte order mark; see text_encoding.hpp
 
+  /// Each line with the time that stands in it; see timed_line.hpp.
+  TimedLines with_times(Notation notation = {}) const;
+
   std::unique_ptr<Source<std::string>> make() const;
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
   std::vector<std::string> reads() const { return {path}; }
+};
+
+struct TimedLines {
+  using Record = TimedLine;
+  using Rejected = BadRow;
+  static constexpr bool has_event_time = false;
+
+  TextLines lines;
+  Notation notation = {};
+
+  std::unique_ptr<Source<TimedLine>> make() const;
+  bool emits_rejected() const { return lines.emits_rejected(); }
+  std::vector<std::string> reads() const { return lines.reads(); }
 };
 
 }  // namespace weir

@@ -20,7 +20,8 @@ class PlainFileText final : public RowText {
       text_->start_at(text_->behind_hole(0));
       head = text_->next(kLongHeadBytes);
     }
-    ends_in_cr_ = lines_end_in_cr(head);
+    is_undecided_ = start_.last_rows && head.size() < kShortHeadBytes && LineEnds::needs_more(head, start_.origin.content);
+    line_ends_ = LineEnds(head, start_.origin.content);
   }
 
   void start_at(const FilePosition& position) override { begin_ = position; }
@@ -31,8 +32,10 @@ class PlainFileText final : public RowText {
       begin_->offset = text_->behind_hole(begin_->offset);
       text_->start_at(begin_->offset);
       last_byte_ = '\0';
+      line_ends_.restart();
       return {.kind = TextStep::Kind::Begin, .begin = *std::exchange(begin_, std::nullopt)};
     }
+    if (is_undecided_) return {TextStep::Kind::Pause};
     block_bytes_ = block_bytes_ == 0 ? kFirstBlockBytes : std::min(4 * block_bytes_, kBlockBytes);
     const std::uint64_t offset = text_->read_bytes();
     const std::string_view text = text_->next(block_bytes_);
@@ -40,8 +43,8 @@ class PlainFileText final : public RowText {
     // What was read a moment ago has become a hole. The source finds that the file has changed, and begins it anew.
     if (text.front() == '\0' && last_byte_ != '\0' && text_->behind_hole(offset - 1) >= offset) return emptied();
     last_byte_ = text.back();
-    if (!ends_in_cr_) return {.text = text};
-    replace_cr_by_lf(lines_.assign(text));
+    if (!line_ends_.rewrites()) return {.text = text};
+    line_ends_.rewrite(lines_.assign(text));
     return {.text = lines_};
   }
 
@@ -51,6 +54,7 @@ class PlainFileText final : public RowText {
 
   TextStep at_end(const HeldRow& held) {
     if (text_->size() < text_->read_bytes()) return emptied();
+    if (!start_.last_rows) line_ends_.require_whole(text_->path());
     const LastRows::End end{text_->file(), text_->read_bytes(), held, start_.origin.max_row_bytes};
     return {!start_.last_rows || start_.last_rows->is_final(end, context_) ? TextStep::Kind::End : TextStep::Kind::Pause};
   }
@@ -63,7 +67,8 @@ class PlainFileText final : public RowText {
   const std::unique_ptr<InputText> text_;
   const FileTextStart start_;
   OperatorContext& context_;
-  bool ends_in_cr_ = false;
+  LineEnds line_ends_;
+  bool is_undecided_ = false;  // too little is written to tell how rows end
   std::string lines_;  // a block whose line ends are rewritten
   std::optional<FilePosition> begin_;
   std::size_t block_bytes_ = 0;
@@ -127,7 +132,7 @@ class CompressedFileText final : public RowText {
       const bool goes_on = text_->is_whole() ? !start_.last_rows->is_final(end, context_) : start_.last_rows->may_be_completed(end);
       if (goes_on) return {TextStep::Kind::Pause};
     }
-    text_->require_whole();
+    if (!start_.last_rows || !text_->is_whole()) text_->require_whole();
     return step;
   }
 

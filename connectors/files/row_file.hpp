@@ -56,13 +56,14 @@ struct CsvFile {
   std::filesystem::path path;
   CsvOptions csv = {};
   std::optional<Compression> compression = {};
+  Notation notation = {};  // names of fields, formats and zones of times; see notation.hpp
 
   static constexpr std::uint32_t max_parallelism = 1;
   WrittenFiles writes() const { return {WrittenFiles::Kind::One, path}; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<RowFileWriter<CsvFormat<T>>>(CsvFormat<T>(csv), path, real_file_system(), compression);
+    return std::make_unique<RowFileWriter<CsvFormat<T>>>(CsvFormat<T>(csv, notation), path, real_file_system(), compression);
   }
 };
 
@@ -71,13 +72,14 @@ struct JsonFile {
   std::filesystem::path path;
   JsonOptions json = {};
   std::optional<Compression> compression = {};
+  Notation notation = {};  // names of fields, formats and zones of times; see notation.hpp
 
   static constexpr std::uint32_t max_parallelism = 1;
   WrittenFiles writes() const { return {WrittenFiles::Kind::One, path}; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<RowFileWriter<JsonFormat<T>>>(JsonFormat<T>(json), path, real_file_system(), compression);
+    return std::make_unique<RowFileWriter<JsonFormat<T>>>(JsonFormat<T>(json, notation), path, real_file_system(), compression);
   }
 };
 
@@ -87,15 +89,19 @@ struct RowFile {
   RowFormat format = RowFormat::Csv;
   TimeStyle times = TimeStyle::Iso;
   std::optional<Compression> compression = {};
+  Notation notation = {};  // names of fields, formats and zones of times; see notation.hpp
 
   static constexpr std::uint32_t max_parallelism = 1;
   WrittenFiles writes() const { return {WrittenFiles::Kind::One, path}; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return with_format<T>(format, times, [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-      return std::make_unique<RowFileWriter<decltype(made)>>(std::move(made), path, real_file_system(), compression);
-    });
+    return with_format<T>(
+        format, times,
+        [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
+          return std::make_unique<RowFileWriter<decltype(made)>>(std::move(made), path, real_file_system(), compression);
+        },
+        notation);
   }
 };
 

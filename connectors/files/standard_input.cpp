@@ -77,7 +77,8 @@ std::unique_ptr<UntypedReader> StandardInput::open(TextRows::Start start, Encodi
   first_offset_ = first_offset;
   lock.unlock();
   start.from.offset = std::max<std::int64_t>(start.from.offset - first_offset, 0);
-  start.text = std::make_unique<StreamText>(TextOrigin{start.name, encoding, start.max_row_bytes}, std::make_unique<InputBytes>(*this));
+  start.text = std::make_unique<StreamText>(TextOrigin{start.name, encoding, start.max_row_bytes, start.parser->content()},
+                                            std::make_unique<InputBytes>(*this));
   return std::make_unique<InputRows>(std::move(start), first_offset, context);
 }
 

@@ -1,396 +1,77 @@
 #include <weir/connectors/csv_format.hpp>
 
 #include <algorithm>
-#include <charconv>
-#include <limits>
 
-#include <weir/base/text.hpp>
-#include <weir/connectors/text_encoding.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/csv_formulas.hpp>
+#include <weir/connectors/value_texts.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kHeaderExcerptBytes =
-    400;  // people need to see the names, not an endless line
+class CsvRows final : public AnyScanner {
+ public:
+  explicit CsvRows(const CsvOptions& options) : options_(options), scanner_(rule(), {}, options.max_row_bytes) {}
 
-/// The type that a column has where it is not empty.
-const ValueType& present(const ValueType& type) { return type.kind == Kind::Optional ? *type.element : type; }
-
-std::string field_text(const ValuePart& field) {
-  return "field '" + std::string(field.name) + "' (" + std::string(name_of(present(*field.type).kind)) + ")";
-}
-
-bool is_integer(Kind kind) { return kind >= Kind::Int8 && kind <= Kind::UInt64; }
-
-bool is_number(std::string_view text) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size();
-}
-
-/// Whether a number that is no time, since it has a fraction, is likely to count seconds.
-bool looks_like_seconds(std::string_view text) {
-  std::int64_t whole = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), whole);
-  return error == std::errc{} && is_number(text) && likely_unit(whole) == TimeUnit::Seconds;
-}
-
-/// What the text of a field of this kind should have been.
-std::string_view expectation(Kind kind, std::string_view text) {
-  switch (kind) {
-    case Kind::Bool:
-      return "true, false, 1 or 0";
-    case Kind::Time:
-      return "a time like 2001-01-01T00:47:00Z or milliseconds since 1970";
-    case Kind::Duration:
-      return "a duration like 10s or 5min, or milliseconds";
-    default:
-      break;
+  void start_at(const FilePosition& position) override { scanner_ = CsvScanner(rule(), position, options_.max_row_bytes); }
+  void feed(std::string_view block) override { scanner_.feed(block); }
+  void finish() override { scanner_.finish(); }
+  std::optional<Row> next() override { return scanner_.next(); }
+  FilePosition position() const override { return scanner_.position(); }
+  void use_delimiter(char delimiter) override {
+    options_.delimiter = delimiter;
+    scanner_.rule() = rule();
   }
-  return is_integer(kind) && is_number(text) ? "an integer" : "a number";
+
+ private:
+  CsvRule rule() const { return CsvRule(options_.delimiter, options_.quotes); }
+
+  CsvOptions options_;
+  CsvScanner scanner_;
+};
+
+void append_text_field(std::string& out, std::string_view text, const CsvOptions& options) {
+  if (options.formulas == CsvFormulas::Escape && is_formula(text)) append_csv_text(out, "'" + std::string(text), options.delimiter);
+  else append_csv_text(out, text, options.delimiter);
 }
 
-std::string counted(std::size_t count, std::string_view noun) {
-  return std::to_string(count) + " " + std::string(noun) + (count == 1 ? "" : "s");
+/// Of the number that was appended from `begin` on.
+void set_decimal_point(std::string& out, std::size_t begin, const CsvOptions& options) {
+  const std::size_t point = options.decimal_point == '.' ? std::string::npos : out.find('.', begin);
+  if (point == std::string::npos) return;
+  out[point] = options.decimal_point;
+  if (options.delimiter == options.decimal_point) out.insert(begin, 1, '"') += '"';
 }
 
-/// Nearly all numbers: few digits. False: look at it closely.
-std::string_view without_blanks(std::string_view text) {
-  const std::size_t begin = std::min(text.find_first_not_of(" \t"), text.size());
-  return text.substr(begin, text.find_last_not_of(" \t") + 1 - begin);
+void append_spelled_field(std::string& out, const ValueType& type, const void* value, const CsvOptions& options) {
+  const std::size_t begin = out.size();
+  append_spelled(out, type, value, options.times);
+  if (is_decimal(type.kind)) set_decimal_point(out, begin, options);
+  if (type.notation == nullptr || is_decimal(type.kind)) return;
+  const std::string time = out.substr(begin);  // its format may have the delimiter
+  out.resize(begin);
+  append_csv_text(out, time, options.delimiter);
 }
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+void append_field(std::string& out, const ValueType& type, const void* value, const CsvOptions& options) {
+  const std::size_t begin = out.size();
+  switch (type.kind) {
+    case Kind::Optional:
+      return type.each(value, [&](const void* inner) {
+        append_field(out, *type.element, inner, options);
+        if (out.size() == begin) out += "\"\"";
+      });
+    case Kind::Text: return append_text_field(out, type.is_json && type.text(value).empty() ? "null" : type.text(value), options);
+    case Kind::Bool: out += load<bool>(value) ? "true" : "false"; return;
+    case Kind::Float32: append_real(out, load<float>(value)); return set_decimal_point(out, begin, options);
+    case Kind::Float64: append_real(out, load<double>(value)); return set_decimal_point(out, begin, options);
+    default: break;
   }
-  return lower;
-}
-
-/// A column's name as a field might have it: ` First Name` is first_name.
-std::string as_name(std::string_view text) {
-  std::string name = in_lower_case(without_blanks(text));
-  std::replace_if(
-      name.begin(), name.end(), [](char c) { return c == ' ' || c == '-'; }, '_');
-  return name;
-}
-
-/// A value that other programs write in another form: ` 12.5`, +12.5, True, 3.0 for an integer. Times: time_numbers.hpp.
-std::string as_usual(std::string_view text, Kind kind) {
-  constexpr std::size_t kThousands = 3;  // digits: 1.000 may be a thousand
-  text = without_blanks(text);
-  if (kind == Kind::Bool) return in_lower_case(text);
-  if (kind == Kind::Time) return std::string(text);
-  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  if (const std::size_t point = text.find('.'); is_integer(kind) && point != 0 && point != std::string_view::npos) {
-    const std::string_view fraction = text.substr(point + 1);
-    if (fraction.size() != kThousands && fraction.find_first_not_of('0') == std::string_view::npos) text = text.substr(0, point);
-  }
-  return std::string(text);
-}
-
-bool is_real(Kind kind) { return kind == Kind::Float32 || kind == Kind::Float64; }
-
-std::string with_point(std::string_view text) {
-  std::string number(text);
-  std::replace(number.begin(), number.end(), ',', '.');
-  return number;
-}
-
-/// Whether a blank follows each delimiter, as people type lists.
-bool is_padded(std::string_view header, char delimiter) {
-  const std::size_t first = header.find(delimiter);
-  if (first == std::string_view::npos) return false;
-  for (std::size_t at = first; at != std::string_view::npos; at = header.find(delimiter, at + 1)) {
-    if (at + 1 == header.size() || header[at + 1] != ' ') return false;
-  }
-  return true;
-}
-
-/// For a message: names the delimiter, other than the one that was used, with which the header would have the column.
-std::string delimiter_advice(std::string_view header, char used, std::string_view column) {
-  for (const char delimiter : {';', '\t', '|', ','}) {
-    if (delimiter == used) continue;
-    std::string scratch;
-    CsvFields names(header, delimiter, scratch, CsvQuotes::Enclose, CsvBlanks::Skip);
-    std::size_t count = 0;
-    bool found = false;
-    for (; const auto name = names.next(); ++count) found |= as_name(name->text) == as_name(column);
-    if (found && count > 1) return "; set .delimiter = '" + (delimiter == '\t' ? std::string("\\t") : std::string(1, delimiter)) + "'";
-  }
-  return {};
-}
-
-/// Whether a row of several lines would be as many rows of `width` columns if quotes stood for themselves.
-bool holds_rows(std::string_view text, char delimiter, std::size_t width) {
-  while (true) {
-    const std::size_t end = text.find('\n');
-    const std::string_view line = text.substr(0, end);
-    if (static_cast<std::size_t>(std::count(line.begin(), line.end(), delimiter)) + 1 != width) return false;
-    if (end == std::string_view::npos) return true;
-    text.remove_prefix(end + 1);
-  }
-}
-
-template <class Number>
-bool read_plain_number(std::string_view text, const char* row_end, void* value) {
-  const char* at = text.data();
-  const char* const end = at + text.size();
-  const bool minus = std::is_signed_v<Number> && at != end && *at == '-';
-  if (minus) ++at;
-  std::uint64_t digits = 0;
-  std::size_t count = take_digits(at, row_end, digits);
-  if constexpr (std::is_integral_v<Number>) {
-    constexpr std::size_t kMostDigits = std::numeric_limits<Number>::digits10;
-    if (at != end || count == 0 || count > kMostDigits) return false;
-    store(value, static_cast<Number>(minus ? 0 - digits : digits));
-    return true;
-  } else {
-    std::size_t decimals = 0;
-    if (at != end && *at == '.') decimals = take_digits(++at, row_end, digits);
-    const auto exact = exact_decimal(digits, count + decimals, decimals);
-    if (at != end || count == 0 || !exact) return false;
-    store(value, minus ? -*exact : *exact);
-    return true;
-  }
-}
-
-template <class Number>
-bool read_number(std::string_view text, const char* row_end, void* value, bool& out_of_range) {
-  if constexpr (!std::is_same_v<Number, float>) {  // the nearest float is not always that to the nearest double
-    if (read_plain_number<Number>(text, row_end, value)) return true;
-  }
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (end != text.data() + text.size()) return false;
-  out_of_range = error == std::errc::result_out_of_range;
-  if (error == std::errc{}) store(value, number);
-  return error == std::errc{};
+  if (is_spelled(type)) append_spelled_field(out, type, value, options);
+  else if (type.kind == Kind::Time) append_time(out, load<EventTime>(value), options.times);
+  else append_integer(out, type.kind, value);
 }
 
 }  // namespace
-
-CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvOptions& options)
-    : file_(std::move(file)), fields_(record.parts), options_(options), least_width_(fields_.size()), times_(options.time_unit) {
-  if (expects_header()) return;
-  for (const ValuePart& field : fields_) columns_.push_back(&field);
-}
-
-std::optional<FormatError> CsvRowParser::parse(const Row& row, const ValueType& type, void* records) {
-  if (row.cut) return cut_row(row);
-  if (type.add(records, [&](void* record) { return read(row, record); })) return std::nullopt;
-  if (times_.doubt()) {
-    warning_ = std::move(error_->message);
-    times_.settle();
-    return parse(row, type, records);
-  }
-  error_->empty = row.text.find_first_not_of(std::string{options_.delimiter, ' ', '\t'}) == std::string_view::npos;
-  return std::exchange(error_, std::nullopt);
-}
-
-bool CsvRowParser::read(const Row& row, void* record) {
-  CsvFields walk = fields_of(row, scratch_);
-  auto column = columns_.begin();
-  while (const auto field = walk.next()) {
-    if (column == columns_.end()) [[unlikely]] {
-      if (field->text.empty() && !field->quoted) continue;
-      return refuse(wrong_width(row));
-    }
-    if (field->quoted && options_.delimiter == '\t' && field->text.find('\n') != std::string_view::npos &&
-        holds_rows(row.text, '\t', columns_.size())) [[unlikely]] {
-      return refuse(plain_quote(row, *field));
-    }
-    const ValuePart* const part = *column++;
-    if (part == nullptr) continue;
-    const bool no_text = row.not_utf8 && !is_utf8(field->text);
-    const Fault fault = no_text ? Fault::NotUtf8 : read(*field, row, *part->type, part->of(record));
-    if (fault != Fault::None) [[unlikely]]
-      return refuse(bad_field(row, *field, *part, fault));
-  }
-  if (walk.fault() != CsvRowFault::None) [[unlikely]]
-    return refuse(bad_row(row, walk));
-  if (columns_.begin() + static_cast<std::ptrdiff_t>(least_width_) > column) [[unlikely]]
-    return refuse(wrong_width(row));
-  return true;
-}
-
-bool CsvRowParser::refuse(FormatError error) {
-  error_ = std::move(error);
-  return false;
-}
-
-CsvRowParser::Fault CsvRowParser::read(const CsvField& field, const Row& row, const ValueType& type, void* value) {
-  // A number is read fastest where more may be looked at than its digits.
-  const std::string_view around = field.quoted ? field.text : row.text;
-  const char* const row_end = around.data() + around.size();
-  if (type.kind != Kind::Optional) return read_plain(field.text, row_end, type, value);
-  if (field.text.empty() && !(type.element->kind == Kind::Text && field.quoted)) {
-    type.clear(value);
-    return Fault::None;
-  }
-  Fault fault = Fault::None;
-  type.add(value, [&](void* inner) {
-    fault = read_plain(field.text, row_end, *type.element, inner);
-    return fault == Fault::None;
-  });
-  return fault;
-}
-
-CsvRowParser::Fault CsvRowParser::read_plain(std::string_view text, const char* row_end, const ValueType& type, void* value) {
-  if (options_.decimal_point == '.' || !(is_real(type.kind) || is_integer(type.kind))) [[likely]]
-    return read_forms(text, row_end, type, value);
-  if (text.find('.') != std::string_view::npos) return Fault::Malformed;  // between thousands
-  const std::string number = with_point(text);
-  return read_forms(number, number.data() + number.size(), type, value);
-}
-
-CsvRowParser::Fault CsvRowParser::read_forms(std::string_view text, const char* row_end, const ValueType& type, void* value) {
-  const Fault fault = read_exactly(text, row_end, type, value);
-  if (fault == Fault::None) [[likely]]
-    return fault;
-  const std::string usual = as_usual(text, type.kind);
-  const Fault usual_fault = read_exactly(usual, usual.data() + usual.size(), type, value);
-  return usual_fault == Fault::None || usual_fault == Fault::OtherUnit ? usual_fault : fault;
-}
-
-CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char* row_end, const ValueType& type, void* value) {
-  bool out_of_range = false;
-  const auto read = [&] {
-    switch (type.kind) {
-      case Kind::Text: type.set_text(value, text); return true;
-      case Kind::Bool: {
-        const bool yes = text == "1" || text == "true";
-        store(value, yes);
-        return yes || text == "0" || text == "false";
-      }
-      case Kind::Time: {
-        const auto time = times_.read(text);
-        if (time) store(value, *time);
-        return time.has_value();
-      }
-      case Kind::Duration: {
-        const auto duration = read_duration(text);
-        if (duration) store(value, *duration);
-        return duration.has_value();
-      }
-      case Kind::Int8: return read_number<std::int8_t>(text, row_end, value, out_of_range);
-      case Kind::Int16: return read_number<std::int16_t>(text, row_end, value, out_of_range);
-      case Kind::Int32: return read_number<std::int32_t>(text, row_end, value, out_of_range);
-      case Kind::Int64: return read_number<std::int64_t>(text, row_end, value, out_of_range);
-      case Kind::UInt8: return read_number<std::uint8_t>(text, row_end, value, out_of_range);
-      case Kind::UInt16: return read_number<std::uint16_t>(text, row_end, value, out_of_range);
-      case Kind::UInt32: return read_number<std::uint32_t>(text, row_end, value, out_of_range);
-      case Kind::UInt64: return read_number<std::uint64_t>(text, row_end, value, out_of_range);
-      case Kind::Float32: return read_number<float>(text, row_end, value, out_of_range);
-      case Kind::Float64: return read_number<double>(text, row_end, value, out_of_range);
-      default: return false;
-    }
-  };
-  if (read()) return Fault::None;
-  if (type.kind == Kind::Time && times_.doubt()) return Fault::OtherUnit;
-  return text.empty() ? Fault::Empty : out_of_range ? Fault::OutOfRange : Fault::Malformed;
-}
-
-std::optional<FormatError> CsvRowParser::bind(const Row& header) {
-  if (header.cut) return cut_row(header);
-  std::string scratch;
-  std::vector<std::string> names;
-  blanks_ = is_padded(header.text, options_.delimiter) ? CsvBlanks::Skip : CsvBlanks::Keep;
-  CsvFields walk = fields_of(header, scratch);
-  while (const auto name = walk.next()) {
-    const std::size_t at = name->quoted ? std::string_view::npos : name->text.find('\r');
-    if (at != std::string_view::npos)
-      return format_error(file_, header, name->begin + at, "lines end in CR alone here; write the file with LF or CRLF");
-    names.emplace_back(name->text);
-  }
-  if (walk.fault() != CsvRowFault::None) {
-    FormatError error = bad_row(header, walk);
-    error.message += delimiter_advice(header.text, options_.delimiter, fields_.front().name);
-    return error;
-  }
-  return bind_names(header, names);
-}
-
-std::optional<FormatError> CsvRowParser::bind_names(const Row& header, const std::vector<std::string>& names) {
-  columns_.assign(names.size(), nullptr);
-  least_width_ = names.size();
-  while (least_width_ > 0 && names[least_width_ - 1].empty()) --least_width_;
-  for (const ValuePart& field : fields_) {
-    const auto is_exact = [&](const std::string& name) { return name == field.name; };
-    const auto is_like = [&](const std::string& name) { return as_name(name) == as_name(field.name); };
-    const bool exact = std::any_of(names.begin(), names.end(), is_exact);
-    const auto count = exact ? std::count_if(names.begin(), names.end(), is_exact) : std::count_if(names.begin(), names.end(), is_like);
-    if (count > 1) return format_error(file_, header, 0, "column '" + std::string(field.name) + "' appears twice in the header");
-    if (count == 1) {
-      const auto found = exact ? std::find_if(names.begin(), names.end(), is_exact) : std::find_if(names.begin(), names.end(), is_like);
-      columns_[static_cast<std::size_t>(found - names.begin())] = &field;
-    } else if (field.type->kind != Kind::Optional) {
-      return format_error(file_, header, 0,
-                          "no column for " + field_text(field) + "; the header is " + quoted_excerpt(header.text, kHeaderExcerptBytes) +
-                              encoding_advice(header.text) + delimiter_advice(header.text, options_.delimiter, field.name));
-    }
-  }
-  if (std::all_of(columns_.begin(), columns_.end(), [](const ValuePart* field) { return field == nullptr; }))
-    return format_error(file_, header, 0, "no column for any field; the header is " + quoted_excerpt(header.text, kHeaderExcerptBytes));
-  return std::nullopt;
-}
-
-FormatError CsvRowParser::cut_row(const Row& row) const {
-  FormatError error = row_too_long(file_, row);
-  error.message += " or close an open quote";
-  error.swallows_lines = true;
-  return error;
-}
-
-FormatError CsvRowParser::bad_field(const Row& row, const CsvField& field, const ValuePart& part, Fault fault) const {
-  std::string text;
-  switch (fault) {
-    case Fault::Empty: text = "no value for " + field_text(part) + "; declare it std::optional to allow that"; break;
-    case Fault::OutOfRange: text = quoted_excerpt(field.text) + " is out of range for " + field_text(part); break;
-    case Fault::NotUtf8: text = "cannot read " + field_text(part) + encoding_advice(field.text); break;
-    case Fault::OtherUnit:
-      text = quoted_excerpt(field.text) + " is read as milliseconds since 1970 for " + field_text(part) + unit_advice(*times_.doubt());
-      break;
-    default:
-      text = quoted_excerpt(field.text) + " is not " + std::string(expectation(present(*part.type).kind, field.text)) + " for " +
-             field_text(part);
-      if (present(*part.type).kind == Kind::Time && looks_like_seconds(field.text)) text += kFractionAdvice;
-      if (is_real(present(*part.type).kind) && options_.decimal_point == '.' && !is_number(field.text) && is_number(with_point(field.text)))
-        text += "; set .decimal_point = ',' if that is a decimal comma";
-  }
-  return format_error(file_, row, field.begin, text);
-}
-
-FormatError CsvRowParser::bad_row(const Row& row, const CsvFields& walk) const {
-  FormatError error = format_error(
-      file_, row, walk.fault_at(),
-      walk.fault() == CsvRowFault::OpenQuote
-          ? "the quote that opens here is never closed"
-          : "text after a closing quote; a quote inside a quoted field is written twice");
-  error.swallows_lines = true;
-  return error;
-}
-
-FormatError CsvRowParser::plain_quote(const Row& row, const CsvField& field) const {
-  FormatError error =
-      format_error(file_, row, field.begin,
-                   "the quote that opens here encloses whole rows; if quotes stand for themselves, set .quotes = CsvQuotes::Plain");
-  error.swallows_lines = true;
-  return error;
-}
-
-FormatError CsvRowParser::wrong_width(const Row& row) const {
-  std::string scratch;
-  CsvFields walk = fields_of(row, scratch);
-  std::size_t width = 0;
-  while (walk.next()) ++width;
-  if (walk.fault() != CsvRowFault::None) return bad_row(row, walk);
-  const std::string expected =
-      expects_header() ? "the header has " + std::to_string(columns_.size()) : "the record has " + counted(columns_.size(), "field");
-  return format_error(file_, row, 0, "row has " + counted(width, "column") + ", " + expected);
-}
 
 void require_usable(const CsvOptions& options) {
   const char c = options.delimiter;
@@ -404,41 +85,27 @@ void require_usable(const CsvOptions& options) {
     throw Failure(quoted_excerpt({&options.decimal_point, 1}) + " cannot be a decimal point; use . or ,");
 }
 
-std::unique_ptr<AnyScanner> make_csv_scanner(const CsvOptions& options) {
-  return any_scanner(
-      [options](FilePosition start) { return CsvScanner(CsvRule(options.delimiter, options.quotes), start, options.max_row_bytes); });
+CsvOptions with_notation(CsvOptions options, const Notation& notation) {
+  options.times = notation.times.value_or(options.times);
+  options.delimiter = notation.delimiter.value_or(options.delimiter);
+  options.decimal_point = notation.decimal_point.value_or(options.decimal_point);
+  options.quotes = notation.quotes.value_or(options.quotes);
+  options.formulas = notation.formulas.value_or(options.formulas);
+  require_usable(options);
+  return options;
 }
+
+std::unique_ptr<AnyScanner> make_csv_scanner(const CsvOptions& options) { return std::make_unique<CsvRows>(options); }
 
 std::string csv_header(const ValueType& record, const CsvOptions& options) {
   if (options.header == CsvHeader::None) return {};
   std::string line;
   for (const ValuePart& field : record.parts) {
-    if (!line.empty()) line += options.delimiter;
-    line += field.name;
+    if (&field != record.parts.data()) line += options.delimiter;
+    append_text_field(line, field.name, options);
   }
   return line + '\n';
 }
-
-namespace {
-
-void append_field(std::string& out, const ValueType& type, const void* value, const CsvOptions& options) {
-  switch (type.kind) {
-    case Kind::Optional:
-      return type.each(value, [&](const void* inner) {
-        const std::size_t before = out.size();
-        append_field(out, *type.element, inner, options);
-        if (out.size() == before) out += "\"\"";
-      });
-    case Kind::Text: return append_csv_text(out, type.text(value), options.delimiter);
-    case Kind::Bool: out += load<bool>(value) ? "true" : "false"; return;
-    case Kind::Time: return append_time(out, load<EventTime>(value), options.times);
-    case Kind::Float32: return detail::append_number(out, load<float>(value));
-    case Kind::Float64: return detail::append_number(out, load<double>(value));
-    default: return append_integer(out, type.kind, value);
-  }
-}
-
-}  // namespace
 
 void append_csv(std::string& out, const ValueType& type, const void* record, const CsvOptions& options) {
   const std::size_t begin = out.size();

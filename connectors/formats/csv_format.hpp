@@ -1,21 +1,23 @@
 // CSV files hold records whose columns are named in a header or go by position; both ends must agree on what
 // a value looks like. CsvFormat<T> reads and writes any WEIR_RECORD of plain fields:
 //
-//   numbers       as from_chars reads them, doubles written in the shortest form that reads back equal; with a plus sign too, and
-//                 integers also as 3.0, but not as 3.000, which may be three thousand; with a decimal comma by option
+//   numbers       as from_chars reads them; with a plus sign too, and integers also as 3.0, but not as 3.000, which may be three thousand.
+//                 Doubles are written with the fewest digits that read back equal. With a decimal comma by option
+//   Decimal       exactly; written with all digits of its scale
 //   bool          true false 1 0, also True and TRUE; written true, false
-//   enum          its integer
-//   EventTime     ISO 8601, in UTC or with an offset, or a number, of milliseconds since 1970 unless an option names another unit; written
-//                 by option, in UTC
+//   enum          its symbol, if WEIR_ENUM names it, or its integer
+//   EventTime,    a usual form (time_format.hpp), or a number, of milliseconds since 1970 unless an option names another unit; written
+//   Timestamp     as ISO 8601 or as milliseconds. Other forms and zones: notation.hpp
+//   Date          2024-04-17;  TimeOfDay: 09:30:00.250
 //   Duration      with its unit, as 250ms, 10s, 5min, 2h, 7d, or milliseconds as digits alone; written as the latter
-//   text          written as it is, quoted only where needed
+//   text          written as it is, quoted only where needed; a JsonText must be JSON
 //   optional      empty is absent; "" in quotes is a present, empty text
 //
-// Reading with a header: columns find their fields by name, in any order; where no name is the same, one that differs in case, or has
-// blanks for underscores, will do. Columns without a field are ignored; a field without a column must be optional. Without a header: exactly
+// Reading with a header: columns find their fields by name, in any order; where no name is the same, one that is spelled alike will do
+// (field_names.hpp). Columns without a field are ignored; a field without a column must be optional. Without a header: exactly
 // the record's fields, in order. Blanks around values that are not text do not count, nor do empty fields behind the last column, nor rows
 // of nothing but delimiters and blanks, unless such a row is a record. Where the header has a blank behind every delimiter, those of text do
-// not count either. Rows above the header, such as a title, are passed over by file sources.
+// not count either. Sources pass over rows above the header, such as a title, and take ; | or tab for the comma where the header has that.
 // Lists, maps and nested records do not compile.
 // Caveat: a blank line is no row, so a record whose only field is an absent optional is written as "" (and
 // if that field is text, it comes back as present and empty).
@@ -25,6 +27,7 @@
 #include <vector>
 
 #include <weir/connectors/csv_row.hpp>
+#include <weir/connectors/notation.hpp>
 #include <weir/connectors/time_numbers.hpp>
 
 namespace weir {
@@ -38,14 +41,18 @@ struct CsvOptions {
   std::uint64_t max_row_bytes = kMaxRowBytes;
   CsvQuotes quotes = CsvQuotes::Enclose;
   std::optional<TimeUnit> time_unit = {};  // of times that are read from numbers; see time_numbers.hpp
-  char decimal_point = '.';                // or a comma, of numbers that are read
+  char decimal_point = '.';                // or a comma
+  CsvFormulas formulas = CsvFormulas::Keep;
 };
+
+/// With what the notation has in place of them. Throws as require_usable() does.
+CsvOptions with_notation(CsvOptions options, const Notation& notation);
 
 namespace detail {
 
 template <class T>
-concept CsvScalar =
-    std::is_arithmetic_v<T> || std::is_enum_v<T> || TextType<T> || std::is_same_v<T, EventTime> || std::is_same_v<T, Duration>;
+concept CsvScalar = std::is_arithmetic_v<T> || std::is_enum_v<T> || TextType<T> || std::is_same_v<T, EventTime> ||
+                    std::is_same_v<T, Duration> || LogicalType<T>;
 
 template <class T>
 concept CsvValue = CsvScalar<T> ||(IsOptional<T>::value&& requires { requires CsvScalar<typename T::value_type>; });
@@ -68,20 +75,22 @@ void append_csv(std::string& out, const ValueType& type, const void* record, con
 /// Reads the rows of one file, whose columns find their fields by the header or by their places.
 class CsvRowParser final : public RowParser {
  public:
-  CsvRowParser(std::string file, const ValueType& record, const CsvOptions& options);
+  CsvRowParser(std::string file, const ValueType& record, const CsvOptions& options, const Notation& notation = {});
 
   bool expects_header() const override { return options_.header == CsvHeader::Present; }
   std::optional<FormatError> bind(const Row& header) override;
+  std::optional<char> bind_by_other_delimiter(const Row& header) override;
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
-  std::string take_warning() override { return std::exchange(warning_, {}); }
+  std::string take_warning() override;
 
  private:
   /// What can be wrong with the text of one field.
-  enum class Fault : std::uint8_t { None, Empty, Malformed, OutOfRange, OtherUnit, NotUtf8 };
+  enum class Fault : std::uint8_t { None, Empty, Malformed, OutOfRange, OtherUnit, NotUtf8, Misread };
 
   bool read(const Row& row, void* record);
   Fault read(const CsvField& field, const Row& row, const ValueType& type, void* value);
   Fault read_plain(std::string_view text, const char* row_end, const ValueType& type, void* value);
+  Fault read_unusual(std::string_view text, const char* row_end, const ValueType& type, void* value);
   Fault read_forms(std::string_view text, const char* row_end, const ValueType& type, void* value);
   Fault read_exactly(std::string_view text, const char* row_end, const ValueType& type, void* value);
 
@@ -97,15 +106,19 @@ class CsvRowParser final : public RowParser {
   FormatError wrong_width(const Row& row) const;
 
   std::string file_;
-  const std::vector<ValuePart>& fields_;
+  std::shared_ptr<const ValueType> record_;  // with its copies
   CsvOptions options_;
+  bool may_change_delimiter_;
+  bool is_usual_;                          // no field and no option needs read_unusual()
   std::vector<const ValuePart*> columns_;  // the field of each column of the file, or null
   std::size_t least_width_ = 0;            // without columns at the end that have no name
   CsvBlanks blanks_ = CsvBlanks::Keep;
   std::string scratch_;
   TimeNumbers times_;
   std::optional<FormatError> error_;  // of the row that is read
-  std::string warning_;
+  std::string complaint_;             // these two: of a field that was misread
+  std::string advice_;
+  std::vector<std::string> warnings_;
 };
 
 template <NamedRecord T>
@@ -120,23 +133,26 @@ class CsvFormat {
  public:
   using Record = T;
 
-  explicit CsvFormat(const CsvOptions& options = {}) : options_(options) { require_usable(options); }
+  explicit CsvFormat(const CsvOptions& options = {}, const Notation& notation = {})
+      : options_(with_notation(options, notation)), notation_(notation), type_(notated(value_type<T>(), notation)) {}
 
   CsvScanner scanner(FilePosition start = {}) const {
     return CsvScanner(CsvRule(options_.delimiter, options_.quotes), start, options_.max_row_bytes);
   }
-  CsvReader<T> reader(std::string file) const { return CsvReader<T>(std::move(file), options_); }
-  std::string header() const { return csv_header(value_type<T>(), options_); }
-  void append(std::string& out, const T& record) const { append_csv(out, value_type<T>(), &record, options_); }
+  CsvReader<T> reader(std::string file) const { return CsvReader<T>(std::move(file), options_, notation_); }
+  std::string header() const { return csv_header(*type_, options_); }
+  void append(std::string& out, const T& record) const { append_csv(out, *type_, &record, options_); }
 
   // For file sources.
   std::unique_ptr<AnyScanner> make_scanner() const { return make_csv_scanner(options_); }
   std::unique_ptr<RowParser> make_parser(std::string file) const {
-    return std::make_unique<CsvRowParser>(std::move(file), value_type<T>(), options_);
+    return std::make_unique<CsvRowParser>(std::move(file), value_type<T>(), options_, notation_);
   }
 
  private:
   CsvOptions options_;
+  Notation notation_;
+  std::shared_ptr<const ValueType> type_;  // with its copies
 };
 
 }  // namespace weir

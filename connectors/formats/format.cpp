@@ -5,6 +5,30 @@
 #include <weir/base/text.hpp>
 
 namespace weir {
+namespace {
+
+template <class Real>
+void append_plain_digits(std::string& out, Real number) {
+  constexpr int kLeastExponent = -7;
+  constexpr int kMostExponent = 20;
+  std::array<char, 32> room;
+  const std::string_view shortest(room.data(), std::to_chars(room.data(), room.data() + room.size(), number).ptr);
+  const std::size_t mark = shortest.find('e');
+  int exponent = kMostExponent + 1;
+  if (mark != std::string_view::npos) std::from_chars(&shortest[mark + (shortest[mark + 1] == '+' ? 2 : 1)], shortest.end(), exponent);
+  if (exponent < kLeastExponent || exponent > kMostExponent) {
+    out += shortest;
+    return;
+  }
+  std::string digits(shortest.substr(0, mark));
+  std::erase_if(digits, [](char c) { return c == '-' || c == '.'; });
+  if (number < 0) out += '-';
+  // The exponent was the shorter form, so no point falls among the digits.
+  if (exponent < 0) out.append("0.").append(static_cast<std::size_t>(-exponent - 1), '0').append(digits);
+  else out.append(digits).append(static_cast<std::size_t>(exponent) + 1 - digits.size(), '0');
+}
+
+}  // namespace
 
 FormatError format_error(std::string_view file, const Row& row, std::size_t at,
                          std::string_view text) {
@@ -52,11 +76,6 @@ std::optional<Duration> read_duration(std::string_view text) {
 
 void append_integer(std::string& out, Kind kind, const void* value) {
   switch (kind) {
-    case Kind::Decimal64:
-    case Kind::Decimal128:
-    case Kind::Date:
-    case Kind::TimeOfDay:
-    case Kind::Timestamp: throw PermanentFailure("a field of the type " + std::string(name_of(kind)) + " cannot be written in this format");
     case Kind::Int8: return detail::append_number(out, load<std::int8_t>(value));
     case Kind::Int16: return detail::append_number(out, load<std::int16_t>(value));
     case Kind::Int32: return detail::append_number(out, load<std::int32_t>(value));
@@ -67,6 +86,9 @@ void append_integer(std::string& out, Kind kind, const void* value) {
     default: return detail::append_number(out, load<std::int64_t>(value));
   }
 }
+
+void append_real(std::string& out, double number) { append_plain_digits(out, number); }
+void append_real(std::string& out, float number) { append_plain_digits(out, number); }
 
 void append_time(std::string& out, EventTime time, TimeStyle style) {
   if (style == TimeStyle::Milliseconds) detail::append_number(out, time.ms);

@@ -108,6 +108,9 @@ concept RowReader = requires(R reader, const R& seen, const Row& row) {
   { reader.parse(row) } -> std::same_as<Parsed<T>>;
 };
 
+/// Rows that are objects of JSON may also stand in an array, or take several lines each: line_ends.hpp.
+enum class RowContent : std::uint8_t { Any, JsonObjects };
+
 /// Reads the rows of one file as records of a type that it does not know. A reader of rows of type T is a RecordReader<T, …>.
 class RowParser {
  public:
@@ -116,10 +119,13 @@ class RowParser {
   virtual std::optional<FormatError> bind(const Row&) { return std::nullopt; }
   /// Adds the row's record to `records`, a container of type `type`, or says what is wrong with the row.
   virtual std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) = 0;
-  /// What people should know of the rows that were read since the last call; mostly nothing.
+  /// What people should know of the rows that were read since the last call, one warning at a time; mostly nothing.
   virtual std::string take_warning() { return {}; }
   /// Whether it finds bytes that are no UTF-8 by itself, without Row::not_utf8.
   virtual bool checks_utf8() const { return false; }
+  /// After bind() has refused a row: takes it as the header if it is one with another delimiter, and returns that.
+  virtual std::optional<char> bind_by_other_delimiter(const Row&) { return std::nullopt; }
+  virtual RowContent content() const { return RowContent::Any; }
 };
 
 /// What a row parser P reads, as T.
@@ -168,6 +174,10 @@ std::string quoted_excerpt(std::string_view text, std::size_t max_bytes = kExcer
 
 /// Appends a number of one of the kinds of integers.
 void append_integer(std::string& out, Kind kind, const void* value);
+
+/// Appends the fewest digits that read back as the same number, with an exponent only below 1e-7 and from 1e21 on, as JavaScript does.
+void append_real(std::string& out, double number);
+void append_real(std::string& out, float number);
 
 /// Appends a time; see TimeStyle.
 void append_time(std::string& out, EventTime time, TimeStyle style);

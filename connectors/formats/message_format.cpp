@@ -1,11 +1,13 @@
 #include <weir/connectors/message_format.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
+#include <weir/connectors/field_names.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/timed_line.hpp>
+#include <weir/connectors/value_texts.hpp>
 
 namespace weir {
 namespace {
@@ -37,8 +39,8 @@ template <class Parser>
 class NumberedParser final : public RowParser {
  public:
   template <class Options>
-  NumberedParser(std::string place, const ValueType& value, const Options& options)
-      : place_(std::move(place)), parser_(place_, value, options) {}
+  NumberedParser(std::string place, const ValueType& value, const Options& options, const Notation& notation)
+      : place_(std::move(place)), parser_(place_, value, options, notation) {}
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     auto error = parser_.checks_utf8() ? parser_.parse(row, type, records) : parser_.parse(checked(row), type, records);
@@ -52,6 +54,7 @@ class NumberedParser final : public RowParser {
     return error;
   }
   std::string take_warning() override { return parser_.take_warning(); }
+  RowContent content() const override { return parser_.content(); }
 
  private:
   std::string place_;
@@ -61,8 +64,8 @@ class NumberedParser final : public RowParser {
 /// JSON as Kafka Connect and the serializers of a schema registry write it.
 class JsonMessageParser final : public RowParser {
  public:
-  JsonMessageParser(std::string place, const ValueType& value, const JsonOptions& options)
-      : place_(std::move(place)), value_(value), parser_(place_, value, options) {}
+  JsonMessageParser(std::string place, const ValueType& value, const JsonOptions& options, const Notation& notation)
+      : place_(std::move(place)), value_(notated(value, notation)), parser_(place_, value, options, notation) {}
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     if (!row.text.starts_with('\0')) return parse_json(row, type, records);
@@ -79,6 +82,7 @@ class JsonMessageParser final : public RowParser {
     return parse_json(unframed, type, records);
   }
   std::string take_warning() override { return warning_.empty() ? parser_.take_warning() : std::exchange(warning_, {}); }
+  RowContent content() const override { return parser_.content(); }
 
  private:
   static constexpr std::size_t kHeadBytes = 5;  // a zero and the id of a schema
@@ -91,26 +95,24 @@ class JsonMessageParser final : public RowParser {
 
   /// A record whose fields are all optional is read from any object. The first message shows whether it is the wrong one.
   void look_for_fields(const Row& row) {
-    const auto same_letter = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
     const auto is_optional = [](const ValuePart& part) { return part.type->kind == Kind::Optional; };
-    if (value_.kind != Kind::Record || value_.parts.empty() || !std::ranges::all_of(value_.parts, is_optional)) return;
+    if (value_->kind != Kind::Record || value_->parts.empty() || !std::ranges::all_of(value_->parts, is_optional)) return;
     JsonDocument json;
     if (json.parse(row.text) || json.node(0).kind != JsonKind::Object || json.node(0).next == 1) return;
     bool wrapped = false;
     for (std::uint32_t member = 1; member < json.node(0).next; member = json.node(member + 1).next) {
       const std::string_view name = json.text(member);
-      if (std::ranges::any_of(value_.parts, [&](const ValuePart& part) { return std::ranges::equal(part.name, name, same_letter); }))
-        return;
+      if (field_for(name, value_->parts)) return;
       wrapped = wrapped || name == "payload";
     }
     warning_ = place_ + ":" + std::to_string(row.begin.line) + ": the message has none of the record's fields, such as " +
-               quoted_excerpt(value_.parts.front().name) + ", so the record is empty";
+               quoted_excerpt(value_->parts.front().name) + ", so the record is empty";
     if (wrapped)
       warning_ += "; Kafka Connect has wrapped it: set value.converter.schemas.enable=false, or read a record with a field 'payload'";
   }
 
   std::string place_;
-  const ValueType& value_;
+  std::shared_ptr<const ValueType> value_;  // with nobody else
   NumberedParser<JsonRowParser> parser_;
   std::string unframed_;
   bool looked_ = false;
@@ -123,21 +125,22 @@ bool fits_csv(const ValueType& value) {
 
 CsvOptions csv_options(const MessageFormat& format) {
   const CsvOptions options{.delimiter = format.delimiter, .header = CsvHeader::None, .times = format.times, .time_unit = format.time_unit};
-  require_usable(options);
-  return options;
+  return with_notation(options, format.notation);
 }
 
 }  // namespace
 
 std::unique_ptr<RowParser> make_message_parser(std::string place, const ValueType& value, const MessageFormat& format) {
   switch (format.format) {
-    case RowFormat::Json: return std::make_unique<JsonMessageParser>(std::move(place), value, JsonOptions{.time_unit = format.time_unit});
+    case RowFormat::Json:
+      return std::make_unique<JsonMessageParser>(std::move(place), value, JsonOptions{.time_unit = format.time_unit}, format.notation);
     case RowFormat::Csv:
       if (!fits_csv(value))
         throw PermanentFailure("records of " + place + " cannot be read from CSV, which has columns for plain fields only; read json");
-      return std::make_unique<NumberedParser<CsvRowParser>>(std::move(place), value, csv_options(format));
+      return std::make_unique<NumberedParser<CsvRowParser>>(std::move(place), value, csv_options(format), format.notation);
     case RowFormat::Text: break;
   }
+  if (is_timed_line(value)) return make_timed_line_parser(std::move(place), value, format.notation);
   if (value.kind != Kind::Text) throw PermanentFailure("records of " + place + " are not text; read json or csv");
   return std::make_unique<TextParser>();
 }
@@ -153,7 +156,7 @@ ValueType slot_of(const ValueType& value) {
 }
 
 MessageEncoder::MessageEncoder(const ValueType& value, const MessageFormat& format)
-    : type_(&value), format_(format.format), csv_(csv_options(format)) {
+    : type_(notated(value, format.notation)), format_(format.format), csv_(csv_options(format)) {
   if (format_ == RowFormat::Csv && !fits_csv(value))
     throw PermanentFailure("the records cannot be written as csv: CSV has columns for plain fields only; write json");
   if (format_ == RowFormat::Text && value.kind != Kind::Text)
@@ -166,6 +169,12 @@ void MessageEncoder::append(std::string& out, const void* value) const {
     case RowFormat::Text: out += type_->text(value); break;
     case RowFormat::Csv: append_csv(out, *type_, value, csv_); out.pop_back();  // the line end
   }
+}
+
+std::string MessageEncoder::header() const {
+  CsvOptions with_header = csv_;
+  with_header.header = CsvHeader::Present;
+  return format_ == RowFormat::Csv ? csv_header(*type_, with_header) : "";
 }
 
 bool is_plain(const ValueType& type) {
@@ -182,11 +191,12 @@ const ValuePart& field_named(const ValueType& record, std::string_view name) {
   throw PermanentFailure("the records have no field " + quoted_excerpt(name) + (record.kind == Kind::Record ? names : ""));
 }
 
-void append_bare(std::string& out, const ValueType& type, const void* value) {
-  if (type.kind == Kind::Optional) type.each(value, [&](const void* present) { append_bare(out, *type.element, present); });
+void append_bare(std::string& out, const ValueType& type, const void* value, TimeStyle times) {
+  if (type.kind == Kind::Optional) type.each(value, [&](const void* present) { append_bare(out, *type.element, present, times); });
   else if (type.kind == Kind::Text) out += type.text(value);
-  else if (type.kind == Kind::Time) append_time(out, *static_cast<const EventTime*>(value), TimeStyle::Iso);
-  else append_json(out, type, value, TimeStyle::Iso);
+  else if (is_spelled(type)) append_spelled(out, type, value, times);
+  else if (type.kind == Kind::Time) append_time(out, *static_cast<const EventTime*>(value), times);
+  else append_json(out, type, value, times);
 }
 
 }  // namespace weir

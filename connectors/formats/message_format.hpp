@@ -20,9 +20,10 @@ struct MessageFormat {
   char delimiter = ',';                    // of CSV
   std::optional<TimeUnit> time_unit = {};  // of times that are read from numbers; see time_numbers.hpp
   TimeStyle times = TimeStyle::Iso;        // of times that are written
+  Notation notation = {};
 };
 
-/// The format where the user names none: text for std::string, otherwise JSON.
+/// The format where the user names none: text for std::string, otherwise JSON. A TimedLine is read from text where that is named.
 template <class T>
 inline constexpr RowFormat kUsualFormat = std::is_same_v<T, std::string> ? RowFormat::Text : RowFormat::Json;
 
@@ -43,9 +44,11 @@ class MessageEncoder {
   MessageEncoder(const ValueType& value, const MessageFormat& format);
 
   void append(std::string& out, const void* value) const;
+  /// What a file of such rows begins with.
+  std::string header() const;
 
  private:
-  const ValueType* type_;
+  std::shared_ptr<const ValueType> type_;  // with its copies
   RowFormat format_;
   CsvOptions csv_;
 };
@@ -56,7 +59,7 @@ bool is_plain(const ValueType& type);
 /// The field of a record that an option names, such as a key. Throws PermanentFailure, listing the fields, when there is none.
 const ValuePart& field_named(const ValueType& record, std::string_view name);
 
-/// Appends a value as keys and headers have it: text and times without quotes, an absent value as nothing, all else as JSON.
-void append_bare(std::string& out, const ValueType& type, const void* value);
+/// Appends a value as keys and headers have it: text, times and symbols without quotes, an absent value as nothing, all else as JSON.
+void append_bare(std::string& out, const ValueType& type, const void* value, TimeStyle times = TimeStyle::Iso);
 
 }  // namespace weir

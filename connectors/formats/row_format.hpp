@@ -30,13 +30,13 @@ constexpr bool fits_csv() {
 
 /// Calls use(format) with the format of T's rows. Throws Failure when T cannot be written so.
 template <Record T, class Use>
-auto with_format(RowFormat format, TimeStyle times, Use use) {
-  if (format == RowFormat::Json) return use(JsonFormat<T>({.times = times}));
+auto with_format(RowFormat format, TimeStyle times, Use use, const Notation& notation = {}) {
+  if (format == RowFormat::Json) return use(JsonFormat<T>({.times = times}, notation));
   if constexpr (std::is_same_v<T, std::string>) {
     if (format == RowFormat::Text) return use(TextFormat());
   }
   if constexpr (detail::fits_csv<T>()) {
-    if (format == RowFormat::Csv) return use(CsvFormat<T>({.times = times}));
+    if (format == RowFormat::Csv) return use(CsvFormat<T>({.times = times}, notation));
   }
   throw Failure(std::string("the records cannot be written as ") + std::string(name_of(format)) +
                 (format == RowFormat::Csv ? ": CSV has columns for plain fields only; write json"

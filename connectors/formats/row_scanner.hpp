@@ -46,6 +46,8 @@ class RowScanner {
 
   /// Behind the row that next() returned last: a scanner that starts here gives the rows that follow it.
   FilePosition position() const { return position_; }
+  /// It may be replaced between two rows.
+  Rule& rule() { return rule_; }
 
  private:
   static constexpr std::string_view kMark = "\xEF\xBB\xBF";
@@ -171,6 +173,8 @@ class AnyScanner {
   virtual void finish() = 0;
   virtual std::optional<Row> next() = 0;
   virtual FilePosition position() const = 0;
+  /// For the rows that follow; see RowParser::bind_by_other_delimiter().
+  virtual void use_delimiter(char) {}
 };
 
 namespace detail {

@@ -4,8 +4,10 @@
 #include <charconv>
 #include <chrono>
 #include <cmath>
+#include <utility>
 
 #include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/time_rules.hpp>
 
 namespace weir {
 namespace {
@@ -52,19 +54,24 @@ EventTime time_since_1970(std::int64_t number) {
   return EventTime{std::chrono::floor<std::chrono::milliseconds>(Unit(number)).count()};
 }
 
-/// A time as other programs write it, in the form of ISO 8601: 2024/03/05 8:15, 2024-03-05 08:15:00,250, … +0000, … UTC and
-/// …+01:00[Europe/Berlin].
-std::string as_iso(std::string_view text) {
-  constexpr std::size_t kDate = 10;
-  if (text.ends_with(']')) text = text.substr(0, text.find('['));
-  if (text.ends_with(" UTC") || text.ends_with(" GMT")) text.remove_suffix(4);
-  std::string time(text);
-  std::replace(time.begin(), time.end(), ',', '.');
-  std::replace(time.begin(), time.end(), '/', '-');
-  if (time.size() > kDate + 2 && time[kDate + 2] == ':') time.insert(kDate + 1, "0");
-  if (const std::size_t zone = time.find_last_of("+-"); zone != std::string::npos && zone > kDate && time[zone - 1] == ' ')
-    time.erase(zone - 1, 1);
-  return time;
+/// The format of a date of digits that TimeUnit::Date does not read, if the number is one.
+std::string_view likely_format(std::int64_t number) {
+  const auto is_day = [](std::int64_t year, std::int64_t month, std::int64_t day) {
+    return year >= 1900 && year <= 2100 && Digits(year * 100'00 + month * 100 + day).time().has_value();
+  };
+  const auto is_year_first = [&](std::int64_t date) { return is_day(2000 + date / 100'00, date / 100 % 100, date % 100); };
+  if (number >= 10'00'00 && number <= 99'99'99) {
+    if (is_year_first(number)) return "%y%m%d";
+    if (number % 100 == 0) return {};  // rather a round count
+    if (is_day(2000 + number % 100, number / 100 % 100, number / 100'00)) return "%d%m%y";
+    if (is_day(2000 + number % 100, number / 100'00, number / 100 % 100)) return "%m%d%y";
+  } else if (number >= 1'01'0000 && number <= 31'12'9999 && number % 100 != 0) {
+    if (is_day(number % 1'0000, number / 1'0000 % 100, number / 100'0000)) return "%d%m%Y";
+    if (is_day(number % 1'0000, number / 100'0000, number / 1'0000 % 100)) return "%m%d%Y";
+  } else if (number >= 10'00'00'00'00'00 && number <= 99'99'99'99'99'99) {
+    if (Digits(20'00'00'00'00'00'00 + number).time()) return "%y%m%d%H%M%S";
+  }
+  return {};
 }
 
 }  // namespace
@@ -99,6 +106,8 @@ std::optional<EventTime> TimeNumbers::read_closely(std::int64_t number) {
   switch (unit_) {
     case TimeUnit::Milliseconds:
       doubt_ = likely_unit(number);
+      doubted_format_ = doubt_ ? "" : likely_format(number);
+      if (!doubted_format_.empty()) doubt_ = TimeUnit::Date;
       if (doubt_) return std::nullopt;
       settled_ = number > 0 && number < kFirstDate;  // a file that begins in the first hours of 1970 means the later ones, too
       return EventTime{number};
@@ -135,8 +144,26 @@ std::optional<EventTime> TimeNumbers::read(std::string_view text) {
       return read(number);
   }
   doubt_.reset();
-  const auto time = read_event_time(text);
-  return time || !date ? time : read_event_time(as_iso(text));
+  if (const auto time = read_event_time(text)) return time;
+  const auto usual = TimeRules().read(text);
+  if (!usual) return std::nullopt;
+  note(text, usual->change);
+  return usual->instant.event_time();
 }
+
+std::string TimeNumbers::advice() const {
+  if (doubted_format_.empty()) return unit_advice(*doubt_);
+  return "; it looks like a date: set .notation = {.time_format = \"" + std::string(doubted_format_) + "\"} or its like";
+}
+
+void TimeNumbers::note(std::string_view text, ClockChange change) {
+  if (change == ClockChange::None || std::exchange(has_noted_, true)) return;
+  note_ = quoted_excerpt(text) +
+          (change == ClockChange::Repeated
+               ? " is in the hour that occurs twice when clocks are put back; such times are read as the first"
+               : " is in the hour that is skipped when clocks are put forward; such times are read with the offset before it");
+}
+
+std::string TimeNumbers::take_warning(const std::string& file) { return note_.empty() ? "" : file + ": " + std::exchange(note_, {}); }
 
 }  // namespace weir

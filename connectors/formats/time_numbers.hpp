@@ -26,6 +26,9 @@ std::string unit_advice(TimeUnit likely);
 /// For a message about a number with a fraction, which counts no milliseconds.
 inline constexpr std::string_view kFractionAdvice = "; to read seconds with a fraction, set .time_unit = TimeUnit::Seconds";
 
+/// What a change of clocks has done to a local time.
+enum class ClockChange : std::uint8_t { None, Skipped, Repeated };
+
 /// Reads the times of one file. One thread.
 class TimeNumbers {
  public:
@@ -39,7 +42,7 @@ class TimeNumbers {
   std::optional<EventTime> read(std::int64_t number) { return is_milliseconds(number) ? EventTime{number} : read_closely(number); }
   /// Only seconds may have a fraction.
   std::optional<EventTime> read(double number);
-  /// ISO 8601, forms close to it that other programs write, or a number.
+  /// A usual form (usual_times.hpp), or a number.
   std::optional<EventTime> read(std::string_view text);
 
   /// What the number that was read last is likely to count, if it is in doubt.
@@ -48,6 +51,14 @@ class TimeNumbers {
     settled_ = true;
     doubt_.reset();
   }
+  /// For the message about a number in doubt.
+  std::string advice() const;
+  TimeUnit unit() const { return unit_; }
+
+  /// The first local time that a change of clocks has skipped or repeated gets a warning.
+  void note(std::string_view text, ClockChange change);
+  /// Mostly empty.
+  std::string take_warning(const std::string& file);
 
  private:
   static constexpr std::int64_t kUsualFrom = 631'152'000'000;  // milliseconds: 1990
@@ -58,6 +69,9 @@ class TimeNumbers {
   TimeUnit unit_;
   bool settled_;
   std::optional<TimeUnit> doubt_;
+  std::string_view doubted_format_;  // that reads the number in doubt, where no unit does
+  bool has_noted_ = false;
+  std::string note_;
 };
 
 }  // namespace weir

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/connectors/field_names.hpp>
+#include <weir/connectors/json_document.hpp>
 #include <weir/connectors/json_usual.hpp>
 #include <weir/connectors/json_values.hpp>
 
@@ -17,11 +19,24 @@ struct DirectJson::Place {
     char before;  // '{' of the first member, ',' of others: what stands there counts only behind the right one
   };
 
+  enum class Form : std::uint8_t { Simple, Spelled, Json, Record, List, Map, Tuple };
+
+  static Form form_of(const ValueType& type) {
+    switch (type.kind) {
+      case Kind::Record: return Form::Record;
+      case Kind::List: return Form::List;
+      case Kind::Map: return Form::Map;
+      case Kind::Tuple: return Form::Tuple;
+      default: return type.is_json ? Form::Json : is_spelled(type) ? Form::Spelled : Form::Simple;
+    }
+  }
+
   Place(const ValuePart& part) : name(part.name), offset(part.offset), type(part.type) {
     if (type->kind == Kind::Optional) {
       optional = type;
       type = type->element;
     }
+    form = form_of(*type);
     for (const ValuePart& inner : type->parts) parts.emplace_back(inner);
     if (type->element != nullptr) parts.emplace_back(ValuePart{{}, 0, type->element});
     required = static_cast<std::size_t>(std::count_if(parts.begin(), parts.end(), [](const Place& p) { return p.optional == nullptr; }));
@@ -31,6 +46,8 @@ struct DirectJson::Place {
   std::size_t offset;
   const ValueType* type;  // within the optional, if it is one
   const ValueType* optional = nullptr;
+  Form form = Form::Simple;
+  bool had_near_miss = false;   // of its name
   std::vector<Place> parts;     // of a record or tuple; or the one element of a list or map
   std::size_t required = 0;     // parts that are not optional
   std::vector<Member> members;  // in the order in which they mostly come, but for long ones
@@ -97,7 +114,7 @@ class DirectJson::Reading : private JsonValues {
     void* const value = record_ + step.offset;
     auto* const place = static_cast<Place*>(step.place);
     switch (step.what) {
-      case JsonStep::What::Simple: return simple(*step.type, value) ? at_ : nullptr;
+      case JsonStep::What::Simple: return simple(*step.type, value) || converted(*step.type, value, at) ? at_ : nullptr;
       case JsonStep::What::Value: return part(*place, value) ? at_ : nullptr;
       case JsonStep::What::Object: return place->optional->add(value, [](void*) { return true; }) ? at_ : nullptr;
       default: return skip(kDepth) ? at_ : nullptr;
@@ -130,13 +147,22 @@ class DirectJson::Reading : private JsonValues {
   }
 
   [[gnu::always_inline]] bool plain(Place& place, void* value) {
-    switch (place.type->kind) {
-      case Kind::Record: return record(place, value);
-      case Kind::List: return list(place, value);
-      case Kind::Map: return map(place, value);
-      case Kind::Tuple: return tuple(place, value);
-      default: return simple(*place.type, value);
+    const char* const begin = at_;
+    if (place.form == Place::Form::Simple) return simple(*place.type, value) || converted(*place.type, value, begin);
+    switch (place.form) {
+      case Place::Form::Record: return record(place, value);
+      case Place::Form::List: return list(place, value);
+      case Place::Form::Map: return map(place, value);
+      case Place::Form::Tuple: return tuple(place, value);
+      case Place::Form::Json: return any_json(place, value);
+      default: return spelled(*place.type, value);
     }
+  }
+  [[gnu::noinline]] bool any_json(const Place& place, void* value) {
+    const char* const begin = at_;
+    if ((place.optional != nullptr && peek() == 'N') || !skip(kDepth)) return false;
+    place.type->set_text(value, compact_json({begin, at_}));
+    return true;
   }
 
   /// Reads a part of a record, and notes what no row of the same shape has between its values.
@@ -152,7 +178,7 @@ class DirectJson::Reading : private JsonValues {
     auto* const found = std::exchange(found_, nullptr);
     const bool read = part(place, value);
     found_ = found;
-    const auto what = place.optional == nullptr && is_simple(place.type->kind) ? JsonStep::What::Simple : JsonStep::What::Value;
+    const auto what = place.optional == nullptr && place.form == Place::Form::Simple ? JsonStep::What::Simple : JsonStep::What::Value;
     found_->push_back({begin, at_, what, offset_of(value), place.type, &place});
     return read;
   }
@@ -212,6 +238,7 @@ class DirectJson::Reading : private JsonValues {
     blanks();
     const auto found = std::find_if(place.parts.begin(), place.parts.end(), [&](const Place& part) { return part.name == name; });
     part = found == place.parts.end() ? nullptr : &*found;
+    if (part == nullptr && !find_alike(place, name, part)) return false;
     if (static_cast<std::size_t>(at_ - begin) > ShortText::kSize) return true;
     const ShortText text({begin, at_});
     auto& members = place.members;
@@ -225,6 +252,13 @@ class DirectJson::Reading : private JsonValues {
     }
     next = static_cast<std::size_t>(member - members.begin()) + 1;
     return true;
+  }
+  /// Gives up the first time that a name only comes near that of an optional field, so that the general reader can warn of it.
+  static bool find_alike(Place& place, std::string_view name, Place*& part) {
+    const auto near = std::ranges::find_if(place.parts, [&](const Place& field) { return likeness(name, field.name) != Likeness::None; });
+    if (near == place.parts.end()) return true;
+    if (const auto index = field_for(name, place.type->parts)) part = &place.parts[*index];
+    return part != nullptr || near->optional == nullptr || std::exchange(near->had_near_miss, true);
   }
   bool member_name(std::string_view& name) {
     if (!take('"') || !text(name)) return false;
@@ -279,6 +313,7 @@ class DirectJson::Reading : private JsonValues {
       case 't': return take("true");
       case 'f': return take("false");
       case 'n': return take("null");
+      case 'N': return take("NaN");
       case '{':
         return depth > 0 && elements('{', '}', [&] {
                  std::string_view ignored;

@@ -56,6 +56,13 @@ class JsonDocument {
   /// Replaces the content by that of `text`, which must be shorter than 4 GiB. After a fault it is undefined.
   std::optional<JsonFault> parse(std::string_view text);
 
+  /// The same, and it takes what programs write although it is no JSON: NaN, Infinity and -Infinity; numbers beyond a double, as
+  /// infinite ones; and half a surrogate pair, as U+FFFD.
+  std::optional<JsonFault> parse_leniently(std::string_view text);
+
+  /// A value as it stands in the text that was parsed, which must still be there.
+  std::string_view source(std::uint32_t index) const;
+
   /// The root is node 0.
   const JsonNode& node(std::uint32_t index) const { return nodes_[index]; }
   std::string_view text(std::uint32_t index) const {
@@ -69,9 +76,14 @@ class JsonDocument {
  private:
   class Builder;
 
+  std::string_view source_;
+  mutable std::vector<JsonNode::Span> spans_;  // of the nodes in it, once one was asked for
   std::vector<JsonNode> nodes_;
   std::string texts_;
   std::vector<std::uint32_t> open_;  // arrays and objects not yet closed, while parsing
 };
+
+/// A text that parse_leniently() takes, as JSON in one line: without blanks between its parts, and with null for NaN and Infinity.
+std::string compact_json(std::string_view text);
 
 }  // namespace weir

@@ -1,5 +1,7 @@
 #include <weir/connectors/json_format.hpp>
 
+#include <algorithm>
+
 #include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/text_encoding.hpp>
 
@@ -20,8 +22,11 @@ std::unique_ptr<AnyScanner> make_json_scanner(const JsonOptions& options) {
   return any_scanner([options](FilePosition start) { return JsonScanner({}, start, options.max_row_bytes); });
 }
 
-JsonRowParser::JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options)
-    : file_(std::move(file)), direct_(std::make_unique<DirectJson>(record)), times_(options.time_unit) {}
+JsonRowParser::JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options, const Notation& notation)
+    : file_(std::move(file)),
+      record_(notated(record, notation)),
+      direct_(std::make_unique<DirectJson>(*record_)),
+      times_(options.time_unit) {}
 JsonRowParser::~JsonRowParser() = default;
 JsonRowParser::JsonRowParser(JsonRowParser&&) noexcept = default;
 JsonRowParser& JsonRowParser::operator=(JsonRowParser&&) noexcept = default;
@@ -29,13 +34,34 @@ JsonRowParser& JsonRowParser::operator=(JsonRowParser&&) noexcept = default;
 std::optional<FormatError> JsonRowParser::parse(const Row& row, const ValueType& type, void* records) {
   if (row.cut) return row_too_long(file_, row);
   if (direct_->read(row, type, records, times_)) return std::nullopt;
-  if (const auto fault = document_.parse(row.text)) return format_error(file_, row, fault->at, fault->reason + advice(*fault, row.text));
+  if (const auto fault = document_.parse_leniently(row.text))
+    return format_error(file_, row, fault->at, fault->reason + advice(*fault, row.text));
   JsonReading reading(document_, times_);
-  if (type.add(records, [&](void* record) { return reading.read(0, *type.element, record); })) return std::nullopt;
+  const bool is_read = type.add(records, [&](void* record) { return reading.read(0, *record_, record); });
+  for (const std::string& miss : reading.near_misses()) {
+    constexpr std::size_t kMostWarnings = 16;  // names come from outside
+    if (near_misses_.size() == kMostWarnings || std::ranges::find(near_misses_, miss) != near_misses_.end()) continue;
+    near_misses_.push_back(miss);
+    warnings_.push_back(format_error(file_, row, 0, miss).message);
+  }
+  if (is_read) return std::nullopt;
   if (!reading.doubts()) return reading.error(file_, row);
-  warning_ = reading.error(file_, row).message;
+  warnings_.push_back(reading.error(file_, row).message);
   times_.settle();
   return parse(row, type, records);
+}
+
+std::string JsonRowParser::take_warning() {
+  if (warnings_.empty()) return times_.take_warning(file_);
+  std::string warning = std::move(warnings_.front());
+  warnings_.erase(warnings_.begin());
+  return warning;
+}
+
+RowContent JsonRowParser::content() const {
+  const ValueType& type = record_->kind == Kind::Optional ? *record_->element : *record_;
+  const bool has_members = type.kind == Kind::Map && type.element->parts[0].type->kind == Kind::Text;
+  return type.kind == Kind::Record || has_members ? RowContent::JsonObjects : RowContent::Any;
 }
 
 }  // namespace weir

@@ -1,24 +1,31 @@
 // JSON lines hold one value per line, and values can be anything a Record can be. JsonFormat<T> maps them:
 //
-//   record            object; unknown members are ignored, of a repeated one the last counts
-//   optional          null or absent
+//   record            object; unknown members are ignored, of a repeated one the last counts; other spellings of names: field_names.hpp
+//   optional          null or absent; NaN and "" too, where they are no value of the field
 //   map               object where keys are text, else array of [key, value]
 //   vector            array;  pair, tuple: array of exactly that many
-//   EventTime         ISO 8601 in UTC, written by option as milliseconds since 1970; both are read, and other units by option
+//   EventTime,        ISO 8601, written by option as milliseconds since 1970; both are read, as are the usual forms (time_format.hpp)
+//   Timestamp         and other units by option. Other forms and zones: notation.hpp
+//   Date              "2024-04-17";  TimeOfDay: "09:30:00.250"
 //   Duration          milliseconds; a text with a unit ("10s", "5min") is read too
-//   enum, char        its integer;  bool: true, false
+//   enum              its symbol, if WEIR_ENUM names it, or its integer;  char: its integer;  bool: true, false
 //   integers          whole numbers within the type's range; 3.0 is one
-//   float, double     numbers, written in the shortest form that reads back equal; see below
-//   text              string; bytes that are not UTF-8 are written as U+FFFD
+//   float, double     numbers, written with the fewest digits that read back equal; see below
+//   Decimal           a number, exactly; written with all digits of its scale
+//   text              string; bytes that are not UTF-8 are written as U+FFFD, and half a surrogate pair is read as that
+//   JsonText          any value
 //
-// A member that is absent or null where the field is not optional is an error. JSON has no NaN and no
-// infinity: they are written as null, and null is refused for a plain double and absent for an optional one.
+// Numbers and bool are also read from strings, and a text from a number or bool, as it is written. A member that is absent or null where
+// the field is not optional is an error. JSON has no NaN and no infinity: they are written as null, and null is refused for a plain
+// double and absent for an optional one. The words NaN and Infinity are read all the same.
+// Sources also read objects from one array, and from several lines each: line_ends.hpp.
 // Blank lines are no rows. Errors name the file, the line, the column and the field's path: bids[3].price.
 #pragma once
 
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/json_reading.hpp>
 #include <weir/connectors/json_writing.hpp>
+#include <weir/connectors/notation.hpp>
 #include <weir/connectors/text_lines.hpp>
 
 namespace weir {
@@ -45,21 +52,24 @@ class DirectJson;
 /// Reads the lines of one file, most of them directly.
 class JsonRowParser final : public RowParser {
  public:
-  JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options);
+  JsonRowParser(std::string file, const ValueType& record, const JsonOptions& options, const Notation& notation = {});
   ~JsonRowParser() override;
   JsonRowParser(JsonRowParser&&) noexcept;
   JsonRowParser& operator=(JsonRowParser&&) noexcept;
 
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
-  std::string take_warning() override { return std::exchange(warning_, {}); }
+  std::string take_warning() override;
   bool checks_utf8() const override { return true; }
+  RowContent content() const override;
 
  private:
   std::string file_;
+  std::shared_ptr<const ValueType> record_;  // with nobody else
   std::unique_ptr<DirectJson> direct_;
   JsonDocument document_;
   TimeNumbers times_;
-  std::string warning_;
+  std::vector<std::string> warnings_;
+  std::vector<std::string> near_misses_;  // that people were warned of
 };
 
 template <Record T>
@@ -70,26 +80,29 @@ class JsonFormat {
  public:
   using Record = T;
 
-  explicit JsonFormat(const JsonOptions& options = {}) : options_(options) {}
+  explicit JsonFormat(const JsonOptions& options = {}, const Notation& notation = {})
+      : options_(options), notation_(notation), type_(notated(value_type<T>(), notation)) {}
 
   JsonScanner scanner(FilePosition start = {}) const {
     return JsonScanner({}, start, options_.max_row_bytes);
   }
-  JsonReader<T> reader(std::string file) const { return JsonReader<T>(std::move(file), options_); }
+  JsonReader<T> reader(std::string file) const { return JsonReader<T>(std::move(file), options_, notation_); }
   std::string header() const { return {}; }
   void append(std::string& out, const T& record) const {
-    append_json(out, value_type<T>(), &record, options_.times);
+    append_json(out, *type_, &record, notation_.times.value_or(options_.times));
     out += '\n';
   }
 
   // For file sources.
   std::unique_ptr<AnyScanner> make_scanner() const { return make_json_scanner(options_); }
   std::unique_ptr<RowParser> make_parser(std::string file) const {
-    return std::make_unique<JsonRowParser>(std::move(file), value_type<T>(), options_);
+    return std::make_unique<JsonRowParser>(std::move(file), value_type<T>(), options_, notation_);
   }
 
  private:
   JsonOptions options_;
+  Notation notation_;
+  std::shared_ptr<const ValueType> type_;  // with its copies
 };
 
 }  // namespace weir

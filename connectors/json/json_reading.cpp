@@ -8,14 +8,15 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/ascii.hpp>
+#include <weir/connectors/field_names.hpp>
 #include <weir/connectors/strict_json.hpp>
+#include <weir/connectors/value_texts.hpp>
 
 namespace weir {
 namespace {
 
 constexpr double kExact = 0x1p53;  // up to here a double has every integer
-
-bool is_integer(Kind kind) { return kind >= Kind::Int8 && kind <= Kind::UInt64; }
 
 std::string_view expectation(Kind kind) {
   switch (kind) {
@@ -23,8 +24,10 @@ std::string_view expectation(Kind kind) {
       return "true or false";
     case Kind::Text:
       return "a text";
+    case Kind::Date: return "a date";
+    case Kind::TimeOfDay: return "a time of day";
     case Kind::Time:
-      return "a time like \"2001-01-01T00:47:00Z\" or milliseconds since 1970";
+    case Kind::Timestamp: return "a time like \"2001-01-01T00:47:00Z\" or milliseconds since 1970";
     case Kind::Duration:
       return "a duration like \"10s\" or \"5min\", or milliseconds";
     case Kind::List:
@@ -66,7 +69,9 @@ struct StrictReading {
     if (type.kind == Kind::List && found == JsonKind::Array) return read_elements(at, type, value, path);
     if ((type.kind == Kind::Record || type.kind == Kind::Map) && found == JsonKind::Object) return read_members(at, type, value, path);
     const bool rounds = found == JsonKind::Real && type.kind != Kind::Float32 && type.kind != Kind::Float64;
-    if (!rounds && JsonReading(document, times).read(at, type, value)) return true;
+    const bool has_own_kind = is_integer(type.kind) || is_real(type.kind) || type.kind == Kind::Bool || type.kind == Kind::Text;
+    const bool converts = has_own_kind && type.symbols.empty() && (found == JsonKind::Text) != (type.kind == Kind::Text);
+    if (!rounds && !converts && JsonReading(document, times).read(at, type, value)) return true;
     return refuse(path, strictly_wanted(type.kind) + " is wanted, not " + short_line(shown(at)));
   }
 
@@ -129,6 +134,8 @@ bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
     store(value, number);
     return true;
   };
+  const bool is_quoted_number = node(at).kind == JsonKind::Text && (is_integer(type.kind) || is_real(type.kind));
+  if (is_spelled(type) || is_quoted_number) return read_by_text(at, type, value);
   switch (type.kind) {
     case Kind::Record: return read_record(at, type, value);
     case Kind::List: return read_list(at, type, value);
@@ -136,20 +143,9 @@ bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
     case Kind::Tuple: return read_tuple(at, type, value);
     case Kind::Optional:
       type.clear(value);
-      return node(at).kind == JsonKind::Null || type.add(value, [&](void* inner) { return read(at, *type.element, inner); });
-    case Kind::Text:
-      if (node(at).kind != JsonKind::Text) return refuse(at, Fault::Kind, Kind::Text);
-      type.set_text(value, document_.text(at));
-      return true;
-    case Kind::Bool:
-      if (node(at).kind != JsonKind::Boolean) return refuse(at, Fault::Kind, Kind::Bool);
-      *static_cast<bool*>(value) = node(at).boolean;
-      return true;
-    case Kind::Decimal64:
-    case Kind::Decimal128:
-    case Kind::Date:
-    case Kind::TimeOfDay:
-    case Kind::Timestamp: return refuse(at, Fault::Kind, type.kind);
+      return is_absent(at, *type.element) || type.add(value, [&](void* inner) { return read(at, *type.element, inner); });
+    case Kind::Text: return read_text(at, type, value);
+    case Kind::Bool: return read_bool(at, *static_cast<bool*>(value));
     case Kind::Time: return read_time(at, *static_cast<EventTime*>(value));
     case Kind::Duration: return read_duration(at, *static_cast<Duration*>(value));
     case Kind::Float64: return read_real(at, type.kind, std::numeric_limits<double>::max(), *static_cast<double*>(value));
@@ -167,8 +163,47 @@ bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
     case Kind::UInt16: return integer(std::uint16_t{});
     case Kind::UInt32: return integer(std::uint32_t{});
     case Kind::UInt64: return integer(std::uint64_t{});
+    default: return false;
   }
-  return false;
+}
+
+/// Tables that became JSON have NaN or an empty text where a value is missing.
+bool JsonReading::is_absent(std::uint32_t at, const ValueType& wanted) const {
+  const JsonNode& value = node(at);
+  if (value.kind == JsonKind::Real) return std::isnan(value.real) && !is_real(wanted.kind);
+  if (value.kind != JsonKind::Text) return value.kind == JsonKind::Null;
+  return document_.text(at).empty() && wanted.kind != Kind::Text && wanted.element == nullptr && wanted.parts.empty();
+}
+
+bool JsonReading::read_text(std::uint32_t at, const ValueType& type, void* text) {
+  const JsonKind found = node(at).kind;
+  if (type.is_json) type.set_text(text, compact_json(document_.source(at)));
+  else if (found == JsonKind::Text) type.set_text(text, document_.text(at));
+  else if (found == JsonKind::Array || found == JsonKind::Object || is_absent(at, type)) return refuse(at, Fault::Kind, Kind::Text);
+  else type.set_text(text, document_.source(at));
+  return true;
+}
+
+bool JsonReading::read_bool(std::uint32_t at, bool& value) {
+  const JsonKind found = node(at).kind;
+  const std::string word = found == JsonKind::Text ? as_usual(document_.text(at), Kind::Bool) : "";
+  value = found == JsonKind::Boolean ? node(at).boolean : word == "true";
+  return found == JsonKind::Boolean || value || word == "false" || refuse(at, Fault::Kind, Kind::Bool);
+}
+
+bool JsonReading::read_by_text(std::uint32_t at, const ValueType& type, void* value) {
+  const JsonKind found = node(at).kind;
+  if (found == JsonKind::Array || found == JsonKind::Object || found == JsonKind::Null) return refuse(at, Fault::Kind, type.kind);
+  const std::string_view text = found == JsonKind::Text ? document_.text(at) : document_.source(at);
+  if (!is_spelled(type)) {
+    const NumberFault fault = read_number_text(text, type.kind, value);
+    return fault == NumberFault::None || refuse(at, fault == NumberFault::OutOfRange ? Fault::OutOfRange : Fault::Kind, type.kind);
+  }
+  auto misreading = read_spelled(text, type, value, times_);
+  if (!misreading) return true;
+  complaint_ = std::move(misreading->complaint);
+  advice_ = std::move(misreading->advice);
+  return refuse(at, times_.doubt() ? Fault::OtherUnit : Fault::Misread, type.kind);
 }
 
 bool JsonReading::read_record(std::uint32_t at, const ValueType& type, void* record) {
@@ -185,14 +220,42 @@ bool JsonReading::read_record(std::uint32_t at, const ValueType& type, void* rec
       part = std::find_if(parts.begin(), guess, has_name);
       if (part == guess) continue;
     }
-    if (!read(key + 1, *part->type, part->of(record))) return within(part->name);
+    if (!read_field(key + 1, *part, record)) return false;
     next = static_cast<std::size_t>(part - parts.begin()) + 1;
     seen[next - 1] = true;
   }
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    if (seen[i] || parts[i].type->kind == Kind::Optional) continue;
-    refuse(at, Fault::Missing, parts[i].type->kind);
-    return within(parts[i].name);
+  return std::ranges::find(seen, false) == seen.end() || read_other_members(at, type, record, seen);
+}
+
+bool JsonReading::read_field(std::uint32_t at, const ValuePart& field, void* record) {
+  const std::size_t outer_size = outer_.size();
+  (outer_ += field.name) += '.';
+  const bool is_read = read(at, *field.type, field.of(record));
+  outer_.resize(outer_size);
+  return is_read || within(field.name);
+}
+
+bool JsonReading::read_other_members(std::uint32_t at, const ValueType& type, void* record, const std::vector<bool>& seen) {
+  for (std::size_t i = 0; i < type.parts.size(); ++i) {
+    if (seen[i]) continue;
+    const ValuePart& field = type.parts[i];
+    bool is_found = false;
+    std::string advice;
+    for (std::uint32_t key = at + 1; key < node(at).next; key = node(key + 1).next) {
+      const std::string_view name = document_.text(key);
+      if (is_near_miss(name, field, type.parts)) advice = name_advice(type, field, name, outer_);
+      if (likeness(name, field.name) != Likeness::Alike || field_for(name, type.parts) != i) continue;
+      if (!read_field(key + 1, field, record)) return false;
+      is_found = true;
+    }
+    if (is_found) continue;
+    if (field.type->kind != Kind::Optional) {
+      advice_ = std::move(advice);
+      refuse(at, Fault::Missing, field.type->kind);
+      return within(field.name);
+    }
+    if (!advice.empty())
+      near_misses_.push_back("no member for field '" + outer_ + std::string(field.name) + "', so it stays empty" + advice);
   }
   return true;
 }
@@ -273,7 +336,8 @@ bool JsonReading::read_real(std::uint32_t at, Kind kind, double most, double& nu
   else if (value.kind == JsonKind::Integer) number = static_cast<double>(value.integer);
   else if (value.kind == JsonKind::UnsignedInteger) number = static_cast<double>(value.unsigned_integer);
   else return refuse(at, Fault::Kind, kind);
-  return std::abs(number) <= most || refuse(at, Fault::OutOfRange, kind);
+  const bool is_word = !std::isfinite(number) && !ascii::is_digit(document_.source(at).back());  // NaN or Infinity
+  return std::abs(number) <= most || is_word || refuse(at, Fault::OutOfRange, kind);
 }
 
 template <class Number>
@@ -311,19 +375,19 @@ FormatError JsonReading::error(std::string_view file, const Row& row) const {
   const std::string target = path_.empty() ? "the line" + kind : "field '" + path_ + "'" + kind;
   const bool null = fault_ == Fault::Kind && node(at_).kind == JsonKind::Null;
   const bool real = expected_ == Kind::Float32 || expected_ == Kind::Float64;
-  std::string_view advice;
-  if (fault_ == Fault::OtherUnit)
-    return format_error(file, row, at, complaint(row.text.substr(at)) + target + unit_advice(*times_.doubt()));
-  if (fault_ == Fault::Missing) advice = "; declare it std::optional to allow that";
+  std::string advice = advice_;
+  if (fault_ == Fault::OtherUnit) return format_error(file, row, at, complaint(row.text.substr(at)) + target + times_.advice());
+  if (fault_ == Fault::Missing && advice.empty()) advice = "; declare it std::optional to allow that";
   if (null) advice = "; declare it std::optional to allow null";
-  if (expected_ == Kind::Time && node(at_).kind == JsonKind::Real && std::abs(node(at_).real) <= kExact &&
-      likely_unit(static_cast<std::int64_t>(node(at_).real)) == TimeUnit::Seconds)
-    advice = kFractionAdvice;
+  const bool holds_others = node(at_).kind == JsonKind::Array || node(at_).kind == JsonKind::Object;
+  if (fault_ == Fault::Kind && expected_ == Kind::Text && holds_others) advice = "; declare it JsonText to take any JSON";
+  if (fault_ == Fault::Kind && expected_ == Kind::Time && !holds_others && !null)
+    advice = time_advice(node(at_).kind == JsonKind::Text ? document_.text(at_) : document_.source(at_));
   if (at_ == 0 && expected_ == Kind::Record && node(0).kind == JsonKind::Array)
     advice = "; each line must hold one record, not all of them an array";
   if (null && real)
     advice = "; NaN and infinity are written as null: declare it std::optional to read that";
-  return format_error(file, row, at, complaint(row.text.substr(at)) + target + std::string(advice));
+  return format_error(file, row, at, complaint(row.text.substr(at)) + target + advice);
 }
 
 /// What is wrong, up to the name of the field. `source` begins at the value.
@@ -333,9 +397,15 @@ std::string JsonReading::complaint(std::string_view source) const {
     case Fault::OutOfRange: return found(source) + " is out of range for ";
     case Fault::Size: return "an array of another size for ";
     case Fault::OtherUnit: return found(source) + " is read as milliseconds since 1970 for ";
+    case Fault::Misread: return found(source) + " " + complaint_ + " for ";
     case Fault::Kind: break;
   }
   const JsonNode& value = node(at_);
+  if (value.kind == JsonKind::Text && is_integer(expected_)) {
+    double number = 0;
+    if (read_number_text(document_.text(at_), Kind::Float64, &number) == NumberFault::None)
+      return found(source) + " is not an integer for ";
+  }
   if (value.kind == JsonKind::Real && is_integer(expected_)) {
     constexpr double int64_end = 9.3e18;  // integers beyond 64 bits were read as reals
     return found(source) +

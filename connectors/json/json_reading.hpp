@@ -5,6 +5,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/json_document.hpp>
@@ -25,14 +26,23 @@ class JsonReading {
   FormatError error(std::string_view file, const Row& row) const;
   /// Whether it was only that a time is in doubt.
   bool doubts() const { return fault_ == Fault::OtherUnit; }
+  /// Of optional fields that stay empty beside a member whose name comes near theirs, without a place.
+  const std::vector<std::string>& near_misses() const { return near_misses_; }
 
  private:
   /// What is wrong with a value, or with a member that is not there.
-  enum class Fault : std::uint8_t { Kind, OutOfRange, Size, Missing, OtherUnit };
+  enum class Fault : std::uint8_t { Kind, OutOfRange, Size, Missing, OtherUnit, Misread };
 
   const JsonNode& node(std::uint32_t at) const { return document_.node(at); }
 
   bool read_record(std::uint32_t at, const ValueType& type, void* record);
+  bool read_field(std::uint32_t at, const ValuePart& field, void* record);
+  /// Reads the members that are only spelled like a field without a value, and says what is missing after that.
+  bool read_other_members(std::uint32_t at, const ValueType& type, void* record, const std::vector<bool>& seen);
+  bool is_absent(std::uint32_t at, const ValueType& wanted) const;
+  bool read_text(std::uint32_t at, const ValueType& type, void* text);
+  bool read_bool(std::uint32_t at, bool& value);
+  bool read_by_text(std::uint32_t at, const ValueType& type, void* value);
   bool read_list(std::uint32_t at, const ValueType& type, void* list);
   bool read_map(std::uint32_t at, const ValueType& type, void* map);
   bool read_tuple(std::uint32_t at, const ValueType& type, void* tuple);
@@ -57,6 +67,10 @@ class JsonReading {
   Fault fault_ = Fault::Kind;
   Kind expected_ = Kind::Record;
   std::string path_;
+  std::string complaint_;  // of a value that was misread
+  std::string advice_;
+  std::string outer_;  // the path of the record that is being read, with a dot
+  std::vector<std::string> near_misses_;
 };
 
 }  // namespace weir

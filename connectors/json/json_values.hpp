@@ -13,6 +13,7 @@
 #include <weir/connectors/json_usual.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/time_numbers.hpp>
+#include <weir/connectors/value_texts.hpp>
 #include <weir/record/value_type.hpp>
 
 namespace weir {
@@ -40,9 +41,6 @@ class JsonValues {
     while (at_ != end_ && static_cast<unsigned char>(*at_) <= ' ' && (*at_ == ' ' || *at_ == '\t' || *at_ == '\n' || *at_ == '\r')) ++at_;
   }
 
-  static bool is_simple(Kind kind) {
-    return kind != Kind::Record && kind != Kind::List && kind != Kind::Map && kind != Kind::Tuple && kind != Kind::Optional;
-  }
   /// A value of a kind that holds no others. Inline, so that a record reads its numbers and texts without a call.
   [[gnu::always_inline]] bool simple(const ValueType& type, void* value) {
     switch (type.kind) {
@@ -62,6 +60,34 @@ class JsonValues {
       case Kind::Duration: return duration(*static_cast<Duration*>(value));
       default: return false;
     }
+  }
+
+  /// Where simple() has given up at `begin`: a number in quotes, or a number for a text.
+  [[gnu::noinline]] bool converted(const ValueType& type, void* value, const char* begin) {
+    at_ = begin;
+    const bool is_quoted = peek() == '"';
+    std::string_view found;
+    if (is_integer(type.kind) || is_real(type.kind))
+      return is_quoted && scalar(found) && read_number_text(found, type.kind, value) == NumberFault::None;
+    if (type.kind != Kind::Text || is_quoted || !scalar(found)) return false;
+    type.set_text(value, found);
+    return true;
+  }
+
+  /// See value_texts.hpp.
+  [[gnu::noinline]] bool spelled(const ValueType& type, void* value) {
+    std::string_view found;
+    return scalar(found) && !read_spelled(found, type, value, times_);
+  }
+
+  /// A text without its quotes, or a number as it is written.
+  bool scalar(std::string_view& found) {
+    if (take('"')) return text(found);
+    const char* const begin = at_;
+    double ignored = 0;
+    if (!real_number(ignored)) return false;
+    found = {begin, at_};
+    return true;
   }
 
   // Texts.

@@ -6,8 +6,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/connectors/json_document.hpp>
 #include <weir/connectors/strict_json.hpp>
 #include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/value_texts.hpp>
 
 namespace weir {
 namespace {
@@ -20,11 +22,11 @@ struct JsonStyle {
 void append_styled(std::string& out, const ValueType& type, const void* value, JsonStyle style);
 
 template <class Number>
-void append_real(std::string& out, Number number, JsonStyle style) {
+void append_json_real(std::string& out, Number number, JsonStyle style) {
   if (!std::isfinite(number)) out += "null";
   else if (style.strict) out += nlohmann::json(number).dump();
   else if (number == 0 && std::signbit(number)) out += "-0.0";  // without a fraction it would be read as the integer 0
-  else detail::append_number(out, number);
+  else append_real(out, number);
 }
 
 std::vector<ValuePart> present_by_name(std::vector<ValuePart> parts, const void* record) {
@@ -45,6 +47,30 @@ void append_record(std::string& out, const std::vector<ValuePart>& parts, const 
     append_styled(out, *part.type, part.of(record), style);
   }
   out += parts.empty() ? "{}" : "}";
+}
+
+/// The names that a notation gives may need escapes.
+void append_notated_record(std::string& out, const ValueType& type, const void* record, JsonStyle style) {
+  char before = '{';
+  for (const ValuePart& part : type.parts) {
+    append_json_text(out += std::exchange(before, ','), part.name);
+    append_styled(out += ':', *part.type, part.of(record), style);
+  }
+  out += type.parts.empty() ? "{}" : "}";
+}
+
+void append_any_json(std::string& out, std::string_view text) {
+  if (text.empty()) out += "null";
+  else if (JsonDocument().parse_leniently(text)) append_json_text(out, text);
+  else out += compact_json(text);
+}
+
+void append_spelled_json(std::string& out, const ValueType& type, const void* value, JsonStyle style) {
+  const std::size_t begin = out.size();
+  if (append_spelled(out, type, value, style.times) == Spelling::Number) return;
+  const std::string text = out.substr(begin);
+  out.resize(begin);
+  append_json_text(out, text);
 }
 
 void append_tuple(std::string& out, const ValueType& type, const void* tuple, JsonStyle style) {
@@ -103,6 +129,7 @@ void append_styled(std::string& out, const ValueType& type, const void* value, J
   switch (type.kind) {
     case Kind::Record:
       if (style.strict) return append_record(out, present_by_name(type.parts, value), value, style);
+      if (type.notation != nullptr) return append_notated_record(out, type, value, style);
       return append_record(out, type.parts, value, style);
     case Kind::Tuple: return append_tuple(out, type, value, style);
     case Kind::List: return append_list(out, type, value, style);
@@ -116,18 +143,19 @@ void append_styled(std::string& out, const ValueType& type, const void* value, J
       if (absent) out += "null";
       return;
     }
-    case Kind::Text: return append_json_text(out, type.text(value));
+    case Kind::Text: return type.is_json ? append_any_json(out, type.text(value)) : append_json_text(out, type.text(value));
     case Kind::Bool: out += *static_cast<const bool*>(value) ? "true" : "false"; return;
     case Kind::Time: {
+      if (type.notation != nullptr) return append_spelled_json(out, type, value, style);
       const bool quoted = style.times == TimeStyle::Iso;
       if (quoted) out += '"';
       append_time(out, *static_cast<const EventTime*>(value), style.times);
       if (quoted) out += '"';
       return;
     }
-    case Kind::Float32: return append_real(out, load<float>(value), style);
-    case Kind::Float64: return append_real(out, load<double>(value), style);
-    default: return append_integer(out, type.kind, value);
+    case Kind::Float32: return append_json_real(out, load<float>(value), style);
+    case Kind::Float64: return append_json_real(out, load<double>(value), style);
+    default: return is_spelled(type) ? append_spelled_json(out, type, value, style) : append_integer(out, type.kind, value);
   }
 }
 

@@ -51,7 +51,7 @@ template <class T>
 class KafkaSource final : public Source<T>, public TopicReader {
  public:
   KafkaSource(KafkaReading reading, MessageFormat format, SharedCodec codec)
-      : TopicReader(std::move(reading)), format_(format), codec_(std::move(codec)) {}
+      : TopicReader(std::move(reading)), format_(std::move(format)), codec_(std::move(codec)) {}
 
   std::vector<std::string> discover() override { return find_partitions(); }
   std::optional<Duration> rediscover() const override {
@@ -101,11 +101,13 @@ struct Kafka {
   KafkaOffsets end_offsets = {};                     // these partitions end before these offsets, and others as with KafkaEnd::Now
   KafkaCommit commit = KafkaCommit::AtCheckpoints;   // to `group`
   std::size_t prefetch_bytes = kKafkaPrefetchBytes;  // per task: memory for messages that are fetched and not yet read
+  Notation notation = {};                            // names of fields, formats and zones of times; see connectors/notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
     KafkaReading reading{{brokers, security, settings}, topic,  group,   start,    end,         look_every, errors,
                          detail::KafkaValue<T>::whole,  topics, pattern, end_time, end_offsets, commit,     prefetch_bytes};
-    return std::make_unique<detail::KafkaSource<T>>(std::move(reading), MessageFormat{format, delimiter, time_unit}, codec);
+    return std::make_unique<detail::KafkaSource<T>>(
+        std::move(reading), MessageFormat{.format = format, .delimiter = delimiter, .time_unit = time_unit, .notation = notation}, codec);
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

@@ -22,7 +22,7 @@ ObjectParts::ObjectParts(ObjectWriting writing, const ValueType& record) : writi
   if (writing_.roll_bytes > kMostPartBytes)
     throw PermanentFailure("roll_bytes may be 1 GiB at the most, not " + std::to_string(writing_.roll_bytes));
   if (!writing_.directory.empty() && !writing_.directory.ends_with('/')) writing_.directory += '/';
-  if (writing_.format.format == RowFormat::Csv) header_ = csv_header(record, {});
+  header_ = encoder_.header();
 }
 
 ObjectParts::~ObjectParts() = default;

@@ -112,16 +112,17 @@ struct ObjectSink {
   TimeStyle times = TimeStyle::Iso;
   Partition partition = {};
   Compression compression = Compression::None;  // `roll_bytes` then counts compressed bytes
+  Notation notation = {};                       // names of fields, formats and zones of times; see connectors/notation.hpp
 
   /// `partition_of(record)` or `partition_of(record, event_time)` names the folder below `directory`: "day=2015-07-15".
   template <class Function>
   ObjectSink<Server, Function> partitioned_by(Function partition_of) const {
-    return {server, directory, format, prefix, roll_bytes, roll_after, times, std::move(partition_of), compression};
+    return {server, directory, format, prefix, roll_bytes, roll_after, times, std::move(partition_of), compression, notation};
   }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    const MessageFormat rows{.format = format.value_or(kUsualFormat<T>), .times = times};
+    const MessageFormat rows{.format = format.value_or(kUsualFormat<T>), .times = times, .notation = notation};
     return std::make_unique<detail::ObjectWriter<T, Partition>>(
         ObjectWriting{object_server(server), directory, prefix, rows, roll_bytes, roll_after, compression}, partition);
   }

@@ -17,6 +17,7 @@ class WholeLines final : public RowParser {
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override {
     return row.cut ? row_too_long(split_, row) : parser_->parse(row, type, records);
   }
+  std::string take_warning() override { return parser_->take_warning(); }
 
  private:
   const std::string split_;
@@ -38,7 +39,8 @@ RowReading row_reading(const ObjectReading& reading, const std::string& split, c
     case RowFormat::Csv: break;
   }
   const CsvOptions csv{.delimiter = reading.format.delimiter, .header = reading.header, .time_unit = reading.format.time_unit};
-  return {make_csv_scanner(csv), std::make_unique<CsvRowParser>(split, record, csv)};
+  return {make_csv_scanner(with_notation(csv, reading.format.notation)),
+          std::make_unique<CsvRowParser>(split, record, csv, reading.format.notation)};
 }
 
 /// Gives the bytes of one block while the next one is fetched.
@@ -129,13 +131,14 @@ std::unique_ptr<UntypedReader> ObjectSplits::open_object(const std::string& spli
   auto bytes = std::make_unique<ObjectBytes>(
       split, known == index_.end() ? std::nullopt : std::optional((*read_)[known->second].version),
       [this, split](const ObjectVersion& version) { remember(split, version); }, *fetcher_);
-  return std::make_unique<TextRows>(TextRows::Start{.name = split,
-                                                    .from = from,
-                                                    .text = std::make_unique<StreamText>(TextOrigin{split}, std::move(bytes)),
-                                                    .scanner = std::move(rows.scanner),
-                                                    .parser = std::move(rows.parser),
-                                                    .errors = reading_.errors},
-                                    *context_);
+  return std::make_unique<TextRows>(
+      TextRows::Start{.name = split,
+                      .from = from,
+                      .text = std::make_unique<StreamText>(TextOrigin{.name = split, .content = rows.parser->content()}, std::move(bytes)),
+                      .scanner = std::move(rows.scanner),
+                      .parser = std::move(rows.parser),
+                      .errors = reading_.errors},
+      *context_);
 }
 
 }  // namespace weir

@@ -98,11 +98,19 @@ struct ObjectSource {
   CsvHeader header = CsvHeader::Present;
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   std::size_t side_by_side = 4;            // objects of a task that are open at a time
+  Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
     const auto every = follow == Follow::NewFiles ? std::optional(look_every) : std::nullopt;
     return std::make_unique<detail::TypedObjects<T>>(
-        ObjectReading{object_server(server), path, names, {format, delimiter, time_unit}, header, every, errors, side_by_side});
+        ObjectReading{object_server(server),
+                      path,
+                      names,
+                      {.format = format, .delimiter = delimiter, .time_unit = time_unit, .notation = notation},
+                      header,
+                      every,
+                      errors,
+                      side_by_side});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

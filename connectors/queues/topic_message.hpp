@@ -49,9 +49,9 @@ QueueRecord parts_of_message(const TopicMessage<T>*) {
 
 /// Without a `format`, text for std::string and JSON for all else.
 template <class T>
-QueueRecord queue_record(std::optional<RowFormat> format, std::optional<TimeUnit> time_unit = {}) {
+QueueRecord queue_record(std::optional<RowFormat> format, std::optional<TimeUnit> time_unit = {}, const Notation& notation = {}) {
   QueueRecord record = detail::parts_of_message(static_cast<const T*>(nullptr));
-  record.format = {.format = format.value_or(record.format.format), .time_unit = time_unit};
+  record.format = {.format = format.value_or(record.format.format), .time_unit = time_unit, .notation = notation};
   return record;
 }
 

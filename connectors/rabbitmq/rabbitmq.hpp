@@ -32,10 +32,11 @@ struct Consumed {
   std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
+  Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(
-        QueueReading{queue, consumer({server, virtual_host}, queue, When), queue_record<T>(format, time_unit), errors, When});
+        QueueReading{queue, consumer({server, virtual_host}, queue, When), queue_record<T>(format, time_unit, notation), errors, When});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };
@@ -63,12 +64,13 @@ struct RabbitExchange {
   std::optional<RowFormat> format = {};     // empty: text for std::string, otherwise JSON
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+  Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format)));
+    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format, {}, notation)));
   }
 
  private:

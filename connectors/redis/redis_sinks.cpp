@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/connectors/staged_fields.hpp>
+#include <weir/connectors/value_texts.hpp>
 #include <weir/redis/script_publisher.hpp>
 
 namespace weir {
@@ -48,14 +49,35 @@ bool is_absent(const ValuePart& part, const void* row) {
   return absent;
 }
 
-/// Names and values in turn.
-void stage_present_fields(std::string& rows, const ValueType& type, const void* row) {
-  for (const ValuePart& part : type.parts) {
-    if (is_absent(part, row)) continue;
-    stage_field(rows, part.name);
-    stage_field_by(rows, [&] { append_bare(rows, *part.type, part.of(row)); });
+/// Stages the fields of records as a notation has them.
+class FieldStager {
+ public:
+  FieldStager(const ValueType& type, const Notation& notation)
+      : type_(notated(type, notation)),
+        times_(notation.times.value_or(TimeStyle::Iso)),
+        decimal_point_(notation.decimal_point.value_or('.')) {}
+
+  const std::vector<ValuePart>& fields() const { return type_->parts; }
+  void append_value(std::string& rows, const ValuePart& part, const void* row) const {
+    const auto begin = static_cast<std::ptrdiff_t>(rows.size());
+    append_bare(rows, *part.type, part.of(row), times_);
+    const Kind kind = (part.type->kind == Kind::Optional ? part.type->element : part.type)->kind;
+    if (is_real(kind) || is_decimal(kind)) std::replace(rows.begin() + begin, rows.end(), '.', decimal_point_);
   }
-}
+  /// Names and values in turn.
+  void stage_present(std::string& rows, const void* row) const {
+    for (const ValuePart& part : fields()) {
+      if (is_absent(part, row)) continue;
+      stage_field(rows, part.name);
+      stage_field_by(rows, [&] { append_value(rows, part, row); });
+    }
+  }
+
+ private:
+  std::shared_ptr<const ValueType> type_;  // with its copies
+  TimeStyle times_;
+  char decimal_point_;
+};
 
 /// Redis has neither entries nor hashes without a field.
 void require_fields(const ValueType& type, const std::string& advice) {
@@ -123,10 +145,11 @@ StagingOptions RedisStream::staging(const ValueType& record, RowFormat chosen) c
   if (keep_entries != 0) stage_words(head, {"MAXLEN", "~", std::to_string(keep_entries)});
   stage_field(head, "*");
   if (!field.empty()) stage_field(head, field);
-  auto encode = [head, &record, whole = !field.empty(), encoder = MessageEncoder(record, {chosen})](std::string& rows, const void* row) {
+  auto encode = [head, fields = FieldStager(record, notation), whole = !field.empty(),
+                 encoder = MessageEncoder(record, {.format = chosen, .notation = notation})](std::string& rows, const void* row) {
     rows += head;
     if (whole) stage_field_by(rows, [&] { encoder.append(rows, row); });
-    else stage_present_fields(rows, record, row);
+    else fields.stage_present(rows, row);
     end_command(rows);
   };
   return scripted_staging({{server, database}, "stream '" + stream + "'", buffer_bytes, errors, &record, stream}, std::move(encode));
@@ -144,11 +167,12 @@ StagingOptions RedisChannel::staging(const QueueRecord& record) const {
 
 StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
   require_fields(*access.type, "RedisKeys writes them whole");
-  const auto stage = [&type = *access.type, expiry = expiry_ms(expire_after)](std::string& rows, const std::string& name, const void* row) {
+  const auto stage = [fields = FieldStager(*access.type, notation), expiry = expiry_ms(expire_after)](
+                         std::string& rows, const std::string& name, const void* row) {
     stage_words(rows, {"HSET", name});
-    stage_present_fields(rows, type, row);
+    fields.stage_present(rows, row);
     end_command(rows);
-    for (const ValuePart& part : type.parts) {
+    for (const ValuePart& part : fields.fields()) {
       if (is_absent(part, row)) stage_command(rows, {"HDEL", name, part.name});
     }
     if (!expiry.empty()) stage_command(rows, {"PEXPIRE", name, expiry});
@@ -158,11 +182,14 @@ StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
 }
 
 StagingOptions RedisKeys::staging(const redis::RowAccess& access) const {
-  const ValuePart* stored = value.empty() ? nullptr : &field_named(*access.type, value);
-  const auto stage = [stored, expiry = expiry_ms(expire_after), encoder = MessageEncoder(*access.type, {format})](
+  const FieldStager fields(*access.type, notation);
+  const ValuePart* stored =
+      value.empty() ? nullptr : fields.fields().data() + (&field_named(*access.type, value) - access.type->parts.data());
+  const auto stage = [fields, stored, expiry = expiry_ms(expire_after),
+                      encoder = MessageEncoder(*access.type, {.format = format, .notation = notation})](
                          std::string& rows, const std::string& name, const void* row) {
     stage_words(rows, {"SET", name});
-    stage_field_by(rows, [&] { stored != nullptr ? append_bare(rows, *stored->type, stored->of(row)) : encoder.append(rows, row); });
+    stage_field_by(rows, [&] { stored != nullptr ? fields.append_value(rows, *stored, row) : encoder.append(rows, row); });
     if (!expiry.empty()) stage_words(rows, {"PX", expiry});
     end_command(rows);
   };

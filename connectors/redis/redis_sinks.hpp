@@ -25,6 +25,7 @@ struct RedisStream {
   std::uint64_t keep_entries = 0;           // at least so many stay when old ones are trimmed; 0: all
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+  Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
@@ -47,12 +48,13 @@ struct RedisChannel {
   std::optional<RowFormat> format = {};     // empty: text for std::string, otherwise JSON
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
+  Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format)));
+    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format, {}, notation)));
   }
 
  private:
@@ -91,6 +93,7 @@ struct RedisHashes {
   std::optional<Duration> expire_after = {};  // since it was last written
   std::size_t buffer_bytes = kStagedBytes;    // per task; see staged_sink.hpp
   BadRowOptions errors = {};                  // rows that the server refuses; see connectors/refused_rows.hpp
+  Notation notation = {};                     // names of fields, formats and zones of times; see connectors/notation.hpp
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
@@ -117,6 +120,7 @@ struct RedisKeys {
   std::optional<Duration> expire_after = {};
   std::size_t buffer_bytes = kStagedBytes;
   BadRowOptions errors = {};  // rows that the server refuses; see connectors/refused_rows.hpp
+  Notation notation = {};     // names of fields, formats and zones of times; see connectors/notation.hpp
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/connectors/field_names.hpp>
 #include <weir/connectors/lost_position.hpp>
 #include <weir/connectors/warning.hpp>
 
@@ -34,8 +35,8 @@ struct StreamInfo {
 
 class StreamInput final : public QueueInput {
  public:
-  StreamInput(StreamOptions options, const ValueType& record, const QueueStart& start)
-      : options_(std::move(options)), source_(start.source), record_(record), connection_(options_.database, start.stop) {
+  StreamInput(StreamOptions options, std::shared_ptr<const ValueType> record, const QueueStart& start)
+      : options_(std::move(options)), source_(start.source), record_(std::move(record)), connection_(options_.database, start.stop) {
     connection_.require_stream(options_.stream);
     if (start.behind) {
       last_ = {start.behind->offset, start.behind->sequence.value_or(0)};
@@ -111,6 +112,16 @@ class StreamInput final : public QueueInput {
     if (lacks_last_ && !begins_later && info.deleted < last_) throw lost(PositionLoss::WentBack, "it has never had " + last);
   }
 
+  /// As the entry spells the name of a field.
+  std::string_view name_in(const Reply& fields, const ValuePart& part) const {
+    if (fields.find(part.name) != nullptr) return part.name;
+    for (std::size_t at = 0; at < fields.elements.size(); at += 2) {
+      const auto index = field_for(fields[at].text, record_->parts);
+      if (index && &record_->parts[*index] == &part) return fields[at].text;
+    }
+    return part.name;
+  }
+
   QueueMessage message_of(const Reply& fields) const {
     QueueMessage message{.bytes = {}, .topic = options_.stream, .place = place()};
     const auto value_of = [&](std::string_view name, Kind kind) {
@@ -123,9 +134,9 @@ class StreamInput final : public QueueInput {
       return message;
     }
     // Fields are text without types, as the columns of CSV are, so they become a row of CSV.
-    for (const ValuePart& part : record_.parts) {
-      if (&part != &record_.parts.front()) message.bytes += ',';
-      const Reply* value = value_of(part.name, part.type->kind);
+    for (const ValuePart& part : record_->parts) {
+      if (&part != &record_->parts.front()) message.bytes += ',';
+      const Reply* value = value_of(name_in(fields, part), part.type->kind);
       if (value == nullptr) continue;
       message.bytes += '"';
       for (const char byte : value->text) message.bytes.append(byte == '"' ? 2 : 1, byte);
@@ -136,7 +147,7 @@ class StreamInput final : public QueueInput {
 
   const StreamOptions options_;
   const std::string source_;
-  const ValueType& record_;
+  const std::shared_ptr<const ValueType> record_;  // with the source's other connections
   Connection connection_;
   EntryId last_;
   std::uint64_t passed_ = 0;  // entries that the stream ever had up to that one
@@ -175,13 +186,16 @@ class Subscriber final : public QueueInput {
 }  // namespace
 
 QueueReading stream_reading(const StreamOptions& options, QueueRecord record, BadRowOptions errors) {
-  const ValueType* type = record.value.type;
+  const auto type = notated(*record.value.type, record.format.notation);
   if (options.field.empty()) {
     if (type->kind != Kind::Record || !std::ranges::all_of(type->parts, [](const ValuePart& part) { return is_plain(*part.type); }))
       throw PermanentFailure("Redis: the fields of an entry make only records of plain fields; set .field to the one that has the record");
     record.format.format = RowFormat::Csv;
+    record.format.notation.delimiter = ',';  // as StreamInput writes its rows
+    record.format.notation.quotes = CsvQuotes::Enclose;
+    record.format.notation.formulas = CsvFormulas::Keep;
   }
-  auto connect = [options, type](const QueueStart& start) { return std::make_unique<StreamInput>(options, *type, start); };
+  auto connect = [options, type](const QueueStart& start) { return std::make_unique<StreamInput>(options, type, start); };
   return {options.stream, std::move(connect), record, std::move(errors)};
 }
 

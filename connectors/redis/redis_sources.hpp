@@ -41,10 +41,11 @@ struct RedisEntries {
   RedisStart start = RedisStart::Beginning;
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
+  Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(
-        redis::stream_reading({{server, database}, stream, field, start}, queue_record<T>(format, time_unit), errors));
+        redis::stream_reading({{server, database}, stream, field, start}, queue_record<T>(format, time_unit, notation), errors));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };
@@ -61,10 +62,11 @@ struct RedisMessages {
   std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
+  Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(
-        QueueReading{channels, redis::subscriber(server, channels), queue_record<T>(format, time_unit), errors});
+        QueueReading{channels, redis::subscriber(server, channels), queue_record<T>(format, time_unit, notation), errors});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include <weir/base/result.hpp>
-#include <weir/connectors/line_ends.hpp>
 
 namespace weir {
 namespace {
@@ -121,7 +120,8 @@ std::optional<ReadResult> DecodedText::decompress(ByteInput& input) {
     input_ended_ = got.bytes.empty() && !got.wait && step.written == 0;
   }
   undecoded_.resize(filled);
-  if (filled > 0) add_block();
+  const bool shows_too_little = !encoding_ && wait && filled < kShortHeadBytes && LineEnds::needs_more(undecoded_, origin_.content);
+  if (filled > 0 && !shows_too_little) add_block();
   return wait;
 }
 
@@ -139,9 +139,9 @@ void DecodedText::add_block() {
     text.resize(decoded.text);
     undecoded_.erase(0, decoded.bytes);
   }
-  if (is_first) ends_in_cr_ = lines_end_in_cr(text);
+  if (is_first) rewriting_ = LineEnds(text, origin_.content);
   if (text.empty()) return;
-  if (ends_in_cr_) replace_cr_by_lf(text);
+  rewriting_.rewrite(text);
   if (text.size() < text.capacity() / 2) text.shrink_to_fit();
   const auto line_ends = static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
   kept_bytes_ += text.size();
@@ -175,7 +175,7 @@ void DecodedText::check_integrity(ByteInput& input) {
 }
 
 void DecodedText::require_whole() const {
-  if (is_whole()) return;
+  if (is_whole()) return rewriting_.require_whole(origin_.name);
   throw PermanentFailure(origin_.name + " is truncated: it ends after " + std::to_string(read_bytes_) + " bytes, in the middle of its " +
                          std::string(name_of(compression_)) + " data; replace it with a whole copy");
 }

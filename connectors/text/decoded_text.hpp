@@ -15,6 +15,7 @@
 #include <string>
 
 #include <weir/connectors/decompressor.hpp>
+#include <weir/connectors/line_ends.hpp>
 #include <weir/connectors/row_text.hpp>
 
 namespace weir {
@@ -35,7 +36,7 @@ class DecodedText {
 
   /// Whether the bytes that were read end with a member.
   bool is_whole() const { return !decompressor_ || decompressor_->is_between_members(); }
-  /// Throws PermanentFailure unless they do.
+  /// Throws PermanentFailure unless they do, and where they end within an array of JSON.
   void require_whole() const;
   std::uint64_t read_bytes() const { return read_bytes_; }
 
@@ -68,7 +69,7 @@ class DecodedText {
   bool input_ended_ = false;
   std::string undecoded_;
   std::optional<Encoding> encoding_;  // this and the next are known with the first block
-  bool ends_in_cr_ = false;
+  LineEnds rewriting_;
 
   std::deque<Block> blocks_;
   std::size_t kept_bytes_ = 0;  // of their text

@@ -69,6 +69,7 @@ struct TextOrigin {
   std::string name;                    // for messages
   Encoding encoding = Encoding::Utf8;  // unless a byte order mark says otherwise
   std::uint64_t max_row_bytes = kMaxRowBytes;
+  RowContent content = RowContent::Any;
 };
 
 }  // namespace weir

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <weir/connectors/line_ends.hpp>
-
 namespace weir {
 
 void StreamText::start_at(const FilePosition& position) {
@@ -34,6 +32,7 @@ std::optional<ReadResult> StreamText::look_at_head() {
     const ByteInput::Bytes got = input_->at(buffer_.size(), kLongHeadBytes - buffer_.size());
     // A first line that somebody types must not wait for more.
     if (got.wait && buffer_.size() < kSignatureBytes && buffer_.find('\n') == std::string::npos) return got.wait;
+    if (got.wait && LineEnds::needs_more(buffer_, origin_.content)) return got.wait;
     if (got.bytes.empty()) break;
     buffer_ += got.bytes;
   }
@@ -41,7 +40,7 @@ std::optional<ReadResult> StreamText::look_at_head() {
   const Compression compression = compression_of_content(buffer_, origin_.name);
   if (compression != Compression::None || encoding_of_mark(buffer_).value_or(origin_.encoding) != Encoding::Utf8)
     decoded_.emplace(origin_, compression).start_at(start_.value_or(FilePosition{}));
-  ends_in_cr_ = lines_end_in_cr(buffer_);
+  line_ends_ = LineEnds(buffer_, origin_.content);
   return std::nullopt;
 }
 
@@ -49,14 +48,18 @@ TextStep StreamText::next_plain() {
   constexpr std::size_t kBlockBytes = 256 << 10;  // large enough that the calls do not count
   if (start_) {
     offset_ = start_->offset;
+    line_ends_.restart();
     return {.kind = TextStep::Kind::Begin, .begin = *std::exchange(start_, std::nullopt)};
   }
   const ByteInput::Bytes got = input_->at(offset_, kBlockBytes);
   if (got.wait) return {.kind = TextStep::Kind::Wait, .wait = *got.wait};
-  if (got.bytes.empty()) return {TextStep::Kind::End};
+  if (got.bytes.empty()) {
+    line_ends_.require_whole(origin_.name);
+    return {TextStep::Kind::End};
+  }
   offset_ += got.bytes.size();
-  if (!ends_in_cr_) return {.text = got.bytes};
-  replace_cr_by_lf(buffer_.assign(got.bytes));
+  if (!line_ends_.rewrites()) return {.text = got.bytes};
+  line_ends_.rewrite(buffer_.assign(got.bytes));
   return {.text = buffer_};
 }
 

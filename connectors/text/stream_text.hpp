@@ -28,7 +28,7 @@ class StreamText final : public RowText {
   const TextOrigin origin_;
   const std::unique_ptr<ByteInput> input_;
   bool knows_head_ = false;
-  bool ends_in_cr_ = false;
+  LineEnds line_ends_;
   std::string buffer_;  // the head, and later a block whose line ends are rewritten
   std::optional<DecodedText> decoded_;
   std::optional<FilePosition> start_;  // until Begin has told it

@@ -58,8 +58,10 @@ ReadResult TextRows::read(AnyBatch& batch, const ValueType& type, void* records,
 
 ReadResult TextRows::finish_read(ReadResult result) {
   bad_rows_.flush();
-  const std::string warning = start_.parser->take_warning();
-  if (!warning.empty() && (!start_.may_warn || start_.may_warn())) warn(context_.name(), warning);
+  for (std::string warning; !(warning = start_.parser->take_warning()).empty();) {
+    const std::string advice = warning.substr(std::min(warning.rfind(';'), warning.size()));
+    if (!start_.may_warn || start_.may_warn(advice)) warn(context_.name(), warning);
+  }
   return result;
 }
 
@@ -81,8 +83,12 @@ bool TextRows::bind_header() {
     if (!row) break;
     auto error = start_.parser->bind(*row);
     if (error) {
-      if (!refusal_) refusal_ = std::move(error);
-      continue;
+      const std::optional<char> delimiter = start_.parser->bind_by_other_delimiter(*row);
+      if (!delimiter) {
+        if (!refusal_) refusal_ = std::move(error);
+        continue;
+      }
+      start_.scanner->use_delimiter(*delimiter);
     }
     before_header_ = false;
     if (from_.offset > 0) {

@@ -27,8 +27,8 @@ class TextRows final : public UntypedReader {
     BadRowOptions errors = {};
     std::uint64_t max_row_bytes = kMaxRowBytes;  // the scanner's
     double rows_per_second = 0;                  // 0: as many as it can
-    /// Asked before a warning of the parser is shown, where a text is opened more than once.
-    std::function<bool()> may_warn = {};
+    /// Asked before a warning of the parser is shown, where a text is opened more than once. It gets the part behind the last semicolon.
+    std::function<bool(const std::string& advice)> may_warn = {};
   };
 
   /// Reads the header, if it is at hand.

@@ -51,5 +51,6 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/FindTCMalloc.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindxxHash.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindZstandard.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/FindCctz.cmake"
   DESTINATION "${weir_package_dir}")
 include(WeirPackage)

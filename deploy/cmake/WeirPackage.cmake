@@ -29,7 +29,7 @@ set(CPACK_DEBIAN_NODE_PACKAGE_NAME weir)
 set(CPACK_DEBIAN_NODE_PACKAGE_SECTION net)
 set(CPACK_COMPONENT_NODE_DESCRIPTION "A node of a Weir cluster, and the command line that submits jobs to it.")
 set(CPACK_DEBIAN_NODE_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS adduser)
+set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "adduser, tzdata")
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
   "${weir_debian}/conffiles" "${weir_debian}/postinst" "${weir_debian}/prerm" "${weir_debian}/postrm")
 
@@ -37,7 +37,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libweir-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "What pipelines are built with: headers, static libraries and the CMake package Weir.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "g++, cmake (>= 3.25), capnproto, libcapnp-dev, libcaf-dev, libgoogle-perftools-dev, \
-liblmdb-dev, libraft-dev, libspdlog-dev, libxxhash-dev, libzstd-dev, zlib1g-dev")
+libcctz-dev, liblmdb-dev, libraft-dev, libspdlog-dev, libxxhash-dev, libzstd-dev, tzdata, zlib1g-dev")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "weir (= ${PROJECT_VERSION}), ninja-build")
 # What jobs need that use a connector.
 set(weir_clients pkgconf)

@@ -21,6 +21,8 @@
 #include <string>
 #include <string_view>
 
+#include <weir/record/json_text.hpp>
+
 namespace weir {
 
 namespace detail {
@@ -226,7 +228,7 @@ static_assert(sizeof(Text) == 16);
 
 /// The types of fields that hold text. They are stored alike, so a field may change from one to the other.
 template <class T>
-concept TextType = std::same_as<T, std::string> || std::same_as<T, Text>;
+concept TextType = std::same_as<T, std::string> || std::same_as<T, Text> || std::same_as<T, JsonText>;
 
 }  // namespace weir
 

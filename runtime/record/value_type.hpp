@@ -22,6 +22,7 @@
 namespace weir {
 
 struct ValueType;
+struct ValueNotation;
 
 /// A field of a record, or an element of a tuple, which has no name.
 struct ValuePart {
@@ -47,6 +48,8 @@ struct ValueType {
   DecimalType digits{};                   // of a decimal; logical_value.hpp reads and writes such values
   std::span<const EnumSymbol> symbols{};  // of an enum that WEIR_ENUM names, in that order; otherwise empty
   std::string_view enum_name{};           // of such an enum, as it was written there
+  bool is_json = false;                   // of Kind::Text: a JsonText, which is also a std::string
+  const ValueNotation* notation = nullptr;  // only in the copies that connectors make for other names and formats
 
   std::string_view text(const void* value) const {
     return is_string ? std::string_view(*static_cast<const std::string*>(value)) : static_cast<const Text*>(value)->view();
@@ -155,7 +158,8 @@ ValueType make_value_type() {
     type.visit_elements = ElementsOf<T>::visit;
   } else if constexpr (TextType<T>) {
     type.kind = Kind::Text;
-    type.is_string = std::is_same_v<T, std::string>;
+    type.is_string = !std::is_same_v<T, Text>;
+    type.is_json = std::is_same_v<T, JsonText>;
   } else if constexpr (LogicalType<T>) {
     type.kind = Codec<T>::kind;
     type.digits = Codec<T>::digits;

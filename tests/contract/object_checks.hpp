@@ -172,9 +172,27 @@ void check_collected_part(ObjectContractServer& server, const auto& sink_at) {
   CHECK(server.get("collected") == contract_rows(1, 2));
 }
 
+void check_notation(ObjectContractServer& server, const auto& sink_at) {
+  server.create("notated");
+  auto sink = sink_at("notated");
+  sink.format = RowFormat::Csv;
+  sink.notation = {.names = {{"n", "Row #"}}, .delimiter = ';'};
+  DrivenSink<ContractRow>(sink).publish(contract_rows(0, 3)).await([&] { return server.visible_names("notated").size() == 1; });
+  auto source = source_at<ContractRow>(sink);
+  source.format = RowFormat::Csv;
+  WEIR_CHECK_REFUSED("the header is 'Row #;key;text'", DrivenSource(source).read());
+  source.notation.names = sink.notation.names;
+  CHECK(DrivenSource(source).read() == contract_rows(0, 3));
+  server.put_object("notated", "array.json", R"([{"Row #":7,"key":"1","Text":2}])");
+  source.format = RowFormat::Json;
+  source.names = "*.json";
+  CHECK(DrivenSource(source).read() == std::vector<ContractRow>{{7, 1, "2"}});
+}
+
 void check_objects(ObjectContractServer& server, const auto& sink_at) {
   SUBCASE("a large part ends where its checkpoint has it and is read on from any row") { check_large_part(server, sink_at); }
   SUBCASE("objects are chosen by name and their bad rows are named") { check_names_and_bad_rows(server, sink_at); }
+  SUBCASE("parts have a notation, a header shows its delimiter, and an object may be one array") { check_notation(server, sink_at); }
   SUBCASE("parts roll by size and stay in their directory") { check_rolling(server, sink_at); }
   SUBCASE("compressed parts end where their checkpoint has them and are read on from any row") { check_compression(server, sink_at); }
   SUBCASE("an object that is replaced while it is half read is not continued") { check_replaced_object(server, sink_at); }

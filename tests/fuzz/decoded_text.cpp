@@ -6,6 +6,7 @@
 #include <random>
 #include <vector>
 
+#include <weir/connectors/json_document.hpp>
 #include <weir/connectors/stream_text.hpp>
 #include <weir/connectors/text_lines.hpp>
 
@@ -33,8 +34,8 @@ struct Read {
   std::vector<FilePosition> behind;  // each of them, as stored
 };
 
-Read read_from(const std::string& bytes, const FilePosition& from, std::uint64_t seed) {
-  StreamText text({"file"}, std::make_unique<HaltingBytes>(bytes, seed));
+Read read_from(const std::string& bytes, const FilePosition& from, std::uint64_t seed, RowContent content = RowContent::Any) {
+  StreamText text({.name = "file", .content = content}, std::make_unique<HaltingBytes>(bytes, seed));
   text.start_at(from);
   LineScanner scanner = TextFormat().scanner();
   Read read;
@@ -88,5 +89,45 @@ TEST_CASE("compressed text is continued at any row, and never read short without
       }
     };
     REQUIRE(lines_if_any().value_or(whole.lines) == whole.lines);
+  }
+}
+
+TEST_CASE("objects in an array become lines however they are laid out, from any row on, and an array that is cut is not read short") {
+  using namespace decoded_text_fuzz;
+  const auto objects_of = [](const Read& read) {
+    std::vector<std::string> objects;
+    for (const std::string& line : read.lines) {
+      if (std::string object = compact_json(line); !object.empty()) objects.push_back(std::move(object));
+    }
+    return objects;
+  };
+  for (std::uint64_t seed = 1; seed <= 3'000; ++seed) {
+    std::mt19937_64 random(seed);
+    const auto any_of = [&](std::initializer_list<const char*> texts) { return std::string(texts.begin()[random() % texts.size()]); };
+    const auto gap = [&] { return any_of({"", "", " ", "\n", "\r\n  ", "\n\n\t"}); };
+    std::vector<std::string> objects;
+    std::string file = any_of({"", "\xEF\xBB\xBF"}) + "[" + gap();
+    for (auto left = 1 + random() % 5; left > 0; --left) {
+      const std::string object =
+          "{" + gap() + "\"a\":" + gap() + any_of({"1", R"("]},\"")", R"("\\")", "[{},\n[]]", "\"é\""}) + gap() + "}";
+      objects.push_back(compact_json(object));
+      file += object + gap() + (left > 1 ? "," : "]") + gap();
+    }
+    CAPTURE(file);
+    const std::string bytes = seed % 2 == 0 ? file : compressed(Compression::Gzip, file);
+    const Read whole = read_from(bytes, {}, seed, RowContent::JsonObjects);
+    REQUIRE(objects_of(whole) == objects);
+    const auto row = static_cast<std::ptrdiff_t>(random() % objects.size());
+    REQUIRE(objects_of(read_from(bytes, *(whole.behind.begin() + row), seed + 1, RowContent::JsonObjects)) ==
+            std::vector(objects.begin() + row + 1, objects.end()));
+    const std::string cut = file.substr(0, file.find('[') + 1 + random() % (file.rfind(']') - file.find('[')));
+    const auto is_noticed = [&] {
+      try {
+        return JsonDocument().parse(objects_of(read_from(cut, {}, seed, RowContent::JsonObjects)).back()).has_value();
+      } catch (const PermanentFailure&) {
+        return true;
+      }
+    };
+    REQUIRE(is_noticed());
   }
 }

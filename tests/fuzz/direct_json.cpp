@@ -45,6 +45,27 @@ struct Usual {
 };
 WEIR_RECORD(Usual, id, name, note, at);
 
+enum class Size : std::uint8_t { Small, ExtraLarge };
+WEIR_ENUM(Size, Small, ExtraLarge);
+
+struct Varied {
+  std::int64_t user_id = 0;
+  std::optional<Text> post_code;
+  std::optional<double> fee;
+  Decimal<12, 2> price;
+  std::optional<Date> day;
+  Timestamp at;
+  Size size{};
+  std::optional<JsonText> payload;
+  std::map<std::string, std::string> labels;
+};
+WEIR_RECORD(Varied, user_id, post_code, fee, price, day, at, size, payload, labels);
+
+const std::vector<std::string> kVariedRows = {
+    R"({"userId":"9007199254740993","POST_CODE":4051.0,"fee":"4.90","price":4.9,"day":"2024-04-17","at":"17/Apr/2024:09:30:00 +0200",)"
+    R"("size":"extra_large","payload":{"a": [1.50, NaN, "\u00e9"]},"labels":{"floor":3,"side":"left"},"ratio":NaN})",
+    R"({"user_id":7,"post_code":"4051","fee":4.9,"price":"-1e2","day":null,"at":1713339000123.456,"size":1,"payload":"x","labels":{}})"};
+
 const std::vector<std::string> kRows = {
     R"({"id":9999999999999999999,"real":1.5e3,"narrow":0.1,"text":"a\\b\n\"ü€😀","maybe":null,"inner":{"number":-7,"text":""},)"
     R"("list":[{"number":1,"text":"a long text without any escape"},{"number":0,"text":"b"}],"flags":[true,false],)"
@@ -94,6 +115,10 @@ const std::vector<std::string> kPieces = {"\\",
                                           "\"maybe\":1,",
                                           "\"a\":\"b\",",
                                           "true",
+                                          "NaN",
+                                          "-Infinity",
+                                          "\"user_id\":1,",
+                                          "\"Post Code\":\"\",",
                                           "0000000000000000000000",
                                           std::string(1, '\0'),
                                           "\x7f"};
@@ -126,7 +151,7 @@ std::string usual_row(std::mt19937_64& random) {
 template <class T>
 std::optional<std::string> read_generally(const std::string& row) {
   JsonDocument document;
-  if (document.parse(row)) return std::nullopt;
+  if (document.parse_leniently(row)) return std::nullopt;
   TimeNumbers times(TimeUnit::Milliseconds);
   JsonReading reading(document, times);
   T record;
@@ -190,4 +215,25 @@ TEST_CASE("the same holds among rows of one shape, which are read many bytes at 
     detail::append_json(text, *record, TimeStyle::Iso);
     REQUIRE(text == read_generally<Usual>(row));
   }
+}
+
+TEST_CASE("the same holds for other spellings of names, for values of other kinds than their fields, and for exact ones") {
+  using namespace direct_json_fuzz;
+  DirectJson direct(value_type<Varied>());
+  TimeNumbers times(TimeUnit::Milliseconds);
+  std::size_t taken = 0;
+  for (std::uint64_t seed = 1; seed <= 40'000; ++seed) {
+    std::mt19937_64 random(seed);
+    const std::string row = changed(kVariedRows[seed % kVariedRows.size()], random);
+    CAPTURE(row);
+    const auto expected = read_generally<Varied>(row);
+    std::optional<Varied> record;
+    if (!direct.read({.text = row}, value_type<std::optional<Varied>>(), &record, times)) continue;
+    ++taken;
+    std::string text;
+    detail::append_json(text, *record, TimeStyle::Iso);
+    REQUIRE(text == expected);
+    REQUIRE_FALSE(JsonDocument().parse(text).has_value());
+  }
+  CHECK(taken > 10'000);
 }

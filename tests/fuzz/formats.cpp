@@ -8,6 +8,7 @@
 
 #include <weir/connectors/csv_format.hpp>
 #include <weir/connectors/json_format.hpp>
+#include <weir/connectors/time_format.hpp>
 
 using namespace weir;
 
@@ -29,6 +30,20 @@ struct Tree {
   std::map<std::string, std::pair<int, std::optional<std::string>>> index;
 };
 WEIR_RECORD(Tree, item, items, index);
+
+enum class Grade : std::uint8_t { Low, High };
+WEIR_ENUM(Grade, Low, High);
+
+struct Exact {
+  Decimal<20, 2> price;
+  Date day;
+  TimeOfDay clock;
+  Timestamp at;
+  EventTime local;
+  Grade grade{};
+  JsonText any;
+};
+WEIR_RECORD(Exact, price, day, clock, at, local, grade, any);
 
 std::string mutated(std::string bytes, std::mt19937_64& random, std::string_view alphabet) {
   for (auto left = random() % 6; left > 0 && !bytes.empty(); --left) {
@@ -169,4 +184,66 @@ TEST_CASE("hostile JSON lines are read or refused") {
   const JsonFormat<Tree> format;
   const Tree tree{item(1), {item(2), item(3)}, {{"k", {1, "v"}}}};
   fuzz(format, file_of<Tree>(format, {tree, tree, tree}), "\"\\{}[]:,\r\n 019.-eEnulltrue");
+}
+
+TEST_CASE("hostile exact values under a notation are read or refused") {
+  const Notation notation{.names = {{"price", "Cost \"Total\", $"}},
+                          .time_zone = "Europe/Zurich",
+                          .formats = {{"local", "%a, %e %b %y %I:%M:%S.%f %p %Z"}, {"day", "%Y%j"}},
+                          .formulas = CsvFormulas::Escape};
+  const Exact exact{Decimal<20, 2>("-4.90"),
+                    {19'830},
+                    {34'200'000'000'001},
+                    Timestamp::from_nanos(1'713'339'000'123'456'789),
+                    {1'729'989'000'000},
+                    Grade::High,
+                    R"({"a":[1.50,"\ud83d\ude00"]})"};
+  const CsvFormat<Exact> csv({.header = CsvHeader::None}, notation);
+  fuzz(csv, file_of<Exact>(csv, {exact, exact}), "\",\n019.-+eT:Z['=");
+  const JsonFormat<Exact> json({}, notation);
+  fuzz(json, file_of<Exact>(json, {exact, exact}), "\"\\{}[]:,\n 019.-+eNaud");
+}
+
+TEST_CASE("hostile times are found or not, and what is found is written so that it reads back") {
+  const std::vector<std::string> forms{"[17/Apr/2024:09:30:00 +0200]",
+                                       "Wed, 17 Apr 2024 07:30:00 GMT",
+                                       "Wed Apr 17 09:30:00 CEST 2024",
+                                       "Apr 17, 2024 9:30:00.25 PM",
+                                       "2024-10-27T02:30:00,123[Europe/Zurich]",
+                                       "20240417T093000-0330",
+                                       "Wed Apr 17 2024 09:30:00 GMT+0200 (Central European Summer Time)"};
+  const TimeFormat usual({}, "America/St_Johns", 2024);
+  std::size_t found = 0;
+  for (std::uint64_t seed = 1; seed <= 50'000; ++seed) {
+    std::mt19937_64 random(seed);
+    const std::string text = random_file(forms[seed % forms.size()], random, "0129 :/-+.,[](TZ");
+    CAPTURE(text);
+    const std::vector<char> exact(text.begin(), text.end());
+    const auto time = usual.find({exact.data(), exact.size()});
+    REQUIRE((time || !usual.read(text)));
+    if (!time || time->ms < -62'167'219'200'000 || time->ms > 253'402'300'799'999) continue;
+    ++found;
+    REQUIRE(usual.read(usual.text(*time)) == time);
+  }
+  CHECK(found > 5'000);
+}
+
+TEST_CASE("hostile formats of times are refused, or read and write") {
+  std::size_t usable = 0;
+  for (std::uint64_t seed = 1; seed <= 10'000; ++seed) {
+    std::mt19937_64 random(seed);
+    const std::string pattern = random_file("%a %-d %B %Y, %T.%6f %:z %% %j %s", random, "%%%YymdeHIpfzZ-:3 ");
+    CAPTURE(pattern);
+    std::optional<TimeFormat> format;
+    try {
+      format.emplace(pattern, "Asia/Kolkata", 2024);
+    } catch (const PermanentFailure&) {
+      continue;
+    }
+    ++usable;
+    const std::string text = format->text({static_cast<std::int64_t>(random()) >> random() % 30});
+    REQUIRE_FALSE(text.empty());
+    format->find(mutated(text, random, "019 :-"));
+  }
+  CHECK(usable > 2'000);
 }

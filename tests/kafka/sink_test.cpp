@@ -86,6 +86,13 @@ TEST_CASE("records are written as JSON, CSV or text, with any compression") {
   CHECK(texts.at(1).value == "");
 }
 
+TEST_CASE("a notation names the members of messages, and a key still goes by the field") {
+  WEIR_NEEDS_BROKER();
+  const auto message = written<Item>({{"tea", 1}}, {.key = "name", .notation = {.names = {{"name", "@item"}}}}).at(0);
+  CHECK(message.key == "tea");
+  CHECK(message.value == R"({"@item":"tea","price":1})");
+}
+
 TEST_CASE("a key goes to the partition that Java's producer chooses") {
   WEIR_NEEDS_BROKER();
   CHECK(written<Item>({{"foobar", 1}}, {.key = "name"}, 7).at(0).partition == (-790332482 & 0x7fffffff) % 7);  // its murmur2

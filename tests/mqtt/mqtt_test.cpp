@@ -43,6 +43,15 @@ TEST_CASE_FIXTURE(WithMosquitto, "records choose and learn their topics and a re
                      DrivenSource(Mqtt<ContractRow>{.server = server, .topic = "rooms/#", .client_id = "bad"}).read());
 }
 
+TEST_CASE_FIXTURE(WithMosquitto, "messages are written and read in a notation") {
+  const Notation notation{.names = {{"n", "@n"}}};
+  DrivenSink<ContractRow> sink(MqttTopic{.server = server, .topic = "notated", .retain = MqttRetain::Last, .notation = notation});
+  sink.publish({{7, 1, "a"}});
+  CHECK(output_of(broker.tool({"mosquitto_sub", "-t", "notated", "-C", "1"})) == R"({"@n":7,"key":1,"text":"a"})");
+  CHECK(DrivenSource(Mqtt<ContractRow>{.server = server, .topic = "notated", .client_id = "notated", .notation = notation}).read(1)[0].n ==
+        7);
+}
+
 TEST_CASE_FIXTURE(WithMosquitto, "what the broker will never take fails the job") {
   const auto publish = [&](const Said& said) { DrivenSink<Said>(MqttTopic{.server = server}).publish({said}).await_failure(); };
   WEIR_CHECK_REFUSED("refuses a message: not authorized", publish({"forbidden", "x"}));

@@ -191,6 +191,22 @@ TEST_CASE_FIXTURE(WithRedis, "a job may begin at the end of a stream that has wh
   CHECK(source.read(2) == contract_rows(1'000, 1'002));
 }
 
+TEST_CASE_FIXTURE(WithRedis, "a notation names the fields of entries and hashes, and shapes whole records") {
+  const Notation notation{.names = {{"sum", "Sum $"}}, .delimiter = ';', .decimal_point = ','};
+  const std::vector<Total> totals{{"a", "b", 2.5}};
+  const auto write = [&](const auto& sink, const std::string& key) {
+    DrivenSink<Total>(sink).publish(totals).await([&] { return redis.ask({"EXISTS", key}) == Words{"1"}; });
+  };
+  write(RedisHashes{.server = server, .prefix = "named:", .key = {"shop"}, .notation = notation}, "named:a");
+  CHECK(redis.ask({"HGET", "named:a", "Sum $"}) == Words{"2,5"});
+  write(RedisKeys{.server = server, .prefix = "row:", .key = {"shop"}, .format = RowFormat::Csv, .notation = notation}, "row:a");
+  CHECK(redis.ask({"GET", "row:a"}) == Words{"a;b;2,5"});
+  write(RedisStream{.server = server, .stream = "named", .notation = notation}, "named");
+  redis.ask({"XADD", "named", "*", "Shop", "c", "DAY", "d", "Sum $", "1"});
+  CHECK(DrivenSource(RedisEntries<Total>{.server = server, .stream = "named", .notation = notation}).read(2) ==
+        std::vector<Total>{{"a", "b", 2.5}, {"c", "d", 1}});
+}
+
 TEST_CASE_FIXTURE(WithRedis, "a bad entry is named by its ID or skipped") {
   redis.ask({"XADD", "bad", "17-3", "shop", "a", "day", "b", "sum", "much"});
   redis.ask({"XADD", "bad", "17-4", "shop", "a"});

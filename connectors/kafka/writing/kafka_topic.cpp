@@ -19,7 +19,8 @@ class MessageStager {
         sides_(sides),
         encoder_(value, {.format = options.format.value_or(value.kind == Kind::Text ? RowFormat::Text : RowFormat::Json),
                          .delimiter = options.delimiter,
-                         .times = options.times}),
+                         .times = options.times,
+                         .notation = options.notation}),
         codec_(options.codec ? options.codec->make_encoder(options.topic, value) : nullptr),
         partitioning_(options.partitioning),
         timestamps_(options.timestamps) {

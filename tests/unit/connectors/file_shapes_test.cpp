@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <weir/base/descriptor.hpp>
+#include <weir/connectors/compression.hpp>
 #include <weir/connectors/standard_input.hpp>
 
 #include "unit/connectors/file_trials.hpp"
@@ -23,6 +24,13 @@ struct Parcel {
   std::string note;
 };
 WEIR_RECORD(Parcel, id, note);
+
+struct Addressed {
+  std::int64_t id = 0;
+  std::optional<std::string> post_code;
+  std::optional<EventTime> at;
+};
+WEIR_RECORD(Addressed, id, post_code, at);
 
 void put_named(const TemporaryDirectory& directory, const Lines& names) {
   for (const std::string& name : names) {
@@ -155,4 +163,73 @@ TEST_CASE("standard input that lies too far back is not read again, and a cluste
   CHECK_THROWS_WITH_AS(input.read(2 << 20, 5), doctest::Contains("cannot be read again"), PermanentFailure);
   CHECK_THROWS_WITH_AS(TaskHarness(reader_of(TextLines{.path = "-"}), {.attempt = {3, 1}}).run(), doctest::Contains("no standard input"),
                        PermanentFailure);
+}
+
+TEST_CASE("a header shows semicolons, tabs or bars, also to a job that is resumed") {
+  const TemporaryDirectory directory;
+  for (const std::string delimiter : {";", "\t", "|"}) {
+    const auto row = [&](const std::string& id, const std::string& note) { return std::string(id).append(delimiter).append(note) + "\n"; };
+    put(directory / "in.csv",
+        "Parcels, April\n" + row("\"id\"", "Note") + row("1", "a, b") + row("2", "\"two\nlines\"") + row("3", "\"and\nmore\""));
+    CHECK(read_all(Csv<Parcel>{.path = directory / "in.csv"}) == Lines{"{1, a, b}", "{2, two\nlines}", "{3, and\nmore}"});
+    const Csv<Parcel> followed{.path = directory / "in.csv", .follow = Follow::NewFiles};
+    TaskHarness first(reader_of(followed));
+    first.run();
+    const Snapshot stored = first.snapshot();
+    append(directory / "in.csv", row("4", "\"the\nlast\""));
+    TaskHarness resumed(reader_of(followed), {}, {&stored});
+    resumed.run();
+    CHECK(taken<Parcel>(resumed) == Lines{"{4, the\nlast}"});
+  }
+  CHECK_THROWS_WITH(read_all(Csv<Parcel>{.path = directory / "in.csv", .notation = {.delimiter = ','}}), doctest::Contains("no column"));
+}
+
+TEST_CASE("objects of JSON are read from one array and from several lines each, plain or compressed") {
+  const TemporaryDirectory directory;
+  const JsonLines<Parcel> source{.path = directory / "in.json"};
+  for (const char* text : {R"([{"id":1,"note":"a],{"},{"id":2,"note":"b"}])",
+                           "[\r\n  {\r\n    \"id\": 1,\r\n    \"note\": \"a],{\"\r\n  },\r\n  {\"id\": 2, \"note\": \"b\"}\r\n]\r\n",
+                           "{\n  \"id\": 1,\n  \"note\": \"a],{\"\n}\n{\n  \"id\": 2,\n  \"note\": \"b\"\n}\n"}) {
+    for (const std::string& bytes : {std::string(text), compressed(Compression::Zstd, text)}) {
+      put(source.path, bytes);
+      CHECK(read_all(source) == Lines{"{1, a],{}", "{2, b}"});
+    }
+  }
+  put(source.path, "[]\n");
+  CHECK(read_all(source).empty());
+  put(source.path, R"([{"id":1,"note":"a"},null])");
+  CHECK_THROWS_WITH(read_all(source), doctest::Contains("in.json:2:1: null is not an object"));
+  put(source.path, R"([{"id":1,"note":"a"},)");
+  CHECK_THROWS_WITH(read_all(source), doctest::Contains("its array is not closed"));
+}
+
+TEST_CASE("an array that is followed gives its objects as they are written") {
+  const TemporaryDirectory directory;
+  put(directory / "in.json", "[\n");
+  TaskHarness task(reader_of(JsonLines<Parcel>{.path = directory / "in.json", .follow = Follow::NewFiles}));
+  task.run();
+  append(directory / "in.json", "{\"id\":1,\n\"note\":\"a\"},\n{\"id\":2,\n");
+  task.advance(Duration(1000));
+  CHECK(taken<Parcel>(task) == Lines{"{1, a}"});
+  append(directory / "in.json", "\"note\":\"b\"}\n]\n");
+  task.advance(Duration(1000));
+  CHECK(taken<Parcel>(task) == Lines{"{2, b}"});
+}
+
+TEST_CASE("a file gets each of its warnings") {
+  const TemporaryDirectory directory;
+  put(directory / "in.csv", "id,post.code,at\n1,4051,240417\n");
+  const std::string said = warnings_of([&] { read_all(Csv<Addressed>{.path = directory / "in.csv"}); });
+  CHECK(said.find("if 'post.code' is meant") != std::string::npos);
+  CHECK(said.find("it looks like a date") != std::string::npos);
+}
+
+TEST_CASE("lines of a log come with their times") {
+  const TemporaryDirectory directory;
+  put(directory / "syslog", "Apr 17 09:30:00 host cron: ran\n\n    at a stack trace\n");
+  TextLines lines{.path = directory / "syslog"};
+  const Notation notation{.time_zone = "Europe/Zurich", .year = 2024};
+  CHECK_THROWS_WITH(read_all(lines.with_times(notation)), doctest::Contains("syslog:3:1: '    at a stack trace' has no time"));
+  lines.errors = {BadRows::Skip};
+  warnings_of([&] { CHECK(read_all(lines.with_times(notation)) == Lines{"{1713339000000, Apr 17 09:30:00 host cron: ran}"}); });
 }

@@ -181,7 +181,7 @@ TEST_CASE("a value of another kind is refused with its place and path") {
   CHECK(error_of<Bid>(R"({"bidder":"Ann","price":"abc"})") ==
         "bids.jsonl:12:25: 'abc' is not a number for field 'price' (float64)");
   CHECK(error_of<Bid>(R"({"bidder":[1,"}"],"price":1})") ==
-        "bids.jsonl:12:11: an array is not a text for field 'bidder' (text)");
+        "bids.jsonl:12:11: an array is not a text for field 'bidder' (text); declare it JsonText to take any JSON");
   CHECK(error_of<Bid>(R"({"bidder":null,"price":1})") ==
         "bids.jsonl:12:11: null is not a text for field 'bidder' (text); declare it std::optional "
         "to allow null");
@@ -221,7 +221,7 @@ TEST_CASE("a number beyond its type is refused") {
         "bids.jsonl:12:20: -1 is out of range for field 'large' (uint64)");
   CHECK(error_of<Limits>(R"({"small":0,"large":0,"narrow":1e39})") ==
         "bids.jsonl:12:31: 1e39 is out of range for field 'narrow' (float32)");
-  CHECK(error_of<double>("1e999") == "bids.jsonl:12:5: '1e999' is beyond the range of a double");
+  CHECK(error_of<double>("1e999") == "bids.jsonl:12:1: 1e999 is out of range for the line (float64)");
 }
 
 TEST_CASE("a missing member is named with its path") {
@@ -242,7 +242,7 @@ TEST_CASE("text that is not JSON is refused where it stops being JSON") {
   CHECK(error_of<Bid>("{\"bidder\":\"a\",\"price\":1}\r{\"bidder\":\"b\",\"price\":2}")
             .ends_with("; lines that end in CR alone are one line: write the file with LF or CRLF"));
   CHECK(error_of<int>("1 2") == "bids.jsonl:12:3: invalid JSON near '2'");
-  CHECK(error_of<double>("NaN") == "bids.jsonl:12:1: invalid JSON near 'N'");
+  CHECK(error_of<double>("None") == "bids.jsonl:12:1: invalid JSON near 'N'");
   CHECK(error_of<int>(std::string_view("1\0", 2)) ==
         "bids.jsonl:12:2: a zero byte is not JSON; zero bytes are a sign of UTF-16: set .encoding = Encoding::Utf16LittleEndian or "
         "Utf16BigEndian");

@@ -1,0 +1,428 @@
+#include <algorithm>
+#include <charconv>
+#include <limits>
+
+#include <weir/base/text.hpp>
+#include <weir/connectors/csv_format.hpp>
+#include <weir/connectors/csv_formulas.hpp>
+#include <weir/connectors/field_names.hpp>
+#include <weir/connectors/json_document.hpp>
+#include <weir/connectors/text_encoding.hpp>
+#include <weir/connectors/text_scan.hpp>
+#include <weir/connectors/value_texts.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::size_t kHeaderExcerptBytes = 400;  // people need to see the names, not an endless line
+
+constexpr std::string_view kUsualDelimiters = ";\t|,";
+
+/// The type that a column has where it is not empty.
+const ValueType& present(const ValueType& type) { return type.kind == Kind::Optional ? *type.element : type; }
+
+std::string field_text(const ValuePart& field) {
+  return "field '" + std::string(field.name) + "' (" + std::string(name_of(present(*field.type).kind)) + ")";
+}
+
+bool is_number(std::string_view text) {
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size();
+}
+
+/// What the text of a field of this kind should have been.
+std::string_view expectation(Kind kind, std::string_view text) {
+  switch (kind) {
+    case Kind::Bool: return "true, false, 1 or 0";
+    case Kind::Text:  // of which only a JsonText can be wrong
+      return "JSON";
+    case Kind::Time: return "a time like 2001-01-01T00:47:00Z or milliseconds since 1970";
+    case Kind::Duration: return "a duration like 10s or 5min, or milliseconds";
+    default: break;
+  }
+  return is_integer(kind) && is_number(text) ? "an integer" : "a number";
+}
+
+std::string counted(std::size_t count, std::string_view noun) {
+  return std::to_string(count) + " " + std::string(noun) + (count == 1 ? "" : "s");
+}
+
+std::string with_point(std::string_view text) {
+  std::string number(text);
+  std::replace(number.begin(), number.end(), ',', '.');
+  return number;
+}
+
+/// Whether a blank follows each delimiter, as people type lists.
+bool is_padded(std::string_view header, char delimiter) {
+  const std::size_t first = header.find(delimiter);
+  if (first == std::string_view::npos) return false;
+  for (std::size_t at = first; at != std::string_view::npos; at = header.find(delimiter, at + 1)) {
+    if (at + 1 == header.size() || header[at + 1] != ' ') return false;
+  }
+  return true;
+}
+
+/// For a message: names the delimiter, other than the one that was used, with which the header would have the column.
+std::string delimiter_advice(std::string_view header, char used, std::string_view column) {
+  for (const char delimiter : kUsualDelimiters) {
+    if (delimiter == used) continue;
+    std::string scratch;
+    CsvFields names(header, delimiter, scratch, CsvQuotes::Enclose, CsvBlanks::Skip);
+    std::size_t count = 0;
+    bool found = false;
+    for (; const auto name = names.next(); ++count) found |= likeness(name->text, column) >= Likeness::Alike;
+    if (found && count > 1) return "; set .delimiter = '" + (delimiter == '\t' ? std::string("\\t") : std::string(1, delimiter)) + "'";
+  }
+  return {};
+}
+
+/// Whether a row of several lines would be as many rows of `width` columns if quotes stood for themselves.
+bool holds_rows(std::string_view text, char delimiter, std::size_t width) {
+  while (true) {
+    const std::size_t end = text.find('\n');
+    const std::string_view line = text.substr(0, end);
+    if (static_cast<std::size_t>(std::count(line.begin(), line.end(), delimiter)) + 1 != width) return false;
+    if (end == std::string_view::npos) return true;
+    text.remove_prefix(end + 1);
+  }
+}
+
+/// Nearly all numbers: few digits. False: look at it closely.
+template <class Number>
+bool read_plain_number(std::string_view text, const char* row_end, void* value) {
+  const char* at = text.data();
+  const char* const end = at + text.size();
+  const bool minus = std::is_signed_v<Number> && at != end && *at == '-';
+  if (minus) ++at;
+  std::uint64_t digits = 0;
+  std::size_t count = take_digits(at, row_end, digits);
+  if constexpr (std::is_integral_v<Number>) {
+    constexpr std::size_t kMostDigits = std::numeric_limits<Number>::digits10;
+    if (at != end || count == 0 || count > kMostDigits) return false;
+    store(value, static_cast<Number>(minus ? 0 - digits : digits));
+    return true;
+  } else {
+    std::size_t decimals = 0;
+    if (at != end && *at == '.') decimals = take_digits(++at, row_end, digits);
+    const auto exact = exact_decimal(digits, count + decimals, decimals);
+    if (at != end || count == 0 || !exact) return false;
+    store(value, minus ? -*exact : *exact);
+    return true;
+  }
+}
+
+template <class Number>
+bool read_number(std::string_view text, const char* row_end, void* value, bool& out_of_range) {
+  if constexpr (!std::is_same_v<Number, float>) {  // the nearest float is not always that to the nearest double
+    if (read_plain_number<Number>(text, row_end, value)) return true;
+  }
+  Number number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (end != text.data() + text.size()) return false;
+  out_of_range = error == std::errc::result_out_of_range;
+  if (error == std::errc{}) store(value, number);
+  return error == std::errc{};
+}
+
+bool is_usual_field(const ValuePart& field) { return !is_spelled(present(*field.type)) && !present(*field.type).is_json; }
+
+/// The columns that may be a field's: those with its name, or else those that are spelled alike and are no other field's.
+std::vector<std::size_t> columns_for(const ValuePart& field, const ValueType& record, const std::vector<std::string>& names) {
+  std::vector<std::size_t> exact;
+  std::vector<std::size_t> alike;
+  for (std::size_t column = 0; column < names.size(); ++column) {
+    const std::string_view name = without_blanks(names[column]);
+    if (names[column] == field.name) exact.push_back(column);
+    else if (const auto index = field_for(name, record.parts); index && &record.parts[*index] == &field) alike.push_back(column);
+  }
+  if (!exact.empty() || !alike.empty()) return exact.empty() ? alike : exact;
+  // A header has no other rows to go by, so here the case of a single letter does not count either.
+  const auto is_free = [&](const std::string& name) {
+    return without_blanks(name).size() == 1 && is_near_miss(without_blanks(name), field, record.parts);
+  };
+  for (std::size_t column = 0; field.name.size() == 1 && column < names.size(); ++column) {
+    if (is_free(names[column])) alike.push_back(column);
+  }
+  return alike;
+}
+
+std::string near_column_advice(const ValuePart& field, const ValueType& record, const std::vector<std::string>& names) {
+  const auto near = std::ranges::find_if(names, [&](const std::string& name) { return is_near_miss(name, field, record.parts); });
+  return near == names.end() ? "" : name_advice(record, field, *near);
+}
+
+}  // namespace
+
+CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvOptions& options, const Notation& notation)
+    : file_(std::move(file)),
+      record_(notated(record, notation)),
+      options_(with_notation(options, notation)),
+      may_change_delimiter_(options_.delimiter == ',' && !notation.delimiter),
+      is_usual_(options_.decimal_point == '.' && options_.formulas == CsvFormulas::Keep &&
+                std::ranges::all_of(record_->parts, is_usual_field)),
+      least_width_(record.parts.size()),
+      times_(options.time_unit) {
+  if (expects_header()) return;
+  for (const ValuePart& field : record_->parts) columns_.push_back(&field);
+}
+
+std::string CsvRowParser::take_warning() {
+  if (warnings_.empty()) return times_.take_warning(file_);
+  std::string warning = std::move(warnings_.front());
+  warnings_.erase(warnings_.begin());
+  return warning;
+}
+
+std::optional<FormatError> CsvRowParser::parse(const Row& row, const ValueType& type, void* records) {
+  if (row.cut) return cut_row(row);
+  if (type.add(records, [&](void* record) { return read(row, record); })) return std::nullopt;
+  if (times_.doubt()) {
+    warnings_.push_back(std::move(error_->message));
+    times_.settle();
+    return parse(row, type, records);
+  }
+  error_->empty = row.text.find_first_not_of(std::string{options_.delimiter, ' ', '\t'}) == std::string_view::npos;
+  return std::exchange(error_, std::nullopt);
+}
+
+bool CsvRowParser::read(const Row& row, void* record) {
+  CsvFields walk = fields_of(row, scratch_);
+  auto column = columns_.begin();
+  while (const auto field = walk.next()) {
+    if (column == columns_.end()) [[unlikely]] {
+      if (field->text.empty() && !field->quoted) continue;
+      return refuse(wrong_width(row));
+    }
+    if (field->quoted && options_.delimiter == '\t' && field->text.find('\n') != std::string_view::npos &&
+        holds_rows(row.text, '\t', columns_.size())) [[unlikely]] {
+      return refuse(plain_quote(row, *field));
+    }
+    const ValuePart* const part = *column++;
+    if (part == nullptr) continue;
+    const bool no_text = row.not_utf8 && !is_utf8(field->text);
+    const Fault fault = no_text ? Fault::NotUtf8 : read(*field, row, *part->type, part->of(record));
+    if (fault != Fault::None) [[unlikely]]
+      return refuse(bad_field(row, *field, *part, fault));
+  }
+  if (walk.fault() != CsvRowFault::None) [[unlikely]]
+    return refuse(bad_row(row, walk));
+  if (columns_.begin() + static_cast<std::ptrdiff_t>(least_width_) > column) [[unlikely]]
+    return refuse(wrong_width(row));
+  return true;
+}
+
+bool CsvRowParser::refuse(FormatError error) {
+  error_ = std::move(error);
+  return false;
+}
+
+CsvRowParser::Fault CsvRowParser::read(const CsvField& field, const Row& row, const ValueType& type, void* value) {
+  // A number is read fastest where more may be looked at than its digits.
+  const std::string_view around = field.quoted ? field.text : row.text;
+  const char* const row_end = around.data() + around.size();
+  if (type.kind != Kind::Optional) return read_plain(field.text, row_end, type, value);
+  if (field.text.empty() && !(type.element->kind == Kind::Text && field.quoted)) {
+    type.clear(value);
+    return Fault::None;
+  }
+  Fault fault = Fault::None;
+  type.add(value, [&](void* inner) {
+    fault = read_plain(field.text, row_end, *type.element, inner);
+    return fault == Fault::None;
+  });
+  return fault;
+}
+
+CsvRowParser::Fault CsvRowParser::read_plain(std::string_view text, const char* row_end, const ValueType& type, void* value) {
+  if (is_usual_) [[likely]]
+    return read_forms(text, row_end, type, value);
+  return read_unusual(text, row_end, type, value);
+}
+
+CsvRowParser::Fault CsvRowParser::read_unusual(std::string_view text, const char* row_end, const ValueType& type, void* value) {
+  std::string rewritten;
+  if (options_.decimal_point != '.' && (is_real(type.kind) || is_integer(type.kind) || is_decimal(type.kind))) {
+    if (text.find('.') != std::string_view::npos) return Fault::Malformed;  // between thousands
+    text = rewritten = with_point(text);
+    row_end = text.data() + text.size();
+  }
+  if (type.kind == Kind::Text && options_.formulas == CsvFormulas::Escape && text.starts_with('\'') && is_formula(text))
+    text.remove_prefix(1);
+  if (!is_spelled(type) && !type.is_json) return read_forms(text, row_end, type, value);
+  if (text.empty()) return Fault::Empty;
+  if (type.is_json) {
+    if (JsonDocument().parse_leniently(text)) return Fault::Malformed;
+    type.set_text(value, compact_json(text));
+    return Fault::None;
+  }
+  auto misreading = read_spelled(text, type, value, times_);
+  if (!misreading) return Fault::None;
+  complaint_ = std::move(misreading->complaint);
+  advice_ = std::move(misreading->advice);
+  return Fault::Misread;
+}
+
+CsvRowParser::Fault CsvRowParser::read_forms(std::string_view text, const char* row_end, const ValueType& type, void* value) {
+  const Fault fault = read_exactly(text, row_end, type, value);
+  if (fault == Fault::None) [[likely]]
+    return fault;
+  const std::string usual = as_usual(text, type.kind);
+  const Fault usual_fault = read_exactly(usual, usual.data() + usual.size(), type, value);
+  return usual_fault == Fault::None || usual_fault == Fault::OtherUnit ? usual_fault : fault;
+}
+
+CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char* row_end, const ValueType& type, void* value) {
+  bool out_of_range = false;
+  const auto read = [&] {
+    switch (type.kind) {
+      case Kind::Text: type.set_text(value, text); return true;
+      case Kind::Bool: {
+        const bool yes = text == "1" || text == "true";
+        store(value, yes);
+        return yes || text == "0" || text == "false";
+      }
+      case Kind::Time: {
+        const auto time = times_.read(text);
+        if (time) store(value, *time);
+        return time.has_value();
+      }
+      case Kind::Duration: {
+        const auto duration = read_duration(text);
+        if (duration) store(value, *duration);
+        return duration.has_value();
+      }
+      case Kind::Int8: return read_number<std::int8_t>(text, row_end, value, out_of_range);
+      case Kind::Int16: return read_number<std::int16_t>(text, row_end, value, out_of_range);
+      case Kind::Int32: return read_number<std::int32_t>(text, row_end, value, out_of_range);
+      case Kind::Int64: return read_number<std::int64_t>(text, row_end, value, out_of_range);
+      case Kind::UInt8: return read_number<std::uint8_t>(text, row_end, value, out_of_range);
+      case Kind::UInt16: return read_number<std::uint16_t>(text, row_end, value, out_of_range);
+      case Kind::UInt32: return read_number<std::uint32_t>(text, row_end, value, out_of_range);
+      case Kind::UInt64: return read_number<std::uint64_t>(text, row_end, value, out_of_range);
+      case Kind::Float32: return read_number<float>(text, row_end, value, out_of_range);
+      case Kind::Float64: return read_number<double>(text, row_end, value, out_of_range);
+      default: return false;
+    }
+  };
+  if (read()) return Fault::None;
+  if (type.kind == Kind::Time && times_.doubt()) return Fault::OtherUnit;
+  return text.empty() ? Fault::Empty : out_of_range ? Fault::OutOfRange : Fault::Malformed;
+}
+
+std::optional<FormatError> CsvRowParser::bind(const Row& header) {
+  if (header.cut) return cut_row(header);
+  std::string scratch;
+  std::vector<std::string> names;
+  blanks_ = is_padded(header.text, options_.delimiter) ? CsvBlanks::Skip : CsvBlanks::Keep;
+  CsvFields walk = fields_of(header, scratch);
+  while (const auto name = walk.next()) {
+    const std::size_t at = name->quoted ? std::string_view::npos : name->text.find('\r');
+    if (at != std::string_view::npos)
+      return format_error(file_, header, name->begin + at, "lines end in CR alone here; write the file with LF or CRLF");
+    const bool is_escaped = options_.formulas == CsvFormulas::Escape && name->text.starts_with('\'') && is_formula(name->text);
+    names.emplace_back(name->text.substr(is_escaped ? 1 : 0));
+  }
+  if (walk.fault() != CsvRowFault::None) {
+    FormatError error = bad_row(header, walk);
+    error.message += delimiter_advice(header.text, options_.delimiter, record_->parts.front().name);
+    return error;
+  }
+  return bind_names(header, names);
+}
+
+std::optional<char> CsvRowParser::bind_by_other_delimiter(const Row& header) {
+  if (!may_change_delimiter_) return std::nullopt;
+  for (const char delimiter : kUsualDelimiters) {
+    options_.delimiter = delimiter;
+    if (delimiter != ',' && !bind(header)) return delimiter;
+  }
+  return std::nullopt;  // with the comma, which is the last of them
+}
+
+std::optional<FormatError> CsvRowParser::bind_names(const Row& header, const std::vector<std::string>& names) {
+  columns_.assign(names.size(), nullptr);
+  least_width_ = names.size();
+  while (least_width_ > 0 && names[least_width_ - 1].empty()) --least_width_;
+  const std::string shown = "; the header is " + quoted_excerpt(header.text, kHeaderExcerptBytes);
+  std::vector<std::string> warnings;
+  std::string last_advice;
+  for (const ValuePart& field : record_->parts) {
+    const std::vector<std::size_t> found = columns_for(field, *record_, names);
+    if (found.size() > 1) return format_error(file_, header, 0, "column '" + std::string(field.name) + "' appears twice in the header");
+    if (found.size() == 1) {
+      columns_[found.front()] = &field;
+      continue;
+    }
+    const std::string advice = near_column_advice(field, *record_, names);
+    if (field.type->kind != Kind::Optional) {
+      const std::string other = encoding_advice(header.text) + delimiter_advice(header.text, options_.delimiter, field.name);
+      return format_error(file_, header, 0, "no column for " + field_text(field) + shown + (other.empty() ? advice : other));
+    }
+    if (advice.empty()) continue;
+    warnings.push_back(format_error(file_, header, 0, "no column for " + field_text(field) + ", so it stays empty" + advice).message);
+    last_advice = advice;
+  }
+  if (std::all_of(columns_.begin(), columns_.end(), [](const ValuePart* field) { return field == nullptr; }))
+    return format_error(file_, header, 0, "no column for any field" + shown + last_advice);
+  warnings_ = std::move(warnings);
+  return std::nullopt;
+}
+
+FormatError CsvRowParser::cut_row(const Row& row) const {
+  FormatError error = row_too_long(file_, row);
+  error.message += " or close an open quote";
+  error.swallows_lines = true;
+  return error;
+}
+
+FormatError CsvRowParser::bad_field(const Row& row, const CsvField& field, const ValuePart& part, Fault fault) const {
+  const Kind kind = present(*part.type).kind;
+  std::string text;
+  switch (fault) {
+    case Fault::Empty: text = "no value for " + field_text(part) + "; declare it std::optional to allow that"; break;
+    case Fault::OutOfRange: text = quoted_excerpt(field.text) + " is out of range for " + field_text(part); break;
+    case Fault::NotUtf8: text = "cannot read " + field_text(part) + encoding_advice(field.text); break;
+    case Fault::OtherUnit:
+      text = quoted_excerpt(field.text) + " is read as milliseconds since 1970 for " + field_text(part) + times_.advice();
+      break;
+    case Fault::Misread: text = quoted_excerpt(field.text) + " " + complaint_ + " for " + field_text(part) + advice_; break;
+    default:
+      text = quoted_excerpt(field.text) + " is not " + std::string(expectation(kind, field.text)) + " for " + field_text(part);
+      if (kind == Kind::Time) text += time_advice(without_blanks(field.text));
+  }
+  if ((is_real(kind) || is_decimal(kind)) && options_.decimal_point == '.' && !is_number(field.text) && is_number(with_point(field.text)))
+    text += "; set .decimal_point = ',' if that is a decimal comma";
+  return format_error(file_, row, field.begin, text);
+}
+
+FormatError CsvRowParser::bad_row(const Row& row, const CsvFields& walk) const {
+  FormatError error =
+      format_error(file_, row, walk.fault_at(),
+                   walk.fault() == CsvRowFault::OpenQuote ? "the quote that opens here is never closed"
+                                                          : "text after a closing quote; a quote inside a quoted field is written twice");
+  error.swallows_lines = true;
+  return error;
+}
+
+FormatError CsvRowParser::plain_quote(const Row& row, const CsvField& field) const {
+  FormatError error =
+      format_error(file_, row, field.begin,
+                   "the quote that opens here encloses whole rows; if quotes stand for themselves, set .quotes = CsvQuotes::Plain");
+  error.swallows_lines = true;
+  return error;
+}
+
+FormatError CsvRowParser::wrong_width(const Row& row) const {
+  std::string scratch;
+  CsvFields walk = fields_of(row, scratch);
+  std::size_t width = 0;
+  while (walk.next()) ++width;
+  if (walk.fault() != CsvRowFault::None) return bad_row(row, walk);
+  const std::string expected =
+      expects_header() ? "the header has " + std::to_string(columns_.size()) : "the record has " + counted(columns_.size(), "field");
+  return format_error(file_, row, 0, "row has " + counted(width, "column") + ", " + expected);
+}
+
+}  // namespace weir

@@ -1,0 +1,65 @@
+// Takes the parts of a time off the front of a text, for formats (time_pattern.hpp) and the usual forms (usual_times.hpp). The parsers of
+// libc and cctz cannot serve: they do not say where in a line a time ends, and pass over the names of zones.
+//
+// A function that returns false has taken nothing. A value: a copy is the way back.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+
+namespace weir {
+
+inline constexpr std::array<std::string_view, 12> kMonthNames{"January", "February", "March",     "April",   "May",      "June",
+                                                              "July",    "August",   "September", "October", "November", "December"};
+inline constexpr std::array<std::string_view, 7> kWeekdayNames{"Sunday",   "Monday", "Tuesday", "Wednesday",
+                                                               "Thursday", "Friday", "Saturday"};
+
+/// What a text says, which may not exist.
+struct WrittenTime {
+  std::optional<int> year = {};
+  std::optional<int> month = {};
+  int day = 1;
+  std::optional<int> day_of_year = {};
+  int hour = 0;
+  std::optional<bool> afternoon = {};  // where the hour is one of twelve
+  int minute = 0;
+  int second = 0;
+  std::uint32_t nanoseconds = 0;
+  std::optional<int> offset_seconds = {};
+  std::string_view region = {};                 // Europe/Zurich
+  std::string_view abbreviation = {};           // CEST
+  std::optional<std::int64_t> since_1970 = {};  // seconds, in place of all but the fraction
+};
+
+struct TimeScan {
+  std::string_view rest;
+  WrittenTime time = {};
+
+  bool take(char c);
+  bool take_one_of(std::string_view characters);
+  /// One or more.
+  bool blanks();
+  /// Of at least and at most so many digits.
+  std::optional<int> number(std::size_t least, std::size_t most);
+
+  /// In any case, whole or by three letters.
+  bool month_name();
+  bool weekday_name();
+  bool half_of_day();
+  /// The digits of a fraction; those beyond nanoseconds are dropped.
+  bool fraction();
+  /// The same behind one of these marks.
+  bool fraction_behind(std::string_view marks);
+  /// Z, +02, +0200, +02:00.
+  bool offset();
+  /// CEST or Europe/Zurich.
+  bool zone_name();
+
+ private:
+  std::optional<int> name_among(std::span<const std::string_view> names);
+};
+
+}  // namespace weir

@@ -1,0 +1,127 @@
+#include <weir/connectors/usual_times.hpp>
+
+#include <weir/connectors/ascii.hpp>
+
+namespace weir {
+namespace {
+
+/// Every function takes its part whole, or returns false.
+class UsualTime {
+ public:
+  explicit UsualTime(std::string_view text) : scan_{text} {}
+
+  std::optional<TimeScan> scan() {
+    if (attempt(&UsualTime::year_first) || attempt(&UsualTime::named_month_and_year)) {
+      // What begins like a clock and is none must not leave the date to be taken for midnight.
+      if (!attempt(&UsualTime::clock_behind_date) && scan_.rest.size() > 1 && ascii::is_digit(scan_.rest[1])) return std::nullopt;
+      zone();
+      return scan_;
+    }
+    return attempt(&UsualTime::digits_alone) || attempt(&UsualTime::year_last) ? std::optional(scan_) : std::nullopt;
+  }
+
+ private:
+  bool attempt(bool (UsualTime::*part)()) {
+    const TimeScan before = scan_;
+    if ((this->*part)()) return true;
+    scan_ = before;
+    return false;
+  }
+  bool number(auto WrittenTime::* part, std::size_t least, std::size_t most) {
+    const auto value = scan_.number(least, most);
+    if (value) scan_.time.*part = *value;
+    return value.has_value();
+  }
+  bool year() { return number(&WrittenTime::year, 4, 4); }
+  bool day() { return number(&WrittenTime::day, 1, 2); }
+
+  bool year_first() { return year() && scan_.take_one_of("-/") && number(&WrittenTime::month, 1, 2) && scan_.take_one_of("-/") && day(); }
+
+  bool digits_alone() {
+    if (!year() || !number(&WrittenTime::month, 2, 2) || !number(&WrittenTime::day, 2, 2) || !scan_.take('T')) return false;
+    if (!number(&WrittenTime::hour, 2, 2) || !number(&WrittenTime::minute, 2, 2)) return false;
+    if (number(&WrittenTime::second, 2, 2)) scan_.fraction_behind(".,");
+    zone();
+    return true;
+  }
+
+  bool comma_and_blanks() {
+    scan_.take(',');
+    return scan_.blanks();
+  }
+  bool weekday() { return scan_.weekday_name() && comma_and_blanks(); }
+
+  bool named_month_and_year() {
+    attempt(&UsualTime::weekday);
+    if (day()) return scan_.take_one_of(" /-") && scan_.month_name() && scan_.take_one_of(" /-") && year();
+    return scan_.month_name() && scan_.blanks() && day() && comma_and_blanks() && year();
+  }
+
+  bool year_last() {
+    attempt(&UsualTime::weekday);
+    if (!scan_.month_name() || !scan_.blanks() || !day() || !scan_.blanks() || !clock()) return false;
+    attempt(&UsualTime::zone_and_year);
+    return true;
+  }
+  bool zone_and_year() {
+    if (!scan_.blanks() || ((scan_.offset() || scan_.zone_name()) && !scan_.blanks())) return false;
+    return year() && *scan_.time.year >= 1900 && *scan_.time.year < 2200;  // another number may follow a time of syslog
+  }
+
+  bool clock_behind_date() { return (scan_.take_one_of("Tt:") || comma_and_blanks()) && clock(); }
+  bool clock() {
+    if (!number(&WrittenTime::hour, 1, 2) || !scan_.take(':') || !number(&WrittenTime::minute, 2, 2)) return false;
+    attempt(&UsualTime::seconds);
+    attempt(&UsualTime::half_of_day);
+    return true;
+  }
+  bool seconds() {
+    if (!scan_.take(':') || !number(&WrittenTime::second, 2, 2)) return false;
+    scan_.fraction_behind(".,");
+    return true;
+  }
+  bool half_of_day() {
+    scan_.blanks();
+    return scan_.half_of_day() && (scan_.rest.empty() || !ascii::is_letter_or_digit(scan_.rest.front()));
+  }
+
+  void zone() {
+    if (scan_.offset() || attempt(&UsualTime::offset_behind_blank)) attempt(&UsualTime::remark);
+    else attempt(&UsualTime::name_behind_blank);
+    attempt(&UsualTime::region_in_brackets);
+  }
+  bool offset_behind_blank() {
+    constexpr std::size_t kHoursAlone = 3;  // characters: in a line of a log, -12 is rather a number
+    if (!scan_.take(' ')) return false;
+    if (scan_.rest.starts_with("GMT") || scan_.rest.starts_with("UTC")) {
+      scan_.rest.remove_prefix(3);
+      return scan_.offset();
+    }
+    const std::size_t before = scan_.rest.size();
+    return scan_.offset() && (before - scan_.rest.size() != kHoursAlone || scan_.rest.empty());
+  }
+  bool name_behind_blank() { return scan_.take(' ') && scan_.zone_name(); }
+  /// It says again what the offset has said.
+  bool remark() { return scan_.take(' ') && (scan_.take('(') ? up_to(')').has_value() : scan_.zone_name()); }
+  bool region_in_brackets() {
+    const auto region = scan_.take('[') ? up_to(']') : std::nullopt;
+    if (region) scan_.time.region = *region;
+    return region && !region->empty();
+  }
+  std::optional<std::string_view> up_to(char closing) {
+    constexpr std::size_t kLongest = 64;  // bytes of a zone's name
+    const std::size_t end = scan_.rest.substr(0, kLongest).find(closing);
+    if (end == std::string_view::npos) return std::nullopt;
+    const std::string_view enclosed = scan_.rest.substr(0, end);
+    scan_.rest.remove_prefix(end + 1);
+    return enclosed;
+  }
+
+  TimeScan scan_;
+};
+
+}  // namespace
+
+std::optional<TimeScan> scan_usual_time(std::string_view text) { return UsualTime(text).scan(); }
+
+}  // namespace weir
