@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
@@ -16,6 +17,7 @@
 #include <weir/connectors/file_lineage.hpp>
 #include <weir/connectors/file_rows.hpp>
 #include <weir/connectors/last_rows.hpp>
+#include <weir/connectors/rotated_names.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir {
@@ -125,8 +127,10 @@ std::vector<FoundSplit> FollowedFiles::list() {
   warn_of_folders(listing);
   searched_ = std::move(listing.directories);
   has_links_ = listing.has_links;
+  listed_.clear();
   std::vector<FoundSplit> found;
   for (const std::string& name : listing.files) {
+    listed_.insert(absolute_name(name));
     if (auto file = describe(name, Name::Followed)) found.push_back(*std::move(file));
     if (auto folder = has_links_ ? folder_of_target(name) : std::nullopt) targets_[absolute_name(name)] = *std::move(folder);
   }
@@ -149,9 +153,9 @@ std::optional<FoundSplit> FollowedFiles::describe(const std::string& name, Name 
   file.version = is_settled ? nanoseconds_of(status.stx_ctime) : FoundSplit::kUnsettled;
   if (!keeps_inodes(name, file.device)) return file;
   file.inode = status.stx_ino;
-  const std::int64_t born_ns = (status.stx_mask & STATX_BTIME) != 0 ? nanoseconds_of(status.stx_btime) : 0;
+  file.born_ns = (status.stx_mask & STATX_BTIME) != 0 ? nanoseconds_of(status.stx_btime) : 0;
   const bool is_own_name = kind == Name::Any && name.starts_with('/');  // as the engine asks for many files at every look
-  const FileLineage::File identity{is_own_name ? name : absolute_name(name), file.device, file.inode, born_ns};
+  const FileLineage::File identity{is_own_name ? name : absolute_name(name), file.device, file.inode, file.born_ns};
   file.first_name = kind == Name::Followed ? FileLineage::of_process().enter(identity) : FileLineage::of_process().first_name(identity);
   return file;
 }
@@ -181,6 +185,70 @@ std::vector<FoundSplit> FollowedFiles::beside(const std::vector<std::string>& na
     }
   }
   return found;
+}
+
+std::int64_t FollowedFiles::clock_ns() {
+  timespec now{};
+  ::clock_gettime(CLOCK_REALTIME_COARSE, &now);  // files get their times from this one
+  return now.tv_sec * 1'000'000'000 + now.tv_nsec;
+}
+
+std::vector<RotatedSplit> FollowedFiles::rotated_since(std::int64_t born_ns) {
+  std::set<std::string> folders;
+  for (const std::string& folder : searched_) folders.insert(absolute_name(folder + "/"));
+  for (const auto& [link, folder] : targets_) folders.insert(absolute_name(folder + "/"));
+  std::vector<RotatedSplit> found;
+  for (const std::string& folder : folders) {
+    std::error_code error;
+    std::filesystem::directory_iterator entry(folder, error);
+    for (const std::filesystem::directory_iterator end; !error && entry != end; entry.increment(error)) {
+      const std::string name = entry->path().string();
+      std::error_code gone;
+      if (listed_.contains(name) || entry->is_symlink(gone) || !entry->is_regular_file(gone)) continue;
+      for (const std::string& former_name : names_before_rotation(entry->path().filename().string())) {
+        auto rotated = as_rotated(name, folder + former_name, born_ns);
+        if (!rotated) continue;
+        found.push_back(*std::move(rotated));
+        break;
+      }
+    }
+  }
+  std::ranges::sort(found, {}, [](const RotatedSplit& one) { return one.split.born_ns; });
+  return found;
+}
+
+std::optional<RotatedSplit> FollowedFiles::as_rotated(const std::string& name, const std::string& former_name, std::int64_t since_ns) {
+  auto file = look_at(name);
+  if (!file || file->born_ns <= since_ns || file->bytes == 0) return std::nullopt;
+  const auto status = status_of(name);
+  // A copy of an old log keeps the time at which that was written.
+  if (!status || status->st_mtim.tv_sec < file->born_ns / 1'000'000'000) return std::nullopt;
+  const auto followed_name = followed_as(former_name);
+  if (!followed_name || followed_as(name)) return std::nullopt;
+  file->first_name = FileLineage::of_process().first_name({*followed_name, file->device, file->inode, file->born_ns});
+  RotatedSplit rotated{*std::move(file), *followed_name};
+  if (const auto holder = look_at(former_name)) {
+    if (holder->born_ns < rotated.split.born_ns) rotated.sign = RotatedSplit::Sign::Copied;
+  } else if (*followed_name != absolute_name(path_)) {
+    rotated.sign = RotatedSplit::Sign::Unsure;
+  }
+  return rotated;
+}
+
+std::optional<std::string> FollowedFiles::followed_as(const std::string& name) const {
+  const std::filesystem::path file = name;
+  const std::string path = absolute_name(path_);
+  if (listed_.contains(name) || name == path) return name;
+  std::error_code error;
+  for (const auto& [link, folder] : targets_) {
+    if (file.parent_path() == folder && std::filesystem::weakly_canonical(link, error) == file) return link;
+  }
+  const auto is_its_folder = [&](const std::string& folder) { return absolute_name(folder + "/") == (file.parent_path() / "").string(); };
+  const std::string pattern = std::filesystem::path(path).filename().string();
+  const bool matches =
+      ::fnmatch(pattern.c_str(), file.filename().c_str(), FNM_PERIOD) == 0 && std::ranges::any_of(searched_, is_its_folder);
+  const bool has_depth = path.find("**") != std::string::npos;
+  return matches && (has_depth || ::fnmatch(path.c_str(), name.c_str(), FNM_PATHNAME) == 0) ? std::optional(name) : std::nullopt;
 }
 
 std::uint64_t FollowedFiles::hash_of_head(const std::string& name, std::uint64_t bytes) { return hash_of_range(name, 0, bytes); }

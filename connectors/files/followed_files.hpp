@@ -38,6 +38,8 @@ class FollowedFiles : public FollowedSplits {
   std::uint64_t hash_before(const std::string& name, std::uint64_t end) override;
   bool awaits_writer(const FoundSplit& split) override;
   bool removed(const std::string& name, std::uint64_t device) override;
+  std::int64_t clock_ns() override;
+  std::vector<RotatedSplit> rotated_since(std::int64_t born_ns) override;
 
  protected:
   /// As find_files(), with a warning of folders that are left out.
@@ -63,6 +65,10 @@ class FollowedFiles : public FollowedSplits {
   /// Those that a file of this name lies in, or did at the look before: its own, and those that it leads to as a link.
   std::set<std::string> folders_of(const std::string& name) const;
 
+  /// The name under which a file of this name would be followed, if any: its own, or that of a link to it.
+  std::optional<std::string> followed_as(const std::string& name) const;
+  std::optional<RotatedSplit> as_rotated(const std::string& name, const std::string& former_name, std::int64_t since_ns);
+
   std::string path_;
   OperatorContext* context_ = nullptr;
   std::shared_ptr<LastRows> last_rows_;  // owned with the readers
@@ -70,6 +76,7 @@ class FollowedFiles : public FollowedSplits {
   bool has_links_ = false;
   bool warned_of_folders_ = false;
   std::vector<std::string> searched_;                   // directories, at the last listing
+  std::set<std::string> listed_;                        // absolute names of files, likewise
   std::map<std::uint64_t, bool> keeps_inodes_;          // by device
   std::optional<std::vector<Directory>> unchanged_;     // as they were at the last look, if every later change can be told from that
   std::map<std::string, std::string> targets_;          // of links, by their absolute names: the folder at the last look,

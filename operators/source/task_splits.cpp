@@ -6,6 +6,7 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/log_splits.hpp>
 
 namespace weir {
@@ -15,11 +16,16 @@ constexpr std::uint64_t kHeadBytes = 4096;  // enough to go beyond what files of
 constexpr std::size_t kAskedAtATime = 500;  // splits: a thousandth of a second's work
 constexpr int kMostLooks = 4;               // for a split that has lost its name: it may lose the next one, too, before it is opened
 
+void set_place(SplitRecord& record, const FoundSplit& now) {
+  record.device = now.device;
+  record.inode = now.inode;
+  record.born_ns = now.born_ns;
+}
+
 SplitRecord unread(const FoundSplit& split) {
   SplitRecord record;
   record.split = split.name;
-  record.device = split.device;
-  record.inode = split.inode;
+  set_place(record, split);
   return record;
 }
 
@@ -94,6 +100,20 @@ SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files) {
 /// Then any file that has its name may be a longer copy of it.
 bool is_blank(const SplitRecord& record) { return record.position.offset == 0 && record.head_bytes == 0; }
 
+/// Whether a log has lost the bytes that a copy of it has, as by copytruncate.
+bool was_cut_after_copy(const RotatedSplit& copy, FollowedSplits& files) {
+  const std::uint64_t bytes = std::min(kHeadBytes, copy.split.bytes);
+  return files.hash_of_head(copy.former_name, bytes) != files.hash_of_head(copy.split.name, bytes);
+}
+
+/// Whether the log itself, or its whole folder, is a copy of what was read. Then rotated logs beside it are young only as copies.
+bool is_of_copied_logs(const RotatedSplit& rotated, const SplitRecord& log, std::int64_t looked_ns, FollowedSplits& files) {
+  const auto now = files.look_at(rotated.former_name);
+  if (now && now->born_ns != log.born_ns && !is_blank(log) && has_bytes_of(log, files, *now)) return true;
+  const auto folder = files.look_at(rotated.former_name.substr(0, rotated.former_name.rfind('/') + 1));
+  return folder && log.born_ns != 0 && folder->born_ns > std::max(log.born_ns, looked_ns);
+}
+
 /// An older Weir took markers such as _SUCCESS for data. Nothing is lost with one that is empty.
 bool is_empty_file(const SplitRecord& record, FollowedSplits* files) {
   const auto now = files != nullptr && is_blank(record) ? files->look_at(record.split) : std::nullopt;
@@ -118,6 +138,7 @@ void TaskSplits::open(OperatorContext& context) {
     split.split = own_name(split.split);
     known_.emplace(id_of(split.split, split.device, split.inode), Split{split});
   }
+  restore_last_look();
   if (LogSplits* log = log_of(source_)) {
     std::vector<std::string> names;
     for (const auto& [id, split] : known_) names.push_back(split.record.split);
@@ -133,6 +154,16 @@ void TaskSplits::open(OperatorContext& context) {
     if (!split.record.ended && split.gone) fail_gone(split.record);
   }
   opened_ = true;
+}
+
+void TaskSplits::restore_last_look() {
+  const std::string name = "last_look";
+  // A source that followed its files may be resumed as one that does not.
+  if (!followed_ && std::ranges::count(context_->state().unclaimed(), name) == 0) return;
+  std::vector<std::int64_t>& looks = context_->state().list<std::int64_t>(name, ChunkKind::Union);
+  if (!followed_) return looks.clear();
+  stored_looks_ = &looks;
+  if (!looks.empty()) looked_ns_ = std::ranges::min(looks);
 }
 
 void TaskSplits::fail_gone(const SplitRecord& split) const {
@@ -181,6 +212,7 @@ bool TaskSplits::mine(const FoundSplit& split) const {
 void TaskSplits::look() {
   if (const LogSplits* log = log_of(source_)) saw_all_ = log->can_discover();
   std::optional<std::vector<FoundSplit>> found;
+  const std::int64_t began_ns = followed_ ? followed_->clock_ns() : 0;
   if (followed_) {
     found = followed_->look();
   } else {
@@ -189,13 +221,57 @@ void TaskSplits::look() {
   }
   if (found) {
     for (FoundSplit& split : *found) split.name = own_name(split.name);
+    const std::vector<FoundSplit> unseen = unseen_rotations();
+    looked_ns_ = began_ns;
     match(*found);
+    for (const FoundSplit& split : unseen) {
+      take_up(split);
+      deal_unread(id_of(split));
+    }
     for (const FoundSplit& split : *found) deal_unread(id_of(split));
   } else {
     look_for_growth();
   }
   // From now on, since a look at very many files takes long, and they are to be read, too.
   if (const auto every = source_.rediscover()) next_look_ = context_->now() + *every;
+}
+
+/// Logs that fall to this task, and that came and were rotated since its last look. What may be a copy is not read, since its rows could
+/// come twice, but people are told.
+std::vector<FoundSplit> TaskSplits::unseen_rotations() const {
+  using Sign = RotatedSplit::Sign;
+  if (!followed_ || looked_ns_ == 0 || context_->attempt().job != 0) return {};
+  const auto ids = ids_by_name(known_);
+  std::vector<RotatedSplit> unseen;
+  std::set<std::string> copied;  // former names
+  for (RotatedSplit& rotated : followed_->rotated_since(looked_ns_)) {
+    const FoundSplit& split = rotated.split;
+    const auto known = known_.find(id_of(split));
+    const bool is_known = known != known_.end() && (known->second.record.born_ns == split.born_ns || known->second.record.born_ns == 0);
+    if (is_known || !mine(split)) continue;
+    const auto id = ids.find(rotated.former_name);
+    const SplitRecord* log = id == ids.end() ? nullptr : &known_.at(id->second).record;
+    const bool is_copy = log != nullptr && !is_blank(*log) && has_bytes_of(*log, *followed_, split);
+    if (log != nullptr && !is_copy && is_of_copied_logs(rotated, *log, looked_ns_, *followed_)) continue;
+    if (is_copy) copied.insert(rotated.former_name);
+    if (is_copy && split.bytes == static_cast<std::uint64_t>(log->position.offset)) continue;  // all of it was read
+    if (rotated.sign == Sign::Copied) {
+      // While the job runs, it reads such a log up to the moment at which it is cut, and some task may have done so.
+      if (opened_ || split.born_ns <= std::ranges::max(*stored_looks_) || !was_cut_after_copy(rotated, *followed_)) continue;
+      if (log == nullptr || is_blank(*log)) rotated.sign = Sign::Renamed;
+    } else if (log != nullptr) {
+      rotated.sign = Sign::Renamed;
+    }
+    unseen.push_back(std::move(rotated));
+  }
+  std::vector<FoundSplit> taken;
+  for (RotatedSplit& rotated : unseen) {
+    if (rotated.sign == Sign::Renamed && !copied.contains(rotated.former_name)) taken.push_back(std::move(rotated.split));
+    else
+      warn(context_->name(),
+           rotated.split.name + " may have rows of " + rotated.former_name + " that were written since the last look; they are not read");
+  }
+  return taken;
 }
 
 /// Finds out which of the splits are known, and takes up the others that fall to this task.
@@ -224,6 +300,7 @@ void TaskSplits::match(const std::vector<FoundSplit>& found) {
     else displaced.insert(before.extract(known));
   }
   if (followed_ && opened_) keep_renamed(before);  // first: the successor of a rotated log is no copy of it, however it begins
+  else if (followed_) keep_renamed_empty(before);
   before.merge(displaced);
   if (followed_) ids = ids_by_name(before);
   for (const FoundSplit* split : others) {
@@ -234,8 +311,7 @@ void TaskSplits::match(const std::vector<FoundSplit>& found) {
       auto known = before.extract(named->second);
       ids.erase(named);
       known.key() = id_of(*split);
-      known.mapped().record.device = split->device;
-      known.mapped().record.inode = split->inode;
+      set_place(known.mapped().record, *split);
       known.mapped().record.version = 0;
       keep(std::move(known), *split);
     } else if (mine(*split)) {
@@ -269,8 +345,7 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
   if (!opened_ || split.record.ended || in_one_place(split.record, now)) {
     if (!in_one_place(split.record, now)) split.record.version = 0;
     split.record.split = now.name;
-    split.record.device = now.device;
-    split.record.inode = now.inode;
+    set_place(split.record, now);
   }
   known_.insert(std::move(known));
 }
@@ -300,7 +375,8 @@ void TaskSplits::keep_renamed(Splits& gone) {
     const SplitRecord& record = known->second.record;
     // While the job stood still, a new file may have got the place of one without known bytes, and another path may have been set, which
     // leaves out what was read.
-    if (!opened_ && (record.head_bytes == 0 || (record.ended && record.split == now.name))) return;
+    const bool is_born_alike = record.born_ns != 0 && record.born_ns == now.born_ns;
+    if (!opened_ && ((record.head_bytes == 0 && !is_born_alike) || (record.ended && record.split == now.name))) return;
     if (!begins_as(record, now)) return;
     // A file that was never followed has the inode: a copy has replaced this one, and the next copy is being made.
     const auto successor =
@@ -321,6 +397,17 @@ void TaskSplits::keep_renamed(Splits& gone) {
   }
   if (names.empty()) return;
   for (const FoundSplit& now : followed_->beside(names)) keep_if_known(now);
+}
+
+/// At a restore. Any file that has taken the name of one that was empty would pass for a longer copy of it.
+void TaskSplits::keep_renamed_empty(Splits& gone) {
+  Splits empty;
+  for (auto next = gone.begin(); next != gone.end();) {
+    const auto split = next++;
+    if (is_blank(split->second.record)) empty.insert(gone.extract(split));
+  }
+  keep_renamed(empty);
+  gone.merge(empty);
 }
 
 void TaskSplits::look_for_growth() {
@@ -382,8 +469,7 @@ void TaskSplits::remember_bytes(SplitRecord& record) const {
   const std::uint64_t head_hash = files->hash_of_head(record.split, head_bytes);
   const std::uint64_t tail_hash = tail_end > 0 ? files->hash_before(record.split, tail_end) : 0;
   if (followed_ && has_lost_name(*files, *now)) return;
-  record.device = now->device;
-  record.inode = now->inode;
+  set_place(record, *now);
   record.version = now->version;
   record.head_bytes = head_bytes;
   record.head_hash = head_hash;
@@ -440,6 +526,7 @@ void TaskSplits::store() {
     if (!split.record.ended || followed_) remember_bytes(split.record);
     stored_->push_back(split.record);
   }
+  if (stored_looks_ != nullptr) *stored_looks_ = {looked_ns_};
 }
 
 SplitPositions TaskSplits::positions() const {

@@ -7,7 +7,7 @@
 //
 // A split's name, or its first one, decides alone which task reads it, since tasks may see a new one at different moments; numbers are
 // dealt out in turn. A followed split that was read to its end is read on when it has grown, also under a name that the source does not
-// look for, and forgotten when it is gone.
+// look for, and forgotten when it is gone. A log that has come and been rotated since the last look is known by its birth after that look.
 #pragma once
 
 #include <deque>
@@ -36,8 +36,9 @@ struct SplitRecord {
   std::uint64_t tail_end = 0;  // of the bytes that tail_hash is of; 0: none
   std::uint64_t tail_hash = 0;
   std::int64_t version = 0;  // that it had when these hashes were last compared
+  std::int64_t born_ns = 0;
 };
-WEIR_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version);
+WEIR_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns);
 
 class TaskSplits {
  public:
@@ -79,13 +80,16 @@ class TaskSplits {
   bool mine(const std::string& id) const;
   bool mine(const FoundSplit& split) const;
 
+  void restore_last_look();
   void look();
+  std::vector<FoundSplit> unseen_rotations() const;
   void match(const std::vector<FoundSplit>& found);
   bool is_same(const SplitRecord& record, const FoundSplit& now) const;
   void take_up(const FoundSplit& split);
   void keep(Splits::node_type known, const FoundSplit& now);
   void forget(Splits gone);
   void keep_renamed(Splits& gone);
+  void keep_renamed_empty(Splits& gone);
   std::optional<FoundSplit> under_its_name(const SplitRecord& record) const;
   void look_for_growth();
   void read_on_if_changed(SplitRecord& record, const FoundSplit& now);
@@ -103,11 +107,13 @@ class TaskSplits {
   bool opened_ = false;
   bool saw_all_ = true;
   Splits known_;
+  std::int64_t looked_ns_ = 0;  // when the last listing of followed splits began; 0 before the first
   std::string grown_up_to_;  // the last split that was asked whether it has grown
   std::deque<Split*> waiting_;
   std::set<std::string> titles_;  // of those that are not read to their end
   std::optional<ProcessingTime> next_look_;
   std::vector<SplitRecord>* stored_ = nullptr;
+  std::vector<std::int64_t>* stored_looks_ = nullptr;  // of all tasks at a restore; null where splits are not followed
 };
 
 }  // namespace weir

@@ -25,6 +25,20 @@ struct FoundSplit {
   /// Decides which task reads a split that has an inode; empty: the inode does. It is the same for all tasks, and lasts when the split is
   /// renamed or another one takes its name.
   std::string first_name = {};
+  std::int64_t born_ns = 0;  // tells it from an earlier one with that inode; 0 where that is not known
+};
+
+/// A split whose name is not followed, but is one that a log gets when it is rotated.
+struct RotatedSplit {
+  enum class Sign : std::uint8_t {
+    Renamed,  // a younger one has the former name, or none does and the source follows only that
+    Copied,   // an older one has it
+    Unsure,   // none has it; this one may also be about to get it
+  };
+
+  FoundSplit split;  // its first name is that of the log
+  std::string former_name;
+  Sign sign = Sign::Renamed;
 };
 
 class FollowedSplits {
@@ -47,6 +61,10 @@ class FollowedSplits {
   virtual bool awaits_writer(const FoundSplit&) { return false; }
   /// Whether a split that look() did not find was removed, and not the whole disk that it is on.
   virtual bool removed(const std::string& name, std::uint64_t device) = 0;
+  /// Now, as births are counted; 0 where they are not.
+  virtual std::int64_t clock_ns() { return 0; }
+  /// Those that were born after that time, oldest first. Comes after a look() that was not empty.
+  virtual std::vector<RotatedSplit> rotated_since(std::int64_t /*born_ns*/) { return {}; }
 };
 
 }  // namespace weir

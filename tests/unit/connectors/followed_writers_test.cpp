@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "unit/connectors/file_trials.hpp"
 
@@ -48,6 +49,22 @@ class Followers {
  private:
   std::vector<std::unique_ptr<TaskHarness>> tasks_;
 };
+
+/// Files bear the times of a clock that ticks a few hundred times a second. Those that are made after this are younger than all before.
+void await_younger_files() {
+  FollowedFiles files(".");
+  const std::int64_t now = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
+  while (files.clock_ns() <= now) std::this_thread::yield();
+}
+
+bool tells_births(const std::filesystem::path& file) { return FollowedFiles(file).look_at(file)->born_ns != 0; }
+
+/// Renames a log, and begins the next one.
+void rotate_to(const std::filesystem::path& log, const std::string& old_name, const std::string& text) {
+  await_younger_files();
+  std::filesystem::rename(log, log.parent_path() / old_name);
+  put(log, text);
+}
 
 /// As rsync does it.
 void replace_by_copy(const std::filesystem::path& path, const std::string& text) {
@@ -207,4 +224,133 @@ TEST_CASE("partitions that appear below a followed folder are read") {
     put(directory / "day=2/hour=1/a.txt", "two\n");
     CHECK(tasks.look() == Lines{"two"});
   }
+}
+
+TEST_CASE("a log that comes and is rotated between two looks is read once, also when the job is down meanwhile") {
+  for (const std::uint32_t parallelism : {1, 3}) {
+    for (const char* path : {"app.log", "app.l?g"}) {
+      const TemporaryDirectory directory;
+      const auto log = directory / "app.log";
+      put(directory / "app.log.9", "before the job\n");
+      put(log, "a\n");
+      if (!tells_births(log)) return;
+      Followers tasks(directory / path, parallelism);
+      CHECK(tasks.look() == Lines{"a"});
+      const auto stored = tasks.snapshot();
+      rotate_to(log, "app.log.1", "b\n");
+      rotate_to(log, "app.log-20240417", "c\n");
+      rotate_to(log, "app.2024-04-18.log", "d\n");
+      CHECK(warnings_of([&] {
+              CHECK(Followers(directory / path, 2, stored).look() == Lines{"b", "c", "d"});
+              CHECK(tasks.look() == Lines{"b", "c", "d"});
+              append(directory / "app.2024-04-18.log", "c2\n");
+              std::filesystem::rename(directory / "app.log-20240417", directory / "app.log.2");
+              CHECK(tasks.look() == Lines{"c2"});
+              CHECK(Followers(directory / path, 2, tasks.snapshot()).look().empty());
+            }).empty());
+    }
+  }
+}
+
+TEST_CASE("logs that were rotated unseen are read oldest first, also in a folder that had none") {
+  const TemporaryDirectory directory;
+  if (!tells_births(directory / ".")) return;
+  const auto reader = reader_of(TextLines{.path = directory / "*.log", .follow = Follow::NewFiles});
+  TaskHarness first(reader);
+  first.run();
+  const Snapshot stored = first.snapshot();
+  await_younger_files();
+  put(directory / "app.log", "a\n");
+  rotate_to(directory / "app.log", "app.log.2", "b\n");
+  rotate_to(directory / "app.log", "app.log.1", "c\n");
+  TaskHarness task(reader, {}, {&stored});
+  task.run();
+  CHECK(taken<std::string>(task) == Lines{"a", "b", "c"});
+}
+
+TEST_CASE("a container's log that comes and is rotated between two looks is read through its link") {
+  const TemporaryDirectory directory;
+  for (const char* folder : {"pods", "links"}) std::filesystem::create_directory(directory / folder);
+  const auto log = directory / "pods/0.log";
+  put(log, "a\n");
+  if (!tells_births(log)) return;
+  std::filesystem::create_symlink(log, directory / "links/app.log");
+  Followers tasks(directory / "links", 3);
+  CHECK(tasks.look() == Lines{"a"});
+  rotate_to(log, "0.log.20240417-093000", "b\n");
+  rotate_to(log, "0.log.20240417-093001", "c\n");
+  CHECK(tasks.look() == Lines{"b", "c"});
+}
+
+TEST_CASE("a log that is empty at a checkpoint and rotated while the job is down is read") {
+  for (const bool by_copy : {false, true}) {
+    for (const std::uint32_t parallelism : {1, 3}) {
+      const TemporaryDirectory directory;
+      const auto log = directory / "app.log";
+      put(log, "");
+      if (!tells_births(log)) return;
+      Followers before(log, 2);
+      CHECK(before.look().empty());
+      const auto stored = before.snapshot();
+      append(log, "a\n");
+      await_younger_files();
+      if (by_copy) std::filesystem::copy_file(log, directory / "app.log.1");
+      else std::filesystem::rename(log, directory / "app.log.1");
+      put(log, "b\n");
+      Followers tasks(log, parallelism, stored);
+      CHECK(tasks.look() == Lines{"a", "b"});
+      CHECK(tasks.look().empty());
+    }
+  }
+}
+
+TEST_CASE("copies of a log under the names of rotated ones are not read, and rows that only they have are told of") {
+  const TemporaryDirectory directory;
+  const auto log = directory / "app.log";
+  put(log, "a\n");
+  if (!tells_births(log)) return;
+  Followers tasks(log, 1);
+  CHECK(tasks.look() == Lines{"a"});
+  await_younger_files();
+  CHECK(warnings_of([&] {
+          std::filesystem::copy_file(log, directory / "app.log.1");
+          put(log, "b\n");
+          CHECK(tasks.look() == Lines{"b"});
+          await_younger_files();
+          std::filesystem::copy_file(log, directory / "app.log.2");
+          std::filesystem::remove(log);
+          put(log, "c\n");
+          CHECK(tasks.look() == Lines{"c"});
+        }).empty());
+  const auto stored = tasks.snapshot();
+  await_younger_files();
+  append(log, "unread\n");
+  std::filesystem::copy_file(log, directory / "app.log.3");
+  put(log, "d\n");
+  const std::string said = warnings_of([&] { CHECK(Followers(log, 1, stored).look() == Lines{"d"}); });
+  CHECK(said.find("app.log.3 may have rows of " + log.string()) != std::string::npos);
+}
+
+TEST_CASE("a file that may be about to get a followed name is not read before that") {
+  const TemporaryDirectory directory;
+  if (!tells_births(directory / ".")) return;
+  Followers tasks(directory / "*.csv", 1);
+  CHECK(tasks.look().empty());
+  await_younger_files();
+  put(directory / "sales.csv.4711", "a\n");
+  CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }).find("sales.csv.4711 may have rows of") != std::string::npos);
+  std::filesystem::rename(directory / "sales.csv.4711", directory / "sales.csv");
+  CHECK(tasks.look() == Lines{"a"});
+}
+
+TEST_CASE("a source that followed its files is resumed as one that does not") {
+  const TemporaryDirectory directory;
+  put(directory / "app.log", "a\n");
+  Followers before(directory / "*.log", 1);
+  CHECK(before.look() == Lines{"a"});
+  const Snapshot stored = std::move(before.snapshot().front());
+  put(directory / "other.log", "b\n");
+  TaskHarness task(reader_of(TextLines{.path = directory / "*.log"}), {}, {&stored});
+  task.run();
+  CHECK(taken<std::string>(task) == Lines{"b"});
 }
