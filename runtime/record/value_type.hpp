@@ -51,6 +51,8 @@ struct ValueType {
   bool is_json = false;                   // of Kind::Text: a JsonText, which is also a std::string
   const ValueNotation* notation = nullptr;  // only in the copies that connectors make for other names and formats
 
+  bool is_enum = false;  // also of one whose symbols are not named
+
   std::string_view text(const void* value) const {
     return is_string ? std::string_view(*static_cast<const std::string*>(value)) : static_cast<const Text*>(value)->view();
   }
@@ -170,6 +172,7 @@ ValueType make_value_type() {
       type.enum_name = weir_enum_name(static_cast<const T*>(nullptr));
     }
     type.kind = Scalar<T>::kind;
+    type.is_enum = std::is_enum_v<T>;
     if (std::is_enum_v<T> && type.kind == Kind::Bool) type.kind = Kind::UInt8;  // enums are numbers
   }
   return type;
