@@ -26,6 +26,10 @@ class Fifo {
   ConstIterator end() const { return items_.end(); }
 
   void push_back(T item) { items_.push_back(std::move(item)); }
+  void push_front(T item) {
+    if (first_ > 0) items_[--first_] = std::move(item);
+    else items_.insert(items_.begin(), std::move(item));
+  }
   void pop_back() {
     items_.pop_back();
     if (empty()) clear();

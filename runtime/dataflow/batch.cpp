@@ -1,11 +1,21 @@
 #include <weir/dataflow/batch.hpp>
 
+#include <bit>
+
 namespace weir {
 
 std::vector<BatchPtr> in_parts(BatchPtr batch, std::size_t most) {
   std::vector<std::uint32_t> targets(batch->size());
   for (std::size_t i = 0; i < targets.size(); ++i) targets[i] = static_cast<std::uint32_t>(i / most);
   std::vector<BatchPtr> parts((targets.size() + most - 1) / most);
+  if (!parts.empty()) batch->type().scatter(*batch, targets, parts);
+  return parts;
+}
+
+std::vector<BatchPtr> in_growing_parts(BatchPtr batch, std::size_t first) {
+  std::vector<std::uint32_t> targets(batch->size());
+  for (std::size_t i = 0; i < targets.size(); ++i) targets[i] = static_cast<std::uint32_t>(std::bit_width(i / first));
+  std::vector<BatchPtr> parts(targets.empty() ? 0 : targets.back() + 1);
   if (!parts.empty()) batch->type().scatter(*batch, targets, parts);
   return parts;
 }

@@ -52,6 +52,9 @@ struct RecordType {
 
 /// The records of a batch in order, in batches of the same origin with up to `most` records each.
 std::vector<BatchPtr> in_parts(BatchPtr batch, std::size_t most);
+/// The same with `first` records in the first batch, and in each other as many as in all before it. For taking a few records off a batch
+/// again and again, without moving all the others each time.
+std::vector<BatchPtr> in_growing_parts(BatchPtr batch, std::size_t first);
 
 class AnyBatch {
  public:

@@ -63,7 +63,7 @@ class OperatorContext {
 
   /// Sends a batch downstream. An empty batch is dropped; so is one on a port that nothing reads.
   virtual void emit(std::uint32_t port, BatchPtr batch) = 0;
-  /// Whether downstream has no room: stop emitting at the next good place.
+  /// Whether downstream has no room, or this call has done enough for one turn of its task: stop emitting at the next good place.
   virtual bool output_full() const = 0;
   /// How many records a batch should have at the most; follows what downstream can take.
   virtual std::size_t batch_records() const = 0;
@@ -95,7 +95,7 @@ class OperatorContext {
   virtual Waker waker() = 0;
 
   /// Within process(): gives back the records of the batch from number `first` on, since there is no room for what comes of them. They
-  /// come again when there is, before all other input.
+  /// come again when there is, before all that followed them.
   virtual void postpone(BatchPtr batch, std::size_t first, std::uint32_t input) = 0;
 };
 

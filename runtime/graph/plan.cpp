@@ -184,6 +184,15 @@ std::string channel_label(const Plan& plan, const PlanEdge& edge, std::uint32_t 
   return plan.label(edge) + ":" + std::to_string(sender) + ":" + std::to_string(receiver);
 }
 
+/// Records in flight are routed again after a change. That keeps a key's order if the record decides where it goes, and has none to keep
+/// where records are spread anyway. Other edges may carry the keys of the sending task, which nothing in a record tells.
+bool is_dealable(const Plan& plan, const PlanEdge& edge) {
+  using enum Routing::Kind;
+  const Routing::Kind kind = plan.graph_edge(edge).routing.kind;
+  if (kind == Rebalance) return std::ranges::find(plan.rebalanced, edge.graph_edge) == plan.rebalanced.end();
+  return kind == Key || kind == Custom || kind == Shuffle;
+}
+
 }  // namespace
 
 Plan Plan::make(JobGraph graph, const PlanOptions& options) {
@@ -249,6 +258,7 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
     const GraphEdge& only = *std::ranges::find(graph.edges, ids[index], &GraphEdge::to);
     node.input_type = only.type;
     node.input = only.input;
+    node.input_label = labels[static_cast<std::size_t>(&only - graph.edges.data())];
   }
   return made;
 }
@@ -281,7 +291,8 @@ std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
     const PlanEdge& edge = edges[wiring.input_edges[channel]];
     const GraphEdge& e = graph_edge(edge);
     const bool together = vertices[edge.from].idle_together && e.channel != InputChannel::Kind::Feedback;
-    const InputChannel spec{e.input, e.channel, together ? std::optional(wiring.input_edges[channel]) : std::nullopt};
+    const InputChannel spec{e.input, e.channel, together ? std::optional(wiring.input_edges[channel]) : std::nullopt,
+                            is_dealable(*this, edge)};
     inputs.push_back({spec,
                       channel_label(*this, edge, tasks[wiring.senders[channel].task].index, wiring.index),
                       {},
@@ -298,6 +309,7 @@ std::vector<TaskOutput> Plan::make_outputs(std::uint32_t task) const {
     const GraphEdge& e = graph_edge(edge);
     const auto factory = e.routing.partitioner(shape(edge));
     TaskOutput output{factory(wiring.index), static_cast<std::uint32_t>(wiring.receivers[out].size()), {}, e.channel, e.in_loop};
+    output.dealable = is_dealable(*this, edge);
     for (const ChannelEnd& end : wiring.receivers[out]) {
       output.labels.push_back(channel_label(*this, edge, wiring.index, tasks[end.task].index));
     }

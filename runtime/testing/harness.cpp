@@ -10,7 +10,7 @@ namespace {
 constexpr std::uint64_t kSeed = 1;  // of the order between tasks: the same in every run
 constexpr Duration kPatience = 1min;
 // A step that waits for another input, such as a lookup for its table, must not keep records of the test from others.
-constexpr CreditOptions kNoPressure{.window = 1 << 20, .smallest_window = 1 << 20};
+constexpr CreditOptions kNoPressure{.window = 1 << 20, .smallest_window = 1 << 20, .first_batch = 64, .turn = Duration(0)};
 
 }  // namespace
 

@@ -78,7 +78,7 @@ PlanRunner::PlanRunner(JobGraph graph, const PlanOptions& options, std::uint64_t
     auto nodes = plan_.make_nodes(number);
     auto inputs = plan_.make_inputs(number);
     for (std::size_t i = 0; i < restored[number].nodes.size(); ++i) nodes[i].restored = std::move(restored[number].nodes[i]);
-    for (std::size_t i = 0; i < restored[number].inputs.size(); ++i) inputs[i].restored = std::move(restored[number].inputs[i]);
+    restore_inputs(restored[number], inputs);
     TaskOptions task{.task = wiring.index,
                      .parallelism = plan_.vertices[wiring.vertex].parallelism,
                      .attempt = {},

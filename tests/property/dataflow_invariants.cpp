@@ -63,7 +63,7 @@ TEST_CASE("I1: no batch is sent without credit") {
     CreditOptions options;
     options.window = static_cast<std::uint32_t>(1 + draw.below(4));
     options.batch_records = static_cast<std::uint32_t>(1 + draw.below(6));
-    std::vector<std::uint64_t> credit(channels, options.window);
+    std::vector<std::uint64_t> credit(channels, options.initial_window());
     std::vector<std::vector<std::int64_t>> arrived(channels);
     const PartitionerFactory routing = draw.chance(50) ? rebalance_partitioner() : shuffle_partitioner(seed);
     OutputEdge edge(routing(0), channels, options, [&](std::uint32_t channel, Element element) {
@@ -149,7 +149,7 @@ TEST_CASE("I3: outstanding and queued batches are never more than the window") {
     options.window = options.smallest_window + static_cast<std::uint32_t>(draw.below(8));
     options.in_flight = Duration(1 + draw.below(300));
     CreditWindow window(options);
-    std::uint64_t credit = options.window;  // the sender's
+    std::uint64_t credit = options.initial_window();  // the sender's
     std::size_t outstanding = 0;            // batches sent and not consumed
     for (int step = 0; step < 500; ++step) {
       if (credit > 0 && draw.chance(50)) {
@@ -176,7 +176,8 @@ TEST_CASE("I4: a channel that a barrier blocks holds back no other") {
     Draw draw(seed);
     const auto channels = static_cast<std::uint32_t>(2 + draw.below(4));
     const auto blocked = static_cast<std::uint32_t>(1 + draw.below(channels - 1));  // these, from 0, have the barrier
-    InputGate gate(std::vector<InputChannel>(channels), [](std::uint32_t, const Element&) { FAIL("nothing overtakes here"); });
+    InputGate gate(std::vector<InputChannel>(channels),
+                   [](std::uint32_t, const Element&, InputGate::Age) { FAIL("nothing overtakes here"); });
     const auto accepts = [](std::uint32_t) { return true; };
     std::size_t before = 0;
     for (std::uint32_t channel = 0; channel < blocked; ++channel) {
@@ -242,7 +243,7 @@ TEST_CASE("I6: the joint watermark never goes back, is the least of the active c
     CAPTURE(seed);
     Draw draw(seed);
     const auto channels = static_cast<std::uint32_t>(1 + draw.below(4));
-    InputGate gate(std::vector<InputChannel>(channels), [](std::uint32_t, const Element&) {});
+    InputGate gate(std::vector<InputChannel>(channels), [](std::uint32_t, const Element&, InputGate::Age) {});
     const auto accepts = [](std::uint32_t) { return true; };
     std::vector<std::int64_t> greatest(channels, EventTime::min().ms);
     std::vector<bool> idle(channels);
@@ -382,7 +383,7 @@ TEST_CASE("I9: results do not depend on parallelism") {
     for (std::size_t i = draw.below(300); i > 0; --i) keys.push_back(static_cast<std::int64_t>(draw.below(40)));
     std::vector<Rows<Keyed<std::int64_t, std::int64_t>>> results;
     for (const std::uint32_t parallelism : {1u, 2u, 3u, 5u}) {
-      CreditOptions endless{.window = 1 << 20, .batch_records = static_cast<std::uint32_t>(1 + draw.below(50))};
+      CreditOptions endless{.window = 1 << 20, .smallest_window = 1 << 20, .batch_records = static_cast<std::uint32_t>(1 + draw.below(50))};
       std::vector<std::unique_ptr<TaskHarness>> tasks;
       for (std::uint32_t task = 0; task < parallelism; ++task) {
         tasks.push_back(std::make_unique<TaskHarness>(count_per_key(), HarnessOptions{.task = task, .parallelism = parallelism}));

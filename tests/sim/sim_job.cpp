@@ -11,6 +11,7 @@
 #include <weir/coordination/handover.hpp>
 
 #include "sim/random_pipeline.hpp"
+#include "sim/sim_store.hpp"
 #include "sim/sim_tasks.hpp"
 
 namespace weir::sim {
@@ -26,6 +27,8 @@ class SimJob final : public JobSide {
     attempt_options_.credit.window = attempt_options_.credit.smallest_window + static_cast<std::uint32_t>(pick(6));
     attempt_options_.credit.batch_records = 1 + static_cast<std::uint32_t>(pick(40));
     attempt_options_.credit.smallest_batch = 1;
+    attempt_options_.credit.first_batch = 1 + static_cast<std::uint32_t>(pick(40));
+    attempt_options_.credit.turn = Duration(std::vector<int>{0, 1, 3, 10}[pick(4)]);
     attempt_options_.alignment_limit = Duration(std::vector<int>{0, 1, 5, 50, 1'000'000}[pick(5)]);
     attempt_options_.isolating = pick(20) == 0;
     checkpoint_every_ = 20 + pick(200);
@@ -50,26 +53,12 @@ class SimJob final : public JobSide {
   }
 
   void on_store(std::uint32_t task, CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
-    const TaskWiring& wiring = plan_->tasks[task];
-    const NodeId id = plan_->vertices[wiring.vertex].nodes[node];
-    PartReference part;
-    part.chunk = {checkpoint, id, wiring.index, sequence_++};
-    part.table = chunk.table;
-    part.kind = chunk.kind;
-    part.schema = chunk.schema;
-    part.rows = chunk.block.rows;
-    part.groups = plan_->groups_of(task);
-    part.bytes = chunk.block.size_bytes();
     if (packing_) chunk.block = unpack(pack(chunk.block).or_throw()).or_throw();
-    chunks_.insert_or_assign(part.chunk, std::move(chunk));
-    parts_[{task, checkpoint}].parts[id].push_back(std::move(part));
+    store_.add(*plan_, task, checkpoint, node, std::move(chunk));
   }
   void on_snapshot_done(std::uint32_t task, CheckpointId checkpoint, SnapshotMode mode) override {
-    StoredParts parts = std::move(parts_[{task, checkpoint}]);
-    parts_.erase({task, checkpoint});
-    parts.mode = mode;
     WEIR_CHECK(done_.insert({task, checkpoint}).second, "a task was done with a checkpoint twice:", task, checkpoint);
-    stored_.push_back({task, checkpoint, std::move(parts)});
+    stored_.push_back({task, checkpoint, store_.take_parts(task, checkpoint, mode)});
   }
   void on_completed(std::uint32_t, CheckpointId checkpoint) override {
     if (checkpoint == final_) ++final_told_;
@@ -113,8 +102,8 @@ class SimJob final : public JobSide {
   }
 
   void begin(const Manifest* to_restore) {
-    result_.stayed += attempt_->start(restored(*plan_, to_restore));
-    parts_.clear();
+    result_.stayed += attempt_->start(store_.restored(*plan_, to_restore));
+    store_.forget_unfinished();
     stored_.clear();
     done_.clear();
     commit_.reset();
@@ -161,14 +150,15 @@ class SimJob final : public JobSide {
 
   bool copy() {
     std::vector<std::vector<RestoredTask>> pieces;
-    for (const Manifest& piece : change_->rounds.round(*manifest_)) pieces.push_back(restored(*change_->plan, &piece));
+    for (const Manifest& piece : change_->rounds.round(*manifest_)) pieces.push_back(store_.restored(*change_->plan, &piece));
     change_->attempt->follow(std::move(pieces));
     change_->handover.copied(clock_ + Duration(pick(30)));
     return true;
   }
 
   bool hold() {
-    const Barrier barrier = coordinator_->trigger(Barrier::Mode::Aligned, clock_, Barrier::Afterwards::Hold).value();
+    const auto mode = pick(4) == 0 ? Barrier::Mode::Aligned : Barrier::Mode::Switching;
+    const Barrier barrier = coordinator_->trigger(mode, clock_, Barrier::Afterwards::Hold).value();
     change_->handover.holds_at(barrier.checkpoint);
     attempt_->order_all(barrier);
     return pick(20) != 0 || drop_change();
@@ -183,6 +173,7 @@ class SimJob final : public JobSide {
     begin(&rest);
     change_.reset();
     ++result_.changes;
+    if (has_in_flight()) ++result_.overtaking_changes;
     return true;
   }
 
@@ -201,33 +192,19 @@ class SimJob final : public JobSide {
 
   bool ended() const { return final_ != 0 && final_told_ == plan_->tasks.size(); }
 
+  bool has_in_flight() const {
+    return manifest_ && std::any_of(manifest_->operators.begin(), manifest_->operators.end(), [](const auto& op) {
+             return std::any_of(op.parts.begin(), op.parts.end(), [](const auto& part) { return part.kind == ChunkKind::InFlight; });
+           });
+  }
+
   void choose_parallelism() {
     if (attempts_ == 0 || pick(2) == 0) return;
     // Records in flight keep no order across a change of parallelism; see coordination/restore.hpp.
-    const bool in_flight = manifest_ && std::any_of(manifest_->operators.begin(), manifest_->operators.end(), [](const auto& op) {
-      return std::any_of(op.parts.begin(), op.parts.end(), [](const auto& part) { return part.kind == ChunkKind::InFlight; });
-    });
-    if (in_flight && order_matters_) return;
+    if (has_in_flight() && order_matters_) return;
     parallelism_[pick(3)] = 1 + static_cast<std::uint32_t>(pick(4));
     cuts_.clear();
     ++result_.rescaled;
-  }
-
-  std::vector<RestoredTask> restored(const Plan& plan, const Manifest* manifest) const {
-    StoredJob stored;
-    stored.key_groups = key_groups_;
-    if (manifest != nullptr) {
-      for (const OperatorParts& parts : manifest->operators) {
-        StoredOperator& op = stored.operators[parts.name];
-        op.parallelism = parts.parallelism;
-        for (const PartReference& part : parts.parts) {
-          const StateChunk& chunk = chunks_.at(part.chunk);
-          if (op.tasks.empty() || op.tasks.back().task != part.chunk.task) op.tasks.push_back({part.chunk.task, {}, part.groups});
-          op.tasks.back().chunks.push_back({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
-        }
-      }
-    }
-    return restore_tasks(plan, stored);
   }
 
   void step() {
@@ -274,7 +251,8 @@ class SimJob final : public JobSide {
   bool trigger() {
     if (checkpoints_left_ > 0) --checkpoints_left_;
     const std::size_t kind = pick(20);
-    const auto mode = kind == 0 ? Barrier::Mode::Savepoint : kind < 4 ? Barrier::Mode::Overtaking : Barrier::Mode::Aligned;
+    const auto usual = change_ && kind < 16 ? Barrier::Mode::Switching : Barrier::Mode::Aligned;
+    const auto mode = kind == 0 ? Barrier::Mode::Savepoint : kind < 4 ? Barrier::Mode::Overtaking : usual;
     const auto barrier = coordinator_->trigger(mode, clock_);
     WEIR_CHECK(barrier.has_value(), "a checkpoint cannot start");
     attempt_->order_all(*barrier);
@@ -364,9 +342,8 @@ class SimJob final : public JobSide {
   std::uint64_t attempts_ = 0;
   SimResult result_;
 
-  std::map<ChunkId, StateChunk> chunks_;  // the checkpoint store
-  std::unique_ptr<Manifest> manifest_;    // of the newest complete checkpoint
-  std::uint32_t sequence_ = 0;
+  SimStore store_;
+  std::unique_ptr<Manifest> manifest_;  // of the newest complete checkpoint
 
   std::vector<std::unique_ptr<Plan>> old_plans_;  // by which tasks that have stayed were made
   std::unique_ptr<Plan> plan_;
@@ -374,7 +351,6 @@ class SimJob final : public JobSide {
   std::unique_ptr<CheckpointCoordinator> coordinator_;
   std::unique_ptr<Attempt> attempt_;
   std::optional<Change> change_;
-  std::map<std::pair<std::uint32_t, CheckpointId>, StoredParts> parts_;
   std::set<std::pair<std::uint32_t, CheckpointId>> done_;
   std::vector<Stored> stored_;
   std::optional<CommitRequest> commit_;

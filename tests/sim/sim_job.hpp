@@ -18,6 +18,7 @@ struct SimResult {
   std::uint64_t kills = 0;
   std::uint64_t rescaled = 0;
   std::uint64_t changes = 0;  // while it ran
+  std::uint64_t overtaking_changes = 0;  // whose switch left elements in flight
   std::uint64_t stayed = 0;   // tasks, through a change
   std::uint64_t results = 0;  // records that sinks published
 };

@@ -12,7 +12,7 @@ class SimTask final : public TaskEnvironment {
   SimTask(Attempt& attempt, std::uint32_t number) : attempt_(&attempt), number_(number), slow_(attempt.random_() % 5 == 0) {}
 
   void start(RestoredTask restored) {
-    auto inputs = connect(std::move(restored.inputs));
+    auto inputs = connect(restored);
     auto outputs = attempt_->plan_.make_outputs(number_);
     if (task_) task_->take_over(std::move(restored.nodes), std::move(inputs), std::move(outputs));
     else task_ = std::make_unique<Task>(options(), nodes(std::move(restored.nodes)), std::move(inputs), std::move(outputs), *this);
@@ -23,12 +23,12 @@ class SimTask final : public TaskEnvironment {
     task_->restore(std::move(lists));
   }
   /// As that task of the next attempt. Orders come before the switch does; grants that are on their way are lost.
-  void stay(Attempt& attempt, std::uint32_t number) {
+  void stay(Attempt& attempt, std::uint32_t number, RestoredTask restored) {
     while (deliver_order()) {}
     attempt_ = &attempt;
     number_ = number;
     scheduled_ = true;
-    task_->rewire(attempt.plan_.make_ports(number), connect({}), attempt.plan_.make_outputs(number));
+    task_->rewire(attempt.plan_.make_ports(number), connect(restored), attempt.plan_.make_outputs(number));
   }
 
   // What arrives: one thing of the kind chosen by `turn`. False when there is none.
@@ -151,18 +151,12 @@ class SimTask final : public TaskEnvironment {
     return nodes;
   }
 
-  std::vector<TaskInput> connect(std::vector<std::vector<Element>> restored) {
+  std::vector<TaskInput> connect(RestoredTask& restored) {
     arriving_ = std::vector<std::deque<Element>>(wiring().senders.size());
-    restored_batches_.assign(wiring().senders.size(), 0);
     granted_.clear();
     for (const auto& receivers : wiring().receivers) granted_.emplace_back(receivers.size());
     auto inputs = attempt_->plan_.make_inputs(number_);
-    for (std::size_t i = 0; i < restored.size(); ++i) {
-      for (const Element& element : restored[i]) {
-        if (is_batch(element)) restored_batches_[i] += attempt_->options_.isolating ? std::get<BatchPtr>(element)->size() : 1;
-      }
-      inputs[i].restored = std::move(restored[i]);
-    }
+    restore_inputs(restored, inputs);
     return inputs;
   }
 
@@ -174,9 +168,9 @@ class SimTask final : public TaskEnvironment {
     const PlanEdge& edge = attempt_->plan_.edges[wiring().input_edges[channel]];
     if (!batch || attempt_->plan_.graph_edge(edge).channel == InputChannel::Kind::Feedback) return;
     const auto under_way = static_cast<std::size_t>(std::count_if(arriving_[channel].begin(), arriving_[channel].end(), is_batch));
-    const std::size_t queued = task_->gate().queued_batches(channel);
-    WEIR_CHECK(under_way + queued <= attempt_->options_.credit.window + restored_batches_[channel],
-               "more batches are under way than the window allows:", under_way, queued);
+    const std::size_t queued = task_->credited_batches(channel);
+    WEIR_CHECK(under_way + queued <= attempt_->options_.credit.window, "more batches are under way than the window allows:", under_way,
+               queued);
   }
 
   bool ended(std::uint32_t channel) const {
@@ -189,7 +183,6 @@ class SimTask final : public TaskEnvironment {
   std::vector<std::deque<Element>> arriving_;             // by channel
   std::vector<std::vector<std::deque<Grant>>> granted_;   // by edge and channel
   std::deque<Order> orders_;
-  std::vector<std::size_t> restored_batches_;             // by channel: these cost no credit
   std::unique_ptr<Task> task_;
   bool scheduled_ = true;
   mutable bool may_not_store_ = false;  // was the last answer
@@ -228,7 +221,7 @@ std::size_t Attempt::start(std::vector<RestoredTask> restored) {
       continue;
     }
     tasks_[number] = std::move(before_->tasks_[*stays_[number]]);
-    tasks_[number]->stay(*this, number);
+    tasks_[number]->stay(*this, number, std::move(restored[number]));
     ++stayed;
   }
   return stayed;

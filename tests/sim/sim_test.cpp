@@ -23,6 +23,7 @@ TEST_CASE("a random pipeline under a random schedule gives exactly the reference
     total.kills += result.kills;
     total.rescaled += result.rescaled;
     total.changes += result.changes;
+    total.overtaking_changes += result.overtaking_changes;
     total.stayed += result.stayed;
     total.results += result.results;
     if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault);
@@ -36,5 +37,6 @@ TEST_CASE("a random pipeline under a random schedule gives exactly the reference
   CHECK(total.kills > seeds.count / 2);
   CHECK(total.rescaled > seeds.count / 10);
   CHECK(total.changes > seeds.count / 2);
+  CHECK(total.overtaking_changes > seeds.count / 10);
   CHECK(total.stayed > seeds.count);
 }

@@ -68,7 +68,7 @@ void Attempt::adopt() {
 message::Setup Attempt::make_setup(std::uint32_t task, RestoredTask restored) const {
   message::Setup setup;
   setup.inputs = std::make_shared<std::vector<TaskInput>>(options_.plan->make_inputs(task));
-  for (std::size_t i = 0; i < restored.inputs.size(); ++i) (*setup.inputs)[i].restored = std::move(restored.inputs[i]);
+  restore_inputs(restored, *setup.inputs);
   if (!fresh_[task]) {
     setup.stays = options_of(task);
   } else if (followed_) {

@@ -25,6 +25,9 @@ namespace {
 constexpr std::size_t kStepsPerRun = 16;  // batches between two looks at the mailbox
 constexpr std::uint64_t kRunsPerStateSample = 64;
 constexpr std::chrono::milliseconds kDisposeAfter(200);  // freeing a retired task's state is work that the switch can do without
+constexpr std::int64_t kLongRunNs = 3'000'000;           // longer than a task of quick steps ever runs
+constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a moment without a thread costs little
+constexpr std::chrono::microseconds kStepAside(50);      // in which the actor's turn ends
 constexpr std::size_t kLargestBatch = BoundedStream::kLongestMessage - (1 << 20);  // bytes; the rest of the message is short
 
 class TaskShell final : public TaskEnvironment, public LatePublishing, public CheckpointRequests, private CrashSite {
@@ -148,13 +151,16 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     guarded([&] {
       const std::int64_t start = ticks_ns();
       cell().waits.note(start, TaskWait::Nothing, capacity_in_use_);
+      const std::uint64_t records_before = records_handled();
       const bool more = task_->run(kStepsPerRun);
       const std::int64_t end = ticks_ns();
       capacity_in_use_ = task_->capacity_in_use();
-      cell().waits.note(end, more ? TaskWait::Nothing : task_->waits_for(), capacity_in_use_);
+      cell().waits.note(end, task_->waits_for(), capacity_in_use_);
       report(end - start - std::exchange(waited_ns_, 0));
       if (watch_.any()) self_->send(options_.job, message::Seen{watch_.take()});
-      if (more) schedule();
+      const auto records = static_cast<std::int64_t>(records_handled() - records_before);
+      if (more && end - start > std::max(kLongRunNs, records * kSlowRecordNs)) step_aside();
+      else if (more) schedule();
     });
     credit_wait_.reset();
   }
@@ -283,6 +289,17 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     if (scheduled_ || !task_ || !running_ || failed_) return;
     scheduled_ = true;
     self_->send(self_, message::Run{});
+  }
+
+  /// The scheduler lets an actor keep its thread for several messages, so a slow task leaves its mailbox empty for a moment.
+  void step_aside() {
+    scheduled_ = true;
+    self_->delayed_send(self_, kStepAside, message::Run{});
+  }
+
+  std::uint64_t records_handled() const {
+    const TaskMetrics& metrics = task_->metrics();
+    return metrics.records_in + metrics.records_read + metrics.records_out + metrics.records_written;
   }
 
   /// The one catch site of a task: whatever user code or the environment throws ends this attempt of it.

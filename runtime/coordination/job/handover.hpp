@@ -4,7 +4,8 @@
 //   handover := Checkpoint? Copy (Checkpoint Copy)* Hold Switch       StartOver at any point
 //
 // Each round copies what has changed during the one before, so rounds get shorter. When they are short, or get no shorter, all tasks
-// hold at one more checkpoint: only its changes are copied while the job stands still.
+// hold at one more checkpoint: only its changes are copied while the job stands still. The driver lets these checkpoints overtake, so
+// that none waits for a backlog.
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,8 @@ StateChunk copy(const StateChunk& chunk) { return {chunk.table, chunk.kind, chun
 
 /// "in:<edge>:<sender>:<receiver>" taken apart.
 struct ChannelLabel {
-  bool at_receiver = false;
+  enum class Place : std::uint8_t { Dealt, Receiver, Sender };  // oldest first
+  Place place = Place::Receiver;
   std::string edge;
   std::uint32_t sender = 0;
   std::uint32_t receiver = 0;
@@ -38,8 +39,9 @@ std::optional<ChannelLabel> parse_label(std::string_view text) {
   if (!receiver || !sender) return std::nullopt;
   label.receiver = *receiver;
   label.sender = *sender;
-  label.at_receiver = text.starts_with("in:");
-  if (!label.at_receiver && !text.starts_with("out:")) return std::nullopt;
+  if (text.starts_with("dealt:")) label.place = ChannelLabel::Place::Dealt;
+  else if (text.starts_with("out:")) label.place = ChannelLabel::Place::Sender;
+  else if (!text.starts_with("in:")) return std::nullopt;
   label.edge = text.substr(text.find(':') + 1);
   return label;
 }
@@ -54,11 +56,11 @@ class Restorer {
     for (std::uint32_t number = 0; number < plan_.tasks.size(); ++number) {
       const TaskWiring& wiring = plan_.tasks[number];
       tasks_[number].inputs.resize(wiring.senders.size());
+      tasks_[number].dealt.resize(wiring.senders.size());
       for (const NodeId node : plan_.vertices[wiring.vertex].nodes) tasks_[number].nodes.push_back(state_of(node, wiring));
     }
-    // What receivers recorded is older than what senders did.
-    restore_in_flight(true);
-    restore_in_flight(false);
+    using enum ChannelLabel::Place;
+    for (const ChannelLabel::Place place : {Dealt, Receiver, Sender}) restore_in_flight(place);
     return std::move(tasks_);
   }
 
@@ -145,33 +147,41 @@ class Restorer {
     return dealt->second.empty() ? copy(chunk) : std::move(dealt->second[task]);
   }
 
-  void restore_in_flight(bool at_receiver) {
+  void restore_in_flight(ChannelLabel::Place place) {
     for (const auto& [name, op] : stored_.operators) {
       for (const StoredTask& task : op.tasks) {
         for (const StateChunk& chunk : task.chunks) {
           if (chunk.kind != ChunkKind::InFlight) continue;
           const auto label = parse_label(chunk.table);
           if (!label) throw Failure("the checkpoint is corrupt: '" + chunk.table + "' names no channel");
-          if (label->at_receiver == at_receiver) restore_element(*label, chunk);
+          if (label->place == place) restore_element(*label, chunk);
         }
       }
     }
   }
 
   void restore_element(const ChannelLabel& label, const StateChunk& chunk) {
+    if (!unchanged_ && is_watermark(chunk)) return;
     const auto found = std::find_if(plan_.edges.begin(), plan_.edges.end(),
                                     [&](const PlanEdge& edge) { return plan_.label(edge) == label.edge; });
     if (found == plan_.edges.end()) return restore_fused(label, chunk);
     const PlanEdge& edge = *found;
     const GraphEdge& graph_edge = plan_.graph_edge(edge);
     Element element = in_flight_element(chunk, *graph_edge.type);
-    if (!is_batch(element) && !unchanged_) return;
-    const std::uint32_t senders = plan_.vertices[edge.from].parallelism;
-    if (senders == old_parallelism(graph_edge.from) && runs_as_before(graph_edge.to, edge.to)) {
-      channel(edge, label.sender, label.receiver).push_back(std::move(element));
+    if (unchanged_ && label.place != ChannelLabel::Place::Dealt) {
+      const ChannelEnd end = channel(edge, label.sender, label.receiver);
+      tasks_[end.task].inputs[end.channel].push_back(std::move(element));
+    } else if (runs_as_before(graph_edge.to, edge.to)) {
+      deal(edge, label.receiver, take_batch(element));
     } else {
-      reroute(edge, label.sender % senders, std::move(std::get<BatchPtr>(element)));
+      reroute(edge, label.sender % plan_.vertices[edge.from].parallelism, take_batch(element));
     }
+  }
+
+  void deal(const PlanEdge& edge, std::uint32_t receiver, BatchPtr batch) {
+    const ChannelEnd end = channel(edge, edge.one_to_one ? receiver : 0, receiver);
+    tasks_[end.task].inputs[end.channel].emplace_back(std::move(batch));
+    ++tasks_[end.task].dealt[end.channel];
   }
 
   /// The edge is inside a task now: its records go to the operator behind it.
@@ -194,24 +204,24 @@ class Restorer {
 
   void reroute(const PlanEdge& edge, std::uint32_t sender, BatchPtr batch) {
     const std::uint32_t receivers = plan_.vertices[edge.to].parallelism;
-    if (edge.one_to_one) return channel(edge, sender, sender).push_back(std::move(batch));
+    if (edge.one_to_one) return deal(edge, sender, std::move(batch));
     auto& partitioner = partitioners_[{&edge, sender}];
     if (!partitioner) partitioner = plan_.graph_edge(edge).routing.partitioner(plan_.shape(edge))(sender);
     if (partitioner->broadcasts()) {
       for (std::uint32_t receiver = 0; receiver < receivers; ++receiver) {
-        channel(edge, sender, receiver).push_back(batch->type().copy(*batch));
+        deal(edge, receiver, batch->type().copy(*batch));
       }
       return;
     }
     if (const auto whole = partitioner->whole(receivers)) {
-      return channel(edge, sender, *whole).push_back(std::move(batch));
+      return deal(edge, *whole, std::move(batch));
     }
     std::vector<std::uint32_t> targets;
     partitioner->route(*batch, receivers, targets);
     std::vector<BatchPtr> parts(receivers);
     batch->type().scatter(*batch, targets, parts);
     for (std::uint32_t receiver = 0; receiver < receivers; ++receiver) {
-      if (parts[receiver]->size() > 0) channel(edge, sender, receiver).push_back(std::move(parts[receiver]));
+      if (parts[receiver]->size() > 0) deal(edge, receiver, std::move(parts[receiver]));
     }
   }
 
@@ -220,14 +230,15 @@ class Restorer {
     return found == stored_.operators.end() ? 0 : found->second.parallelism;
   }
 
-  std::vector<Element>& channel(const PlanEdge& edge, std::uint32_t sender, std::uint32_t receiver) {
+  /// The receiving end.
+  ChannelEnd channel(const PlanEdge& edge, std::uint32_t sender, std::uint32_t receiver) const {
     const auto number = static_cast<std::uint32_t>(&edge - plan_.edges.data());
     for (std::uint32_t task = 0; task < plan_.tasks.size(); ++task) {
       const TaskWiring& wiring = plan_.tasks[task];
       if (wiring.vertex != edge.to || wiring.index != receiver) continue;
       for (std::size_t input = 0; input < wiring.senders.size(); ++input) {
         const bool same = wiring.input_edges[input] == number && plan_.tasks[wiring.senders[input].task].index == sender;
-        if (same) return tasks_[task].inputs[input];
+        if (same) return {task, 0, static_cast<std::uint32_t>(input)};
       }
     }
     throw Failure("the checkpoint is corrupt: channel " + std::to_string(sender) + " to " + std::to_string(receiver) +
@@ -245,5 +256,12 @@ class Restorer {
 }  // namespace
 
 std::vector<RestoredTask> restore_tasks(const Plan& plan, const StoredJob& stored) { return Restorer(plan, stored).run(); }
+
+void restore_inputs(RestoredTask& restored, std::vector<TaskInput>& inputs) {
+  for (std::size_t i = 0; i < restored.inputs.size(); ++i) {
+    inputs[i].restored = std::move(restored.inputs[i]);
+    inputs[i].dealt = restored.dealt[i];
+  }
+}
 
 }  // namespace weir

@@ -8,14 +8,15 @@
 //                    share of the items itself
 //   Union            all to all
 //   in flight        stored at the receiver as "in:<edge>:<sender>:<receiver>", at the sender as "out:…"; what the receiver
-//                    had comes first. Unchanged parallelism of both: to the same channel; otherwise the batches are
-//                    routed again, as if the sender with the old one's index modulo the number of senders sent them.
+//                    had comes first. Under an unchanged plan: to the same channel. Otherwise the batches are dealt: they stay with a
+//                    receiver that is unchanged, or are routed again. Dealt batches wait on the receiver's first channel of their edge, and
+//                    go before all that any channel brings later, also after further checkpoints ("dealt:…").
 //   watermarks       those in flight, and each task's own, are only good where nothing changed; otherwise the ones in flight
 //                    are dropped and a vertex continues from the least of its tasks'.
 //
 // A forward edge that carried records in flight may be fused away by the new parallelism: its records then go to the operator
 // behind it, before all others. What a change of parallelism does not keep is the order of a key's records across records in
-// flight on edges that are not keyed: a savepoint, which has none, keeps it.
+// flight on edges that are not keyed: a savepoint and the checkpoint of a switch, which have none, keep it.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +51,11 @@ struct StoredJob {
 struct RestoredTask {
   std::vector<std::vector<StateChunk>> nodes;  // TaskNode::restored of each
   std::vector<std::vector<Element>> inputs;    // TaskInput::restored of each
+  std::vector<std::size_t> dealt = {};         // TaskInput::dealt of each
 };
+
+/// Moves what was in flight into the task's inputs.
+void restore_inputs(RestoredTask& restored, std::vector<TaskInput>& inputs);
 
 /// One RestoredTask for every task of the plan. Throws Failure, before anything has started, when the job lacks an operator
 /// that has state or an edge that has records in flight, or has another number of key groups.

@@ -28,9 +28,10 @@ struct Idle {};
 /// Cuts the stream: what is before belongs to the checkpoint, what is behind does not.
 struct Barrier {
   enum class Mode : std::uint8_t {
-    Aligned,      // may turn into Overtaking after the alignment limit
-    Overtaking,   // passes everything queued
-    Savepoint,    // always aligned and full
+    Aligned,     // may turn into Overtaking after the alignment limit
+    Overtaking,  // passes everything queued
+    Savepoint,   // always aligned and full
+    Switching,   // of a change: soon overtakes, but only records that other tasks can take over without losing a key's order
   };
   /// What the job does once the checkpoint is complete.
   enum class Afterwards : std::uint8_t {
@@ -44,7 +45,7 @@ struct Barrier {
   Mode mode = Mode::Aligned;
   Afterwards afterwards = Afterwards::GoOn;
 
-  /// Whether it never overtakes, and tasks other than those that took it may go on from its checkpoint.
+  /// Whether tasks other than those that took it may go on from its checkpoint. It overtakes nothing, unless its mode is Switching.
   bool exact() const { return mode == Mode::Savepoint || afterwards == Afterwards::Hold; }
 };
 

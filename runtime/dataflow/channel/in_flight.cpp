@@ -22,6 +22,8 @@ StateChunk in_flight_chunk(std::string table, const Element& element) {
   return chunk;
 }
 
+bool is_watermark(const StateChunk& chunk) { return parse_schema(chunk.schema).or_throw().kind == Kind::Time; }
+
 Element in_flight_element(const StateChunk& chunk, const RecordType& type) {
   const Schema stored = parse_schema(chunk.schema).or_throw();
   if (stored.kind == Kind::Time) {

@@ -3,7 +3,10 @@
 //
 //   chunk := batch: rows of (event time, record, origin of the batch in the first row), its schema that of the tuple
 //          | watermark: one row of a time
-//   table := ("in:" | "out:") edge ":" sender ":" receiver        who recorded it, and the channel
+//   table := ("dealt:" | "in:" | "out:") edge ":" sender ":" receiver
+//
+// "in" was recorded by the channel's receiver and "out" by its sender. "dealt" was recorded by the receiver, and was in flight already under
+// an earlier plan: it is older than what any channel of its edge has brought since.
 #pragma once
 
 #include <string>
@@ -20,6 +23,8 @@ inline bool belongs_to_state(const Element& element) {
 
 /// Of elements that belong to state.
 StateChunk in_flight_chunk(std::string table, const Element& element);
+
+bool is_watermark(const StateChunk& chunk);
 
 /// The element again. `type` is that of the edge's batches. Throws Failure when the rows cannot be read as such.
 Element in_flight_element(const StateChunk& chunk, const RecordType& type);

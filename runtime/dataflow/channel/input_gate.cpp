@@ -35,7 +35,7 @@ void InputGate::enqueue(std::uint32_t index, Element element) {
     } else if (std::holds_alternative<End>(element)) {
       stop_recording(channel);
     } else {
-      recorder_(index, element);
+      recorder_(index, element, Age::Ordinary);
     }
   }
   if (is_batch(element)) {
@@ -46,11 +46,30 @@ void InputGate::enqueue(std::uint32_t index, Element element) {
   channel.queue.push_back(std::move(element));
 }
 
-void InputGate::restore(std::uint32_t index, Element element) {
+void InputGate::restore(std::uint32_t index, Element element, Age age) {
   if (std::holds_alternative<Idle>(element)) return;  // whoever sent it is not idle in this run until it says so
   ++channels_[index].restored;
   ++restored_left_;
+  if (age == Age::Dealt) {
+    ++channels_[index].dealt;
+    ++dealt_left_;
+  }
   enqueue(index, std::move(element));
+}
+
+void InputGate::put_back(BatchPtr batch) {
+  Channel& channel = channels_[taken_.channel];
+  channel.queue.push_front(std::move(batch));
+  ++channel.queued_batches;
+  if (channel.spec.kind == InputChannel::Kind::Feedback) ++feedback_batches_;
+  if (taken_.restored) {
+    ++channel.restored;
+    ++restored_left_;
+  }
+  if (taken_.dealt) {
+    ++channel.dealt;
+    ++dealt_left_;
+  }
 }
 
 GateEvent InputGate::next(const Accepts& accepts) {
@@ -83,11 +102,14 @@ bool InputGate::held_by_loop(const Channel& channel) const {
   return feedback_batches_ > 0 && channel.spec.kind != InputChannel::Kind::Feedback && !waiting();
 }
 
-/// The next channel in turn from which an element may be taken; one with restored elements, if there is any; or else one
+/// The next channel in turn from which an element may be taken; one with dealt or restored elements, if there is any; or else one
 /// that is behind it in event time, though not for ever.
 std::optional<std::uint32_t> InputGate::choose(const Accepts& accepts) {
   constexpr std::uint32_t kMostYields = 15;  // elements: evens out sources of which one is as many times as dense
   const auto count = static_cast<std::uint32_t>(channels_.size());
+  for (std::uint32_t index = 0; dealt_left_ > 0 && index < count; ++index) {
+    if (channels_[index].dealt > 0 && ready(channels_[index], accepts)) return index;
+  }
   std::optional<std::uint32_t> next;
   std::optional<std::uint32_t> behind;
   for (std::uint32_t tried = 0; tried < count; ++tried) {
@@ -118,9 +140,14 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
   Channel& channel = channels_[index];
   Element element = std::move(channel.queue.front());
   channel.queue.pop_front();
-  if (channel.restored > 0) {
+  taken_ = {index, channel.restored > 0, channel.dealt > 0};
+  if (taken_.restored) {
     --channel.restored;
     --restored_left_;
+  }
+  if (taken_.dealt) {
+    --channel.dealt;
+    --dealt_left_;
   }
   if (is_batch(element)) {
     --channel.queued_batches;
@@ -246,21 +273,43 @@ std::optional<Barrier> InputGate::waiting() const {
 
 std::optional<Barrier> InputGate::overtake() {
   auto barrier = waiting();
-  if (!barrier || barrier->exact()) return std::nullopt;
-  for (const Channel& channel : channels_) {
-    if (channel.spec.copies() && !channel.ended && channel.reached < barrier->checkpoint) {
-      return std::nullopt;
-    }
-  }
-  barrier->mode = Barrier::Mode::Overtaking;
+  if (!barrier || (barrier->exact() && barrier->mode != Barrier::Mode::Switching)) return std::nullopt;
+  if (!std::ranges::all_of(channels_, [&](const Channel& channel) { return may_pass(channel, *barrier); })) return std::nullopt;
+  if (barrier->mode != Barrier::Mode::Switching) barrier->mode = Barrier::Mode::Overtaking;
   for (std::uint32_t index = 0; index < channels_.size(); ++index) {
     Channel& channel = channels_[index];
-    if (channel.spec.kind == InputChannel::Kind::Ordinary && !channel.ended && channel.reached < barrier->checkpoint) {
+    if (channel.spec.kind != InputChannel::Kind::Feedback && !channel.ended && channel.reached < barrier->checkpoint) {
       start_recording(channel, index, barrier->checkpoint);
     }
   }
   complete(*barrier);
   return barrier;
+}
+
+bool InputGate::may_pass(const Channel& channel, const Barrier& barrier) {
+  if (channel.spec.kind == InputChannel::Kind::Feedback || channel.ended || channel.reached >= barrier.checkpoint) return true;
+  if (barrier.mode != Barrier::Mode::Switching) return !channel.spec.copies();
+  for (const Element& element : channel.queue) {
+    const auto* queued = std::get_if<Barrier>(&element);
+    if ((queued != nullptr && queued->checkpoint == barrier.checkpoint) || std::holds_alternative<End>(element)) return true;
+    if (is_batch(element) && !channel.spec.dealable) return false;
+  }
+  return false;
+}
+
+void InputGate::expect(const Barrier& barrier) {
+  if (barrier.checkpoint <= reported_ || waiting()) return;
+  const auto brings_none = [](const Channel& channel) {
+    const bool ends = channel.ended || (!channel.queue.empty() && std::holds_alternative<End>(channel.queue.back()));
+    return ends || channel.spec.kind == InputChannel::Kind::Feedback;
+  };
+  if (!std::ranges::all_of(channels_, brings_none)) return;
+  alignment_ = barrier;
+  aligned_ = 0;
+}
+
+bool InputGate::must_drain() const {
+  return std::ranges::any_of(channels_, [](const Channel& channel) { return !channel.spec.dealable && channel.queued_batches > 0; });
 }
 
 /// Records what is queued before the barrier, and what will arrive before it.
@@ -273,7 +322,8 @@ void InputGate::start_recording(Channel& channel, std::uint32_t index, Checkpoin
       return;
     }
     if (std::holds_alternative<End>(*element)) return;
-    if (barrier == nullptr) recorder_(index, *element);
+    const bool dealt = static_cast<std::size_t>(element - channel.queue.begin()) < channel.dealt;
+    if (barrier == nullptr) recorder_(index, *element, dealt ? Age::Dealt : Age::Ordinary);
   }
   if (channel.recording == 0) ++recording_left_;  // otherwise a checkpoint that was given up is being recorded
   channel.recording = checkpoint;

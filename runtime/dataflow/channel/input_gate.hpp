@@ -8,6 +8,9 @@
 // overtaken: its barrier mostly follows the task's own. One that comes first, from another head of the loop, blocks the
 // channel like any other, but no barrier is waited for on it.
 //
+// A barrier of a switch overtakes only once every channel has brought it, since the task may then stand still and grant no more credit. It
+// passes no records on channels that are not dealable.
+//
 // Loops. Batches that come round go first: those from outside wait while any are queued, unless a barrier waits behind
 // them. So a loop takes in no more than it can hold. A probe is reported when every channel of the loop has brought it.
 //
@@ -43,6 +46,8 @@ struct InputChannel {
   Kind kind = Kind::Ordinary;
   /// Channels of the same number come from tasks that hear the same of event time: where one is no longer idle, the others soon are not.
   std::optional<std::uint32_t> together = {};
+  /// Whether its records in flight can be dealt to other tasks of the operator, and each key's order is kept.
+  bool dealable = true;
 
   bool copies() const { return kind == Kind::Copies || kind == Kind::Table; }
   /// Whether the task's event time follows this channel's.
@@ -72,15 +77,19 @@ struct GateEvent {
 
 class InputGate {
  public:
-  using Recorder = std::function<void(std::uint32_t channel, const Element&)>;
+  /// Dealt elements were in flight under another plan, so the records that follow those of a key may come on another channel.
+  enum class Age : std::uint8_t { Ordinary, Dealt };
+  using Recorder = std::function<void(std::uint32_t channel, const Element&, Age)>;
   using Accepts = std::function<bool(std::uint32_t input)>;
 
   InputGate(std::vector<InputChannel> channels, Recorder recorder);
 
   void enqueue(std::uint32_t channel, Element element);
   /// An element that was in flight when the checkpoint restored from was taken. Such elements are taken before all others
-  /// where possible: after a change of parallelism what follows them may come on another channel.
-  void restore(std::uint32_t channel, Element element);
+  /// where possible. Dealt ones must be restored first, and are taken before all others of their input.
+  void restore(std::uint32_t channel, Element element, Age age = Age::Ordinary);
+  /// A part of the batch that was taken last goes back to the front of its channel.
+  void put_back(BatchPtr batch);
 
   /// Takes the next event. Batches of inputs that `accepts` refuses stay queued.
   GateEvent next(const Accepts& accepts);
@@ -91,6 +100,10 @@ class InputGate {
   bool aligning() const { return alignment_.has_value(); }
   /// Reports the waiting barrier now if no Copies channel still lacks it, and starts to record.
   std::optional<Barrier> overtake();
+  /// Waits for a barrier that no channel will bring, if that is so: each has its end queued.
+  void expect(const Barrier& barrier);
+  /// Whether records are queued that a switch cannot overtake.
+  bool must_drain() const;
   /// Whether a reported barrier's channel state is still being recorded.
   bool recording() const { return recording_left_ > 0; }
   /// A barrier that no channel brings, since all but those that close a loop have ended: starts to record these.
@@ -116,6 +129,7 @@ class InputGate {
     Fifo<Element> queue;
     std::size_t queued_batches = 0;
     std::size_t restored = 0;                // elements at the front that restore() put there
+    std::size_t dealt = 0;                   // of these, at the very front
     EventTime watermark = EventTime::min();  // the last one before the end of time
     bool at_end_of_time = false;
     bool idle = false;
@@ -125,6 +139,14 @@ class InputGate {
     CheckpointId recording = 0;   // elements that arrive before this barrier are recorded
   };
 
+  /// Where the last batch came from.
+  struct Taken {
+    std::uint32_t channel = 0;
+    bool restored = false;
+    bool dealt = false;
+  };
+
+  static bool may_pass(const Channel& channel, const Barrier& barrier);
   bool blocked(const Channel& channel) const { return alignment_ && channel.reached == alignment_->checkpoint; }
   bool ready(const Channel& channel, const Accepts& accepts) const;
   std::optional<std::uint32_t> choose(const Accepts& accepts);
@@ -160,6 +182,8 @@ class InputGate {
   CheckpointId reported_ = 0;
   std::size_t recording_left_ = 0;
   std::size_t restored_left_ = 0;
+  std::size_t dealt_left_ = 0;
+  Taken taken_;
 };
 
 }  // namespace weir

@@ -1,17 +1,27 @@
 #include <weir/dataflow/output_edge.hpp>
 
 #include <algorithm>
+#include <ranges>
 
 namespace weir {
+namespace {
+
+constexpr std::uint32_t kRoundTheLoop = 64;     // records of a batch on a channel that closes a loop, whose receiver grants nothing
+constexpr std::uint64_t kGrantRemembered = 64;  // batches that the task makes; a receiver that gets its share grants far more often
+
+}  // namespace
 
 OutputEdge::OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t channels, const CreditOptions& options,
                        Send send)
     : partitioner_(std::move(partitioner)), most_records_(options.batch_records), send_(std::move(send)) {
   channels_.resize(channels);
   for (Channel& channel : channels_) {
-    channel.credit = options.window;
-    channel.batch_records = options.initial_batch();
-    channel.measured = options.window == kUnlimitedWindow;  // whoever closes a loop grants nothing
+    channel.credit = options.initial_window();
+    channel.cut_above = channel.batch_records = options.initial_batch();
+    if (options.window != kUnlimitedWindow) continue;
+    channel.batch_records = std::min(kRoundTheLoop, most_records_);
+    channel.cut_above = SIZE_MAX;
+    channel.counts_until = UINT64_MAX;
   }
 }
 
@@ -60,9 +70,11 @@ void OutputEdge::collect(std::uint32_t index, BatchPtr batch) {
 void OutputEdge::flush(std::uint32_t index) {
   Channel& channel = channels_[index];
   if (!channel.partial || channel.partial->size() == 0) return;
-  BatchPtr batch = std::move(channel.partial);
-  if (channel.measured || batch->size() <= channel.batch_records) return push(index, std::move(batch));
-  for (BatchPtr& part : in_parts(std::move(batch), channel.batch_records)) push(index, std::move(part));  // it may be slow
+  push(index, std::move(channel.partial));
+}
+
+void OutputEdge::flush_all() {
+  for (std::uint32_t index = 0; index < channels_.size(); ++index) flush(index);
 }
 
 void OutputEdge::flush() {
@@ -79,15 +91,16 @@ void OutputEdge::push(std::uint32_t index, Element element) {
       send_(index, std::move(element));
       return;
     }
-    if (channel.credit > 0) {
+    if (channel.credit > 0 && std::get<BatchPtr>(element)->size() <= channel.cut_above) {
       --channel.credit;
       send_(index, std::move(element));
       return;
     }
     ++waiting_;
-  } else if (replaces(element, channel.waiting.back())) {
-    channel.waiting.pop_back();
+    channel.waiting.push_back(std::move(element));
+    return drain(index);
   }
+  if (replaces(element, channel.waiting.back())) channel.waiting.pop_back();
   channel.waiting.push_back(std::move(element));
 }
 
@@ -101,6 +114,7 @@ void OutputEdge::drain(std::uint32_t index) {
   while (!channel.waiting.empty()) {
     if (is_batch(channel.waiting.front())) {
       if (channel.credit == 0) return;
+      cut_front(channel);
       --channel.credit;
     }
     note_barrier(index, channel.waiting.front());
@@ -110,10 +124,20 @@ void OutputEdge::drain(std::uint32_t index) {
   --waiting_;
 }
 
+/// Only when it leaves, since the receiver may want another size by then.
+void OutputEdge::cut_front(Channel& channel) {
+  if (std::get<BatchPtr>(channel.waiting.front())->size() <= channel.cut_above) return;
+  std::vector<BatchPtr> parts = in_growing_parts(take_batch(channel.waiting.front()), channel.batch_records);
+  channel.waiting.pop_front();
+  for (BatchPtr& part : std::views::reverse(parts)) channel.waiting.push_front(std::move(part));
+}
+
 void OutputEdge::grant(std::uint32_t index, const Grant& grant) {
-  channels_[index].credit += grant.credits;
-  channels_[index].batch_records = grant.batch_records;
-  channels_[index].measured = true;
+  Channel& channel = channels_[index];
+  channel.credit += grant.credits;
+  channel.batch_records = grant.batch_records;
+  channel.cut_above = grant.batch_records < most_records_ ? 2 * std::size_t{grant.batch_records} - 1 : SIZE_MAX;
+  channel.counts_until = answers_ + kGrantRemembered;
   drain(index);
 }
 
@@ -181,11 +205,12 @@ bool OutputEdge::partial() const {
                      [](const Channel& channel) { return channel.partial && channel.partial->size() > 0; });
 }
 
-std::size_t OutputEdge::batch_records() const {
+std::size_t OutputEdge::batch_records() {
   std::uint32_t smallest = most_records_;
   for (const Channel& channel : channels_) {
-    if (channel.measured) smallest = std::min(smallest, channel.batch_records);
+    if (answers_ < channel.counts_until) smallest = std::min(smallest, channel.batch_records);
   }
+  ++answers_;
   return smallest;
 }
 

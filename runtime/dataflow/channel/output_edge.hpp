@@ -42,13 +42,15 @@ class OutputEdge {
   void grant(std::uint32_t channel, const Grant& grant);
   /// Sends partial batches, as far as there is credit.
   void flush();
+  /// The same, and those without credit wait for it.
+  void flush_all();
 
   /// Whether something waits for credit.
   bool blocked() const { return waiting_ > 0; }
   /// Whether a partial batch is being collected.
   bool partial() const;
-  /// The largest batch that all receivers want which have said so: one that gets nothing never does, and holds back no other.
-  std::size_t batch_records() const;
+  /// The largest batch that all receivers want which have said so of late: one that gets little or nothing holds back no other.
+  std::size_t batch_records();
   std::uint32_t channels() const { return static_cast<std::uint32_t>(channels_.size()); }
   std::uint32_t credit(std::uint32_t channel) const { return channels_[channel].credit; }
 
@@ -56,7 +58,8 @@ class OutputEdge {
   struct Channel {
     std::uint32_t credit = 0;
     std::uint32_t batch_records = 0;
-    bool measured = false;          // the receiver has said so
+    std::size_t cut_above = 0;       // records; a larger batch leaves in parts
+    std::uint64_t counts_until = 0;  // the answer of batch_records() from which on its size is left out
     CheckpointId last_barrier = 0;  // sent
     Fifo<Element> waiting;
     BatchPtr partial;
@@ -81,12 +84,14 @@ class OutputEdge {
   void flush(std::uint32_t channel);
   void push(std::uint32_t channel, Element element);
   void drain(std::uint32_t channel);
+  static void cut_front(Channel& channel);
 
   std::unique_ptr<Partitioner> partitioner_;
   std::uint32_t most_records_;  // of a batch
   std::vector<Channel> channels_;
   Send send_;
   std::size_t waiting_ = 0;  // channels with waiting elements
+  std::uint64_t answers_ = 0;  // of batch_records()
   std::vector<std::uint32_t> targets_;
   std::vector<BatchPtr> scattered_;
 };

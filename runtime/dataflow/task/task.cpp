@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::int64_t kLongestRunNs = 2'000'000;  // then barriers and credits that arrived meanwhile are looked at
 constexpr std::int64_t kLongestUnflushedNs = 50'000'000;  // well below the time in flight, and few small batches a second
+constexpr std::int64_t kLongWorkNs = 50'000'000;          // that a switch should not have to wait for
 
 }  // namespace
 
@@ -36,11 +37,12 @@ void Task::connect_outputs(std::vector<TaskOutput> outputs) {
   output_specs_ = std::move(outputs);
   edges_.clear();
   CreditOptions sending = options_.credit;
-  if (options_.isolating) sending.batch_records = 1;  // until receivers grant more
+  if (options_.isolating) sending.first_batch = 1;  // until receivers grant more
   for (std::uint32_t index = 0; index < output_specs_.size(); ++index) {
     TaskOutput& output = output_specs_[index];
     CreditOptions credit = sending;
     if (output.kind == InputChannel::Kind::Feedback) credit.window = kUnlimitedWindow;
+    if (output.kind == InputChannel::Kind::Feedback && options_.isolating) credit.batch_records = 1;  // nobody grants a size
     edges_.push_back(std::make_unique<OutputEdge>(std::move(output.partitioner), output.channels, credit,
                                                   [this, index](std::uint32_t channel, Element element) {
                                                     environment_.send(index, channel, std::move(element));
@@ -52,9 +54,9 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
   input_specs_ = std::move(inputs);
   std::vector<InputChannel> channels;
   for (const TaskInput& input : input_specs_) channels.push_back(input.channel);
-  InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element) {
+  InputGate gate(std::move(channels), [this](std::uint32_t channel, const Element& element, InputGate::Age age) {
     if (!options_.checkpointed || !belongs_to_state(element)) return;
-    recorded_.push_back(in_flight_chunk("in:" + input_specs_[channel].label, element));
+    recorded_.push_back(in_flight_chunk((age == InputGate::Age::Dealt ? "dealt:" : "in:") + input_specs_[channel].label, element));
   });
   gate.continue_from(gate_);
   gate_ = std::move(gate);
@@ -66,7 +68,8 @@ void Task::connect_inputs(std::vector<TaskInput> inputs) {
       credit.window = kUnlimitedWindow;
       loop_.emplace();
     }
-    windows_.emplace_back(credit, input.remote ? std::max(credit.window, credit.remote_window / remote) : credit.window);
+    const std::uint32_t largest = input.remote ? std::max(credit.window, credit.remote_window / remote) : credit.window;
+    windows_.emplace_back(credit, largest, static_cast<std::uint32_t>(input_specs_.size()));
   }
   uncredited_.assign(input_specs_.size(), 0);
 }
@@ -78,23 +81,13 @@ void Task::on_element(std::uint32_t channel, Element element) {
   if (inputs_over_) return;
   if (finished_ && !gate_.recording()) return;  // a barrier that goes round a loop which has ended
   const auto* barrier = std::get_if<Barrier>(&element);
-  const bool arrived = barrier != nullptr;
-  const bool exact = arrived && barrier->exact();
-  const bool overtakes = arrived && barrier->mode == Barrier::Mode::Overtaking;
-  const bool ends = std::holds_alternative<End>(element);
-  if (is_batch(element) && gate_.queued_batches(channel) == 0) last_consumed_ns_ = environment_.ticks_ns();
+  const bool cuts = barrier != nullptr || std::holds_alternative<End>(element);
+  if (barrier != nullptr) await(*barrier);
   gate_.enqueue(channel, std::move(element));
   if (snapshot_) store_recorded(snapshot_->barrier.checkpoint);
-  if (arrived) {
-    if (!barrier_since_ && gate_.waiting()) {
-      barrier_since_ = environment_.now();
-      if (!exact) environment_.wake_at(*barrier_since_ + options_.alignment_limit);
-    }
-    if (overtakes && postponed_.empty()) {
-      if (const auto reported = gate_.overtake()) snapshot(*reported);
-    }
-  }
-  if (arrived || ends) check_snapshot_done();
+  if (!cuts) return;
+  overtake_if_due();
+  check_snapshot_done();
 }
 
 void Task::on_grant(std::uint32_t edge, std::uint32_t channel, const Grant& grant) {
@@ -104,6 +97,10 @@ void Task::on_grant(std::uint32_t edge, std::uint32_t channel, const Grant& gran
 
 void Task::on_time() {
   const ProcessingTime now = environment_.now();
+  if (rest_ && rest_->until) {
+    if (*rest_->until > now) environment_.wake_at(*rest_->until);
+    else rest_.reset();
+  }
   overtake_if_due();
   overtake_downstream_if_due();
   for (const auto& context : contexts_) {
@@ -139,19 +136,29 @@ void Task::on_wake() {
 
 bool Task::run(std::size_t steps) {
   greet_receivers();
-  deliver_fused();
   const std::int64_t start = lap_ns_ = environment_.ticks_ns();
+  if (std::exchange(wait_, TaskWait::Nothing) == TaskWait::Input) busy_since_ns_ = last_consumed_ns_ = start;
   for (std::size_t taken = 0; taken < steps; ++taken) {
     const std::int64_t before = lap_ns_;
-    if (!step()) {
+    const bool more = step();
+    if (lap_ns_ == before && (more || pace_.used())) lap();
+    end_step(lap_ns_ - before);
+    if (!more) {
       flush();
+      wait_ = find_wait();
       return false;
     }
-    if (lap_ns_ == before) lap();
     if (lap_ns_ - start > kLongestRunNs) break;
   }
   if (lap_ns_ - flushed_ns_ > kLongestUnflushedNs) flush();
   return true;
+}
+
+void Task::end_step(std::int64_t spent_ns) {
+  pace_.end_step(spent_ns);
+  unbroken_ns_ += spent_ns;
+  if (unbroken_ns_ > kLongWorkNs) long_work_before_ns_ = std::exchange(long_work_ns_, lap_ns_);
+  if (postponed_.empty()) unbroken_ns_ = 0;
 }
 
 /// Nanoseconds since the last lap of this run. Reading a clock costs as much as many records, so a step does it once.
@@ -177,12 +184,9 @@ bool Task::step() {
 }
 
 bool Task::step_work() {
-  if (finished_ || blocked() || holds()) return false;
-  if (!postponed_.empty()) {
-    resume_postponed();
-    act_on_trigger();
-    return true;
-  }
+  if (finished_ || holds() || rest_) return false;
+  if (!postponed_.empty()) return step_postponed();
+  if (blocked()) return false;
   if (std::exchange(woken_, false)) {
     for (auto index = static_cast<std::uint32_t>(finishing_.value_or(0)); index < nodes_.size(); ++index) {
       enter(index);
@@ -203,8 +207,19 @@ bool Task::step_work() {
     return true;
   }
   if (held_probe_ && send_probe()) return true;
-  if (finishing_) return step_finish();
-  return source_ ? step_source() : step_gate();
+  const bool worked = finishing_ ? step_finish() : source_ ? step_source() : step_gate();
+  return worked || !postponed_.empty();
+}
+
+bool Task::step_postponed() {
+  if (blocked() && !overdraws()) return false;
+  const bool due = awaited_ && awaited_->overdrawn_from;
+  if (due && !blocked()) awaited_->overdrawn_from = metrics_.records_out;
+  resume_postponed();
+  if (!postponed_.empty()) return true;
+  act_on_trigger();
+  if (due) overtake_if_due();
+  return true;
 }
 
 void Task::limit_source(std::optional<double> rate) {
@@ -271,30 +286,44 @@ bool Task::step_gate() {
 }
 
 void Task::consume(GateEvent event) {
-  const std::size_t records = event.batch->size();
-  metrics_.records_in += records;
+  const std::uint64_t records_before = metrics_.records_in;
+  metrics_.records_in += event.batch->size();
+  consuming_ = event.channel;
+  if (event.batch->size() > pace_.left(0)) {
+    std::vector<BatchPtr> parts = in_growing_parts(std::move(event.batch), pace_.left(0));
+    for (; parts.size() > 1; parts.pop_back()) put_back(std::move(parts.back()));
+    event.batch = std::move(parts.front());
+  }
   if (input_specs_[event.channel].channel.kind != InputChannel::Kind::Table) was_finished_ = false;
   ++metrics_.batches_in;
   origin_ = event.batch->origin;
   if (input_specs_[event.channel].channel.kind == InputChannel::Kind::Feedback) loop_->on_batch();
-  deliver(0, std::move(event.batch), event.input);
+  process(0, std::move(event.batch), event.input);
+  consuming_.reset();
   lap();
   const std::int64_t spent = lap_ns_ - std::exchange(last_consumed_ns_, lap_ns_);
   if (uncredited_[event.channel] > 0) {
     --uncredited_[event.channel];
     return;
   }
-  Grant grant = windows_[event.channel].consumed(records, spent);
+  Grant grant = windows_[event.channel].consumed(metrics_.records_in - records_before, spent, pace_.turn_size());
   if (grant.credits == 0) return;
   if (options_.isolating) grant.batch_records = 1;
   environment_.grant(event.channel, grant);
+}
+
+/// Of the batch that is being consumed. Credit is granted for its last part.
+void Task::put_back(BatchPtr batch) {
+  metrics_.records_in -= batch->size();
+  ++uncredited_[*consuming_];
+  gate_.put_back(std::move(batch));
 }
 
 bool Task::blocked() const {
   return std::any_of(edges_.begin(), edges_.end(), [](const auto& edge) { return edge->blocked(); });
 }
 
-TaskWait Task::waits_for() const {
+TaskWait Task::find_wait() const {
   if (blocked()) return TaskWait::Credit;
   if (finish_waits_) return TaskWait::Operator;
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {

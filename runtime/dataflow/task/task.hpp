@@ -5,7 +5,7 @@
 //   run() takes one step after another: write a piece of the snapshot in progress; if downstream has room, continue
 //   what an operator left unfinished or gave back, or take the next input (a source: poll). With nothing to do it flushes
 //   partial batches, so that a quiet stream is fast and a busy one sends full batches; one that is always busy flushes
-//   now and then, so that a record for a rare receiver does not wait until others fill its batch.
+//   now and then, so that a record for a rare receiver does not wait until others fill its batch. A step is short: see pace.hpp.
 //
 // A checkpoint at a task: reported by the gate (aligned or overtaking) or, where no channel can bring it, by the
 // trigger; state is frozen; the barrier is forwarded; the frozen state is written between batches; when it is
@@ -15,6 +15,9 @@
 // and a successor, which was filled from earlier checkpoints, takes over.
 //
 //   successor := (begin_round restore* catch_up)+ take_over
+//
+// The barriers of a change overtake (task_barrier.cpp), and what they pass comes back from the checkpoint, to a task that stays as well. A
+// task that would still keep the others waiting rests at the barrier of a round of copying, so that it is ready for the next one.
 //
 // At the head of a loop (a task with feedback channels) the end is found by probes: see loop_end.hpp.
 #pragma once
@@ -32,6 +35,7 @@
 #include <weir/dataflow/loop_end.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/dataflow/output_edge.hpp>
+#include <weir/dataflow/pace.hpp>
 #include <weir/dataflow/source_limit.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/dataflow/task_wait.hpp>
@@ -157,13 +161,15 @@ class Task {
   /// Those given to sinks, without what follows the snapshot that the job ends with: nobody will publish that.
   std::uint64_t records_written() const { return written_at_end_.value_or(metrics_.records_written); }
   const InputGate& gate() const { return gate_; }
+  /// The queued batches of a channel for which its sender has spent credit.
+  std::size_t credited_batches(std::uint32_t channel) const { return gate_.queued_batches(channel) - uncredited_[channel]; }
   /// The last watermark made here or, where none is made, that of the inputs.
   EventTime watermark() const;
   /// What holds it back, for people: a split, or the task at the far end of a channel. Empty when nothing does.
   std::string watermark_holder() const;
   bool blocked() const;
-  /// After a run that left nothing to do right away.
-  TaskWait waits_for() const;
+  /// Since its last run.
+  TaskWait waits_for() const { return wait_; }
   /// Of its first operator: see Operator. 0 while the task is held back, since answers then wait for the task.
   double capacity_in_use() const;
   std::size_t state_bytes() const;
@@ -173,11 +179,24 @@ class Task {
   struct Snapshot {
     Barrier barrier;
     SnapshotMode mode = SnapshotMode::Full;
-    ProcessingTime since;
+    ProcessingTime due;  // from when on its barrier overtakes
     bool written = false;
   };
 
-  /// A batch that an operator gave back since there was no room downstream, or what came for it afterwards.
+  /// The next checkpoint, of which the task has heard.
+  struct Awaited {
+    Barrier barrier;
+    ProcessingTime due;                                // from when on it overtakes
+    std::optional<std::uint64_t> overdrawn_from = {};  // once it is due: the records that had left when there last was credit
+  };
+
+  /// The task takes no step but those of its snapshot.
+  struct Rest {
+    CheckpointId checkpoint = 0;
+    std::optional<ProcessingTime> until;  // empty while that checkpoint is under way
+  };
+
+  /// For an operator behind the head: a batch that it gave back or that exceeds its allowance, or what came for it afterwards.
   struct Postponed {
     std::uint32_t node = 0;
     std::uint32_t input = 0;
@@ -200,21 +219,23 @@ class Task {
   void restore_channels();
   bool holds() const { return held_at_ > released_; }
   void greet_receivers();
-  void restore_element(std::uint32_t channel, Element element);
+  void restore_element(std::uint32_t channel, Element element, InputGate::Age age);
   std::vector<BatchPtr> as_processed(BatchPtr batch) const;
   void take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks);
-  void deliver_fused();
   void restore_meta();
   void restore_watermark(EventTime time);
   bool step();
   bool step_snapshot();
   bool step_work();
+  bool step_postponed();
   bool step_time();
   bool step_finish();
   bool step_source();
   bool step_gate();
   void adapt_poll(std::int64_t spent_ns);
   std::int64_t lap();
+  void end_step(std::int64_t spent_ns);
+  TaskWait find_wait() const;
   void on_watermark_event(EventTime time);
   void on_input_end(std::uint32_t input, EventTime reached);
   void on_ended();
@@ -223,6 +244,9 @@ class Task {
   void consume(GateEvent event);
   void enter(std::uint32_t node);
   void deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input);
+  void process(std::uint32_t node, BatchPtr batch, std::uint32_t input);
+  void put_back(BatchPtr batch);
+  bool must_pause(std::uint32_t node);
   void emit(std::uint32_t node, std::uint32_t port, BatchPtr batch);
   void make_room();
   void postpone(std::uint32_t node, BatchPtr batch, std::size_t first, std::uint32_t input);
@@ -239,6 +263,16 @@ class Task {
   void snapshot(const Barrier& barrier);
   void check_snapshot_done();
   void act_on_trigger();
+  void await(const Barrier& barrier);
+  bool may_overtake(const Barrier& barrier) const;
+  bool stores_postponed(const Barrier& barrier) const;
+  bool passes_postponed(const Barrier& barrier) const;
+  bool overdraws() const;
+  void store_postponed(CheckpointId checkpoint);
+  bool would_delay_switch();
+  void rest_if_slow(const Barrier& barrier);
+  void limit_rest(CheckpointId complete);
+  void rest_until(ProcessingTime time);
   void overtake_if_due();
   void overtake_downstream_if_due();
   bool barrier_waits_downstream() const;
@@ -256,7 +290,7 @@ class Task {
   std::vector<std::unique_ptr<Context>> contexts_;
   InputGate gate_{{}, nullptr};
   std::vector<CreditWindow> windows_;
-  std::vector<std::uint32_t> uncredited_;  // restored batches still queued per channel
+  std::vector<std::uint32_t> uncredited_;  // batches at the front of each channel that were restored, or are parts of one
   std::vector<std::unique_ptr<OutputEdge>> edges_;
   SourceOperator* source_ = nullptr;
   std::size_t poll_records_ = 1;
@@ -275,13 +309,13 @@ class Task {
   std::optional<LoopEnd> loop_;              // at the head of a loop
   std::optional<Probe> held_probe_;          // to be sent when all operators are drained
   std::vector<StateChunk> recorded_;         // by the gate, for the checkpoint that it reports or has reported
-  std::vector<std::pair<std::uint32_t, BatchPtr>> fused_;  // restored, for nodes behind the head
   std::optional<Barrier> trigger_;
   std::optional<Snapshot> snapshot_;
   bool last_snapshot_ = false;               // while operators prepare for the one that the job ends with
   CheckpointId last_frozen_ = 0;
   std::optional<std::uint64_t> written_at_end_;  // before the snapshot that the job ends with
-  std::optional<ProcessingTime> barrier_since_;
+  std::optional<Awaited> awaited_;
+  std::optional<Rest> rest_;
   std::int64_t lap_ns_ = 0;                  // the latest reading of the ticks within a run
   std::int64_t flushed_ns_ = 0;              // the reading at the last flush
   std::int64_t last_consumed_ns_ = 0;
@@ -296,6 +330,16 @@ class Task {
   bool rewired_ = false;      // and has not run since
   bool inputs_over_ = false;  // all had ended when it was rewired, so it has kept its gate
   TaskWatcher watcher_;
+
+  Pace pace_;
+  std::vector<bool> feeds_watermarks_;      // of each operator: whether it or one behind it makes watermarks
+  std::optional<std::uint32_t> consuming_;  // the channel whose batch the head is processing
+  bool making_room_ = false;
+  TaskWait wait_ = TaskWait::Input;
+  std::int64_t busy_since_ns_ = 0;                   // when it last stopped waiting for input
+  std::int64_t unbroken_ns_ = 0;                     // the steps since nothing was postponed
+  std::optional<std::int64_t> long_work_ns_;         // when these last took long
+  std::optional<std::int64_t> long_work_before_ns_;  // and the time before, since once may be the machine's fault
 };
 
 }  // namespace weir

@@ -28,7 +28,7 @@ class Task::Context final : public OperatorContext, public SnapshotContext, publ
     if (idle_ && batch->size() > 0) end_idleness();
     task_.emit(node_, port, std::move(batch));
   }
-  bool output_full() const override { return task_.blocked(); }
+  bool output_full() const override { return task_.must_pause(node_); }
   void postpone(BatchPtr batch, std::size_t first, std::uint32_t input) override { task_.postpone(node_, std::move(batch), first, input); }
   std::size_t batch_records() const override { return task_.batch_records(); }
   void forward(const SplitEvent& event) override { task_.forward_split(node_, event); }

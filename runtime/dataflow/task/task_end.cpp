@@ -57,12 +57,15 @@ bool Task::step_finish() {
     enter(index);
     const bool due = !was_finished_ || dynamic_cast<const RejectingSinkOperator*>(nodes_[index].op.get()) != nullptr;
     if (due && nodes_[index].op->finish() == Progress::More) {
-      finish_waits_ = !blocked();  // with room left it waits for a wake
+      finish_waits_ = !blocked() && postponed_.empty();  // with room left it waits for a wake
       return false;
     }
     finishing_ = index + 1;
     return true;
   }
+  // A finished task sends no barrier, so none could overtake what waits here.
+  for (auto& edge : edges_) edge->flush_all();
+  if (blocked()) return false;
   for (auto& edge : edges_) edge->broadcast(End{});
   finishing_.reset();
   finished_ = true;

@@ -27,12 +27,31 @@ void Task::enter(std::uint32_t node) {
 
 void Task::deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   if (is_postponed(node)) return postponed_.push_back({node, input, std::move(batch), {}});
+  if (batch->size() <= pace_.left(node) || !overdrawn_ || making_room_) return process(node, std::move(batch), input);
+  pace_.cut(node);
+  if (pace_.left(node) == 0) return postponed_.push_back({node, input, std::move(batch), {}});
+  std::vector<BatchPtr> parts = in_growing_parts(std::move(batch), pace_.left(node));
+  process(node, std::move(parts.front()), input);
+  // Only now: what the call has postponed, here or further down the chain, is older.
+  for (std::size_t part = 1; part < parts.size(); ++part) postponed_.push_back({node, input, std::move(parts[part]), {}});
+}
+
+void Task::process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   active_ = node;
-  if (writes_records(nodes_[node])) {
-    metrics_.records_written += batch->size();
-    if (watcher_) watcher_(node, *batch);
-  }
+  if (overdrawn_) pace_.took(node, batch->size());
+  if (!writes_records(nodes_[node])) return nodes_[node].op->process(std::move(batch), input);
+  metrics_.records_written += batch->size();
+  if (watcher_) watcher_(node, *batch);
+  if (!overdrawn_ || !pace_.times_sinks()) return nodes_[node].op->process(std::move(batch), input);
+  const std::int64_t start = environment_.ticks_ns();
   nodes_[node].op->process(std::move(batch), input);
+  pace_.wrote(environment_.ticks_ns() - start);
+}
+
+/// Whether an operator should stop emitting at the next good place.
+bool Task::must_pause(std::uint32_t node) {
+  if (blocked() || !postponed_.empty()) return true;
+  return node == 0 && !consuming_ && overdrawn_ && !pace_.may_fire();
 }
 
 void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
@@ -64,11 +83,13 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
 /// Waits until all that was emitted has left, also through operators further down the chain that gave some of it back.
 void Task::make_room() {
   const Origin origin = origin_;
+  const bool outer = std::exchange(making_room_, true);
   while (blocked() || !postponed_.empty()) {
     overdrawn_ = 0;
     if (!blocked()) resume_postponed();
     else if (!environment_.await_credit()) break;
   }
+  making_room_ = outer;
   origin_ = origin;
 }
 
@@ -77,7 +98,8 @@ void Task::postpone(std::uint32_t node, BatchPtr batch, std::size_t first, std::
   std::fill_n(targets.begin(), first, 0);
   std::vector<BatchPtr> parts(2);
   batch->type().scatter(*batch, targets, parts);
-  postponed_.push_back({node, input, std::move(parts[1]), {}});
+  if (node == 0) put_back(std::move(parts[1]));
+  else postponed_.push_back({node, input, std::move(parts[1]), {}});
 }
 
 /// Whether an operator gets nothing new yet, since what it gave back must come first.
@@ -96,7 +118,8 @@ void Task::resume_postponed() {
   } else {
     next.event();
   }
-  std::ranges::move(rest, std::back_inserter(postponed_));
+  std::move(postponed_.rbegin(), postponed_.rend(), std::front_inserter(rest));
+  postponed_ = std::move(rest);
 }
 
 /// The operators, or the edges, that some port of an operator leads to; each once.

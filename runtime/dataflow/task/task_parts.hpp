@@ -27,9 +27,10 @@ struct TaskNode {
   std::unique_ptr<Operator> op = nullptr;
   std::vector<std::vector<PortTarget>> ports = {};
   std::vector<StateChunk> restored = {};
-  // Of a node behind the head: its one input, for records that were in flight to it when it was not fused.
+  // Of a node behind the head: its one input, for records that are in flight to it.
   const RecordType* input_type = nullptr;
   std::uint32_t input = 0;
+  std::string input_label = {};  // of its edge
   bool keeps_time_open = false;  // as a head it is not told of the end of time, unless it makes watermarks
 };
 
@@ -42,6 +43,7 @@ struct TaskInput {
   std::vector<Element> restored;  // in-flight elements to process before all others
   std::string sender = {};        // the task at the far end, for messages
   bool remote = false;            // that task runs in another process
+  std::size_t dealt = 0;          // so many of the restored elements, from the first on, were in flight under another plan
 };
 
 struct TaskOutput {
@@ -50,6 +52,7 @@ struct TaskOutput {
   std::vector<std::string> labels;  // of the channels
   InputChannel::Kind kind = InputChannel::Kind::Ordinary;
   bool in_loop = false;  // both ends belong to the same loop: probes take it
+  bool dealable = true;  // as InputChannel has it
 };
 
 /// Where each port of each operator of a task leads.

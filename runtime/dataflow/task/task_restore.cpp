@@ -10,7 +10,6 @@ namespace weir {
 WEIR_RECORD(TaskMeta, watermark, finished);
 
 void Task::make_contexts() {
-  poll_records_ = options_.credit.initial_batch();
   source_ = dynamic_cast<SourceOperator*>(nodes_.front().op.get());
   const KeyOwnership ownership{KeyRanges{options_.parallelism, options_.key_groups, options_.cuts}.of(options_.task), options_.key_groups};
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
@@ -20,6 +19,16 @@ void Task::make_contexts() {
     contexts_.push_back(std::make_unique<Context>(*this, index, std::move(scope), std::move(node.restored)));
   }
   meta_ = &contexts_.front()->state().list<TaskMeta>(kTaskTable, ChunkKind::Union);
+  feeds_watermarks_.resize(nodes_.size());
+  std::vector<bool> limited(nodes_.size());
+  for (auto index = static_cast<std::uint32_t>(nodes_.size()); index-- > 0;) {
+    const auto behind = targets(index, PortTarget::Kind::Operator);
+    feeds_watermarks_[index] =
+        nodes_[index].op->makes_watermarks() || std::ranges::any_of(behind, [&](std::uint32_t child) { return feeds_watermarks_[child]; });
+    limited[index] = !feeds_watermarks_[index];
+  }
+  pace_ = Pace(limited, options_.credit);
+  poll_records_ = std::min<std::size_t>(options_.credit.initial_batch(), pace_.left(0));
 }
 
 void Task::open(std::uint32_t node) {
@@ -42,16 +51,19 @@ void Task::refuse_unclaimed(std::uint32_t node) {
 
 void Task::restore_channels() {
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
-    for (Element& element : std::exchange(input_specs_[channel].restored, {})) restore_element(channel, std::move(element));
+    std::vector<Element> elements = std::exchange(input_specs_[channel].restored, {});
+    for (std::size_t i = 0; i < elements.size(); ++i) {
+      restore_element(channel, std::move(elements[i]), i < input_specs_[channel].dealt ? InputGate::Age::Dealt : InputGate::Age::Ordinary);
+    }
   }
   last_consumed_ns_ = environment_.ticks_ns();
 }
 
-void Task::restore_element(std::uint32_t channel, Element element) {
+void Task::restore_element(std::uint32_t channel, Element element, InputGate::Age age) {
   if (!is_batch(element)) return gate_.restore(channel, std::move(element));
   for (BatchPtr& batch : as_processed(std::move(std::get<BatchPtr>(element)))) {
     ++uncredited_[channel];
-    gate_.restore(channel, std::move(batch));
+    gate_.restore(channel, std::move(batch), age);
   }
 }
 
@@ -63,24 +75,19 @@ std::vector<BatchPtr> Task::as_processed(BatchPtr batch) const {
   return whole;
 }
 
-/// Records that were in flight to an operator that is now fused with their sender.
+/// Records that were in flight to an operator behind the head. Those for operators further down the chain are older.
 void Task::take_in_flight(std::uint32_t node, std::vector<StateChunk>& chunks) {
   for (const StateChunk& chunk : chunks) {
     if (chunk.kind != ChunkKind::InFlight) continue;
     WEIR_CHECK(node > 0 && nodes_[node].input_type, "in-flight records were restored to the head of a task:", chunk.table);
     Element element = in_flight_element(chunk, *nodes_[node].input_type);
     if (!is_batch(element)) continue;
-    for (BatchPtr& batch : as_processed(std::move(std::get<BatchPtr>(element)))) fused_.emplace_back(node, std::move(batch));
+    for (BatchPtr& batch : as_processed(std::move(std::get<BatchPtr>(element)))) {
+      const auto place = std::ranges::partition_point(postponed_, [&](const Postponed& one) { return one.node >= node; });
+      postponed_.insert(place, {node, nodes_[node].input, std::move(batch), {}});
+    }
   }
   std::erase_if(chunks, [](const StateChunk& chunk) { return chunk.kind == ChunkKind::InFlight; });
-}
-
-/// They come before all others, and before any snapshot, which could not hold them.
-void Task::deliver_fused() {
-  for (auto& [node, batch] : std::exchange(fused_, {})) {
-    origin_ = batch->origin;
-    deliver(node, std::move(batch), nodes_[node].input);
-  }
 }
 
 /// The watermark and the end of the run restored from: the least that any task of it had reached.

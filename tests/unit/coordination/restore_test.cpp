@@ -178,6 +178,18 @@ TEST_CASE("at another parallelism records in flight are routed anew, and waterma
   CHECK(seen == all);
 }
 
+TEST_CASE("records that were dealt stay before all others of their edge, under the same plan and under another") {
+  StoredJob job = empty_job(1, 2, 1);
+  job.operators["count"].tasks[0].chunks.push_back(in_flight("in:middle.0>count.0:1:0", {2}));
+  job.operators["count"].tasks[0].chunks.push_back(in_flight("dealt:middle.0>count.0:0:0", {1}));
+  const auto same = restore_tasks(plan_of(1, 2, 1), job);
+  CHECK(texts(same.back().inputs[0]) == Names{"1 "});
+  CHECK(same.back().dealt == std::vector<std::size_t>{1, 0});
+  const auto other = restore_tasks(plan_of(1, 3, 1), job);
+  CHECK(texts(other.back().inputs[0]) == Names{"1 ", "2 "});
+  CHECK(other.back().dealt == std::vector<std::size_t>{2, 0, 0});
+}
+
 TEST_CASE("records in flight on an edge that is fused away go to the operator behind it") {
   StoredJob job = empty_job(2, 3, 1);
   job.operators["middle"].tasks[2].chunks.push_back(in_flight("in:in.0>middle.0:1:2", {5}));

@@ -8,7 +8,7 @@ using namespace weir;
 namespace {
 
 constexpr std::int64_t kFast = 1'000;            // nanoseconds for a batch
-constexpr std::int64_t kSlow = 1'000'000'000;
+constexpr std::int64_t kSlow = 10'000'000'000;
 
 /// Takes `batches` batches of 64 records, each as soon as it may be sent. The most that were under way at once.
 std::uint32_t most_issued(CreditWindow& window, int batches, std::int64_t spent_ns) {
@@ -26,7 +26,7 @@ TEST_CASE("a window that may grow begins with what the sender has, and grows whe
   const CreditOptions options{.window = 8};
   CreditWindow local(options);
   CreditWindow remote(options, 32);
-  CHECK(remote.issued() == 8);
+  CHECK(remote.issued() == 2);
   CHECK(most_issued(local, 100, kFast) == 8);
   CHECK(most_issued(remote, 100, kFast) == 32);
   CHECK(remote.window() == 32);
@@ -34,6 +34,23 @@ TEST_CASE("a window that may grow begins with what the sender has, and grows whe
 
 TEST_CASE("a window that may grow does not when batches are taken slowly") {
   CreditWindow remote({.window = 8}, 32);
-  CHECK(most_issued(remote, 100, kSlow) == 7);
+  CHECK(most_issued(remote, 100, kSlow) == 2);
   CHECK(remote.window() == 2);
+}
+
+TEST_CASE("a fast channel has full batches after eight") {
+  const CreditOptions options;
+  CreditWindow window(options);
+  std::uint32_t records = options.first_batch;
+  for (int batch = 0; batch < 8; ++batch) records = window.consumed(records, kFast).batch_records;
+  CHECK(records == options.batch_records);
+  CHECK(window.window() == options.window);
+}
+
+TEST_CASE("the channels of a slow task share its time in flight") {
+  constexpr std::uint32_t kChannels = 6;
+  constexpr std::int64_t kRecordNs = 10'000'000;
+  CreditWindow window({}, 8, kChannels);
+  const std::uint32_t records = window.consumed(4, 4 * kRecordNs, {.most = 1}).batch_records;
+  CHECK(kRecordNs * kChannels * window.window() * records <= 200'000'000);
 }

@@ -21,8 +21,8 @@ Barrier barrier(CheckpointId checkpoint, Barrier::Mode mode = Barrier::Mode::Ali
 class Gate {
  public:
   explicit Gate(std::vector<InputChannel> channels)
-      : gate(std::move(channels), [this](std::uint32_t channel, const Element& element) {
-          recorded += " " + std::to_string(channel) + ":" + name(element);
+      : gate(std::move(channels), [this](std::uint32_t channel, const Element& element, InputGate::Age age) {
+          recorded += " " + std::to_string(channel) + (age == InputGate::Age::Dealt ? ":dealt " : ":") + name(element);
         }) {}
 
   static std::string name(const Element& element) {
@@ -229,6 +229,46 @@ TEST_CASE("restored elements come before all others") {
   gate.gate.restore(1, batch(3));
   gate.gate.enqueue(1, batch(4));
   CHECK(gate.all() == "2 3 1 4");
+}
+
+TEST_CASE("dealt elements come before those that were restored to any channel, and are recorded as dealt, also a part that was put back") {
+  Gate gate(std::vector<InputChannel>(2));
+  gate.gate.restore(0, batch(4));
+  for (const int value : {1, 3}) gate.gate.restore(1, batch(value), InputGate::Age::Dealt);
+  gate.gate.restore(1, batch(5));
+  CHECK(gate.next() == "1");
+  gate.gate.put_back(batch(2));
+  for (const std::uint32_t channel : {0U, 1U}) gate.gate.enqueue(channel, barrier(1));
+  REQUIRE(gate.gate.overtake());
+  CHECK(gate.recorded == " 0:4 1:dealt 2 1:dealt 3 1:5");
+  CHECK(gate.all() == "2 3 4 5");
+}
+
+TEST_CASE("a switch overtakes once all channels have brought it, and only records that can be dealt") {
+  Gate gate({{}, {.dealable = false}});
+  const Barrier hold{1, 0, Barrier::Mode::Switching, Barrier::Afterwards::Hold};
+  gate.gate.enqueue(1, batch(1));
+  gate.gate.enqueue(1, hold);
+  CHECK(!gate.gate.overtake());
+  CHECK(gate.next() == "1");
+  gate.gate.enqueue(0, batch(2));
+  CHECK(!gate.gate.overtake());
+  gate.gate.enqueue(0, hold);
+  REQUIRE(gate.gate.overtake());
+  CHECK(gate.recorded == " 0:2");
+  CHECK(!gate.gate.recording());
+}
+
+TEST_CASE("a barrier that no channel brings overtakes what is queued before their ends") {
+  Gate gate(std::vector<InputChannel>(2));
+  gate.gate.enqueue(0, batch(1));
+  gate.gate.enqueue(0, End{});
+  gate.gate.expect(barrier(1));
+  CHECK(!gate.gate.overtake());
+  gate.gate.enqueue(1, End{});
+  gate.gate.expect(barrier(1));
+  REQUIRE(gate.gate.overtake());
+  CHECK(gate.recorded == " 0:1");
 }
 
 TEST_CASE("a barrier that waits on an idle channel does not make it active") {

@@ -19,7 +19,7 @@ struct Sent {
   std::vector<std::size_t> sizes;  // of them
 
   template <class Choose>
-  OutputEdge edge(Choose choose, CreditOptions credit = {.window = 100, .batch_records = 8, .first_batch = 8}) {
+  OutputEdge edge(Choose choose, CreditOptions credit = {.window = 100, .smallest_window = 100, .batch_records = 8, .first_batch = 8}) {
     return {std::make_unique<CustomPartitioner<int, Choose>>(choose), 2, credit,
             [this](std::uint32_t channel, Element element) {
               const AnyBatch& batch = *std::get<BatchPtr>(element);
@@ -44,7 +44,8 @@ TEST_CASE("records go to the channels that are chosen for them, in their order")
 
 TEST_CASE("a channel that gets nothing holds back no other, and its first batches are small all the same") {
   Sent sent;
-  OutputEdge edge = sent.edge([](int n, std::uint32_t) { return n < 100 ? 0u : 1u; }, {.window = 100, .batch_records = 16, .first_batch = 4});
+  OutputEdge edge = sent.edge([](int n, std::uint32_t) { return n < 100 ? 0u : 1u; },
+                              {.window = 100, .smallest_window = 100, .batch_records = 16, .first_batch = 4});
   CHECK(edge.batch_records() == 16);
   edge.accept(numbers(0, 10));
   CHECK(sent.sizes == std::vector<std::size_t>{4, 4, 2});
@@ -54,6 +55,25 @@ TEST_CASE("a channel that gets nothing holds back no other, and its first batche
   edge.accept(numbers(100, 7));
   CHECK(sent.sizes == std::vector<std::size_t>{4, 4, 2, 12, 4, 3});
   CHECK(sent.records[1] == std::vector<int>{100, 101, 102, 103, 104, 105, 106});
+}
+
+TEST_CASE("a batch that waits is cut to the size that its receiver wants when there is credit") {
+  Sent sent;
+  OutputEdge edge = sent.edge([](int, std::uint32_t) { return 0U; }, {});
+  edge.accept(numbers(0, 100));
+  edge.grant(0, {2, 1});
+  edge.grant(0, {4, 1024});
+  CHECK(sent.sizes == std::vector<std::size_t>{4, 4, 1, 1, 2, 4, 16, 32});
+  CHECK(std::ranges::is_sorted(sent.records[0]));
+}
+
+TEST_CASE("a receiver that has long got nothing no longer keeps batches small") {
+  Sent sent;
+  OutputEdge edge = sent.edge([](int, std::uint32_t) { return 0U; }, {});
+  edge.grant(1, {1, 8});
+  CHECK(edge.batch_records() == 8);
+  for (int batch = 0; batch < 100; ++batch) edge.batch_records();
+  CHECK(edge.batch_records() == 1024);
 }
 
 TEST_CASE("a batch whose records all go to one channel stays as it is, behind what waits there") {

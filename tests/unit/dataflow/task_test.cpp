@@ -207,6 +207,7 @@ TEST_CASE("restored batches are taken apart when a failing record is looked for"
     input.restored.push_back(batch_from("readings.csv", 1042, {1, 2, 3}));
     TaskOptions options;
     options.isolating = isolating;
+    options.credit.turn = Duration(0);
     const auto task = task_around(wishes, options, std::move(input), elsewhere);
     while (task->run(16)) {
     }
@@ -221,7 +222,7 @@ TEST_CASE("a task that is always busy sends partial batches within its bound") {
   elsewhere.ticks_per_reading = 1'000'000;
   TaskOptions options;
   options.credit.first_batch = options.credit.batch_records = 100'000;
-  options.credit.window = 1'000;
+  options.credit.smallest_window = options.credit.window = 1'000;
   const auto task = task_around(wishes, options, {{}, "previous.0>wishful.0:0:0", {}}, elsewhere);
   for (int i = 0; i < 500; ++i) task->on_element(0, batch_from("s", i, {i}));
   REQUIRE(task->run(1));

@@ -1,0 +1,66 @@
+// Barriers, credit and the other tasks of a thread wait while a task takes a step, so a step must be short however slow the user's
+// functions are. Reading a clock for each record would cost more than most functions do. So each operator of a chain has an allowance of
+// records for one step, which follows from how long earlier steps took. What exceeds it waits for the next step.
+//
+// An allowance starts small and grows eightfold with each quick step, so a fast operator never meets it after its first four steps. It
+// grows only when it is used: a slow step behind a window starts small when the window first fires.
+//
+// The head has a second allowance, for work that no batch brings: how often it may ask whether there is room, as it does between two
+// timers or two lots of a window's keys. A value.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include <weir/dataflow/credit.hpp>
+
+namespace weir {
+
+class Pace {
+ public:
+  Pace() = default;
+  /// Of each operator of the chain: whether its input may be cut. The head's always may.
+  Pace(const std::vector<bool>& limited, const CreditOptions& options);
+
+  /// How many more records the operator may get in this step.
+  std::size_t left(std::uint32_t node) const { return nodes_[node].most - std::min(nodes_[node].got, nodes_[node].most); }
+  void took(std::uint32_t node, std::size_t records) {
+    nodes_[node].got += records;
+    used_ = true;
+  }
+  /// An operator behind the head was offered more than its allowance.
+  void cut(std::uint32_t node) { first_cut_ = first_cut_ == 0 ? node : std::min(first_cut_, node); }
+  /// Whether the head may fire some more in this step.
+  bool may_fire();
+
+  /// Whether steps take long enough to be worth timing the sinks in them.
+  bool times_sinks() const { return times_sinks_; }
+  void wrote(std::int64_t spent_ns) { writing_ns_ += spent_ns; }
+
+  /// Whether this step has used an allowance.
+  bool used() const { return used_; }
+  void end_step(std::int64_t spent_ns);
+
+  TurnSize turn_size() const { return {least_, nodes_.front().most}; }
+
+ private:
+  struct Allowance {
+    std::size_t most = SIZE_MAX;  // which never changes
+    std::size_t got = 0;
+  };
+
+  void adapt(Allowance& allowance, std::int64_t spent_ns) const;
+  static void halve(Allowance& allowance);
+
+  std::vector<Allowance> nodes_;
+  Allowance firing_;
+  std::int64_t turn_ns_ = 0;
+  std::size_t smallest_write_ = 1;  // records
+  std::size_t least_ = 1;           // records
+  std::uint32_t first_cut_ = 0;     // in this step; 0: none
+  std::int64_t writing_ns_ = 0;     // of this step
+  bool times_sinks_ = true;
+  bool used_ = false;
+};
+
+}  // namespace weir

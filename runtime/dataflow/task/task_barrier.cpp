@@ -1,0 +1,154 @@
+// How a barrier gets to a task in time: it overtakes what waits at the gate, within the chain and on the outputs once its limit is over.
+#include <weir/dataflow/task_context.hpp>
+
+#include <algorithm>
+
+#include <weir/dataflow/in_flight.hpp>
+
+namespace weir {
+namespace {
+
+constexpr Duration kOvertakeAgain{10};   // between two tries: short beside any sensible alignment limit
+constexpr Duration kSwitchingLimit{10};  // in which a job that keeps up empties its channels
+// Results for which there is no credit, and that a task makes all the same to be rid of what is postponed before a barrier.
+constexpr std::uint64_t kBarrierOverdraft = 1 << 18;
+
+constexpr Duration kRestAfterRound{1000};                    // far longer than the last round of copying takes
+constexpr Duration kRestForBarrier{250};                     // a barrier that takes longer may be waiting for this task's credit
+constexpr std::int64_t kLongWorkRemembered = 5'000'000'000;  // nanoseconds; what is rarer seldom meets a switch
+constexpr std::int64_t kOverloadedAfter = 100'000'000;       // nanoseconds without having waited for input
+
+}  // namespace
+
+void Task::on_trigger(const Barrier& barrier) {
+  trigger_ = barrier;
+  await(barrier);
+  act_on_trigger();
+  overtake_if_due();
+}
+
+/// While a channel is open that may bring the barrier, it must come from there. A source has none. What is postponed goes first, as long as
+/// the barrier has time.
+void Task::act_on_trigger() {
+  if (!trigger_ || !gate_.all_ended() || !passes_postponed(*trigger_)) return;
+  const Barrier barrier = *trigger_;
+  trigger_.reset();
+  if (barrier.checkpoint <= last_frozen_) return;
+  if (!finished_) gate_.start(barrier);
+  snapshot(barrier);
+}
+
+/// The limit runs from when the task first hears of a checkpoint, mostly by its trigger. So the limits of a job's tasks do not add up.
+void Task::await(const Barrier& barrier) {
+  if (barrier.checkpoint <= std::max(last_frozen_, released_)) return;
+  const ProcessingTime now = environment_.now();
+  const bool switching = barrier.mode == Barrier::Mode::Switching;
+  if (!awaited_ || awaited_->barrier.checkpoint < barrier.checkpoint) {
+    awaited_ = Awaited{barrier, now + (switching ? std::min(kSwitchingLimit, options_.alignment_limit) : options_.alignment_limit)};
+    if (!switching) rest_.reset();
+    else if (rest_) rest_until(now + kRestForBarrier);
+  }
+  if (barrier.mode == Barrier::Mode::Overtaking && barrier.checkpoint == awaited_->barrier.checkpoint) awaited_->due = now;
+}
+
+void Task::overtake_if_due() {
+  if (!awaited_ || finished_ || !may_overtake(awaited_->barrier)) return;
+  const ProcessingTime now = environment_.now();
+  if (now < awaited_->due) return environment_.wake_at(awaited_->due);
+  if (!awaited_->overdrawn_from) awaited_->overdrawn_from = metrics_.records_out;
+  if (gate_.all_ended()) return act_on_trigger();
+  if (trigger_) gate_.expect(*trigger_);
+  const auto waiting = gate_.waiting();
+  if (waiting && may_overtake(*waiting) && passes_postponed(*waiting)) {
+    if (const auto barrier = gate_.overtake()) return snapshot(*barrier);
+  }
+  if (rest_ && gate_.must_drain()) rest_.reset();
+  if (waiting || rest_) environment_.wake_at(now + kOvertakeAgain);
+}
+
+/// Successors get what a switch overtakes from the checkpoint, so there must be one.
+bool Task::may_overtake(const Barrier& barrier) const {
+  return !barrier.exact() || (barrier.mode == Barrier::Mode::Switching && options_.checkpointed);
+}
+
+/// Whether what is postponed may go into the checkpoint. Not at a switch: nothing tells to which successor a record's key goes. And not
+/// before an operator that makes watermarks, which would get it without knowing its split.
+bool Task::stores_postponed(const Barrier& barrier) const {
+  if (barrier.exact() || barrier.mode == Barrier::Mode::Switching) return false;
+  return std::ranges::none_of(postponed_, [&](const Postponed& one) { return feeds_watermarks_[one.node]; });
+}
+
+bool Task::passes_postponed(const Barrier& barrier) const {
+  return postponed_.empty() || (awaited_ && awaited_->overdrawn_from && stores_postponed(barrier));
+}
+
+/// Whether a barrier that is due waits for what is postponed, so that this goes on without credit. The barrier overtakes the results.
+bool Task::overdraws() const {
+  if (postponed_.empty() || !awaited_ || !awaited_->overdrawn_from || stores_postponed(awaited_->barrier)) return false;
+  return metrics_.records_out - *awaited_->overdrawn_from < kBarrierOverdraft;
+}
+
+/// As in flight to their operators. Watermarks among them are told again after a restore.
+void Task::store_postponed(CheckpointId checkpoint) {
+  const std::string task = ":" + std::to_string(options_.task);
+  for (Postponed& one : postponed_) {
+    if (!one.batch) continue;
+    Element element = std::move(one.batch);
+    environment_.store(checkpoint, 0,
+                       in_flight_chunk(std::string("in:").append(nodes_[one.node].input_label).append(task).append(task), element));
+    one.batch = take_batch(element);
+  }
+}
+
+void Task::overtake_downstream_if_due() {
+  if (!snapshot_ || !may_overtake(snapshot_->barrier) || !barrier_waits_downstream()) return;
+  if (environment_.now() < snapshot_->due) return environment_.wake_at(snapshot_->due);
+  Barrier barrier = snapshot_->barrier;
+  const bool switching = barrier.mode == Barrier::Mode::Switching;
+  if (!switching) barrier.mode = Barrier::Mode::Overtaking;
+  for (std::uint32_t index = 0; index < edges_.size(); ++index) {
+    if (!edges_[index]->broadcasts() && (!switching || output_specs_[index].dealable)) overtake(index, barrier);
+  }
+  check_snapshot_done();
+}
+
+void Task::overtake(std::uint32_t edge, const Barrier& barrier) {
+  edges_[edge]->overtake(barrier, [&](std::uint32_t channel, const Element& element) {
+    if (!options_.checkpointed || !belongs_to_state(element)) return;
+    environment_.store(barrier.checkpoint, 0, in_flight_chunk("out:" + output_specs_[edge].labels[channel], element));
+  });
+}
+
+bool Task::barrier_waits_downstream() const {
+  return snapshot_ &&
+         std::any_of(edges_.begin(), edges_.end(), [&](const auto& edge) { return edge->holds(snapshot_->barrier.checkpoint); });
+}
+
+/// Whether the whole job would wait for this task at a switch: for long work that no barrier can pass, or for a slow receiver to empty a
+/// channel that the switch does not overtake on.
+bool Task::would_delay_switch() {
+  if (long_work_before_ns_ && lap_ns_ - *long_work_before_ns_ < kLongWorkRemembered) return true;
+  if (wait_ == TaskWait::Input || environment_.ticks_ns() - busy_since_ns_ < kOverloadedAfter) return false;
+  for (std::uint32_t index = 0; index < edges_.size(); ++index) {
+    if (!output_specs_[index].dealable && edges_[index]->batch_records() < options_.credit.batch_records) return true;
+  }
+  return false;
+}
+
+void Task::rest_if_slow(const Barrier& barrier) {
+  const bool round = barrier.mode == Barrier::Mode::Switching && barrier.afterwards == Barrier::Afterwards::GoOn;
+  if (round && (rest_ || would_delay_switch())) rest_ = Rest{barrier.checkpoint, std::nullopt};
+  else rest_.reset();
+}
+
+/// The change may be given up without a word to the tasks.
+void Task::limit_rest(CheckpointId complete) {
+  if (rest_ && rest_->checkpoint <= complete && !rest_->until) rest_until(environment_.now() + kRestAfterRound);
+}
+
+void Task::rest_until(ProcessingTime time) {
+  rest_->until = time;
+  environment_.wake_at(time);
+}
+
+}  // namespace weir

@@ -1,0 +1,45 @@
+#include "sim/sim_store.hpp"
+
+#include <utility>
+
+namespace weir::sim {
+
+void SimStore::add(const Plan& plan, std::uint32_t task, CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) {
+  const TaskWiring& wiring = plan.tasks[task];
+  const NodeId id = plan.vertices[wiring.vertex].nodes[node];
+  PartReference part;
+  part.chunk = {checkpoint, id, wiring.index, sequence_++};
+  part.table = chunk.table;
+  part.kind = chunk.kind;
+  part.schema = chunk.schema;
+  part.rows = chunk.block.rows;
+  part.groups = plan.groups_of(task);
+  part.bytes = chunk.block.size_bytes();
+  chunks_.insert_or_assign(part.chunk, std::move(chunk));
+  parts_[{task, checkpoint}].parts[id].push_back(std::move(part));
+}
+
+StoredParts SimStore::take_parts(std::uint32_t task, CheckpointId checkpoint, SnapshotMode mode) {
+  StoredParts parts = std::move(parts_[{task, checkpoint}]);
+  parts_.erase({task, checkpoint});
+  parts.mode = mode;
+  return parts;
+}
+
+std::vector<RestoredTask> SimStore::restored(const Plan& plan, const Manifest* manifest) const {
+  StoredJob stored;
+  stored.key_groups = plan.options.key_groups;
+  if (manifest == nullptr) return restore_tasks(plan, stored);
+  for (const OperatorParts& parts : manifest->operators) {
+    StoredOperator& op = stored.operators[parts.name];
+    op.parallelism = parts.parallelism;
+    for (const PartReference& part : parts.parts) {
+      const StateChunk& chunk = chunks_.at(part.chunk);
+      if (op.tasks.empty() || op.tasks.back().task != part.chunk.task) op.tasks.push_back({part.chunk.task, {}, part.groups});
+      op.tasks.back().chunks.push_back({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
+    }
+  }
+  return restore_tasks(plan, stored);
+}
+
+}  // namespace weir::sim
