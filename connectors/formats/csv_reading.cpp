@@ -19,10 +19,10 @@ constexpr std::size_t kHeaderExcerptBytes = 400;  // people need to see the name
 constexpr std::string_view kUsualDelimiters = ";\t|,";
 
 /// The type that a column has where it is not empty.
-const ValueType& present(const ValueType& type) { return type.kind == Kind::Optional ? *type.element : type; }
+const ValueType& present(const ValuePart& field) { return field.type->kind == Kind::Optional ? *field.type->element : *field.type; }
 
 std::string field_text(const ValuePart& field) {
-  return "field '" + std::string(field.name) + "' (" + std::string(name_of(present(*field.type).kind)) + ")";
+  return "field '" + std::string(field.name) + "' (" + std::string(name_of(present(field).kind)) + ")";
 }
 
 bool is_number(std::string_view text) {
@@ -126,7 +126,7 @@ bool read_number(std::string_view text, const char* row_end, void* value, bool& 
   return error == std::errc{};
 }
 
-bool is_usual_field(const ValuePart& field) { return !is_spelled(present(*field.type)) && !present(*field.type).is_json; }
+bool is_usual_field(const ValuePart& field) { return !is_spelled(present(field)) && !present(field).is_json; }
 
 /// The columns that may be a field's: those with its name, or else those that are spelled alike and are no other field's.
 std::vector<std::size_t> columns_for(const ValuePart& field, const ValueType& record, const std::vector<std::string>& names) {
@@ -378,7 +378,7 @@ FormatError CsvRowParser::cut_row(const Row& row) const {
 }
 
 FormatError CsvRowParser::bad_field(const Row& row, const CsvField& field, const ValuePart& part, Fault fault) const {
-  const Kind kind = present(*part.type).kind;
+  const Kind kind = present(part).kind;
   std::string text;
   switch (fault) {
     case Fault::Empty: text = "no value for " + field_text(part) + "; declare it std::optional to allow that"; break;

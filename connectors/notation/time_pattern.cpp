@@ -102,7 +102,7 @@ bool TimePattern::scan_item(std::size_t index, TimeScan& scan) const {
   const bool is_packed = is_number(index + 1) || (index > 0 && is_number(index - 1));
   const auto number = [&](auto& part, std::size_t width) {
     const auto value = scan.number(is_packed || item.directive == 'Y' || item.directive == 'y' ? width : 1, width);
-    if (value) part = *value;
+    part = value.value_or(0);
     return value.has_value();
   };
   const auto with_fraction = [&] {

@@ -29,7 +29,7 @@ class UsualTime {
   }
   bool number(auto WrittenTime::* part, std::size_t least, std::size_t most) {
     const auto value = scan_.number(least, most);
-    if (value) scan_.time.*part = *value;
+    scan_.time.*part = value.value_or(0);
     return value.has_value();
   }
   bool year() { return number(&WrittenTime::year, 4, 4); }
