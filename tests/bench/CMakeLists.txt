@@ -11,3 +11,8 @@ target_include_directories(bench PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 # The peer that cluster/cluster_bench.py compares with.
 add_executable(basp_raw EXCLUDE_FROM_ALL cluster/basp_raw.cpp)
 target_link_libraries(basp_raw PRIVATE weir_actors_cluster Weir::weir)
+
+# The job of cluster/overload_bench.py.
+weir_add_job(overloaded cluster/overloaded.cpp)
+weir_optimize_less(overloaded -O1)
+set_target_properties(overloaded overloaded_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)

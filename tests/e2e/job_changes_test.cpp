@@ -117,6 +117,15 @@ TEST_CASE("a job that is rescaled, moved and spread anew, and whose node is drai
   CHECK(std::ranges::all_of(changes, [](const api::ChangeInfo& one) { return one.status == "done"; }));
 }
 
+TEST_CASE("an overloaded job is rescaled twice in a row and stopped, and every key's counts are there once") {
+  Counting counting({"--set", "work-us=10000"});
+  for (const char* parallelism : {"3", "4"}) {
+    const api::ChangeInfo rescaled = change(counting.nodes, counting.job, "rescale", {parallelism});
+    CHECK_MESSAGE(rescaled.status == "done", rescaled.message);
+  }
+  counting.stop_and_check();
+}
+
 TEST_CASE("new code takes over what the old one counted, and code that cannot read it gives way") {
   const TemporaryDirectory directory;
   Daemons nodes(directory / "cluster", 1, kNodes);
