@@ -6,13 +6,12 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/base/moved_paths.hpp>
-#include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/operators/unseen_logs.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::uint64_t kHeadBytes = 4096;  // enough to go beyond what files of one kind have in common
 constexpr std::size_t kAskedAtATime = 500;  // splits: a thousandth of a second's work
 constexpr int kMostLooks = 4;               // for a split that has lost its name: it may lose the next one, too, before it is opened
 
@@ -72,8 +71,6 @@ std::uint64_t number_of(std::string_view name) {
   return number + hash_join(hash_bytes(name.substr(0, begin)), hash_bytes(name.substr(end)));
 }
 
-bool in_one_place(const SplitRecord& record, const FoundSplit& now) { return record.device == now.device && record.inode == now.inode; }
-
 /// Bytes are read by name. Where a file has lost that since it was found, they may be another one's.
 bool has_lost_name(FollowedSplits& files, const FoundSplit& found) {
   if (found.inode == 0) return false;
@@ -81,37 +78,12 @@ bool has_lost_name(FollowedSplits& files, const FoundSplit& found) {
   return !now || now->device != found.device || now->inode != found.inode;
 }
 
-/// Whether a file has the first and last bytes that were read of a split.
-bool has_bytes_of(const SplitRecord& record, FollowedSplits& files, const FoundSplit& now) {
-  // Splits that take turns are asked at each turn.
-  if (now.version > 0 && now.version == record.version && in_one_place(record, now)) return true;
-  return (record.head_bytes == 0 || files.hash_of_head(now.name, record.head_bytes) == record.head_hash) &&
-         (record.tail_end == 0 || files.hash_before(now.name, record.tail_end) == record.tail_hash);
-}
-
 /// A split that is not begun yet, with its first bytes. They tell it from a successor that takes its name.
 SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files) {
   SplitRecord record = unread(split);
-  record.head_bytes = std::min(kHeadBytes, split.bytes);
+  record.head_bytes = std::min(SplitRecord::kHeadBytes, split.bytes);
   record.head_hash = files.hash_of_head(split.name, record.head_bytes);
   return has_lost_name(files, split) ? unread(split) : record;
-}
-
-/// Then any file that has its name may be a longer copy of it.
-bool is_blank(const SplitRecord& record) { return record.position.offset == 0 && record.head_bytes == 0; }
-
-/// Whether a log has lost the bytes that a copy of it has, as by copytruncate.
-bool was_cut_after_copy(const RotatedSplit& copy, FollowedSplits& files) {
-  const std::uint64_t bytes = std::min(kHeadBytes, copy.split.bytes);
-  return files.hash_of_head(copy.former_name, bytes) != files.hash_of_head(copy.split.name, bytes);
-}
-
-/// Whether the log itself, or its whole folder, is a copy of what was read. Then rotated logs beside it are young only as copies.
-bool is_of_copied_logs(const RotatedSplit& rotated, const SplitRecord& log, std::int64_t looked_ns, FollowedSplits& files) {
-  const auto now = files.look_at(rotated.former_name);
-  if (now && now->born_ns != log.born_ns && !is_blank(log) && has_bytes_of(log, files, *now)) return true;
-  const auto folder = files.look_at(rotated.former_name.substr(0, rotated.former_name.rfind('/') + 1));
-  return folder && log.born_ns != 0 && folder->born_ns > std::max(log.born_ns, looked_ns);
 }
 
 /// An older Weir took markers such as _SUCCESS for data. Nothing is lost with one that is empty.
@@ -236,42 +208,18 @@ void TaskSplits::look() {
   if (const auto every = source_.rediscover()) next_look_ = context_->now() + *every;
 }
 
-/// Logs that fall to this task, and that came and were rotated since its last look. What may be a copy is not read, since its rows could
-/// come twice, but people are told.
+/// Logs that fall to this task, and that came and were rotated since its last look.
 std::vector<FoundSplit> TaskSplits::unseen_rotations() const {
-  using Sign = RotatedSplit::Sign;
   if (!followed_ || looked_ns_ == 0 || context_->attempt().job != 0) return {};
-  const auto ids = ids_by_name(known_);
-  std::vector<RotatedSplit> unseen;
-  std::set<std::string> copied;  // former names
-  for (RotatedSplit& rotated : followed_->rotated_since(looked_ns_)) {
-    const FoundSplit& split = rotated.split;
-    const auto known = known_.find(id_of(split));
-    const bool is_known = known != known_.end() && (known->second.record.born_ns == split.born_ns || known->second.record.born_ns == 0);
-    if (is_known || !mine(split)) continue;
-    const auto id = ids.find(rotated.former_name);
-    const SplitRecord* log = id == ids.end() ? nullptr : &known_.at(id->second).record;
-    const bool is_copy = log != nullptr && !is_blank(*log) && has_bytes_of(*log, *followed_, split);
-    if (log != nullptr && !is_copy && is_of_copied_logs(rotated, *log, looked_ns_, *followed_)) continue;
-    if (is_copy) copied.insert(rotated.former_name);
-    if (is_copy && split.bytes == static_cast<std::uint64_t>(log->position.offset)) continue;  // all of it was read
-    if (rotated.sign == Sign::Copied) {
-      // While the job runs, it reads such a log up to the moment at which it is cut, and some task may have done so.
-      if (opened_ || split.born_ns <= std::ranges::max(*stored_looks_) || !was_cut_after_copy(rotated, *followed_)) continue;
-      if (log == nullptr || is_blank(*log)) rotated.sign = Sign::Renamed;
-    } else if (log != nullptr) {
-      rotated.sign = Sign::Renamed;
-    }
-    unseen.push_back(std::move(rotated));
-  }
-  std::vector<FoundSplit> taken;
-  for (RotatedSplit& rotated : unseen) {
-    if (rotated.sign == Sign::Renamed && !copied.contains(rotated.former_name)) taken.push_back(std::move(rotated.split));
-    else
-      warn(context_->name(),
-           rotated.split.name + " may have rows of " + rotated.former_name + " that were written since the last look; they are not read");
-  }
-  return taken;
+  std::vector<RotatedSplit> young = followed_->rotated_since(looked_ns_);
+  std::erase_if(young, [&](const RotatedSplit& rotated) {
+    const auto known = known_.find(id_of(rotated.split));
+    return !mine(rotated.split) || (known != known_.end() && known->second.record.born_ns == rotated.split.born_ns);
+  });
+  if (young.empty()) return {};
+  SeenLogs seen{context_->name(), {}, looked_ns_, opened_ ? std::nullopt : std::optional(std::ranges::max(*stored_looks_))};
+  for (const auto& [id, split] : known_) seen.by_name.emplace(split.record.split, &split.record);
+  return unseen_logs(std::move(young), seen, *followed_);
 }
 
 /// Finds out which of the splits are known, and takes up the others that fall to this task.
@@ -460,8 +408,8 @@ void TaskSplits::require_unchanged(const SplitRecord& record) const {
 void TaskSplits::remember_bytes(SplitRecord& record) const {
   FollowedSplits* files = files_of(source_);
   const auto read = static_cast<std::uint64_t>(record.position.offset);
-  const std::uint64_t head_bytes = std::min(kHeadBytes, read);
-  const std::uint64_t tail_end = read > kHeadBytes ? read : 0;
+  const std::uint64_t head_bytes = std::min(SplitRecord::kHeadBytes, read);
+  const std::uint64_t tail_end = read > SplitRecord::kHeadBytes ? read : 0;
   if (files == nullptr || (read == 0 && !record.ended) || (record.head_bytes == head_bytes && record.tail_end == tail_end)) return;
   const auto now = files->look_at(record.split);
   // It may have been renamed or replaced a moment ago.

@@ -21,24 +21,9 @@
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/followed_splits.hpp>
 #include <weir/dataflow/source.hpp>
+#include <weir/operators/split_record.hpp>
 
 namespace weir {
-
-/// Checkpoints of an older Weir have the first three fields.
-struct SplitRecord {
-  std::string split;  // its name at the time
-  SplitPosition position;
-  bool ended = false;
-  std::uint64_t device = 0;  // this and what follows: of a followed split
-  std::uint64_t inode = 0;
-  std::uint64_t head_bytes = 0;  // the first ones, which head_hash is of
-  std::uint64_t head_hash = 0;
-  std::uint64_t tail_end = 0;  // of the bytes that tail_hash is of; 0: none
-  std::uint64_t tail_hash = 0;
-  std::int64_t version = 0;  // that it had when these hashes were last compared
-  std::int64_t born_ns = 0;
-};
-WEIR_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns);
 
 class TaskSplits {
  public:

@@ -331,6 +331,20 @@ TEST_CASE("copies of a log under the names of rotated ones are not read, and row
   CHECK(said.find("app.log.3 may have rows of " + log.string()) != std::string::npos);
 }
 
+TEST_CASE("a copy of a log that is then rotated does not double its rows") {
+  const TemporaryDirectory directory;
+  const auto log = directory / "app.log";
+  put(log, "");
+  if (!tells_births(log)) return;
+  Followers tasks(log, 1);
+  CHECK(tasks.look().empty());
+  append(log, "a\n");
+  await_younger_files();
+  std::filesystem::copy_file(log, directory / "app.log-20240417");
+  rotate_to(log, "app.log.1", "b\n");
+  warnings_of([&] { CHECK(tasks.look() == Lines{"a", "b"}); });
+}
+
 TEST_CASE("a file that may be about to get a followed name is not read before that") {
   const TemporaryDirectory directory;
   if (!tells_births(directory / ".")) return;

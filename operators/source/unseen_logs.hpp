@@ -1,0 +1,27 @@
+// A log may come and be rotated between two looks, or while its job is down, so that it is never seen under a name that is followed. It is
+// known by its birth after the last look. But copies are young, too, and their rows would come twice. So what may be a copy is not read,
+// and a warning names it if it may have rows that no other file has.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/operators/split_record.hpp>
+
+namespace weir {
+
+/// What a task knew at its last look.
+struct SeenLogs {
+  std::string source;
+  std::map<std::string, const SplitRecord*> by_name;
+  std::int64_t looked_ns = 0;
+  std::optional<std::int64_t> restored_ns;  // at a restore: the last look of any task
+};
+
+/// Those to be read, in their order, among young files that no task knows.
+std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> young, const SeenLogs& seen, FollowedSplits& files);
+
+}  // namespace weir
