@@ -25,6 +25,8 @@ namespace weir {
 
 /// How many timers a firing takes before it lets the task look at other things.
 constexpr std::size_t kTimerStep = 1024;
+/// How many it takes between two looks at whether it may go on: few, since each calls the user's function, which may be slow.
+constexpr std::size_t kTimersTogether = 4;
 
 /// All but the reading of batches, which differs between one input and two.
 template <class K, class Assigner, class Trigger, class Body, class Out>
@@ -205,7 +207,7 @@ class WindowCore : public ContextOperator {
   template <class Take>
   Progress fire_due(PaneTimers<K>& timers, std::int64_t limit_ms, Take&& take) {
     for (std::size_t budget = kTimerStep; timers.any_until(limit_ms); --budget) {
-      if (budget == 0 || (budget % 64 == 0 && context().output_full())) return Progress::More;
+      if (budget == 0 || (budget % kTimersTogether == 0 && context().output_full())) return Progress::More;
       if (take(timers.front()) == Progress::More) return Progress::More;
     }
     return Progress::Done;

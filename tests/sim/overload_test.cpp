@@ -68,6 +68,16 @@ struct SlowReminder {
   }
 };
 
+/// Takes its time for each window.
+struct SlowReport {
+  using Out = Event;
+  Load* load;
+  void process(auto& window, auto& out) {
+    load->time.spend(load->cost);
+    out(Event{window.key, static_cast<std::int64_t>(window.elements.size()), window.window.start.ms, {}, {}, window.window.start});
+  }
+};
+
 Orders keyed(const Orders& orders) { return orders.key_by(&Event::key).stream(); }
 
 /// Its results tell in which order the records of a key came.
@@ -121,6 +131,10 @@ std::vector<Shape> shapes() {
       {"tumbling windows and a forward edge", 9600,
        [](const Orders& in, Load& load) { return load.slow(windows(in, 600, 600), Fuse::No); }},
       {"sliding windows", 2400, [](const Orders& in, Load& load) { return load.slow(windows(in, 2000, 250)); }},
+      {"a window, as its function", 9600,
+       [](const Orders& in, Load& load) {
+         return Orders(in.key_by(&Event::key).window(tumbling(600ms)).process("report", SlowReport{&load}));
+       }},
       {"sorted", 9600, [](const Orders& in, Load& load) { return load.slow(in.key_by(&Event::key).sorted("sorted").stream()); }},
       {"timers", 9600, [](const Orders& in, Load& load) { return Orders(in.key_by(&Event::key).process("timers", SlowReminder{&load})); }},
       {"a join", 3600, [=](const Orders& in, Load& load) { return load.slow(pairs(in)); }, false},
