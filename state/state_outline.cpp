@@ -7,14 +7,10 @@
 namespace weir {
 namespace {
 
-const Schema& without_optional(const Schema& schema) {
-  return schema.kind == Kind::Optional ? without_optional(schema.fields.front().second) : schema;
-}
-
-/// Adds the fields that `one` has at any depth and `other` lacks.
-void add_fields_only_in(const Schema& one, const Schema& other, std::vector<std::string>& found) {
-  const Schema& mine = without_optional(one);
-  const Schema& theirs = without_optional(other);
+/// Adds the fields that `mine` has at any depth and `theirs` lacks.
+void add_fields_only_in(const Schema& mine, const Schema& theirs, std::vector<std::string>& found) {
+  if (mine.kind == Kind::Optional) return add_fields_only_in(mine.fields.front().second, theirs, found);
+  if (theirs.kind == Kind::Optional) return add_fields_only_in(mine, theirs.fields.front().second, found);
   if (mine.kind != theirs.kind) return;
   for (std::size_t i = 0; i < mine.fields.size(); ++i) {
     const auto& [name, field] = mine.fields[i];

@@ -7,10 +7,33 @@
 #include <weir/coordination/change_history.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/job_changes.hpp>
+#include <weir/node/job_outline.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/node/job_view.hpp>
 
 namespace weir {
+namespace {
+
+/// The plan of the old code for a job that runs so. Null without old code, and where it does not fit: a sink may be attached to a new operator.
+std::shared_ptr<const Plan> way_back(const Plan* old, PlanOptions options, const std::vector<std::string>& added,
+                                     const std::map<std::string, std::string>& branches) {
+  options.drop_state.insert(options.drop_state.end(), added.begin(), added.end());
+  try {
+    return old != nullptr ? std::make_shared<const Plan>(replanned(*old, options, branches)) : nullptr;
+  } catch (const Failure&) {
+    return nullptr;
+  }
+}
+
+api::StateEffects effects_between(const Plan& before, const Plan& now, const std::vector<std::string>& drop_state) {
+  try {
+    return effects_of_upgrade(outline_of(before), outline_of(now), drop_state);
+  } catch (...) {  // the job's own code runs here
+    return unknown_effects(current_exception_text(), drop_state);
+  }
+}
+
+}  // namespace
 
 LocalChanges::LocalChanges(EmbeddedJob& job, AdminRuntime& admin, LocalChangesOptions options)
     : job_(job), admin_(admin), post_(admin.post()), built_{std::move(options.code), std::make_shared<const Plan>(job.plan())} {
@@ -48,18 +71,34 @@ void LocalChanges::plan(const PlanStep& step, OnPlanned then) {
     const std::lock_guard lock(mutex_);
     built.code = codes_.contains(step.bundle) ? codes_.at(step.bundle) : nullptr;
   }
-  const auto make = [built, wanted = after(record_.plan, step), key_groups = record_.spec.key_groups]() mutable -> Result<Planned> {
+  // What the job goes back to if it fails afterwards, and what that drops.
+  const bool on_probation =
+      step.is_upgrade() ? step.probation.has_value() : record_.probation && SystemClock().now().ms <= record_.probation->until_ms;
+  const auto old = !on_probation ? nullptr : step.is_upgrade() ? built_.first : earlier_.first;
+  const auto added = on_probation && !step.is_upgrade() ? record_.probation->back.drop_state : step.added;
+  const auto make = [built, old, added, wanted = after(record_.plan, step),
+                     key_groups = record_.spec.key_groups]() mutable -> Result<Planned> {
     try {
       const PlanOptions options{wanted.parallelism, key_groups, wanted.drop_state, wanted.operators};
       if (!built.first && !built.code) return Error{"the new code is not there any more"};
       if (!built.first) built.first = std::make_shared<const Plan>(plan_job(*built.code, wanted.options, options));
-      return Planned{built, replanned(*built.first, options, wanted.branches)};
+      return Planned{built, replanned(*built.first, options, wanted.branches), way_back(old.get(), options, added, wanted.branches)};
     } catch (...) {  // the job's own code runs here
       return Error{current_exception_text()};
     }
   };
   planner_.run(
       [post = post_, make = make, then = std::move(then)]() mutable { post([then, planned = make()]() mutable { then(planned); }); });
+}
+
+void LocalChanges::examine(const command::ChangeJob& change, const AdminReply<command::ChangeJob>& reply) {
+  plan(change.step, [this, change, reply](const Result<Planned>& planned) {
+    if (!planned) return reply(admin::Refusal{planned.error()});
+    planner_.run([post = post_, before = built_, now = planned->built, examined = change, reply]() mutable {
+      add_effects(examined.step, effects_between(*before.first, *now.first, examined.step.drop_state));
+      post([examined, reply] { reply(examined); });
+    });
+  });
 }
 
 void LocalChanges::try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) {
@@ -117,12 +156,42 @@ void LocalChanges::begin_next() {
     news.over = [this, post = post_, change, built = planned->built](const Result<Replanned>& done) {
       post([this, change, built, done] { on_replanned(change, built, done); });
     };
-    job_.replan(std::move(planned->plan), code, std::move(news));
+    ReplanTerms terms{.fallbacks_known = fallbacks_};
+    if (planned->fallback) terms.fallback = fallback_of(*planned, record_.pending.front().step);
+    job_.replan(std::move(planned->plan), code, std::move(news), std::move(terms));
   });
 }
 
+/// By the time of its news, the way back is the first change.
+FallbackPlan LocalChanges::fallback_of(const Planned& planned, const PlanStep& step) {
+  const auto tell = [this, post = post_](std::function<void()> act) { post([this, act = std::move(act)] { when_steered(act); }); };
+  FallbackPlan fallback{planned.fallback, step.probation, nullptr, {}};
+  fallback.taken = [this, tell](const std::string& failure) { tell([this, failure] { on_fallback(failure); }); };
+  fallback.news.entered = [this, tell](const std::string& stage) { tell([this, stage] { enter(record_.pending.front().id, stage); }); };
+  fallback.news.over = [this, tell](const Result<Replanned>& done) {
+    tell([this, done] { on_replanned(record_.pending.front().id, Built(earlier_), done); });
+  };
+  return fallback;
+}
+
+void LocalChanges::when_steered(std::function<void()> act) {
+  if (first_change_ == FirstChange::IsSteered) after_steering_.push_back(std::move(act));
+  else act();
+}
+
+void LocalChanges::on_fallback(const std::string& failure) {
+  ++fallbacks_;
+  std::unique_lock lock(mutex_);
+  take_back_upgrade(record_, failure, SystemClock().now().ms);
+  lock.unlock();
+  first_change_ = FirstChange::IsWithJob;
+  admin_.changed(kLocalJob);
+}
+
 void LocalChanges::on_replanned(std::uint64_t change, const Built& built, const Result<Replanned>& done) {
+  if (!is_first(change)) return;  // the job went back to its old code first
   if (!done) return undo(change, done.error().message);
+  if (record_.pending.front().step.is_upgrade()) earlier_ = built_;
   built_ = built;
   first_change_ = FirstChange::IsSteered;
   // The step may have rates and options too, and is done when the job has them.
@@ -168,6 +237,7 @@ void LocalChanges::undo(std::uint64_t change, const std::string& why) {
 void LocalChanges::on_ended() {
   first_change_ = FirstChange::Waits;
   admin_.changed(kLocalJob);
+  for (auto& act : std::exchange(after_steering_, {})) when_steered(std::move(act));
   if (const auto deferred = std::exchange(deferred_, nullptr)) deferred();
   begin_next();
 }
@@ -199,7 +269,8 @@ LiveJob LocalChanges::live() const {
   LiveJob live;
   live.phase = "running";
   live.shape = JobShape::of(*tasks.plan);
-  for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) live.figures[task] = tasks.board->tasks[task].figures(task, 0);
+  const auto ran_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(steady_now() - tasks.began).count());
+  for (std::uint32_t task = 0; task < tasks.board->task_count; ++task) live.figures[task] = tasks.board->tasks[task].figures(task, ran_ns);
   live.checkpoint_took_ms = job_.board().last_checkpoint_ms;
   return live;
 }

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <vector>
 
 #include <weir/actors/admin_runtime.hpp>
 #include <weir/actors/embedded_job.hpp>
@@ -33,6 +34,7 @@ class LocalChanges final : public ChangeHost {
 
   void look(JobId job, AdminReply<JobSight> reply) override;
   Result<void> supports(const api::ChangeRequest& request) const override;
+  void examine(const command::ChangeJob& change, const AdminReply<command::ChangeJob>& reply) override;
   void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) override;
   bool defer(const command::ChangeJob& change, const std::function<void()>& again) override;
   void accept(const command::ChangeJob& change, AdminReply<api::ChangeInfo> reply) override;
@@ -56,6 +58,7 @@ class LocalChanges final : public ChangeHost {
   struct Planned {
     Built built;
     Plan plan;
+    std::shared_ptr<const Plan> fallback = {};  // the old code's, with the same tasks and branches; null: there is no probation
   };
   using OnPlanned = std::function<void(Result<Planned>&)>;
 
@@ -63,6 +66,9 @@ class LocalChanges final : public ChangeHost {
   void add(command::ChangeJob change, const AdminReply<api::ChangeInfo>& reply);
   void begin_next();
   void on_replanned(std::uint64_t change, const Built& built, const Result<Replanned>& done);
+  FallbackPlan fallback_of(const Planned& planned, const PlanStep& step);
+  void on_fallback(const std::string& failure);
+  void when_steered(std::function<void()> act);
   void enter(std::uint64_t change, const std::string& stage);
   void undo(std::uint64_t change, const std::string& why);
   void on_ended();
@@ -74,6 +80,9 @@ class LocalChanges final : public ChangeHost {
   AdminRuntime& admin_;
   AdminPost post_;
   Built built_;  // that runs
+  Built earlier_;                                      // before the last upgrade
+  std::uint32_t fallbacks_ = 0;                        // that the job has taken
+  std::vector<std::function<void()>> after_steering_;  // news of the job that came while the first change was not recorded as done
   enum class FirstChange : std::uint8_t { Waits, IsPlanned, IsWithJob, IsSteered } first_change_ = FirstChange::Waits;
   std::function<void()> deferred_;  // a live change that waits for the first one to end
   mutable std::mutex mutex_;        // of what follows; the admin actor's thread alone writes record_, and reads it without the lock

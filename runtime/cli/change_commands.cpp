@@ -37,6 +37,7 @@ struct ChangeLine {
   bool detach = false;
   api::ChangeRequest request;
   std::string shadow;
+  std::string probation;
   std::uint32_t most_tasks = kMaxKeyGroups;
   api::TapRequest tap;
   std::uint64_t rows = std::numeric_limits<std::uint64_t>::max();  // after which a tap ends
@@ -66,11 +67,14 @@ void ask(Invocation& invocation, const ChangeLine& line, const api::ChangeReques
   } else if (request.dry_run && !change.message.empty()) {
     std::cout << printable(change.message) << '\n';
   } else if (request.dry_run) {
-    const std::string where = change.nodes.empty() ? "without a restart" : "with its slots on " + joined(change.nodes, ", ");
-    std::cout << printable(change.what + " is possible, " + where) << '\n';
+    const std::string without_slots = request.bundle || request.restart ? "" : ", without a restart";
+    const std::string where = change.nodes.empty() ? without_slots : ", with its slots on " + joined(change.nodes, ", ");
+    std::cout << printable(change.what + " is possible" + where) << '\n';
   } else {
     std::cout << report(change) << '\n';
   }
+  if (invocation.json || change.status == "undone") return;
+  for (const std::string& note : change.notes) std::cout << "  " << printable(note) << '\n';
 }
 
 void withdraw(Invocation& invocation, const ChangeLine& line) {
@@ -146,6 +150,7 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   request.options = parse_settings(line.settings);
   request.unset = line.unset;
   if (!line.shadow.empty()) request.shadow_ms = time_of("--shadow", line.shadow);
+  if (!line.probation.empty()) request.probation_ms = time_of("--probation", line.probation);
   if (!line.drop_state.empty()) request.drop_state = line.drop_state;
   request.restart = line.bundle.empty();
   if (request.restart) return;
@@ -223,7 +228,7 @@ class Commands {
 
 void add_upgrade(Commands& commands) {
   const auto& line = commands.line();
-  CLI::App* command = commands.add("upgrade", "Replace a job's code or options and keep its state", upgrade);
+  CLI::App* command = commands.add("upgrade", "Replace a running or failed job's code or options and keep its state", upgrade);
   command->add_option("BUNDLE", line->bundle, "shared object with the new code; omit it to keep the current code");
   command->add_option("--set", line->settings, "set a job option; the others keep their values; may be repeated")
       ->option_text("NAME=VALUE")
@@ -231,6 +236,8 @@ void add_upgrade(Commands& commands) {
       ->take_all();
   command->add_option("--shadow", line->shadow, "run old and new code side by side this long; switch only if their output matches")
       ->option_text("TIME");
+  command->add_option("--probation", line->probation, "go back to the old code if the job fails within this time; 0s: never")
+      ->option_text("TIME [5min]");
   command->add_option("--unset", line->unset, "remove a job option; may be repeated")->option_text("NAME")->expected(1)->take_all();
   command
       ->add_option("--drop-state", line->drop_state, "discard state that the new code lacks: OPERATOR or OPERATOR/STATE; may be repeated")

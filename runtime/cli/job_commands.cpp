@@ -1,6 +1,7 @@
 // `weir jobs`, `job`, `cancel`, `stop`, `savepoint`, `checkpoints`, `logs`, `forget`.
 #include <weir/cli/invocation.hpp>
 
+#include <cmath>
 #include <iostream>
 #include <memory>
 #include <utility>
@@ -77,11 +78,21 @@ void print_plan(const api::PlanInfo& plan) {
 }
 
 void print_tasks(const api::TaskList& list) {
-  TextTable table({{"TASK", kRight}, {"NAME"}, {"NODE"}, {"IN", kRight}, {"OUT", kRight}, {"STATE", kRight}, {"WATERMARK"}});
+  const auto percent = [](double part) { return std::to_string(std::lround(100 * part)) + "%"; };
+  TextTable table({{"TASK", kRight},
+                   {"NAME"},
+                   {"NODE"},
+                   {"IN", kRight},
+                   {"OUT", kRight},
+                   {"STATE", kRight},
+                   {"WATERMARK"},
+                   {"BUSY", kRight},
+                   {"HELD BACK", kRight}});
   for (const api::TaskInfo& task : list.tasks) {
     // A source reads and a sink writes what no channel counts.
     table.add({std::to_string(task.id), task.name, task.node, std::to_string(task.records_in + task.records_read),
-               std::to_string(task.records_out + task.records_written), bytes_text(task.state_bytes), time_text(task.watermark_ms)});
+               std::to_string(task.records_out + task.records_written), bytes_text(task.state_bytes), time_text(task.watermark_ms),
+               percent(task.busy), percent(task.held_back)});
   }
   std::cout << table.text();
 }
@@ -208,7 +219,7 @@ void add_job_commands(CLI::App& app, Invocation& invocation) {
   jobs->callback([&invocation] { list_jobs(invocation); });
 
   CLI::App* job = add(app, invocation, "job", "Show a job's status, tasks or plan", line);
-  CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "list its tasks and the nodes they run on");
+  CLI::Option* tasks = job->add_flag("--tasks", line->tasks, "list its tasks, their nodes, and how busy or held back each is");
   job->add_flag("--plan", line->plan, "show its execution plan")->excludes(tasks);
   job->callback([line, &invocation] { show_job(invocation, *line); });
 

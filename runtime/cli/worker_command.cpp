@@ -12,6 +12,8 @@
 #include <weir/cli/settings.hpp>
 #include <weir/node/bundle.hpp>
 #include <weir/node/job_description.hpp>
+#include <weir/node/job_outline.hpp>
+#include <weir/node/job_plan.hpp>
 #include <weir/node/worker_process.hpp>
 
 namespace weir::cli {
@@ -22,6 +24,7 @@ struct WorkerLine {
   std::int64_t timeout_ms = 5000;
   std::int64_t hang_timeout_ms = 30'000;
   std::string describe;
+  bool state = false;
   WorkerProcessOptions process;
   std::vector<std::string> settings;
   PlanOptions plan;
@@ -31,7 +34,10 @@ struct WorkerLine {
 void describe(const WorkerLine& line) {
   try {
     const auto bundle = LoadedBundle::load(line.describe).or_throw();
-    std::cout << describe_job(bundle.job(), parse_settings(line.settings), line.plan) << '\n';
+    const auto given = parse_settings(line.settings);
+    const std::string json =
+        line.state ? to_json(outline_of(plan_job(bundle.job(), given, line.plan))) : describe_job(bundle.job(), given, line.plan);
+    std::cout << json << '\n';
   } catch (const std::exception& exception) {
     throw Misuse(exception_text(exception));
   } catch (...) {
@@ -53,6 +59,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   auto line = std::make_shared<WorkerLine>();  // owned by the command
   CLI::App* command = app.add_subcommand("worker", "Run a job's tasks; a node starts this command")->group("");
   command->add_option("--describe", line->describe, "print the bundle's description and plan as JSON")->option_text("BUNDLE");
+  command->add_flag("--state", line->state, "with --describe: print the state that its operators declare instead");
   command->add_option("--set", line->settings, "set a job option; may be repeated")->option_text("NAME=VALUE")->expected(1)->take_all();
   command->add_option("--parallelism", line->plan.parallelism, "tasks per operator")->option_text("N [1]");
   command->add_option("--key-groups", line->plan.key_groups, "partitions of keyed state")->option_text("N [128]");

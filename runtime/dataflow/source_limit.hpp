@@ -18,6 +18,12 @@ class SourceLimit {
   /// Records a second; 0: none.
   SourceLimit(double rate, ProcessingTime now) : rate_(rate), since_(now) {}
 
+  /// Keeps what may be read already, unless the source is to pause.
+  void set_rate(double rate) {
+    rate_ = rate;
+    if (rate <= 0) budget_ = 0;
+  }
+
   /// How many records may be read now, of as many as are wanted.
   std::size_t allowed(std::size_t wanted, ProcessingTime now) {
     const Duration passed = std::clamp(now - since_, Duration(0), kBurst);  // the clock may have been set

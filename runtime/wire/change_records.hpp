@@ -12,6 +12,14 @@
 
 namespace weir::api {
 
+/// What an upgrade does to state.
+struct StateEffects {
+  std::vector<std::string> notes = {};  // a line for people about each
+  std::vector<std::string> added = {};  // state that only the new code has: an operator, or operator/state
+  std::string one_way = {};             // why the old code could not go on from the new code's state; empty: it could
+};
+WEIR_LAZY_RECORD(StateEffects, notes, added, one_way);
+
 /// POST jobs/{id}/changes: what is to be otherwise while the job runs. What is absent stays.
 struct ChangeRequest {
   std::optional<std::uint32_t> parallelism = {};            // of the job
@@ -38,10 +46,12 @@ struct ChangeRequest {
   std::optional<std::uint32_t> autoscale = {};     // the most tasks that the job gives an operator by itself; 0: it does not
   std::optional<std::uint32_t> shadow_ms = {};     // for how long new code runs beside the old first, and must give the same rows
   std::optional<std::string> token = {};           // idempotency key: asking again with the same one finds the change of the first time
+  std::optional<std::uint32_t> probation_ms = {};  // for how long the old code takes over again if the job fails; absent: five minutes
+  std::optional<StateEffects> effects = {};        // the node that takes the request finds them out
 };
 WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,
                  pause, resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale,
-                 shadow_ms, token);
+                 shadow_ms, token, probation_ms, effects);
 
 struct ChangeInfo {
   std::uint64_t id = 0;  // counts from 1 in a job's life; 0: it was only tried
@@ -55,8 +65,9 @@ struct ChangeInfo {
   std::vector<std::string> nodes = {};        // of one that was only tried: where each slot would run
   std::vector<std::string> states = {};       // every status that it has had, from "waiting" on; empty: it was only tried
   std::optional<std::string> token = {};      // of its request
+  std::vector<std::string> notes = {};        // of an upgrade: what it does to state, and whether it is on probation
 };
-WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token);
+WEIR_LAZY_RECORD(ChangeInfo, id, what, status, message, asked_ms, ended_ms, pause_ms, moved_bytes, nodes, states, token, notes);
 
 /// Newest first.
 struct ChangeList {

@@ -136,6 +136,13 @@ struct WorkerReport {
 };
 WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint);
 
+/// The key that stands out among those that a task sends to a vertex.
+struct HotKey {
+  std::uint32_t group = 0;
+  std::string text;
+};
+WEIR_LAZY_RECORD(HotKey, group, text);
+
 /// What a task did since the attempt began.
 struct TaskFigures {
   std::uint32_t task = 0;
@@ -156,9 +163,13 @@ struct TaskFigures {
   std::uint64_t idle_ns = 0;                                           // it waited for input
   std::uint64_t refusing_ns = 0;       // its first operator took no input: an asynchronous step or a sink that was full
   std::uint64_t capacity_used_ns = 0;  // of an asynchronous step: time, weighted by the share of its threads or capacity in use
+  std::uint64_t limited = 0;           // times that its source's limit stopped it
+  std::string split = {};              // that its source has read of late
+  std::map<std::uint32_t, HotKey> hot_keys = {};  // by the vertex that gets them
 };
 WEIR_LAZY_RECORD(TaskFigures, task, records_in, records_out, records_read, records_written, records_dropped, busy_ns, longest_pause_ns,
-                 state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads, held_back_ns, idle_ns, refusing_ns, capacity_used_ns);
+                 state_bytes, watermark_ms, blocked, operators, ran_ns, key_loads, held_back_ns, idle_ns, refusing_ns, capacity_used_ns,
+                 limited, split, hot_keys);
 
 struct Figures {
   std::vector<TaskFigures> tasks;
@@ -183,8 +194,9 @@ struct Deploy {
   std::string manifest;                       // encoded; empty: start from the beginning
   std::string savepoint;                      // to start from when there is no manifest; empty: none
   std::map<std::string, std::string> moved;   // paths in that savepoint, as MovedPaths has it
+  bool upgraded = false;                      // the manifest is of other code or options
 };
-WEIR_LAZY_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved);
+WEIR_LAZY_RECORD(Deploy, workers, self, worker_of_task, isolating, manifest, savepoint, moved, upgraded);
 
 /// Before Deploy, while the attempt before still runs: the worker's successors take in the checkpoint that this names.
 struct Follow {
@@ -214,8 +226,9 @@ struct Steer {
   std::uint64_t alignment_limit_ms = 1000;
   std::map<std::string, double> taps = {};  // operators, and rows a second: answered by SeenRows
   bool sample = false;                      // what sinks get: likewise
+  std::map<std::uint32_t, double> shares = {};  // of limits, as RateShares has them
 };
-WEIR_LAZY_RECORD(Steer, options, limits, alignment_limit_ms, taps, sample);
+WEIR_LAZY_RECORD(Steer, options, limits, alignment_limit_ms, taps, sample, shares);
 
 /// The attempt still is the job's.
 struct Open {};

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <fstream>
 
 #include <weir/admin/admin.hpp>
 
@@ -143,12 +144,73 @@ TEST_CASE("new code takes over what the old one counted, and code that cannot re
   CHECK_MESSAGE(has(wrong, "count"), wrong);
   CHECK(nodes.status(job).attempt == 1);  // refused before anything stopped
 
+  const std::string said = nodes.ask({"upgrade", std::to_string(job), next, "--drop-state", "rows", "--dry-run"});
+  for (const char* note : {"the state of 'rows' is dropped", "state 'visits/visits' drops the field Visits.", "adds the field Visits.last",
+                           "widens a field", "operator 'once' is new", "no probation"}) {
+    CHECK_MESSAGE(has(said, note), said);
+  }
   const api::ChangeInfo done = change(nodes, job, "upgrade", {next, "--drop-state", "rows"});
+  CHECK(done.notes.size() >= 6);
   CHECK_MESSAGE(done.status == "done", done.message);
   CHECK(parallelism_of(nodes, job, "once") == 2);
   const JobStatus end = nodes.await_end(job);
   CHECK_MESSAGE(end.status == "finished", end.message);
   check_counts(directory / "out.csv", kRecords);
+}
+
+TEST_CASE("new code that fails on probation gives way to the old, and a job that has failed goes on with an upgrade") {
+  Counting run;
+  const auto admin = Admin::connect(run.id, {run.nodes.http(0)});
+  const auto upgrade_and_fail = [&](const std::string& probation) {
+    const auto made = change(run.nodes, run.job, "upgrade", {"--set", "harm=throw", "--set", "harm-at=-1", "--probation", probation});
+    REQUIRE(made.status == "done");
+    return admin->change({.options = {{"harmful", "true"}}}).id;
+  };
+  const std::uint64_t harmed = upgrade_and_fail("1h");
+  while (admin->changes().front().id == harmed || !admin->changes().front().ended_ms) REQUIRE_FALSE(run.nodes.status(run.job).ended());
+  const api::ChangeInfo back = admin->changes().front();
+  CHECK(back.status == "done");
+  CHECK_MESSAGE(has(back.what, "before change 1, which failed on probation"), back.what);
+  CHECK(has(back.what, "asked to fail"));
+  CHECK_FALSE(read<api::JobInfo>(run.nodes.ask({"job", run.id, "--json"})).options.contains("harm"));
+  run.run_on(1);
+
+  upgrade_and_fail("0s");
+  CHECK(run.nodes.await_end(run.job).status == "failed");
+  CHECK(has(run.nodes.refusal({"rescale", run.id, "3"}), "only an upgrade makes it go on"));
+  CHECK(change(run.nodes, run.job, "upgrade", {"--set", "harm=none", "--dry-run"}).status == "possible");
+  CHECK(change(run.nodes, run.job, "upgrade", {"--set", "harm=none"}).status == "done");
+  run.run_on(1);
+  admin->stop();
+  CHECK(run.nodes.status(run.job).status == "stopped");
+  check_counts(run.directory / "out.csv", testing::read_counts(run.directory / "out.csv").rows);
+}
+
+TEST_CASE("an upgrade gives a lookup the table that the job names then, and a rescale does not") {
+  const TemporaryDirectory tables;
+  const auto write = [&](const std::string& name, int key) {
+    std::ofstream(tables / name) << "key,count\n0," << key << '\n';
+    return "table=" + (tables / name).string();
+  };
+  Counting run({"--set", write("may.csv", 1)});
+  const auto await_key = [&](std::int64_t key) {
+    while (!testing::read_counts(run.directory / "out.csv").counts.contains(key))
+      REQUIRE_FALSE(run.nodes.await_checkpoint(run.job, run.nodes.status(run.job).checkpoint).ended());
+  };
+  const std::string june = write("june.csv", 2);
+  CHECK(change(run.nodes, run.job, "upgrade", {"--set", june}).notes.front() == "lookup 'become' reads its table anew");
+  await_key(2);
+  write("june.csv", 3);
+  CHECK(change(run.nodes, run.job, "rescale", {"3"}).status == "done");
+  run.run_on(1);
+  write("june.csv", 4);
+  CHECK(change(run.nodes, run.job, "upgrade", {"--set", june}).status == "done");
+  const std::size_t of_may = testing::read_counts(run.directory / "out.csv").counts[1].size();
+  await_key(4);
+  run.stop_and_check();
+  auto counts = testing::read_counts(run.directory / "out.csv").counts;
+  CHECK(counts[1].size() == of_may);
+  CHECK_FALSE(counts.contains(3));
 }
 
 TEST_CASE("live options, pauses and limits take effect while the same attempt runs") {
@@ -323,6 +385,7 @@ TEST_CASE("a job that scales itself gives its busy operator more tasks, and says
   while (parallelism_of(run.nodes, run.job, "count") == 2) run.run_on(1);
   const std::string why = admin->changes().front().what;
   CHECK_MESSAGE(why.starts_with("autoscale: parallelism of 'count' 2 to 3 ("), why);
+  CHECK(has(run.nodes.ask({"job", run.id, "--tasks"}), "BUSY  HELD BACK"));
   admin->change({.options = {{"work-us", "0"}}, .autoscale = 0});
   run.stop_and_check();
 }

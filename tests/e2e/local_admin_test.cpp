@@ -138,6 +138,33 @@ TEST_CASE("a job in this process is rescaled and upgraded, and tasks that are no
   CHECK_THROWS_WITH(job->change({.parallelism = 2}), "job 'counts' has ended");
 }
 
+TEST_CASE("new code that fails on probation gives way to the old in this process too, also after a rescale") {
+  TwoCounts counts;
+  std::atomic<bool> fails = false;
+  const BuildPipeline buggy = [&](Pipeline& pipeline, const Options& options) {
+    counts.code("second")(pipeline, options);
+    pipeline.source("more", Generate<Tally>{.record = [](std::int64_t) { return Tally{}; }, .records_per_second = 1000})
+        .filter([&](const Tally&) { return fails ? throw std::runtime_error("a bug") : true; })
+        .key_by(&Tally::key)
+        .count("new")
+        .sink("nowhere", Blackhole{});
+  };
+  const auto job = Admin::start("counts", counts.code("second"), {.parallelism = 2, .threads = 1});
+  const api::ChangeInfo upgraded = job->upgrade(buggy, {.probation_ms = 3'600'000});
+  CHECK(upgraded.notes == std::vector<std::string>{"operator 'new' is new, and begins without state",
+                                                   "on probation for 1h: if the job fails by then, the old code takes over again"});
+  CHECK(job->change({.parallelism = 3}).status == "done");
+  fails = true;
+  while (job->changes().size() < 3 || !job->changes().front().ended_ms) counts.run_on();
+  const api::ChangeInfo back = job->changes().front();
+  CHECK_MESSAGE(back.status == "done", back.message);
+  CHECK(back.what.find("a bug") != std::string::npos);
+  CHECK(job->change({.parallelism = 1}).status == "done");
+  counts.run_on();
+  job->stop();
+  testing::check_counts(counts.directory / "out.csv", testing::read_counts(counts.directory / "out.csv").rows);
+}
+
 TEST_CASE("a program with --admin takes the commands of weir") {
   const testing::TemporaryDirectory directory;
   const std::string address = "127.0.0.1:" + std::to_string(testing::free_port());

@@ -29,7 +29,8 @@ WEIR_JOB(slow_count) {
   const auto rate = options.real("rate", {.fallback = "20000"});
   const auto output = options.get("output");
   const auto harm = options.get("harm", {.fallback = "none", .choices = {"none", "crash", "abort", "recursion", "loop", "throw"}});
-  const auto harm_at = options.number("harm-at", {.fallback = "1000"});
+  const auto harm_at = options.number("harm-at", {.help = "below 0: at any number, while harmful is set", .fallback = "1000"});
+  const auto harmful = options.live<bool>("harmful", {.fallback = "false"});
   const auto say_each = options.live<std::int64_t>("say-each", {.help = "a line of every so many numbers; 0: none", .fallback = "0"});
   const auto work = options.live<std::int64_t>("work-us", {.help = "for how long each count keeps its task busy", .fallback = "0"});
   const auto keys = options.number("keys", {.fallback = "100"});
@@ -40,11 +41,16 @@ WEIR_JOB(slow_count) {
   numbers.count = count;
   numbers.records_per_second = rate;
   numbers.splits = 4;
-  pipeline.source("numbers", numbers)
-      .map(
-          [harm, harm_at, say_each, keys, hot](std::int64_t n) {
+  auto read = pipeline.source("numbers", numbers);
+  if (const auto table = options.get("table", {.help = "a file whose row 0 has what all numbers become", .fallback = ""}); !table.empty()) {
+    read = read.lookup(
+        "become", pipeline.source("table", weir::Csv<CountRow>{.path = table}), [](std::int64_t) { return std::int64_t{0}; },
+        &CountRow::key, [](std::int64_t, const CountRow& row) { return row.count; });
+  }
+  read.map(
+          [harm, harm_at, harmful, say_each, keys, hot](std::int64_t n) {
             if (const std::int64_t each = say_each(); each != 0 && n % each == 0) std::cout << "saw " << n << '\n';
-            if (n == harm_at) {
+            if (n == harm_at || (harm_at < 0 && harmful())) {
               if (harm == "crash") std::raise(SIGSEGV);
               if (harm == "abort") std::abort();
               if (harm == "recursion") n = descend(n);

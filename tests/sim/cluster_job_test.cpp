@@ -110,7 +110,7 @@ class Story {
 
   void take_savepoint() { cluster_.propose(command::TakeSavepoint{any_job(), "/savepoint" + std::to_string(below(100))}); }
 
-  /// Its slots are spread anew, or one is moved, or it gets other code, which may fail before its first checkpoint.
+  /// Its slots are spread anew, or one is moved, or it gets other code, which may fail before its first checkpoint or on probation.
   void change(JobId job) {
     const JobRecord* record = cluster_.logged().job(job);
     if (record == nullptr || record->attempt == 0) return;  // what never ran has nothing to go back to
@@ -122,6 +122,9 @@ class Story {
       default:
         change.step.bundle = std::string(64, "0123456789abcdef"[below(16)]);
         change.step.options["fails_in"] = one_in(2) ? std::nullopt : std::optional(std::to_string(1 + below(2)));
+        change.step.options_are_read = one_in(2) ? PlanStep::Read::Anew : PlanStep::Read::Live;
+        change.step.probation = Duration(20'000);
+        change.step.revives = record->failed();
     }
     cluster_.propose(change);
   }

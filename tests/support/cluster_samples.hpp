@@ -82,6 +82,11 @@ class ClusterSamples {
     if (one_in(3)) made.paused[text()] = one_in(2);
     if (one_in(3)) made.checkpoint_interval = Duration(1 + number());
     if (one_in(3)) made.alignment_limit = Duration(number());
+    if (made.is_upgrade()) {
+      made.probation = Duration(static_cast<std::int64_t>(below(1'000'000)));
+      made.added = made.notes = {text()};
+      made.revives = one_in(2);
+    }
     return made;
   }
 

@@ -292,7 +292,7 @@ void SimulatedCluster::log(SimulatedEntry entry) {
       if (!record.ended()) wrong(name + " was forgotten before it ended");
       continue;
     }
-    if (record.ended() && record != *now) wrong(name + " changed after it had ended");
+    if (record.ended() && record != *now && (!record.failed() || now->ended())) wrong(name + " changed after it had ended");
     if (now->newest_checkpoint() < record.newest_checkpoint()) wrong(name + " lost checkpoint " + std::to_string(record.newest_checkpoint()));
     if (record.ended() || !now->ended()) continue;
     const bool finished = now->outcome->state == JobOutcome::State::Finished;

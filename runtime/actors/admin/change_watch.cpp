@@ -10,7 +10,7 @@ namespace {
 /// The change as it was when it had entered so many states.
 api::ChangeInfo change_at(const api::ChangeInfo& change, std::size_t states) {
   if (states == change.states.size()) return change;
-  api::ChangeInfo earlier{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .token = change.token};
+  api::ChangeInfo earlier{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .token = change.token, .notes = change.notes};
   earlier.states = change.states;
   earlier.states.resize(states);
   earlier.status = earlier.states.back();

@@ -132,8 +132,8 @@ void EmbeddedJob::stop() { caf::anon_send(parts_->job, message::StopJob{}); }
 
 void EmbeddedJob::take_savepoint(const std::filesystem::path& directory) { caf::anon_send(parts_->job, message::TakeSavepoint{directory}); }
 
-void EmbeddedJob::replan(Plan plan, PlanCode code, ReplanNews news) {
-  caf::anon_send(parts_->job, message::Replan{std::make_shared<const Plan>(std::move(plan)), code, std::move(news)});
+void EmbeddedJob::replan(Plan plan, PlanCode code, ReplanNews news, ReplanTerms terms) {
+  caf::anon_send(parts_->job, message::Replan{std::make_shared<const Plan>(std::move(plan)), code, std::move(news), std::move(terms)});
 }
 
 void EmbeddedJob::withdraw(std::string why, std::function<void()> then) {

@@ -48,10 +48,25 @@ struct ReplanNews {
   std::function<void(const Result<Replanned>&)> over = [](const Result<Replanned>&) {};  // an Error says why the job goes on as before
 };
 
+/// The old code's plan, by which a job goes on when it fails within the probation of an upgrade.
+struct FallbackPlan {
+  std::shared_ptr<const Plan> plan;                       // owned with the attempts that run it
+  std::optional<Duration> probation;                      // from when the job has changed; empty: what is left of the last one
+  std::function<void(const std::string& failure)> taken;  // comes before its news, and on the same thread
+  ReplanNews news;
+};
+
+/// What goes with another plan.
+struct ReplanTerms {
+  std::optional<FallbackPlan> fallback = {};  // takes the place of the one before
+  std::uint32_t fallbacks_known = 0;          // a plan that was made without knowing of the last one is refused
+};
+
 /// The tasks of one plan, and their figures. Shared with the job, which may have gone on to another plan.
 struct PlannedTasks {
   std::shared_ptr<const Plan> plan;
   std::shared_ptr<const JobBoard> board;
+  ProcessingTime began = steady_now();  // their attempt
 };
 
 class EmbeddedJob {
@@ -78,7 +93,7 @@ class EmbeddedJob {
 
   // For the job's admin actor. These return at once; `then` is called on the job actor's thread.
   /// Goes on by another plan. One at a time. Needs a store.
-  void replan(Plan plan, PlanCode code, ReplanNews news);
+  void replan(Plan plan, PlanCode code, ReplanNews news, ReplanTerms terms = {});
   /// Gives that plan up, unless the job has switched to it. If it does, the news that it is over comes before `then`.
   void withdraw(std::string why, std::function<void()> then);
   /// Tells the tasks; it holds for later attempts too.

@@ -12,6 +12,8 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/change_driver.hpp>
+#include <weir/coordination/lookup_tables.hpp>
+#include <weir/coordination/rate_shares.hpp>
 
 namespace weir {
 namespace {
@@ -68,6 +70,7 @@ class Job final : private ChangeEnvironment {
 
   void on_replan(const message::Replan& replan) {
     if (supervisor_.phase() == Phase::Ended) return replan.news.over(Error{"the job has ended"});
+    if (replan.terms.fallbacks_known != fallbacks_) return replan.news.over(Error{"the job went back to its old code first"});
     wanted_ = replan;
     change_.begin({"the change", replan.code == PlanCode::New, replan.plan->options.drop_state != plan_->options.drop_state});
   }
@@ -78,6 +81,7 @@ class Job final : private ChangeEnvironment {
   void on_piece(const message::PieceRead& read) {
     if (!next_ || read.attempt != next_->number()) return;
     if (!*read.state) return change_.failed(read.state->error().message, Cause::Passing, steady_now());
+    if (wanted_.code == PlanCode::New) renew_tables(*wanted_.plan, (*read.state)->job);
     with_change([&] { next_->preload((*read.state)->job); });
   }
   void on_preloaded(const message::Preloaded& preloaded) {
@@ -89,8 +93,8 @@ class Job final : private ChangeEnvironment {
   }
   void on_steer(const message::SteerJob& told) {
     supervisor_.set_interval(told.checkpoint_interval, steady_now());
-    attempt_->steer(told.steer);
     steer_ = told.steer;
+    steer_tasks();
     steer_->options.clear();  // they are set, and another plan has its own
     told.then();
   }
@@ -120,10 +124,12 @@ class Job final : private ChangeEnvironment {
   void on_tick(const message::JobTick& tick) {
     alarms_.rang(tick.due);
     supervisor_.tick(steady_now());
+    if (const auto due = next_sharing(); due && *due <= steady_now()) share_limits();
   }
 
   void on_down(const caf::down_msg& down) {
     if (options_.writer && down.source == options_.writer.address()) {
+      fallback_.reset();
       return supervisor_.fail("the checkpoint writer ended: " + to_string(down.reason));
     }
     const auto task = attempt_ ? attempt_->on_down(down.source) : std::nullopt;
@@ -183,6 +189,37 @@ class Job final : private ChangeEnvironment {
   }
 
   bool sent_by(std::uint32_t task) const { return attempt_ && attempt_->sent_by(task); }
+
+  void steer_tasks() {
+    steer_->shares = rate_shares_.shares();
+    attempt_->steer(*steer_);
+  }
+  std::optional<ProcessingTime> next_sharing() const {
+    const bool limited = steer_ && !steer_->limits.empty() && supervisor_.phase() == Phase::Running;
+    return limited ? std::optional(shared_at_ + RateShares::kWindow) : std::nullopt;
+  }
+  void share_limits() {
+    shared_at_ = steady_now();
+    const auto now_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(Duration(shared_at_.ms)).count());
+    const JobBoard& board = *attempt_->board();
+    std::map<std::uint32_t, SourceWork> tasks;
+    for (std::uint32_t task = 0; task < board.task_count; ++task)
+      tasks[task] = {now_ns, board.tasks[task].records_read, board.tasks[task].limited};
+    if (rate_shares_.observe(supervisor_.shape(), steer_->limits, tasks)) steer_tasks();
+  }
+
+  /// The job has failed on probation. Its next attempt is the first of a change back to the old code.
+  void fall_back(const std::string& failure) {
+    change_.undo("the job failed first, and went back to its old code", steady_now());
+    const FallbackPlan fallback = *std::exchange(fallback_, std::nullopt);
+    ++fallbacks_;
+    options_.job.warn(failure + "; the old code takes over again");
+    fallback.taken(failure);
+    wanted_ = {fallback.plan, PlanCode::New, fallback.news};
+    change_.begin({.name = "the way back", .new_code = true});
+    change_.settle();
+    supervisor_.start_again();
+  }
 
   /// What `act` throws costs the change, not the job.
   template <class Act>
@@ -245,12 +282,13 @@ class Job final : private ChangeEnvironment {
     attempt_ = next_ ? std::move(next_) : make_attempt(begin.attempt, change_.stage() == Stage::Settling ? wanted_.plan : plan_);
     supervisor_.take_shape(JobShape::of(*attempt_->plan()));
     isolating_ = begin.isolating;
+    rate_shares_.restart();
     if (options_.writer) self_->send(options_.writer, message::Begin{begin.attempt, attempt_->plan(), rest});
     else deploy(initial_state());
   }
   void carry_out(const effect::Go& go) {
     if (go.restored_from != 0) attempt_->tell_all(message::Complete{go.restored_from});
-    if (steer_) attempt_->steer(*steer_);
+    if (steer_) steer_tasks();
     attempt_->tell_all(message::Go{});
     options_.began({attempt_->plan(), attempt_->board()});
     if (savepoint_ && savepoint_->checkpoint > go.restored_from) savepoint_->checkpoint = 0;  // it did not become complete
@@ -266,6 +304,8 @@ class Job final : private ChangeEnvironment {
     newest_ = commit.manifest;
     if (change_.stage() == Stage::Settling) {  // from here on the old plan may not be able to read the newest checkpoint
       plan_ = wanted_.plan;
+      fallback_ = wanted_.terms.fallback;
+      if (fallback_ && fallback_->probation) probation_until_ = steady_now() + *fallback_->probation;
       wanted_.news.over(Replanned{change_.pause().value_or(Duration(0)), change_.moved_bytes().value_or(0)});
       change_.finish();
     }
@@ -301,6 +341,8 @@ class Job final : private ChangeEnvironment {
     if (change_.stage() != Stage::Switching) options_.board->restarts.fetch_add(1);
   }
   void carry_out(const effect::Ended& ended) {
+    const bool on_probation = fallback_ && steady_now() <= probation_until_ && !quitting_ && !supervisor_.stop_requested();
+    if (on_probation && ended.outcome.state == JobOutcome::State::Failed) return fall_back(ended.outcome.message);
     outcome_ = ended.outcome;
     change_.undo("the job ended first", steady_now());
     end();
@@ -325,17 +367,24 @@ class Job final : private ChangeEnvironment {
     return state;
   }
 
-  /// What this run has stored itself names files where they are.
-  void move_paths(StoredState& stored) {
+  /// What this run has stored itself names files where they are, and has the tables that the job names.
+  void adapt(StoredState& stored) {
     const CheckpointId checkpoint = stored.manifest ? stored.manifest->checkpoint : 0;
     if (!found_) found_ = checkpoint;
     if (checkpoint == *found_) weir::move_paths(stored.job, options_.job.moved);
+    const bool upgraded = change_.stage() == Stage::Settling && wanted_.code == PlanCode::New;
+    if (!stored.manifest || (checkpoint != *found_ && !upgraded)) return;
+    const Plan& plan = *attempt_->plan();
+    renew_tables(plan, stored.job);
+    for (const auto& [lookup, why] : lookup_tables(plan.graph, plan.options.drop_state).kept) {
+      options_.job.inform(kept_table_text(plan.graph.nodes[lookup].name, why));
+    }
   }
 
   void deploy(Result<StoredState> read) {
     if (!read) return supervisor_.fail(read.error().message);
     StoredState stored = std::move(read).or_throw();
-    move_paths(stored);
+    adapt(stored);
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);
     if (stored.manifest) options_.job.inform("continuing from " + describe(*stored.manifest) + " in " + stored.place);
     if (attempt_->tasks().empty()) spawn_tasks(*attempt_, {});
@@ -353,7 +402,7 @@ class Job final : private ChangeEnvironment {
   }
 
   void arm() {
-    const auto next = earliest({supervisor_.next_event(), change_.next_event()});
+    const auto next = earliest({supervisor_.next_event(), change_.next_event(), next_sharing()});
     if (!next || !alarms_.set(*next)) return;
     self_->delayed_send(self_, delay_until(*next, steady_now()), message::JobTick{*next});
   }
@@ -374,6 +423,11 @@ class Job final : private ChangeEnvironment {
   message::Replan wanted_;         // the driver's change, or its last
   std::unique_ptr<Attempt> next_;  // its successors, until they take over
   std::optional<wire::Steer> steer_;
+  RateShares rate_shares_;
+  ProcessingTime shared_at_;
+  std::optional<FallbackPlan> fallback_;
+  ProcessingTime probation_until_;
+  std::uint32_t fallbacks_ = 0;  // that were taken
 };
 
 template <class Message>

@@ -19,6 +19,7 @@ struct Replan {
   std::shared_ptr<const Plan> plan;
   PlanCode code = PlanCode::Same;
   ReplanNews news = {};
+  ReplanTerms terms = {};
 };
 struct WithdrawReplan {
   std::string why;

@@ -78,7 +78,9 @@ void ClusterChange::steer() {
     return told;
   };
   job_.supervisor.set_interval(plan().checkpoint_interval, job_.now());
-  job_.tell_workers(message(plan()));
+  wire::Steer running = message(plan());
+  running.shares = job_.rate_shares.shares();
+  job_.tell_workers(running);
   if (sampled && prepared_->ready == prepared_->node_of_task.size()) job_.tell(prepared_->workers, prepared_->attempt, message(new_plan()));
 }
 
@@ -116,11 +118,16 @@ Result<std::uint64_t> ClusterChange::prepare(Handover::Copying copying) {
   return prepared_->attempt;
 }
 
+/// Of the prepared attempt.
+std::map<ClusterNodeId, wire::Deploy> ClusterChange::deployments() const {
+  auto all = job_.deployments(prepared_->workers, prepared_->node_of_task);
+  for (auto& [node, deploy] : all) deploy.upgraded = change_.step.is_upgrade();
+  return all;
+}
+
 void ClusterChange::copy(const Manifest&) {
   prepared_->caught_up.clear();
-  for (const auto& [node, deploy] : job_.deployments(prepared_->workers, prepared_->node_of_task)) {
-    job_.send(node, prepared_->attempt, wire::Follow{deploy});
-  }
+  for (const auto& [node, deploy] : deployments()) job_.send(node, prepared_->attempt, wire::Follow{deploy});
 }
 
 void ClusterChange::drop() {
@@ -176,8 +183,7 @@ void ClusterChange::start_shadow() {
   prepared_->trial.emplace();
   steer();
   driver_.release();
-  for (const auto& [node, deploy] : job_.deployments(prepared_->workers, prepared_->node_of_task))
-    job_.send(node, prepared_->attempt, deploy);
+  for (const auto& [node, deploy] : deployments()) job_.send(node, prepared_->attempt, deploy);
 }
 
 void ClusterChange::take_from_shadow(ClusterNodeId from, const message::Packet& packet) {

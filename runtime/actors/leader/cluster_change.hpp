@@ -22,6 +22,8 @@ class ClusterChange final : private ChangeEnvironment {
   std::uint64_t tried() const { return driver_.stage() == Stage::Settling && is_pending(change_.id) ? change_.id : 0; }
   /// The plan by which the attempt runs.
   JobPlan plan() const { return tried() != 0 ? new_plan() : job_.record().plan; }
+  /// Whether the attempt is the first of new code or options.
+  bool tries_upgrade() const { return tried() != 0 && change_.step.is_upgrade(); }
   /// Whether the workers of that attempt were started ahead, and have not taken over.
   bool is_prepared(std::uint64_t attempt) const { return prepared_ && prepared_->attempt == attempt; }
   bool switches() const { return driver_.stage() == Stage::Switching; }
@@ -74,6 +76,7 @@ class ClusterChange final : private ChangeEnvironment {
   bool is_pending(std::uint64_t change) const { return !job_.record().pending.empty() && job_.record().pending.front().id == change; }
   JobPlan new_plan() const { return after(job_.record().plan, change_.step); }
   Result<std::vector<ClusterNodeId>> find_slots(const JobPlan& plan, const std::vector<ClusterNodeId>& wanted = {}) const;
+  std::map<ClusterNodeId, wire::Deploy> deployments() const;
   void log_end(const command::EndChange& end);
   void on_up(ClusterNodeId from, const wire::WorkerUp& up);
   void start_shadow();

@@ -8,8 +8,10 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include <weir/coordination/autoscaler.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/coordination/key_balance.hpp>
 #include <weir/coordination/membership.hpp>
@@ -26,6 +28,12 @@ struct LiveTap {
   std::uint64_t next = 0;  // rows so far
 };
 
+/// A task whose first operator is full counts as busy: that operator is what the job waits for.
+inline TaskWork work_of(const wire::TaskFigures& task) {
+  return {task.ran_ns,       task.busy_ns + task.refusing_ns, task.records_in + task.records_read,
+          task.held_back_ns, task.capacity_used_ns,           task.split};
+}
+
 /// What is known of a job beyond its record while it runs.
 struct LiveJob {
   std::string phase;                        // "taking over", "waiting for slots", "starting", "running", "restarting", "stopping",
@@ -39,6 +47,18 @@ struct LiveJob {
   std::vector<std::string> last_lines;      // of the worker that ended last without being told to
   std::map<std::string, LiveTap> taps = {};  // by operator
   std::string advice = {};                   // of the autoscaler; empty: it has not seen enough
+  std::map<std::uint32_t, std::pair<TaskWork, TaskWork>> earlier = {};  // by task: two marks, a window of the autoscaler apart
+
+  void note(std::uint32_t task, const wire::TaskFigures& now) {
+    figures[task] = now;
+    auto& [older, newer] = earlier[task];
+    if (std::chrono::nanoseconds(now.ran_ns - newer.ran_ns) >= Autoscaler::kWindow) older = std::exchange(newer, work_of(now));
+  }
+  /// In the last five to ten seconds; where no marks are kept, since the attempt began.
+  TaskLoad load(std::uint32_t task) const {
+    const auto marks = earlier.find(task);
+    return load_between(marks == earlier.end() ? TaskWork() : marks->second.first, work_of(figures.at(task)));
+  }
 
   KeyLoads key_loads() const {
     KeyLoads all;

@@ -63,17 +63,13 @@ void JobLeader::on_applied(const ClusterCommand& command, const Applied& applied
     const auto found = runs_.find(take->job);
     if (found != runs_.end()) found->second->on_savepoint_wanted();
   }
-  if (std::holds_alternative<command::ChangeJob>(command) || std::holds_alternative<command::EndChange>(command)) {
+  const auto* change = std::get_if<command::ChangeJob>(&command);
+  if (change != nullptr || std::holds_alternative<command::EndChange>(command)) {
     const auto found = runs_.find(applied.job);
-    if (found != runs_.end()) found->second->on_change();
+    if (found != runs_.end() && std::ranges::count(ended_, applied.job) == 0) found->second->on_change();
+    else if (change != nullptr && change->step.revives) revived_.insert(applied.job);
   }
-  if (const auto* end = std::get_if<command::EndJob>(&command)) {
-    inform(end->job, describe(end->outcome));
-    tell_all_nodes(message::make_packet(end->job, end->attempt, wire::CloseParts{}));
-    slots_free_ = true;
-    ended_.push_back(end->job);
-    if (!forget_at_) forget_at_ = now() + kLookForOutdated;
-  }
+  if (const auto* end = std::get_if<command::EndJob>(&command)) on_end(*end);
   if (const auto* forget = std::get_if<command::ForgetNode>(&command)) {
     for (const ClusterMember& member : around_.members()) {
       if (member.node.node.id == forget->node) admit(member.node);  // it has come back meanwhile
@@ -86,9 +82,23 @@ void JobLeader::on_applied(const ClusterCommand& command, const Applied& applied
   }
 }
 
+void JobLeader::on_end(const command::EndJob& end) {
+  slots_free_ = true;
+  ended_.push_back(end.job);
+  if (!state().job(end.job)->ended()) {
+    warn(end.job, "goes " + state().job(end.job)->pending.front().what);
+    revived_.insert(end.job);
+    return;
+  }
+  inform(end.job, describe(end.outcome));
+  tell_all_nodes(message::make_packet(end.job, end.attempt, wire::CloseParts{}));
+  if (!forget_at_) forget_at_ = now() + kLookForOutdated;
+}
+
 void JobLeader::on_packet(ClusterNodeId from, const message::Packet& packet) {
   const auto run = runs_.find(packet.job);
-  if (run != runs_.end()) return run->second->on_packet(from, packet);
+  const bool ends_export = exporting_.contains(packet.job) && packet.kind == name_of<wire::SavepointWritten>();
+  if (run != runs_.end() && !ends_export) return run->second->on_packet(from, packet);
   // What is left of a job that nobody runs any more.
   message::on<wire::SavepointWritten>(packet, [&](const wire::SavepointWritten& written) {
     if (from == self().node.id) exported(packet.job, written.error.empty() ? Result<void>() : Error{written.error});
@@ -146,6 +156,10 @@ void JobLeader::settle() {
     around_.last_seen(job, run->second->live());
     runs_.erase(run);
   }
+  for (const JobId job : std::exchange(revived_, {})) {
+    const JobRecord* record = state().job(job);
+    if (record != nullptr && !record->ended()) make_run(job).start();  // no worker is left to take over
+  }
   while (std::exchange(slots_free_, false)) each_run([](JobRun& run) { run.on_slots_free(); });
   let_leave();
 }
@@ -186,10 +200,10 @@ void JobLeader::run_or_warn(JobId job) {
   }
 }
 
+JobRun& JobLeader::make_run(JobId job) { return *(runs_[job] = std::make_unique<JobRun>(job, static_cast<JobRunEnvironment&>(*this))); }
+
 void JobLeader::run(JobId job) {
-  auto made = std::make_unique<JobRun>(job, static_cast<JobRunEnvironment&>(*this));
-  JobRun& started = *made;
-  runs_[job] = std::move(made);
+  JobRun& started = make_run(job);
   if (state().job(job)->attempt == 0) started.start();
   else started.take_over(std::max(now() + kAnswer, options_.nodes_back_by));
 }
@@ -212,6 +226,7 @@ message::Packet JobLeader::known_jobs() const {
   for (const auto& [job, record] : state().jobs()) {
     known.jobs.push_back(job);
     known.bundles.push_back(record.plan.bundle);
+    if (record.probation) known.bundles.push_back(record.probation->back.bundle);
     for (const PendingChange& change : record.pending) {
       if (!change.step.bundle.empty()) known.bundles.push_back(change.step.bundle);
     }
@@ -245,7 +260,7 @@ void JobLeader::exported(JobId job, const Result<void>& written) {
   if (exporting.empty()) return;
   for (const auto& done : exporting.mapped().waiting) done(written);
   const JobRecord* record = state().job(job);
-  if (record != nullptr) tell_all_nodes(message::make_packet(job, record->attempt, wire::CloseParts{}));
+  if (record != nullptr && record->ended()) tell_all_nodes(message::make_packet(job, record->attempt, wire::CloseParts{}));
 }
 
 /// Nodes that drain, and that neither a job nor the others need any more.

@@ -80,6 +80,8 @@ class JobLeader final : private JobRunEnvironment {
 
   void run(JobId job);
   void run_or_warn(JobId job);
+  JobRun& make_run(JobId job);
+  void on_end(const command::EndJob& end);
   void admit(const NodeAnnouncement& node);
   void greet(ClusterNodeId node);
   message::Packet known_jobs() const;
@@ -110,6 +112,7 @@ class JobLeader final : private JobRunEnvironment {
   LeaderOptions options_;
   std::map<JobId, std::unique_ptr<JobRun>> runs_;
   std::vector<JobId> ended_;                         // runs to delete once they are not at work any more: their ends are logged
+  std::set<JobId> revived_;                          // jobs that had failed, and get a new run when the old one is deleted
   std::map<JobId, Exporting> exporting_;             // jobs that have ended
   std::optional<ProcessingTime> forget_at_;          // when to look for ended jobs that are kept no longer
   std::set<JobId> forgetting_;                       // of which the log was told

@@ -161,7 +161,7 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     failed(FailedBy::Code, {m.operator_name, m.position, m.message, m.permanent ? Remedy::None : Remedy::Restart});
   });
   message::on<wire::Figures>(packet, [&](const wire::Figures& m) {
-    for (const wire::TaskFigures& task : m.tasks) job_.live.figures[known(task.task)] = task;
+    for (const wire::TaskFigures& task : m.tasks) job_.live.note(known(task.task), task);
     on_figures();
   });
   message::on<SeenRows>(packet, [&](const SeenRows& rows) { on_seen(rows); });
@@ -218,6 +218,8 @@ void JobRun::carry_out(const effect::Begin& begin) {
   job_.attempt = begin.attempt;
   job_.workers = {};
   job_.live.figures.clear();
+  job_.live.earlier.clear();
+  job_.rate_shares.restart();
   job_.live.advice.clear();
   isolating_ = begin.isolating;
   autoscaler_.restart();
@@ -283,6 +285,7 @@ void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
   for (auto& [node, deploy] : job_.deployments(job_.workers, job_.live.node_of_task)) {
     deploy.isolating = isolating_;
+    deploy.upgraded = change_.tries_upgrade();
     job_.send(node, job_.attempt, deploy);
   }
 }
@@ -411,7 +414,15 @@ void JobRun::on_figures() {
   if (!job_.runs()) return;
   if (std::erase_if(job_.live.taps, [&](const auto& tap) { return tap.second.until < job_.now(); }) > 0) change_.steer();
   change_.judge_shadow();
+  share_limits();
   autoscale();
+}
+
+void JobRun::share_limits() {
+  if (!job_.live.shape) return;
+  std::map<std::uint32_t, SourceWork> tasks;
+  for (const auto& [number, task] : job_.live.figures) tasks[number] = {task.ran_ns, task.records_read, task.limited};
+  if (job_.rate_shares.observe(*job_.live.shape, job_.record().plan.rates(), tasks)) change_.steer();
 }
 
 void JobRun::autoscale() {
@@ -424,7 +435,10 @@ void JobRun::autoscale() {
   for (const PlacementNode& node : job_.environment.placement_nodes(job_.id)) room += node.slots - std::min(node.slots, node.taken);
   const std::uint32_t most = std::min({room, job.spec.key_groups, job.plan.autoscale == 0 ? room : job.plan.autoscale});
   Autoscaler::Look look{*live.shape, job.plan, {}, live.key_loads(), std::max(1U, most)};
-  for (const auto& [number, task] : live.figures) look.tasks.push_back({task.ran_ns, task.busy_ns, task.records_in + task.records_read});
+  for (const auto& [number, task] : live.figures) {
+    look.tasks.push_back(work_of(task));
+    for (const auto& [vertex, key] : task.hot_keys) look.hot_keys[{vertex, key.group}] = key.text;
+  }
   auto change = autoscaler_.observe(look);
   live.advice = autoscaler_.advice();
   if (!change || job.plan.autoscale == 0) return;

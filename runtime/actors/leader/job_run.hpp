@@ -85,6 +85,7 @@ class JobRun {
   void log_end(const JobOutcome& outcome);
   void on_seen(const SeenRows& rows);
   void on_figures();
+  void share_limits();
   void autoscale();
 
   JobRunContext job_;

@@ -9,6 +9,7 @@
 #include <weir/coordination/failed_disks.hpp>
 #include <weir/coordination/job_supervisor.hpp>
 #include <weir/coordination/placement.hpp>
+#include <weir/coordination/rate_shares.hpp>
 
 namespace weir {
 
@@ -92,6 +93,7 @@ class JobRunContext {
   AttemptWorkers workers;
   bool waits_for_slots = false;
   FailedDisks failed_disks;
+  RateShares rate_shares;
 
  private:
   std::shared_ptr<std::function<void()>> answered_;  // the only owner: answers of the log look whether it is still there

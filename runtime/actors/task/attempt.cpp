@@ -159,6 +159,7 @@ void Attempt::steer(const wire::Steer& steer, JsonOfBatch json) {
       return rate == rates.end() ? std::nullopt : std::optional(rate->second / vertex.parallelism);
     };
     message::Steer told{share(steer.limits, vertex.nodes.front()), Duration(static_cast<std::int64_t>(steer.alignment_limit_ms)), {}, json};
+    if (told.limit && steer.shares.contains(task)) *told.limit *= vertex.parallelism * steer.shares.at(task);
     for (std::uint32_t index = 0; index < vertex.nodes.size(); ++index) {
       const GraphNode& node = plan.graph.nodes[vertex.nodes[index]];
       const RowWatch::Wanted wanted{node.name, share(steer.taps, vertex.nodes[index]).value_or(0),

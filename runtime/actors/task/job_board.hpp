@@ -67,6 +67,32 @@ class KeyLoadBoard {
   std::map<std::uint32_t, std::vector<std::uint64_t>> loads_;
 };
 
+/// What can keep more tasks from helping: the split that a task reads, and the keys that it mostly sends. Any thread.
+class SkewBoard {
+ public:
+  void show_split(std::string split) {
+    const std::lock_guard lock(mutex_);
+    split_ = std::move(split);
+  }
+  void show_keys(std::map<std::uint32_t, wire::HotKey> keys) {
+    const std::lock_guard lock(mutex_);
+    keys_ = std::move(keys);
+  }
+  std::string split() const {
+    const std::lock_guard lock(mutex_);
+    return split_;
+  }
+  std::map<std::uint32_t, wire::HotKey> keys() const {
+    const std::lock_guard lock(mutex_);
+    return keys_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::string split_;
+  std::map<std::uint32_t, wire::HotKey> keys_;
+};
+
 /// The newest complete checkpoint of this run, if there is one. Any thread.
 class ManifestBoard {
  public:
@@ -100,6 +126,8 @@ struct TaskCell {
   OperatorBoard operators;
   KeyLoadBoard key_loads;
   WaitBoard waits;
+  std::atomic<std::uint64_t> limited{0};
+  SkewBoard skew;
 
   /// Of the task with this number, which has run for so long.
   wire::TaskFigures figures(std::uint32_t task, std::uint64_t ran_ns) {
@@ -121,7 +149,10 @@ struct TaskCell {
             waited.held_back_ns,
             waited.idle_ns,
             waited.refusing_ns,
-            waited.capacity_used_ns};
+            waited.capacity_used_ns,
+            limited,
+            skew.split(),
+            skew.keys()};
   }
 };
 

@@ -340,11 +340,17 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     cell.longest_pause_ns.store(metrics.longest_pause_ns, relaxed);
     cell.watermark_ms.store(task_->watermark().ms, relaxed);
     cell.blocked.store(task_->blocked(), relaxed);
+    cell.limited.store(metrics.limited, relaxed);
     if (runs_++ % kRunsPerStateSample != 0) return;
     cell.state_bytes.store(task_->state_bytes(), relaxed);
+    std::map<std::uint32_t, wire::HotKey> hot;
     for (std::uint32_t edge = 0; edge < wiring().output_edges.size(); ++edge) {
-      cell.key_loads.add(options_.plan->edges[wiring().output_edges[edge]].to, task_->take_loads(edge));
+      const std::uint32_t vertex = options_.plan->edges[wiring().output_edges[edge]].to;
+      cell.key_loads.add(vertex, task_->take_loads(edge));
+      if (auto key = task_->frequent_key(edge)) hot[vertex] = {key_group_of(key->hash, options_.task.key_groups), std::move(key->text)};
     }
+    cell.skew.show_keys(std::move(hot));
+    if (const auto split = task_->position().origin.split; split && wiring().senders.empty()) cell.skew.show_split(*split);
   }
 
   caf::event_based_actor* self_;

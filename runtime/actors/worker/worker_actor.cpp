@@ -16,6 +16,7 @@
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/coordination/lookup_tables.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
@@ -329,6 +330,7 @@ class Worker {
     from_savepoint([&] {
       StoredState state = load_savepoint(deploy_->savepoint).or_throw();
       move_paths(state.job, deploy_->moved);
+      renew_tables(*plan_, state.job);
       savepoint_of_ = state.manifest->job;
       newest_checkpoint_ = state.manifest->checkpoint;
       stored_ = std::move(state.job);
@@ -353,6 +355,7 @@ class Worker {
     if (const auto request = reader_->next()) return tell_node(*request);
     if (!reader_->complete()) throw Failure("the stores left out parts of the checkpoint");
     StoredJob stored = std::exchange(reader_, nullptr)->job().or_throw();
+    if (deploy_->upgraded) renew_tables(*plan_, stored);
     if (!deployed_) return preload(stored);
     stored_ = std::move(stored);
     ask_to_open();

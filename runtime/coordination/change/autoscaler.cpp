@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 namespace weir {
@@ -12,10 +13,14 @@ constexpr double kAim = 0.7;
 constexpr double kHigh = 0.85;
 constexpr double kSaturated = 0.95;
 constexpr double kLow = 0.4;
+constexpr double kHeldBack = 0.1;  // of a source's time, from which on the job counts as behind
 
 constexpr double kLeastGain = 1.1;  // in records, for more tasks to have helped
 constexpr std::uint32_t kWindowsToGrow = 2;
 constexpr std::uint32_t kWindowsToShrink = 12;
+constexpr std::uint32_t kWindowsToJudge = 6;    // added tasks; afterwards a lower rate has other causes
+constexpr std::uint32_t kWindowsToRetry = 120;  // adding tasks that brought nothing: keys cool down, and splits are added
+constexpr double kLeastKeyedRecords = 200;      // with fewer, chance alone makes a key look hot
 
 std::string whole(double number) { return std::to_string(std::llround(number)); }
 
@@ -25,16 +30,58 @@ bool may_scale(const JobShape& shape, std::uint32_t vertex) {
   return !shape.vertices[vertex].operators.front().pinned && std::ranges::none_of(shape.edges, gathers);
 }
 
+const ShapeOperator& head_of(const Autoscaler::Look& look, std::uint32_t vertex) { return look.shape.vertices[vertex].operators.front(); }
+
+/// The bin of key groups that gets most of a vertex's records.
+struct HottestBin {
+  double share = 0;  // 0: not known
+  std::string name;  // its key, if one stands out
+};
+
+HottestBin hottest_bin(const Autoscaler::Look& look, std::uint32_t vertex) {
+  const auto bins = look.loads.find(vertex);
+  const double all = bins == look.loads.end() ? 0 : std::accumulate(bins->second.begin(), bins->second.end(), 0.0);
+  if (all < kLeastKeyedRecords) return {};
+  const auto most = std::ranges::max_element(bins->second);
+  const std::uint32_t shift = bin_shift(look.shape.key_groups);
+  const auto bin = static_cast<KeyGroup>(most - bins->second.begin());
+  HottestBin hottest{static_cast<double>(*most) / all, "key group " + std::to_string(bin << shift)};
+  for (const auto& [place, text] : look.hot_keys) {
+    if (place.first == vertex && place.second >> shift == bin) hottest.name = "key " + text;
+  }
+  return hottest;
+}
+
+/// More tasks than this would leave the one with the hottest key the busiest. That key's range has a neighbour on either side.
+std::uint32_t most_of_use(const Autoscaler::Look& look, std::uint32_t vertex) {
+  const double share = hottest_bin(look, vertex).share;
+  return share > 0 ? std::min(look.most, static_cast<std::uint32_t>(std::ceil(1 / share)) + 1) : look.most;
+}
+
 }  // namespace
 
+TaskLoad load_between(const TaskWork& before, const TaskWork& now) {
+  if (now.ran_ns <= before.ran_ns) return {};
+  const auto per_ns = [&](std::uint64_t TaskWork::* count) {
+    return static_cast<double>(now.*count - before.*count) / static_cast<double>(now.ran_ns - before.ran_ns);
+  };
+  return {std::min(1.0, std::max(per_ns(&TaskWork::busy_ns), per_ns(&TaskWork::capacity_used_ns))),
+          std::min(1.0, per_ns(&TaskWork::held_back_ns)), 1e9 * per_ns(&TaskWork::records)};
+}
+
 void Autoscaler::restart() {
+  if (growth_) growth_->windows = 0;
   before_.clear();
   windows_ = 0;
   advice_.clear();
 }
 
 void Autoscaler::acted() {
-  if (wanted_ == Want::More) grew_at_ = rate_;
+  if (wanted_ == Want::More) growth_ = planned_;
+  if (wanted_ == Want::Back) {
+    growth_.reset();
+    futile_ = found_;
+  }
   windows_ = 0;
 }
 
@@ -51,43 +98,93 @@ std::optional<ProposedChange> Autoscaler::observe(const Look& look) {
 std::vector<Autoscaler::Load> Autoscaler::loads_since(const std::vector<TaskWork>& before, const Look& look) const {
   std::vector<Load> loads(look.shape.vertices.size());
   for (std::size_t task = 0; task < before.size(); ++task) {
-    const TaskWork& now = look.tasks[task];
-    if (now.ran_ns <= before[task].ran_ns) continue;
-    const auto ran = static_cast<double>(now.ran_ns - before[task].ran_ns);
-    const double busy = std::min(1.0, static_cast<double>(now.busy_ns - before[task].busy_ns) / ran);
+    const TaskLoad own = load_between(before[task], look.tasks[task]);
     Load& load = loads[look.shape.tasks[task].vertex];
-    load.busy += busy;
-    load.hottest = std::max(load.hottest, busy);
-    load.rate += static_cast<double>(now.records - before[task].records) * 1e9 / ran;
+    if (own.busy > load.hottest) load.split = look.tasks[task].split;
+    load.busy += own.busy;
+    load.hottest = std::max(load.hottest, own.busy);
+    load.rate += own.rate;
+    load.held_back = std::max(load.held_back, own.held_back);
+    load.working += own.rate > 0 ? 1 : 0;
   }
   return loads;
 }
 
+std::pair<Autoscaler::Want, ProposedChange> Autoscaler::stay(const Look& look, const Load& load, std::uint32_t vertex,
+                                                             const std::string& but) {
+  return {Want::Nothing,
+          {"no change: the busiest task, of '" + head_of(look, vertex).name + "', is " + whole(100 * load.hottest) + "% busy" + but}};
+}
+
 std::pair<Autoscaler::Want, ProposedChange> Autoscaler::decide(const Look& look, const std::vector<Load>& loads) {
-  rate_ = 0;
-  for (std::size_t vertex = 0; vertex < loads.size(); ++vertex) {
-    if (look.shape.vertices[vertex].operators.front().kind == GraphNode::Kind::Source) rate_ += loads[vertex].rate;
-  }
+  if (growth_ && ++growth_->windows > kWindowsToJudge) growth_.reset();
+  if (futile_ && ++futile_->windows > kWindowsToRetry) futile_.reset();
   const auto busiest = static_cast<std::uint32_t>(std::ranges::max_element(loads, {}, &Load::hottest) - loads.begin());
-  const double hottest = loads[busiest].hottest;
-  const auto stay = [&](const std::string& but) {
-    const std::string& name = look.shape.vertices[busiest].operators.front().name;
-    return std::pair(Want::Nothing,
-                     ProposedChange{"no change: the busiest task, of '" + name + "', is " + whole(100 * hottest) + "% busy" + but});
-  };
-  if (!look.plan.paused.empty()) return stay(", and a source is paused");
-  if (hottest < kHigh) {
-    grew_at_ = 0;
-    ProposedChange fewer = rescale(look, loads, Want::Fewer, 1);
-    return fewer.what.empty() ? stay("") : std::pair(Want::Fewer, std::move(fewer));
+  const Load& load = loads[busiest];
+  if (!look.plan.paused.empty()) return stay(look, load, busiest, ", and a source is paused");
+  if (load.hottest >= kHigh) return relieve(look, loads, busiest);
+  for (std::uint32_t vertex = 0; vertex < loads.size(); ++vertex) {
+    const ShapeOperator& head = head_of(look, vertex);
+    if (head.kind != GraphNode::Kind::Source || loads[vertex].held_back < kHeldBack) continue;
+    return stay(look, load, busiest,
+                ", and source '" + head.name + "' is held back " + whole(100 * loads[vertex].held_back) + "% of the time");
   }
+  growth_.reset();
+  futile_.reset();
+  ProposedChange fewer = rescale(look, loads, Want::Fewer, 1);
+  return fewer.what.empty() ? stay(look, load, busiest, "") : std::pair(Want::Fewer, std::move(fewer));
+}
+
+/// What to do about a vertex with a task that is too busy.
+std::pair<Autoscaler::Want, ProposedChange> Autoscaler::relieve(const Look& look, const std::vector<Load>& loads, std::uint32_t busiest) {
+  const Load& load = loads[busiest];
+  const std::string& name = head_of(look, busiest).name;
+  const std::uint32_t tasks = look.shape.vertices[busiest].parallelism;
+  const auto but = [&](const std::string& why) { return stay(look, load, busiest, ", but " + why); };
   if (const auto bins = look.loads.find(busiest); bins != look.loads.end()) {
     if (auto spread = spread_keys(look.shape, look.plan, {*bins})) return {Want::Spread, std::move(*spread)};
   }
-  if (!may_scale(look.shape, busiest)) return stay(", but the job's code says how many there are");
-  if (rate_ < kLeastGain * grew_at_) return stay(", but more tasks brought no more records");
-  ProposedChange more = rescale(look, loads, Want::More, hottest < kSaturated ? 1 : 2);
-  return more.what.empty() ? stay(", but there is no room, or no use, for more") : std::pair(Want::More, std::move(more));
+  if (!may_scale(look.shape, busiest)) return but("the job's code says how many there are");
+  const std::string cause = cause_of_skew(look, load, busiest);
+  if (growth_ && growth_->name == name && growth_->tasks == tasks && load.rate < kLeastGain * growth_->rate) {
+    found_ = {name, "more tasks brought no more records" + (cause.empty() ? "" : ": " + cause)};
+    return {Want::Back, {growth_->back.what + " (" + found_.why + ")", growth_->back.step}};
+  }
+  if (futile_ && futile_->name == name) return but(futile_->why);
+  const bool one_key_fills_it = tasks > 1 && kLeastGain * hottest_bin(look, busiest).share >= load.hottest / load.busy;
+  if (one_key_fills_it) return but(cause);
+  ProposedChange more = rescale(look, loads, Want::More, load.hottest < kSaturated ? 1 : 2);
+  if (more.what.empty()) return but(cause.empty() ? "there is no room, or no use, for more" : cause);
+  plan_growth(look, load, busiest, more.step);
+  return {Want::More, std::move(more)};
+}
+
+void Autoscaler::plan_growth(const Look& look, const Load& load, std::uint32_t vertex, const PlanStep& step) {
+  const std::string& name = head_of(look, vertex).name;
+  const auto grown = step.operators.find(name);
+  planned_ = {name, load.rate, grown == step.operators.end() ? 0 : grown->second};
+  for (const ShapeVertex& one : look.shape.vertices) {
+    for (const ShapeOperator& op : one.operators) {
+      if (step.operators.contains(op.name)) planned_.back.step.operators[op.name] = one.parallelism;
+    }
+  }
+  planned_.back.say("parallelism of '" + name + "' " + std::to_string(planned_.tasks) + " back to " +
+                    std::to_string(look.shape.vertices[vertex].parallelism));
+}
+
+/// Why one task has so much more to do than the others; empty when that is not so, or not known.
+std::string Autoscaler::cause_of_skew(const Look& look, const Load& load, std::uint32_t vertex) {
+  const std::uint32_t tasks = look.shape.vertices[vertex].parallelism;
+  const double share = load.hottest / load.busy;
+  if (tasks == 1) return {};
+  if (head_of(look, vertex).kind == GraphNode::Kind::Source) {
+    if (load.working == tasks && share < kHigh) return {};
+    return "a split is read by one task, and " + std::to_string(load.working) + " of " + std::to_string(tasks) + " had records" +
+           (load.split.empty() ? "" : "; the busiest reads split '" + load.split + "'");
+  }
+  const HottestBin bin = hottest_bin(look, vertex);
+  if (2 * bin.share < share) return {};
+  return "a key is processed by one task, and " + bin.name + " has " + whole(100 * bin.share) + "% of the records";
 }
 
 /// `demand`: how many times today's records sources would bring.
@@ -99,7 +196,7 @@ ProposedChange Autoscaler::rescale(const Look& look, const std::vector<Load>& lo
     if (std::ranges::max(joined, {}, busy_of) != vertex || !may_scale(look.shape, vertex)) continue;
     const Load& load = loads[vertex];
     const std::uint32_t now = look.shape.vertices[vertex].parallelism;
-    const auto needed = std::clamp(static_cast<std::uint32_t>(std::ceil(demand * load.busy / kAim)), 1U, look.most);
+    const auto needed = std::clamp(static_cast<std::uint32_t>(std::ceil(demand * load.busy / kAim)), 1U, most_of_use(look, vertex));
     if (want == Want::More ? needed <= now : needed >= now || load.hottest >= kLow) continue;
     for (const std::uint32_t together : joined) {
       for (const ShapeOperator& one : look.shape.vertices[together].operators) {

@@ -3,11 +3,14 @@
 // operators at once. While a task is never at rest, sources are held back and what they would bring is not known: twice as much is assumed.
 //
 // It does not flap: it aims at 70 % busy, grows above 85 % and shrinks below 40 %; it grows after two windows of five seconds that agree and
-// shrinks after twelve; and when more tasks brought no more records it adds no more until the job has been at ease again. Pure.
+// shrinks after twelve, but never while sources are held back. When more tasks brought no more records it takes them away again, names the
+// key or the split that is the cause, and adds none until the job has been at ease or ten minutes have passed. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <weir/coordination/key_balance.hpp>
@@ -19,7 +22,19 @@ struct TaskWork {
   std::uint64_t ran_ns = 0;
   std::uint64_t busy_ns = 0;
   std::uint64_t records = 0;  // that it took in or read
+  std::uint64_t held_back_ns = 0;
+  std::uint64_t capacity_used_ns = 0;  // of an asynchronous step: time, weighted by the share of its capacity in use
+  std::string split = {};              // of a source: the one that it has read of late
 };
+
+/// How a task has spent a stretch of time, in parts of it.
+struct TaskLoad {
+  double busy = 0;  // of an asynchronous step at least the part of its capacity that was in use
+  double held_back = 0;
+  double rate = 0;  // records a second
+};
+
+TaskLoad load_between(const TaskWork& before, const TaskWork& now);
 
 class Autoscaler {
  public:
@@ -31,6 +46,7 @@ class Autoscaler {
     std::vector<TaskWork> tasks;  // all
     KeyLoads loads = {};
     std::uint32_t most = 1;  // tasks that an operator can have
+    std::map<std::pair<std::uint32_t, KeyGroup>, std::string> hot_keys = {};  // that senders have seen most, by vertex and key group
   };
 
   /// An attempt begins, and its tasks count from nothing.
@@ -43,23 +59,46 @@ class Autoscaler {
   const std::string& advice() const { return advice_; }
 
  private:
-  enum class Want : std::uint8_t { Nothing, More, Fewer, Spread };
+  enum class Want : std::uint8_t { Nothing, More, Fewer, Spread, Back };
 
   struct Load {
     double busy = 0;     // tasks' worth
     double hottest = 0;  // the part of its time that the busiest task works
     double rate = 0;     // records a second
+    double held_back = 0;       // the most of any task
+    std::uint32_t working = 0;  // tasks that had records
+    std::string split = {};     // that the busiest task reads
+  };
+  /// Tasks that were added, until it is known whether they help.
+  struct Growth {
+    std::string name;         // of the operator that was busiest,
+    double rate = 0;          // its records a second before,
+    std::uint32_t tasks = 0;  // and its tasks afterwards
+    ProposedChange back = {};
+    std::uint32_t windows = 0;  // since the attempt began
+  };
+  /// An operator that more tasks did not help.
+  struct Futile {
+    std::string name;
+    std::string why;
+    std::uint32_t windows = 0;  // since then
   };
 
   std::vector<Load> loads_since(const std::vector<TaskWork>& before, const Look& look) const;
   std::pair<Want, ProposedChange> decide(const Look& look, const std::vector<Load>& loads);
+  std::pair<Want, ProposedChange> relieve(const Look& look, const std::vector<Load>& loads, std::uint32_t busiest);
+  void plan_growth(const Look& look, const Load& load, std::uint32_t vertex, const PlanStep& step);
+  static std::pair<Want, ProposedChange> stay(const Look& look, const Load& load, std::uint32_t vertex, const std::string& but);
+  static std::string cause_of_skew(const Look& look, const Load& load, std::uint32_t vertex);
   static ProposedChange rescale(const Look& look, const std::vector<Load>& loads, Want want, double demand);
 
   std::vector<TaskWork> before_;
   Want wanted_ = Want::Nothing;
   std::uint32_t windows_ = 0;  // in a row that wanted it
-  double rate_ = 0;            // of all sources, in the last window
-  double grew_at_ = 0;         // the same before tasks were last added; 0: the job was at ease since
+  Growth planned_;             // by the last window that wanted more
+  std::optional<Growth> growth_;
+  Futile found_;  // by the last window that wanted to go back
+  std::optional<Futile> futile_;
   std::string advice_;
 };
 

@@ -6,7 +6,10 @@
 // EnterStage may come anywhere between a change's first command and its last.
 //
 // A change says only what is to differ, so one that waits for another builds on what that leaves. What a running attempt takes in, such
-// as the rate of a source, is done as soon as it is logged. Values and pure functions.
+// as the rate of a source, is done as soon as it is logged.
+//
+// A job that has failed goes on with an upgrade, from its newest checkpoint. Within the probation of an upgrade, the EndJob of a failure
+// is such a one, back to the old code. Values and pure functions.
 #pragma once
 
 #include <cstdint>
@@ -74,6 +77,10 @@ struct PlanStep {
   std::map<std::string, std::optional<std::string>> branches = {};  // none: it is detached
   std::optional<std::uint32_t> autoscale = {};
   std::optional<Duration> shadow = {};  // for how long new code is compared with the old first
+  std::optional<Duration> probation = {};  // for how long afterwards the old code takes over again if the job fails
+  std::vector<std::string> added = {};     // state that only the new code has, as drop_state names it
+  std::vector<std::string> notes = {};     // for people: what it does to state
+  bool revives = false;                    // the job has failed, and goes on with this upgrade
 
   /// Whether the job's pipeline is built anew, so that no task stays.
   bool is_upgrade() const { return !bundle.empty() || options_are_read == Read::Anew; }
@@ -117,8 +124,18 @@ struct EndedChange {
   std::uint64_t moved_bytes = 0;         // state that its tasks took over
   std::string token = {};
   std::vector<std::string> stages = {};
+  std::vector<std::string> notes = {};
 
   friend bool operator==(const EndedChange&, const EndedChange&) = default;
+};
+
+/// The last upgrade, for as long as a failure of the job takes it back.
+struct Probation {
+  std::uint64_t change = 0;
+  std::int64_t until_ms = 0;
+  PlanStep back;  // with all options that the old code had
+
+  friend bool operator==(const Probation&, const Probation&) = default;
 };
 
 }  // namespace weir

@@ -25,6 +25,7 @@ void remember_ended(JobRecord& job, PendingChange change, EndedChange ended) {
   ended.asked_ms = change.asked_ms;
   ended.token = std::move(change.token);
   ended.stages = std::move(change.stages);
+  ended.notes = std::move(change.step.notes);
   job.changes.insert(job.changes.begin(), std::move(ended));
   if (job.changes.size() > kMostChanges) job.changes.resize(kMostChanges);
 }
@@ -40,6 +41,17 @@ Result<void> check_parallelism(const JobSpec& spec, const JobPlan& plan) {
     if (!fits(tasks)) return refused("operator '" + name + "'", tasks);
   }
   return {};
+}
+
+std::optional<Probation> probation_of(const PendingChange& upgrade, const JobPlan& before, std::int64_t done_ms) {
+  if (!upgrade.step.probation) return std::nullopt;
+  Probation probation{upgrade.id, done_ms + upgrade.step.probation->count(), {}};
+  probation.back.bundle = before.bundle;
+  probation.back.options.insert(before.options.begin(), before.options.end());
+  probation.back.options_are_read = PlanStep::Read::Anew;
+  probation.back.drop_state = upgrade.step.added;
+  probation.back.writes = before.writes;
+  return probation;
 }
 
 /// Whether the change that is under way allows another one.
@@ -104,7 +116,17 @@ void end_first_change(JobRecord& job, EndedChange ended) {
   job.pending.erase(job.pending.begin());
 }
 
+void take_back_upgrade(JobRecord& job, const std::string& failure, std::int64_t now_ms) {
+  Probation probation = *std::exchange(job.probation, std::nullopt);
+  while (!job.pending.empty()) end_first_change(job, {.ended_ms = now_ms, .undone = "the job failed first, and went back to its old code"});
+  for (const auto& [name, value] : job.plan.options) probation.back.options.try_emplace(name, std::nullopt);
+  const std::string what =
+      "back to the code and options before change " + std::to_string(probation.change) + ", which failed on probation: " + failure;
+  job.pending.push_back({.id = newest_change(job) + 1, .what = what, .step = std::move(probation.back), .asked_ms = now_ms});
+}
+
 void finish_first_change(JobRecord& job, EndedChange ended) {
+  if (job.pending.front().step.is_upgrade()) job.probation = probation_of(job.pending.front(), job.plan, ended.ended_ms);
   job.plan = after(std::move(job.plan), job.pending.front().step);
   end_first_change(job, std::move(ended));
 }

@@ -22,7 +22,10 @@ Result<Applied> undo_change(JobRecord& job, const command::EndChange& end);
 
 /// Ends the change that is under way and leaves the plan alone. `ended` has the outcome; the rest is filled in.
 void end_first_change(JobRecord& job, EndedChange ended);
-/// The same for a change that is done: its plan becomes the job's.
+/// The same for a change that is done: its plan becomes the job's, and the probation of an upgrade begins.
 void finish_first_change(JobRecord& job, EndedChange ended);
+
+/// Of a job that has failed on probation: ends its pending changes, and adds the one that leads back to the old code.
+void take_back_upgrade(JobRecord& job, const std::string& failure, std::int64_t now_ms);
 
 }  // namespace weir

@@ -18,6 +18,20 @@ bool is_hash(const std::string& text) {
 
 std::string name_of(const JobRecord& job) { return "job " + std::to_string(job.id) + " '" + job.spec.name + "'"; }
 
+/// Makes a job whose run is over begin again. It takes the number of an attempt, so that nothing of that run counts any more.
+void begin_again(JobRecord& job) {
+  if (job.attempt != 0) {
+    ++job.attempt;
+    ++job.changed_attempts;
+  }
+  job.outcome.reset();
+  job.ended_ms = 0;
+  job.ending = 0;
+  job.totals = {};
+  job.wish = JobWish::Run;
+  job.savepoint.clear();
+}
+
 std::string_view text_of(JobWish wish) {
   switch (wish) {
     case JobWish::Run: return "run";
@@ -232,6 +246,13 @@ Result<Applied> ClusterState::on(const command::EndJob& end) {
   if (end.attempt != job.attempt) {
     return Error{"attempt " + std::to_string(end.attempt) + " cannot end " + name_of(job) + ", which is at attempt " + std::to_string(job.attempt)};
   }
+  const bool on_probation = job.probation && end.ended_ms <= job.probation->until_ms && job.wish == JobWish::Run;
+  if (on_probation && end.outcome.state == JobOutcome::State::Failed && check_free(job.probation->back.writes, job.id)) {
+    take_back_upgrade(job, end.outcome.message, end.ended_ms);
+    begin_again(job);
+    return Applied{Effect::Changed, end.job, {}};
+  }
+  job.probation.reset();
   job.outcome = end.outcome;
   job.ended_ms = end.ended_ms;
   job.totals = end.totals;
@@ -300,16 +321,27 @@ Result<Applied> ClusterState::on(const command::ChangeJob& change) {
   if (const JobRecord* known = job(change.job)) {
     if (const auto before = change_with_token(*known, change.token)) return Applied{Effect::Nothing, change.job, {}, *before};
   }
+  if (const JobRecord* known = job(change.job); known != nullptr && known->failed() && change.step.revives) {
+    JobRecord revived = *known;
+    begin_again(revived);
+    if (const auto free = check_free(after(revived.plan, change.step).writes, change.job); !free) return free.error();
+    auto applied = change_job(revived, change);
+    if (applied) content_.jobs.at(change.job) = std::move(revived);
+    return applied;
+  }
   const auto found = live_job(change.job);
-  if (!found) return found.error();
-  if (const JobWish wish = (*found)->wish; wish != JobWish::Run) {
-    return Error{name_of(**found) + " is to " + std::string(text_of(wish)) + "; nothing about it can be changed any more"};
+  return found ? change_job(**found, change) : found.error();
+}
+
+Result<Applied> ClusterState::change_job(JobRecord& job, const command::ChangeJob& change) const {
+  if (job.wish != JobWish::Run) {
+    return Error{name_of(job) + " is to " + std::string(text_of(job.wish)) + "; nothing about it can be changed any more"};
   }
   if (const std::string& bundle = change.step.bundle; !bundle.empty() && !is_hash(bundle)) {
     return Error{"a bundle is named by 64 lower-case hexadecimal digits, not by '" + bundle + "'"};
   }
   if (const auto free = check_free(change.step.writes, change.job); !free) return free.error();
-  return add_change(**found, change);
+  return add_change(job, change);
 }
 
 Result<Applied> ClusterState::on(const command::EndChange& end) {

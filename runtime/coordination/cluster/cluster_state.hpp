@@ -9,6 +9,8 @@
 //   job := Submit (BeginAttempt CommitCheckpoint*)* EndJob ForgetJob      Wish and ChangeJob may come anywhere before EndJob, and so
 //                                                                         may (TakeSavepoint SavepointTaken)*
 //
+// A job that has failed may begin again: see job_change.hpp.
+//
 // A pure value; its size is that of the retained manifests, about 100 bytes for each chunk that they name.
 #pragma once
 
@@ -111,8 +113,10 @@ struct JobRecord {
   /// 0: none is complete.
   CheckpointId newest_checkpoint() const { return manifests.empty() ? 0 : manifests.front().checkpoint; }
   std::uint64_t changed_attempts = 0;  // numbers of attempts that changes took
+  std::optional<Probation> probation = {};
 
   bool ended() const { return outcome.has_value(); }
+  bool failed() const { return outcome && outcome->state == JobOutcome::State::Failed; }
   /// Attempts after the first, other than for changes.
   std::uint64_t restarts() const { return attempt == 0 ? 0 : attempt - 1 - changed_attempts; }
 
@@ -289,6 +293,7 @@ class ClusterState {
   Result<Applied> on(const command::EnterStage& enter);
 
   Result<JobRecord*> live_job(JobId id);
+  Result<Applied> change_job(JobRecord& job, const command::ChangeJob& change) const;
   Result<void> check_free(const std::vector<std::string>& files, JobId for_job) const;
 
   Content content_;

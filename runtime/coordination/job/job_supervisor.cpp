@@ -17,6 +17,12 @@ void JobSupervisor::start(std::uint64_t attempts_before, ProcessingTime) {
   begin_attempt();
 }
 
+void JobSupervisor::start_again() {
+  outcome_.reset();
+  policy_ = RestartPolicy(options_.restart);
+  begin_attempt();
+}
+
 void JobSupervisor::adopt(const RunningAttempt& running, ProcessingTime now) {
   attempt_ = newest_attempt_ = running.attempt;
   first_attempt_ = false;

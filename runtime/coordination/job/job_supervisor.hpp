@@ -112,6 +112,8 @@ class JobSupervisor {
 
   /// Begins the attempt after `attempts_before`.
   void start(std::uint64_t attempts_before, ProcessingTime now);
+  /// Of a job that has ended by a failure, and has other code now: begins the next attempt, with all of its tries.
+  void start_again();
   /// The newest complete checkpoint is this one, and what of it is published is not known: before start(), of a job that ran before.
   void complete_is(CheckpointId newest) { newest_ = newest; }
   /// Takes over a job that runs, of which no checkpoint is under way any more: what is left of one is given up. The tasks hear

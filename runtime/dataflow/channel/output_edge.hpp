@@ -38,6 +38,7 @@ class OutputEdge {
   bool holds(CheckpointId checkpoint) const;
   bool broadcasts() const { return partitioner_->broadcasts(); }
   std::vector<std::uint32_t> take_loads() { return partitioner_->take_loads(); }
+  std::optional<FrequentKey> frequent_key() const { return partitioner_->frequent_key(); }
 
   void grant(std::uint32_t channel, const Grant& grant);
   /// Sends partial batches, as far as there is credit.

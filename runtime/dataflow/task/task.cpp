@@ -224,8 +224,9 @@ bool Task::step_postponed() {
 
 void Task::limit_source(std::optional<double> rate) {
   if (source_ == nullptr) return;
-  limit_.reset();
-  if (rate) limit_.emplace(*rate, environment_.now());
+  if (!rate) limit_.reset();
+  else if (limit_) limit_->set_rate(*rate);
+  else limit_.emplace(*rate, environment_.now());
   source_waits_ = false;
 }
 
@@ -236,6 +237,7 @@ bool Task::step_source() {
   if (records == 0) {
     source_waits_ = true;
     if (const auto next = limit_->next()) {
+      ++metrics_.limited;
       contexts_[0]->wake_at(*next);
     } else if (auto* listener = dynamic_cast<PauseListener*>(source_)) {
       enter(0);

@@ -98,6 +98,7 @@ struct TaskMetrics {
   std::uint64_t batches_in = 0;
   std::uint64_t snapshot_ns = 0;        // time spent on snapshots
   std::uint64_t longest_pause_ns = 0;   // the longest single step of a snapshot
+  std::uint64_t limited = 0;            // times that its source's limit stopped it
 };
 
 /// Stored state for each operator of a task.
@@ -147,6 +148,7 @@ class Task {
   void watch(TaskWatcher watcher) { watcher_ = std::move(watcher); }
   /// Of an output: see Partitioner.
   std::vector<std::uint32_t> take_loads(std::uint32_t edge) { return edges_[edge]->take_loads(); }
+  std::optional<FrequentKey> frequent_key(std::uint32_t edge) const { return edges_[edge]->frequent_key(); }
 
   /// Takes up to `steps` steps. True when there is more to do right away.
   bool run(std::size_t steps);

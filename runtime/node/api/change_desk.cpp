@@ -78,12 +78,20 @@ void ChangeDesk::decide(const admin::Change& asked, const JobSight& job, const A
   auto change = command_for(request, job);
   if (!change) return reply(change.error());
   change->asked_ms = job.now_ms;
-  if (request.dry_run) try_out(*change, job, reply);
-  else if (!host_->defer(*change, [this, asked, reply] { check(asked, reply); })) host_->accept(*change, reply);
+  const AdminReply<command::ChangeJob> go_on = [this, asked, job, reply](const AdminResult<command::ChangeJob>& whole) {
+    if (!whole) reply(whole.error());
+    else if (asked.request.dry_run) try_out(*whole, job, reply);
+    else if (!host_->defer(*whole, [this, asked, reply] { check(asked, reply); })) host_->accept(*whole, reply);
+  };
+  if (change->step.is_upgrade()) host_->examine(*change, go_on);
+  else go_on(std::move(change));
 }
 
 AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest& request, const JobSight& job) const {
-  if (job.record.ended()) return admin::Refusal{{job.name + " has ended"}};
+  const bool revivable = job.record.failed() && host_->revives();
+  if (job.record.ended() && !(revivable && (request.bundle || request.restart))) {
+    return admin::Refusal{{job.name + " has ended" + (revivable ? "; it has failed, and only an upgrade makes it go on" : "")}};
+  }
   if (const auto supported = host_->supports(request); !supported) return admin::Refusal{supported.error()};
   try {
     return change_of(request, job.record, job.live ? &*job.live : nullptr, job.nodes);
@@ -93,7 +101,7 @@ AdminResult<command::ChangeJob> ChangeDesk::command_for(const api::ChangeRequest
 }
 
 void ChangeDesk::try_out(const command::ChangeJob& change, const JobSight& job, const AdminReply<api::ChangeInfo>& reply) {
-  api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms};
+  api::ChangeInfo info{.what = change.what, .status = "possible", .asked_ms = job.now_ms, .notes = change.step.notes};
   if (job.live && change.step.autoscale.value_or(0) > 0) {
     info.message = job.live->advice.empty() ? "the job has not run long enough to tell; ask again in ten seconds" : job.live->advice;
   }

@@ -36,6 +36,10 @@ class ChangeHost {
   virtual void look(JobId job, AdminReply<JobSight> reply) = 0;
   /// An Error when this kind of host cannot do what is asked.
   virtual Result<void> supports(const api::ChangeRequest&) const { return {}; }
+  /// Whether an upgrade makes a job that has failed go on.
+  virtual bool revives() const { return false; }
+  /// Replies with an upgrade and what it does to state. On a cluster the node that took the request has found that out.
+  virtual void examine(const command::ChangeJob& change, const AdminReply<command::ChangeJob>& reply) { reply(change); }
   /// Whether accept() would succeed; then with the node of each slot, if the change replaces tasks on a cluster.
   virtual void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) = 0;
   /// True when the change must wait until the job has changed otherwise. Then `again` is called, and the request is checked anew.

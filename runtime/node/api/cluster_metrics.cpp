@@ -133,6 +133,15 @@ void write_tasks(MetricsText& text, const std::vector<TaskView>& tasks, Processi
           &Figures::records_dropped);
   each("weir_task_busy_seconds_total", Type::Counter, "Time that the task spent at work.",
        [](const Figures& figures) { return static_cast<double>(figures.busy_ns) / kNanosPerSecond; });
+  const auto seconds = [&](const char* name, const char* help, std::uint64_t Figures::* ns) {
+    each(name, Type::Counter, help, [ns](const Figures& figures) { return static_cast<double>(figures.*ns) / kNanosPerSecond; });
+  };
+  seconds("weir_task_held_back_seconds_total", "Time that the task waited for a slower one.", &Figures::held_back_ns);
+  seconds("weir_task_idle_seconds_total", "Time that the task waited for input.", &Figures::idle_ns);
+  seconds("weir_task_full_seconds_total", "Time that the task took no input, since its asynchronous step or its sink was full.",
+          &Figures::refusing_ns);
+  seconds("weir_task_async_used_seconds_total", "Time, weighted by the share of its capacity that the task's asynchronous step used.",
+          &Figures::capacity_used_ns);
   each("weir_task_longest_pause_seconds", Type::Gauge, "The longest single step of a snapshot, in this attempt.",
        [](const Figures& figures) { return static_cast<double>(figures.longest_pause_ns) / kNanosPerSecond; });
   each("weir_task_blocked", Type::Gauge, "Whether the task waits for a slower one.", [](const Figures& figures) { return figures.blocked ? 1.0 : 0.0; });

@@ -36,6 +36,7 @@ class ChangeBuilder {
     }
     if (request.bundle || request.restart) upgrade(request);
     else if (request.drop_state || !request.unset.empty()) throw Failure("drop_state and unset need a bundle or a restart");
+    else if (request.probation_ms) throw Failure("a probation needs a bundle or a restart");
     for (const auto& [name, value] : request.options)
       set(name, value, request.bundle || request.restart ? PlanStep::Read::Anew : PlanStep::Read::Live);
     for (const auto& [name, rate] : request.limits) limit(name, rate);
@@ -151,6 +152,7 @@ class ChangeBuilder {
 
   void shadow(Duration length) {
     if (!step().is_upgrade() || length <= Duration(0)) throw Failure("a shadow needs a bundle or a restart, and a time longer than 0");
+    if (job_.failed()) throw Failure("a job that has failed gives no rows to compare a shadow's with");
     step().shadow = length;
     say("after a shadow of " + to_text(length));
   }
@@ -195,7 +197,22 @@ class ChangeBuilder {
     step().writes = request.writes;
     step().drop_state = request.drop_state.value_or(std::vector<std::string>());
     for (const std::string& name : request.unset) unset(name);
+    step().revives = job_.failed();
+    probation(request);
     say(request.bundle ? "bundle " + request.bundle->substr(0, kShown) : "other options");
+  }
+
+  /// There is none for a job that has failed: its old code is no way out.
+  void probation(const api::ChangeRequest& request) {
+    constexpr Duration kUsualProbation = 5min;  // long enough for a job to use up its restarts
+    const Duration time = request.probation_ms ? Duration(*request.probation_ms) : kUsualProbation;
+    if (time > Duration(0) && !job_.failed()) step().probation = time;
+    if (job_.failed()) step().notes.emplace_back("the job has failed, and goes on from its newest checkpoint");
+    if (std::ranges::any_of(job_.pending, [](const PendingChange& change) { return change.step.is_upgrade(); })) {
+      step().probation.reset();
+      step().notes.emplace_back("another upgrade comes first, so this one has no probation, and is compared with the code that runs now");
+    }
+    if (request.effects) add_effects(step(), *request.effects);
   }
 
   void unset(const std::string& name) {
@@ -275,6 +292,8 @@ api::ChangeInfo info_until_end(const auto& change) {
   api::ChangeInfo info{.id = change.id, .what = change.what, .asked_ms = change.asked_ms, .states = {"waiting"}};
   info.states.insert(info.states.end(), change.stages.begin(), change.stages.end());
   info.status = info.states.back();
+  if constexpr (requires { change.step; }) info.notes = change.step.notes;
+  else info.notes = change.notes;
   if (!change.token.empty()) info.token = change.token;
   return info;
 }
@@ -306,6 +325,18 @@ AdminResult<T> or_refusal(Make make) {
 AdminResult<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
                                           const std::vector<api::NodeInfo>& nodes) {
   return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, live, nodes).build(request); });
+}
+
+void add_effects(PlanStep& step, const api::StateEffects& effects) {
+  step.notes.insert(step.notes.end(), effects.notes.begin(), effects.notes.end());
+  if (!step.probation) return;
+  if (effects.one_way.empty()) {
+    step.added = effects.added;
+    step.notes.push_back("on probation for " + to_text(*step.probation) + ": if the job fails by then, the old code takes over again");
+  } else {
+    step.probation.reset();
+    step.notes.push_back("no probation: the old code could not take over again, since " + effects.one_way);
+  }
 }
 
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live) {

@@ -202,6 +202,11 @@ api::TaskList task_list(const LiveJob* live) {
       task.records_written = figures.records_written;
       task.records_dropped = figures.records_dropped;
       task.busy_ms = static_cast<double>(figures.busy_ns) / kNanosPerMs;
+      task.held_back_ms = static_cast<double>(figures.held_back_ns) / kNanosPerMs;
+      task.idle_ms = static_cast<double>(figures.idle_ns) / kNanosPerMs;
+      const TaskLoad load = live->load(id);
+      task.busy = load.busy;
+      task.held_back = load.held_back;
       task.longest_pause_ms = static_cast<double>(figures.longest_pause_ns) / kNanosPerMs;
       task.state_bytes = figures.state_bytes;
       task.watermark_ms = watermark(figures.watermark_ms);

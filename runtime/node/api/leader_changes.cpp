@@ -67,11 +67,14 @@ class LeaderChanges final : public ChangeHost {
               [](ChangeControl& control, const JobRecord& record, const auto& done) { done(sight_of(record, control)); });
   }
 
+  bool revives() const override { return true; }
+
   void try_out(const command::ChangeJob& change, AdminReply<std::vector<std::string>> reply) override {
     at_leader(change.job, std::move(reply), [change](ChangeControl& control, const JobRecord&, const auto& done) {
       ClusterState tried = control.state();
       if (const auto applied = tried.apply(change); !applied) return done(admin::Refusal{applied.error()});
-      const auto slots = change.step.is_live() ? std::vector<ClusterNodeId>() : control.would_take(change.job, change.step);
+      const auto slots =
+          change.step.is_live() || change.step.revives ? std::vector<ClusterNodeId>() : control.would_take(change.job, change.step);
       if (!slots) return done(admin::Refusal{slots.error()});
       std::vector<std::string> names;
       for (const ClusterNodeId node : *slots) names.push_back(name_of_node(node, control));

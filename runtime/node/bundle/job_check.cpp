@@ -17,11 +17,15 @@ constexpr std::chrono::seconds kLimit(20);
 constexpr std::string_view kError = "error: ";
 
 /// What the process printed may have lines of the job's own around it.
-CheckedJob checked(const std::string& printed) {
+std::string json_in(const std::string& printed) {
   const std::size_t begin = printed.starts_with("{\n") ? 0 : printed.rfind("\n{\n");
   const std::size_t end = printed.rfind("\n}\n");
   if (begin == std::string::npos || end == std::string::npos || end < begin) return {};
-  const auto json = nlohmann::json::parse(printed.substr(begin, end + 3 - begin), nullptr, false);
+  return printed.substr(begin, end + 3 - begin);
+}
+
+CheckedJob checked(const std::string& printed) {
+  const auto json = nlohmann::json::parse(json_in(printed), nullptr, false);
   if (!json.is_object() || !json.contains("writes")) return {};
   return {json["writes"].get<std::vector<std::string>>()};
 }
@@ -32,21 +36,36 @@ std::string how_it_ended(const ProgramRun& run, const std::string& program) {
   return "ended with status " + std::to_string(run.status);
 }
 
-}  // namespace
-
-Result<CheckedJob> check_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request) {
+/// What `weir worker --describe` prints with these words more.
+Result<std::string> described(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request,
+                              const std::vector<std::string>& more) {
   std::vector<std::string> command{options.program, "worker", "--describe", bundle.string(), "--parallelism", std::to_string(request.parallelism.value_or(1))};
   if (request.key_groups) command.insert(command.end(), {"--key-groups", std::to_string(*request.key_groups)});
   for (const auto& [name, value] : request.options) command.insert(command.end(), {"--set", name + "=" + value});
+  command.insert(command.end(), more.begin(), more.end());
   const auto run = run_program(command, {.time = kLimit, .memory_bytes = options.memory_bytes});
   if (!run) return Error{"the process that reads the bundle: " + run.error().message};
-  if (run->status == 0) return checked(run->output);
+  if (run->status == 0) return run->output;
   const std::size_t error = run->output.rfind(kError);
   if (run->status == kMisused && error != std::string::npos) {
     const std::size_t text = error + kError.size();
     return Error{run->output.substr(text, run->output.find('\n', text) - text)};
   }
   return Error{"the process that reads the bundle " + how_it_ended(*run, options.program)};
+}
+
+}  // namespace
+
+Result<CheckedJob> check_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request) {
+  const auto printed = described(options, bundle, request, {});
+  if (!printed) return printed.error();
+  return checked(*printed);
+}
+
+Result<JobOutline> outline_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request) {
+  const auto printed = described(options, bundle, request, {"--state"});
+  if (!printed) return printed.error();
+  return outline_from_json(json_in(*printed));
 }
 
 }  // namespace weir

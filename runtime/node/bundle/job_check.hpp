@@ -9,6 +9,7 @@
 
 #include <weir/base/result.hpp>
 #include <weir/node/api_types.hpp>
+#include <weir/node/job_outline.hpp>
 
 namespace weir {
 
@@ -23,5 +24,7 @@ struct JobCheckOptions {
 
 /// Runs `weir worker --describe`. The Error is what that says is wrong, or how it ended, in one line. Blocks.
 Result<CheckedJob> check_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request);
+/// The same for the state that the job declares.
+Result<JobOutline> outline_job(const JobCheckOptions& options, const std::filesystem::path& bundle, const api::SubmitRequest& request);
 
 }  // namespace weir

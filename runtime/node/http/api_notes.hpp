@@ -13,6 +13,7 @@ struct ApiNote {
 
 constexpr std::string_view kSha256Pattern = R"({"pattern": "^[0-9a-f]{64}$"})";
 constexpr std::string_view kFromOne = R"({"minimum": 1})";
+constexpr std::string_view kFraction = R"({"minimum": 0, "maximum": 1})";
 
 constexpr ApiNote kApiNotes[] = {
     {"ErrorInfo.error", "one line, for people"},
@@ -69,6 +70,10 @@ constexpr ApiNote kApiNotes[] = {
     {"TaskInfo.watermark_ms", "absent before the first, and after the end of its input; milliseconds since 1970"},
     {"TaskInfo.blocked", "it waits for a slower one"},
     {"TaskInfo.operators", "those with something to show"},
+    {"TaskInfo.held_back_ms", "time that it waited for a slower one"},
+    {"TaskInfo.idle_ms", "time that it waited for input"},
+    {"TaskInfo.busy", "the part of the last seconds that it worked; of an asynchronous step, the part of its capacity in use", kFraction},
+    {"TaskInfo.held_back", "the part of the last seconds that it waited for a slower one", kFraction},
     {"TaskList", "empty until a worker has planned the job"},
     {"OperatorInfo.kind", "", R"({"enum": ["source", "operator", "sink"]})"},
     {"VertexInfo", "a chain of operators that a task runs"},
@@ -122,6 +127,13 @@ constexpr ApiNote kApiNotes[] = {
     {"ChangeRequest.autoscale", "the most tasks that the job gives an operator by itself; 0: it does not"},
     {"ChangeRequest.shadow_ms", "for how long new code runs beside the old first, and must give the same rows", kFromOne},
     {"ChangeRequest.token", "idempotency key: asking again with the same one finds the change of the first time"},
+    {"ChangeRequest.probation_ms",
+     "for how long the old code takes over again if the job fails after the upgrade; absent: 300000; 0: never"},
+    {"ChangeRequest.effects", "the node that takes the request finds them out, whatever is said here"},
+    {"StateEffects", "what an upgrade does to state"},
+    {"StateEffects.notes", "a line for people about each"},
+    {"StateEffects.added", "state that only the new code has: an operator, or operator/state"},
+    {"StateEffects.one_way", "why the old code could not go on from the new code's state; empty: it could"},
     {"TapRequest.stream", "the name of an operator"},
     {"TapRequest.rate", "rows a second, at the most; 20 unless given", R"({"maximum": 1000})"},
     {"TapRequest.from", "next of the answer before; absent: from now on"},
@@ -138,6 +150,7 @@ constexpr ApiNote kApiNotes[] = {
     {"ChangeInfo.nodes", "of one that was only tried: where each slot would run"},
     {"ChangeInfo.states", "every status that it has had, from waiting on; empty: it was only tried"},
     {"ChangeInfo.token", "of its request"},
+    {"ChangeInfo.notes", "of an upgrade: what it does to state, and whether it is on probation"},
     {"ChangeList", "newest first"},
     {"WithdrawRequest.change", "absent: the one that is under way"},
     {"BundleInfo.bundle", "SHA-256 of the bundle", kSha256Pattern},

@@ -311,6 +311,23 @@ Result<CheckedJob> HttpRoutes::check(const api::SubmitRequest& request) {
   return checked;
 }
 
+Result<JobOutline> HttpRoutes::outline(const api::SubmitRequest& request) const {
+  const auto file = options_.bundles->path(request.bundle);
+  if (!file) return Error{"node '" + options_.node + "' does not have the job's bundle; ask a node that runs the job"};
+  auto outline = options_.outline(*file, request);
+  if (!outline) return Error{without_file(outline.error().message, *file)};
+  return outline;
+}
+
+api::StateEffects HttpRoutes::effects(const api::SubmitRequest& before, const api::SubmitRequest& now,
+                                      const std::vector<std::string>& drop_state) const {
+  const auto old_outline = outline(before);
+  if (!old_outline) return unknown_effects(old_outline.error().message, drop_state);
+  const auto new_outline = outline(now);
+  if (!new_outline) return unknown_effects(new_outline.error().message, drop_state);
+  return effects_of_upgrade(*old_outline, *new_outline, drop_state);
+}
+
 /// New code is looked at here before anybody runs it: with the job's options as they then are.
 HttpAnswer HttpRoutes::change(const Call& call) {
   auto request = api::from_json<api::ChangeRequest>(call.json, api::UnknownFields::Refuse);
@@ -323,18 +340,19 @@ HttpAnswer HttpRoutes::change(const Call& call) {
   if (answer.status != http::kOk) return answer;
   const auto job = api::from_json<api::JobInfo>(answer.body);
   if (!job) return http_error(http::kOurFault, job.error().message);
-  const std::string bundle = request->bundle.value_or(job->bundle);
-  if (!options_.bundles->path(bundle)) return to_leader(call);  // its workers look at it
-  api::SubmitRequest whole{.bundle = bundle,
-                           .options = job->options,
-                           .parallelism = request->parallelism.value_or(job->parallelism),
-                           .key_groups = job->key_groups,
-                           .writes = {}};
+  const api::SubmitRequest before{
+      .bundle = job->bundle, .options = job->options, .parallelism = job->parallelism, .key_groups = job->key_groups, .writes = {}};
+  api::SubmitRequest whole = before;
+  whole.bundle = request->bundle.value_or(job->bundle);
+  whole.parallelism = request->parallelism.value_or(job->parallelism);
   for (const std::string& name : request->unset) whole.options.erase(name);
   for (const auto& [name, value] : request->options) whole.options[name] = value;
-  auto checked = check(whole);
-  if (!checked) return http_error(http::kBadRequest, checked.error().message);
-  request->writes = std::move(checked->writes);
+  if (options_.bundles->path(whole.bundle)) {  // otherwise its workers look at it
+    auto checked = check(whole);
+    if (!checked) return http_error(http::kBadRequest, checked.error().message);
+    request->writes = std::move(checked->writes);
+  }
+  if (options_.outline) request->effects = effects(before, whole, request->drop_state.value_or(std::vector<std::string>()));
   return ask("POST", call.path, api::to_json(*request), options_.answer_timeout);
 }
 

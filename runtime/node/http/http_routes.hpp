@@ -52,6 +52,8 @@ struct HttpRoutesOptions {
   std::chrono::milliseconds health_timeout{2'000};
   std::chrono::milliseconds savepoint_timeout{100'000};  // for the leader to write one of a job that has ended; clients wait longer
   std::chrono::milliseconds logs_timeout{10'000};        // for the other nodes' logs; whoever gathers them has less patience
+  /// The state that such a job declares. May take a while.
+  std::function<Result<JobOutline>(const std::filesystem::path& bundle, const api::SubmitRequest&)> outline = {};
 };
 
 struct HttpRequest {
@@ -105,6 +107,9 @@ class HttpRoutes {
   std::optional<HttpAnswer> refuse_stranger(const HttpRequest& request) const;
   HttpAnswer store(const HttpRequest& request);
   Result<CheckedJob> check(const api::SubmitRequest& request);
+  Result<JobOutline> outline(const api::SubmitRequest& request) const;
+  api::StateEffects effects(const api::SubmitRequest& before, const api::SubmitRequest& now,
+                            const std::vector<std::string>& drop_state) const;
   HttpAnswer with_json(Call call, Handler HttpRoutes::* handler);
   HttpAnswer to_leader(const Call& call);
   static HttpAnswer stopping();

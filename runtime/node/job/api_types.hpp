@@ -152,9 +152,13 @@ struct TaskInfo {
   std::optional<std::int64_t> watermark_ms = {};  // absent before the first, and after the end of its input
   bool blocked = false;                           // it waits for credit
   std::vector<OperatorFiguresInfo> operators;     // those with something to show
+  double held_back_ms = 0;                        // it waited for credit
+  double idle_ms = 0;                             // it waited for input
+  double busy = 0;                                // this and the next: parts of the last seconds, from 0 to 1
+  double held_back = 0;
 };
 WEIR_LAZY_RECORD(TaskInfo, id, name, vertex, index, node, records_in, records_out, records_read, records_written, records_dropped, busy_ms,
-                 longest_pause_ms, state_bytes, watermark_ms, blocked, operators);
+                 longest_pause_ms, state_bytes, watermark_ms, blocked, operators, held_back_ms, idle_ms, busy, held_back);
 
 /// Empty until a worker has planned the job.
 struct TaskList {

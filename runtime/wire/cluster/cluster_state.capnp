@@ -120,6 +120,7 @@ struct Job {
   pending @16 :List(Data);
   changes @17 :List(Data);     # newest first
   changedAttempts @18 :UInt64;
+  probation @19 :Data;         # null: none
 }
 
 struct LiveSavepoint {

@@ -190,6 +190,7 @@ void write(const JobRecord& ours, schema::Job::Builder stored) {
   stored.setEndedMs(ours.ended_ms);
   write(ours.totals, stored.initTotals());
   if (ours.live_savepoint) write(*ours.live_savepoint, stored.initLiveSavepoint());
+  if (ours.probation) stored.setProbation(data(wire::encode(*ours.probation)));
   stored.setPlan(data(wire::encode(ours.plan)));
   auto pending = stored.initPending(size_of(ours.pending));
   for (capnp::uint i = 0; i < pending.size(); ++i) pending.set(i, data(wire::encode(ours.pending[i])));
@@ -215,6 +216,7 @@ JobRecord read(schema::Job::Reader stored) {
   job.ended_ms = stored.getEndedMs();
   job.totals = read(stored.getTotals());
   if (stored.hasLiveSavepoint()) job.live_savepoint = read(stored.getLiveSavepoint());
+  if (stored.hasProbation()) job.probation = decode_probation(bytes_of(stored.getProbation()));
   job.plan = stored.hasPlan() ? decode_job_plan(bytes_of(stored.getPlan())) : first_plan(job.spec);
   for (const auto change : stored.getPending()) job.pending.push_back(decode_pending_change(bytes_of(change)));
   for (const auto change : stored.getChanges()) job.changes.push_back(decode_ended_change(bytes_of(change)));

@@ -41,6 +41,16 @@ struct PlanStep {
   branches @15 :List(Setting);  # without a value: detached
   autoscale @16 :Int64 = -1;    # negative: stays
   shadowMs @17 :Int64 = -1;     # negative: none
+  probationMs @18 :Int64 = -1;  # negative: none
+  added @19 :List(Text);
+  notes @20 :List(Text);
+  revives @21 :Bool;
+}
+
+struct Probation {
+  change @0 :UInt64;
+  untilMs @1 :Int64;
+  back @2 :PlanStep;
 }
 
 struct Cuts {
@@ -78,6 +88,7 @@ struct EndedChange {
   movedBytes @6 :UInt64;
   token @7 :Text;
   stages @8 :List(Text);
+  notes @9 :List(Text);
 }
 
 struct Setting {

@@ -142,6 +142,10 @@ void write(const PlanStep& ours, schema::PlanStep::Builder stored) {
   write_cuts(ours.cuts, stored.initCuts(size_of(ours.cuts)));
   if (ours.autoscale) stored.setAutoscale(*ours.autoscale);
   if (ours.shadow) stored.setShadowMs(ours.shadow->count());
+  if (ours.probation) stored.setProbationMs(ours.probation->count());
+  if (!ours.added.empty()) write_texts(ours.added, stored.initAdded(size_of(ours.added)));
+  if (!ours.notes.empty()) write_texts(ours.notes, stored.initNotes(size_of(ours.notes)));
+  stored.setRevives(ours.revives);
   stored.setVacate(ours.spread == PlanStep::Spread::Vacate);
   write_texts(ours.drop_state, stored.initDropState(size_of(ours.drop_state)));
   write_texts(ours.writes, stored.initWrites(size_of(ours.writes)));
@@ -164,6 +168,10 @@ PlanStep read(schema::PlanStep::Reader stored) {
   step.cuts = read_cuts(stored.getCuts());
   if (stored.getAutoscale() >= 0) step.autoscale = static_cast<std::uint32_t>(stored.getAutoscale());
   step.shadow = duration(stored.getShadowMs());
+  step.probation = duration(stored.getProbationMs());
+  step.added = read_texts(stored.getAdded());
+  step.notes = read_texts(stored.getNotes());
+  step.revives = stored.getRevives();
   step.drop_state = read_texts(stored.getDropState());
   step.writes = read_texts(stored.getWrites());
   if (stored.getParallelism() != 0) step.parallelism = stored.getParallelism();
@@ -203,16 +211,32 @@ void write(const EndedChange& ours, schema::EndedChange::Builder stored) {
   stored.setUndone(text(ours.undone));
   stored.setPauseMs(ours.pause_ms.value_or(-1));
   stored.setMovedBytes(ours.moved_bytes);
+  if (!ours.notes.empty()) write_texts(ours.notes, stored.initNotes(size_of(ours.notes)));
   stored.setToken(text(ours.token));
   write_texts(ours.stages, stored.initStages(size_of(ours.stages)));
 }
 
 EndedChange read(schema::EndedChange::Reader stored) {
   const std::int64_t pause = stored.getPauseMs();
-  return {stored.getId(),         text(stored.getWhat()),   stored.getAskedMs(),
-          stored.getEndedMs(),    text(stored.getUndone()), pause < 0 ? std::nullopt : std::optional(pause),
-          stored.getMovedBytes(), text(stored.getToken()),  read_texts(stored.getStages())};
+  return {stored.getId(),
+          text(stored.getWhat()),
+          stored.getAskedMs(),
+          stored.getEndedMs(),
+          text(stored.getUndone()),
+          pause < 0 ? std::nullopt : std::optional(pause),
+          stored.getMovedBytes(),
+          text(stored.getToken()),
+          read_texts(stored.getStages()),
+          read_texts(stored.getNotes())};
 }
+
+void write(const Probation& ours, schema::Probation::Builder stored) {
+  stored.setChange(ours.change);
+  stored.setUntilMs(ours.until_ms);
+  write(ours.back, stored.initBack());
+}
+
+Probation read(schema::Probation::Reader stored) { return {stored.getChange(), stored.getUntilMs(), read(stored.getBack())}; }
 
 /// The message that holds one value.
 template <class Schema, class Ours>
@@ -233,6 +257,7 @@ std::vector<std::byte> encode(const JobPlan& plan) { return encode_one<schema::J
 std::vector<std::byte> encode(const PlanStep& step) { return encode_one<schema::PlanStep>(step); }
 std::vector<std::byte> encode(const PendingChange& change) { return encode_one<schema::PendingChange>(change); }
 std::vector<std::byte> encode(const EndedChange& change) { return encode_one<schema::EndedChange>(change); }
+std::vector<std::byte> encode(const Probation& probation) { return encode_one<schema::Probation>(probation); }
 
 JobPlan decode_job_plan(std::span<const std::byte> bytes) { return decode_one<schema::JobPlan>(bytes, "a job's plan"); }
 PlanStep decode_plan_step(std::span<const std::byte> bytes) { return decode_one<schema::PlanStep>(bytes, "a change of a job's plan"); }
@@ -240,5 +265,6 @@ PendingChange decode_pending_change(std::span<const std::byte> bytes) {
   return decode_one<schema::PendingChange>(bytes, "a change of a job");
 }
 EndedChange decode_ended_change(std::span<const std::byte> bytes) { return decode_one<schema::EndedChange>(bytes, "a change of a job"); }
+Probation decode_probation(std::span<const std::byte> bytes) { return decode_one<schema::Probation>(bytes, "the probation of an upgrade"); }
 
 }  // namespace weir::wire

@@ -13,10 +13,12 @@ std::vector<std::byte> encode(const JobPlan& plan);
 std::vector<std::byte> encode(const PlanStep& step);
 std::vector<std::byte> encode(const PendingChange& change);
 std::vector<std::byte> encode(const EndedChange& change);
+std::vector<std::byte> encode(const Probation& probation);
 
 JobPlan decode_job_plan(std::span<const std::byte> bytes);
 PlanStep decode_plan_step(std::span<const std::byte> bytes);
 PendingChange decode_pending_change(std::span<const std::byte> bytes);
 EndedChange decode_ended_change(std::span<const std::byte> bytes);
+Probation decode_probation(std::span<const std::byte> bytes);
 
 }  // namespace weir::wire

@@ -15,6 +15,7 @@ struct ScaledJob {
   Autoscaler autoscaler;
   std::vector<TaskWork> work;
   std::uint32_t cores = 100;
+  std::uint64_t TaskWork::* spends = &TaskWork::busy_ns;  // how the operator's work shows
   std::vector<std::uint32_t> scaled_to;
   std::mt19937_64 random{1};
 
@@ -38,7 +39,7 @@ struct ScaledJob {
       const double done = std::min(most, rate * (0.9 + static_cast<double>(random() % 21) / 100));
       for (std::size_t task = 0; task < work.size(); ++task) {
         work[task].ran_ns += 1'000'000'000;
-        work[task].busy_ns += static_cast<std::uint64_t>(task == 0 ? 1e7 : 1e9 * done / most);
+        work[task].*spends += static_cast<std::uint64_t>(task == 0 ? 1e7 : 1e9 * done / most);
         work[task].records += static_cast<std::uint64_t>(task == 0 ? done : done / tasks);
       }
       const auto change = autoscaler.observe({shape, plan, work, {}, 32});
@@ -63,12 +64,12 @@ TEST_CASE("the autoscaler follows the load up and down in few steps, and rests i
   CHECK(job.scaled_to == std::vector<std::uint32_t>{3, 9, 2});
 }
 
-TEST_CASE("the autoscaler stops adding tasks that bring nothing, and leaves alone what the author has fixed") {
+TEST_CASE("the autoscaler takes back tasks that bring nothing, and leaves alone what the author has fixed") {
   ScaledJob job;
   SUBCASE("one core") {
     job.cores = 1;
     job.run(100, 6000);
-    CHECK(job.scaled_to == std::vector<std::uint32_t>{3});
+    CHECK(job.scaled_to == std::vector<std::uint32_t>{3, 1});
     CHECK(job.autoscaler.advice().ends_with("more tasks brought no more records"));
   }
   SUBCASE("fixed") {
@@ -76,6 +77,61 @@ TEST_CASE("the autoscaler stops adding tasks that bring nothing, and leaves alon
     job.run(100, 6000);
     CHECK(job.scaled_to.empty());
   }
+}
+
+TEST_CASE("an asynchronous step whose capacity is used up grows, though its tasks hardly work") {
+  ScaledJob job;
+  job.spends = &TaskWork::capacity_used_ns;
+  job.run(200, 6000);
+  CHECK(job.scaled_to == std::vector<std::uint32_t>{3, 9});
+}
+
+TEST_CASE("nothing shrinks while a source is held back") {
+  ScaledJob job;
+  job.run_with(4);
+  for (int window = 0; window < 30; ++window) {
+    job.work.front().held_back_ns += 900'000'000;
+    job.run(1, 100);
+  }
+  CHECK(job.scaled_to.empty());
+  CHECK(job.autoscaler.advice().ends_with("source 'read' is held back 90% of the time"));
+}
+
+TEST_CASE("the autoscaler names the key that fills a task, and adds no tasks for it") {
+  ScaledJob job;
+  job.run_with(2);
+  std::vector<std::uint64_t> bins(job.shape.key_groups, 10);
+  bins.front() = 1905;
+  job.plan.cuts["score"] = {1};
+  for (int window = 0; window < 10; ++window) {
+    for (TaskWork& task : job.work) task.ran_ns += 1'000'000'000;
+    job.work[1].busy_ns += 1'000'000'000;
+    job.work[2].busy_ns += 666'000'000;
+    CHECK_FALSE(job.autoscaler.observe({job.shape, job.plan, job.work, {{1, bins}}, 32, {{{1, 0}, "'Oslo'"}}}));
+  }
+  CHECK(job.autoscaler.advice().ends_with("key 'Oslo' has 60% of the records"));
+}
+
+TEST_CASE("the autoscaler names the split that fills a task, and takes back the tasks that got none") {
+  ScaledJob job;
+  job.shape.edges.clear();
+  std::vector<std::uint32_t> scaled_to;
+  for (int window = 0; window < 100; ++window) {
+    for (TaskWork& task : job.work) task.ran_ns += 1'000'000'000;
+    job.work.front().busy_ns += 1'000'000'000;
+    job.work.front().records += 200;
+    job.work.front().split = "orders/0";
+    const auto change = job.autoscaler.observe({job.shape, job.plan, job.work, {}, 32});
+    if (!change) continue;
+    job.autoscaler.acted();
+    job.autoscaler.restart();
+    job.shape.vertices.front().parallelism = scaled_to.emplace_back(change->step.operators.at("read"));
+    job.shape.tasks.clear();
+    for (std::uint32_t index = 0; index < scaled_to.back(); ++index) job.shape.tasks.push_back({0, index});
+    job.work.assign(scaled_to.back(), {});
+  }
+  CHECK(scaled_to == std::vector<std::uint32_t>{3, 1});
+  CHECK(job.autoscaler.advice().ends_with("1 of 3 had records; the busiest reads split 'orders/0'"));
 }
 
 TEST_CASE("balanced ranges of keys are the best there are, and leave no task without a key group") {

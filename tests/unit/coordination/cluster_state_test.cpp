@@ -358,3 +358,54 @@ TEST_CASE("what a job cannot be changed to is refused") {
   bench.accept(command::EndJob{job, 1, {}, 9});
   CHECK(bench.job(job).changes.front().undone == "the job ended first");
 }
+
+TEST_CASE("a failure on probation takes the upgrade back, once, and a later one ends the job") {
+  Bench bench;
+  const JobId id = bench.begin();
+  command::ChangeJob upgrade{.job = id, .what = "upgrade", .step = {}};
+  upgrade.step.bundle = std::string(64, 'b');
+  upgrade.step.options["new"] = "1";
+  upgrade.step.probation = Duration(100);
+  upgrade.step.added = {"totals"};
+  bench.accept(upgrade);
+  bench.accept(command::BeginAttempt{id, 2, {1}, 0, 1});
+  bench.accept(command::CommitCheckpoint{id, manifest(1, 2)});
+  command::EndJob failure{id, 2, {JobOutcome::State::Failed, "a bug"}, 100};
+
+  SUBCASE("in time") {
+    bench.accept(failure);
+    REQUIRE(bench.job(id).pending.size() == 1);
+    const JobPlan back = after(bench.job(id).plan, bench.job(id).pending.front().step);
+    CHECK(back.bundle == spec().bundle);
+    CHECK(back.options.empty());
+    CHECK(back.drop_state == std::vector<std::string>{"totals"});
+    CHECK(bench.job(id).restarts() == 0);
+    bench.refuse(failure);  // the same proposal again
+    failure.attempt = bench.job(id).attempt;
+    bench.accept(failure);
+    CHECK(bench.job(id).failed());
+  }
+  SUBCASE("too late") {
+    failure.ended_ms = 101;
+    bench.accept(failure);
+    CHECK(bench.job(id).failed());
+    CHECK(bench.refuse(upgrade).ends_with("has ended"));  // as a log of an earlier release may have it
+    upgrade.step.revives = true;
+    bench.accept(upgrade);
+    CHECK_FALSE(bench.job(id).ended());
+    CHECK(bench.job(id).newest_checkpoint() == 1);
+  }
+}
+
+TEST_CASE("a job that has failed does not go on while another one writes its files") {
+  Bench bench;
+  JobSpec writing = spec();
+  writing.writes = {"/out.csv"};
+  bench.accept(command::Submit{writing, "", 5});
+  bench.accept(command::EndJob{1, 0, {JobOutcome::State::Failed, "a bug"}, 9});
+  bench.accept(command::Submit{writing, "", 10});
+  command::ChangeJob upgrade{.job = 1, .what = "upgrade", .step = {}};
+  upgrade.step.options_are_read = PlanStep::Read::Anew;
+  upgrade.step.revives = true;
+  CHECK(bench.refuse(upgrade).starts_with("job 2 'flights' is writing /out.csv"));
+}

@@ -74,6 +74,7 @@ TEST_CASE("a running job has its tasks' figures in seconds, bytes and records") 
   const Labels source{{"task", "0"}, {"vertex", "lines -> words"}, {"index", "0"}};
   CHECK(value_of(families, "weir_task_records_read_total", source) == 40);
   CHECK(value_of(families, "weir_task_busy_seconds_total", source) == 1.5);
+  CHECK(value_of(families, "weir_task_held_back_seconds_total", source) == 0);
   CHECK(value_of(families, "weir_task_longest_pause_seconds", source) == 0.0025);
   CHECK(value_of(families, "weir_task_blocked", source) == 1);
   CHECK(value_of(families, "weir_task_state_bytes", source) == 4096);

@@ -107,7 +107,7 @@ TEST_CASE("a straggler fires only those of its sliding windows again that were n
 
 TEST_CASE("lateness may go between any two keys of a window that fires") {
   const auto counts = [](Duration lateness) {
-    return operator_of<Sale>([=](auto sales) { return counted(sales, Windows::Tumbling, lateness); });
+    return operator_of<Sale>([=](const auto& sales) { return counted(sales, Windows::Tumbling, lateness); });
   };
   Rows<Sale> sales;
   for (int till = 0; till < 1000; ++till) sales.push_back({{std::to_string(till), 0}, 0});
@@ -284,7 +284,7 @@ struct Silence {
 };
 
 TEST_CASE("timers fire between the records of a sorted stream, whatever the watermarks and restores") {
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): the test is to replay
   std::vector<Sale> sales, expected;
   for (const char* till : {"a", "b", "c", "d", "e"}) {
     for (std::int64_t at = 0; at < 2000;) {

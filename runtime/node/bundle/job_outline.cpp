@@ -1,0 +1,212 @@
+#include <weir/node/job_outline.hpp>
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include <weir/coordination/lookup_tables.hpp>
+#include <weir/operators/watermark_maker.hpp>
+
+namespace weir {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateSetting, value, effect)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings)
+
+namespace {
+
+/// Nothing flows and no time passes.
+class DryContext final : public OperatorContext {
+ public:
+  DryContext(const TaskNode& node, std::uint32_t key_groups)
+      : node_(node), state_({.operator_name = node.name, .ownership = {{0, key_groups}, key_groups}}) {}
+
+  OperatorState& state() override { return state_; }
+  const std::string& name() const override { return node_.name; }
+  OperatorMetrics* metrics() override { return node_.metrics.get(); }
+  std::uint32_t task() const override { return 0; }
+  std::uint32_t parallelism() const override { return 1; }
+  void emit(std::uint32_t, BatchPtr) override {}
+  bool output_full() const override { return false; }
+  std::size_t batch_records() const override { return 1; }
+  void forward(const SplitEvent&) override {}
+  void emit_watermark(EventTime) override {}
+  void emit_idle() override {}
+  EventTime watermark() const override { return EventTime::min(); }
+  ProcessingTime now() const override { return {}; }
+  void wake_at(ProcessingTime) override {}
+  Waker waker() override {
+    return [] {};
+  }
+  void postpone(BatchPtr, std::size_t, std::uint32_t) override {}
+
+ private:
+  const TaskNode& node_;
+  OperatorState state_;
+};
+
+void add_downstream(const JobGraph& graph, NodeId node, std::set<std::string>& found) {
+  for (const GraphEdge& edge : graph.edges) {
+    if (edge.from == node && found.insert(graph.nodes[edge.to].name).second) add_downstream(graph, edge.to, found);
+  }
+}
+
+StateOutline declared_by(TaskNode node, std::uint32_t key_groups) {
+  if (!node.op->opens_dry()) return {};
+  DryContext context(node, key_groups);
+  const std::unique_ptr<Operator> op = std::move(node.op);  // goes before its state
+  const MetricScope scope(node.metrics.get());
+  op->open(context);
+  return context.state().outline();
+}
+
+/// Collects the effects of an upgrade, operator by operator.
+class OutlineComparison {
+ public:
+  explicit OutlineComparison(const std::vector<std::string>& drop_state) : drop_state_(drop_state) {}
+
+  void gone(const std::string& name, const StateOutline& before) {
+    if (drops(name)) lose("the state of '" + name + "' is dropped");
+    else if (!before.tables.empty())
+      note("operator '" + name + "' is gone: if it has state, that is refused without --drop-state '" + name + "'");
+  }
+
+  /// The way back drops its state, unless that may hold records which `old_reader`, an operator of the old code, has yet to get.
+  void added(const std::string& name, const StateOutline& now, const std::string& old_reader) {
+    if (old_reader.empty()) effects_.added.push_back(name);
+    if (now.tables.empty()) return;
+    note("operator '" + name + "' is new, and begins without state");
+    if (!old_reader.empty()) no_way_back("'" + name + "' may hold records for '" + old_reader + "'");
+  }
+
+  void kept(const std::string& name, const StateOutline& before, const StateOutline& now) {
+    const auto path_of = [&](const std::string& state) { return name + "/" + state; };
+    for (const auto& [table, schema] : before.tables) {
+      if (now.tables.contains(table)) compare_fields(path_of(table), schema, now.tables.at(table));
+      else state_gone(path_of(table));
+    }
+    for (const auto& [table, schema] : now.tables) {
+      if (!before.tables.contains(table)) state_added(path_of(table));
+    }
+    for (const auto& [label, text] : now.labels) {
+      if (before.labels.contains(label)) compare_label(name, before.labels.at(label), text);
+      else effects_.added.push_back(path_of(label));
+    }
+    for (const auto& [what, setting] : now.settings) {
+      if (before.settings.contains(what)) compare_setting(name, what, before.settings.at(what), setting);
+    }
+  }
+
+  void lookup(const std::string& name, const std::string& why_kept) {
+    note(why_kept.empty() || drops(name + "/rows") ? "lookup '" + name + "' reads its table anew" : kept_table_text(name, why_kept));
+  }
+
+  const api::StateEffects& effects() const { return effects_; }
+
+ private:
+  bool drops(const std::string& name) const { return std::ranges::count(drop_state_, name) > 0; }
+  void note(std::string text) { effects_.notes.push_back(std::move(text)); }
+  void no_way_back(const std::string& why) {
+    if (effects_.one_way.empty()) effects_.one_way = why;
+  }
+  void lose(const std::string& what) {
+    note(what);
+    no_way_back(what);
+  }
+
+  void state_gone(const std::string& path) {
+    if (drops(path)) lose("state '" + path + "' is dropped");
+    else note("state '" + path + "' is gone: if it has entries, that is refused without --drop-state '" + path + "'");
+  }
+  void state_added(const std::string& path) {
+    effects_.added.push_back(path);
+    note("state '" + path + "' is new, and begins empty");
+  }
+  void compare_label(const std::string& name, const std::string& before, const std::string& now) {
+    if (before != now) note("'" + name + "' changes from " + before + " to " + now + ": that is refused");
+  }
+  void compare_setting(const std::string& name, const std::string& what, const StateSetting& before, const StateSetting& now) {
+    if (before.value != now.value)
+      note("'" + name + "' changes its " + what + " from " + before.value + " to " + now.value + ": " + now.effect);
+  }
+  void compare_fields(const std::string& path, const std::string& before, const std::string& now) {
+    const auto old_schema = parse_schema(before);
+    const auto new_schema = parse_schema(now);
+    if (before == now || !old_schema || !new_schema) return;
+    if (const auto bound = bind(*new_schema, *old_schema); !bound) {
+      return note("state '" + path + "' cannot be read: if it has entries, that is refused; " + bound.error().message);
+    }
+    const FieldChanges fields = changed_fields(before, now);
+    const auto says = [&](const char* verb, const std::string& field) { return "state '" + path + "' " + verb + " the field " + field; };
+    for (const std::string& field : fields.dropped) lose(says("drops", field));
+    for (const std::string& field : fields.added) note(says("adds", field).append(", with its default value"));
+    if (!bind(*old_schema, *new_schema)) lose("state '" + path + "' widens a field");
+  }
+
+  const std::vector<std::string>& drop_state_;
+  api::StateEffects effects_;
+};
+
+/// An operator of the old code that gets records from this one of the new code; empty: none.
+std::string old_reader_of(const std::string& name, const JobOutline& before, const JobOutline& now) {
+  const auto feeds = now.feeds.find(name);
+  if (feeds == now.feeds.end()) return {};
+  const auto found = std::ranges::find_if(feeds->second, [&](const std::string& reader) { return before.operators.contains(reader); });
+  return found == feeds->second.end() ? std::string() : *found;
+}
+
+}  // namespace
+
+JobOutline outline_of(const Plan& plan) {
+  JobOutline outline;
+  const LookupTables tables = lookup_tables(plan.graph, {});
+  for (NodeId id = 0; id < plan.graph.nodes.size(); ++id) {
+    const GraphNode& node = plan.graph.nodes[id];
+    StateOutline& state = outline.operators[node.name];
+    if (node.kind != GraphNode::Kind::Operator || tables.feeding.contains(id)) continue;
+    TaskNode made = make_node(node.name, node.make);
+    if (dynamic_cast<WatermarkMaker*>(made.op.get()) == nullptr) add_downstream(plan.graph, id, outline.feeds[node.name]);
+    state = declared_by(std::move(made), plan.options.key_groups);
+    if (tables.kept.contains(id)) outline.lookups[node.name] = tables.kept.at(id);
+    if (!tables.anew.contains(id)) continue;
+    outline.lookups.try_emplace(node.name);
+    if (state.tables.contains("rows")) state.tables["rows"].clear();  // they are not restored, so their fields do not matter
+  }
+  return outline;
+}
+
+std::string to_json(const JobOutline& outline) {
+  const nlohmann::json json{{"operators", outline.operators}, {"lookups", outline.lookups}, {"feeds", outline.feeds}};
+  return json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Result<JobOutline> outline_from_json(const std::string& json) {
+  try {
+    const auto parsed = nlohmann::json::parse(json);
+    JobOutline outline;
+    parsed.at("operators").get_to(outline.operators);
+    parsed.at("lookups").get_to(outline.lookups);
+    parsed.at("feeds").get_to(outline.feeds);
+    return outline;
+  } catch (const nlohmann::json::exception& error) {
+    return Error{std::string("no outline of a job's state: ") + error.what()};
+  }
+}
+
+api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline& now, const std::vector<std::string>& drop_state) {
+  OutlineComparison comparison(drop_state);
+  for (const auto& [name, state] : before.operators) {
+    if (now.operators.contains(name)) comparison.kept(name, state, now.operators.at(name));
+    else comparison.gone(name, state);
+  }
+  for (const auto& [name, state] : now.operators) {
+    if (!before.operators.contains(name)) comparison.added(name, state, old_reader_of(name, before, now));
+    else if (now.lookups.contains(name)) comparison.lookup(name, now.lookups.at(name));
+  }
+  return comparison.effects();
+}
+
+api::StateEffects unknown_effects(const std::string& why, const std::vector<std::string>& drop_state) {
+  return {.notes = {"what it does to state is not known: " + why}, .one_way = drop_state.empty() ? "" : "state is dropped"};
+}
+
+}  // namespace weir
