@@ -86,6 +86,7 @@ struct ObjectSource {
   using Record = T;
   using Rejected = BadRow;
   static constexpr bool has_event_time = false;
+  static constexpr bool rereadable = true;
 
   Server server = {};
   std::string path = {};    // S3: what the keys begin with. HDFS: a file, or a folder with all that is below it

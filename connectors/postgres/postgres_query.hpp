@@ -29,6 +29,7 @@ struct PostgresQuery {
   using Record = T;
   using Rejected = BadRow;
   static constexpr bool has_event_time = false;
+  static constexpr bool rereadable = true;
 
   std::string connection = {};  // libpq's: "host=db dbname=shop user=weir", or a URI
   Secret password = {};

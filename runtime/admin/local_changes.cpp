@@ -95,8 +95,11 @@ void LocalChanges::examine(const command::ChangeJob& change, const AdminReply<co
   plan(change.step, [this, change, reply](const Result<Planned>& planned) {
     if (!planned) return reply(admin::Refusal{planned.error()});
     planner_.run([post = post_, before = built_, now = planned->built, examined = change, reply]() mutable {
-      add_effects(examined.step, effects_between(*before.first, *now.first, examined.step.drop_state));
-      post([examined, reply] { reply(examined); });
+      const Result<void> added = add_effects(examined.step, effects_between(*before.first, *now.first, examined.step.drop_state));
+      post([added, examined, reply] {
+        if (added) reply(examined);
+        else reply(admin::Refusal{added.error()});
+      });
     });
   });
 }

@@ -17,8 +17,9 @@ struct StateEffects {
   std::vector<std::string> notes = {};  // a line for people about each
   std::vector<std::string> added = {};  // state that only the new code has: an operator, or operator/state
   std::string one_way = {};             // why the old code could not go on from the new code's state; empty: it could
+  std::string refusal = {};             // why it cannot be done right; empty: nothing is known against it
 };
-WEIR_LAZY_RECORD(StateEffects, notes, added, one_way);
+WEIR_LAZY_RECORD(StateEffects, notes, added, one_way, refusal);
 
 /// POST jobs/{id}/changes: what is to be otherwise while the job runs. What is absent stays.
 struct ChangeRequest {

@@ -376,8 +376,8 @@ class Job final : private ChangeEnvironment {
     if (!stored.manifest || (checkpoint != *found_ && !upgraded)) return;
     const Plan& plan = *attempt_->plan();
     renew_tables(plan, stored.job);
-    for (const auto& [lookup, why] : lookup_tables(plan.graph, plan.options.drop_state).kept) {
-      options_.job.inform(kept_table_text(plan.graph.nodes[lookup].name, why));
+    for (const auto& [lookup, kept] : lookup_tables(plan.graph, plan.options.drop_state).kept) {
+      options_.job.inform(kept_table_text(plan.graph.nodes[lookup].name, kept.why));
     }
   }
 

@@ -34,6 +34,7 @@ LookupTables sharing_tables_with(const JobGraph& graph, NodeId lookup) {
 std::string harm_of_reading_anew(const JobGraph& graph, const LookupTables& group) {
   for (const NodeId id : group.feeding) {
     const GraphNode& node = graph.nodes[id];
+    if (std::ranges::count(node.reads, "-") > 0) return "source '" + node.name + "' reads standard input";
     if (node.kind == GraphNode::Kind::Source && !node.rereadable)
       return "source '" + node.name + "' does not say that it can be read again";
   }
@@ -59,7 +60,8 @@ LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>
     LookupTables group = sharing_tables_with(graph, edge.to);
     const std::string harm = harm_of_reading_anew(graph, group);
     if (!harm.empty() && std::ranges::none_of(group.anew, is_asked_for)) {
-      all.kept[edge.to] = harm;
+      KeptTable& kept = all.kept[edge.to] = {harm, {}};
+      for (const NodeId node : group.feeding) kept.files.insert(graph.nodes[node].reads.begin(), graph.nodes[node].reads.end());
       continue;
     }
     all.anew.merge(group.anew);
@@ -79,7 +81,7 @@ void renew_tables(const Plan& plan, StoredJob& stored) {
   for (std::size_t number = 0; number < plan.graph.edges.size(); ++number) {
     const GraphEdge& edge = plan.graph.edges[number];
     if (!tables.feeding.contains(edge.to) && !(brings_table(edge) && tables.anew.contains(edge.to))) continue;
-    for (const char* end : {"in:", "out:"}) channels.push_back(end + plan.labels[number] + ":");
+    for (const char* end : {"in:", "dealt:", "out:"}) channels.push_back(end + plan.labels[number] + ":");
   }
   for (NodeId id = 0; id < plan.graph.nodes.size(); ++id) {
     const auto found = stored.operators.find(plan.graph.nodes[id].name);

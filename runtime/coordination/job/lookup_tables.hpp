@@ -15,10 +15,15 @@
 
 namespace weir {
 
+struct KeptTable {
+  std::string why;
+  std::set<std::string> files;  // that its sources name
+};
+
 struct LookupTables {
   std::set<NodeId> anew;               // lookups that read their tables anew
   std::set<NodeId> feeding;            // all that feeds those tables
-  std::map<NodeId, std::string> kept;  // the other lookups, and why
+  std::map<NodeId, KeptTable> kept;    // the other lookups
 };
 
 LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>& drop_state);

@@ -212,7 +212,7 @@ class ChangeBuilder {
       step().probation.reset();
       step().notes.emplace_back("another upgrade comes first, so this one has no probation, and is compared with the code that runs now");
     }
-    if (request.effects) add_effects(step(), *request.effects);
+    if (request.effects) add_effects(step(), *request.effects).or_throw();
   }
 
   void unset(const std::string& name) {
@@ -327,9 +327,10 @@ AdminResult<command::ChangeJob> change_of(const api::ChangeRequest& request, con
   return or_refusal<command::ChangeJob>([&] { return ChangeBuilder(job, live, nodes).build(request); });
 }
 
-void add_effects(PlanStep& step, const api::StateEffects& effects) {
+Result<void> add_effects(PlanStep& step, const api::StateEffects& effects) {
+  if (!effects.refusal.empty()) return Error{effects.refusal};
   step.notes.insert(step.notes.end(), effects.notes.begin(), effects.notes.end());
-  if (!step.probation) return;
+  if (!step.probation) return {};
   if (effects.one_way.empty()) {
     step.added = effects.added;
     step.notes.push_back("on probation for " + to_text(*step.probation) + ": if the job fails by then, the old code takes over again");
@@ -337,6 +338,7 @@ void add_effects(PlanStep& step, const api::StateEffects& effects) {
     step.probation.reset();
     step.notes.push_back("no probation: the old code could not take over again, since " + effects.one_way);
   }
+  return {};
 }
 
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live) {

@@ -13,8 +13,9 @@ namespace weir {
 AdminResult<command::ChangeJob> change_of(const api::ChangeRequest& request, const JobRecord& job, const LiveJob* live,
                                           const std::vector<api::NodeInfo>& nodes);
 
-/// Adds to an upgrade's step what it does to state, and says whether it is on probation: not where there is no way back.
-void add_effects(PlanStep& step, const api::StateEffects& effects);
+/// Adds to an upgrade's step what it does to state, and says whether it is on probation: not where there is no way back. An Error when the
+/// effects refuse it.
+Result<void> add_effects(PlanStep& step, const api::StateEffects& effects);
 
 /// An Error, with what may have been meant, when the job has no operator of this name.
 Result<void> check_operator(const std::string& name, const JobRecord& job, const LiveJob& live);

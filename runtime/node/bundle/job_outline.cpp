@@ -4,11 +4,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include <weir/coordination/lookup_tables.hpp>
 #include <weir/operators/watermark_maker.hpp>
 
 namespace weir {
 
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KeptTable, why, files)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateSetting, value, effect)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StateOutline, tables, labels, settings)
 
@@ -96,8 +96,11 @@ class OutlineComparison {
     }
   }
 
-  void lookup(const std::string& name, const std::string& why_kept) {
-    note(why_kept.empty() || drops(name + "/rows") ? "lookup '" + name + "' reads its table anew" : kept_table_text(name, why_kept));
+  void lookup(const std::string& name, const KeptTable& before, const KeptTable& now) {
+    if (now.why.empty() || drops(name + "/rows")) return note("lookup '" + name + "' reads its table anew");
+    note(kept_table_text(name, now.why));
+    if (!before.why.empty() && before.files != now.files)
+      effects_.refusal = "a table is to come from other files, but " + effects_.notes.back();
   }
 
   const api::StateEffects& effects() const { return effects_; }
@@ -200,7 +203,8 @@ api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline&
   }
   for (const auto& [name, state] : now.operators) {
     if (!before.operators.contains(name)) comparison.added(name, state, old_reader_of(name, before, now));
-    else if (now.lookups.contains(name)) comparison.lookup(name, now.lookups.at(name));
+    else if (before.lookups.contains(name) && now.lookups.contains(name))
+      comparison.lookup(name, before.lookups.at(name), now.lookups.at(name));
   }
   return comparison.effects();
 }

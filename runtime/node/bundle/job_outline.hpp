@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include <weir/graph/plan.hpp>
+#include <weir/coordination/lookup_tables.hpp>
 #include <weir/state/state_outline.hpp>
 #include <weir/wire/change_records.hpp>
 
@@ -16,7 +16,7 @@ namespace weir {
 /// A value.
 struct JobOutline {
   std::map<std::string, StateOutline> operators;  // all; empty of those that are not opened
-  std::map<std::string, std::string> lookups;     // why each keeps its table through an upgrade; empty: it reads it anew
+  std::map<std::string, KeptTable> lookups;       // without a reason: an upgrade reads its table anew
   /// Of each operator whose state may hold records on their way, all that these go to. Sources and event_time keep only positions.
   std::map<std::string, std::set<std::string>> feeds;
 };

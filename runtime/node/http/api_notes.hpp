@@ -134,6 +134,7 @@ constexpr ApiNote kApiNotes[] = {
     {"StateEffects.notes", "a line for people about each"},
     {"StateEffects.added", "state that only the new code has: an operator, or operator/state"},
     {"StateEffects.one_way", "why the old code could not go on from the new code's state; empty: it could"},
+    {"StateEffects.refusal", "why it cannot be done right; empty: nothing is known against it"},
     {"TapRequest.stream", "the name of an operator"},
     {"TapRequest.rate", "rows a second, at the most; 20 unless given", R"({"maximum": 1000})"},
     {"TapRequest.from", "next of the answer before; absent: from now on"},

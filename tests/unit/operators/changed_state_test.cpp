@@ -255,7 +255,7 @@ TEST_CASE("a table whose rows also go elsewhere is read anew only on request, an
   Pipeline may("job");
   priced(may, "may", {{"a", 10}}, true);
   const auto saved = run_from(nullptr, may, {});
-  CHECK(lookup_tables(may.graph(), {}).kept.begin()->second == "'printed' would get the records of 'list' again");
+  CHECK(lookup_tables(may.graph(), {}).kept.begin()->second.why == "'printed' would get the records of 'list' again");
   Pipeline june("job");
   const auto sales = priced(june, "june", {{"a", 11}}, true);
   SUBCASE("unasked") {
