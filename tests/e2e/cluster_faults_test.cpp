@@ -370,11 +370,13 @@ TEST_CASE("a node without a vote follows the next leader when the one before is 
   const auto output = directory / "out.csv";
   Words words = count_job_on("8", "100ms", output, 200'000);
   const std::uint64_t job = nodes.submit("slow_count", words);
+  nodes.ask({"limit", std::to_string(job), "numbers", "1000"});  // or it may end before it has moved
   nodes.await_checkpoint(job, 0);
   CHECK(nodes.nodes_of(job).size() == 4);
   CHECK(nodes.terminate(nodes.leader()) == 0);
   const JobStatus moved = nodes.await_checkpoint(job, nodes.status(job).checkpoint);
   CHECK(moved.attempt > 1);
+  nodes.ask({"limit", std::to_string(job), "numbers", "none"});
   check_finished(nodes, job);
   check_counts(output, 200'000);
 }
