@@ -11,6 +11,7 @@
 #include <weir/operators/ordered_rows.hpp>
 #include <weir/record/codec.hpp>
 #include <weir/record/keep_texts.hpp>
+#include <weir/state/key_comparison.hpp>
 #include <weir/state/slot_index.hpp>
 #include <weir/state/slot_marks.hpp>
 
@@ -64,7 +65,9 @@ class JoinBucket {
   /// Adds a record of a checkpoint, which has `number` there; if an earlier checkpoint has brought it, takes what has changed since.
   /// All of these come before the first add().
   void restore(std::uint64_t hash, std::uint64_t number, Row&& row) {
-    const auto same = [&](std::uint32_t at) { return numbers_[at] == number && rows_[at].time == row.time && rows_[at].key == row.key; };
+    const auto same = [&](std::uint32_t at) {
+      return numbers_[at] == number && rows_[at].time == row.time && keys_equal(rows_[at].key, row.key);
+    };
     const auto [at, is_new] = restored_.find_or_add(hash + hash_of(row.time.ms + hash_of(number)), same, [&] { return size(); });
     if (is_new) {
       numbers_.push_back(number);
