@@ -8,6 +8,7 @@
 
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/message_format.hpp>
 #include <weir/record/logical_value.hpp>
 
 namespace weir {
@@ -89,7 +90,7 @@ TableCell table_cell(const ValueType& type, const void* value, TimeStyle times) 
     case Kind::Decimal128: cell.align = TableCell::Align::Right; [[fallthrough]];
     case Kind::Date:
     case Kind::TimeOfDay:
-    case Kind::Timestamp: append_logical(cell.text, type, value); return cell;
+    case Kind::Timestamp: append_bare(cell.text, type, value, times); return cell;
     default: break;
   }
   if (const auto symbol = symbol_of(type, value)) return {std::string(*symbol)};

@@ -26,6 +26,9 @@ struct Pair {
 };
 WEIR_RECORD(Pair, key, count);
 
+enum class Payment : std::uint8_t { Cash, Card };
+WEIR_ENUM(Payment, Cash, Card);
+
 /// A stream in memory that a console prints to.
 class Screen {
  public:
@@ -83,6 +86,14 @@ TEST_CASE("what is no named record is printed too") {
                             {"Rom", 2}}}) ==
         "key      count\n-------  -----\nM\xC3\xBC"
         "nchen      1\nRom          2\n");
+}
+
+TEST_CASE("a table has all digits of decimals and timestamps, the cents of other numbers, and the symbols of enums") {
+  using Sale = std::tuple<Decimal<12, 2>, float, Payment, Date, Timestamp>;
+  CHECK(printed<Sale>({}, {{{Decimal<12, 2>("249999.99"), 1234567.9F, Payment::Card, Date{1}, Timestamp::from_nanos(1000)},
+                            {-3, 300000, Payment::Cash, Date{}, Timestamp()}}}) ==
+        "249999.99  1234567.9  Card  1970-01-02  1970-01-01T00:00:00.000001Z\n"
+        "    -3.00     300000  Cash  1970-01-01  1970-01-01T00:00:00Z\n");
 }
 
 TEST_CASE("fractions are rounded for reading only where they are long") {
