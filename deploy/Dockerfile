@@ -33,6 +33,7 @@ RUN apt-get update && \
       libhiredis0.14 \
       liblmdb0 \
       libpq5 \
+      libprotobuf32 \
       librabbitmq4 \
       libraft2 \
       librdkafka1 \

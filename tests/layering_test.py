@@ -32,7 +32,7 @@ FOLDERS = {
 }
 # Each connector to another system, and the header of its client library, which its sources include, and its own library.hpp, which is not
 # installed.
-CONNECTORS = {"kafka": "librdkafka/", "postgres": "libpq-fe.h"}
+CONNECTORS = {"kafka": "librdkafka/", "postgres": "libpq-fe.h", "protobuf": "google/protobuf/"}
 STACK = ["base", "record", "state", "dataflow", "graph", "coordination", "wire", "actors", "node", "cli"]
 ALLOWED = {layer: set(STACK[: STACK.index(layer) + 1]) for layer in STACK}
 for side in ("operators", "connectors"):
@@ -42,10 +42,12 @@ for connector in CONNECTORS:
     FOLDERS[connector] = f"connectors/{connector}"
     ALLOWED[connector] = ALLOWED["connectors"] | {connector}
 # Some connectors share a base.
-for base, users in {"objects": ("s3", "hdfs", "avro"), "queues": ("redis", "mqtt", "rabbitmq")}.items():
+for base, users in {"objects": ("s3", "hdfs", "registry", "avro", "protobuf"), "queues": ("redis", "mqtt", "rabbitmq")}.items():
     for connector in (base, *users):
         FOLDERS[connector] = f"connectors/{connector}"
         ALLOWED[connector] = ALLOWED["connectors"] | {base, connector}
+for codec in ("avro", "protobuf"):
+    ALLOWED[codec].add("registry")
 ALLOWED["testing"] = ALLOWED["coordination"] | {"operators", "testing"}
 # The cluster's log knows nothing of jobs; only what runs a cluster knows the log.
 ALLOWED["consensus"] = ALLOWED["state"] | {"consensus"}
@@ -66,7 +68,7 @@ THIRD_PARTY = {
     "capnp/": {"record", "state", "wire", "consensus"},
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
-    "nlohmann/": {"avro", "connectors", "hdfs", "s3", "node", "cli"},
+    "nlohmann/": {"avro", "connectors", "hdfs", "registry", "s3", "node", "cli"},
     "openssl/": {"actors", "node", "queues", "s3"},
     "curl/": {"objects"},
     "tinyxml2.h": {"s3"},

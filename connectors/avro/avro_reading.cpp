@@ -1,9 +1,6 @@
 #include <weir/avro/avro_reading.hpp>
 
-#include <algorithm>
-#include <cmath>
-
-#include <weir/base/text.hpp>
+#include <forward_list>
 
 namespace weir {
 namespace {
@@ -12,166 +9,19 @@ using Avro = AvroType::Kind;
 
 constexpr int kDeepest = 200;               // values within values; bounds the stack
 constexpr std::size_t kValuesPerByte = 16;  // nulls and records take no bytes, so a few bytes could announce any number of them
-constexpr std::int64_t kDayMs = 86'400'000;
 
-/// Where a value goes. Without a type it is passed over.
-struct Target {
-  const ValueType* type = nullptr;
-  void* value = nullptr;
-
-  Target part(std::size_t index) const { return {type->parts[index].type, type->parts[index].of(value)}; }
-};
-
-/// Throws Failure.
-class Reader {
- public:
-  Reader(std::string_view bytes, const AvroSchema& schema)
-      : rest_(bytes), schema_(schema), values_left_(kValuesPerByte * (bytes.size() + schema.size())) {}
-
-  std::size_t unread() const { return rest_.size(); }
-  std::string_view field() const { return field_; }
-
-  void read(const AvroType& written, Target to) {
-    if (++depth_ > kDeepest || values_left_-- == 0) throw Failure("the value has too many parts for its size, or is nested too deeply");
-    if (written.kind == Avro::Union) {
-      read(schema_[written.parts[choice(written.parts.size())]], to);
-    } else if (to.type != nullptr && to.type->kind == Kind::Optional) {
-      to.type->clear(to.value);
-      if (written.kind != Avro::Null) add(to, [&](Target present) { read(written, present); });
-    } else if (!read_as(written, to)) {
-      throw Failure("Avro's " + std::string(name_of(written.kind)) + " does not fit " + std::string(name_of(to.type->kind)));
-    }
-    --depth_;
-  }
-
- private:
-  /// Like the functions that it calls: false if the value does not fit its target.
-  bool read_as(const AvroType& written, Target to) {
-    switch (written.kind) {
-      case Avro::Boolean: return put_flag(take(1).front() != 0, to);
-      case Avro::Int:
-      case Avro::Long: return put_integer(integer(), written, to);
-      case Avro::Float: return put_real(load<float>(take(4).data()), to);
-      case Avro::Double: return put_real(load<double>(take(8).data()), to);
-      case Avro::Bytes:
-      case Avro::String: return put_bytes(take(integer()), written, to);
-      case Avro::Fixed: return put_bytes(take(written.size), written, to);
-      case Avro::Enum: {
-        const std::size_t symbol = choice(written.names.size());
-        return put_bytes(written.names[symbol], written, to) || put_integer(static_cast<std::int64_t>(symbol), written, to);
-      }
-      case Avro::Record: return read_record(written, to);
-      case Avro::Array:
-      case Avro::Map: return read_items(written, to);
-      default: return to.type == nullptr;
-    }
-  }
-
-  bool read_record(const AvroType& written, Target to) {
-    const bool by_place = to.type != nullptr && to.type->kind == Kind::Tuple && to.type->parts.size() == written.parts.size();
-    const bool by_name = to.type != nullptr && to.type->kind == Kind::Record;
-    if (to.type != nullptr && !by_place && !by_name) return false;
-    const std::string_view outer = field_;
-    for (std::size_t i = 0; i < written.parts.size(); ++i) {
-      field_ = written.names[i];
-      Target part = by_place ? to.part(i) : Target{};
-      for (std::size_t j = 0; by_name && part.type == nullptr && j < to.type->parts.size(); ++j) {
-        if (to.type->parts[j].name == field_) part = to.part(j);
-      }
-      read(schema_[written.parts[i]], part);
-    }
-    for (std::size_t j = 0; by_name && j < to.type->parts.size(); ++j) {
-      field_ = to.type->parts[j].name;
-      if (to.type->parts[j].type->kind != Kind::Optional && std::ranges::find(written.names, field_) == written.names.end())
-        throw Failure("the message's schema lacks it; make it a std::optional");
-    }
-    field_ = outer;
-    return true;
-  }
-
-  bool read_items(const AvroType& written, Target to) {
-    const bool keyed = written.kind == Avro::Map;
-    if (to.type != nullptr && to.type->kind != Kind::Map && (keyed || to.type->kind != Kind::List)) return false;
-    if (to.type != nullptr) to.type->clear(to.value);
-    const auto read_item = [&](Target item) {
-      const bool pair = keyed && item.type != nullptr;
-      if (keyed && !put_bytes(take(integer()), {}, pair ? item.part(0) : item)) throw Failure("the keys of Avro's maps are text");
-      read(schema_[written.parts[0]], pair ? item.part(1) : item);
-    };
-    while (std::int64_t count = integer()) {
-      if (count < 0) integer();
-      for (; count != 0; count += count < 0 ? 1 : -1) add(to, read_item);
-    }
-    return true;
-  }
-
-  template <class Fill>
-  static void add(Target container, Fill fill) {
-    if (container.type == nullptr) return fill(Target{});
-    container.type->add(container.value, [&](void* element) {
-      fill(Target{container.type->element, element});
-      return true;
-    });
-  }
-
-  static bool put_flag(bool flag, Target to) {
-    if (to.type != nullptr && to.type->kind == Kind::Bool) store(to.value, flag);
-    return to.type == nullptr || to.type->kind == Kind::Bool;
-  }
-
-  template <class Number>
-  static bool put_narrowed(std::int64_t number, Target to) {
-    store(to.value, static_cast<Number>(number));
-    return std::in_range<Number>(number);
-  }
-
-  static bool put_integer(std::int64_t number, const AvroType& written, Target to) {
-    if (to.type == nullptr) return true;
-    switch (to.type->kind) {
-      case Kind::Int8: return put_narrowed<std::int8_t>(number, to);
-      case Kind::Int16: return put_narrowed<std::int16_t>(number, to);
-      case Kind::Int32: return put_narrowed<std::int32_t>(number, to);
-      case Kind::Int64: return put_narrowed<std::int64_t>(number, to);
-      case Kind::UInt8: return put_narrowed<std::uint8_t>(number, to);
-      case Kind::UInt16: return put_narrowed<std::uint16_t>(number, to);
-      case Kind::UInt32: return put_narrowed<std::uint32_t>(number, to);
-      case Kind::UInt64: return put_narrowed<std::uint64_t>(number, to);
-      case Kind::Time:
-      case Kind::Duration:
-        if (written.days) return std::in_range<std::int32_t>(number) && put_narrowed<std::int64_t>(number * kDayMs, to);
-        return put_narrowed<std::int64_t>(number / written.per_ms - (number % written.per_ms < 0 ? 1 : 0), to);
-      default: return put_real(static_cast<double>(number), to);
-    }
-  }
-
-  static bool put_real(double number, Target to) {
-    if (to.type == nullptr) return true;
-    if (to.type->kind == Kind::Float64) store(to.value, number);
-    if (to.type->kind == Kind::Float32) store(to.value, static_cast<float>(number));
-    return to.type->kind == Kind::Float64 || to.type->kind == Kind::Float32;
-  }
-
-  static bool put_bytes(std::string_view bytes, const AvroType& written, Target to) {
-    if (to.type == nullptr) return true;
-    if (written.scale) {  // big-endian, in two's complement
-      double number = !bytes.empty() && (bytes.front() & 0x80) != 0 ? -1 : 0;
-      for (const char byte : bytes) number = number * 256 + static_cast<unsigned char>(byte);
-      return put_real(number / std::pow(10.0, *written.scale), to);
-    }
-    if (to.type->kind == Kind::Time) {
-      const auto time = parse_event_time(bytes);
-      return time && put_narrowed<std::int64_t>(time->ms, to);
-    }
-    if (to.type->kind == Kind::Text) to.type->set_text(to.value, bytes);
-    return to.type->kind == Kind::Text;
-  }
+/// The bytes that are still to be read. Throws Failure.
+struct AvroInput {
+  std::string_view rest;
 
   std::string_view take(std::int64_t size) {
-    if (size < 0 || size > std::ssize(rest_)) throw Failure("the message ends too early");
-    const std::string_view taken = rest_.substr(0, static_cast<std::size_t>(size));
-    rest_.remove_prefix(taken.size());
+    if (size < 0 || size > std::ssize(rest)) throw Failure("the message ends too early");
+    const std::string_view taken = rest.substr(0, static_cast<std::size_t>(size));
+    rest.remove_prefix(taken.size());
     return taken;
   }
+
+  std::string_view bytes() { return take(integer()); }
 
   std::int64_t integer() {
     std::uint64_t bits = 0;
@@ -188,26 +38,192 @@ class Reader {
     if (chosen >= choices) throw Failure("the schema has no such branch or symbol");
     return chosen;
   }
+};
 
-  std::string_view rest_;
-  const AvroSchema& schema_;
-  std::size_t values_left_;
+/// Its private functions throw Failure. Those that return a flag say whether the value fits its slot.
+class AvroReader final : public BodyReader {
+ public:
+  AvroReader(AvroSchema schema, const ValueType& type, ReadingRules rules)
+      : schema_(std::move(schema)), type_(type), rules_(std::move(rules)), integers_(rules_.time_unit), bindings_(schema_.size()) {}
+
+  std::optional<BodyFault> read(std::string_view body, void* value) override {
+    input_ = {body};
+    values_left_ = kValuesPerByte * (body.size() + schema_.size());
+    depth_ = 0;
+    field_ = {};
+    std::string text = "bytes follow behind the value";
+    try {
+      read_value(schema_.at(0), {&type_, value}, Place::Branch);
+      if (input_.rest.empty()) return std::nullopt;
+    } catch (const Failure& failure) {
+      text = (field_.empty() ? "" : "field '" + std::string(field_) + "': ") + failure.what();
+    }
+    return BodyFault{body.size() - input_.rest.size(), std::move(text)};
+  }
+
+  std::string take_warning() override { return warning_.empty() ? integers_.take_warning() : std::exchange(warning_, {}); }
+
+ private:
+  /// The whole value is a branch too: another message may have another schema.
+  enum class Place : std::uint8_t { Branch, Other };
+
+  /// How a type of the schema goes into a record or tuple.
+  struct Binding {
+    const ValueType* type;
+    FieldMatch match;
+    const ValuePart* choice;
+    const ValuePart* missing;
+    std::string warning;
+  };
+
+  Binding& binding(const AvroType& written, const ValueType& type) {
+    std::forward_list<Binding>& known = bindings_[static_cast<std::size_t>(&written - schema_.data())];
+    for (Binding& each : known) {
+      if (each.type == &type) return each;
+    }
+    const FieldMatch match = match_fields(written.fields, type, rules_.name_field);
+    const ValuePart* choice = written.kind == Avro::Record ? choice_for(written.name, written.fields, type, rules_.name_field)
+                                                           : choice_for(written.name, type, rules_.name_field);
+    known.push_front({&type, match, choice, missing_field(match, rules_.missing_fields), warning_of(match, written.name)});
+    return known.front();
+  }
+
+  void read_value(const AvroType& written, ValueSlot to, Place place = Place::Other) {
+    if (++depth_ > kDeepest || values_left_-- == 0) throw Failure("the value has too many parts for its size, or is nested too deeply");
+    const Binding* bound = place == Place::Branch && to.is(Kind::Record) ? &binding(written, *to.type) : nullptr;
+    if (written.kind == Avro::Union) {
+      read_value(schema_[written.parts[input_.choice(written.parts.size())]], to, Place::Branch);
+    } else if (to.is(Kind::Optional)) {
+      to.type->clear(to.value);
+      if (written.kind != Avro::Null) to.add([&](ValueSlot present) { read_value(written, present, place); });
+    } else if (bound != nullptr && bound->choice != nullptr) {
+      put_name(bound->match, written.name, to.value);
+      read_value(written, {bound->choice->type, bound->choice->of(to.value)});
+    } else if (!read_as(written, to)) {
+      throw Failure("Avro's " + std::string(name_of(written.kind)) + " does not fit " + std::string(name_of(to.type->kind)));
+    }
+    --depth_;
+  }
+
+  bool read_as(const AvroType& written, ValueSlot to) {
+    const auto put = [to](auto function, auto value) { return to.type == nullptr || function(value, to); };
+    const auto put_with_meaning = [&](std::string_view bytes) { return to.type == nullptr || put_binary(bytes, written, to); };
+    switch (written.kind) {
+      case Avro::Boolean: return put(put_flag, input_.take(1).front() != 0);
+      case Avro::Int:
+      case Avro::Long: return put_number(input_.integer(), written, to);
+      case Avro::Float: return put(put_real, load<float>(input_.take(4).data()));
+      case Avro::Double: return put(put_real, load<double>(input_.take(8).data()));
+      case Avro::String: return put(put_bytes, input_.bytes());
+      case Avro::Bytes: return put_with_meaning(&written == schema_.data() ? input_.take(std::ssize(input_.rest)) : input_.bytes());
+      case Avro::Fixed: return put_with_meaning(input_.take(written.size));
+      case Avro::Enum: return put_symbol(input_.choice(written.symbols.size()), written, to);
+      case Avro::Record: return read_record(written, to);
+      case Avro::Array:
+      case Avro::Map: return read_items(written, to);
+      default: return to.type == nullptr;
+    }
+  }
+
+  bool read_record(const AvroType& written, ValueSlot to) {
+    const bool by_place = to.is(Kind::Tuple) && to.type->parts.size() == written.parts.size();
+    if (to.type != nullptr && !by_place && !to.is(Kind::Record)) return read_as_plain(written, to);
+    Binding* bound = to.type == nullptr ? nullptr : &binding(written, *to.type);
+    const std::string_view outer = field_;
+    for (std::size_t i = 0; i < written.parts.size(); ++i) {
+      field_ = written.fields[i].name;
+      const ValuePart* part = bound == nullptr ? nullptr : bound->match.parts[i];
+      read_value(schema_[written.parts[i]], part == nullptr ? ValueSlot{} : ValueSlot{part->type, part->of(to.value)});
+    }
+    field_ = outer;
+    if (bound == nullptr) return true;
+    if (bound->missing != nullptr) {
+      field_ = bound->missing->name;
+      throw Failure(kMissingField);
+    }
+    put_name(bound->match, written.name, to.value);
+    if (!bound->warning.empty()) warning_ = std::exchange(bound->warning, {});
+    return true;
+  }
+
+  /// A record that stands for one value, as keys often are.
+  bool read_as_plain(const AvroType& written, ValueSlot to) {
+    if (written.meaning == AvroType::Meaning::VariableDecimal) {
+      const std::int64_t scale = input_.integer();
+      return put_decimal(input_.bytes(), scale, to);
+    }
+    if (written.parts.size() == 1) read_value(schema_[written.parts[0]], to);
+    return written.parts.size() == 1;
+  }
+
+  bool read_items(const AvroType& written, ValueSlot to) {
+    const bool keyed = written.kind == Avro::Map;
+    if (to.type != nullptr && !to.is(Kind::Map) && (keyed || !to.is(Kind::List))) return false;
+    if (to.type != nullptr) to.type->clear(to.value);
+    const auto read_item = [&](ValueSlot item) {
+      const bool pair = keyed && item.type != nullptr;
+      const std::string_view key = keyed ? input_.bytes() : "";
+      if (pair && !put_text(key, item.part(0))) throw Failure("the keys of Avro's maps are text");
+      read_value(schema_[written.parts[0]], pair ? item.part(1) : item);
+    };
+    while (std::int64_t count = input_.integer()) {
+      if (count < 0) input_.integer();
+      for (; count != 0; count += count < 0 ? 1 : -1) to.add(read_item);
+    }
+    return true;
+  }
+
+  bool put_number(std::int64_t number, const AvroType& written, ValueSlot to) {
+    if (to.type == nullptr) return true;
+    return written.time != nullptr ? written.time->put(number, to) : integers_.put(number, to);
+  }
+
+  static bool put_symbol(std::size_t index, const AvroType& written, ValueSlot to) {
+    if (to.type == nullptr || put_text(written.symbols[index], to)) return true;
+    if (to.type->is_enum) throw Failure("Avro's symbols are matched by name; name those of the C++ enum with WEIR_ENUM, or read a text");
+    return put_integer(index, to);
+  }
+
+  static bool put_binary(std::string_view bytes, const AvroType& written, ValueSlot to) {
+    using enum AvroType::Meaning;
+    if (written.meaning == Decimal) return put_decimal(bytes, written.digits.scale, to);
+    if (written.meaning == Uuid && to.is(Kind::Text)) return put_text(uuid_text(bytes), to);
+    if (written.meaning == BigDecimal) {
+      AvroInput inner{bytes};
+      const std::string_view units = inner.bytes();
+      return put_decimal(units, inner.integer(), to);
+    }
+    if (written.meaning == Period && to.is(Kind::Duration)) {
+      const auto part = [&](std::size_t index) { return Int128{load<std::uint32_t>(&bytes[4 * index])}; };
+      if (part(0) != 0) throw Failure("a duration of months has no length in milliseconds");
+      return put_span(part(1) * kNanosPerDay + part(2) * kNanosPerMs, to);
+    }
+    return put_bytes(bytes, to);
+  }
+
+  const AvroSchema schema_;
+  const ValueType& type_;
+  const ReadingRules rules_;
+  BareIntegers integers_;
+  std::vector<std::forward_list<Binding>> bindings_;  // by place in the schema
+  std::string warning_;
+  // Of the body that is being read:
+  AvroInput input_;
+  std::size_t values_left_ = 0;
   int depth_ = 0;
-  std::string_view field_;  // the innermost one that is being read
+  std::string_view field_;  // the innermost one
 };
 
 }  // namespace
 
+Result<std::unique_ptr<BodyReader>> avro_body_reader(const RegisteredSchema& registered, const ValueType& type, const ReadingRules& rules) {
+  Result<AvroSchema> schema = parse_avro_schema(registered.text, registered.imports);
+  if (!schema) return schema.error();
+  return std::unique_ptr<BodyReader>(std::make_unique<AvroReader>(std::move(*schema), type, rules));
+}
+
 std::optional<AvroFault> read_avro(std::string_view bytes, const AvroSchema& schema, const ValueType& type, void* value) {
-  Reader reader(bytes, schema);
-  std::string text = "bytes follow behind the value";
-  try {
-    reader.read(schema.at(0), {&type, value});
-    if (reader.unread() == 0) return std::nullopt;
-  } catch (const Failure& failure) {
-    text = (reader.field().empty() ? "" : "field '" + std::string(reader.field()) + "': ") + failure.what();
-  }
-  return AvroFault{bytes.size() - reader.unread(), std::move(text)};
+  return AvroReader(schema, type, {}).read(bytes, value);
 }
 
 }  // namespace weir

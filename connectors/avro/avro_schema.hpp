@@ -1,26 +1,41 @@
-// Avro's bytes mean nothing without the schema they were written with. This is such a schema, as far as reading needs it. A value.
+// Avro's bytes mean nothing without the schema they were written with. This is such a schema, as far as reading and writing need it. A
+// value.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/registry/field_matching.hpp>
+#include <weir/registry/time_types.hpp>
 
 namespace weir {
 
 struct AvroType {
   enum class Kind : std::uint8_t { Null, Boolean, Int, Long, Float, Double, Bytes, String, Record, Enum, Array, Map, Fixed, Union };
+  /// From a logical type, or from the name that Kafka Connect and Debezium give in `connect.name`.
+  enum class Meaning : std::uint8_t {
+    None,
+    Decimal,
+    BigDecimal,       // bytes that hold the units as bytes, and the scale as an int
+    VariableDecimal,  // Debezium's record of scale and value
+    Uuid,             // of Fixed
+    Period,           // of Fixed: months, days and milliseconds
+  };
 
   Kind kind = Kind::Null;
-  std::vector<std::size_t> parts;  // fields, branches or the element, as places in the schema
-  std::vector<std::string> names;  // of fields or symbols
-  std::int64_t size = 0;           // of Fixed, in bytes
-  // From logical types:
-  bool days = false;         // the number is a date
-  std::int64_t per_ms = 1;   // the number is a time with so many units in a millisecond
-  std::optional<int> scale;  // the bytes are a decimal with so many digits behind the point
+  std::string name;                                  // full; of a type without a name, that of its kind
+  std::vector<std::size_t> parts;                    // fields, branches or the element, as places in the schema
+  std::vector<SchemaField> fields;                   // of Record
+  std::vector<std::optional<std::string>> defaults;  // of the fields, encoded
+  std::vector<std::string> symbols;                  // of Enum
+  std::int64_t size = 0;                             // of Fixed, in bytes
+  Meaning meaning = Meaning::None;
+  const TimeType* time = nullptr;  // of Int and Long
+  DecimalType digits{};            // the precision may be above 38
 };
 
 std::string_view name_of(AvroType::Kind kind);
@@ -28,6 +43,23 @@ std::string_view name_of(AvroType::Kind kind);
 /// The first type is that of the whole value. Types may hold themselves.
 using AvroSchema = std::vector<AvroType>;
 
-Result<AvroSchema> parse_avro_schema(std::string_view json);
+/// `imports` define named types that it uses.
+Result<AvroSchema> parse_avro_schema(std::string_view json, std::span<const ImportedSchema> imports = {});
+
+inline void append_avro_long(std::string& out, std::int64_t number) {
+  std::uint64_t bits = static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);
+  for (; bits >= 0x80; bits >>= 7) out += static_cast<char>(bits | 0x80);
+  out += static_cast<char>(bits);
+}
+
+inline void append_avro_bytes(std::string& out, std::string_view bytes) {
+  append_avro_long(out, std::ssize(bytes));
+  out += bytes;
+}
+
+template <class Real>
+void append_avro_real(std::string& out, Real number) {
+  out.append(reinterpret_cast<const char*>(&number), sizeof number);
+}
 
 }  // namespace weir

@@ -55,6 +55,11 @@ void describe(CURL* transfer, const StoreRequest& request) {
   curl_easy_setopt(transfer, CURLOPT_LOW_SPEED_TIME, kSilentSeconds);
   curl_easy_setopt(transfer, CURLOPT_TIMEOUT_MS, static_cast<long>(request.limit.count()));
   if (request.direct) curl_easy_setopt(transfer, CURLOPT_PROXY, "");
+  if (const ClientCertificate& own = request.certificate; !own.certificate.empty()) {
+    curl_easy_setopt(transfer, CURLOPT_SSLCERT, own.certificate.c_str());
+    if (!own.key.empty()) curl_easy_setopt(transfer, CURLOPT_SSLKEY, own.key.c_str());
+    curl_easy_setopt(transfer, CURLOPT_KEYPASSWD, own.password.c_str());  // also an empty one, or OpenSSL asks at the terminal
+  }
   if (request.method == "HEAD") curl_easy_setopt(transfer, CURLOPT_NOBODY, 1L);
   if (request.method == "PUT" || request.method == "POST") {
     curl_easy_setopt(transfer, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));

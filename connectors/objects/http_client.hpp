@@ -14,6 +14,13 @@ namespace weir {
 /// For the first request of a job, so that a wrong address is told within ten seconds.
 inline constexpr Duration kFirstRequestLimit{8'000};
 
+/// PEM files by which a client shows who it is.
+struct ClientCertificate {
+  std::string certificate = {};  // empty: none
+  std::string key = {};          // empty: it is in the certificate's file
+  std::string password = {};     // of the key
+};
+
 struct StoreRequest {
   std::string method = "GET";
   std::string url = {};
@@ -21,6 +28,7 @@ struct StoreRequest {
   std::string_view body = {};             // of PUT and POST
   Duration limit{0};                      // for all of it; 0: as long as bytes move
   bool direct = false;                    // not by a proxy that the environment names
+  ClientCertificate certificate = {};
 };
 
 struct StoreAnswer {

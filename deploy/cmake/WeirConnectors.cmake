@@ -22,10 +22,16 @@ set_property(GLOBAL PROPERTY WEIR_BASE_redis queues)
 set_property(GLOBAL PROPERTY WEIR_BASE_mqtt queues)
 set_property(GLOBAL PROPERTY WEIR_BASE_rabbitmq queues)
 
-# A format for Kafka's messages. It asks its registry with the HTTP client of objects.
-set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS avro)
+# Formats for Kafka's messages. They ask their schema registry with the HTTP client of objects; registry has JSON Schema itself.
+set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS registry avro protobuf)
+set_property(GLOBAL PROPERTY WEIR_CLIENT_registry libcurl libcurl4-openssl-dev)
 set_property(GLOBAL PROPERTY WEIR_CLIENT_avro libcurl libcurl4-openssl-dev)
-set_property(GLOBAL PROPERTY WEIR_BASE_avro objects)
+set_property(GLOBAL PROPERTY WEIR_CLIENT_protobuf "libcurl protobuf<4" "libcurl4-openssl-dev libprotobuf-dev")
+set_property(GLOBAL PROPERTY WEIR_BASE_registry objects)
+set_property(GLOBAL PROPERTY WEIR_BASE_avro registry objects)
+set_property(GLOBAL PROPERTY WEIR_BASE_protobuf registry objects)
+# A header that only the connector's own sources need, and Debian's package of it. libprotobuf has the parser's code, but not its header.
+set_property(GLOBAL PROPERTY WEIR_HEADER_protobuf google/protobuf/compiler/parser.h libprotoc-dev)
 
 # weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client library is there.
 function(weir_find_client name)

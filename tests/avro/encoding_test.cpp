@@ -7,6 +7,7 @@
 #include <weir/avro/avro_writing.hpp>
 #include <weir/connectors/json_writing.hpp>
 
+#include "registry/bodies.hpp"
 #include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/seeds.hpp"
@@ -100,7 +101,7 @@ TEST_CASE("another writer's fields are found by name, and its logical types are 
 TEST_CASE("what does not fit or would never end is refused") {
   CHECK(read<Sale>(R"({"type":"record","name":"A","fields":[]})", "") ==
         "field 'day': the message's schema lacks it; make it a std::optional");
-  CHECK(read<std::uint8_t>(R"("int")", "\1") == "Avro's int does not fit uint8");
+  CHECK(read<std::uint8_t>(R"("int")", "\1") == "-1 does not fit uint8");
   CHECK(read<int>(R"("int")", "\2\2") == "bytes follow behind the value");
   CHECK(read<std::string>(R"("string")", "\1") == "the message ends too early");
   CHECK(read<int>(R"("Other")", "").ends_with("does not define: \"Other\""));
@@ -112,20 +113,14 @@ TEST_CASE("what does not fit or would never end is refused") {
 
 TEST_CASE("damaged schemas and messages are read or refused") {
   std::mt19937_64 random(testing::Seeds(1).first);
-  const auto damaged = [&](std::string bytes, std::uint64_t hits) {
-    for (; hits > 0; --hits) {
-      const std::string piece =
-          random() % 2 == 0 ? bytes.substr(random() % bytes.size(), random() % 8) : std::string(1, static_cast<char>(random()));
-      bytes.replace(random() % bytes.size(), random() % 2 == 0 ? piece.size() : random() % 4, piece);
-    }
-    return bytes;
-  };
+  const auto damaged = [&](const std::string& bytes, std::uint64_t hits) { return testing::damaged(bytes, hits, random); };
   const std::string own = avro_schema_text(value_type<Own>(), "Own");
   const std::string sale = sale_bytes();
+  const std::string own_value = own_bytes();
   int good = 0;
   for (int round = 0; round < 15'000; ++round) {
     good += read<Sale>(damaged(kSale, random() % 2), damaged(sale, random() % 3)).starts_with('{') ? 1 : 0;
-    good += read<Own>(damaged(own, random() % 2), damaged(own_bytes(), random() % 3)).starts_with('{') ? 1 : 0;
+    good += read<Own>(damaged(own, random() % 2), damaged(own_value, random() % 3)).starts_with('{') ? 1 : 0;
   }
   CHECK(good > 3'000);
   CHECK(good < 27'000);

@@ -350,6 +350,7 @@ class Image(unittest.TestCase):
                 self.fail(f"{library} is of no package")
         (install,) = [line for line in instructions("RUN") if "apt-get install" in line]
         listed = set(re.findall(r"\bz?lib\S+", install.split("&&")[1]))
+        packages.add("libprotobuf32")  # for users' bundles; none of those here has that connector
         # of every Debian system, and of libstdc++6
         self.assertEqual(listed, packages - {"libc6", "libgcc-s1"})
 

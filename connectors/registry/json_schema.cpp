@@ -1,0 +1,131 @@
+#include <weir/registry/json_schema.hpp>
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include <weir/connectors/message_format.hpp>
+#include <weir/registry/field_matching.hpp>
+#include <weir/registry/json_bodies.hpp>
+
+namespace weir {
+namespace {
+
+bool holds_times(const ValueType& type) {
+  if (type.element != nullptr) return holds_times(*type.element);
+  const bool is_time = converts_to(ValueSort::Instant, type) || converts_to(ValueSort::Span, type);
+  return is_time || std::ranges::any_of(type.parts, [](const ValuePart& part) { return holds_times(*part.type); });
+}
+
+class JsonBodyReader final : public BodyReader {
+ public:
+  JsonBodyReader(std::string title, const ValueType& type, const ReadingRules& rules, std::string warning)
+      : title_(std::move(title)),
+        match_(match_fields({}, type, rules.name_field)),
+        choice_(title_.empty() ? nullptr : choice_for(title_, type, rules.name_field)),
+        members_(type),
+        warning_(std::move(warning)) {
+    if (choice_ != nullptr && choice_->type->element->kind != Kind::Record) choice_ = nullptr;
+    if (match_.name != nullptr) members_.parts.erase(members_.parts.begin() + (match_.name - type.parts.data()));
+    slot_ = choice_ != nullptr ? *choice_->type : slot_of(members_);
+    parser_ = make_message_parser("", *slot_.element, {.time_unit = rules.time_unit});
+  }
+
+  std::optional<BodyFault> read(std::string_view body, void* value) override {
+    const auto error = parser_->parse(message_row(body, 1), slot_, choice_ != nullptr ? choice_->of(value) : value);
+    if (error) return BodyFault{std::max<std::size_t>(error->column, 1) - 1, without_place(error->message)};
+    put_name(match_, title_, value);
+    return std::nullopt;
+  }
+
+  std::string take_warning() override { return warning_.empty() ? without_place(parser_->take_warning()) : std::exchange(warning_, {}); }
+
+ private:
+  static std::string without_place(const std::string& message) {
+    const std::size_t colon = message.find(": ");
+    return colon == std::string::npos ? message : message.substr(colon + 2);
+  }
+
+  const std::string title_;
+  const FieldMatch match_;
+  const ValuePart* choice_;
+  ValueType members_;  // the record without its name field
+  ValueType slot_;
+  std::unique_ptr<RowParser> parser_;
+  std::string warning_;
+};
+
+std::string json_string(std::string_view text) {
+  std::string quoted;
+  append_json_text(quoted, text);
+  return quoted;
+}
+
+std::string json_keywords(const ValueType& type, std::string_view name_field);
+
+std::string object_keywords(const ValueType& type, std::string_view name_field) {
+  std::string properties;
+  std::string required;
+  for (const ValuePart* part : match_fields({}, type, name_field).unmatched) {
+    properties += (properties.empty() ? "" : ",") + json_string(part->name) + ":{" + json_keywords(*part->type, name_field) + "}";
+    if (part->type->kind != Kind::Optional) required += (required.empty() ? "" : ",") + json_string(part->name);
+  }
+  return R"("type":"object","properties":{)" + properties + R"(},"required":[)" + required + R"(],"additionalProperties":false)";
+}
+
+/// The members of the type's schema, without the braces.
+std::string json_keywords(const ValueType& type, std::string_view name_field) {
+  std::string list;
+  for (const EnumSymbol& symbol : type.symbols) list += (list.empty() ? "" : ",") + json_string(symbol.name);
+  if (!list.empty()) return R"("type":"string","enum":[)" + list + "]";
+  if (type.is_json) return "";
+  switch (type.kind) {
+    case Kind::Bool: return R"("type":"boolean")";
+    case Kind::Float32:
+    case Kind::Float64:
+    case Kind::Decimal64:
+    case Kind::Decimal128: return R"("type":"number")";
+    case Kind::Text:
+    case Kind::TimeOfDay: return R"("type":"string")";
+    case Kind::Time:
+    case Kind::Timestamp: return R"("type":"string","format":"date-time")";
+    case Kind::Date: return R"("type":"string","format":"date")";
+    case Kind::Optional: return R"("anyOf":[{"type":"null"},{)" + json_keywords(*type.element, name_field) + "}]";
+    case Kind::Map:
+      if (type.element->parts[0].type->kind == Kind::Text)
+        return R"("type":"object","additionalProperties":{)" + json_keywords(*type.element->parts[1].type, name_field) + "}";
+      [[fallthrough]];
+    case Kind::List: return R"("type":"array","items":{)" + json_keywords(*type.element, name_field) + "}";
+    case Kind::Record: return object_keywords(type, name_field);
+    case Kind::Tuple:
+      for (const ValuePart& part : type.parts) list += (list.empty() ? "{" : ",{") + json_keywords(*part.type, name_field) + "}";
+      return R"("type":"array","items":[)" + list + "]";
+    default: return R"("type":"integer")";
+  }
+}
+
+}  // namespace
+
+Result<std::unique_ptr<BodyReader>> json_body_reader(const RegisteredSchema& schema, const ValueType& type, const ReadingRules& rules) {
+  const auto parsed = nlohmann::json::parse(schema.text, nullptr, false);
+  if (!parsed.is_object() && !parsed.is_boolean()) return Error{"the schema cannot be read as JSON Schema"};
+  const bool has_title = parsed.contains("title") && parsed.at("title").is_string();
+  const auto names = [&](const char* prefix) { return schema.text.find(prefix) != std::string::npos; };
+  std::string warning;
+  if (holds_times(type) && (names("\"io.debezium.time.") || names("\"org.apache.kafka.connect.data.Date\"")))
+    warning = "its schema has times of Kafka Connect, whose units json_schema() does not read: numbers count .time_unit, or milliseconds";
+  return std::unique_ptr<BodyReader>(
+      std::make_unique<JsonBodyReader>(has_title ? parsed.at("title").get<std::string>() : "", type, rules, std::move(warning)));
+}
+
+std::string json_schema_text(const ValueType& type, const SchemaOptions& options) {
+  const std::string keywords = json_keywords(type, options.name_field);
+  return R"({"$schema":"http://json-schema.org/draft-07/schema#","title":)" + json_string(options.name) + (keywords.empty() ? "" : ",") +
+         keywords + "}";
+}
+
+SharedCodec json_schema(SchemaOptions options) {
+  return registry_codec(std::move(options), {"JSON", "json_schema()", json_body_reader, json_schema_text, json_body_writer});
+}
+
+}  // namespace weir
