@@ -118,9 +118,9 @@ if(WEIR_BUILD_TESTS)
   endforeach()
 
   # What needs Kafka together with another server.
-  if(TARGET auction_bids AND TARGET Weir::avro)
+  if(TARGET auction_bids AND TARGET Weir::avro AND TARGET Weir::protobuf)
     weir_add_tests(servers TIMEOUT 1200
-      LINK weir_contract Weir::kafka Weir::avro PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
+      LINK weir_contract Weir::kafka Weir::avro Weir::protobuf PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
     target_sources(servers PRIVATE kafka/broker.cpp kafka/topic.cpp kafka/topic_events.cpp)
     weir_add_job(shop_totals jobs/servers/shop_totals.cpp CONNECTORS kafka postgres)
     weir_optimize_less(shop_totals -O0)

@@ -20,6 +20,7 @@
 #include <weir/connectors/message_format.hpp>
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/message.hpp>
+#include <weir/kafka/message_parsers.hpp>
 #include <weir/kafka/partition_reader.hpp>
 #include <weir/kafka/topic_reader.hpp>
 
@@ -50,8 +51,7 @@ class KafkaPartition final : public SplitReader<T> {
 template <class T>
 class KafkaSource final : public Source<T>, public TopicReader {
  public:
-  KafkaSource(KafkaReading reading, MessageFormat format, SharedCodec codec)
-      : TopicReader(std::move(reading)), format_(std::move(format)), codec_(std::move(codec)) {}
+  KafkaSource(KafkaReading reading, MessageParsers::Options parsing) : TopicReader(std::move(reading)), parsers_(std::move(parsing)) {}
 
   std::vector<std::string> discover() override { return find_partitions(); }
   std::optional<Duration> rediscover() const override {
@@ -59,16 +59,14 @@ class KafkaSource final : public Source<T>, public TopicReader {
   }
   std::size_t concurrent_splits() const override { return kAllPartitions; }
   std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    auto parser =
-        codec_ ? codec_->make_parser(split, context) : make_message_parser(split, value_type<typename KafkaValue<T>::type>(), format_);
-    return std::make_unique<KafkaPartition<T>>(open_partition(split, from, std::move(parser), context));
+    auto values = parsers_.for_values(split, context);
+    return std::make_unique<KafkaPartition<T>>(open_partition(split, from, std::move(values), context, parsers_.for_keys(split, context)));
   }
 
  private:
   static constexpr std::size_t kAllPartitions = 1 << 20;
 
-  MessageFormat format_;
-  SharedCodec codec_;
+  MessageParsers parsers_;
 };
 
 }  // namespace detail
@@ -85,7 +83,7 @@ struct Kafka {
   std::string brokers = {};  // one or more to begin with, as host:port,host:port
   std::string topic = {};
   RowFormat format = is_text ? RowFormat::Text : RowFormat::Json;
-  SharedCodec codec = {};  // in place of a format: avro(…)
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) or json_schema(…)
   KafkaStart start = KafkaStart::beginning();
   KafkaEnd end = KafkaEnd::Never;
   std::string group = {};  // gets the offsets of complete checkpoints; also for KafkaStart::committed()
@@ -102,12 +100,15 @@ struct Kafka {
   KafkaCommit commit = KafkaCommit::AtCheckpoints;   // to `group`
   std::size_t prefetch_bytes = kKafkaPrefetchBytes;  // per task: memory for messages that are fetched and not yet read
   Notation notation = {};                            // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec key_codec = {};                        // for the keys of KafkaMessages
 
   std::unique_ptr<Source<T>> make() const {
     KafkaReading reading{{brokers, security, settings}, topic,  group,   start,    end,         look_every, errors,
                          detail::KafkaValue<T>::whole,  topics, pattern, end_time, end_offsets, commit,     prefetch_bytes};
+    const ValueType* key = detail::KafkaValue<T>::whole ? value_type<T>().parts.front().type->element : nullptr;
+    const MessageFormat text{.format = format, .delimiter = delimiter, .time_unit = time_unit, .notation = notation};
     return std::make_unique<detail::KafkaSource<T>>(
-        std::move(reading), MessageFormat{.format = format, .delimiter = delimiter, .time_unit = time_unit, .notation = notation}, codec);
+        std::move(reading), MessageParsers::Options{value_type<typename detail::KafkaValue<T>::type>(), key, text, codec, key_codec});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

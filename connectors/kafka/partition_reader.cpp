@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/hash.hpp>
+#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/kafka/partition_queue.hpp>
@@ -14,6 +15,7 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kHashedBytes = 256;  // of a message's key and value: with its time and size they tell it from others
+constexpr std::size_t kMostWarnings = 16;  // of a task's parsers; their texts have names from outside
 constexpr Duration kEndTimeGrace{2'000};   // for messages that are older than the end and still on their way
 
 std::string_view bytes_at(const void* bytes, std::size_t size) { return {static_cast<const char*>(bytes), bytes == nullptr ? 0 : size}; }
@@ -41,6 +43,19 @@ void add_headers(const rd_kafka_message_t& message, const ValueType& type, void*
       return true;
     });
   }
+}
+
+bool is_ready_for(CodecParser* codec, const rd_kafka_message_t& message, const void* bytes, std::size_t size) {
+  if (codec == nullptr || bytes == nullptr) return true;
+  if (const char* name = codec->schema_header()) {
+    rd_kafka_headers_t* headers = nullptr;
+    const void* value = nullptr;
+    std::size_t value_size = 0;
+    const bool has_it = rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR &&
+                        rd_kafka_header_get_last(headers, name, &value, &value_size) == RD_KAFKA_RESP_ERR_NO_ERROR && value != nullptr;
+    codec->set_schema_header(has_it ? std::optional(bytes_at(value, value_size)) : std::nullopt);
+  }
+  return codec->ready(bytes_at(bytes, size));
 }
 
 /// Whether librdkafka goes on by itself. Whether a topic that it does not find is gone, the watch finds out.
@@ -71,6 +86,7 @@ PartitionReader::PartitionReader(KafkaClient& client, std::string name, Partitio
       context_(context),
       parser_(std::move(parser)),
       codec_(dynamic_cast<CodecParser*>(parser_.get())),
+      key_codec_(dynamic_cast<CodecParser*>(options_.key_parser.get())),
       bad_rows_(name_, options_.errors, context),
       next_(from.offset - 1) {
   options_.view->next = next_;
@@ -89,9 +105,17 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
   const ReadResult result = queue_ && !at_end() ? read_messages(batch, type, records, max_records) : wait();
   options_.view->next.store(next_, std::memory_order_relaxed);
   bad_rows_.flush();
-  if (const std::string warning = parser_->take_warning(); !warning.empty() && !std::exchange(options_.warned, true))
-    warn(context_.name(), warning);
+  pass_on_warning(*parser_);
+  if (options_.key_parser) pass_on_warning(*options_.key_parser);
   return at_end() ? ReadResult::end() : result;
+}
+
+void PartitionReader::pass_on_warning(RowParser& parser) {
+  const std::string warning = parser.take_warning();
+  if (warning.empty() || options_.warned.size() == kMostWarnings) return;
+  std::string gist = warning.substr(std::min(warning.find(": "), warning.size()));  // without its place and its numbers
+  std::erase_if(gist, ascii::is_digit);
+  if (options_.warned.insert(std::move(gist)).second) warn(context_.name(), warning);
 }
 
 ReadResult PartitionReader::wait() {
@@ -117,7 +141,7 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       stage_ = Stage::Ended;
       break;
     }
-    if (is_new && codec_ != nullptr && !codec_->ready(bytes_at(front->payload, front->len))) {
+    if (is_new && !can_parse(*front)) {
       waits = ReadResult::cannot_read();
       break;
     }
@@ -157,6 +181,10 @@ void PartitionReader::remember(const rd_kafka_message_t& message) {
   options_.last.hash = hash_of_message(message);
 }
 
+bool PartitionReader::can_parse(const rd_kafka_message_t& message) {
+  return is_ready_for(codec_, message, message.payload, message.len) && is_ready_for(key_codec_, message, message.key, message.key_len);
+}
+
 void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {
   const bool deletes = message.payload == nullptr;
   if (deletes && !options_.whole_messages) return;
@@ -171,8 +199,6 @@ std::optional<FormatError> PartitionReader::read_whole(const rd_kafka_message_t&
   std::optional<FormatError> error;
   type.add(records, [&](void* record) {
     const std::vector<ValuePart>& parts = type.element->parts;  // in the order in which KafkaMessage names them
-    const auto key = static_cast<const char*>(message.key);
-    if (key != nullptr) static_cast<std::optional<std::string>*>(parts[0].of(record))->emplace(key, message.key_len);
     rd_kafka_timestamp_type_t kind = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
     const std::int64_t time = rd_kafka_message_timestamp(&message, &kind);
     if (kind != RD_KAFKA_TIMESTAMP_NOT_AVAILABLE) static_cast<EventTime*>(parts[2].of(record))->ms = time;
@@ -182,11 +208,23 @@ std::optional<FormatError> PartitionReader::read_whole(const rd_kafka_message_t&
 
     const ValueType& value = *parts[1].type;
     const bool may_be_absent = value.kind == Kind::Optional;
-    if (message.payload == nullptr) return may_be_absent;
-    error = parser_->parse(row, may_be_absent ? value : slot_of(value), parts[1].of(record));
+    if (message.payload == nullptr && !may_be_absent) return false;
+    if (message.key != nullptr) error = read_key(message, *parts[0].type, parts[0].of(record));
+    if (!error && message.payload != nullptr) error = parser_->parse(row, may_be_absent ? value : slot_of(value), parts[1].of(record));
     return !error;
   });
   return error;
+}
+
+/// `type` is that of an optional.
+std::optional<FormatError> PartitionReader::read_key(const rd_kafka_message_t& message, const ValueType& type, void* key) const {
+  const std::string_view bytes = bytes_at(message.key, message.key_len);
+  if (options_.key_parser) return options_.key_parser->parse(message_row(bytes, static_cast<std::uint64_t>(message.offset)), type, key);
+  type.add(key, [&](void* text) {
+    type.element->set_text(text, bytes);
+    return true;
+  });
+  return std::nullopt;
 }
 
 void PartitionReader::take_event(int error, std::int64_t offset, const std::string& text) {

@@ -8,6 +8,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <weir/connectors/bad_rows.hpp>
@@ -47,7 +48,8 @@ struct PartitionOptions {
   std::size_t prefetch_bytes = 0;
   std::shared_ptr<kafka::PartitionView> view;  // owned with the watch while that looks
   LastKafkaMessage& last;                      // kept up to date by the reader
-  bool& warned;                                // a parser of the task has given its warning, which all would give
+  std::set<std::string>& warned;               // what the task's parsers have warned of, since all would say the same
+  std::unique_ptr<RowParser> key_parser = nullptr;  // null: keys are bytes
 };
 
 class PartitionReader {
@@ -91,8 +93,12 @@ class PartitionReader {
   bool recognize(const rd_kafka_message_s& message);
   void remember(const rd_kafka_message_s& message);
   bool lies_behind_end(const rd_kafka_message_s& message) const;
+  /// False while a codec waits for the message's schema.
+  bool can_parse(const rd_kafka_message_s& message);
+  void pass_on_warning(RowParser& parser);
   void add(const rd_kafka_message_s& message, const ValueType& type, void* records);
   std::optional<FormatError> read_whole(const rd_kafka_message_s& message, const Row& row, const ValueType& type, void* records);
+  std::optional<FormatError> read_key(const rd_kafka_message_s& message, const ValueType& type, void* key) const;
   void take_event(int error, std::int64_t offset, const std::string& text);
 
   KafkaClient& client_;
@@ -101,6 +107,7 @@ class PartitionReader {
   OperatorContext& context_;
   std::unique_ptr<RowParser> parser_;
   CodecParser* codec_;  // the parser, if it may have to wait
+  CodecParser* key_codec_;  // likewise
   BadRowHandler bad_rows_;
   Stage stage_ = Stage::Fetching;
   std::int64_t next_;                             // offset; negative: the beginning

@@ -165,7 +165,8 @@ std::optional<std::int64_t> TopicReader::end_of(const std::string& split) const 
 }
 
 std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& split, const SplitPosition& from,
-                                                             std::unique_ptr<RowParser> parser, OperatorContext& context) {
+                                                             std::unique_ptr<RowParser> parser, OperatorContext& context,
+                                                             std::unique_ptr<RowParser> key_parser) {
   using Kind = KafkaStart::Kind;
   const Kind start = reading_.start.kind();
   if (!choice_.has(kafka::topic_of(split))) warn(context.name(), split + " is no longer among the source's topics, and is not read on");
@@ -182,7 +183,8 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
                            .prefetch_bytes = prefetch_bytes_,
                            .view = watch_->view(split),
                            .last = last,
-                           .warned = warned_};
+                           .warned = warned_,
+                           .key_parser = std::move(key_parser)};
   return std::make_unique<PartitionReader>(*fetcher_, split, std::move(options), from, std::move(parser), context);
 }
 

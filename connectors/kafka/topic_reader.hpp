@@ -40,7 +40,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   /// "bids/0", "bids/1", …
   std::vector<std::string> find_partitions();
   std::unique_ptr<PartitionReader> open_partition(const std::string& split, const SplitPosition& from, std::unique_ptr<RowParser> parser,
-                                                  OperatorContext& context);
+                                                  OperatorContext& context, std::unique_ptr<RowParser> key_parser = nullptr);
   const KafkaReading& reading() const { return reading_; }
 
  private:
@@ -63,7 +63,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   std::size_t prefetch_bytes_ = 0;                // of a partition
   KafkaOffsets starts_;
   KafkaOffsets ends_;  // where reading ends, if it does
-  bool warned_ = false;
+  std::set<std::string> warned_;
   std::map<std::string, LastKafkaMessage> last_messages_;
   std::vector<LastKafkaMessage>* stored_ = nullptr;
   std::map<CheckpointId, KafkaOffsets> uncommitted_;

@@ -43,8 +43,8 @@ struct KafkaTopic {
   std::string brokers = {};  // one or more to begin with, as host:port,host:port
   std::string topic = {};
   std::optional<RowFormat> format = {};  // empty: text for std::string, otherwise JSON
-  SharedCodec codec = {};                // in place of a format: avro(…)
-  std::string key = {};                  // the field of the record that becomes the message's key
+  SharedCodec codec = {};                // in place of a format: avro(…), protobuf(…) or json_schema(…)
+  std::string key = {};                  // the field of the record that becomes the message's key, or several: "shop,id"
   KafkaPartitioning partitioning = KafkaPartitioning::ByKey;
   KafkaCompression compression = KafkaCompression::Lz4;
   KafkaSecurity security = {};
@@ -59,6 +59,7 @@ struct KafkaTopic {
   KafkaDelivery delivery = KafkaDelivery::ExactlyOnce;
   KafkaTimestamps timestamps = KafkaTimestamps::Publishing;
   Notation notation = {};  // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec key_codec = {};  // without one, keys are text or JSON
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 

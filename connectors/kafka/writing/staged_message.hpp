@@ -2,7 +2,8 @@
 //
 //   rows    := (key:field value:field extras:field topic:field?)*                the topic: what follows the sink's own, if the layout has it
 //   extras  := nothing | time:number partition:number (name:field value:field)*  time 0: now; partition -1: by key
-//   layout  := "topics"? "unmarked"?                                             the latter of a sink that wrote no markers
+//   layout  := ("topics" heads?)? "unmarked"?                                    the latter of a sink that wrote no markers
+//   heads   := "\n" value:line "\n" key:line "\n"                                what codecs have left to do; see deferred_heads.hpp
 #pragma once
 
 #include <weir/connectors/staged_fields.hpp>

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <set>
 
+#include <weir/kafka/deferred_heads.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
 #include <weir/kafka/topic_rules.hpp>
@@ -22,7 +23,8 @@ class TopicPublisher final : public Publisher {
   TopicPublisher(KafkaWriting writing, PublisherContext context)
       : writing_(std::move(writing)),
         context_(std::move(context)),
-        client_(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}}) {
+        client_(KafkaClient::Role::Writer, writing_.cluster, {{"allow.auto.create.topics", "false"}}),
+        heads_(writing_.topic, writing_.value_codec, writing_.key_codec, context_.stop) {
     if (const auto size = writing_.cluster.settings.find("batch.size"); size != writing_.cluster.settings.end())
       std::from_chars(size->second.data(), size->second.data() + size->second.size(), batch_bytes_);
     if (!writing_.by_record) look_at("");
@@ -37,7 +39,8 @@ class TopicPublisher final : public Publisher {
     for (auto& lanes = context_.lanes; lanes.at(0) != parcel.lane; lanes.erase(lanes.begin())) producers_.erase(lanes.front());
     refusals_.clear();
     StagedMessages messages;
-    for (std::size_t at = 0; at < parcel.rows.size();) at += messages.emplace_back(staged_message_at(parcel.rows, at, parcel.layout)).bytes;
+    const std::string_view rows = heads_.open(parcel);
+    for (std::size_t at = 0; at < rows.size();) at += messages.emplace_back(staged_message_at(rows, at, parcel.layout)).bytes;
     if (!has_markers()) {
       send_unmarked(parcel, messages);
       return parcel.number;
@@ -97,9 +100,10 @@ class TopicPublisher final : public Publisher {
     std::set<std::string_view> fresh;
     std::erase_if(messages, [&](const StagedKafkaMessage& message) {
       const auto known = rules_.find(message.topic);
-      if (known != rules_.end() && !known->second.fault_of(message)) return false;
-      const TopicRules& rules = fresh.insert(message.topic).second ? look_at(message.topic) : known->second;
-      std::optional<RowFault> fault = rules.fault_of(message);
+      std::optional<RowFault> fault;
+      if (known == rules_.end() || known->second.fault_of(message))
+        fault = (fresh.insert(message.topic).second ? look_at(message.topic) : known->second).fault_of(message);
+      if (!fault) fault = heads_.complete(message);  // only now, so that no schema is registered for a topic that is not there
       if (!fault) return false;
       refusals_.push_back(leave_out(parcel, message.offset, *std::move(fault)));
       return true;
@@ -202,6 +206,7 @@ class TopicPublisher final : public Publisher {
   const KafkaWriting writing_;
   PublisherContext context_;  // without the lanes that are done
   KafkaClient client_;        // for questions about topics
+  DeferredHeads heads_;
   std::map<std::string, TopicRules, std::less<>> rules_;
   std::size_t batch_bytes_ = kUsualBatchBytes;
   std::map<std::string, MessageProducer> producers_;  // by lane

@@ -5,6 +5,7 @@
 // sending fewer and fewer messages, in transactions that are aborted. Without transactions those that it takes meanwhile may come twice.
 #pragma once
 
+#include <weir/connectors/message_codec.hpp>
 #include <weir/connectors/publisher.hpp>
 #include <weir/kafka/cluster.hpp>
 
@@ -20,6 +21,8 @@ struct KafkaWriting {
   std::string transactional_prefix = "weir-";
   bool by_record = false;
   std::shared_ptr<KnownRules> known = nullptr;  // owned with the sink's task, which reads it; may be null
+  SharedCodec value_codec = {};
+  SharedCodec key_codec = {};
 };
 
 std::unique_ptr<Publisher> connect_to_topic(const KafkaWriting& writing, const PublisherContext& context);
