@@ -90,9 +90,17 @@ PartitionReader::PartitionReader(KafkaClient& client, std::string name, Partitio
       bad_rows_(name_, options_.errors, context),
       next_(from.offset - 1) {
   options_.view->next = next_;
+  const bool is_beyond_log = options_.ends_with_log && next_ > *options_.end;
+  unchecked_ = is_beyond_log || (options_.ends_with_log && next_ == *options_.end && options_.last.offset >= 0);
   if (at_end()) return;
-  if (options_.starts_now && next_ > 0) fetch_from(next_ - 1);  // so that there is a last message before the first one comes
-  else fetch_again();
+  if (is_beyond_log) {
+    fetched_ = next_;
+    await_bounds(Stage::OutOfRange);
+  } else if (options_.starts_now && next_ > 0) {
+    fetch_from(next_ - 1);  // so that there is a last message before the first one comes
+  } else {
+    fetch_again();
+  }
 }
 
 PartitionReader::~PartitionReader() = default;
@@ -152,6 +160,7 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       continue;
     }
     if (!recognize(*message)) return ReadResult::more();
+    unchecked_ = false;
     if (is_new) {
       if (batch.size() == 0) batch.origin.position = message->offset;
       next_ = message->offset + 1;
@@ -228,7 +237,10 @@ std::optional<FormatError> PartitionReader::read_key(const rd_kafka_message_t& m
 }
 
 void PartitionReader::take_event(int error, std::int64_t offset, const std::string& text) {
-  if (error == RD_KAFKA_RESP_ERR__PARTITION_EOF) next_ = std::max(next_, offset);  // behind markers and aborted messages
+  if (error == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+    next_ = std::max(next_, offset);  // behind markers and aborted messages
+    unchecked_ = false;
+  }
   if (passes(error)) return;
   if (error != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
     throw Failure("cannot read " + name_ + " behind offset " + std::to_string(next_) + ": " + text);
@@ -274,6 +286,7 @@ void PartitionReader::judge_bounds() {
   const std::int64_t first = options_.view->first;
   const std::int64_t end = options_.view->end;
   options_.last.offset = -1;
+  unchecked_ = false;
   if (stage_ == Stage::OutOfRange) {
     if (next_ < 0 || (fetched_ < first && first <= next_ && next_ <= end)) return fetch_from(next_);  // only what was read has expired
     const std::string reached = "the job goes on at offset " + std::to_string(next_);

@@ -50,6 +50,7 @@ struct PartitionOptions {
   LastKafkaMessage& last;                      // kept up to date by the reader
   std::set<std::string>& warned;               // what the task's parsers have warned of, since all would say the same
   std::unique_ptr<RowParser> key_parser = nullptr;  // null: keys are bytes
+  bool ends_with_log = false;                       // `end` is where the partition ended when the task began
 };
 
 class PartitionReader {
@@ -75,7 +76,7 @@ class PartitionReader {
     Ended,
   };
 
-  bool at_end() const { return stage_ == Stage::Ended || (options_.end && next_ >= *options_.end); }
+  bool at_end() const { return stage_ == Stage::Ended || (options_.end && next_ >= *options_.end && !unchecked_); }
   bool bounded() const { return options_.end || options_.end_time; }
   /// Acts on what the watch has seen.
   void heed_watch();
@@ -113,6 +114,7 @@ class PartitionReader {
   std::int64_t next_;                             // offset; negative: the beginning
   std::int64_t fetched_ = -1;                     // the offset that was last asked for
   std::uint64_t doubts_ = 0;                      // of the watch, that were acted on
+  bool unchecked_ = false;                        // nothing is left to read, unless the partition is no longer the one that was read
   bool markers_may_follow_ = false;               // the last message
   std::unique_ptr<kafka::PartitionQueue> queue_;  // while it is fetching
 };

@@ -81,7 +81,7 @@ void TopicReader::take_known(OperatorContext& context, const std::vector<std::st
 Result<kafka::PartitionNames> TopicReader::ask_partitions() {
   auto found = choice_.find(*asker_, continued_ ? kPatience : kFirstPatience);
   if (!found && continued_ && !reading_.bounded() && !asker_->refused()) return found;
-  if (!found && continued_) throw Failure(found.error().message);
+  if (!found && (continued_ || !first_attempt_)) throw Failure(found.error().message);
   if (!found) throw PermanentFailure(found.error().message);
   if (!continued_) choice_.require_in(*found, reading_.cluster.brokers);
   return found;
@@ -184,7 +184,8 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
                            .view = watch_->view(split),
                            .last = last,
                            .warned = warned_,
-                           .key_parser = std::move(key_parser)};
+                           .key_parser = std::move(key_parser),
+                           .ends_with_log = ends_.contains(split) && !reading_.end_offsets.contains(split)};
   return std::make_unique<PartitionReader>(*fetcher_, split, std::move(options), from, std::move(parser), context);
 }
 

@@ -127,6 +127,23 @@ TEST_CASE_FIXTURE(ChangingTopics, "a topic that was made again fails the job, or
   WEIR_CHECK_REFUSED("cannot go on: again/0 of Kafka at", running.read());
 }
 
+TEST_CASE_FIXTURE(ChangingTopics, "a bounded job notices a topic that was made again, also if that ends at its position or before it") {
+  WEIR_NEEDS_BROKER();
+  auto nightly = source_of("nightly");
+  nightly.end = KafkaEnd::Now;
+  write("nightly", 0, 10);
+  const Stored stored = stored_after(nightly, SIZE_MAX);
+  CHECK(DrivenSource(nightly, stored).read().empty());
+  delete_topic(broker(), "nightly");
+  broker().create("nightly", 1);
+  const Texts few = write("nightly", 100, 105);
+  WEIR_CHECK_REFUSED("has gone back: the job goes on at offset 10", DrivenSource(nightly, stored).read());
+  CHECK(DrivenSource(reading_on(nightly), stored).read() == few);
+  write("nightly", 105, 110);
+  WEIR_CHECK_REFUSED("is no longer the same: the message at offset 9 is not", DrivenSource(nightly, stored).read());
+  CHECK(DrivenSource(reading_on(nightly), stored).read().size() == 10);
+}
+
 TEST_CASE_FIXTURE(ChangingTopics, "a topic that is deleted under the job fails it") {
   WEIR_NEEDS_BROKER();
   DrivenSource running(source_of("deleted"));
