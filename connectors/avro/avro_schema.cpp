@@ -38,7 +38,9 @@ void read_meaning(const json& text, AvroType& type) {
   const std::string logical = text_member(text, "logicalType");
   const std::string connect = text_member(text, "connect.name");
   if (type.kind == Base::Int || type.kind == Base::Long) {
-    for (const std::string& name : {connect, logical}) {
+    const std::size_t dash = logical.rfind('-');  // a writer's own type, such as duration-micros, names its unit as Avro's do
+    const std::string by_unit = dash == std::string::npos ? "" : "timestamp" + logical.substr(dash);
+    for (const std::string& name : {by_unit, connect, logical}) {
       if (const TimeType* time = time_type_named(name)) type.time = time;
     }
   } else if (type.kind == Base::Bytes || type.kind == Base::Fixed) {

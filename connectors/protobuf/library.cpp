@@ -111,7 +111,8 @@ struct MessageList {
 bool has_fields(const pb::Descriptor& message, std::initializer_list<Field::CppType> types) {
   int index = 0;
   const auto is_next = [&](Field::CppType type) {
-    return !message.field(index)->is_repeated() && message.field(index++)->cpp_type() == type;
+    const Field& field = *message.field(index++);
+    return !field.is_repeated() && field.cpp_type() == type;
   };
   return message.field_count() == std::ssize(types) && std::ranges::all_of(types, is_next);
 }
@@ -158,7 +159,8 @@ std::string short_symbol(const pb::EnumValueDescriptor& symbol) {
   for (const char letter : symbol.type()->name()) {
     if (letter == '_') continue;
     at = name.find_first_not_of('_', at);
-    if (at == std::string::npos || ascii::lower(name[at++]) != ascii::lower(letter)) return name;
+    if (at == std::string::npos || ascii::lower(name[at]) != ascii::lower(letter)) return name;
+    ++at;
   }
   return at + 1 < name.size() && name[at] == '_' ? name.substr(at + 1) : name;
 }

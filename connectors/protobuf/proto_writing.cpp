@@ -24,7 +24,7 @@ using Setter = void (pb::Reflection::*)(pb::Message*, const Field*, T) const;
 /// `of` makes the field's value of the record's.
 template <class T, class Of>
 Fill setting(const Field& field, Setter<T> set, Setter<T> add, Of of) {
-  return [&field, put = field.is_repeated() ? add : set, of](pb::Message& message, const void* value) mutable {
+  return [&field, put = field.is_repeated() ? add : set, of = std::move(of)](pb::Message& message, const void* value) mutable {
     (message.GetReflection()->*put)(&message, &field, of(value));
   };
 }

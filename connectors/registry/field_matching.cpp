@@ -7,8 +7,11 @@
 namespace weir {
 namespace {
 
+/// What the field holds, also if it is optional.
+const ValueType& held_type(const ValuePart& part) { return part.type->kind == Kind::Optional ? *part.type->element : *part.type; }
+
 bool is_name_field(const ValuePart& part, std::string_view name_field) {
-  return !name_field.empty() && part.name == name_field && without_optional(*part.type).kind == Kind::Text;
+  return !name_field.empty() && part.name == name_field && held_type(part).kind == Kind::Text;
 }
 
 /// The index of the one item that passes the test; empty if none or several do.
@@ -81,7 +84,7 @@ void put_name(const FieldMatch& match, std::string_view name, void* record) {
 
 std::string_view name_in(const ValuePart& part, const void* record) {
   const void* text = part.type->kind == Kind::Optional ? present_in(*part.type, part.of(record)) : part.of(record);
-  return text == nullptr ? std::string_view() : without_optional(*part.type).text(text);
+  return text == nullptr ? std::string_view() : held_type(part).text(text);
 }
 
 const ValuePart* choice_for(std::string_view branch, const ValueType& record, std::string_view name_field) {

@@ -96,7 +96,8 @@ class JsonPlanner {
         if (depth > kDeepestSchema) throw PermanentFailure("the schema is nested too deeply");
         return true;
       };
-      if ((documents_[name] = Json::parse(text, shallow, false)).is_discarded()) throw PermanentFailure("the schema is no JSON");
+      documents_[name] = Json::parse(text, shallow, false);
+      if (documents_[name].is_discarded()) throw PermanentFailure("the schema is no JSON");
     };
     for (const ImportedSchema& imported : schema.imports) add(imported.name, imported.text);
     add("", schema.text);

@@ -19,13 +19,13 @@ bool holds_times(const ValueType& type) {
 
 class JsonBodyReader final : public BodyReader {
  public:
-  JsonBodyReader(std::string title, const ValueType& type, const ReadingRules& rules, std::string warning)
+  JsonBodyReader(std::string title, std::span<const SchemaField> properties, const ValueType& type, const ReadingRules& rules,
+                 std::string warning)
       : title_(std::move(title)),
         match_(match_fields({}, type, rules.name_field)),
-        choice_(title_.empty() ? nullptr : choice_for(title_, type, rules.name_field)),
+        choice_(title_.empty() ? nullptr : choice_for(title_, properties, type, rules.name_field)),
         members_(type),
         warning_(std::move(warning)) {
-    if (choice_ != nullptr && choice_->type->element->kind != Kind::Record) choice_ = nullptr;
     if (match_.name != nullptr) members_.parts.erase(members_.parts.begin() + (match_.name - type.parts.data()));
     slot_ = choice_ != nullptr ? *choice_->type : slot_of(members_);
     parser_ = make_message_parser("", *slot_.element, {.time_unit = rules.time_unit});
@@ -48,7 +48,7 @@ class JsonBodyReader final : public BodyReader {
 
   const std::string title_;
   const FieldMatch match_;
-  const ValuePart* choice_;
+  const ValuePart* const choice_;
   ValueType members_;  // the record without its name field
   ValueType slot_;
   std::unique_ptr<RowParser> parser_;
@@ -111,11 +111,15 @@ Result<std::unique_ptr<BodyReader>> json_body_reader(const RegisteredSchema& sch
   if (!parsed.is_object() && !parsed.is_boolean()) return Error{"the schema cannot be read as JSON Schema"};
   const bool has_title = parsed.contains("title") && parsed.at("title").is_string();
   const auto names = [&](const char* prefix) { return schema.text.find(prefix) != std::string::npos; };
+  std::vector<SchemaField> properties;
+  if (parsed.contains("properties")) {
+    for (const auto& property : parsed.at("properties").items()) properties.push_back({property.key()});
+  }
   std::string warning;
   if (holds_times(type) && (names("\"io.debezium.time.") || names("\"org.apache.kafka.connect.data.Date\"")))
     warning = "its schema has times of Kafka Connect, whose units json_schema() does not read: numbers count .time_unit, or milliseconds";
-  return std::unique_ptr<BodyReader>(
-      std::make_unique<JsonBodyReader>(has_title ? parsed.at("title").get<std::string>() : "", type, rules, std::move(warning)));
+  return std::unique_ptr<BodyReader>(std::make_unique<JsonBodyReader>(has_title ? parsed.at("title").get<std::string>() : "", properties,
+                                                                      type, rules, std::move(warning)));
 }
 
 std::string json_schema_text(const ValueType& type, const SchemaOptions& options) {

@@ -351,7 +351,10 @@ std::optional<std::string> uuid_bytes(std::string_view text) {
   if (text.size() != kUuidLetters) return std::nullopt;
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); at += 2) {
-    if ((at == 8 || at == 13 || at == 18 || at == 23) && text[at++] != '-') return std::nullopt;
+    if (at == 8 || at == 13 || at == 18 || at == 23) {
+      if (text[at] != '-') return std::nullopt;
+      ++at;
+    }
     unsigned byte = 0;
     const std::string_view pair = text.substr(at, 2);
     if (std::from_chars(pair.data(), pair.data() + pair.size(), byte, 16).ptr != pair.data() + pair.size()) return std::nullopt;

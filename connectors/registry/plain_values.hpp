@@ -100,8 +100,6 @@ Number narrowed(Int128 number, std::string_view what) {
 
 /// The value in an optional; null if there is none.
 const void* present_in(const ValueType& optional, const void* value);
-/// What an optional holds; any other type itself.
-inline const ValueType& without_optional(const ValueType& type) { return type.kind == Kind::Optional ? *type.element : type; }
 
 /// Between 16 bytes and "123e4567-e89b-12d3-a456-426614174000".
 std::string uuid_text(std::string_view bytes);
