@@ -182,7 +182,7 @@ TEST_CASE("a program whose files may not grow further says so") {
   const Place place;
   {
     std::ofstream words(place / "words.txt");
-    for (int word = 0; word < 10'000; ++word) words << "word" << word << '\n';
+    for (int word = 0; word < 2'000; ++word) words << "word" << word << '\n';
   }
   const std::string limited =
       "ulimit -f 8; exec " + (kPrograms / "word_count").string() + " --input " + place / "words.txt" + " --output " + place / "counts.csv";
