@@ -110,7 +110,7 @@ std::string ProgressReport::summary(JobOutcome::State state) const {
 
 std::vector<api::OperatorFiguresInfo> ProgressReport::operators() const {
   std::vector<OperatorFigures> all;
-  const auto [plan, board] = job_.tasks();
+  const auto [plan, board, began] = job_.tasks();
   for (std::size_t task = 0; task < board->task_count; ++task)
     add_task(all, board->tasks[task].operators.figures(), plan->tasks[task].index);
   return operator_list(all);
