@@ -1,6 +1,7 @@
 #include <weir/connectors/followed_files.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <ctime>
 #include <filesystem>
@@ -187,11 +188,8 @@ std::vector<FoundSplit> FollowedFiles::beside(const std::vector<std::string>& na
   return found;
 }
 
-std::int64_t FollowedFiles::clock_ns() {
-  timespec now{};
-  ::clock_gettime(CLOCK_REALTIME_COARSE, &now);  // files get their times from this one
-  return now.tv_sec * 1'000'000'000 + now.tv_nsec;
-}
+/// Births may lag behind this by a tick of the kernel, a few milliseconds, and are never ahead: no file that was there passes for young.
+std::int64_t FollowedFiles::clock_ns() { return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count(); }
 
 std::vector<RotatedSplit> FollowedFiles::rotated_since(std::int64_t born_ns) {
   std::set<std::string> folders;

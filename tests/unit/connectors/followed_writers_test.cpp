@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <ctime>
 #include <thread>
 
 #include "unit/connectors/file_trials.hpp"
@@ -52,9 +53,9 @@ class Followers {
 
 /// Files bear the times of a clock that ticks a few hundred times a second. Those that are made after this are younger than all before.
 void await_younger_files() {
-  FollowedFiles files(".");
-  const std::int64_t now = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-  while (files.clock_ns() <= now) std::this_thread::yield();
+  const std::int64_t now = FollowedFiles(".").clock_ns();
+  for (timespec tick{}; tick.tv_sec * 1'000'000'000 + tick.tv_nsec <= now; std::this_thread::yield())
+    ::clock_gettime(CLOCK_REALTIME_COARSE, &tick);
 }
 
 bool tells_births(const std::filesystem::path& file) { return FollowedFiles(file).look_at(file)->born_ns != 0; }

@@ -280,7 +280,10 @@ TEST_CASE("what the sinks of files write in a notation, their sources read") {
   fares.sink("parts", Files{.directory = directory / "parts", .format = RowFormat::Json, .notation = notation});
   PlanRunner job(pipeline.graph(), {.parallelism = 1}, 1);
   job.run();
-  REQUIRE(job.finished());
+  job.trigger();
+  job.run([&] { return job.checkpoint() != nullptr; });
+  job.publish();
+  job.run();
   const auto read = [](const auto& source) {
     TaskHarness task(file_trials::reader_of(source));
     task.run();
