@@ -208,7 +208,10 @@ void Cursors::next_logical(std::size_t column, Kind native, void* value) {
     std::memcpy(&units, cursor.data, width);
     if (is_decimal(native)) {
       const auto widened = rescale({units, 0}, {kMaxPrecision, cursor.binding.zeros}, Rounding::Refuse);
-      if (!widened) throw Failure("a block of columns is corrupt: a decimal in column " + std::to_string(column) + " has too many digits");
+      if (!widened) {
+        throw Failure("a stored decimal is too large for its finer scale; keep the scale that it was stored with: column " +
+                      std::to_string(column));
+      }
       units = *widened;
     }
     std::memcpy(value, &units, width_of(native));

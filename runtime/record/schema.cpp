@@ -49,7 +49,10 @@ bool can_read(const Schema& reader, const Schema& writer) {
   if (is_decimal(reader.kind)) {
     const auto stored = digits_needed(writer);
     const auto [precision, scale] = reader.digits;
-    return stored && stored->scale <= scale && stored->precision - stored->scale <= precision - scale;
+    if (!stored || stored->scale > scale) return false;
+    // Sums have all 38 digits, so a finer scale can only take the place of digits before the point. Cursors checks each such value.
+    if (stored->precision == kMaxPrecision && precision == kMaxPrecision) return true;
+    return stored->precision - stored->scale <= precision - scale;
   }
   return reader.kind == writer.kind ||
          (reader.fields.empty() && writer.fields.empty() && widens(writer.kind, reader.kind) && has_column(reader.kind));

@@ -110,6 +110,12 @@ TEST_CASE("stored integers and decimals are read as wider decimals, and event ti
   CHECK(to_text(*stored_and_read<Decimal<20>>(~std::uint64_t{0})) == "18446744073709551615");
 }
 
+TEST_CASE("a decimal of 38 digits, as sums are, is read with a finer scale where its value has room") {
+  CHECK(to_text(*stored_and_read<Decimal<38, 4>>(Decimal<38, 2>("-1.25"))) == "-1.2500");
+  const auto read_large = [] { return stored_and_read<Decimal<38, 4>>(Decimal<38, 2>("1e34")).ok(); };
+  CHECK_THROWS_WITH_AS(read_large(), doctest::Contains("too large for its finer scale"), Failure);
+}
+
 TEST_CASE("a field that became narrower is refused by name") {
   const Fare<Decimal<12, 2>, Timestamp> stored;
   CHECK(stored_and_read<Fare<Decimal<12, 3>, Timestamp>>(stored).error().message ==
