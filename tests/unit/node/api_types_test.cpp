@@ -170,7 +170,7 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<LogList>(api);
   agrees_with_description<TapRequest>(api);
   agrees_with_description<TapRows>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 31);
+  CHECK(api.description()["components"]["schemas"].size() == 32);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {

@@ -221,7 +221,7 @@ TEST_CASE("event time goes on in a job that continues one whose input had ended"
   }
 }
 
-/// Sales of a source that is named for the run, priced twice by one list.
+/// Sales of a source that is named for the run, priced by two lookups that share a list.
 std::shared_ptr<Received<Sale>> priced(Pipeline& pipeline, const std::string& run, const std::vector<Sale>& prices, bool prints_list) {
   const auto list = pipeline.source("list", collection(prices));
   if (prints_list) receive(list, "printed");
@@ -232,9 +232,8 @@ std::shared_ptr<Received<Sale>> priced(Pipeline& pipeline, const std::string& ru
   const auto summed = list.key_by(&Sale::first).reduce("sum", [](const Sale& one, const Sale& other) {
     return Sale{one.first, one.second + other.second};
   });
-  return receive(
-      sales.lookup_left("price", list, &Sale::first, &Sale::first, add).lookup_left("tax", summed, &Sale::first, &Sale::first, add),
-      run + " out");
+  const auto by_list = sales.lookup_left("price", list, &Sale::first, &Sale::first, add);
+  return receive(by_list.merge(sales.lookup_left("tax", summed, &Sale::first, &Sale::first, add)), run + " out");
 }
 
 TEST_CASE("a job that continues another one reads the tables of its lookups anew") {
@@ -246,7 +245,7 @@ TEST_CASE("a job that continues another one reads the tables of its lookups anew
       Pipeline june("job");
       const auto sales = priced(june, "june", price == 0 ? std::vector<Sale>() : std::vector<Sale>{{"a", price}}, false);
       run_from(saved.get(), june, {.parallelism = parallelism, .drop_state = {"may", "may out"}});
-      CHECK(sales->records == std::vector<Sale>{{"a", 2 * price}});
+      CHECK(sales->records == std::vector<Sale>{{"a", price}, {"a", price}});
     }
   }
 }
@@ -266,7 +265,7 @@ TEST_CASE("a table whose rows also go elsewhere is read anew only on request, an
   }
   SUBCASE("asked") {
     run_from(saved.get(), june, {.drop_state = {"may", "may out", "price/rows"}});
-    CHECK(sales->records == std::vector<Sale>{{"a", 22}});
+    CHECK(sales->records == std::vector<Sale>{{"a", 11}, {"a", 11}});
   }
 }
 
