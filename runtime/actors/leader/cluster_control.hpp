@@ -28,11 +28,8 @@ struct LiveTap {
   std::uint64_t next = 0;  // rows so far
 };
 
-/// A task whose first operator is full counts as busy: that operator is what the job waits for.
-inline TaskWork work_of(const wire::TaskFigures& task) {
-  return {task.ran_ns,       task.busy_ns + task.refusing_ns, task.records_in + task.records_read,
-          task.held_back_ns, task.capacity_used_ns,           task.split};
-}
+/// A task is busy whenever it waits neither for input nor for credit: also while its first operator is full, or it waits for a thread.
+TaskWork work_of(const wire::TaskFigures& task);
 
 /// What is known of a job beyond its record while it runs.
 struct LiveJob {
@@ -49,16 +46,9 @@ struct LiveJob {
   std::string advice = {};                   // of the autoscaler; empty: it has not seen enough
   std::map<std::uint32_t, std::pair<TaskWork, TaskWork>> earlier = {};  // by task: two marks, a window of the autoscaler apart
 
-  void note(std::uint32_t task, const wire::TaskFigures& now) {
-    figures[task] = now;
-    auto& [older, newer] = earlier[task];
-    if (std::chrono::nanoseconds(now.ran_ns - newer.ran_ns) >= Autoscaler::kWindow) older = std::exchange(newer, work_of(now));
-  }
+  void note(std::uint32_t task, const wire::TaskFigures& now);
   /// In the last five to ten seconds; where no marks are kept, since the attempt began.
-  TaskLoad load(std::uint32_t task) const {
-    const auto marks = earlier.find(task);
-    return load_between(marks == earlier.end() ? TaskWork() : marks->second.first, work_of(figures.at(task)));
-  }
+  TaskLoad load(std::uint32_t task) const;
 
   KeyLoads key_loads() const {
     KeyLoads all;

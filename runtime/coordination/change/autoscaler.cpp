@@ -63,7 +63,8 @@ std::uint32_t most_of_use(const Autoscaler::Look& look, std::uint32_t vertex) {
 TaskLoad load_between(const TaskWork& before, const TaskWork& now) {
   if (now.ran_ns <= before.ran_ns) return {};
   const auto per_ns = [&](std::uint64_t TaskWork::* count) {
-    return static_cast<double>(now.*count - before.*count) / static_cast<double>(now.ran_ns - before.ran_ns);
+    // Times that are worked out from several clocks may fall a little.
+    return static_cast<double>(now.*count - std::min(now.*count, before.*count)) / static_cast<double>(now.ran_ns - before.ran_ns);
   };
   return {std::min(1.0, std::max(per_ns(&TaskWork::busy_ns), per_ns(&TaskWork::capacity_used_ns))),
           std::min(1.0, per_ns(&TaskWork::held_back_ns)), 1e9 * per_ns(&TaskWork::records)};
