@@ -57,6 +57,7 @@ void Task::rewire(TaskPorts ports, std::vector<TaskInput> inputs, std::vector<Ta
   }
   connect_outputs(std::move(outputs));
   metrics_ = {};  // they count from the beginning of an attempt
+  for (auto& context : contexts_) context->emitted_ = 0;
   rewired_ = true;
   release(held_at_);
 }

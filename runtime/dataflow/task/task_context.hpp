@@ -1,6 +1,7 @@
 // What a task gives to each of its operators. Only for the sources of Task.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 
 #include <weir/dataflow/checkpoint_request.hpp>
@@ -26,11 +27,17 @@ class Task::Context final : public OperatorContext, public SnapshotContext, publ
   void emit(std::uint32_t port, BatchPtr batch) override {
     // All that read must know it, also those that get none of these records.
     if (idle_ && batch->size() > 0) end_idleness();
+    emitted_ += batch->size();
     task_.emit(node_, port, std::move(batch));
   }
   bool output_full() const override { return task_.must_pause(node_); }
   void postpone(BatchPtr batch, std::size_t first, std::uint32_t input) override { task_.postpone(node_, std::move(batch), first, input); }
-  std::size_t batch_records() const override { return task_.batch_records(); }
+  /// An operator's first batches are small and double, so that it hears of a slow receiver before it has emitted much.
+  std::size_t batch_records() const override {
+    const CreditOptions& credit = task_.options_.credit;
+    const std::size_t wanted = task_.batch_records();
+    return credit.turn.count() == 0 ? wanted : std::min(wanted, std::max<std::size_t>(credit.initial_batch(), emitted_));
+  }
   void forward(const SplitEvent& event) override { task_.forward_split(node_, event); }
   bool wants_split(const std::string& split) override { return task_.wants_split(node_, split); }
   std::optional<EventTime> split_time(const std::string& split) override { return task_.split_time(node_, split); }
@@ -65,6 +72,7 @@ class Task::Context final : public OperatorContext, public SnapshotContext, publ
   EventTime watermark_ = EventTime::min();
   std::optional<ProcessingTime> wake_;
   TimeSaid said_;  // to what reads the operator's outputs
+  std::size_t emitted_ = 0;  // records, since the task got its channels
 
  private:
   void end_idleness() {
