@@ -114,7 +114,7 @@ class DirectJson::Reading : private JsonValues {
     void* const value = record_ + step.offset;
     auto* const place = static_cast<Place*>(step.place);
     switch (step.what) {
-      case JsonStep::What::Simple: return simple(*step.type, value) || converted(*step.type, value, at) ? at_ : nullptr;
+      case JsonStep::What::Simple: return simple(*step.type, value) ? at_ : nullptr;
       case JsonStep::What::Value: return part(*place, value) ? at_ : nullptr;
       case JsonStep::What::Object: return place->optional->add(value, [](void*) { return true; }) ? at_ : nullptr;
       default: return skip(kDepth) ? at_ : nullptr;
@@ -178,10 +178,13 @@ class DirectJson::Reading : private JsonValues {
     auto* const found = std::exchange(found_, nullptr);
     const bool read = part(place, value);
     found_ = found;
-    const auto what = place.optional == nullptr && place.form == Place::Form::Simple ? JsonStep::What::Simple : JsonStep::What::Value;
+    const bool is_simple =
+        read && place.optional == nullptr && place.form == Place::Form::Simple && !is_converted(place.type->kind, *begin);
+    const auto what = is_simple ? JsonStep::What::Simple : JsonStep::What::Value;
     found_->push_back({begin, at_, what, offset_of(value), place.type, &place});
     return read;
   }
+  static bool is_converted(Kind kind, char first) { return first == '"' ? is_integer(kind) || is_real(kind) : kind == Kind::Text; }
   std::uint32_t offset_of(void* value) const { return static_cast<std::uint32_t>(static_cast<std::byte*>(value) - record_); }
   static bool holds(const ValueType& optional, const void* value) {
     bool any = false;
