@@ -6,6 +6,7 @@
 #include <weir/kafka/kafka.hpp>
 #include <weir/operators/operators.hpp>
 
+#include "contract/driven.hpp"
 #include "contract/failure_of.hpp"
 #include "kafka/broker.hpp"
 #include "kafka/topic.hpp"
@@ -147,4 +148,23 @@ TEST_CASE("records that choose their topic get the id of its subject, and are re
   CHECK(refused[0].message.starts_with("the records' schema is not allowed for subject 'sales-c-value'"));
   CHECK(refused[1].column == "topic");
   for (const httplib::Request& request : registry.take_requests()) CHECK(request.path.find("nowhere") == std::string::npos);
+}
+
+TEST_CASE("restored messages get the id of the schema that they were written by, although the sink has another by now") {
+  WEIR_NEEDS_BROKER();
+  shared_broker().create("kept-a", 1);
+  RegistryStandIn registry;
+  registry.on("/subjects/kept-a-value/versions", R"({"id":6})");
+  KafkaTopic sink{.brokers = shared_broker().address(), .topic = "kept-", .topic_field = "shop"};
+  sink.codec = avro({.registry = registry.url(), .name = "Older"});
+  Stored stored;
+  {
+    DrivenSink<Sale> crashed(sink);
+    crashed.write({{"a", 1}});
+    stored = crashed.snapshot();
+  }
+  sink.codec = avro({.registry = registry.url(), .name = "Newer"});
+  DrivenSink<Sale>(sink, stored).await([&] { return !read_topic(sink.brokers, "kept-a").empty(); });
+  CHECK(read_topic(sink.brokers, "kept-a").at(0).value == head(6) + "\2a\2");
+  CHECK(registry.take_requests().at(0).body.find("Older") != std::string::npos);
 }
