@@ -385,7 +385,12 @@ TEST_CASE("a job that scales itself gives its busy operator more tasks, and says
   while (parallelism_of(run.nodes, run.job, "count") == 2) run.run_on(1);
   const std::string why = admin->changes().front().what;
   CHECK_MESSAGE(why.starts_with("autoscale: parallelism of 'count' 2 to 3 ("), why);
-  CHECK(has(run.nodes.ask({"job", run.id, "--tasks"}), "BUSY  HELD BACK"));
+  const auto shows_bottleneck = [&] {
+    const auto tasks = read<api::TaskList>(run.nodes.ask({"job", run.id, "--tasks", "--json"})).tasks;
+    return std::ranges::any_of(tasks, [](const api::TaskInfo& task) { return task.vertex == 0 && task.held_back > 0.5; }) &&
+           std::ranges::any_of(tasks, [](const api::TaskInfo& task) { return task.vertex == 1 && task.busy > 0.5; });
+  };
+  while (!shows_bottleneck()) run.run_on(1);
   admin->change({.options = {{"work-us", "0"}}, .autoscale = 0});
   run.stop_and_check();
 }

@@ -187,6 +187,7 @@ TEST_CASE("a program with --admin takes the commands of weir") {
   says({"job", "1"}, "'numbers' is paused");
   says({"rescale", "slow_count", "cuont", "2"}, "did you mean 'count'?");
   says({"job", "1", "--tasks"}, "count");
+  says({"job", "1", "--tasks"}, "HELD BACK");
   says({"job", "1", "--json"}, R"("newest_checkpoint":{)");
   says({"nodes"}, "not a node");
   says({"upgrade", "1", testing::bundle_dir() + "/slow_count.so"}, "not a node");

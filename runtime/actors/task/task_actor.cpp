@@ -24,6 +24,7 @@ namespace {
 
 constexpr std::size_t kStepsPerRun = 16;  // batches between two looks at the mailbox
 constexpr std::uint64_t kRunsPerStateSample = 64;
+constexpr Duration kBetweenStateSamples{500};            // at the most, for a task that is held back and seldom runs
 constexpr std::chrono::milliseconds kDisposeAfter(200);  // freeing a retired task's state is work that the switch can do without
 constexpr std::int64_t kLongRunNs = 3'000'000;           // longer than a task of quick steps ever runs
 constexpr std::int64_t kSlowRecordNs = 20'000;           // beside which a moment without a thread costs little
@@ -341,7 +342,9 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     cell.watermark_ms.store(task_->watermark().ms, relaxed);
     cell.blocked.store(task_->blocked(), relaxed);
     cell.limited.store(metrics.limited, relaxed);
-    if (runs_++ % kRunsPerStateSample != 0) return;
+    const ProcessingTime at = steady_now();
+    if (runs_++ % kRunsPerStateSample != 0 && at - sampled_at_ < kBetweenStateSamples) return;
+    sampled_at_ = at;
     cell.state_bytes.store(task_->state_bytes(), relaxed);
     std::map<std::uint32_t, wire::HotKey> hot;
     for (std::uint32_t edge = 0; edge < wiring().output_edges.size(); ++edge) {
@@ -367,6 +370,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   std::size_t storing_bytes_ = 0;  // on their way to the writer
   Parcels parcels_{self_};         // empty between two messages
   std::uint64_t runs_ = 0;
+  ProcessingTime sampled_at_;
   double capacity_in_use_ = 0;  // at the end of the last run
 
   std::vector<CheckpointId> publishing_;  // the oldest and the newest complete checkpoint whose rows are still being published

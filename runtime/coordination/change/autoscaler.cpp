@@ -20,7 +20,7 @@ constexpr std::uint32_t kWindowsToGrow = 2;
 constexpr std::uint32_t kWindowsToShrink = 12;
 constexpr std::uint32_t kWindowsToJudge = 6;    // added tasks; afterwards a lower rate has other causes
 constexpr std::uint32_t kWindowsToRetry = 120;  // adding tasks that brought nothing: keys cool down, and splits are added
-constexpr double kLeastKeyedRecords = 200;      // with fewer, chance alone makes a key look hot
+constexpr double kLeastKeyedRecords = 100;      // with fewer, chance alone makes a key look hot
 
 std::string whole(double number) { return std::to_string(std::llround(number)); }
 
@@ -147,14 +147,16 @@ std::pair<Autoscaler::Want, ProposedChange> Autoscaler::relieve(const Look& look
   }
   if (!may_scale(look.shape, busiest)) return but("the job's code says how many there are");
   const std::string cause = cause_of_skew(look, load, busiest);
+  const std::string in_vain = "more tasks brought no more records" + (cause.empty() ? "" : ": " + cause);
   if (growth_ && growth_->name == name && growth_->tasks == tasks && load.rate < kLeastGain * growth_->rate) {
-    found_ = {name, "more tasks brought no more records" + (cause.empty() ? "" : ": " + cause)};
+    found_ = {name, in_vain};
     return {Want::Back, {growth_->back.what + " (" + found_.why + ")", growth_->back.step}};
   }
-  if (futile_ && futile_->name == name) return but(futile_->why);
+  if (futile_ && futile_->name == name) return but(cause.empty() ? futile_->why : in_vain);
   const bool one_key_fills_it = tasks > 1 && kLeastGain * hottest_bin(look, busiest).share >= load.hottest / load.busy;
   if (one_key_fills_it) return but(cause);
-  ProposedChange more = rescale(look, loads, Want::More, load.hottest < kSaturated ? 1 : 2);
+  const bool behind = load.hottest >= kSaturated || std::ranges::max(loads, {}, &Load::held_back).held_back >= kSaturated;
+  ProposedChange more = rescale(look, loads, Want::More, behind ? 2 : 1);
   if (more.what.empty()) return but(cause.empty() ? "there is no room, or no use, for more" : cause);
   plan_growth(look, load, busiest, more.step);
   return {Want::More, std::move(more)};
