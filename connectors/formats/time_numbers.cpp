@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include <weir/connectors/format.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/time_rules.hpp>
 
