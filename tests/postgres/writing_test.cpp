@@ -51,7 +51,7 @@ struct Rich {
 };
 WEIR_RECORD(Rich, tags, grid, bytes, blobs, owners, laps, times, took, at, price);
 
-enum class Cabin : std::uint8_t { Economy = 1, First = 7 };
+enum class Cabin : std::uint8_t { Economy = 0, First = 7 };
 WEIR_ENUM(Cabin, Economy, First);
 
 struct Ticket {

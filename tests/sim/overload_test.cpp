@@ -16,6 +16,9 @@ namespace {
 
 using Orders = Stream<Event>;
 
+/// Without its side outputs.
+Orders results(const Orders& processed) { return processed; }
+
 /// What the functions of a job share with its test.
 struct Load {
   VirtualTime time;
@@ -24,7 +27,7 @@ struct Load {
   bool beats = true;                 // that pipeline goes on
 
   Orders slow(const Orders& orders, Fuse fuse = Fuse::Yes) {
-    return orders.map([this](Event order) { return time.spend(cost), order; }, {.name = "slow", .fuse = fuse});
+    return orders.map([this](const Event& order) { return time.spend(cost), order; }, {.name = "slow", .fuse = fuse});
   }
 };
 
@@ -133,10 +136,10 @@ std::vector<Shape> shapes() {
       {"sliding windows", 2400, [](const Orders& in, Load& load) { return load.slow(windows(in, 2000, 250)); }},
       {"a window, as its function", 9600,
        [](const Orders& in, Load& load) {
-         return Orders(in.key_by(&Event::key).window(tumbling(600ms)).process("report", SlowReport{&load}));
+         return results(in.key_by(&Event::key).window(tumbling(600ms)).process("report", SlowReport{&load}));
        }},
       {"sorted", 9600, [](const Orders& in, Load& load) { return load.slow(in.key_by(&Event::key).sorted("sorted").stream()); }},
-      {"timers", 9600, [](const Orders& in, Load& load) { return Orders(in.key_by(&Event::key).process("timers", SlowReminder{&load})); }},
+      {"timers", 9600, [](const Orders& in, Load& load) { return results(in.key_by(&Event::key).process("timers", SlowReminder{&load})); }},
       {"a join", 3600, [=](const Orders& in, Load& load) { return load.slow(pairs(in)); }, false},
       {"an asynchronous step", 9600, [=](const Orders& in, Load& load) { return load.slow(in.rebalance().async<Event>("ask", answer)); },
        false},

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include <weir/base/hash.hpp>
+#include <weir/record/codec.hpp>
 
 namespace weir {
 namespace {

@@ -31,7 +31,7 @@ weir::Stream<Step> counted(const weir::Stream<std::int64_t>& numbers, const std:
         .count("count")
         .map([](const auto& window) { return Step{window.key, window.end.ms / kKeys}; });
   }
-  const auto counts = numbers.key_by(key).count("count").map([](const auto& row) { return Step{row.key, row.value}; });
+  auto counts = numbers.key_by(key).count("count").map([](const auto& row) { return Step{row.key, row.value}; });
   if (behind == "count") return counts;
   return counts.flat_map<Step>([](const Step& step, auto&& out) {
     for (std::int64_t item = 1; item <= kItems; ++item) out(Step{step.key, (step.count - 1) * kItems + item});
