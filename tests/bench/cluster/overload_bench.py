@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How long an overloaded job takes to be rescaled twice and to stop, and how long a pipeline beside it waits meanwhile.
 
-   tests/bench/cluster/overload_bench.py [--build DIR] [--rounds N] [--only TEXT] [--worker-threads N]
+   tests/bench/cluster/overload_bench.py [--build DIR] [--rounds N] [--only TEXT] [--worker-threads N] [--cost-us N]
 
 Three nodes on loopback run overloaded.cpp, whose slow step sleeps 10 ms for each record. Every key's rows are checked for their order and
 for gaps. Prints the greatest figures of all rounds.
@@ -35,9 +35,9 @@ def check_order(file):
         sys.exit("no rows were written")
 
 
-def measure(cluster, output, behind, joined):
+def measure(cluster, output, behind, joined, cost_us):
     output.mkdir()
-    settings = {"output": output, "behind": behind, "joined": joined, "start": int(time.time() * 1000)}
+    settings = {"output": output, "behind": behind, "joined": joined, "cost-us": cost_us, "start": int(time.time() * 1000)}
     job = cluster.submit("overloaded", *[word for name, value in settings.items() for word in ("--set", f"{name}={value}")], "--parallelism", "2")
     await_true("the job runs", lambda: (cluster.job(job) or {}).get("status") == "running")
     time.sleep(SETTLE)
@@ -65,6 +65,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--only", default="", help="the shapes whose names contain this")
     parser.add_argument("--worker-threads", default="2", help="of each node; two have as many slow tasks as threads in the end")
+    parser.add_argument("--cost-us", type=int, default=10_000, help="of a record in the slow step; 0 shows the same job without load")
     options = parser.parse_args()
     print("| Behind | a rescale took | pause | beside it, longest wait | median wait afterwards | stop |\n|---|---|---|---|---|---|")
     node_options = ["--slots", "4", "--worker-threads", options.worker_threads]
@@ -72,7 +73,7 @@ def main():
         for behind, joined in SHAPES:
             if options.only not in f"{behind}, {joined}":
                 continue
-            rounds = [measure(cluster, Path(place) / f"{behind}-{joined}-{number}", behind, joined) for number in range(options.rounds)]
+            rounds = [measure(cluster, Path(place) / f"{behind}-{joined}-{number}", behind, joined, options.cost_us) for number in range(options.rounds)]
             most = {name: max(one[name] for one in rounds) for name in rounds[0]}
             print(f"| {behind}, {joined} | {most['took']:.1f} s | {most['pause']} ms | {most['meanwhile']:.0f} ms | {most['afterwards']:.1f} ms "
                   f"| {most['stop']:.1f} s |", flush=True)
