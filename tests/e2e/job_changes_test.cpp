@@ -85,6 +85,7 @@ TEST_CASE("a job that is rescaled, moved and spread anew, and whose node is drai
   constexpr std::int64_t kRecords = testing::kSanitized ? 1'200'000 : 300'000;  // it must outlast five changes
   const std::uint64_t job = nodes.submit("slow_count", count_job_on("2", "200ms", directory / "out.csv", kRecords));
   nodes.await_checkpoint(job, 0);
+  change(nodes, job, "limit", {"numbers", "3000"});  // until they are over, which takes long on a loaded machine
 
   const api::ChangeInfo more = change(nodes, job, "rescale", {"4"});
   CHECK_MESSAGE(more.status == "done", more.message);
@@ -109,12 +110,13 @@ TEST_CASE("a job that is rescaled, moved and spread anew, and whose node is drai
   nodes.hide(drained);
   nodes.ask({"drain", node->name});
   CHECK(nodes.await_exit(drained) == 0);
+  change(nodes, job, "limit", {"numbers", "none"});
 
   const JobStatus end = nodes.await_end(job);
   CHECK_MESSAGE(end.status == "finished", end.message);
   check_counts(directory / "out.csv", kRecords);
   const auto changes = read<api::ChangeList>(nodes.ask({"changes", std::to_string(job), "--json"})).changes;
-  CHECK(changes.size() == 5);  // the move off the drained node is one of them
+  CHECK(changes.size() == 7);  // with the two limits, and the move off the drained node
   CHECK(std::ranges::all_of(changes, [](const api::ChangeInfo& one) { return one.status == "done"; }));
 }
 
