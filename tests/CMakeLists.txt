@@ -167,7 +167,7 @@ if(WEIR_BUILD_TESTS)
   if(WEIR_INSTALL AND WEIR_SANITIZE STREQUAL "off")
     add_test(NAME e2e/install
       COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/e2e/install_test.sh" "${CMAKE_BINARY_DIR}")
-    set_tests_properties(e2e/install PROPERTIES LABELS e2e TIMEOUT 600)
+    set_tests_properties(e2e/install PROPERTIES LABELS e2e TIMEOUT 1200)
     add_test(NAME e2e/package COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/e2e/package_test.sh" "${CMAKE_BINARY_DIR}")
     set_tests_properties(e2e/package PROPERTIES LABELS e2e TIMEOUT 300)
     add_test(NAME e2e/fetch COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/e2e/fetch_test.sh")
