@@ -69,7 +69,7 @@ class PlainFileText final : public RowText {
   OperatorContext& context_;
   LineEnds line_ends_;
   bool is_undecided_ = false;  // too little is written to tell how rows end
-  std::string lines_;  // a block whose line ends are rewritten
+  std::string lines_;          // a block whose line ends are rewritten
   std::optional<FilePosition> begin_;
   std::size_t block_bytes_ = 0;
   char last_byte_ = '\0';

@@ -76,8 +76,7 @@ void append_field(std::string& out, const ValueType& type, const void* value, co
 void require_usable(const CsvOptions& options) {
   const char c = options.delimiter;
   const bool printable = c == '\t' || (c >= ' ' && c <= '~');
-  const bool alphanumeric =
-      (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
+  const bool alphanumeric = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
   if (!printable || alphanumeric || std::string_view("\"+-.:_").find(c) != std::string_view::npos) {
     throw Failure(quoted_excerpt({&c, 1}) + " cannot be a CSV delimiter; use , ; | or tab");
   }

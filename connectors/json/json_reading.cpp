@@ -20,24 +20,18 @@ constexpr double kExact = 0x1p53;  // up to here a double has every integer
 
 std::string_view expectation(Kind kind) {
   switch (kind) {
-    case Kind::Bool:
-      return "true or false";
-    case Kind::Text:
-      return "a text";
+    case Kind::Bool: return "true or false";
+    case Kind::Text: return "a text";
     case Kind::Date: return "a date";
     case Kind::TimeOfDay: return "a time of day";
     case Kind::Time:
     case Kind::Timestamp: return "a time like \"2001-01-01T00:47:00Z\" or milliseconds since 1970";
-    case Kind::Duration:
-      return "a duration like \"10s\" or \"5min\", or milliseconds";
+    case Kind::Duration: return "a duration like \"10s\" or \"5min\", or milliseconds";
     case Kind::List:
-    case Kind::Tuple:
-      return "an array";
+    case Kind::Tuple: return "an array";
     case Kind::Map:
-    case Kind::Record:
-      return "an object";
-    default:
-      return "a number";
+    case Kind::Record: return "an object";
+    default: return "a number";
   }
 }
 
@@ -385,8 +379,7 @@ FormatError JsonReading::error(std::string_view file, const Row& row) const {
     advice = time_advice(node(at_).kind == JsonKind::Text ? document_.text(at_) : document_.source(at_));
   if (at_ == 0 && expected_ == Kind::Record && node(0).kind == JsonKind::Array)
     advice = "; each line must hold one record, not all of them an array";
-  if (null && real)
-    advice = "; NaN and infinity are written as null: declare it std::optional to read that";
+  if (null && real) advice = "; NaN and infinity are written as null: declare it std::optional to read that";
   return format_error(file, row, at, complaint(row.text.substr(at)) + target + advice);
 }
 
@@ -408,23 +401,17 @@ std::string JsonReading::complaint(std::string_view source) const {
   }
   if (value.kind == JsonKind::Real && is_integer(expected_)) {
     constexpr double int64_end = 9.3e18;  // integers beyond 64 bits were read as reals
-    return found(source) +
-           (std::abs(value.real) > int64_end ? " is out of range for " : " is not an integer for ");
+    return found(source) + (std::abs(value.real) > int64_end ? " is out of range for " : " is not an integer for ");
   }
   return found(source) + " is not " + std::string(expectation(expected_)) + " for ";
 }
 
 std::string JsonReading::found(std::string_view source) const {
   switch (node(at_).kind) {
-    case JsonKind::Text:
-      return quoted_excerpt(document_.text(at_));
-    case JsonKind::Array:
-      return "an array";
-    case JsonKind::Object:
-      return "an object";
-    default:
-      return std::string(
-          source.substr(0, std::min(source.find_first_of(" \t\r\n,:]}"), kExcerptBytes)));
+    case JsonKind::Text: return quoted_excerpt(document_.text(at_));
+    case JsonKind::Array: return "an array";
+    case JsonKind::Object: return "an object";
+    default: return std::string(source.substr(0, std::min(source.find_first_of(" \t\r\n,:]}"), kExcerptBytes)));
   }
 }
 

@@ -46,9 +46,9 @@ struct PartitionOptions {
   bool starts_now = false;  // the position depends on the moment at which the job began, and no checkpoint has it
   KafkaReset reset = KafkaReset::Fail;
   std::size_t prefetch_bytes = 0;
-  std::shared_ptr<kafka::PartitionView> view;  // owned with the watch while that looks
-  LastKafkaMessage& last;                      // kept up to date by the reader
-  std::set<std::string>& warned;               // what the task's parsers have warned of, since all would say the same
+  std::shared_ptr<kafka::PartitionView> view;       // owned with the watch while that looks
+  LastKafkaMessage& last;                           // kept up to date by the reader
+  std::set<std::string>& warned;                    // what the task's parsers have warned of, since all would say the same
   std::unique_ptr<RowParser> key_parser = nullptr;  // null: keys are bytes
   bool ends_with_log = false;                       // `end` is where the partition ended when the task began
 };

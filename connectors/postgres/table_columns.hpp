@@ -9,8 +9,8 @@ namespace weir::postgres {
 /// What must be known of a field to make sense of its column_text(). Savepoints hold it.
 struct FieldShape {
   std::string name;
-  Kind kind = Kind::Text;   // within all its lists and optionals
-  std::uint32_t lists = 0;  // how deep they are nested
+  Kind kind = Kind::Text;                                           // within all its lists and optionals
+  std::uint32_t lists = 0;                                          // how deep they are nested
   std::optional<std::map<std::string, std::int64_t>> symbols = {};  // of an enum that has names
 };
 WEIR_RECORD(FieldShape, name, kind, lists, symbols);

@@ -79,7 +79,7 @@ class LocalChanges final : public ChangeHost {
   EmbeddedJob& job_;
   AdminRuntime& admin_;
   AdminPost post_;
-  Built built_;  // that runs
+  Built built_;                                        // that runs
   Built earlier_;                                      // before the last upgrade
   std::uint32_t fallbacks_ = 0;                        // that the job has taken
   std::vector<std::function<void()>> after_steering_;  // news of the job that came while the first change was not recorded as done

@@ -45,10 +45,10 @@ struct ValueType {
   bool (*add_element)(void* container, void* context, bool (*fill)(void* context, void* element)) = nullptr;
   void (*visit_elements)(const void* container, void* context, void (*visit)(void* context, const void* element)) = nullptr;
 
-  DecimalType digits{};                   // of a decimal; logical_value.hpp reads and writes such values
-  std::span<const EnumSymbol> symbols{};  // of an enum that WEIR_ENUM names, in that order; otherwise empty
-  std::string_view enum_name{};           // of such an enum, as it was written there
-  bool is_json = false;                   // of Kind::Text: a JsonText, which is also a std::string
+  DecimalType digits{};                     // of a decimal; logical_value.hpp reads and writes such values
+  std::span<const EnumSymbol> symbols{};    // of an enum that WEIR_ENUM names, in that order; otherwise empty
+  std::string_view enum_name{};             // of such an enum, as it was written there
+  bool is_json = false;                     // of Kind::Text: a JsonText, which is also a std::string
   const ValueNotation* notation = nullptr;  // only in the copies that connectors make for other names and formats
 
   bool is_enum = false;  // also of one whose symbols are not named

@@ -161,10 +161,10 @@ struct TaskFigures {
   std::map<std::uint32_t, std::vector<std::uint64_t>> key_loads = {};  // what it sent, as KeyLoads has it
   std::uint64_t held_back_ns = 0;                                      // it lacked credit
   std::uint64_t idle_ns = 0;                                           // it waited for input
-  std::uint64_t refusing_ns = 0;       // its first operator took no input: an asynchronous step or a sink that was full
-  std::uint64_t capacity_used_ns = 0;  // of an asynchronous step: time, weighted by the share of its threads or capacity in use
-  std::uint64_t limited = 0;           // times that its source's limit stopped it
-  std::string split = {};              // that its source has read of late
+  std::uint64_t refusing_ns = 0;                  // its first operator took no input: an asynchronous step or a sink that was full
+  std::uint64_t capacity_used_ns = 0;             // of an asynchronous step: time, weighted by the share of its threads or capacity in use
+  std::uint64_t limited = 0;                      // times that its source's limit stopped it
+  std::string split = {};                         // that its source has read of late
   std::map<std::uint32_t, HotKey> hot_keys = {};  // by the vertex that gets them
 };
 WEIR_LAZY_RECORD(TaskFigures, task, records_in, records_out, records_read, records_written, records_dropped, busy_ns, longest_pause_ns,

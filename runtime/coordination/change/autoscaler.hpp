@@ -45,7 +45,7 @@ class Autoscaler {
     const JobPlan& plan;
     std::vector<TaskWork> tasks;  // all
     KeyLoads loads = {};
-    std::uint32_t most = 1;  // tasks that an operator can have
+    std::uint32_t most = 1;                                                   // tasks that an operator can have
     std::map<std::pair<std::uint32_t, KeyGroup>, std::string> hot_keys = {};  // that senders have seen most, by vertex and key group
   };
 
@@ -62,9 +62,9 @@ class Autoscaler {
   enum class Want : std::uint8_t { Nothing, More, Fewer, Spread, Back };
 
   struct Load {
-    double busy = 0;     // tasks' worth
-    double hottest = 0;  // the part of its time that the busiest task works
-    double rate = 0;     // records a second
+    double busy = 0;            // tasks' worth
+    double hottest = 0;         // the part of its time that the busiest task works
+    double rate = 0;            // records a second
     double held_back = 0;       // the most of any task
     std::uint32_t working = 0;  // tasks that had records
     std::string split = {};     // that the busiest task reads

@@ -21,9 +21,9 @@ struct KeptTable {
 };
 
 struct LookupTables {
-  std::set<NodeId> anew;               // lookups that read their tables anew
-  std::set<NodeId> feeding;            // all that feeds those tables
-  std::map<NodeId, KeptTable> kept;    // the other lookups
+  std::set<NodeId> anew;             // lookups that read their tables anew
+  std::set<NodeId> feeding;          // all that feeds those tables
+  std::map<NodeId, KeptTable> kept;  // the other lookups
 };
 
 LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>& drop_state);

@@ -25,9 +25,9 @@ struct Grant {
 constexpr std::uint32_t kUnlimitedWindow = 1u << 30;
 
 struct CreditOptions {
-  std::uint32_t window = 8;              // batches; fewer stall a local hop, more only add latency
-  std::uint32_t remote_window = 32;      // of all channels of a task that come from other processes, whose hops take longer
-  std::uint32_t smallest_window = 2;     // one being consumed while the next is under way
+  std::uint32_t window = 8;           // batches; fewer stall a local hop, more only add latency
+  std::uint32_t remote_window = 32;   // of all channels of a task that come from other processes, whose hops take longer
+  std::uint32_t smallest_window = 2;  // one being consumed while the next is under way
   std::uint32_t batch_records = 1024;
   std::uint32_t first_batch = 4;     // records, before the receiver has measured anything: it may be slow
   std::uint32_t smallest_batch = 8;  // records, of a task whose time goes into a sink, which may take as long for one as for many

@@ -6,6 +6,7 @@
 Three nodes on loopback run overloaded.cpp, whose slow step sleeps 10 ms for each record. Every key's rows are checked for their order and
 for gaps. Prints the greatest figures of all rounds.
 """
+
 import argparse
 import csv
 import statistics
@@ -38,7 +39,9 @@ def check_order(file):
 def measure(cluster, output, behind, joined, cost_us):
     output.mkdir()
     settings = {"output": output, "behind": behind, "joined": joined, "cost-us": cost_us, "start": int(time.time() * 1000)}
-    job = cluster.submit("overloaded", *[word for name, value in settings.items() for word in ("--set", f"{name}={value}")], "--parallelism", "2")
+    job = cluster.submit(
+        "overloaded", *[word for name, value in settings.items() for word in ("--set", f"{name}={value}")], "--parallelism", "2"
+    )
     await_true("the job runs", lambda: (cluster.job(job) or {}).get("status") == "running")
     time.sleep(SETTLE)
     changed_from, took, pauses = time.time(), [], []
@@ -54,9 +57,13 @@ def measure(cluster, output, behind, joined, cost_us):
     stop = time.monotonic() - begin
     check_order(output / "rows.csv")
     waits = [(due / 1e6, waited / 1e3) for due, waited in rows_of(output / "waits.csv")]
-    return {"took": max(took), "pause": max(pauses), "stop": stop,
-            "meanwhile": max(waited for due, waited in waits if changed_from <= due <= changed_until),
-            "afterwards": statistics.median(waited for due, waited in waits if due > changed_until)}
+    return {
+        "took": max(took),
+        "pause": max(pauses),
+        "stop": stop,
+        "meanwhile": max(waited for due, waited in waits if changed_from <= due <= changed_until),
+        "afterwards": statistics.median(waited for due, waited in waits if due > changed_until),
+    }
 
 
 def main():
@@ -73,10 +80,17 @@ def main():
         for behind, joined in SHAPES:
             if options.only not in f"{behind}, {joined}":
                 continue
-            rounds = [measure(cluster, Path(place) / f"{behind}-{joined}-{number}", behind, joined, options.cost_us) for number in range(options.rounds)]
+            rounds = [
+                measure(cluster, Path(place) / f"{behind}-{joined}-{number}", behind, joined, options.cost_us)
+                for number in range(options.rounds)
+            ]
             most = {name: max(one[name] for one in rounds) for name in rounds[0]}
-            print(f"| {behind}, {joined} | {most['took']:.1f} s | {most['pause']} ms | {most['meanwhile']:.0f} ms | {most['afterwards']:.1f} ms "
-                  f"| {most['stop']:.1f} s |", flush=True)
+            print(
+                f"| {behind}, {joined} | {most['took']:.1f} s | {most['pause']} ms | {most['meanwhile']:.0f} ms "
+                f"| {most['afterwards']:.1f} ms "
+                f"| {most['stop']:.1f} s |",
+                flush=True,
+            )
 
 
 if __name__ == "__main__":
