@@ -223,7 +223,9 @@ TEST_CASE("the same log gives the same state, and what is refused changes nothin
         CHECK(job.attempt >= was->attempt);
         CHECK(job.checkpoints_used >= was->checkpoints_used);
         CHECK(job.newest_checkpoint() >= was->newest_checkpoint());
-        if (was->ended()) CHECK(job == *was);
+        const auto* change = std::get_if<command::ChangeJob>(&command);
+        const bool revived = applied && change != nullptr && change->job == id && change->step.revives && was->failed();
+        if (was->ended() && !revived) CHECK(job == *was);
       }
     }
     CHECK(one == other);
