@@ -40,11 +40,19 @@ struct AvroInput {
   }
 };
 
+/// Whether a whole value of type bytes has its size in front.
+enum class Framing : std::uint8_t { Sized, Message };
+
 /// Its private functions throw Failure. Those that return a flag say whether the value fits its slot.
 class AvroReader final : public BodyReader {
  public:
-  AvroReader(AvroSchema schema, const ValueType& type, ReadingRules rules)
-      : schema_(std::move(schema)), type_(type), rules_(std::move(rules)), integers_(rules_.time_unit), bindings_(schema_.size()) {}
+  AvroReader(AvroSchema schema, const ValueType& type, ReadingRules rules, Framing framing)
+      : schema_(std::move(schema)),
+        type_(type),
+        rules_(std::move(rules)),
+        framing_(framing),
+        integers_(rules_.time_unit),
+        bindings_(schema_.size()) {}
 
   std::optional<BodyFault> read(std::string_view body, void* value) override {
     input_ = {body};
@@ -115,7 +123,9 @@ class AvroReader final : public BodyReader {
       case Avro::Float: return put(put_real, load<float>(input_.take(4).data()));
       case Avro::Double: return put(put_real, load<double>(input_.take(8).data()));
       case Avro::String: return put(put_bytes, input_.bytes());
-      case Avro::Bytes: return put_with_meaning(&written == schema_.data() ? input_.take(std::ssize(input_.rest)) : input_.bytes());
+      case Avro::Bytes:
+        return put_with_meaning(framing_ == Framing::Message && &written == schema_.data() ? input_.take(std::ssize(input_.rest))
+                                                                                           : input_.bytes());
       case Avro::Fixed: return put_with_meaning(input_.take(written.size));
       case Avro::Enum: return put_symbol(input_.choice(written.symbols.size()), written, to);
       case Avro::Record: return read_record(written, to);
@@ -204,6 +214,7 @@ class AvroReader final : public BodyReader {
   const AvroSchema schema_;
   const ValueType& type_;
   const ReadingRules rules_;
+  const Framing framing_;
   BareIntegers integers_;
   std::vector<std::forward_list<Binding>> bindings_;  // by place in the schema
   std::string warning_;
@@ -219,11 +230,13 @@ class AvroReader final : public BodyReader {
 Result<std::unique_ptr<BodyReader>> avro_body_reader(const RegisteredSchema& registered, const ValueType& type, const ReadingRules& rules) {
   Result<AvroSchema> schema = parse_avro_schema(registered.text, registered.imports);
   if (!schema) return schema.error();
-  return std::unique_ptr<BodyReader>(std::make_unique<AvroReader>(std::move(*schema), type, rules));
+  return std::unique_ptr<BodyReader>(std::make_unique<AvroReader>(std::move(*schema), type, rules, Framing::Message));
 }
 
 std::optional<AvroFault> read_avro(std::string_view bytes, const AvroSchema& schema, const ValueType& type, void* value) {
-  return AvroReader(schema, type, {}).read(bytes, value);
+  AvroSchema whole = schema;
+  for (AvroType& each : whole) complete_from_short_form(each);
+  return AvroReader(std::move(whole), type, {}, Framing::Sized).read(bytes, value);
 }
 
 }  // namespace weir

@@ -4,7 +4,7 @@
 //   float, double   := little-endian          record := its fields in order           fixed := byte*
 //   array, map      := (count:long item* | -count:long size:long item*)* 0            a map's item begins with a string
 //
-// A whole value of type bytes has no size, as Confluent's serializers write it.
+// A message's whole value of type bytes has no size, as Confluent's serializers write it.
 #pragma once
 
 #include <weir/avro/avro_schema.hpp>

@@ -58,6 +58,15 @@ void read_meaning(const json& text, AvroType& type) {
   }
 }
 
+void set_short_form(AvroType& type) {
+  type.names = type.symbols;
+  for (const SchemaField& field : type.fields) type.names.push_back(field.name);
+  if (type.meaning == Meaning::Decimal) type.scale = type.digits.scale;
+  if (type.time == nullptr) return;
+  type.days = type.time->sort == ValueSort::Day;
+  type.per_ms = std::max<std::int64_t>(1, kNanosPerMs / type.time->unit_nanos);
+}
+
 /// Turns the JSON of a default into Avro's bytes. Its functions return false for one that is not of the type.
 class DefaultEncoder {
  public:
@@ -177,6 +186,7 @@ class AvroSchemaParser {
     add_parts(text, place, type, [&](const json& part) { type.parts.push_back(add(part, space, depth + 1)); });
     if (text.is_object()) read_meaning(text, type);
     if (is_variable_decimal(type)) type.meaning = Meaning::VariableDecimal;
+    set_short_form(type);
     schema_[place] = std::move(type);
     return place;
   }
@@ -227,6 +237,22 @@ class AvroSchemaParser {
 }  // namespace
 
 std::string_view name_of(AvroType::Kind kind) { return kKinds.at(static_cast<std::size_t>(kind)); }
+
+void complete_from_short_form(AvroType& type) {
+  if (type.kind == Base::Enum && type.symbols.empty()) type.symbols = type.names;
+  for (std::size_t i = 0; type.kind == Base::Record && i < type.names.size(); ++i) {
+    if (i == type.fields.size()) type.fields.push_back({type.names[i]});
+    else if (type.fields[i].name != type.names[i]) type.fields[i].aliases.push_back(type.names[i]);
+  }
+  if (type.scale && type.meaning == Meaning::None) {
+    type.meaning = Meaning::Decimal;
+    type.digits = {kMaxPrecision, *type.scale};
+  }
+  if (type.time != nullptr) return;
+  if (type.days) type.time = time_type_named("date");
+  else if (type.per_ms == 1'000) type.time = time_type_named("timestamp-micros");
+  else if (type.per_ms == 1'000'000) type.time = time_type_named("timestamp-nanos");
+}
 
 Result<AvroSchema> parse_avro_schema(std::string_view json, std::span<const ImportedSchema> imports) {
   const std::string unusable = "the schema cannot be read as Avro's: ";

@@ -14,6 +14,8 @@
 
 namespace weir {
 
+/// `names`, `days`, `per_ms` and `scale` say in short what other members say in full. The parser sets both; for a type that a program
+/// makes or changes for read_avro(), either will do.
 struct AvroType {
   enum class Kind : std::uint8_t { Null, Boolean, Int, Long, Float, Double, Bytes, String, Record, Enum, Array, Map, Fixed, Union };
   /// From a logical type, or from the name that Kafka Connect and Debezium give in `connect.name`.
@@ -29,10 +31,14 @@ struct AvroType {
   Kind kind = Kind::Null;
   std::string name;                                  // full; of a type without a name, that of its kind
   std::vector<std::size_t> parts;                    // fields, branches or the element, as places in the schema
+  std::vector<std::string> names;                    // of fields or symbols
   std::vector<SchemaField> fields;                   // of Record
   std::vector<std::optional<std::string>> defaults;  // of the fields, encoded
   std::vector<std::string> symbols;                  // of Enum
   std::int64_t size = 0;                             // of Fixed, in bytes
+  bool days = false;                                 // the number is a date
+  std::int64_t per_ms = 1;                           // the number is a time with so many units in a millisecond
+  std::optional<int> scale;                          // the bytes are a decimal with so many digits behind the point
   Meaning meaning = Meaning::None;
   const TimeType* time = nullptr;  // of Int and Long
   DecimalType digits{};            // the precision may be above 38
@@ -45,6 +51,9 @@ using AvroSchema = std::vector<AvroType>;
 
 /// `imports` define named types that it uses.
 Result<AvroSchema> parse_avro_schema(std::string_view json, std::span<const ImportedSchema> imports = {});
+
+/// Gives the type's full members what only its short ones say.
+void complete_from_short_form(AvroType& type);
 
 inline void append_avro_long(std::string& out, std::int64_t number) {
   std::uint64_t bits = static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);

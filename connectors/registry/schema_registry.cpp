@@ -59,19 +59,41 @@ std::vector<std::string> registry_urls(const SchemaOptions& options) {
   return urls;
 }
 
-SchemaRegistry::SchemaRegistry(const SchemaOptions& options, const StopSignal& stop) : stop_(stop), login_(options, stop) {
-  for (const std::string& url : registry_urls(options)) {
-    const std::string title = "the schema registry at " + url;
-    servers_.push_back({url, title, std::make_unique<StoreHttpClient>(title, options.authorities, stop)});
+struct SchemaRegistry::Server {
+  std::string url;
+  std::string title;
+  std::unique_ptr<StoreHttpClient> client;
+};
+
+struct SchemaRegistry::Link {
+  /// `given` may be null.
+  Link(const SchemaOptions& options, const StopSignal* given) : stop(given != nullptr ? *given : never.emplace()), login(options, stop) {
+    for (const std::string& url : registry_urls(options)) {
+      const std::string title = "the schema registry at " + url;
+      servers.push_back({url, title, std::make_unique<StoreHttpClient>(title, options.authorities, stop)});
+    }
   }
-}
+
+  std::optional<StopSignal> never;
+  const StopSignal& stop;
+  RegistryLogin login;
+  std::vector<Server> servers;
+  std::size_t current = 0;
+};
+
+SchemaRegistry::SchemaRegistry(const SchemaOptions& options, const StopSignal& stop)
+    : options_(options), link_(std::make_shared<Link>(options, &stop)) {}
+
+SchemaRegistry::SchemaRegistry(const SchemaOptions& options) : options_(options), link_(std::make_shared<Link>(options, nullptr)) {}
+
+const std::string& SchemaRegistry::title() const { return link_->servers[link_->current].title; }
 
 StoreAnswer SchemaRegistry::send(const StoreRequest& request) {
   const auto give_up = std::chrono::steady_clock::now() + kBusyPatience;
   for (Duration pause = kFirstBusyPause;; pause *= 2) {
     StoreAnswer answer = send_to_any(request);
     if (!is_busy(answer)) return answer;
-    if (std::chrono::steady_clock::now() + pause > give_up || !stop_.sleep(pause)) throw RegistryBusy(refusal(answer));
+    if (std::chrono::steady_clock::now() + pause > give_up || !link_->stop.sleep(pause)) throw RegistryBusy(refusal(answer));
   }
 }
 
@@ -79,13 +101,13 @@ StoreAnswer SchemaRegistry::send(const StoreRequest& request) {
 StoreAnswer SchemaRegistry::send_to_any(const StoreRequest& request) {
   std::optional<StoreAnswer> best;
   std::string away;
-  const std::size_t first = current_;
-  for (std::size_t tried = 0; tried < servers_.size(); ++tried) {
-    const std::size_t turn = (first + tried) % servers_.size();
+  const std::size_t first = link_->current;
+  for (std::size_t tried = 0; tried < link_->servers.size(); ++tried) {
+    const std::size_t turn = (first + tried) % link_->servers.size();
     try {
-      StoreAnswer answer = send_to(servers_[turn], request);
+      StoreAnswer answer = send_to(link_->servers[turn], request);
       if (best && is_busy(answer)) continue;
-      current_ = turn;
+      link_->current = turn;
       if (!is_busy(answer) && answer.status != 404) return answer;
       best = std::move(answer);
     } catch (const PermanentFailure&) {
@@ -103,8 +125,8 @@ StoreAnswer SchemaRegistry::send_to(Server& server, const StoreRequest& request)
   whole.url.insert(0, server.url);
   whole.limit = kFirstRequestLimit;
   whole.headers.emplace_back("Content-Type: application/vnd.schemaregistry.v1+json");
-  StoreAnswer answer = server.client->send(login_.signed_request(whole));
-  if (answer.status == 401 && login_.renew()) answer = server.client->send(login_.signed_request(whole));
+  StoreAnswer answer = server.client->send(link_->login.signed_request(whole));
+  if (answer.status == 401 && link_->login.renew()) answer = server.client->send(link_->login.signed_request(whole));
   return answer;
 }
 
@@ -122,9 +144,10 @@ Result<RegisteredSchema> SchemaRegistry::fetch(const SchemaKey& key) {
   const auto unknown = [&] { return Error{title() + " has no schema " + std::to_string(key.id)}; };
   if (key.id > INT32_MAX) return unknown();
   const std::string path = "/schemas/ids/" + std::to_string(key.id);
-  StoreAnswer answer = send({.url = path + "?subject=" + percent_encoded(key.subject)});
+  StoreAnswer answer = send({.url = key.subject.empty() ? path : path + "?subject=" + percent_encoded(key.subject)});
   // The writer may have used another subject. But the ids of a context mean other schemas outside of it.
-  if ((answer.status == 403 || answer.status == 404) && !key.subject.starts_with(":.")) answer = send({.url = path});
+  if ((answer.status == 403 || answer.status == 404) && !key.subject.empty() && !key.subject.starts_with(":."))
+    answer = send({.url = path});
   if (reply_of(answer).error_code == kNoSuchSchema || is_unknown(answer)) return unknown();
   return schema_in(answer);
 }

@@ -1,5 +1,6 @@
 // The requests that codecs make of a schema registry, in Confluent's API. They block. What the registry has answered for good, such as
-// "no such schema", is an Error; they throw Failure where waiting may help. One thread at a time.
+// "no such schema", is an Error; they throw Failure where waiting may help. One thread at a time, also among copies, which share
+// their connections.
 //
 // A request goes to the URL that answered last, and to the others in turn if that one is away, is busy, or lacks the schema.
 #pragma once
@@ -11,6 +12,8 @@
 #include <weir/registry/registry_login.hpp>
 
 namespace weir {
+
+struct AvroType;
 
 /// The registry has answered 408, 429 or 5xx, so its address is right.
 class RegistryBusy : public Failure {
@@ -34,6 +37,8 @@ class SchemaRegistry {
  public:
   /// Sends nothing yet. The signal must outlive this.
   SchemaRegistry(const SchemaOptions& options, const StopSignal& stop);
+  /// Without a signal that ends all its requests.
+  explicit SchemaRegistry(const SchemaOptions& options);
 
   /// These two also fetch the schemas that it refers to.
   Result<RegisteredSchema> fetch(const SchemaKey& key);
@@ -46,12 +51,16 @@ class SchemaRegistry {
   Result<std::uint32_t> add(const std::string& subject, const std::string& request);
   Result<std::uint32_t> look_up(const std::string& subject, const std::string& request);
 
+  // For programs that read and write Avro by themselves, and link its connector. Each call has a connection of its own; any thread.
+
+  /// An error if the registry has no such schema, or one that is not Avro.
+  Result<std::vector<AvroType>> fetch(std::uint32_t id, const StopSignal& stop) const;
+  /// The schema's id, also if the subject has it already. Throws PermanentFailure when the registry does not allow the schema.
+  std::uint32_t add(const std::string& subject, const std::string& schema, const StopSignal& stop) const;
+
  private:
-  struct Server {
-    std::string url;
-    std::string title;
-    std::unique_ptr<StoreHttpClient> client;
-  };
+  struct Server;
+  struct Link;
 
   StoreAnswer send(const StoreRequest& request);
   StoreAnswer send_to_any(const StoreRequest& request);
@@ -60,12 +69,10 @@ class SchemaRegistry {
   Result<void> add_imports(const std::vector<SchemaReference>& references, std::vector<std::string>& seen,
                            std::vector<ImportedSchema>& imports);
   std::string refusal(const StoreAnswer& answer) const;
-  const std::string& title() const { return servers_[current_].title; }
+  const std::string& title() const;
 
-  const StopSignal& stop_;
-  RegistryLogin login_;
-  std::vector<Server> servers_;
-  std::size_t current_ = 0;
+  SchemaOptions options_;
+  std::shared_ptr<Link> link_;  // owned with the copies
 };
 
 /// The body of a request that registers a schema or looks it up: one line of JSON. `type` is AVRO, PROTOBUF or JSON.

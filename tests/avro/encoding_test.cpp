@@ -5,9 +5,11 @@
 
 #include <weir/avro/avro_reading.hpp>
 #include <weir/avro/avro_writing.hpp>
+#include <weir/avro/schema_registry.hpp>
 #include <weir/connectors/json_writing.hpp>
 
 #include "registry/bodies.hpp"
+#include "registry/stand_in.hpp"
 #include "support/build_paths.hpp"
 #include "support/process.hpp"
 #include "support/seeds.hpp"
@@ -96,6 +98,44 @@ TEST_CASE("another writer's fields are found by name, and its logical types are 
   CHECK(read<Sale>(kSale, sale_bytes()) ==
         R"({"day":"2024-01-02T00:00:00Z","at":"2024-01-02T03:04:05.678Z","price":-1234.56,"color":"BLUE","shade":1,"absent":null})");
   CHECK(read<std::vector<int>>(R"({"type":"array","items":"int"})", std::string_view("\3\4\2\4\2\6\0", 7)) == "[1,2,3]");  // in blocks
+}
+
+TEST_CASE("a program registers and fetches schemas by itself, looks into them and makes its own") {
+  testing::RegistryStandIn server;
+  std::string answer = R"({"schema":)";
+  append_json_text(answer, kSale);
+  server.on("/schemas/ids/7", answer + "}");
+  server.on("/subjects/sales/versions", R"({"id":7})");
+  const StopSignal stop;
+  const std::vector<SchemaRegistry> copies(2, SchemaRegistry(AvroOptions{.registry = server.url()}));
+  const SchemaRegistry& registry = copies.back();
+  CHECK(registry.add("sales", kSale, stop) == 7);
+  server.refuse_once(409, 409);
+  CHECK_THROWS_AS(registry.add("sales", kSale, stop), PermanentFailure);
+  CHECK_FALSE(registry.fetch(8, stop));
+
+  const AvroSchema schema = registry.fetch(7, stop).value();
+  const auto field = [&](std::size_t index) { return schema[schema[0].parts[index]]; };
+  CHECK(schema[0].names == std::vector<std::string>{"chain", "tags", "at", "day", "price", "color", "shade"});
+  CHECK(schema[field(2).parts[0]].per_ms == 1'000);
+  CHECK(field(3).days);
+  CHECK(field(4).scale == 2);
+  CHECK(field(5).names == std::vector<std::string>{"RED", "BLUE"});
+
+  using Is = AvroType::Kind;
+  AvroSchema made(6);
+  for (std::size_t i = 0; const AvroType::Kind kind : {Is::Record, Is::Int, Is::Long, Is::Bytes, Is::Enum, Is::Int}) made[i++].kind = kind;
+  made[0].parts = {1, 2, 3, 4, 5};
+  made[0].names = {"day", "at", "price", "color", "shade"};
+  made[1].days = true;
+  made[2].per_ms = 1'000;
+  made[3].scale = 1;
+  made[4].names = {"RED", "BLUE"};
+  Sale sale;
+  REQUIRE_FALSE(read_avro("\2\xd0\x0f\2\5\2\2", made, value_type<Sale>(), &sale));
+  CHECK(testing::as_json(sale) ==
+        R"({"day":"1970-01-02T00:00:00Z","at":"1970-01-01T00:00:00.001Z","price":0.5,"color":"BLUE","shade":1,"absent":null})");
+  CHECK(read<std::string>(R"("bytes")", "\4ab") == R"("ab")");
 }
 
 TEST_CASE("what does not fit or would never end is refused") {
