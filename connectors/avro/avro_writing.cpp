@@ -224,8 +224,7 @@ class AvroPlanner {
     }
     switch (written.kind) {
       case Written::Boolean: return [](std::string& out, const void* value) { out += load<char>(value); };
-      case Written::Float:
-        return [&type](std::string& out, const void* value) { append_avro_real(out, static_cast<float>(real_of(type, value))); };
+      case Written::Float: return [&type](std::string& out, const void* value) { append_avro_real(out, float_of(type, value)); };
       case Written::Double: return [&type](std::string& out, const void* value) { append_avro_real(out, real_of(type, value)); };
       case Written::String:
         return [&type, room = std::string()](std::string& out, const void* value) mutable {

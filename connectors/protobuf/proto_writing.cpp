@@ -76,7 +76,7 @@ Fill plain_fill(const Field& field, const ValueType& type) {
   switch (field.cpp_type()) {
     case Field::CPPTYPE_BOOL: return setting(field, &R::SetBool, &R::AddBool, load<bool>);
     case Field::CPPTYPE_FLOAT:
-      return setting(field, &R::SetFloat, &R::AddFloat, [&type](const void* value) { return static_cast<float>(real_of(type, value)); });
+      return setting(field, &R::SetFloat, &R::AddFloat, [&type](const void* value) { return float_of(type, value); });
     case Field::CPPTYPE_DOUBLE:
       return setting(field, &R::SetDouble, &R::AddDouble, [&type](const void* value) { return real_of(type, value); });
     case Field::CPPTYPE_STRING:

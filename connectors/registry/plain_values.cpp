@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 #include <weir/base/text.hpp>
 #include <weir/connectors/json_writing.hpp>
@@ -27,6 +28,15 @@ std::string digits_of(Scaled number) {
   std::string text;
   append_decimal(text, number);
   return text;
+}
+
+/// Throws PermanentFailure where a finite number would become an infinite one.
+float rounded_to_float(double number) {
+  constexpr double kFirstBeyond = 0x1.ffffffp127;  // half a step above the largest float
+  if (std::abs(number) < kFirstBeyond || !std::isfinite(number)) return static_cast<float>(number);
+  std::string digits;
+  detail::append_number(digits, number);
+  throw PermanentFailure(digits + " does not fit a float");
 }
 
 Int128 floor_of(Int128 number, std::int64_t unit) { return number / unit - (number % unit < 0 ? 1 : 0); }
@@ -120,7 +130,7 @@ bool put_integer(Int128 number, ValueSlot to) {
 
 bool put_real(double number, ValueSlot to) {
   if (to.is(Kind::Float64)) store(to.value, number);
-  if (to.is(Kind::Float32)) store(to.value, static_cast<float>(number));
+  if (to.is(Kind::Float32)) store(to.value, rounded_to_float(number));
   if (!is_decimal(to.type->kind)) return is_floating(to.type->kind);
   const Result<Int128> units = decimal_from_double(number, to.type->digits, Rounding::HalfAwayFromZero);
   return put_units(units, units ? "" : std::to_string(number), to);
@@ -270,6 +280,8 @@ double real_of(const ValueType& type, const void* value) {
   if (type.kind == Kind::Float32) return load<float>(value);
   return is_decimal(type.kind) ? decimal_to_double(load_decimal(type, value)) : static_cast<double>(integer_of(type, value));
 }
+
+float float_of(const ValueType& type, const void* value) { return rounded_to_float(real_of(type, value)); }
 
 Int128 decimal_of(const ValueType& type, const void* value, DecimalType digits) {
   const auto checked = [&](const Result<Int128>& units) {

@@ -81,6 +81,7 @@ bool converts_to(ValueSort sort, const ValueType& type);
 /// Times and durations count milliseconds, dates days.
 Int128 integer_of(const ValueType& type, const void* value);
 double real_of(const ValueType& type, const void* value);
+float float_of(const ValueType& type, const void* value);
 Int128 decimal_of(const ValueType& type, const void* value, DecimalType digits);
 /// With the scale that the value has.
 Scaled decimal_of(const ValueType& type, const void* value);

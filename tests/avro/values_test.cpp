@@ -169,6 +169,12 @@ TEST_CASE("decimals are exact as text, integers and decimals, and are rounded on
   CHECK(kAvro.read<std::string>(variable, kAvro.write(variable, Decimal<5, 2>("1.25"))) == R"("1.25")");
 }
 
+TEST_CASE("a number beyond a float's range does not become infinite") {
+  CHECK(kAvro.write({R"("float")"}, -1e300) == "-1e+300 does not fit a float");
+  CHECK(kAvro.read<float>({R"("double")"}, kAvro.write({R"("double")"}, 1e300)) == "1e+300 does not fit a float");
+  CHECK(kAvro.write({R"("float")"}, 3.4028235e38) == from_hex("ffff7f7f"));
+}
+
 TEST_CASE("a logical type on a type that cannot have it is ignored") {
   const RegisteredSchema text{R"({"type":"string","logicalType":"decimal","precision":12,"scale":2})"};
   CHECK(kAvro.read<std::string>(text, "\n19.99") == R"("19.99")");
