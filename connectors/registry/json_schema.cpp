@@ -5,40 +5,40 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/connectors/message_format.hpp>
+#include <weir/registry/connect_times.hpp>
 #include <weir/registry/field_matching.hpp>
 #include <weir/registry/json_bodies.hpp>
 
 namespace weir {
 namespace {
 
-bool holds_times(const ValueType& type) {
-  if (type.element != nullptr) return holds_times(*type.element);
-  const bool is_time = converts_to(ValueSort::Instant, type) || converts_to(ValueSort::Span, type);
-  return is_time || std::ranges::any_of(type.parts, [](const ValuePart& part) { return holds_times(*part.type); });
-}
-
 class JsonBodyReader final : public BodyReader {
  public:
   JsonBodyReader(std::string title, std::span<const SchemaField> properties, const ValueType& type, const ReadingRules& rules,
-                 std::string warning)
+                 const RegisteredSchema& schema)
       : title_(std::move(title)),
         match_(match_fields({}, type, rules.name_field)),
         choice_(title_.empty() ? nullptr : choice_for(title_, properties, type, rules.name_field)),
         members_(type),
-        warning_(std::move(warning)) {
+        times_(schema, choice_ != nullptr ? *choice_->type : type) {
     if (match_.name != nullptr) members_.parts.erase(members_.parts.begin() + (match_.name - type.parts.data()));
     slot_ = choice_ != nullptr ? *choice_->type : slot_of(members_);
     parser_ = make_message_parser("", *slot_.element, {.time_unit = rules.time_unit});
   }
 
   std::optional<BodyFault> read(std::string_view body, void* value) override {
+    try {
+      body = times_.spelled_out(body);
+    } catch (const Failure& misfit) {
+      return BodyFault{0, misfit.what()};
+    }
     const auto error = parser_->parse(message_row(body, 1), slot_, choice_ != nullptr ? choice_->of(value) : value);
     if (error) return BodyFault{std::max<std::size_t>(error->column, 1) - 1, without_place(error->message)};
     put_name(match_, title_, value);
     return std::nullopt;
   }
 
-  std::string take_warning() override { return warning_.empty() ? without_place(parser_->take_warning()) : std::exchange(warning_, {}); }
+  std::string take_warning() override { return without_place(parser_->take_warning()); }
 
  private:
   static std::string without_place(const std::string& message) {
@@ -50,9 +50,9 @@ class JsonBodyReader final : public BodyReader {
   const FieldMatch match_;
   const ValuePart* const choice_;
   ValueType members_;  // the record without its name field
+  ConnectTimes times_;
   ValueType slot_;
   std::unique_ptr<RowParser> parser_;
-  std::string warning_;
 };
 
 std::string json_string(std::string_view text) {
@@ -110,16 +110,12 @@ Result<std::unique_ptr<BodyReader>> json_body_reader(const RegisteredSchema& sch
   const auto parsed = nlohmann::json::parse(schema.text, nullptr, false);
   if (!parsed.is_object() && !parsed.is_boolean()) return Error{"the schema cannot be read as JSON Schema"};
   const bool has_title = parsed.contains("title") && parsed.at("title").is_string();
-  const auto names = [&](const char* prefix) { return schema.text.find(prefix) != std::string::npos; };
   std::vector<SchemaField> properties;
   if (parsed.contains("properties")) {
     for (const auto& property : parsed.at("properties").items()) properties.push_back({property.key()});
   }
-  std::string warning;
-  if (holds_times(type) && (names("\"io.debezium.time.") || names("\"org.apache.kafka.connect.data.Date\"")))
-    warning = "its schema has times of Kafka Connect, whose units json_schema() does not read: numbers count .time_unit, or milliseconds";
-  return std::unique_ptr<BodyReader>(std::make_unique<JsonBodyReader>(has_title ? parsed.at("title").get<std::string>() : "", properties,
-                                                                      type, rules, std::move(warning)));
+  return std::unique_ptr<BodyReader>(
+      std::make_unique<JsonBodyReader>(has_title ? parsed.at("title").get<std::string>() : "", properties, type, rules, schema));
 }
 
 std::string json_schema_text(const ValueType& type, const SchemaOptions& options) {

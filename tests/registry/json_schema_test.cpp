@@ -98,7 +98,23 @@ TEST_CASE("a source reads the title of a schema as the record's name, and says w
   CHECK(kJson.read<Place>({R"({"title":"Town"})"}, R"({"city":"Oslo"})", {.name_field = "kind"}) == R"({"kind":"Town","city":"Oslo"})");
   CHECK(kJson.read<Address>({"{}"}, R"({"town":1})").find("'city'") != std::string::npos);
   CHECK(kJson.read<Address>({"message A {}"}, "{}") == "the schema cannot be read as JSON Schema");
-  CHECK(kJson.read<EventTime>(kAgreed, "2").find("warning: its schema has times of Kafka Connect") != std::string::npos);
+}
+
+TEST_CASE("the times of Kafka Connect and Debezium are read in the units that the schema names") {
+  const RegisteredSchema schema{
+      R"({"properties":{"At":{"oneOf":[{"type":"null"},{"$ref":"#/definitions/micros"}]},"day":{"$ref":"day.json"},
+    "id":{"$ref":"#/definitions/micros"}},"definitions":{"micros":{"type":"integer","title":"io.debezium.time.MicroTimestamp"}}})",
+      {{"day.json", R"({"title":"io.debezium.time.Date"})"}}};
+  std::string message = as_json(Order{});
+  const std::string times = R"("at":"1970-01-01T00:00:01Z","day":"1970-01-03")";
+  message.replace(message.find(times), times.size(), R"("other":[{"At":1}], "At": 1000999 ,"day":2)");
+  CHECK(kJson.read<Order>(schema, message) == as_json(Order{}));
+  const auto list_of = [](const std::string& name) { return RegisteredSchema{R"({"items":{"title":"io.debezium.time.)" + name + "\"}}"}; };
+  CHECK(kJson.read<std::vector<std::optional<Timestamp>>>(list_of("NanoTimestamp"), "[-1,null]") ==
+        R"(["1969-12-31T23:59:59.999999999Z",null])");
+  CHECK(kJson.read<std::vector<Duration>>(list_of("MicroTime"), "[3600000000]") == "[3600000]");
+  CHECK(kJson.read<std::vector<Date>>(list_of("Timestamp"), "[1]").ends_with("is not a whole date"));
+  CHECK(kJson.read<Date>({R"({"$ref":"#","title":"io.debezium.time.Date"})"}, "2") == R"("1970-01-03")");
 }
 
 TEST_CASE("damaged schemas are written by or refused") {
