@@ -239,6 +239,27 @@ Result<std::map<std::string, std::int32_t>> KafkaClient::topics(Duration patienc
   return counts;
 }
 
+Result<std::map<std::string, std::string>> KafkaClient::settings_of(const std::string& topic, Duration patience) {
+  const std::unique_ptr<rd_kafka_ConfigResource_t, kafka::Destroyer<rd_kafka_ConfigResource_destroy>> wanted(
+      rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
+  const kafka::Queue answers(rd_kafka_queue_new(handle()));
+  rd_kafka_ConfigResource_t* list = wanted.get();
+  rd_kafka_DescribeConfigs(handle(), &list, 1, nullptr, answers.get());
+  const std::unique_ptr<rd_kafka_event_t, kafka::Destroyer<rd_kafka_event_destroy>> answer(
+      rd_kafka_queue_poll(answers.get(), static_cast<int>(patience.count())));
+  std::map<std::string, std::string> settings;
+  if (answer && rd_kafka_event_error(answer.get()) == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE) return settings;
+  if (!answer || rd_kafka_event_error(answer.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) return Error{problem()};
+  std::size_t count = 0;
+  const auto** results = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
+  if (count != 1 || rd_kafka_ConfigResource_error(results[0]) != RD_KAFKA_RESP_ERR_NO_ERROR) return settings;
+  const auto** entries = rd_kafka_ConfigResource_configs(results[0], &count);
+  for (const rd_kafka_ConfigEntry_t* entry : std::span(entries, count)) {
+    if (const char* value = rd_kafka_ConfigEntry_value(entry)) settings[rd_kafka_ConfigEntry_name(entry)] = value;
+  }
+  return settings;
+}
+
 bool KafkaClient::worth_waiting(Duration waited, Duration patience) {
   return !refused() && waited < patience && !(lost() && waited >= kRefusedPatience);
 }

@@ -42,6 +42,8 @@ class KafkaClient {
   Result<std::int32_t> partitions(const std::string& topic, Duration patience);
   /// The same of all topics that this client may see; 0: the cluster does not tell that now.
   Result<std::map<std::string, std::int32_t>> topics(Duration patience);
+  /// A topic's settings by name; none when this client may not see them.
+  Result<std::map<std::string, std::string>> settings_of(const std::string& topic, Duration patience);
 
   /// Tells a reader that its queues have room. Otherwise it fetches nothing for a second after one was full.
   void fetch_on();

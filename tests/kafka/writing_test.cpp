@@ -177,6 +177,22 @@ TEST_CASE("a transactional id that the user may not take is named at the start")
   CHECK_MESSAGE(has(failure, "set .transactional_prefix: the id is weir-"), failure);
 }
 
+TEST_CASE("a topic that the user may not write is named at the start, and the trial leaves no message") {
+  WEIR_NEEDS_BROKER();
+  const auto failure = [](const KafkaTopic& sink) { return failure_of([&] { write_all<std::string>({}, sink); }); };
+  KafkaTopic sink = sink_to(new_topic("shown."));
+  for (const KafkaDelivery delivery : {KafkaDelivery::AtLeastOnce, KafkaDelivery::ExactlyOnce}) {
+    sink.delivery = delivery;
+    CHECK(has(failure(sink), "cannot write topic '" + sink.topic + "'"));
+  }
+  sink.markers = std::exchange(sink.topic, new_topic("team."));
+  CHECK(has(failure(sink), "cannot write topic '" + sink.markers + "'"));
+  sink = sink_to(sink.topic);
+  sink.settings = {{"request.required.acks", "all"}, {"enable.idempotence", "true"}};
+  write_all<std::string>({"first"}, sink);
+  CHECK(read_topic(cluster().broker.address(), sink.topic).at(0).offset == 0);
+}
+
 TEST_CASE("records choose their topics and one that names none that can be written is refused") {
   WEIR_NEEDS_BROKER();
   const Texts topics{new_topic("team."), new_topic("team.")};

@@ -30,7 +30,9 @@ class TopicPublisher final : public Publisher {
     if (!writing_.by_record) look_at("");
     else if (!has_markers()) read_topic_rules(client_, writing_.cluster.brokers, "weir");  // any answer shows that the cluster is there
     if (has_markers()) require_marker_topic(client_, writing_, context_.sink);
-    take_lanes();  // now, so that a missing right shows before a checkpoint has rows
+    // Now, so that a missing right shows before a checkpoint has rows.
+    require_right_to_write(writing_.cluster, fixed_topics());
+    take_lanes();
   }
 
   std::uint64_t publish(const Parcel& parcel) override {
@@ -63,6 +65,13 @@ class TopicPublisher final : public Publisher {
 
  private:
   bool has_markers() const { return !writing_.markers.empty(); }
+
+  std::vector<std::string> fixed_topics() const {
+    std::vector<std::string> topics;
+    if (!writing_.by_record) topics.push_back(writing_.topic);
+    if (has_markers()) topics.push_back(writing_.markers);
+    return topics;
+  }
 
   /// All of them before any marker is read, since a transaction that was left open in one would halt the reading.
   void take_lanes() {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <span>
 
 #include <weir/base/text.hpp>
 #include <weir/kafka/library.hpp>
@@ -11,6 +10,7 @@ namespace weir {
 namespace {
 
 constexpr Duration kRulesPatience{8'000};  // a wrong address is told within ten seconds
+constexpr int kTrialMs = 1'000;            // for a leader's answer; a partition without one does not keep the job from starting
 
 bool is_topic_name(std::string_view name) {
   constexpr std::size_t kLongestName = 249;  // Kafka's limit
@@ -21,24 +21,7 @@ bool is_topic_name(std::string_view name) {
 }  // namespace
 
 std::map<std::string, std::string> topic_settings(KafkaClient& client, const std::string& topic) {
-  const std::unique_ptr<rd_kafka_ConfigResource_t, kafka::Destroyer<rd_kafka_ConfigResource_destroy>> wanted(
-      rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
-  const kafka::Queue answers(rd_kafka_queue_new(client.handle()));
-  rd_kafka_ConfigResource_t* list = wanted.get();
-  rd_kafka_DescribeConfigs(client.handle(), &list, 1, nullptr, answers.get());
-  const std::unique_ptr<rd_kafka_event_t, kafka::Destroyer<rd_kafka_event_destroy>> answer(
-      rd_kafka_queue_poll(answers.get(), static_cast<int>(kRulesPatience.count())));
-  std::map<std::string, std::string> settings;
-  if (answer && rd_kafka_event_error(answer.get()) == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE) return settings;
-  if (!answer || rd_kafka_event_error(answer.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) throw Failure(client.problem());
-  std::size_t count = 0;
-  const auto** results = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
-  if (count != 1 || rd_kafka_ConfigResource_error(results[0]) != RD_KAFKA_RESP_ERR_NO_ERROR) return settings;
-  const auto** entries = rd_kafka_ConfigResource_configs(results[0], &count);
-  for (const rd_kafka_ConfigEntry_t* entry : std::span(entries, count)) {
-    if (const char* value = rd_kafka_ConfigEntry_value(entry)) settings[rd_kafka_ConfigEntry_name(entry)] = value;
-  }
-  return settings;
+  return client.settings_of(topic, kRulesPatience).or_throw();
 }
 
 TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, const std::string& topic) {
@@ -70,6 +53,27 @@ TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, con
   limit_by(has_two_limits ? "message.timestamp.before.max.ms" : "message.timestamp.difference.max.ms", rules.before_ms);
   limit_by(has_two_limits ? "message.timestamp.after.max.ms" : "message.timestamp.difference.max.ms", rules.after_ms);
   return rules;
+}
+
+// A broker checks the user's right before the request. The protocol refuses a request with acks=2, so the message reaches no log.
+void require_right_to_write(KafkaCluster cluster, const std::vector<std::string>& topics) {
+  if (topics.empty()) return;
+  for (const char* name : {"request.required.acks", "enable.gapless.guarantee"}) cluster.settings.erase(name);
+  cluster.settings["acks"] = "2";
+  cluster.settings["enable.idempotence"] = cluster.settings["allow.auto.create.topics"] = "false";
+  bool is_denied = false;
+  const auto delivered = [&](int error) { is_denied = is_denied || error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED; };
+  KafkaClient client(KafkaClient::Role::Writer, cluster, {}, {delivered, [](Duration) {}});
+  for (const std::string& topic : topics) {
+    const kafka::Topic handle(rd_kafka_topic_new(client.handle(), topic.c_str(), nullptr));
+    if (client.partitions(topic, kRulesPatience).or_throw() == 0) continue;
+    rd_kafka_produce(handle.get(), RD_KAFKA_PARTITION_UA, 0, nullptr, 0, nullptr, 0, nullptr);
+    if (rd_kafka_flush(client.handle(), kTrialMs) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+    if (is_denied) {
+      throw PermanentFailure("cannot write topic '" + topic + "' of Kafka at " + cluster.brokers + ": " +
+                             rd_kafka_err2str(RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) + "; allow the user to write it");
+    }
+  }
 }
 
 std::optional<RowFault> TopicRules::fault_of_content(const StagedKafkaMessage& message) const {

@@ -32,6 +32,9 @@ struct TopicRules {
 /// Without the right to see the settings, only topic and partitions are checked. Blocks, and throws as a Publisher does.
 TopicRules read_topic_rules(KafkaClient& client, const std::string& brokers, const std::string& topic);
 
+/// Throws PermanentFailure when the user may not write one of the topics, and writes nothing. An answer that does not come proves nothing.
+void require_right_to_write(KafkaCluster cluster, const std::vector<std::string>& topics);
+
 /// What a sink's thread has found, for its task. Any thread.
 class KnownRules {
  public:
