@@ -29,11 +29,15 @@ void prefetch(std::span<rd_kafka_message_t* const> coming) {
     __builtin_prefetch(static_cast<const char*>(message.payload) + at);
 }
 
-}  // namespace
-
-KafkaClient::Settings prefetch_settings(std::size_t bytes) {
+KafkaClient::Settings fetcher_settings(const std::string& group, std::size_t bytes) {
   const std::size_t limit = queue_limit(bytes);
   return {
+      {"group.id", group.empty() ? "weir" : group},  // wanted by librdkafka, though no group is joined
+      {"enable.auto.commit", "false"},
+      {"enable.auto.offset.store", "false"},
+      {"auto.offset.reset", "error"},
+      {"enable.partition.eof", "true"},
+      {"check.crcs", "true"},
       {"queued.max.messages.kbytes", std::to_string(std::min(limit, kLargestQueue) / 1'000)},
       {"queued.min.messages", std::to_string(limit / kMessageCost)},
       {"max.partition.fetch.bytes", std::to_string(std::clamp<std::size_t>(bytes / 2 / kFetchGrowth, 1'000, kLargestFetch))},
@@ -42,10 +46,16 @@ KafkaClient::Settings prefetch_settings(std::size_t bytes) {
   };
 }
 
-PartitionQueue::PartitionQueue(KafkaClient& client, Start start)
-    : client_(client),
+}  // namespace
+
+Fetcher::Fetcher(const KafkaCluster& cluster, const std::string& group, std::size_t share)
+    : share_bytes(share), client(KafkaClient::Role::Reader, cluster, fetcher_settings(group, share)) {}
+
+PartitionQueue::PartitionQueue(std::shared_ptr<Fetcher> fetcher, Start start)
+    : fetcher_(std::move(fetcher)),
+      client_(fetcher_->client),
       start_(std::move(start)),
-      handle_(rd_kafka_queue_get_partition(client.handle(), topic_of(start_.partition).c_str(), number_in(start_.partition))) {
+      handle_(rd_kafka_queue_get_partition(client_.handle(), topic_of(start_.partition).c_str(), number_in(start_.partition))) {
   rd_kafka_queue_forward(handle_.get(), nullptr);  // not into the client's common queue
   const Places from = place(start_.offset < 0 ? RD_KAFKA_OFFSET_BEGINNING : start_.offset);
   rd_kafka_queue_cb_event_enable(handle_.get(), [](rd_kafka_t*, void* waker) { (*static_cast<const Waker*>(waker))(); }, &start_.waker);
@@ -85,7 +95,7 @@ bool PartitionQueue::take() {
   const auto count = rd_kafka_consume_batch_queue(handle_.get(), 0, taken_.data(), kTaken);
   taken_.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
   next_ = 0;
-  if (room_bytes_ >= std::min(queue_limit(start_.prefetch_bytes), kLargestQueue) / 4) {
+  if (room_bytes_ >= std::min(queue_limit(fetcher_->share_bytes), kLargestQueue) / 4) {
     room_bytes_ = 0;
     client_.fetch_on();
   }

@@ -2,6 +2,7 @@
 // its own, so that one that has to wait for others in event time holds up none. Only for the task of the source.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -11,20 +12,24 @@
 
 namespace weir::kafka {
 
-/// The settings that keep what librdkafka fetches ahead for one partition within `bytes`.
-KafkaClient::Settings prefetch_settings(std::size_t bytes);
+/// A client that fetches at most `share_bytes` ahead for each partition. librdkafka cannot change that later, so a task that gets more
+/// partitions makes a new one.
+struct Fetcher {
+  Fetcher(const KafkaCluster& cluster, const std::string& group, std::size_t share);
+
+  const std::size_t share_bytes;
+  KafkaClient client;
+};
 
 class PartitionQueue {
  public:
   struct Start {
     std::string partition;
-    std::int64_t offset = -1;        // negative: the beginning
-    std::size_t prefetch_bytes = 0;  // as the client's settings have them
-    Waker waker;                     // called when messages come
+    std::int64_t offset = -1;  // negative: the beginning
+    Waker waker;               // called when messages come
   };
 
-  /// The client must outlive this.
-  PartitionQueue(KafkaClient& client, Start start);
+  PartitionQueue(std::shared_ptr<Fetcher> fetcher, Start start);
   ~PartitionQueue();
   PartitionQueue(const PartitionQueue&) = delete;
   PartitionQueue& operator=(const PartitionQueue&) = delete;
@@ -34,11 +39,13 @@ class PartitionQueue {
   Message pop();
   /// After a message was popped and front() gave none: the offset behind the markers of transactions that followed it.
   std::int64_t passed() const;
+  bool is_filled_by(const Fetcher& fetcher) const { return fetcher_.get() == &fetcher; }
 
  private:
   bool take();
   Places place(std::int64_t offset) const;
 
+  const std::shared_ptr<Fetcher> fetcher_;  // owned with the task's other queues, its TopicReader and its watch
   KafkaClient& client_;
   Start start_;
   Queue handle_;

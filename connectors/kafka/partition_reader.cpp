@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kHashedBytes = 256;  // of a message's key and value: with its time and size they tell it from others
 constexpr std::size_t kMostWarnings = 16;  // of a task's parsers; their texts have names from outside
+constexpr std::int64_t kLookBack = 16;     // offsets before a start; those right before it may be markers of transactions
 constexpr Duration kEndTimeGrace{2'000};   // for messages that are older than the end and still on their way
 
 std::string_view bytes_at(const void* bytes, std::size_t size) { return {static_cast<const char*>(bytes), bytes == nullptr ? 0 : size}; }
@@ -78,9 +79,9 @@ bool passes(int error) {
 
 }  // namespace
 
-PartitionReader::PartitionReader(KafkaClient& client, std::string name, PartitionOptions options, const SplitPosition& from,
-                                 std::unique_ptr<RowParser> parser, OperatorContext& context)
-    : client_(client),
+PartitionReader::PartitionReader(const std::shared_ptr<kafka::Fetcher>& fetcher, std::string name, PartitionOptions options,
+                                 const SplitPosition& from, std::unique_ptr<RowParser> parser, OperatorContext& context)
+    : fetcher_(fetcher),
       name_(std::move(name)),
       options_(std::move(options)),
       context_(context),
@@ -89,7 +90,6 @@ PartitionReader::PartitionReader(KafkaClient& client, std::string name, Partitio
       key_codec_(dynamic_cast<CodecParser*>(options_.key_parser.get())),
       bad_rows_(name_, options_.errors, context),
       next_(from.offset - 1) {
-  options_.view->next = next_;
   const bool is_beyond_log = options_.ends_with_log && next_ > *options_.end;
   unchecked_ = is_beyond_log || (options_.ends_with_log && next_ == *options_.end && options_.last.offset >= 0);
   if (at_end()) return;
@@ -97,7 +97,7 @@ PartitionReader::PartitionReader(KafkaClient& client, std::string name, Partitio
     fetched_ = next_;
     await_bounds(Stage::OutOfRange);
   } else if (options_.starts_now && next_ > 0) {
-    fetch_from(next_ - 1);  // so that there is a last message before the first one comes
+    fetch_from(std::max<std::int64_t>(0, next_ - kLookBack));  // so that there is a last message before the first one comes
   } else {
     fetch_again();
   }
@@ -143,6 +143,10 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       if (taken == 0) waits = wait();
       break;
     }
+    if (passes_over_last(*front)) {
+      await_bounds(Stage::LastMissing);
+      return ReadResult::cannot_read();
+    }
     const bool is_new = front->err == RD_KAFKA_RESP_ERR_NO_ERROR && front->offset >= next_;
     if (is_new && lies_behind_end(*front)) {
       next_ = front->offset;
@@ -160,7 +164,7 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       continue;
     }
     if (!recognize(*message)) return ReadResult::more();
-    unchecked_ = false;
+    unchecked_ = awaits_last_ = false;
     if (is_new) {
       if (batch.size() == 0) batch.origin.position = message->offset;
       next_ = message->offset + 1;
@@ -175,6 +179,11 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
 bool PartitionReader::lies_behind_end(const rd_kafka_message_t& message) const {
   if (options_.end && message.offset >= *options_.end) return true;
   return options_.end_time && rd_kafka_message_timestamp(&message, nullptr) >= options_.end_time->ms;
+}
+
+bool PartitionReader::passes_over_last(const rd_kafka_message_t& message) const {
+  const bool has_offset = message.err == RD_KAFKA_RESP_ERR_NO_ERROR || message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+  return awaits_last_ && has_offset && message.offset > options_.last.offset;
 }
 
 bool PartitionReader::recognize(const rd_kafka_message_t& message) {
@@ -251,18 +260,24 @@ void PartitionReader::take_event(int error, std::int64_t offset, const std::stri
 void PartitionReader::heed_watch() {
   const kafka::PartitionView& view = *options_.view;
   if (view.gone) {
-    if (stage_ == Stage::Gone) return;
-    lose_position(PositionLoss::Gone, "it was read up to offset " + std::to_string(std::max<std::int64_t>(next_, 0)));
-    queue_.reset();
-    next_ = options_.last.offset = -1;
-    stage_ = bounded() ? Stage::Ended : Stage::Gone;
+    if (stage_ != Stage::Gone) take_deletion();
   } else if (stage_ == Stage::Gone) {
-    await_bounds(Stage::Resetting);
+    if (options_.may_be_deleted) fetch_again();  // a new topic of the pattern
+    else await_bounds(Stage::Resetting);
   } else if (stage_ != Stage::Fetching) {
     if (!view.bounds_wanted) judge_bounds();
-  } else if (view.doubts != doubts_) {
+  } else if (view.doubts != doubts_ || !queue_->is_filled_by(*fetcher_)) {
     fetch_again();
   }
+}
+
+void PartitionReader::take_deletion() {
+  const std::string reached = "it was read up to offset " + std::to_string(std::max<std::int64_t>(next_, 0));
+  if (!options_.may_be_deleted || !options_.view->is_read_to_end()) lose_position(PositionLoss::Gone, reached);
+  else if (next_ >= 0) warn(context_.name(), name_ + " was deleted: " + reached + ", where it ended when the job last looked");
+  queue_.reset();
+  options_.view->written = next_ = options_.last.offset = -1;
+  stage_ = bounded() ? Stage::Ended : Stage::Gone;
 }
 
 void PartitionReader::fetch_from(std::int64_t offset) {
@@ -270,8 +285,8 @@ void PartitionReader::fetch_from(std::int64_t offset) {
   stage_ = Stage::Fetching;
   doubts_ = options_.view->doubts;
   markers_may_follow_ = false;
-  queue_ = std::make_unique<kafka::PartitionQueue>(client_,
-                                                   kafka::PartitionQueue::Start{name_, offset, options_.prefetch_bytes, context_.waker()});
+  awaits_last_ = offset >= 0 && offset == options_.last.offset;
+  queue_ = std::make_unique<kafka::PartitionQueue>(fetcher_, kafka::PartitionQueue::Start{name_, offset, context_.waker()});
 }
 
 void PartitionReader::fetch_again() { fetch_from(options_.last.offset < 0 ? next_ : std::min(options_.last.offset, next_)); }
@@ -279,16 +294,22 @@ void PartitionReader::fetch_again() { fetch_from(options_.last.offset < 0 ? next
 void PartitionReader::await_bounds(Stage stage) {
   queue_.reset();
   stage_ = stage;
+  options_.view->policy_wanted = stage == Stage::LastMissing;
   options_.view->bounds_wanted = true;
 }
 
 void PartitionReader::judge_bounds() {
   const std::int64_t first = options_.view->first;
   const std::int64_t end = options_.view->end;
-  options_.last.offset = -1;
+  const std::int64_t last = std::exchange(options_.last.offset, -1);
   unchecked_ = false;
+  if (stage_ == Stage::LastMissing) {
+    if (!options_.view->has_no_gaps || last < first) return fetch_from(next_);
+    lose_position(PositionLoss::Replaced, "it has no message at offset " + std::to_string(last) + ", where one was read");
+  }
   if (stage_ == Stage::OutOfRange) {
-    if (next_ < 0 || (fetched_ < first && first <= next_ && next_ <= end)) return fetch_from(next_);  // only what was read has expired
+    if (next_ < 0) return fetch_from(next_);
+    if (fetched_ < first && first <= next_ && next_ <= end) return fetch_from(first);  // only what was read has expired
     const std::string reached = "the job goes on at offset " + std::to_string(next_);
     if (next_ < first) lose_position(PositionLoss::Expired, reached + ", and its first message is at " + std::to_string(first));
     else lose_position(PositionLoss::WentBack, reached + ", and it ended before that, as a topic does that is made again");

@@ -3,7 +3,7 @@
 //
 // An offset does not say which log it is in, and librdkafka has topic ids only from 2.3. So the reader remembers its last message by a hash.
 // When it is opened, and after every outage, it fetches that message again: another one in its place means that the topic was made again,
-// or was truncated and has grown since.
+// or was truncated and has grown since. So does none in its place, unless the topic is compacted.
 #pragma once
 
 #include <memory>
@@ -22,6 +22,7 @@ struct rd_kafka_message_s;
 namespace weir {
 
 namespace kafka {
+struct Fetcher;
 class PartitionQueue;
 struct PartitionView;
 }  // namespace kafka
@@ -45,8 +46,8 @@ struct PartitionOptions {
   bool whole_messages = false;
   bool starts_now = false;  // the position depends on the moment at which the job began, and no checkpoint has it
   KafkaReset reset = KafkaReset::Fail;
-  std::size_t prefetch_bytes = 0;
-  std::shared_ptr<kafka::PartitionView> view;       // owned with the watch while that looks
+  bool may_be_deleted = false;                      // once it is read to its end
+  std::shared_ptr<kafka::PartitionView> view;       // owned with the watch
   LastKafkaMessage& last;                           // kept up to date by the reader
   std::set<std::string>& warned;                    // what the task's parsers have warned of, since all would say the same
   std::unique_ptr<RowParser> key_parser = nullptr;  // null: keys are bytes
@@ -55,8 +56,8 @@ struct PartitionOptions {
 
 class PartitionReader {
  public:
-  /// The client, and what the options refer to, must outlive this.
-  PartitionReader(KafkaClient& client, std::string name, PartitionOptions options, const SplitPosition& from,
+  /// `fetcher` is the task's, which may replace it. That pointer, and what the options refer to, must outlive this.
+  PartitionReader(const std::shared_ptr<kafka::Fetcher>& fetcher, std::string name, PartitionOptions options, const SplitPosition& from,
                   std::unique_ptr<RowParser> parser, OperatorContext& context);
   ~PartitionReader();
   PartitionReader(const PartitionReader&) = delete;
@@ -70,8 +71,9 @@ class PartitionReader {
  private:
   enum class Stage : std::uint8_t {
     Fetching,
-    OutOfRange,  // the broker has refused the offset, and the watch asks for the partition's bounds
-    Resetting,   // the position is lost, and the watch asks where to go on
+    OutOfRange,   // the broker has refused the offset, and the watch asks for the partition's bounds
+    LastMissing,  // the last message is not there, and the watch asks whether compaction may have taken it
+    Resetting,    // the position is lost, and the watch asks where to go on
     Gone,
     Ended,
   };
@@ -80,6 +82,7 @@ class PartitionReader {
   bool bounded() const { return options_.end || options_.end_time; }
   /// Acts on what the watch has seen.
   void heed_watch();
+  void take_deletion();
   void fetch_from(std::int64_t offset);
   /// From the last message, if there is one.
   void fetch_again();
@@ -90,6 +93,8 @@ class PartitionReader {
 
   ReadResult read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records);
   ReadResult wait();
+  /// Whether this message or event shows that the offset of the last message has none.
+  bool passes_over_last(const rd_kafka_message_s& message) const;
   /// False when the message is not the one that was read at its offset before.
   bool recognize(const rd_kafka_message_s& message);
   void remember(const rd_kafka_message_s& message);
@@ -102,12 +107,12 @@ class PartitionReader {
   std::optional<FormatError> read_key(const rd_kafka_message_s& message, const ValueType& type, void* key) const;
   void take_event(int error, std::int64_t offset, const std::string& text);
 
-  KafkaClient& client_;
+  const std::shared_ptr<kafka::Fetcher>& fetcher_;
   const std::string name_;
   PartitionOptions options_;
   OperatorContext& context_;
   std::unique_ptr<RowParser> parser_;
-  CodecParser* codec_;  // the parser, if it may have to wait
+  CodecParser* codec_;      // the parser, if it may have to wait
   CodecParser* key_codec_;  // likewise
   BadRowHandler bad_rows_;
   Stage stage_ = Stage::Fetching;
@@ -115,6 +120,7 @@ class PartitionReader {
   std::int64_t fetched_ = -1;                     // the offset that was last asked for
   std::uint64_t doubts_ = 0;                      // of the watch, that were acted on
   bool unchecked_ = false;                        // nothing is left to read, unless the partition is no longer the one that was read
+  bool awaits_last_ = false;                      // it is fetched again, and has not come yet
   bool markers_may_follow_ = false;               // the last message
   std::unique_ptr<kafka::PartitionQueue> queue_;  // while it is fetching
 };

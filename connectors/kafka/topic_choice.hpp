@@ -22,6 +22,7 @@ class TopicChoice {
   /// Throws PermanentFailure unless the options name topics or have a pattern.
   explicit TopicChoice(const KafkaReading& reading);
 
+  bool is_pattern() const { return !pattern_.empty(); }
   bool has(const std::string& topic) const;
   /// The partitions of a topic are dealt out to tasks in turn, from a task that depends on the topic.
   std::uint64_t turn_of(const std::string& partition) const;

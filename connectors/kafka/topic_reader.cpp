@@ -1,6 +1,7 @@
 #include <weir/kafka/topic_reader.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include <weir/connectors/warning.hpp>
 #include <weir/kafka/group_offsets.hpp>
@@ -51,19 +52,26 @@ TopicReader::TopicReader(KafkaReading reading)
 TopicReader::~TopicReader() = default;
 
 void TopicReader::begin(OperatorContext& context, std::vector<std::string> known) {
+  context_ = &context;
   take_known(context, known);
   asker_ = std::make_unique<KafkaClient>(KafkaClient::Role::Reader, reading_.cluster, KafkaClient::Settings{});
   const auto found = ask_partitions();
   if (!continued_) at_start_ = *found;
   kafka::PartitionNames all = at_start_;
   if (found) all.insert(found->begin(), found->end());
-  make_fetcher(all, context);
+  const kafka::PartitionNames& present = found ? *found : at_start_;
+  fit_fetcher(present);
   if (!continued_) starts_ = start_offsets(*found);
   if (reading_.bounded()) ends_ = end_offsets(*found);
-  watch_ =
-      std::make_unique<kafka::TopicWatch>(kafka::WatchOptions{choice_, *asker_, *fetcher_, reading_.cluster.brokers, reading_.look_every,
-                                                              std::move(all), found ? "" : found.error().message, !reading_.bounded()},
-                                          context);
+  kafka::WatchOptions watching{.choice = choice_,
+                               .client = *asker_,
+                               .brokers = reading_.cluster.brokers,
+                               .look_every = reading_.look_every,
+                               .found = std::move(all),
+                               .present = present,
+                               .problem = found ? "" : found.error().message,
+                               .shows_lag = !reading_.bounded()};
+  watch_ = std::make_unique<kafka::TopicWatch>(std::move(watching), fetcher_, context);
   if (!reading_.group.empty() && reading_.commit == KafkaCommit::AtCheckpoints)
     group_ = std::make_unique<kafka::GroupOffsets>(reading_.cluster, *watch_, reading_.group, context.name());
 }
@@ -73,6 +81,8 @@ void TopicReader::take_known(OperatorContext& context, const std::vector<std::st
   first_attempt_ = context.attempt().attempt <= 1;
   stored_ = &context.state().list<LastKafkaMessage>("last messages", ChunkKind::Union);
   for (const LastKafkaMessage& last : *stored_) last_messages_[last.partition] = last;
+  stored_read_to_end_ = &context.state().list<std::string>("read to end", ChunkKind::Union);
+  read_to_end_.insert(stored_read_to_end_->begin(), stored_read_to_end_->end());
   // A source that keeps none of its topics is more likely a mistake: the task misses their partitions, and fails.
   if (std::ranges::any_of(known, [&](const std::string& split) { return choice_.has(kafka::topic_of(split)); }))
     at_start_.insert(known.begin(), known.end());
@@ -87,19 +97,13 @@ Result<kafka::PartitionNames> TopicReader::ask_partitions() {
   return found;
 }
 
-void TopicReader::make_fetcher(const kafka::PartitionNames& partitions, const OperatorContext& context) {
-  const auto is_own = [&](const std::string& split) { return number_of(split) % context.parallelism() == context.task(); };
-  prefetch_bytes_ = reading_.prefetch_bytes / std::max<std::size_t>(1, static_cast<std::size_t>(std::ranges::count_if(partitions, is_own)));
-  KafkaClient::Settings settings{
-      {"group.id", reading_.group.empty() ? "weir" : reading_.group},  // wanted by librdkafka, though no group is joined
-      {"enable.auto.commit", "false"},
-      {"enable.auto.offset.store", "false"},
-      {"auto.offset.reset", "error"},
-      {"enable.partition.eof", "true"},
-      {"check.crcs", "true"},
-  };
-  for (auto& setting : kafka::prefetch_settings(prefetch_bytes_)) settings.push_back(std::move(setting));
-  fetcher_ = std::make_unique<KafkaClient>(KafkaClient::Role::Reader, reading_.cluster, settings);
+void TopicReader::fit_fetcher(const kafka::PartitionNames& partitions) {
+  const auto is_own = [&](const std::string& split) { return number_of(split) % context_->parallelism() == context_->task(); };
+  const auto own = static_cast<std::size_t>(std::ranges::count_if(partitions, is_own));
+  const std::size_t share = reading_.prefetch_bytes / std::max<std::size_t>(1, own);
+  if (fetcher_ && fetcher_->share_bytes <= share) return;
+  fetcher_ = std::make_shared<kafka::Fetcher>(reading_.cluster, reading_.group, share);
+  if (watch_) watch_->replace(fetcher_);
 }
 
 KafkaOffsets TopicReader::start_offsets(const kafka::PartitionNames& partitions) {
@@ -108,7 +112,7 @@ KafkaOffsets TopicReader::start_offsets(const kafka::PartitionNames& partitions)
     case KafkaStart::Kind::Beginning: break;
     case KafkaStart::Kind::End: return told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
     case KafkaStart::Kind::Committed:
-      starts = told(kafka::committed_offsets(*fetcher_, partitions, kOffsetPatience), "group '" + reading_.group + "' in ");
+      starts = told(kafka::committed_offsets(fetcher_->client, partitions, kOffsetPatience), "group '" + reading_.group + "' in ");
       break;
     case KafkaStart::Kind::Offsets:
       require_partitions(reading_.start.offsets(), partitions, ".start");
@@ -152,9 +156,12 @@ bool TopicReader::goes_on(const std::string& split) const {
   return reads_on;
 }
 
+bool TopicReader::can_discover() const { return reading_.bounded() || !watch_->away(); }
+
 std::vector<std::string> TopicReader::find_partitions() {
   if (group_) group_->proceed();
   const kafka::PartitionNames partitions = watch_->partitions();
+  if (std::exchange(discovered_, partitions.size()) != partitions.size()) fit_fetcher(watch_->present());
   return {partitions.begin(), partitions.end()};
 }
 
@@ -180,13 +187,22 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
                            .whole_messages = reading_.whole_messages,
                            .starts_now = starts_.contains(split) && start != Kind::Beginning && start != Kind::Offsets,
                            .reset = reset_,
-                           .prefetch_bytes = prefetch_bytes_,
-                           .view = watch_->view(split),
+                           .may_be_deleted = choice_.is_pattern(),
+                           .view = watch(split, from.offset - 1),
                            .last = last,
                            .warned = warned_,
                            .key_parser = std::move(key_parser),
                            .ends_with_log = ends_.contains(split) && !reading_.end_offsets.contains(split)};
-  return std::make_unique<PartitionReader>(*fetcher_, split, std::move(options), from, std::move(parser), context);
+  return std::make_unique<PartitionReader>(fetcher_, split, std::move(options), from, std::move(parser), context);
+}
+
+std::shared_ptr<kafka::PartitionView> TopicReader::watch(const std::string& split, std::int64_t next) {
+  auto view = std::make_shared<kafka::PartitionView>();
+  view->next = next;
+  if (ends_.contains(split) && !reading_.end_offsets.contains(split)) view->written = ends_.at(split);
+  else if (read_to_end_.contains(split)) view->written = next;
+  watch_->add(split, view);
+  return view;
 }
 
 void TopicReader::warn_if_time_has_ended(OperatorContext& context) const {
@@ -198,9 +214,11 @@ void TopicReader::warn_if_time_has_ended(OperatorContext& context) const {
 
 void TopicReader::on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) {
   stored_->clear();
+  stored_read_to_end_->clear();
   KafkaOffsets offsets;
   for (const auto& [split, position] : positions) {
     if (const auto last = last_messages_.find(split); last != last_messages_.end()) stored_->push_back(last->second);
+    if (choice_.is_pattern() && watch_->is_read_to_end(split).value_or(read_to_end_.contains(split))) stored_read_to_end_->push_back(split);
     if (position.offset > 0 && choice_.has(kafka::topic_of(split))) offsets[split] = position.offset - 1;
   }
   if (!group_) return;

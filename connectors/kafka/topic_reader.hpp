@@ -2,7 +2,8 @@
 // (group_offsets.hpp).
 //
 // A position is that of the next message: offset + 1 is stored, since 0 means the beginning, whichever offset that is by then. A checkpoint
-// keeps positions, and of each partition the last message (partition_reader.hpp). No group is joined.
+// keeps positions, and of each partition the last message (partition_reader.hpp). With a pattern it also keeps which partitions were read to
+// their end, since those may be deleted. No group is joined.
 #pragma once
 
 #include <map>
@@ -34,6 +35,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   std::uint64_t number_of(const std::string& split) const override { return choice_.turn_of(split); }
   SplitPosition start_of(const std::string& split) const override;
   bool goes_on(const std::string& split) const override;
+  bool can_discover() const override;
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
   void on_complete(CheckpointId checkpoint) override;
 
@@ -47,10 +49,12 @@ class TopicReader : public LogSplits, public CheckpointListener {
   void take_known(OperatorContext& context, const std::vector<std::string>& known);
   /// An error: the cluster is away, and the job can wait.
   Result<kafka::PartitionNames> ask_partitions();
-  void make_fetcher(const kafka::PartitionNames& partitions, const OperatorContext& context);
+  /// Makes a new fetcher unless the task's share of these partitions keeps within `prefetch_bytes` by the present one.
+  void fit_fetcher(const kafka::PartitionNames& partitions);
   KafkaOffsets start_offsets(const kafka::PartitionNames& partitions);
   KafkaOffsets end_offsets(const kafka::PartitionNames& partitions);
   std::optional<std::int64_t> end_of(const std::string& split) const;
+  std::shared_ptr<kafka::PartitionView> watch(const std::string& split, std::int64_t next);
   void warn_if_time_has_ended(OperatorContext& context) const;
 
   KafkaReading reading_;
@@ -60,16 +64,19 @@ class TopicReader : public LogSplits, public CheckpointListener {
   bool first_attempt_ = false;                    // of this job, which may continue another one's savepoint
   kafka::PartitionNames at_start_;                // that a checkpoint had, or that a new job found
   mutable kafka::PartitionNames at_start_ended_;  // those that the task has asked goes_on() about
-  std::size_t prefetch_bytes_ = 0;                // of a partition
+  std::size_t discovered_ = 0;                    // partitions
+  const OperatorContext* context_ = nullptr;
   KafkaOffsets starts_;
   KafkaOffsets ends_;  // where reading ends, if it does
   std::set<std::string> warned_;
   std::map<std::string, LastKafkaMessage> last_messages_;
   std::vector<LastKafkaMessage>* stored_ = nullptr;
+  kafka::PartitionNames read_to_end_;  // as the restored checkpoint has them
+  std::vector<std::string>* stored_read_to_end_ = nullptr;
   std::map<CheckpointId, KafkaOffsets> uncommitted_;
 
   std::unique_ptr<KafkaClient> asker_;
-  std::unique_ptr<KafkaClient> fetcher_;
+  std::shared_ptr<kafka::Fetcher> fetcher_;  // owned with the watch and the partitions' queues
   std::unique_ptr<kafka::TopicWatch> watch_;
   std::unique_ptr<kafka::GroupOffsets> group_;  // null unless offsets are committed
 };

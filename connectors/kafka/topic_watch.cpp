@@ -4,6 +4,7 @@
 
 #include <weir/kafka/library.hpp>
 #include <weir/kafka/partition_offsets.hpp>
+#include <weir/kafka/partition_queue.hpp>
 
 namespace weir::kafka {
 namespace {
@@ -17,12 +18,14 @@ constexpr Duration kMissingFor{3'000};     // until a partition counts as gone: 
 
 bool PartitionView::ends_at(std::int64_t offset) const { return Clock::now() - seen.load() < kLookHolds && offset >= written; }
 
-TopicWatch::TopicWatch(WatchOptions options, OperatorContext& context)
+TopicWatch::TopicWatch(WatchOptions options, std::shared_ptr<Fetcher> fetcher, OperatorContext& context)
     : options_(std::move(options)),
       waker_(context.waker()),
       wait_(context),
       next_search_(Clock::now() + options_.look_every),
-      partitions_(options_.found) {
+      partitions_(options_.found),
+      present_(options_.present),
+      fetcher_(std::move(fetcher)) {
   OperatorMetrics* metrics = context.metrics();
   if (metrics != nullptr && options_.shows_lag) lag_ = metrics->metric({"lag_messages", MetricKind::Gauge, 0, 0, {}, {}, {}});
   if (!options_.problem.empty()) lose({}, options_.problem);
@@ -43,19 +46,35 @@ PartitionNames TopicWatch::partitions() const {
   return partitions_;
 }
 
-std::shared_ptr<PartitionView> TopicWatch::view(const std::string& partition) {
-  auto view = std::make_shared<PartitionView>();
+PartitionNames TopicWatch::present() const {
   const std::lock_guard lock(mutex_);
-  views_[partition] = view;
-  return view;
+  return present_;
+}
+
+void TopicWatch::add(const std::string& partition, std::shared_ptr<PartitionView> view) {
+  const std::lock_guard lock(mutex_);
+  views_[partition] = std::move(view);
+}
+
+std::optional<bool> TopicWatch::is_read_to_end(const std::string& partition) const {
+  const std::lock_guard lock(mutex_);
+  const auto view = views_.find(partition);
+  return view == views_.end() ? std::nullopt : std::optional(view->second->is_read_to_end());
+}
+
+void TopicWatch::replace(std::shared_ptr<Fetcher> fetcher) {
+  const std::lock_guard lock(mutex_);
+  fetcher_.swap(fetcher);
 }
 
 void TopicWatch::run() {
   std::unique_lock lock(mutex_);
   while (!stop_.wait_for(lock, kBetweenLooks, [&] { return stopping_; })) {
-    const Views views = take_views();
+    const Views views = held_views();
+    auto fetcher = fetcher_;
     lock.unlock();
-    look(views);
+    look(views, fetcher->client);
+    fetcher.reset();  // without the lock, since the end of a client takes time
     std::int64_t lag = 0;
     for (const auto& [name, view] : views) lag += view->next < 0 ? 0 : std::max<std::int64_t>(0, view->end - view->next);
     if (lag_) lag_->value.store(static_cast<double>(lag), std::memory_order_relaxed);
@@ -65,21 +84,25 @@ void TopicWatch::run() {
 }
 
 /// With the lock.
-TopicWatch::Views TopicWatch::take_views() {
+TopicWatch::Views TopicWatch::held_views() const {
   Views views;
-  for (const auto& [name, held] : views_) {
-    if (auto view = held.lock()) views.emplace(name, std::move(view));
+  for (const auto& [name, view] : views_) {
+    if (view.use_count() > 1) views.emplace(name, view);
   }
   return views;
 }
 
 /// Asks at most one question in vain, so that the task can end soon.
-void TopicWatch::look(const Views& views) {
-  options_.fetcher.hear();
-  if (away_ || failures_ > 0 || !missing_.empty() || options_.client.lost() || Clock::now() >= next_search_) {
+void TopicWatch::look(const Views& views, KafkaClient& fetcher) {
+  fetcher.hear();
+  // The deleted topics of a pattern may stay away for good, and the list of all topics is long.
+  const auto is_awaited = [&](const auto& entry) {
+    return missing_.contains(entry.first) && !(entry.second->gone && options_.choice.is_pattern());
+  };
+  if (away_ || failures_ > 0 || std::ranges::any_of(views, is_awaited) || options_.client.lost() || Clock::now() >= next_search_) {
     if (const Result<void> searched = search(views); !searched) return lose(views, searched.error().message);
   }
-  const Result<void> measured = measure(views);
+  const Result<void> measured = measure(views, fetcher);
   failures_ = measured ? 0 : failures_ + 1;
   if (measured) {
     away_ = false;
@@ -103,10 +126,11 @@ Result<void> TopicWatch::search(const Views& views) {
   }
   const std::lock_guard lock(mutex_);
   partitions_.insert(found->begin(), found->end());
+  present_ = *found;
   return {};
 }
 
-Result<void> TopicWatch::measure(const Views& views) {
+Result<void> TopicWatch::measure(const Views& views, KafkaClient& fetcher) {
   PartitionNames present;
   PartitionNames wanted;
   for (const auto& [name, view] : views) {
@@ -114,6 +138,7 @@ Result<void> TopicWatch::measure(const Views& views) {
     present.insert(name);
     if (view->bounds_wanted) wanted.insert(name);
   }
+  if (Result<void> asked = ask_policies(views, wanted); !asked) return asked;
   const auto firsts = first_offsets(options_.client, wanted, kWatchPatience);
   if (!firsts) return firsts.error();
   const auto ends = end_offsets(options_.client, present, kWatchPatience);
@@ -122,7 +147,7 @@ Result<void> TopicWatch::measure(const Views& views) {
     PartitionView& view = *views.at(name);
     std::int64_t fetched_first = -1;
     std::int64_t fetched_end = -1;  // as the last fetch has told it
-    rd_kafka_get_watermark_offsets(options_.fetcher.handle(), topic_of(name).c_str(), number_in(name), &fetched_first, &fetched_end);
+    rd_kafka_get_watermark_offsets(fetcher.handle(), topic_of(name).c_str(), number_in(name), &fetched_first, &fetched_end);
     if (view.end.exchange(end) > end) ++view.doubts;
     view.written = std::max(end, fetched_end);
     view.seen = Clock::now();
@@ -130,6 +155,21 @@ Result<void> TopicWatch::measure(const Views& views) {
       view.first = first->second;
       view.bounds_wanted = false;
     }
+  }
+  return {};
+}
+
+Result<void> TopicWatch::ask_policies(const Views& views, const PartitionNames& wanted) {
+  std::map<std::string, std::string> policies;  // by topic; empty: the user may not see it
+  for (const std::string& name : wanted) {
+    if (!views.at(name)->policy_wanted) continue;
+    const std::string topic = topic_of(name);
+    if (!policies.contains(topic)) {
+      auto settings = options_.client.settings_of(topic, kWatchPatience);
+      if (!settings) return settings.error();
+      policies[topic] = (*settings)["cleanup.policy"];
+    }
+    views.at(name)->has_no_gaps = policies[topic] == "delete";
   }
   return {};
 }

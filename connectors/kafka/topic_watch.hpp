@@ -18,49 +18,60 @@
 
 namespace weir::kafka {
 
-/// What the watch and the reader of a partition tell each other. Offsets are negative while they are not known.
+struct Fetcher;
+
+/// What the watch and the reader of a partition tell each other. Offsets but `written` are negative while they are not known.
 struct PartitionView {
   using Clock = std::chrono::steady_clock;
 
   // Written by the reader.
   std::atomic<std::int64_t> next{-1};
   std::atomic<bool> bounds_wanted{false};  // the watch clears it when `first` and `end` are newer than the wish
+  std::atomic<bool> policy_wanted{false};  // with them
 
   // Written by the watch.
   std::atomic<std::int64_t> first{-1};
-  std::atomic<std::int64_t> end{-1};      // up to which it can be read
-  std::atomic<std::int64_t> written{-1};  // the same with open transactions
-  std::atomic<Clock::time_point> seen{};  // when the cluster last told these
-  std::atomic<std::uint64_t> doubts{0};   // how often it may have been replaced since: after an outage, or when it has shrunk
+  std::atomic<std::int64_t> end{-1};             // up to which it can be read
+  std::atomic<std::int64_t> written{INT64_MAX};  // the same with open transactions; at first what the task knows otherwise
+  std::atomic<Clock::time_point> seen{};         // when the cluster last told these
+  std::atomic<std::uint64_t> doubts{0};          // how often it may have been replaced since: after an outage, or when it has shrunk
   std::atomic<bool> gone{false};
+  std::atomic<bool> has_no_gaps{false};  // the topic is known not to be compacted
 
   /// Whether the cluster has said a moment ago that nothing follows this offset.
   bool ends_at(std::int64_t offset) const;
+  /// Whether the reader has all that the partition is known to have had, however long ago.
+  bool is_read_to_end() const { return next >= written; }
 };
 
 struct WatchOptions {
   const TopicChoice& choice;
   KafkaClient& client;
-  KafkaClient& fetcher;  // the client that reads the partitions
   std::string brokers;
-  Duration look_every;   // for new partitions
-  PartitionNames found;  // so far
-  std::string problem;   // why the cluster does not answer at the start; empty: it does
+  Duration look_every;     // for new partitions
+  PartitionNames found;    // so far
+  PartitionNames present;  // of these, as far as that is known
+  std::string problem;     // why the cluster does not answer at the start; empty: it does
   bool shows_lag = true;
 };
 
 class TopicWatch {
  public:
   /// What the options refer to must outlive this.
-  TopicWatch(WatchOptions options, OperatorContext& context);
+  TopicWatch(WatchOptions options, std::shared_ptr<Fetcher> fetcher, OperatorContext& context);
   ~TopicWatch();
   TopicWatch(const TopicWatch&) = delete;
   TopicWatch& operator=(const TopicWatch&) = delete;
 
   /// All that were ever found.
   PartitionNames partitions() const;
-  /// The partition is watched for as long as its reader holds this.
-  std::shared_ptr<PartitionView> view(const std::string& partition);
+  /// Those that were found last.
+  PartitionNames present() const;
+  /// The partition is watched for as long as its reader holds the view.
+  void add(const std::string& partition, std::shared_ptr<PartitionView> view);
+  /// Empty unless it was added.
+  std::optional<bool> is_read_to_end(const std::string& partition) const;
+  void replace(std::shared_ptr<Fetcher> fetcher);
   bool away() const { return away_; }
 
  private:
@@ -68,10 +79,11 @@ class TopicWatch {
   using Views = std::map<std::string, std::shared_ptr<PartitionView>>;
 
   void run();
-  Views take_views();
-  void look(const Views& views);
+  Views held_views() const;
+  void look(const Views& views, KafkaClient& fetcher);
   Result<void> search(const Views& views);
-  Result<void> measure(const Views& views);
+  Result<void> measure(const Views& views, KafkaClient& fetcher);
+  Result<void> ask_policies(const Views& views, const PartitionNames& wanted);
   void lose(const Views& views, const std::string& why);
 
   const WatchOptions options_;
@@ -89,7 +101,9 @@ class TopicWatch {
   std::condition_variable stop_;
   bool stopping_ = false;
   PartitionNames partitions_;
-  std::map<std::string, std::weak_ptr<PartitionView>> views_;
+  PartitionNames present_;
+  Views views_;
+  std::shared_ptr<Fetcher> fetcher_;  // reads the partitions; owned with their queues and the TopicReader
   std::thread thread_;
 };
 

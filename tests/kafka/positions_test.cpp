@@ -6,8 +6,10 @@
 #include <weir/kafka/kafka.hpp>
 
 #include "contract/driven.hpp"
+#include "kafka/cluster_setup.hpp"
 #include "kafka/topic.hpp"
 #include "kafka/topic_events.hpp"
+#include "support/printed_errors.hpp"
 
 namespace weir::testing {
 namespace {
@@ -144,6 +146,21 @@ TEST_CASE_FIXTURE(ChangingTopics, "a bounded job notices a topic that was made a
   CHECK(DrivenSource(reading_on(nightly), stored).read().size() == 10);
 }
 
+TEST_CASE_FIXTURE(ChangingTopics, "a marker in the place of the last message shows a new topic, unless compaction may have left the gap") {
+  WEIR_NEEDS_BROKER();
+  auto source = source_of("gaps");
+  write("gaps", 0, 2);
+  const Stored stored = stored_after(source, 2);
+  delete_topic(broker(), "gaps");
+  broker().create("gaps", 1);
+  write_in_transaction(broker(), "gaps", "first", TransactionEnd::Commit);
+  write_in_transaction(broker(), "gaps", "second", TransactionEnd::Commit);
+  WEIR_CHECK_REFUSED("is no longer the same: it has no message at offset 1", DrivenSource(source, stored).read(1));
+  CHECK(DrivenSource(reading_on(source), stored).read(2) == Texts{"first", "second"});
+  configure_topic(broker(), "gaps", {{"cleanup.policy", "compact"}});
+  CHECK(DrivenSource(source, stored).read(1) == Texts{"second"});
+}
+
 TEST_CASE_FIXTURE(ChangingTopics, "a topic that is deleted under the job fails it") {
   WEIR_NEEDS_BROKER();
   DrivenSource running(source_of("deleted"));
@@ -191,6 +208,53 @@ TEST_CASE_FIXTURE(ChangingTopics, "one source reads several topics, or those of 
   WEIR_CHECK_REFUSED("has no topic whose whole name matches 'shop'", DrivenSource(matching).read());
   matching.pattern = "shop-(";
   WEIR_CHECK_REFUSED(".pattern is no regular expression", matching.make());
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a topic of a pattern may be deleted once it is read to its end, and is new when it comes again") {
+  WEIR_NEEDS_BROKER();
+  const Kafka<std::string> days{.brokers = source_of("day-1").brokers, .look_every = Duration(100), .pattern = R"(day-\d+)"};
+  auto nightly = days;
+  nightly.end = KafkaEnd::Now;
+  write("day-1", 0, 10);
+  const Stored behind = stored_after(nightly, 5);
+  const Stored at_end = stored_after(nightly, SIZE_MAX);
+  DrivenSource running(days);
+  running.read(5);
+  eventually("the watch", [&] { return running.metric("lag_messages") == 5; });
+  running.read(5);
+  delete_topic(broker(), "day-1");
+  {
+    const PrintedErrors printed;
+    running.await([&] { return printed.has("day-1/0 was deleted: it was read up to offset 10"); });
+  }
+  source_of("day-2");
+  const Texts second = write("day-2", 10, 12);
+  CHECK(DrivenSource(nightly, running.snapshot()).read() == second);
+  CHECK(DrivenSource(nightly, at_end).read() == second);
+  WEIR_CHECK_REFUSED(" is gone: it was read up to offset 5", DrivenSource(nightly, behind).read());
+  source_of("day-1");
+  const Texts again = write("day-1", 20, 22);
+  CHECK(running.read(2) == again);  // its clock stands, so it does not find day-2
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "a partition goes on at its position when added ones take from its share of memory") {
+  WEIR_NEEDS_BROKER();
+  auto source = source_of("growing");
+  source.look_every = Duration(100);
+  source.prefetch_bytes = 100'000;
+  Texts written = write("growing", 0, 2'000);
+  DrivenSource reader(source);
+  Texts read = reader.read(10);
+  broker().grow("growing", 4);
+  written.push_back(write("growing", 2'000, 2'001, 3)[0]);
+  std::int64_t now_ms = kFirstTime;
+  eventually("the added partition", [&] {
+    reader.set_clock(now_ms += 1'000);
+    read.push_back(reader.read(1)[0]);
+    return read.back() == "2000" || read.size() == 2'000;
+  });
+  std::ranges::move(reader.read(written.size() - read.size()), std::back_inserter(read));
+  CHECK(sorted(read) == sorted(written));
 }
 
 TEST_CASE_FIXTURE(ChangingTopics, "a job begins and ends at given offsets, or ends at a time") {
