@@ -49,8 +49,10 @@ Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& ste
 
 Result<std::vector<ClusterNodeId>> ClusterChange::place() {
   follow_log();
+  if (tries_revival()) driver_.start_over();  // its attempt was lost
   // A job that begins anew anyway, perhaps again and again, is mended by new code, unless that is to be compared first.
-  const bool mends = (job_.waits_for_slots || change_.step.options_are_read == PlanStep::Read::Anew) && !change_.step.shadow;
+  const PlanStep& step = change_.step;
+  const bool mends = (job_.waits_for_slots || step.revives || step.options_are_read == PlanStep::Read::Anew) && !step.shadow;
   if (job_.record().wish == JobWish::Run && (switches() || (driver_.stage() == Stage::Due && mends))) {
     auto slots = find_slots(new_plan(), prepared_ ? prepared_->slots : std::vector<ClusterNodeId>());
     if (slots) {
@@ -58,6 +60,7 @@ Result<std::vector<ClusterNodeId>> ClusterChange::place() {
       driver_.settle();
       return slots;
     }
+    if (step.revives) return slots;
     driver_.undo(slots.error().message, job_.now());  // the old plan may still find room
   }
   driver_.start_over();

@@ -24,6 +24,8 @@ class ClusterChange final : private ChangeEnvironment {
   JobPlan plan() const { return tried() != 0 ? new_plan() : job_.record().plan; }
   /// Whether the attempt is the first of new code or options.
   bool tries_upgrade() const { return tried() != 0 && change_.step.is_upgrade(); }
+  /// Whether it is the way on from a plan that has failed. Only a failure of its own code gives that up; a lost node or leader does not.
+  bool tries_revival() const { return tried() != 0 && change_.step.revives; }
   /// Whether the workers of that attempt were started ahead, and have not taken over.
   bool is_prepared(std::uint64_t attempt) const { return prepared_ && prepared_->attempt == attempt; }
   bool switches() const { return driver_.stage() == Stage::Switching; }

@@ -170,7 +170,8 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
 void JobRun::failed(FailedBy by, const TaskFailure& failure) {
   if (take_over_) return take_over_->give_up(describe(failure));
   change_.follow_log();  // a change's checkpoint may be logged although this leader was told otherwise
-  if (change_.driver().absorbs(failure, job_.now())) return;
+  const bool tries_again = by == FailedBy::Surroundings && change_.tries_revival();
+  if (!tries_again && change_.driver().absorbs(failure, job_.now())) return;
   switch (by) {
     case FailedBy::Code: return job_.supervisor.failed(failure, job_.now());
     case FailedBy::Surroundings: return job_.supervisor.lost(failure, job_.now());

@@ -9,7 +9,7 @@
 // as the rate of a source, is done as soon as it is logged.
 //
 // A job that has failed goes on with an upgrade, from its newest checkpoint. Within the probation of an upgrade, the EndJob of a failure
-// is such a one, back to the old code. Values and pure functions.
+// is such a one, back to the old code. Either may have several attempts, since the plan before it has failed. Values and pure functions.
 #pragma once
 
 #include <cstdint>

@@ -51,6 +51,7 @@ std::optional<Probation> probation_of(const PendingChange& upgrade, const JobPla
   probation.back.options_are_read = PlanStep::Read::Anew;
   probation.back.drop_state = upgrade.step.added;
   probation.back.writes = before.writes;
+  probation.back.revives = true;
   return probation;
 }
 

@@ -180,14 +180,15 @@ Result<Applied> ClusterState::on(const command::BeginAttempt& begin) {
     return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " is to run on a node that the cluster lacks: " + std::to_string(node)};
   }
   const bool changes = begin.change != 0;
-  if (changes && (job.pending.empty() || job.pending.front().id != begin.change || job.pending.front().attempt != 0)) {
+  const bool again = changes && !job.pending.empty() && job.pending.front().attempt != 0;
+  if (changes && (job.pending.empty() || job.pending.front().id != begin.change || (again && !job.pending.front().step.revives))) {
     return Error{"attempt " + std::to_string(begin.attempt) + " of " + name_of(job) + " is by change " + std::to_string(begin.change) +
                  ", which is over"};
   }
   if (changes) job.pending.front().attempt = begin.attempt;
   else if (!job.pending.empty() && job.pending.front().attempt != 0)
     end_first_change(job, {.ended_ms = job.pending.front().asked_ms, .undone = "its first attempt failed"});
-  if (changes) job.changed_attempts += begin.attempt - job.attempt;
+  if (changes && !again) job.changed_attempts += begin.attempt - job.attempt;
   job.attempt = begin.attempt;
   job.slots = begin.slots;
   job.checkpoints_used = std::max(job.checkpoints_used, begin.checkpoints_used);

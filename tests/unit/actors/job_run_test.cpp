@@ -908,3 +908,63 @@ TEST_CASE("the end of a change that the log loses is logged a little later") {
   CHECK(bench.job().changes.front().undone == "the code is broken");
   CHECK(bench.job().attempt == 1);
 }
+
+TEST_CASE("a job that failed goes on with the old code or with mended code, whoever is lost on the way there") {
+  for (const bool on_probation : {true, false}) {
+    for (const std::string loss : {"the lead", "the leader's node", "another node", "too many nodes"}) {
+      for (const std::int64_t later : {0, 2, 5, 10, 15, 20, 30, 40, 60, 100, 200}) {
+        CAPTURE(on_probation);
+        CAPTURE(loss);
+        CAPTURE(later);
+        Bench bench;
+        JobSpec spec = SimulatedCluster::spec(6, 0);
+        spec.restart.attempts = 1;
+        bench.id = bench.cluster.submit(spec);
+        bench.await_checkpoint();
+        command::ChangeJob upgrade = with_options(bench.id, {{"colour", "red"}});
+        upgrade.step.options_are_read = PlanStep::Read::Anew;
+        if (on_probation) upgrade.step.probation = Duration(600'000);
+        bench.cluster.propose(upgrade);
+        REQUIRE(bench.await([&] { return !bench.job().changes.empty(); }));
+        bench.cluster.node(3)->fail_task(bench.id, "a bug");
+        if (!on_probation) {
+          REQUIRE(bench.outcome().state == State::Failed);
+          upgrade.step.bundle = spec.bundle;
+          upgrade.step.options = {{"colour", std::nullopt}};
+          upgrade.step.revives = true;
+          bench.cluster.propose(upgrade);
+        }
+        REQUIRE(bench.await([&] { return !bench.job().pending.empty(); }));
+        bench.cluster.run_for(Duration(later));
+        if (loss == "another node" || loss == "too many nodes") bench.cluster.kill(3);
+        if (loss == "the leader's node" || loss == "too many nodes") bench.cluster.kill(1);
+        if (loss != "another node") bench.elect(2);
+        if (loss == "too many nodes") {
+          bench.await_phase("waiting for slots");
+          bench.cluster.restart(3);
+        }
+        REQUIRE(bench.await([&] { return bench.job().pending.empty(); }));
+        CHECK(bench.job().changes.front().undone == "");
+        CHECK(bench.job().plan.bundle == spec.bundle);
+        CHECK(bench.job().plan.options == spec.options);
+        bench.await_checkpoint();
+      }
+    }
+  }
+}
+
+TEST_CASE("code that was to mend a failed job and fails itself is given up") {
+  Bench bench;
+  JobSpec spec = SimulatedCluster::spec(3, 0);
+  spec.restart.attempts = 1;
+  bench.id = bench.cluster.submit(spec);
+  bench.await_checkpoint();
+  bench.cluster.node(3)->fail_task(bench.id, "a bug");
+  REQUIRE(bench.outcome().state == State::Failed);
+  command::ChangeJob upgrade = with_options(bench.id, {{"fails_in", "2"}});
+  upgrade.step.revives = true;
+  bench.cluster.propose(upgrade);
+  REQUIRE(bench.await([&] { return !bench.job().changes.empty(); }));
+  CHECK(bench.job().changes.front().undone.ends_with("the new code is wrong"));
+  CHECK(bench.job().plan.bundle == spec.bundle);
+}
