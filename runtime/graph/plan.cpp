@@ -243,6 +243,18 @@ std::vector<std::optional<std::uint32_t>> Plan::same_tasks(const Plan& before) c
     const auto found = by_name.find(task_name(task));
     if (found != by_name.end() && before.groups_of(found->second) == groups_of(task)) same[task] = found->second;
   }
+  // A task that heard only some senders of an edge may have ended with them, while others still have records for it.
+  const auto may_have_ended_early = [&](std::uint32_t task) {
+    const TaskWiring& old = before.tasks[*same[task]];
+    const auto hears_all = [&](std::uint32_t edge) {
+      return std::ranges::count(old.input_edges, edge) == before.vertices[before.edges[edge].from].parallelism;
+    };
+    const auto stays = [&](const ChannelEnd& now, const ChannelEnd& then) { return same[now.task] == then.task; };
+    return !std::ranges::all_of(old.input_edges, hears_all) && !std::ranges::equal(tasks[task].senders, old.senders, stays);
+  };
+  for (std::uint32_t task = 0; task < tasks.size(); ++task) {  // senders come before their receivers
+    if (same[task] && may_have_ended_early(task)) same[task].reset();
+  }
   return same;
 }
 

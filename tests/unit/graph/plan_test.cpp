@@ -117,3 +117,22 @@ TEST_CASE("a job at fault is refused with the fault") {
   CHECK(fault(none) == "operator 'out' has parallelism 0; 1 is the least");
   CHECK(fault(wide, {.key_groups = 40000}) == "the number of key groups must be between 1 and 32768, not 40000");
 }
+
+TEST_CASE("a task stays through a change unless it heard only some senders and gets others, since it may have ended with those") {
+  Pipeline pipeline("job");
+  const auto in = pipeline.source("in", Numbers{});
+  in.map(same, {.name = "near", .parallelism = 2, .fuse = Fuse::No}).sink("behind", Nowhere{}, {.parallelism = 2, .fuse = Fuse::No});
+  in.rebalance().sink("far", Nowhere{}, {.parallelism = 1});
+  const Plan before = Plan::make(pipeline.graph(), {.parallelism = 2});
+  const auto staying = [&](std::uint32_t parallelism) {
+    const Plan plan = Plan::make(before.written(), {.parallelism = parallelism});
+    const auto tasks = plan.same_tasks(before);
+    std::vector<std::string> names;
+    for (std::uint32_t task = 0; task < tasks.size(); ++task) {
+      if (tasks[task]) names.push_back(plan.task_name(task));
+    }
+    return names;
+  };
+  CHECK(staying(2).size() == before.tasks.size());
+  CHECK(staying(3) == std::vector<std::string>{"far (1/1)"});
+}
