@@ -49,22 +49,28 @@ class KeyLoadBoard {
   void add(std::uint32_t vertex, const std::vector<std::uint32_t>& loads) {
     if (loads.empty()) return;
     const std::lock_guard lock(mutex_);
-    std::vector<std::uint64_t>& bins = loads_[vertex];
+    std::vector<double>& bins = loads_[vertex];
     bins.resize(loads.size());
     for (std::size_t bin = 0; bin < bins.size(); ++bin) bins[bin] += loads[bin];
   }
   /// Each look lets the past fade by a sixteenth.
   std::map<std::uint32_t, std::vector<std::uint64_t>> look() {
     const std::lock_guard lock(mutex_);
+    std::map<std::uint32_t, std::vector<std::uint64_t>> records;
     for (auto& [vertex, bins] : loads_) {
-      for (std::uint64_t& bin : bins) bin -= bin / 16;
+      double fraction = 0.5;  // is carried from bin to bin, so that many bins with few records keep their sum
+      for (double& bin : bins) {
+        bin -= bin / 16;
+        fraction += bin;
+        fraction -= static_cast<double>(records[vertex].emplace_back(static_cast<std::uint64_t>(fraction)));
+      }
     }
-    return loads_;
+    return records;
   }
 
  private:
   std::mutex mutex_;
-  std::map<std::uint32_t, std::vector<std::uint64_t>> loads_;
+  std::map<std::uint32_t, std::vector<double>> loads_;
 };
 
 /// What can keep more tasks from helping: the split that a task reads, and the keys that it mostly sends. Any thread.

@@ -1,6 +1,9 @@
-// The times for which a task does not run.
+// What a task shows of its load: the times for which it does not run, and the keys that it sends.
 #include <doctest/doctest.h>
 
+#include <numeric>
+
+#include <weir/actors/job_board.hpp>
 #include <weir/actors/wait_board.hpp>
 
 using namespace weir;
@@ -25,4 +28,19 @@ TEST_CASE("a wait does not shrink when the task read the clock before the reader
   CHECK(board.look(130).held_back_ns == 30);
   board.note(120, TaskWait::Nothing, 0);
   CHECK(board.look(200).held_back_ns == 30);
+}
+
+TEST_CASE("a hot key has its true share of the records at any rate") {
+  for (const std::uint32_t scale : {1U, 1000U}) {
+    KeyLoadBoard board;
+    std::vector<std::uint64_t> bins;
+    for (std::uint32_t look = 0; look < 1000; ++look) {
+      std::vector<std::uint32_t> sent(128);
+      sent[7] = 3 * scale;
+      sent[8 + look % 120] = 2 * scale;
+      board.add(1, sent);
+      bins = board.look().at(1);
+    }
+    CHECK(static_cast<double>(bins[7]) / std::accumulate(bins.begin(), bins.end(), 0.0) == doctest::Approx(0.6).epsilon(0.01));
+  }
 }
