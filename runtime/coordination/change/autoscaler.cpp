@@ -18,8 +18,6 @@ constexpr double kHeldBack = 0.1;  // of a source's time, from which on the job 
 constexpr double kLeastGain = 1.1;  // in records, for more tasks to have helped
 constexpr std::uint32_t kWindowsToGrow = 2;
 constexpr std::uint32_t kWindowsToShrink = 12;
-constexpr std::uint32_t kWindowsToJudge = 6;    // added tasks; afterwards a lower rate has other causes
-constexpr std::uint32_t kWindowsToRetry = 120;  // adding tasks that brought nothing: keys cool down, and splits are added
 constexpr double kLeastKeyedRecords = 100;      // with fewer, chance alone makes a key look hot
 
 std::string whole(double number) { return std::to_string(std::llround(number)); }
@@ -71,29 +69,26 @@ TaskLoad load_between(const TaskWork& before, const TaskWork& now) {
 }
 
 void Autoscaler::restart() {
-  if (growth_) growth_->windows = 0;
+  growth_.renew();
   before_.clear();
   windows_ = 0;
   advice_.clear();
 }
 
 void Autoscaler::acted() {
-  if (wanted_ == Want::More) growth_ = planned_;
-  if (wanted_ == Want::Back) {
-    growth_.reset();
-    futile_ = found_;
-  }
+  if (last_.growth || last_.futile) growth_.set(last_.growth);
+  if (last_.futile) futile_.set(last_.futile);
   windows_ = 0;
 }
 
 std::optional<ProposedChange> Autoscaler::observe(const Look& look) {
   const std::vector<TaskWork> before = std::exchange(before_, look.tasks);
   if (before.size() != look.tasks.size()) return std::nullopt;
-  auto [want, change] = decide(look, loads_since(before, look));
-  advice_ = change.what;
-  windows_ = std::exchange(wanted_, want) == want ? windows_ + 1 : 1;
-  if (want == Want::Nothing || windows_ < (want == Want::Fewer ? kWindowsToShrink : kWindowsToGrow)) return std::nullopt;
-  return std::move(change);
+  const Want wanted = std::exchange(last_, decide(look, loads_since(before, look))).want;
+  advice_ = last_.change.what;
+  windows_ = last_.want == wanted ? windows_ + 1 : 1;
+  if (last_.want == Want::Nothing || windows_ < (last_.want == Want::Fewer ? kWindowsToShrink : kWindowsToGrow)) return std::nullopt;
+  return last_.change;
 }
 
 std::vector<Autoscaler::Load> Autoscaler::loads_since(const std::vector<TaskWork>& before, const Look& look) const {
@@ -111,15 +106,14 @@ std::vector<Autoscaler::Load> Autoscaler::loads_since(const std::vector<TaskWork
   return loads;
 }
 
-std::pair<Autoscaler::Want, ProposedChange> Autoscaler::stay(const Look& look, const Load& load, std::uint32_t vertex,
-                                                             const std::string& but) {
+Autoscaler::Decision Autoscaler::stay(const Look& look, const Load& load, std::uint32_t vertex, const std::string& but) {
   return {Want::Nothing,
           {"no change: the busiest task, of '" + head_of(look, vertex).name + "', is " + whole(100 * load.hottest) + "% busy" + but}};
 }
 
-std::pair<Autoscaler::Want, ProposedChange> Autoscaler::decide(const Look& look, const std::vector<Load>& loads) {
-  if (growth_ && ++growth_->windows > kWindowsToJudge) growth_.reset();
-  if (futile_ && ++futile_->windows > kWindowsToRetry) futile_.reset();
+Autoscaler::Decision Autoscaler::decide(const Look& look, const std::vector<Load>& loads) {
+  growth_.age();
+  futile_.age();
   const auto busiest = static_cast<std::uint32_t>(std::ranges::max_element(loads, {}, &Load::hottest) - loads.begin());
   const Load& load = loads[busiest];
   if (!look.plan.paused.empty()) return stay(look, load, busiest, ", and a source is paused");
@@ -130,14 +124,14 @@ std::pair<Autoscaler::Want, ProposedChange> Autoscaler::decide(const Look& look,
     return stay(look, load, busiest,
                 ", and source '" + head.name + "' is held back " + whole(100 * loads[vertex].held_back) + "% of the time");
   }
-  growth_.reset();
-  futile_.reset();
+  growth_.set(std::nullopt);
+  futile_.set(std::nullopt);
   ProposedChange fewer = rescale(look, loads, Want::Fewer, 1);
-  return fewer.what.empty() ? stay(look, load, busiest, "") : std::pair(Want::Fewer, std::move(fewer));
+  return fewer.what.empty() ? stay(look, load, busiest, "") : Decision{Want::Fewer, std::move(fewer)};
 }
 
 /// What to do about a vertex with a task that is too busy.
-std::pair<Autoscaler::Want, ProposedChange> Autoscaler::relieve(const Look& look, const std::vector<Load>& loads, std::uint32_t busiest) {
+Autoscaler::Decision Autoscaler::relieve(const Look& look, const std::vector<Load>& loads, std::uint32_t busiest) {
   const Load& load = loads[busiest];
   const std::string& name = head_of(look, busiest).name;
   const std::uint32_t tasks = look.shape.vertices[busiest].parallelism;
@@ -148,31 +142,30 @@ std::pair<Autoscaler::Want, ProposedChange> Autoscaler::relieve(const Look& look
   if (!may_scale(look.shape, busiest)) return but("the job's code says how many there are");
   const std::string cause = cause_of_skew(look, load, busiest);
   const std::string in_vain = "more tasks brought no more records" + (cause.empty() ? "" : ": " + cause);
-  if (growth_ && growth_->name == name && growth_->tasks == tasks && load.rate < kLeastGain * growth_->rate) {
-    found_ = {name, in_vain};
-    return {Want::Back, {growth_->back.what + " (" + found_.why + ")", growth_->back.step}};
+  if (const Growth* grown = growth_.about(name); grown != nullptr && grown->tasks == tasks && load.rate < kLeastGain * grown->rate) {
+    return {.want = Want::Back, .change = {grown->back.what + " (" + in_vain + ")", grown->back.step}, .futile = Futile{name, in_vain}};
   }
-  if (futile_ && futile_->name == name) return but(cause.empty() ? futile_->why : in_vain);
+  if (const Futile* futile = futile_.about(name)) return but(cause.empty() ? futile->why : in_vain);
   const bool one_key_fills_it = tasks > 1 && kLeastGain * hottest_bin(look, busiest).share >= load.hottest / load.busy;
   if (one_key_fills_it) return but(cause);
   const bool behind = load.hottest >= kSaturated || std::ranges::max(loads, {}, &Load::held_back).held_back >= kSaturated;
   ProposedChange more = rescale(look, loads, Want::More, behind ? 2 : 1);
   if (more.what.empty()) return but(cause.empty() ? "there is no room, or no use, for more" : cause);
-  plan_growth(look, load, busiest, more.step);
-  return {Want::More, std::move(more)};
+  return {Want::More, more, growth_by(look, load, busiest, more.step)};
 }
 
-void Autoscaler::plan_growth(const Look& look, const Load& load, std::uint32_t vertex, const PlanStep& step) {
+Autoscaler::Growth Autoscaler::growth_by(const Look& look, const Load& load, std::uint32_t vertex, const PlanStep& step) {
   const std::string& name = head_of(look, vertex).name;
   const auto grown = step.operators.find(name);
-  planned_ = {name, load.rate, grown == step.operators.end() ? 0 : grown->second};
+  Growth growth{name, load.rate, grown == step.operators.end() ? 0 : grown->second};
   for (const ShapeVertex& one : look.shape.vertices) {
     for (const ShapeOperator& op : one.operators) {
-      if (step.operators.contains(op.name)) planned_.back.step.operators[op.name] = one.parallelism;
+      if (step.operators.contains(op.name)) growth.back.step.operators[op.name] = one.parallelism;
     }
   }
-  planned_.back.say("parallelism of '" + name + "' " + std::to_string(planned_.tasks) + " back to " +
-                    std::to_string(look.shape.vertices[vertex].parallelism));
+  growth.back.say("parallelism of '" + name + "' " + std::to_string(growth.tasks) + " back to " +
+                  std::to_string(look.shape.vertices[vertex].parallelism));
+  return growth;
 }
 
 /// Why one task has so much more to do than the others; empty when that is not so, or not known.

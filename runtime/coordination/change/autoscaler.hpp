@@ -75,30 +75,55 @@ class Autoscaler {
     double rate = 0;          // its records a second before,
     std::uint32_t tasks = 0;  // and its tasks afterwards
     ProposedChange back = {};
-    std::uint32_t windows = 0;  // since the attempt began
   };
   /// An operator that more tasks did not help.
   struct Futile {
     std::string name;
     std::string why;
-    std::uint32_t windows = 0;  // since then
+  };
+  /// What one window asks for, and what is to be remembered if that is done.
+  struct Decision {
+    Want want = Want::Nothing;
+    ProposedChange change = {};
+    std::optional<Growth> growth = {};
+    std::optional<Futile> futile = {};
+  };
+  /// A finding that holds for so many windows.
+  template <class Finding, std::uint32_t Windows>
+  class Recent {
+   public:
+    /// Null when there is none about this operator.
+    const Finding* about(const std::string& name) const { return finding_ && finding_->name == name ? &*finding_ : nullptr; }
+    void set(std::optional<Finding> finding) {
+      finding_ = std::move(finding);
+      renew();
+    }
+    void renew() { age_ = 0; }
+    void age() {
+      if (++age_ > Windows) set(std::nullopt);
+    }
+
+   private:
+    std::optional<Finding> finding_;
+    std::uint32_t age_ = 0;
   };
 
+  static constexpr std::uint32_t kWindowsToJudge = 6;    // added tasks; afterwards a lower rate has other causes
+  static constexpr std::uint32_t kWindowsToRetry = 120;  // adding tasks that brought nothing: keys cool down, and splits are added
+
   std::vector<Load> loads_since(const std::vector<TaskWork>& before, const Look& look) const;
-  std::pair<Want, ProposedChange> decide(const Look& look, const std::vector<Load>& loads);
-  std::pair<Want, ProposedChange> relieve(const Look& look, const std::vector<Load>& loads, std::uint32_t busiest);
-  void plan_growth(const Look& look, const Load& load, std::uint32_t vertex, const PlanStep& step);
-  static std::pair<Want, ProposedChange> stay(const Look& look, const Load& load, std::uint32_t vertex, const std::string& but);
+  Decision decide(const Look& look, const std::vector<Load>& loads);
+  Decision relieve(const Look& look, const std::vector<Load>& loads, std::uint32_t busiest);
+  static Growth growth_by(const Look& look, const Load& load, std::uint32_t vertex, const PlanStep& step);
+  static Decision stay(const Look& look, const Load& load, std::uint32_t vertex, const std::string& but);
   static std::string cause_of_skew(const Look& look, const Load& load, std::uint32_t vertex);
   static ProposedChange rescale(const Look& look, const std::vector<Load>& loads, Want want, double demand);
 
   std::vector<TaskWork> before_;
-  Want wanted_ = Want::Nothing;
-  std::uint32_t windows_ = 0;  // in a row that wanted it
-  Growth planned_;             // by the last window that wanted more
-  std::optional<Growth> growth_;
-  Futile found_;  // by the last window that wanted to go back
-  std::optional<Futile> futile_;
+  Decision last_;
+  std::uint32_t windows_ = 0;  // in a row that wanted the same
+  Recent<Growth, kWindowsToJudge> growth_;
+  Recent<Futile, kWindowsToRetry> futile_;
   std::string advice_;
 };
 
