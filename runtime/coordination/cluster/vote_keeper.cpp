@@ -8,6 +8,7 @@ namespace weir {
 namespace {
 
 constexpr Duration kAgain{5000};  // a node that is not far behind has caught up with the log by then
+constexpr Duration kUntilVotersAreKnown{10};  // the log's thread is about to say it
 constexpr Duration kSlow{10'000};  // one that has not after two attempts may not be able to
 
 std::set<VoterId> without(const std::set<VoterId>& all, const std::set<VoterId>& some) {
@@ -51,6 +52,10 @@ bool VoteKeeper::needs(VoterId node, const VotersInSight& seen) const {
 }
 
 VoteChanges VoteKeeper::look(const VotersInSight& seen, ProcessingTime now) {
+  if (seen.voters.empty()) {  // a node that alone has a vote leads before its log has said who votes
+    again_ = now + kUntilVotersAreKnown;
+    return {};
+  }
   note(seen, now);
   next_lost_.reset();
   const std::set<VoterId> leaving = overdue(leaving_, options_.settling, now);

@@ -228,3 +228,9 @@ TEST_CASE("who is to end does not rely on votes that may be taken away in any or
   CHECK_FALSE(is_needed(3, is_back));
   CHECK(keeper.needs(3, is_back));  // of 1, 2, 3 and 4, should the vote of 5 go first, 1 and 2 would be too few
 }
+
+TEST_CASE("a leader that does not know the voters yet gives no vote, not even to itself, and looks again") {
+  VoteKeeper keeper(kOptions);
+  CHECK(keeper.look(seen({}, {1}), kBegin) == kNothing);
+  CHECK(keeper.due(kBegin + 1s));
+}
