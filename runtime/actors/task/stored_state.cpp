@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include <weir/base/version.hpp>
+#include <weir/coordination/nan_keys.hpp>
 
 namespace weir {
 namespace {
@@ -63,6 +64,7 @@ Result<StoredJob> assemble(const Manifest& manifest, const ReadChunk& read) {
       if (!block) return block.error();
       if (*block) task_of(op, part).chunks.push_back({part.table, part.kind, part.schema, std::move(**block)});
     }
+    if (tells_nans_apart(manifest)) unite_nan_keys(stored.name, op);
   }
   return job;
 }

@@ -4,6 +4,7 @@
 
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/bytes.hpp>
+#include <weir/coordination/nan_keys.hpp>
 
 namespace weir {
 namespace {
@@ -37,7 +38,26 @@ bool PartReader::wanted(const OperatorParts& op, const PartReference& part, cons
   return !known;  // so that its operator is missed by name
 }
 
+/// The shapes of functions' keys are state, so this has to wait until all that is not keyed is read.
+void PartReader::want_scattered() {
+  for (const OperatorParts& op : manifest_.operators) {
+    const auto says_so = [&](const PartReference& part) {
+      if (is_keyed(part.kind)) return has_real_keys(part.kind, part.schema);
+      const auto found = bytes_.find(name_of_part(part.chunk));
+      if (part.table != kKeyShapeTable || found == bytes_.end()) return false;
+      return !real_key_shape({part.table, part.kind, part.schema, unpack(as_span(found->second)).or_throw()}).empty();
+    };
+    if (std::ranges::none_of(op.parts, says_so)) continue;
+    for (const PartReference& part : op.parts) {
+      if (bytes_.contains(name_of_part(part.chunk))) continue;
+      wanted_.push_back(&part);
+      ++missing_;
+    }
+  }
+}
+
 std::optional<wire::ReadParts> PartReader::next() {
+  if (complete() && tells_nans_apart(manifest_)) want_scattered();
   if (asked_ == wanted_.size()) return std::nullopt;
   wire::ReadParts request;
   request.request = ++request_;

@@ -29,6 +29,7 @@ class PartReader {
 
  private:
   bool wanted(const OperatorParts& op, const PartReference& part, const Plan& plan, const std::vector<bool>& here) const;
+  void want_scattered();
 
   Manifest manifest_;
   std::vector<const PartReference*> wanted_;  // in the order in which they are asked for

@@ -104,7 +104,8 @@ class Restorer {
     const KeyRanges ranges = plan_.ranges(vertex);
     if (old_parallelism(node) != ranges.tasks) return false;
     const StoredOperator& op = stored_.operators.at(plan_.graph.nodes[node].name);
-    return std::ranges::all_of(op.tasks, [&](const StoredTask& task) { return old_groups(op, task) == ranges.of(task.task); });
+    return !op.scattered &&
+           std::ranges::all_of(op.tasks, [&](const StoredTask& task) { return old_groups(op, task) == ranges.of(task.task); });
   }
 
   KeyGroupRange old_groups(const StoredOperator& op, const StoredTask& task) const {
@@ -122,14 +123,14 @@ class Restorer {
     const KeyGroupRange mine = ranges.of(wiring.index);
     for (const StoredTask& task : op.tasks) {
       const KeyGroupRange theirs = old_groups(op, task);
-      const bool overlaps = theirs.first < mine.end && mine.first < theirs.end;
+      const bool overlaps = op.scattered || (theirs.first < mine.end && mine.first < theirs.end);
       for (const StateChunk& chunk : task.chunks) {
         if (chunk.kind == ChunkKind::InFlight) continue;
         if (chunk.table == kTaskTable && (!head || (unchanged_ && task.task != wiring.index))) continue;
         const bool keyed = is_keyed(chunk.kind);
         const bool kept = chunk.kind == ChunkKind::Split && op.parallelism == parallelism;
         if ((keyed && !overlaps) || (kept && task.task != wiring.index)) continue;
-        if (keyed && parallelism > op.parallelism) {
+        if (keyed && (op.scattered || parallelism > op.parallelism)) {
           chunks.push_back(share_of(wiring.index, ranges, chunk));
           continue;
         }

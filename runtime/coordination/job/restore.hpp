@@ -39,6 +39,7 @@ struct StoredTask {
 struct StoredOperator {
   std::uint32_t parallelism = 1;
   std::vector<StoredTask> tasks;
+  bool scattered = false;  // a task may have rows of keys outside its groups: see nan_keys.hpp
 };
 
 /// What a checkpoint holds of a job.

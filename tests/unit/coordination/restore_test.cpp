@@ -2,7 +2,9 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <limits>
 
+#include <weir/coordination/nan_keys.hpp>
 #include <weir/coordination/restore.hpp>
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/operators/map.hpp>
@@ -225,4 +227,61 @@ TEST_CASE("a checkpoint that does not fit the job is refused before anything sta
   edge.operators["count"].tasks[0].chunks.push_back(in_flight("in:gone.0>count.0:0:0", {1}));
   CHECK(refusal(edge) == "the checkpoint has records in flight on 'gone.0>count.0', which the job lacks; resume with the same job, or "
                          "from a savepoint");
+}
+
+TEST_CASE("state that release 0.5 kept under a negative NaN goes to the task that now gets all NaNs") {
+  using Key = std::pair<std::optional<std::string>, std::vector<double>>;
+  const auto key_with = [](const std::string& name, double number) { return Key{name, {1.5, number}}; };
+  const auto state_key = [](const Key& key) {
+    StateKey made{hash_of(key), {}};
+    append_key(made.bytes, key);
+    return made;
+  };
+  const double nan = std::numeric_limits<double>::quiet_NaN();
+  const auto negative = [&](const std::string& name) {
+    StateKey key = state_key(key_with(name, nan));
+    key.bytes.back() = '\xff';
+    key.group = 0;
+    return key;
+  };
+  ChunkWriter<std::string> shape;
+  ChunkWriter<StateKey, std::int64_t> values;
+  ChunkWriter<Key, std::int64_t> counts;
+  shape.add(key_shape(Codec<Key>::schema()));
+  for (std::int64_t n = 0; n < 20; ++n) {
+    values.add(negative(std::to_string(n)), n);
+    counts.add(key_with(std::to_string(n), -nan), n);
+  }
+  values.add(state_key(key_with("both", nan)), 1);
+  values.add(negative("both"), 2);
+  StoredJob job = empty_job(1, 1, 3);
+  StoredOperator& op = job.operators["count"];
+  const auto store = [&](auto& rows, const std::string& table, ChunkKind kind) {
+    rows.close();
+    rows.send(table, kind, [&](StateChunk made) { op.tasks.front().chunks.push_back(std::move(made)); });
+  };
+  store(shape, kKeyShapeTable, ChunkKind::Union);
+  store(values, "values", ChunkKind::Entries);
+  store(counts, "counts", ChunkKind::Entries);
+  unite_nan_keys("count", op);
+
+  for (const std::uint32_t parallelism : {1U, 3U, 4U}) {
+    const Plan plan = plan_of(1, 1, parallelism);
+    const auto restored = restore_tasks(plan, job);
+    const auto find = [&](const std::string& name, const auto& key) {
+      StateTable<std::decay_t<decltype(key)>, std::int64_t> table(name, {{0, 128}, 128}, SlotMarks::Tracking::Off);
+      const std::uint32_t task = KeyRanges{parallelism, 128}.task_of(key_group_of(group_hash(key), 128));
+      for (const auto& chunks : restored[restored.size() - parallelism + task].nodes) {
+        for (const StateChunk& stored : chunks) {
+          if (stored.table == name) table.restore(stored);
+        }
+      }
+      return table.find(key) == nullptr ? -1 : *table.find(key);
+    };
+    for (std::int64_t n = 0; n < 20; ++n) {
+      CHECK(find("values", state_key(key_with(std::to_string(n), nan))) == n);
+      CHECK(find("counts", key_with(std::to_string(n), nan)) == n);
+    }
+    CHECK(find("values", state_key(key_with("both", nan))) == 1);
+  }
 }
