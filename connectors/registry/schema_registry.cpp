@@ -39,6 +39,15 @@ bool is_busy(const StoreAnswer& answer) { return answer.status == 408 || answer.
 /// No such subject, version or schema. A 404 without the API's code for these means a wrong URL.
 bool is_unknown(const StoreAnswer& answer) { return answer.status == 404 && reply_of(answer).error_code.value_or(0) / 100 == 404; }
 
+/// A proxy in front of the registry refuses by a page of HTML.
+std::string gist_of(const std::string& body) {
+  constexpr std::string_view kTitle = "<title>";
+  const std::size_t tag = body.find(kTitle);
+  if (tag == std::string::npos) return body;
+  const std::size_t begin = tag + kTitle.size();
+  return body.substr(begin, body.find('<', begin) - begin);
+}
+
 std::string subject_path(const std::string& subject) { return "/subjects/" + percent_encoded(subject); }
 
 }  // namespace
@@ -132,7 +141,7 @@ StoreAnswer SchemaRegistry::send_to(Server& server, const StoreRequest& request)
 
 std::string SchemaRegistry::refusal(const StoreAnswer& answer) const {
   return title() + " answers " + std::to_string(answer.status) + ": " +
-         quoted_excerpt(reply_of(answer).message.value_or(answer.body), kQuotedBytes);
+         quoted_excerpt(reply_of(answer).message.value_or(gist_of(answer.body)), kQuotedBytes);
 }
 
 Result<RegisteredSchema> SchemaRegistry::fetch(const SchemaKey& key) {

@@ -40,6 +40,8 @@ TEST_CASE("a registry that is busy is asked again, and one that refuses the logi
   }
   registry.refuse_once(401, 40101);
   CHECK(fetched({registry.url()}) == "thrown: the schema registry at " + registry.url() + " answers 401: 'not now'");
+  registry.on("/schemas/ids/1", "<html>\r\n<head><title>401 Authorization Required</title></head>\r\n</html>", 401);
+  CHECK(fetched({registry.url()}).ends_with("answers 401: '401 Authorization Required'"));
 }
 
 TEST_CASE("of several URLs those are passed over that are away, are busy or lack the schema") {
