@@ -212,7 +212,8 @@ TEST_CASE_FIXTURE(ChangingTopics, "one source reads several topics, or those of 
 
 TEST_CASE_FIXTURE(ChangingTopics, "a topic of a pattern may be deleted once it is read to its end, and is new when it comes again") {
   WEIR_NEEDS_BROKER();
-  const Kafka<std::string> days{.brokers = source_of("day-1").brokers, .look_every = Duration(100), .pattern = R"(day-\d+)"};
+  const Kafka<std::string> days{
+      .brokers = source_of("day-1").brokers, .group = "days", .look_every = Duration(100), .pattern = R"(day-\d+)"};
   auto nightly = days;
   nightly.end = KafkaEnd::Now;
   write("day-1", 0, 10);
@@ -225,7 +226,10 @@ TEST_CASE_FIXTURE(ChangingTopics, "a topic of a pattern may be deleted once it i
   delete_topic(broker(), "day-1");
   {
     const PrintedErrors printed;
+    running.snapshot();
+    running.complete();
     running.await([&] { return printed.has("day-1/0 was deleted: it was read up to offset 10"); });
+    CHECK_FALSE(printed.has("cannot commit"));
   }
   source_of("day-2");
   const Texts second = write("day-2", 10, 12);

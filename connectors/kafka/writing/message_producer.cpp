@@ -167,7 +167,7 @@ void MessageProducer::flush() {
   for (int waiting = 0; rd_kafka_flush(client_.handle(), kProducerStepMs) != RD_KAFKA_RESP_ERR_NO_ERROR;) {
     if (const int code = transaction_trouble().code; code != 0) return note_error(code);
     if (const int left = rd_kafka_outq_len(client_.handle()); std::exchange(waiting, left) != left) progress = Clock::now();
-    require_hope(progress, "it does not take the messages; it may lack replicas or disk space");
+    require_hope(progress, "it does not take the messages; it may lack replicas or disk space, or the topic was deleted");
   }
 }
 
