@@ -50,21 +50,11 @@ std::string rounded(double number) {
 }
 
 std::string in_one_line(std::string_view text) {
-  constexpr std::string_view hex = "0123456789abcdef";
-  std::string line;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && byte != 0x7f) {
-      line += c;
-    } else if (c == '\n') {
-      line += "\\n";
-    } else if (c == '\t') {
-      line += "\\t";
-    } else {
-      ((line += "\\x") += hex[byte / 16]) += hex[byte % 16];
-    }
-  }
-  return line;
+  return with_controls_shown(text, [](std::string& out, char control) {
+    if (control == '\n') out += "\\n";
+    else if (control == '\t') out += "\\t";
+    else show_as_code(out, control);
+  });
 }
 
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/hex.hpp>
 #include <weir/connectors/text_scan.hpp>
 
 namespace weir {
@@ -23,7 +24,6 @@ std::string shortened(std::string name, std::size_t most) {
 }
 
 std::string folder_name(std::string_view text, const FolderRules& rules) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   if (text.empty()) return "%empty";
   const bool is_text = is_utf8(text);
   std::string name;
@@ -32,7 +32,7 @@ std::string folder_name(std::string_view text, const FolderRules& rules) {
     const auto byte = static_cast<unsigned char>(c);
     const bool hides = (i == 0 && (c == '.' || rules.not_first.find(c) != std::string_view::npos)) || text.substr(i) == "._COPYING_";
     const bool is_unfit = byte < 0x20 || byte == 0x7f || (byte >= 0x80 && !is_text) || rules.nowhere.find(c) != std::string_view::npos;
-    if (hides || is_unfit) name += {'%', kDigits[byte / 16], kDigits[byte % 16]};
+    if (hides || is_unfit) append_hex(name += '%', c, kUpperHexDigits);
     else name += c;
   }
   return shortened(std::move(name), kMostNameBytes);

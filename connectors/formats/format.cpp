@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -50,20 +51,7 @@ FormatError row_too_long(std::string_view file, const Row& row) {
 }
 
 std::string quoted_excerpt(std::string_view text, std::size_t max_bytes) {
-  constexpr std::string_view hex = "0123456789abcdef";
-  std::string quoted = "'";
-  for (const char c : text.substr(0, max_bytes)) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && byte != 0x7f) {
-      quoted += c;
-    } else {
-      quoted += "\\x";
-      quoted += hex[byte / 16];
-      quoted += hex[byte % 16];
-    }
-  }
-  if (text.size() > max_bytes) quoted += "...";
-  return quoted + "'";
+  return "'" + with_controls_shown(text.substr(0, max_bytes), show_as_code) + (text.size() > max_bytes ? "...'" : "'");
 }
 
 std::optional<Duration> read_duration(std::string_view text) {

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/base/hex.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/strict_json.hpp>
 #include <weir/connectors/text_scan.hpp>
@@ -108,7 +109,6 @@ void append_map(std::string& out, const ValueType& type, const void* map, JsonSt
 }
 
 void append_escaped(std::string& out, char c) {
-  constexpr std::string_view hex = "0123456789abcdef";
   out += '\\';
   switch (c) {
     case '"':
@@ -118,10 +118,7 @@ void append_escaped(std::string& out, char c) {
     case '\n': out += 'n'; break;
     case '\r': out += 'r'; break;
     case '\t': out += 't'; break;
-    default:
-      out += "u00";
-      out += hex[static_cast<unsigned char>(c) >> 4];
-      out += hex[static_cast<unsigned char>(c) & 15];
+    default: append_hex(out += "u00", c);
   }
 }
 

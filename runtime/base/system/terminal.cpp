@@ -5,23 +5,30 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <weir/base/hex.hpp>
+
 namespace weir {
 
 bool is_terminal(std::FILE* stream) { return isatty(fileno(stream)) == 1; }
 
-std::string without_escape_codes(std::string_view text) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
+std::string with_controls_shown(std::string_view text, void (*show)(std::string& out, char control)) {
   std::string shown;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    // U+0080 to U+009F are control characters, too.
     const bool has_two_bytes = text[i] == '\xc2' && i + 1 < text.size() && (text[i + 1] & 0xe0) == 0x80;
     if (has_two_bytes) ++i;
-    const auto byte = static_cast<unsigned char>(text[i]);
-    if (has_two_bytes || byte == 0x7f || (byte < ' ' && byte != '\n' && byte != '\t'))
-      shown += {'\\', 'x', kDigits[byte / 16], kDigits[byte % 16]};
+    if (has_two_bytes || text[i] == '\x7f' || static_cast<unsigned char>(text[i]) < ' ') show(shown, text[i]);
     else shown += text[i];
   }
   return shown;
+}
+
+void show_as_code(std::string& out, char control) { append_hex(out += "\\x", control); }
+
+std::string without_escape_codes(std::string_view text) {
+  return with_controls_shown(text, [](std::string& out, char control) {
+    if (control == '\n' || control == '\t') out += control;
+    else show_as_code(out, control);
+  });
 }
 
 std::string lines_for_terminal(std::string_view lines) {

@@ -18,6 +18,11 @@ constexpr std::string_view kClearLine = "\r\033[K";
 
 bool is_terminal(std::FILE* stream);
 
+/// The text with what `show` appends in place of each control character: those of ASCII, and U+0080 to U+009F, which it gets as one byte.
+std::string with_controls_shown(std::string_view text, void (*show)(std::string& out, char control));
+/// Appends \xNN.
+void show_as_code(std::string& out, char control);
+
 /// Text from data, with the control characters that a terminal would obey written as \xNN. Line feeds and tabs stay.
 std::string without_escape_codes(std::string_view text);
 

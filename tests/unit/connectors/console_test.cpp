@@ -76,7 +76,7 @@ TEST_CASE("a table has its names once, numbers to the right and columns as wide 
 }
 
 TEST_CASE("what is no named record is printed too") {
-  CHECK(printed<std::string>({}, {{"one", "two\nlines\t\x01"}}) == "one\ntwo\\nlines\\t\\x01\n");
+  CHECK(printed<std::string>({}, {{"one", "two\nlines\t\x01\xc2\x9b"}}) == "one\ntwo\\nlines\\t\\x01\\x9b\n");
   CHECK(printed<std::pair<std::string, std::int64_t>>({}, {{{"a", 10}, {"bcd", 2}}}) ==
         "a    10\nbcd   2\n");
   CHECK(printed<std::int64_t>({}, {{5, 500}}) == "  5\n500\n");
