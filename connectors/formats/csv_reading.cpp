@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <charconv>
-#include <limits>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/csv_columns.hpp>
 #include <weir/connectors/csv_format.hpp>
 #include <weir/connectors/csv_formulas.hpp>
-#include <weir/connectors/field_names.hpp>
+#include <weir/connectors/csv_numbers.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/text_encoding.hpp>
 #include <weir/connectors/text_scan.hpp>
@@ -13,17 +13,6 @@
 
 namespace weir {
 namespace {
-
-constexpr std::size_t kHeaderExcerptBytes = 400;  // people need to see the names, not an endless line
-
-constexpr std::string_view kUsualDelimiters = ";\t|,";
-
-/// The type that a column has where it is not empty.
-const ValueType& present(const ValuePart& field) { return field.type->kind == Kind::Optional ? *field.type->element : *field.type; }
-
-std::string field_text(const ValuePart& field) {
-  return "field '" + std::string(field.name) + "' (" + std::string(name_of(present(field).kind)) + ")";
-}
 
 bool is_number(std::string_view text) {
   double number = 0;
@@ -54,30 +43,6 @@ std::string with_point(std::string_view text) {
   return number;
 }
 
-/// Whether a blank follows each delimiter, as people type lists.
-bool is_padded(std::string_view header, char delimiter) {
-  const std::size_t first = header.find(delimiter);
-  if (first == std::string_view::npos) return false;
-  for (std::size_t at = first; at != std::string_view::npos; at = header.find(delimiter, at + 1)) {
-    if (at + 1 == header.size() || header[at + 1] != ' ') return false;
-  }
-  return true;
-}
-
-/// For a message: names the delimiter, other than the one that was used, with which the header would have the column.
-std::string delimiter_advice(std::string_view header, char used, std::string_view column) {
-  for (const char delimiter : kUsualDelimiters) {
-    if (delimiter == used) continue;
-    std::string scratch;
-    CsvFields names(header, delimiter, scratch, CsvQuotes::Enclose, CsvBlanks::Skip);
-    std::size_t count = 0;
-    bool found = false;
-    for (; const auto name = names.next(); ++count) found |= likeness(name->text, column) >= Likeness::Alike;
-    if (found && count > 1) return "; set .delimiter = '" + (delimiter == '\t' ? std::string("\\t") : std::string(1, delimiter)) + "'";
-  }
-  return {};
-}
-
 /// Whether a row of several lines would be as many rows of `width` columns if quotes stood for themselves.
 bool holds_rows(std::string_view text, char delimiter, std::size_t width) {
   while (true) {
@@ -89,69 +54,7 @@ bool holds_rows(std::string_view text, char delimiter, std::size_t width) {
   }
 }
 
-/// Nearly all numbers: few digits. False: look at it closely.
-template <class Number>
-bool read_plain_number(std::string_view text, const char* row_end, void* value) {
-  const char* at = text.data();
-  const char* const end = at + text.size();
-  const bool minus = std::is_signed_v<Number> && at != end && *at == '-';
-  if (minus) ++at;
-  std::uint64_t digits = 0;
-  std::size_t count = take_digits(at, row_end, digits);
-  if constexpr (std::is_integral_v<Number>) {
-    constexpr std::size_t kMostDigits = std::numeric_limits<Number>::digits10;
-    if (at != end || count == 0 || count > kMostDigits) return false;
-    store(value, static_cast<Number>(minus ? 0 - digits : digits));
-    return true;
-  } else {
-    std::size_t decimals = 0;
-    if (at != end && *at == '.') decimals = take_digits(++at, row_end, digits);
-    const auto exact = exact_decimal(digits, count + decimals, decimals);
-    if (at != end || count == 0 || !exact) return false;
-    store(value, minus ? -*exact : *exact);
-    return true;
-  }
-}
-
-template <class Number>
-bool read_number(std::string_view text, const char* row_end, void* value, bool& out_of_range) {
-  if constexpr (!std::is_same_v<Number, float>) {  // the nearest float is not always that to the nearest double
-    if (read_plain_number<Number>(text, row_end, value)) return true;
-  }
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (end != text.data() + text.size()) return false;
-  out_of_range = error == std::errc::result_out_of_range;
-  if (error == std::errc{}) store(value, number);
-  return error == std::errc{};
-}
-
 bool is_usual_field(const ValuePart& field) { return !is_spelled(present(field)) && !present(field).is_json; }
-
-/// The columns that may be a field's: those with its name, or else those that are spelled alike and are no other field's.
-std::vector<std::size_t> columns_for(const ValuePart& field, const ValueType& record, const std::vector<std::string>& names) {
-  std::vector<std::size_t> exact;
-  std::vector<std::size_t> alike;
-  for (std::size_t column = 0; column < names.size(); ++column) {
-    const std::string_view name = without_blanks(names[column]);
-    if (names[column] == field.name) exact.push_back(column);
-    else if (const auto index = field_for(name, record.parts); index && &record.parts[*index] == &field) alike.push_back(column);
-  }
-  if (!exact.empty() || !alike.empty()) return exact.empty() ? alike : exact;
-  // A header has no other rows to go by, so here the case of a single letter does not count either.
-  const auto is_free = [&](const std::string& name) {
-    return without_blanks(name).size() == 1 && is_near_miss(without_blanks(name), field, record.parts);
-  };
-  for (std::size_t column = 0; field.name.size() == 1 && column < names.size(); ++column) {
-    if (is_free(names[column])) alike.push_back(column);
-  }
-  return alike;
-}
-
-std::string near_column_advice(const ValuePart& field, const ValueType& record, const std::vector<std::string>& names) {
-  const auto near = std::ranges::find_if(names, [&](const std::string& name) { return is_near_miss(name, field, record.parts); });
-  return near == names.end() ? "" : name_advice(record, field, *near);
-}
 
 }  // namespace
 
@@ -274,7 +177,7 @@ CsvRowParser::Fault CsvRowParser::read_forms(std::string_view text, const char* 
 }
 
 CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char* row_end, const ValueType& type, void* value) {
-  bool out_of_range = false;
+  NumberFault number_fault = NumberFault::None;
   const auto read = [&] {
     switch (type.kind) {
       case Kind::Text: type.set_text(value, text); return true;
@@ -293,22 +196,14 @@ CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char
         if (duration) store(value, *duration);
         return duration.has_value();
       }
-      case Kind::Int8: return read_number<std::int8_t>(text, row_end, value, out_of_range);
-      case Kind::Int16: return read_number<std::int16_t>(text, row_end, value, out_of_range);
-      case Kind::Int32: return read_number<std::int32_t>(text, row_end, value, out_of_range);
-      case Kind::Int64: return read_number<std::int64_t>(text, row_end, value, out_of_range);
-      case Kind::UInt8: return read_number<std::uint8_t>(text, row_end, value, out_of_range);
-      case Kind::UInt16: return read_number<std::uint16_t>(text, row_end, value, out_of_range);
-      case Kind::UInt32: return read_number<std::uint32_t>(text, row_end, value, out_of_range);
-      case Kind::UInt64: return read_number<std::uint64_t>(text, row_end, value, out_of_range);
-      case Kind::Float32: return read_number<float>(text, row_end, value, out_of_range);
-      case Kind::Float64: return read_number<double>(text, row_end, value, out_of_range);
-      default: return false;
+      default:
+        number_fault = read_csv_number(text, row_end, type.kind, value);
+        return number_fault == NumberFault::None;
     }
   };
   if (read()) return Fault::None;
   if (type.kind == Kind::Time && times_.doubt()) return Fault::OtherUnit;
-  return text.empty() ? Fault::Empty : out_of_range ? Fault::OutOfRange : Fault::Malformed;
+  return text.empty() ? Fault::Empty : number_fault == NumberFault::OutOfRange ? Fault::OutOfRange : Fault::Malformed;
 }
 
 std::optional<FormatError> CsvRowParser::bind(const Row& header) {
@@ -342,31 +237,13 @@ std::optional<char> CsvRowParser::bind_by_other_delimiter(const Row& header) {
 }
 
 std::optional<FormatError> CsvRowParser::bind_names(const Row& header, const std::vector<std::string>& names) {
-  columns_.assign(names.size(), nullptr);
+  Result<CsvColumns> columns = match_columns(*record_, {header.text, options_.delimiter, names});
+  if (!columns) return format_error(file_, header, 0, columns.error().message);
+  columns_ = std::move(columns->fields);
   least_width_ = names.size();
   while (least_width_ > 0 && names[least_width_ - 1].empty()) --least_width_;
-  const std::string shown = "; the header is " + quoted_excerpt(header.text, kHeaderExcerptBytes);
-  std::vector<std::string> warnings;
-  std::string last_advice;
-  for (const ValuePart& field : record_->parts) {
-    const std::vector<std::size_t> found = columns_for(field, *record_, names);
-    if (found.size() > 1) return format_error(file_, header, 0, "column '" + std::string(field.name) + "' appears twice in the header");
-    if (found.size() == 1) {
-      columns_[found.front()] = &field;
-      continue;
-    }
-    const std::string advice = near_column_advice(field, *record_, names);
-    if (field.type->kind != Kind::Optional) {
-      const std::string other = encoding_advice(header.text) + delimiter_advice(header.text, options_.delimiter, field.name);
-      return format_error(file_, header, 0, "no column for " + field_text(field) + shown + (other.empty() ? advice : other));
-    }
-    if (advice.empty()) continue;
-    warnings.push_back(format_error(file_, header, 0, "no column for " + field_text(field) + ", so it stays empty" + advice).message);
-    last_advice = advice;
-  }
-  if (std::all_of(columns_.begin(), columns_.end(), [](const ValuePart* field) { return field == nullptr; }))
-    return format_error(file_, header, 0, "no column for any field" + shown + last_advice);
-  warnings_ = std::move(warnings);
+  warnings_.clear();
+  for (const std::string& warning : columns->warnings) warnings_.push_back(format_error(file_, header, 0, warning).message);
   return std::nullopt;
 }
 

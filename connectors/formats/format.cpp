@@ -4,6 +4,7 @@
 
 #include <weir/base/terminal.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/number_kinds.hpp>
 
 namespace weir {
 namespace {
@@ -63,16 +64,7 @@ std::optional<Duration> read_duration(std::string_view text) {
 }
 
 void append_integer(std::string& out, Kind kind, const void* value) {
-  switch (kind) {
-    case Kind::Int8: return detail::append_number(out, load<std::int8_t>(value));
-    case Kind::Int16: return detail::append_number(out, load<std::int16_t>(value));
-    case Kind::Int32: return detail::append_number(out, load<std::int32_t>(value));
-    case Kind::UInt8: return detail::append_number(out, load<std::uint8_t>(value));
-    case Kind::UInt16: return detail::append_number(out, load<std::uint16_t>(value));
-    case Kind::UInt32: return detail::append_number(out, load<std::uint32_t>(value));
-    case Kind::UInt64: return detail::append_number(out, load<std::uint64_t>(value));
-    default: return detail::append_number(out, load<std::int64_t>(value));
-  }
+  visit_integer(kind, [&]<class Integer>(Integer) { detail::append_number(out, load<Integer>(value)); });
 }
 
 void append_real(std::string& out, double number) { append_plain_digits(out, number); }

@@ -149,15 +149,7 @@ bool JsonReading::read(std::uint32_t at, const ValueType& type, void* value) {
       *static_cast<float*>(value) = static_cast<float>(wide);
       return true;
     }
-    case Kind::Int8: return integer(std::int8_t{});
-    case Kind::Int16: return integer(std::int16_t{});
-    case Kind::Int32: return integer(std::int32_t{});
-    case Kind::Int64: return integer(std::int64_t{});
-    case Kind::UInt8: return integer(std::uint8_t{});
-    case Kind::UInt16: return integer(std::uint16_t{});
-    case Kind::UInt32: return integer(std::uint32_t{});
-    case Kind::UInt64: return integer(std::uint64_t{});
-    default: return false;
+    default: return is_integer(type.kind) && visit_integer(type.kind, integer);
   }
 }
 

@@ -175,30 +175,9 @@ Spelling append_any_time(std::string& out, const ValueType& type, const void* va
   return rules.format() == "%s" ? Spelling::Number : Spelling::Text;
 }
 
-template <class Number>
-NumberFault read_number_as(std::string_view text, void* value) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (end != text.data() + text.size() || error == std::errc::invalid_argument) return NumberFault::Malformed;
-  if (error != std::errc()) return NumberFault::OutOfRange;
-  store(value, number);
-  return NumberFault::None;
-}
-
 NumberFault read_number_exactly(std::string_view text, Kind kind, void* value) {
-  switch (kind) {
-    case Kind::Int8: return read_number_as<std::int8_t>(text, value);
-    case Kind::Int16: return read_number_as<std::int16_t>(text, value);
-    case Kind::Int32: return read_number_as<std::int32_t>(text, value);
-    case Kind::Int64: return read_number_as<std::int64_t>(text, value);
-    case Kind::UInt8: return read_number_as<std::uint8_t>(text, value);
-    case Kind::UInt16: return read_number_as<std::uint16_t>(text, value);
-    case Kind::UInt32: return read_number_as<std::uint32_t>(text, value);
-    case Kind::UInt64: return read_number_as<std::uint64_t>(text, value);
-    case Kind::Float32: return read_number_as<float>(text, value);
-    case Kind::Float64: return read_number_as<double>(text, value);
-    default: return NumberFault::Malformed;
-  }
+  if (!is_integer(kind) && !is_real(kind)) return NumberFault::Malformed;
+  return visit_number(kind, [&]<class Number>(Number) { return read_number_as<Number>(text, value); });
 }
 
 }  // namespace

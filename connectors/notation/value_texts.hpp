@@ -2,12 +2,14 @@
 // both, and so are read and written here: decimals, dates, times of day, timestamps, enums with symbols, and times under a notation.
 #pragma once
 
+#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/number_kinds.hpp>
 #include <weir/connectors/time_numbers.hpp>
 #include <weir/connectors/time_rules.hpp>
 
@@ -21,8 +23,6 @@ struct ValueNotation {
 };
 
 constexpr bool is_instant(Kind kind) { return kind == Kind::Time || kind == Kind::Timestamp; }
-constexpr bool is_integer(Kind kind) { return kind >= Kind::Int8 && kind <= Kind::UInt64; }
-constexpr bool is_real(Kind kind) { return kind == Kind::Float32 || kind == Kind::Float64; }
 
 inline bool is_spelled(const ValueType& type) {
   return is_logical(type.kind) || !type.symbols.empty() || (type.kind == Kind::Time && type.notation != nullptr);
@@ -45,6 +45,16 @@ Spelling append_spelled(std::string& out, const ValueType& type, const void* val
 std::string time_advice(std::string_view text);
 
 enum class NumberFault : std::uint8_t { None, Malformed, OutOfRange };
+/// As from_chars reads it.
+template <class Number>
+NumberFault read_number_as(std::string_view text, void* value) {
+  Number number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (end != text.data() + text.size() || error == std::errc::invalid_argument) return NumberFault::Malformed;
+  if (error != std::errc()) return NumberFault::OutOfRange;
+  store(value, number);
+  return NumberFault::None;
+}
 /// Reads an integer or a real, also in the forms of as_usual().
 NumberFault read_number_text(std::string_view text, Kind kind, void* value);
 

@@ -1,0 +1,42 @@
+// Which column of a CSV file fills which field, by the names in its header, and what to tell people when that fails.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <weir/base/result.hpp>
+#include <weir/record/value_type.hpp>
+
+namespace weir {
+
+/// The comma is the last.
+inline constexpr std::string_view kUsualDelimiters = ";\t|,";
+
+struct CsvHeaderRow {
+  std::string_view text;
+  char delimiter = ',';
+  const std::vector<std::string>& names;
+};
+
+struct CsvColumns {
+  std::vector<const ValuePart*> fields;  // of each column; null where it has none
+  std::vector<std::string> warnings;     // of optional fields that a column nearly matches
+};
+
+/// Messages and warnings are without a place.
+Result<CsvColumns> match_columns(const ValueType& record, const CsvHeaderRow& header);
+
+/// Whether a blank follows each delimiter, as people type lists.
+bool is_padded(std::string_view header, char delimiter);
+
+/// For a message: names the delimiter, other than the one that was used, with which the header would have the column.
+std::string delimiter_advice(std::string_view header, char used, std::string_view column);
+
+/// The type that a column has where it is not empty.
+inline const ValueType& present(const ValuePart& field) { return field.type->kind == Kind::Optional ? *field.type->element : *field.type; }
+
+/// "field 'id' (int64)".
+std::string field_text(const ValuePart& field);
+
+}  // namespace weir
