@@ -1,12 +1,11 @@
 #include <weir/operators/task_splits.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
-#include <weir/base/hash.hpp>
-#include <weir/base/moved_paths.hpp>
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/operators/split_files.hpp>
+#include <weir/operators/split_names.hpp>
 #include <weir/operators/unseen_logs.hpp>
 
 namespace weir {
@@ -15,75 +14,18 @@ namespace {
 constexpr std::size_t kAskedAtATime = 500;  // splits: a thousandth of a second's work
 constexpr int kMostLooks = 4;               // for a split that has lost its name: it may lose the next one, too, before it is opened
 
-void set_place(SplitRecord& record, const FoundSplit& now) {
-  record.device = now.device;
-  record.inode = now.inode;
-  record.born_ns = now.born_ns;
-}
-
-SplitRecord unread(const FoundSplit& split) {
-  SplitRecord record;
-  record.split = split.name;
-  set_place(record, split);
-  return record;
-}
-
-std::string file_name(const std::string& split) { return split.substr(split.rfind('/') + 1); }
-
 /// Null where splits are no files.
 FollowedSplits* files_of(AnySource& source) { return dynamic_cast<FollowedSplits*>(&source); }
 
 /// Null where splits are no parts of a log.
 LogSplits* log_of(AnySource& source) { return dynamic_cast<LogSplits*>(&source); }
 
-/// A job that continues with its files in another folder would read again what it has read. `read` were read to their end, and are not
-/// found any more; `known` has those that are found.
+/// The records of a map of splits.
 template <class Splits>
-void refuse_moved(const std::string& source, FollowedSplits& files, const Splits& read, const Splits& known) {
-  std::map<std::string, const SplitRecord*> by_file_name;
-  for (const auto& [id, split] : read) {
-    const bool has_rows = split.record.position.record > 0;  // reading others again doubles nothing
-    if (split.record.ended && has_rows && split.record.head_bytes > 0) by_file_name.emplace(file_name(split.record.split), &split.record);
-  }
-  if (by_file_name.empty()) return;
-  for (const auto& [id, split] : known) {
-    const SplitRecord& found = split.record;
-    const auto same_name = found.ended || found.position.offset > 0 ? by_file_name.end() : by_file_name.find(file_name(found.split));
-    if (same_name == by_file_name.end()) continue;
-    const SplitRecord& before = *same_name->second;
-    const auto now = files.look_at(found.split);
-    if (!now || now->bytes != static_cast<std::uint64_t>(before.position.offset)) continue;
-    if (files.hash_of_head(found.split, before.head_bytes) != before.head_hash) continue;
-    throw Failure("source '" + source + "' has read " + before.split + ", which is not there to be found any more, and finds the same as " +
-                  found.split + "; say --moved " + move_between(before.split, found.split) +
-                  ", or give the file another name if it is a new one");
-  }
-}
-
-/// Names that differ in their last number alone, such as part-0.csv and part-1.csv, get numbers that differ by as much: tasks get them in turn.
-std::uint64_t number_of(std::string_view name) {
-  constexpr std::string_view kDigits = "0123456789";
-  const std::size_t end = name.find_last_of(kDigits) + 1;
-  const std::size_t begin = name.substr(0, end).find_last_not_of(kDigits) + 1;
-  std::uint64_t number = 0;
-  if (std::from_chars(name.data() + begin, name.data() + end, number).ec != std::errc()) return hash_bytes(name);
-  if (end - begin == name.size()) return number;
-  return number + hash_join(hash_bytes(name.substr(0, begin)), hash_bytes(name.substr(end)));
-}
-
-/// Bytes are read by name. Where a file has lost that since it was found, they may be another one's.
-bool has_lost_name(FollowedSplits& files, const FoundSplit& found) {
-  if (found.inode == 0) return false;
-  const auto now = files.look_at(found.name);
-  return !now || now->device != found.device || now->inode != found.inode;
-}
-
-/// A split that is not begun yet, with its first bytes. They tell it from a successor that takes its name.
-SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files) {
-  SplitRecord record = unread(split);
-  record.head_bytes = std::min(SplitRecord::kHeadBytes, split.bytes);
-  record.head_hash = files.hash_of_head(split.name, record.head_bytes);
-  return has_lost_name(files, split) ? unread(split) : record;
+std::vector<const SplitRecord*> records_of(const Splits& splits) {
+  std::vector<const SplitRecord*> records;
+  for (const auto& [id, split] : splits) records.push_back(&split.record);
+  return records;
 }
 
 /// An older Weir took markers such as _SUCCESS for data. Nothing is lost with one that is empty.
@@ -141,19 +83,14 @@ void TaskSplits::restore_last_look() {
 void TaskSplits::fail_gone(const SplitRecord& split) const {
   FollowedSplits* files = files_of(source_);
   const bool may_have_moved = !opened_ && files != nullptr;
-  std::string where = may_have_moved ? "; if it was moved, say where it is by --moved OLD=NEW" : "";
+  std::vector<std::string> found = files != nullptr ? source_.discover() : std::vector<std::string>();
+  for (std::string& name : found) name = own_name(name);
   // One of this name that is found is another one, which took the name.
-  bool is_left_out = files != nullptr && files->look_at(split.split).has_value();
-  for (const std::string& name : files ? source_.discover() : std::vector<std::string>()) {
-    const std::string found = own_name(name);
-    if (found == split.split) is_left_out = false;
-    else if (may_have_moved && file_name(found) == file_name(split.split))
-      where = "; if it is " + found + " now, say --moved " + move_between(split.split, found);
-  }
+  const bool is_left_out = files != nullptr && files->look_at(split.split) && std::ranges::count(found, split.split) == 0;
   throw Failure("source '" + context_->name() + "' continues " + split.split + " behind record " + std::to_string(split.position.record) +
                 (is_left_out ? ", but that is not among what it reads any more; add it again or start over"
                              : ", but it is gone; bring it back or start over") +
-                where);
+                (may_have_moved ? advice_on_move(split.split, found) : ""));
 }
 
 void TaskSplits::look_if_due() {
@@ -172,7 +109,7 @@ std::string TaskSplits::id_of(const std::string& name, std::uint64_t device, std
 
 bool TaskSplits::mine(const std::string& id) const {
   const LogSplits* log = log_of(source_);
-  const std::uint64_t number = log != nullptr ? log->number_of(id) : number_of(id);
+  const std::uint64_t number = log != nullptr ? log->number_of(id) : number_of_name(id);
   return number % context_->parallelism() == context_->task();
 }
 
@@ -300,7 +237,8 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
 
 /// Keeps what was not read to its end: it may be open, or is missed.
 void TaskSplits::forget(Splits gone) {
-  if (FollowedSplits* files = opened_ || gone.empty() ? nullptr : files_of(source_)) refuse_moved(context_->name(), *files, gone, known_);
+  if (FollowedSplits* files = opened_ || gone.empty() ? nullptr : files_of(source_))
+    refuse_moved(context_->name(), *files, {records_of(gone), records_of(known_)});
   if (followed_ && !opened_) keep_renamed(gone);
   if (!(followed_ && opened_))
     std::erase_if(gone, [&](const auto& entry) { return entry.second.record.ended && !mine(entry.second.record.split); });
