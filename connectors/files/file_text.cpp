@@ -22,7 +22,13 @@ class PlainFileText final : public RowText {
     }
     is_undecided_ = start_.last_rows && head.size() < kShortHeadBytes && LineEnds::needs_more(head, start_.origin.content);
     line_ends_ = LineEnds(head, start_.origin.content);
+    if (start_.last_rows) start_.last_rows->closed_logs().release(text_->file());
   }
+  ~PlainFileText() override {
+    if (start_.last_rows) start_.last_rows->closed_logs().keep(text_->file(), text_->read_bytes());
+  }
+  PlainFileText(const PlainFileText&) = delete;
+  PlainFileText& operator=(const PlainFileText&) = delete;
 
   void start_at(const FilePosition& position) override { begin_ = position; }
   FilePosition stored(const FilePosition& scanned) const override { return {text_->file_offset(scanned.offset), scanned.line}; }

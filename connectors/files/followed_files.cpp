@@ -32,8 +32,8 @@ std::optional<struct stat> status_of(const std::string& name) {
   return ::stat(name.c_str(), &status) == 0 ? std::optional(status) : std::nullopt;
 }
 
-std::int64_t nanoseconds_of(const statx_timestamp& time) {
-  return static_cast<std::int64_t>(static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000 + time.tv_nsec);
+std::int64_t nanoseconds_of(const auto& time) {
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000 + static_cast<std::uint64_t>(time.tv_nsec));
 }
 
 /// FUSE (sshfs, s3fs) and SMB may number a file anew whenever it is looked at, and need not tell when a directory changes.
@@ -92,8 +92,23 @@ void FollowedFiles::warn_of_folders(const FileListing& listing) {
 }
 
 std::optional<std::vector<FoundSplit>> FollowedFiles::look() {
+  // The name that a file has now, if it is read on under that.
+  const auto find = [this](const InputFile& file) -> std::optional<std::string> {
+    for (const FoundSplit& other : beside({file.path()})) {
+      const bool is_traced = context_->attempt().job == 0 || !names_before_rotation(other.name.substr(other.name.rfind('/') + 1)).empty();
+      if (is_traced && file.has_name(other.name)) return other.name;
+    }
+    const auto listed = std::ranges::find_if(listed_, [&](const std::string& name) { return file.has_name(name); });
+    return listed == listed_.end() ? std::nullopt : std::optional(*listed);
+  };
+  const auto tell_of_unread_rows = [&] {
+    if (context_ != nullptr) last_rows_->closed_logs().look(find, *context_);
+  };
   const std::vector<Directory> before = directories();
-  if (unchanged_ == before) return std::nullopt;
+  if (unchanged_ == before) {
+    tell_of_unread_rows();
+    return std::nullopt;
+  }
   const std::int64_t began = std::time(nullptr);
   const auto is_settled = [&](const Directory& one) { return one.inode != 0 && one.seconds + kCoarsestClock < began; };
   earlier_targets_ = std::exchange(targets_, {});
@@ -107,6 +122,7 @@ std::optional<std::vector<FoundSplit>> FollowedFiles::look() {
   // What a link leads to may change elsewhere.
   const bool tells_all = !has_links_ && std::ranges::all_of(after, is_settled);
   unchanged_ = tells_all ? std::optional(std::move(after)) : std::nullopt;
+  tell_of_unread_rows();
   return found;
 }
 
@@ -195,7 +211,7 @@ std::vector<RotatedSplit> FollowedFiles::rotated_since(std::int64_t born_ns) {
   std::set<std::string> folders;
   for (const std::string& folder : searched_) folders.insert(absolute_name(folder + "/"));
   for (const auto& [link, folder] : targets_) folders.insert(absolute_name(folder + "/"));
-  std::vector<RotatedSplit> found;
+  std::multimap<std::int64_t, RotatedSplit> found;
   for (const std::string& folder : folders) {
     std::error_code error;
     std::filesystem::directory_iterator entry(folder, error);
@@ -206,21 +222,25 @@ std::vector<RotatedSplit> FollowedFiles::rotated_since(std::int64_t born_ns) {
       for (const std::string& former_name : names_before_rotation(entry->path().filename().string())) {
         auto rotated = as_rotated(name, folder + former_name, born_ns);
         if (!rotated) continue;
-        found.push_back(*std::move(rotated));
+        const auto status = rotated->split.born_ns == 0 ? status_of(name) : std::nullopt;
+        const std::int64_t time = status ? nanoseconds_of(status->st_mtim) : rotated->split.born_ns;
+        found.emplace(time, *std::move(rotated));
         break;
       }
     }
   }
-  std::ranges::sort(found, {}, [](const RotatedSplit& one) { return one.split.born_ns; });
-  return found;
+  std::vector<RotatedSplit> oldest_first;
+  for (auto& [time, rotated] : found) oldest_first.push_back(std::move(rotated));
+  return oldest_first;
 }
 
 std::optional<RotatedSplit> FollowedFiles::as_rotated(const std::string& name, const std::string& former_name, std::int64_t since_ns) {
   auto file = look_at(name);
-  if (!file || file->born_ns <= since_ns || file->bytes == 0) return std::nullopt;
-  const auto status = status_of(name);
+  const auto status = file ? status_of(name) : std::nullopt;
+  if (!status || file->bytes == 0) return std::nullopt;
   // A copy of an old log keeps the time at which that was written.
-  if (!status || status->st_mtim.tv_sec < file->born_ns / 1'000'000'000) return std::nullopt;
+  const bool is_young = file->born_ns > since_ns && status->st_mtim.tv_sec >= file->born_ns / 1'000'000'000;
+  if (!is_young && nanoseconds_of(status->st_mtim) <= since_ns) return std::nullopt;
   const auto followed_name = followed_as(former_name);
   if (!followed_name || followed_as(name)) return std::nullopt;
   file->first_name = FileLineage::of_process().first_name({*followed_name, file->device, file->inode, file->born_ns});

@@ -31,6 +31,10 @@ InputFile::InputFile(std::string path) : path_(std::move(path)), descriptor_(::o
       ": it is no regular file, so it cannot be read again after a failure; copy it to a file, or pipe it to the path -");
 }
 
+InputFile::InputFile(std::string path, int descriptor) : path_(std::move(path)), descriptor_(descriptor) {
+  if (descriptor_ < 0) throw_file_failure("read", path_, errno);
+}
+
 InputFile::~InputFile() { ::close(descriptor_); }
 
 std::size_t InputFile::read(std::uint64_t offset, std::span<char> block) const {
@@ -57,13 +61,37 @@ std::uint64_t InputFile::behind_zeros(std::uint64_t offset) const {
   }
 }
 
-/// Linux grants a read lease only while nobody has the file open for writing. It is given back at once.
-InputFile::Writer InputFile::writer() const {
-  struct statfs system{};
-  if (::fstatfs(descriptor_, &system) != 0) return Writer::Unknown;
+std::unique_ptr<InputFile> InputFile::duplicate() const {
+  return std::unique_ptr<InputFile>(new InputFile(path_, ::fcntl(descriptor_, F_DUPFD_CLOEXEC, 0)));
+}
+
+bool InputFile::has_name(const std::string& name) const {
+  const struct stat own = status();
+  struct stat named{};
+  return ::stat(name.c_str(), &named) == 0 && named.st_dev == own.st_dev && named.st_ino == own.st_ino;
+}
+
+bool InputFile::has_copy_of(std::uint64_t end) const {
+  constexpr std::uint64_t kComparedBytes = 4096;  // more than a row or two
+  std::string ours(std::min(kComparedBytes, end), '\0');
+  std::string theirs = ours;
+  try {
+    return InputFile(path_).read(end - theirs.size(), theirs) == read(end - ours.size(), ours) && ours == theirs;
+  } catch (const Failure&) {
+    return false;
+  }
+}
+
+bool InputFile::is_local() const {
   // NFS, FUSE, CIFS, SMB 2, Ceph, 9P and Lustre
   constexpr std::array<std::uint32_t, 7> kRemote = {0x6969, 0x65735546, 0xff534d42, 0xfe534d42, 0x00c36400, 0x01021997, 0x0bd00bd0};
-  if (std::ranges::find(kRemote, static_cast<std::uint32_t>(system.f_type)) != kRemote.end()) return Writer::Unknown;
+  struct statfs system{};
+  return ::fstatfs(descriptor_, &system) == 0 && std::ranges::find(kRemote, static_cast<std::uint32_t>(system.f_type)) == kRemote.end();
+}
+
+/// Linux grants a read lease only while nobody has the file open for writing. It is given back at once.
+InputFile::Writer InputFile::writer() const {
+  if (!is_local()) return Writer::Unknown;
   // A writer that comes in between is told by a signal: SIGIO would end the process, SIGURG is ignored.
   if (::fcntl(descriptor_, F_SETSIG, SIGURG) != 0) return Writer::Unknown;
   if (::fcntl(descriptor_, F_SETLEASE, F_RDLCK) != 0) return errno == EAGAIN ? Writer::Present : Writer::Unknown;

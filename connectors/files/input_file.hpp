@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 
@@ -27,11 +28,21 @@ class InputFile {
   /// The first byte from `offset` on that is not zero, or the end.
   std::uint64_t behind_zeros(std::uint64_t offset) const;
 
+  /// The same open file once more.
+  std::unique_ptr<InputFile> duplicate() const;
+  bool has_name(const std::string& name) const;
+  /// Whether the file that has its name by now has the same bytes before `end`.
+  bool has_copy_of(std::uint64_t end) const;
+  /// False on network file systems.
+  bool is_local() const;
+
   /// Whether any process has the file open for writing. Unknown for other users' files and on network file systems.
   enum class Writer : std::uint8_t { None, Present, Unknown };
   Writer writer() const;
 
  private:
+  InputFile(std::string path, int descriptor);
+
   std::string path_;
   int descriptor_;
 };

@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <utility>
 
+#include <fcntl.h>
+
+#include <weir/connectors/rotated_names.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir {
@@ -20,16 +24,25 @@ bool was_just_written(const struct stat& file) {
   return std::abs(std::time(nullptr) - file.st_mtim.tv_sec) < kWritingPause;
 }
 
-/// Whether a longer copy has taken the name of a file that was removed. Then that has the rest of its last row.
-bool has_longer_copy(const InputFile& file, std::uint64_t bytes) {
-  std::string ours(std::min(kWriterBlockBytes, bytes), '\0');
-  std::string theirs = ours;
-  try {
-    const InputFile copy(file.path());
-    return copy.read(bytes - theirs.size(), theirs) == file.read(bytes - ours.size(), ours) && ours == theirs;
-  } catch (const Failure&) {
-    return false;
-  }
+std::int64_t birth_of(const std::string& name) {
+  struct statx status{};
+  const bool is_told = ::statx(AT_FDCWD, name.c_str(), 0, STATX_BTIME, &status) == 0 && (status.stx_mask & STATX_BTIME) != 0;
+  return is_told ? status.stx_btime.tv_sec * 1'000'000'000 + status.stx_btime.tv_nsec : 0;
+}
+
+/// Whether a file is the copy of a log that is older and still written, as copytruncate makes it. It ends where its writer happened to be.
+bool is_cut_from_log(const LastRows::End& end) {
+  const std::filesystem::path copy = end.file.path();
+  return std::ranges::any_of(names_before_rotation(copy.filename().string()), [&](const std::string& name) {
+    const std::string log = copy.parent_path() / name;
+    const std::int64_t born = birth_of(log);
+    try {
+      return born != 0 && born < birth_of(copy) &&
+             (end.bytes % kWriterBlockBytes == 0 || InputFile(log).writer() == InputFile::Writer::Present);
+    } catch (const Failure&) {
+      return false;
+    }
+  });
 }
 
 std::string place_of(const LastRows::End& end) { return end.file.path() + ":" + std::to_string(end.held.begin.line); }
@@ -45,12 +58,17 @@ bool LastRows::is_final(const End& end, OperatorContext& context) {
   if (end.held.bytes == 0 || status.st_nlink == 0) waits_.erase(name);
   if (end.held.bytes == 0) return status.st_nlink == 0 || !was_just_written(status);
   if (status.st_nlink == 0) {
-    if (has_longer_copy(end.file, end.bytes)) return false;
+    if (end.file.has_copy_of(end.bytes)) return false;  // which has the rest of the row
     if (writer != InputFile::Writer::Present) return true;
     warn(context.name(), place_of(end) + ": half a row is left out, since the file was removed while it was being written");
     return false;
   }
   const bool rests = may_rest && !was_just_written(status) && static_cast<std::uint64_t>(status.st_size) == end.bytes;
+  if (rests && is_cut_from_log(end)) {
+    warn(context.name(), place_of(end) + ": half a row is left out, since the log was copied while it was being written");
+    waits_[name] = {.line = end.held.begin.line, .rests_at = end.bytes, .is_cut = true};
+    return false;
+  }
   const bool is_unknown = rests && writer == InputFile::Writer::Unknown;
   const bool is_done = (rests && writer == InputFile::Writer::None) || (is_unknown && end.bytes % kWriterBlockBytes != 0);
   if (is_done && is_unknown && !std::exchange(told_unknown_writer_, true)) {
@@ -84,7 +102,7 @@ bool LastRows::keep_waiting(const End& end, OperatorContext& context) {
 
 bool LastRows::may_be_completed(const End& end) {
   waits_.erase(end.file.path());
-  if (end.file.status().st_nlink == 0) return has_longer_copy(end.file, end.bytes);
+  if (end.file.status().st_nlink == 0) return end.file.has_copy_of(end.bytes);
   if (was_just_written(end.file.status())) return true;
   if (end.file.writer() != InputFile::Writer::Present) return end.file.size() != end.bytes;
   waits_[end.file.path()].rests_at = end.bytes;
@@ -93,7 +111,7 @@ bool LastRows::may_be_completed(const End& end) {
 
 void LastRows::give_up(const std::string& file, OperatorContext& context) {
   const auto wait = waits_.extract(file);
-  if (!wait) return;
+  if (!wait || wait.mapped().is_cut) return;
   const std::string line = wait.mapped().line > 0 ? ":" + std::to_string(wait.mapped().line) : "";
   warn(context.name(), file + line + ": the last row is left out, since the file was removed while that waited for its end");
 }
@@ -102,7 +120,7 @@ bool LastRows::awaits_writer(const std::string& file, std::uint64_t bytes) const
   const auto wait = waits_.find(file);
   if (wait == waits_.end() || wait->second.rests_at != bytes) return false;
   try {
-    return InputFile(file).writer() != InputFile::Writer::None;
+    return wait->second.is_cut || InputFile(file).writer() != InputFile::Writer::None;
   } catch (const Failure&) {
     return true;  // it is gone, which the next look finds
   }

@@ -30,4 +30,12 @@ SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files) {
   return has_lost_name(files, split) ? unread(split) : record;
 }
 
+SplitRecord continued_in(SplitRecord record, const FoundSplit& rest) {
+  record.split = rest.name;
+  record.ended = rest.bytes == static_cast<std::uint64_t>(record.position.offset);
+  record.version = 0;
+  set_place(record, rest);
+  return record;
+}
+
 }  // namespace weir

@@ -14,5 +14,7 @@ bool has_lost_name(FollowedSplits& files, const FoundSplit& found);
 SplitRecord unread(const FoundSplit& split);
 /// The same with its first bytes. They tell it from a successor that takes its name.
 SplitRecord unread_with_head(const FoundSplit& split, FollowedSplits& files);
+/// The record of a log, to go on in another file that has the bytes that were read.
+SplitRecord continued_in(SplitRecord record, const FoundSplit& rest);
 
 }  // namespace weir

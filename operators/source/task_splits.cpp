@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/dataflow/log_splits.hpp>
+#include <weir/operators/lost_logs.hpp>
 #include <weir/operators/split_files.hpp>
 #include <weir/operators/split_names.hpp>
 #include <weir/operators/unseen_logs.hpp>
@@ -41,6 +42,20 @@ std::map<std::string, std::string> ids_by_name(const Splits& splits) {
   return ids;
 }
 
+/// For the length of a look, the record of a split whose bytes have left their place stands in front of the known splits, under an id
+/// that no other has.
+template <class Splits>
+void set_aside(Splits& known, const SplitRecord& record) {
+  if (!is_blank(record)) known.emplace('\0' + record.split + '\0' + std::to_string(record.inode), TaskSplits::Split{record});
+}
+
+template <class Splits>
+std::vector<SplitRecord> take_set_aside(Splits& known) {
+  std::vector<SplitRecord> records;
+  while (!known.empty() && known.begin()->first.starts_with('\0')) records.push_back(known.extract(known.begin()).mapped().record);
+  return records;
+}
+
 }  // namespace
 
 void TaskSplits::open(OperatorContext& context) {
@@ -50,7 +65,8 @@ void TaskSplits::open(OperatorContext& context) {
   stored_ = &context.state().list<SplitRecord>("splits", ChunkKind::Union);
   for (SplitRecord& split : *stored_) {
     split.split = own_name(split.split);
-    known_.emplace(id_of(split.split, split.device, split.inode), Split{split});
+    SplitRecord& known = known_.emplace(id_of(split.split, split.device, split.inode), Split{split}).first->second.record;
+    if (known.born_ns < split.born_ns) known = split;  // a task had yet to notice that its file was gone
   }
   restore_last_look();
   if (LogSplits* log = log_of(source_)) {
@@ -128,35 +144,43 @@ void TaskSplits::look() {
     found.emplace();
     for (std::string& name : source_.discover()) found->push_back({.name = std::move(name)});
   }
+  std::vector<FoundSplit> unseen;
   if (found) {
     for (FoundSplit& split : *found) split.name = own_name(split.name);
-    const std::vector<FoundSplit> unseen = unseen_rotations();
-    looked_ns_ = began_ns;
+    unseen = unseen_rotations();
     match(*found);
-    for (const FoundSplit& split : unseen) {
-      take_up(split);
-      deal_unread(id_of(split));
-    }
-    for (const FoundSplit& split : *found) deal_unread(id_of(split));
   } else {
     look_for_growth();
   }
+  for (const FoundSplit& split : unseen) take_up(split);
+  const auto is_known = [this](const FoundSplit& split) { return known_.contains(id_of(split)); };
+  for (LostLog& log : trace_logs(take_set_aside(known_), {context_->name(), looked_ns_, !opened_, is_known}, followed_)) {
+    if (!log.rest) fail_gone(log.record);
+    const std::string id = id_of(*log.rest);
+    if (known_.try_emplace(id, Split{continued_in(std::move(log.record), *log.rest)}).second) deal_unread(id);
+  }
+  looked_ns_ = began_ns;
+  for (const FoundSplit& split : unseen) deal_unread(id_of(split));
+  for (const FoundSplit& split : found ? *std::move(found) : std::vector<FoundSplit>()) deal_unread(id_of(split));
   // From now on, since a look at very many files takes long, and they are to be read, too.
   if (const auto every = source_.rediscover()) next_look_ = context_->now() + *every;
 }
 
 /// Logs that fall to this task, and that came and were rotated since its last look.
 std::vector<FoundSplit> TaskSplits::unseen_rotations() const {
-  if (!followed_ || looked_ns_ == 0 || context_->attempt().job != 0) return {};
-  std::vector<RotatedSplit> young = followed_->rotated_since(looked_ns_);
-  std::erase_if(young, [&](const RotatedSplit& rotated) {
-    const auto known = known_.find(id_of(rotated.split));
-    return !mine(rotated.split) || (known != known_.end() && known->second.record.born_ns == rotated.split.born_ns);
+  if (!followed_ || looked_ns_ == 0) return {};
+  std::vector<RotatedSplit> recent = followed_->rotated_since(looked_ns_);
+  std::erase_if(recent, [&](const RotatedSplit& rotated) {
+    const std::string id = id_of(rotated.split);
+    const auto known = known_.find(id);
+    const bool is_mine = id == rotated.split.name ? mine(rotated.former_name) : mine(rotated.split);
+    return !is_mine || (known != known_.end() && known->second.record.born_ns == rotated.split.born_ns);
   });
-  if (young.empty()) return {};
+  if (recent.empty()) return {};
   SeenLogs seen{context_->name(), {}, looked_ns_, opened_ ? std::nullopt : std::optional(std::ranges::max(*stored_looks_))};
+  seen.has_inodes = context_->attempt().job == 0;
   for (const auto& [id, split] : known_) seen.by_name.emplace(split.record.split, &split.record);
-  return unseen_logs(std::move(young), seen, *followed_);
+  return unseen_logs(std::move(recent), seen, *followed_);
 }
 
 /// Finds out which of the splits are known, and takes up the others that fall to this task.
@@ -223,7 +247,7 @@ void TaskSplits::keep(Splits::node_type known, const FoundSplit& now) {
   split.gone = false;
   if (!opened_ && !split.record.ended && split.record.position.offset > 0) {
     if (!followed_) require_unchanged(split.record);
-    else if (!begins_as(split.record, now)) fail_gone(split.record);
+    else if (!begins_as(split.record, now)) set_aside(known_, std::exchange(split.record, unread_with_head(now, *followed_)));
   }
   read_on_if_changed(split.record, now);
   // What is known by its name may have lost that to another before it was read to its end. Then the other one follows.
@@ -244,7 +268,9 @@ void TaskSplits::forget(Splits gone) {
     std::erase_if(gone, [&](const auto& entry) { return entry.second.record.ended && !mine(entry.second.record.split); });
   std::erase_if(gone, [&](const auto& entry) {
     const SplitRecord& record = entry.second.record;
-    return record.ended && followed_ && followed_->removed(record.split, record.device);
+    const bool is_removed = record.ended && followed_ && followed_->removed(record.split, record.device);
+    if (is_removed) set_aside(known_, record);
+    return is_removed;
   });
   for (auto& [id, split] : gone) split.gone = true;
   known_.merge(gone);
@@ -263,7 +289,9 @@ void TaskSplits::keep_renamed(Splits& gone) {
     // leaves out what was read.
     const bool is_born_alike = record.born_ns != 0 && record.born_ns == now.born_ns;
     if (!opened_ && ((record.head_bytes == 0 && !is_born_alike) || (record.ended && record.split == now.name))) return;
-    if (!begins_as(record, now)) return;
+    // Known by a rotated name, it may only have the same header as the next log that gets this name.
+    const bool is_next_log = opened_ && known->first == now.name && !in_one_place(record, now);
+    if (is_next_log || !begins_as(record, now)) return;
     // A file that was never followed has the inode: a copy has replaced this one, and the next copy is being made.
     const auto successor =
         opened_ && now.first_name == now.name && now.name != record.split ? followed_->look_at(record.split) : std::nullopt;
@@ -317,10 +345,7 @@ void TaskSplits::read_on_if_changed(SplitRecord& record, const FoundSplit& now) 
   const bool is_unchanged =
       now.version == record.version && now.version != FoundSplit::kUnsettled && now.name == record.split && now.inode == record.inode;
   if (is_unchanged && now.bytes == read) return;
-  if (!begins_as(record, now)) {
-    record = unread_with_head(now, *followed_);
-    return;
-  }
+  if (!begins_as(record, now)) return set_aside(known_, std::exchange(record, unread_with_head(now, *followed_)));
   record.version = now.version;
   record.ended = now.bytes == read || followed_->awaits_writer(now);
   if (!record.ended && is_blank(record)) record = unread_with_head(now, *followed_);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/operators/lost_logs.hpp>
 
 namespace weir {
 namespace {
@@ -35,26 +36,52 @@ bool has_older_twin(const FoundSplit& split, FollowedSplits& files) {
   });
 }
 
+/// Whether a log's name leads to other bytes now, or to none.
+bool has_lost_bytes(const SplitRecord& log, FollowedSplits& files) {
+  const auto now = files.look_at(log.split);
+  return !now || !holds_rest_of(log, files, *now);
+}
+
+/// Whether the task will go on in this file as the rest of the log (lost_logs.hpp), or has read all of it.
+bool is_accounted_for(const SplitRecord& log, const FoundSplit& split, FollowedSplits& files) {
+  return holds_rest_of(log, files, split) && (std::cmp_equal(split.bytes, log.position.offset) || has_lost_bytes(log, files));
+}
+
+/// Of a file that was written since the last look, and is not known to be born since.
+bool may_be_unread(const FoundSplit& split, const SplitRecord& log, FollowedSplits& files) {
+  if (!log.ended || is_accounted_for(log, split, files)) return false;
+  if (split.born_ns != 0) return split.born_ns == log.born_ns && in_one_place(log, split);
+  const auto now = files.look_at(log.split);
+  return has_lost_bytes(log, files) || !now || !in_one_place(log, *now);
+}
+
 }  // namespace
 
-std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> young, const SeenLogs& seen, FollowedSplits& files) {
+std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> recent, const SeenLogs& seen, FollowedSplits& files) {
   using Sign = RotatedSplit::Sign;
   std::vector<RotatedSplit> unread;
   std::set<std::string> copied;  // former names
-  for (RotatedSplit& rotated : young) {
+  for (RotatedSplit& rotated : recent) {
     const FoundSplit& split = rotated.split;
     const auto named = seen.by_name.find(rotated.former_name);
     const SplitRecord* log = named == seen.by_name.end() ? nullptr : named->second;
+    if (split.born_ns <= seen.looked_ns) {
+      rotated.sign = Sign::Unsure;
+      if (log != nullptr && may_be_unread(split, *log, files)) unread.push_back(std::move(rotated));
+      continue;
+    }
     const bool has_read_rows = log != nullptr && !is_blank(*log);
     if (has_read_rows && has_bytes_of(*log, files, split)) {
-      copied.insert(rotated.former_name);
-      if (std::cmp_equal(split.bytes, log->position.offset)) continue;  // all of it was read
+      // Only one file is read as the rest of a log, and none when the log itself is found by its inode.
+      const bool is_first = copied.insert(rotated.former_name).second;
+      const bool is_rest = is_first && (rotated.sign == Sign::Copied || !seen.has_inodes) && is_accounted_for(*log, split, files);
+      if (is_rest || std::cmp_equal(split.bytes, log->position.offset)) continue;
     } else if (log != nullptr && is_of_copied_logs(rotated, *log, seen.looked_ns, files)) {
       continue;
     }
     if (rotated.sign == Sign::Copied) {
-      // While the job runs, it reads such a log up to the moment at which it is cut.
-      if (!seen.restored_ns || split.born_ns <= *seen.restored_ns || !was_cut_after_copy(rotated, files)) continue;
+      const bool is_news = seen.restored_ns ? split.born_ns > *seen.restored_ns : log != nullptr && !has_read_rows;
+      if (!is_news || !was_cut_after_copy(rotated, files)) continue;
       if (!has_read_rows) rotated.sign = Sign::Renamed;
     } else if (log != nullptr) {
       rotated.sign = Sign::Renamed;
@@ -63,7 +90,8 @@ std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> young, const SeenL
   }
   std::vector<FoundSplit> logs;
   for (RotatedSplit& rotated : unread) {
-    if (rotated.sign == Sign::Renamed && !copied.contains(rotated.former_name) && !has_older_twin(rotated.split, files)) {
+    const bool is_sure = seen.has_inodes && rotated.sign == Sign::Renamed && !copied.contains(rotated.former_name);
+    if (is_sure && !has_older_twin(rotated.split, files)) {
       logs.push_back(std::move(rotated.split));
       continue;
     }

@@ -5,6 +5,9 @@
 #include <ctime>
 #include <thread>
 
+#include <weir/connectors/compression.hpp>
+#include <weir/connectors/input_file.hpp>
+
 #include "unit/connectors/file_trials.hpp"
 
 using namespace std::chrono_literals;
@@ -20,14 +23,17 @@ struct Receipt {
 };
 WEIR_RECORD(Receipt, id, note);
 
+constexpr AttemptId kInCluster{.job = 3, .attempt = 1};
+
 class Followers {
  public:
-  Followers(const std::filesystem::path& path, std::uint32_t parallelism, const std::vector<Snapshot>& stored = {}) {
+  Followers(const std::filesystem::path& path, std::uint32_t parallelism, const std::vector<Snapshot>& stored = {},
+            AttemptId attempt = {}) {
     std::vector<const Snapshot*> from(stored.size());
     std::ranges::transform(stored, from.begin(), [](const Snapshot& snapshot) { return &snapshot; });
     for (std::uint32_t task = 0; task < parallelism; ++task) {
       tasks_.push_back(std::make_unique<TaskHarness>(reader_of(TextLines{.path = path, .follow = Follow::NewFiles}),
-                                                     HarnessOptions{.task = task, .parallelism = parallelism}, from));
+                                                     HarnessOptions{.task = task, .parallelism = parallelism, .attempt = attempt}, from));
     }
   }
 
@@ -64,6 +70,14 @@ bool tells_births(const std::filesystem::path& file) { return FollowedFiles(file
 void rotate_to(const std::filesystem::path& log, const std::string& old_name, const std::string& text) {
   await_younger_files();
   std::filesystem::rename(log, log.parent_path() / old_name);
+  put(log, text);
+}
+
+/// As copytruncate does it.
+void copy_and_empty(const std::filesystem::path& log, const std::string& old_name, const std::string& text) {
+  await_younger_files();
+  std::filesystem::remove(log.parent_path() / old_name);
+  std::filesystem::copy_file(log, log.parent_path() / old_name);
   put(log, text);
 }
 
@@ -305,7 +319,7 @@ TEST_CASE("a log that is empty at a checkpoint and rotated while the job is down
   }
 }
 
-TEST_CASE("copies of a log under the names of rotated ones are not read, and rows that only they have are told of") {
+TEST_CASE("copies of a log under the names of rotated ones give only the rows that no other file has") {
   const TemporaryDirectory directory;
   const auto log = directory / "app.log";
   put(log, "a\n");
@@ -328,8 +342,145 @@ TEST_CASE("copies of a log under the names of rotated ones are not read, and row
   append(log, "unread\n");
   std::filesystem::copy_file(log, directory / "app.log.3");
   put(log, "d\n");
-  const std::string said = warnings_of([&] { CHECK(Followers(log, 1, stored).look() == Lines{"d"}); });
-  CHECK(said.find("app.log.3 may have rows of " + log.string()) != std::string::npos);
+  CHECK(warnings_of([&] { CHECK(Followers(log, 1, stored).look() == Lines{"d", "unread"}); }).empty());
+}
+
+TEST_CASE("rows written just before a rotation are read once, by copy or renaming, in a cluster too") {
+  for (const auto rotate : {rotate_to, copy_and_empty}) {
+    for (const auto& [attempt, parallelism] : {std::pair(AttemptId{}, 1U), {AttemptId{}, 3U}, {kInCluster, 1U}, {kInCluster, 3U}}) {
+      const TemporaryDirectory directory;
+      const auto log = directory / "app.log";
+      put(directory / "app.log.9", "a1\nbefore the job\n");
+      make_old(directory / "app.log.9");
+      put(log, "a1\n");
+      if (!tells_births(log)) return;
+      await_younger_files();
+      Followers tasks(log, parallelism, {}, attempt);
+      CHECK(tasks.look() == Lines{"a1"});
+      CHECK(warnings_of([&] {
+              for (const auto& [old, next] : {std::pair<std::string, std::string>("a", "b"), {"b", "c"}}) {
+                const auto stored = tasks.snapshot();
+                append(log, old + "2\n");
+                rotate(log, "app.log.1", next + "1\n");
+                CHECK(Followers(log, 2, stored, attempt).look() == Lines{old + "2", next + "1"});
+                CHECK(tasks.look() == Lines{old + "2", next + "1"});
+                CHECK(tasks.look().empty());
+                CHECK(Followers(log, 2, tasks.snapshot(), attempt).look().empty());
+              }
+            }) == "");
+    }
+  }
+}
+
+TEST_CASE("a job that is behind in a log goes on in its copy") {
+  for (const AttemptId attempt : {AttemptId{}, kInCluster}) {
+    const TemporaryDirectory directory;
+    const auto log = directory / "app.log";
+    put(log, "a\nb\nc\n");
+    TaskHarness task(reader_of(TextLines{.path = log, .follow = Follow::NewFiles, .rows_per_second = 1}), {.attempt = attempt});
+    task.run();
+    task.advance(1s);
+    CHECK(taken<std::string>(task) == Lines{"a"});
+    std::vector<Snapshot> stored;
+    stored.push_back(task.snapshot());
+    copy_and_empty(log, "app.log.1", "d\n");
+    CHECK(Followers(log, 3, stored, attempt).look() == Lines{"b", "c", "d"});
+    std::filesystem::remove(directory / "app.log.1");
+    CHECK_THROWS_WITH_AS(Followers(log, 1, stored, attempt).look(), doctest::Contains("but it is gone"), Failure);
+  }
+}
+
+TEST_CASE("a rotated log that its writer still has is read on by a resumed job") {
+  for (const AttemptId attempt : {AttemptId{}, kInCluster}) {
+    const TemporaryDirectory directory;
+    const auto log = directory / "app.log";
+    put(log, "a\n");
+    Followers before(log, 1, {}, attempt);
+    CHECK(before.look() == Lines{"a"});
+    rotate_to(log, "app.log.1", "");
+    CHECK(before.look().empty());
+    const auto stored = before.snapshot();
+    Followers tasks(log, 3, stored, attempt);
+    CHECK(tasks.look().empty());
+    append(directory / "app.log.1", "b\n");
+    CHECK(tasks.look() == Lines{"b"});
+  }
+}
+
+TEST_CASE("a rotated log that had only a header is not taken for the next one of its name") {
+  const TemporaryDirectory directory;
+  const auto log = directory / "app.log";
+  put(log, "header\n");
+  Followers tasks(log, 1, {}, kInCluster);
+  CHECK(tasks.look() == Lines{"header"});
+  rotate_to(log, "app.log.1", "");
+  CHECK(tasks.look().empty());
+  append(log, "header\na\n");
+  CHECK(tasks.look() == Lines{"a", "header"});
+  std::filesystem::rename(directory / "app.log.1", directory / "app.log.2");
+  rotate_to(log, "app.log.1", "");
+  CHECK(tasks.look().empty());
+}
+
+TEST_CASE("half a row at the end of a log's copy is not taken for whole") {
+  const TemporaryDirectory directory;
+  const auto log = directory / "app.log";
+  std::ofstream writer(log, std::ios::app);
+  writer << "5.00\n" << std::flush;
+  if (!tells_births(log) || InputFile(log).writer() == InputFile::Writer::Unknown) return;
+  Followers tasks(log, 1);
+  CHECK(tasks.look() == Lines{"5.00"});
+  writer << "6.00\n123" << std::flush;
+  copy_and_empty(log, "app.log.1", "");
+  CHECK(tasks.look() == Lines{"6.00"});
+  make_old(directory / "app.log.1");
+  CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }).find("app.log.1:3: half a row is left out") != std::string::npos);
+  CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }).empty());
+}
+
+TEST_CASE("rows of a log that is moved away or compressed before they are read are told of") {
+  for (const AttemptId attempt : {AttemptId{}, kInCluster}) {
+    const TemporaryDirectory directory;
+    const auto log = directory / "app.log";
+    std::filesystem::create_directory(directory / "old");
+    put(log, "a\n");
+    if (!InputFile(log).is_local()) return;
+    Followers tasks(log, 3, {}, attempt);
+    CHECK(tasks.look() == Lines{"a"});
+    const auto said_with = [&](const Lines& lines) { return warnings_of([&] { CHECK(tasks.look() == lines); }); };
+    rotate_to(log, "old/app.log.1", "b\n");
+    CHECK(said_with({"b"}) == "");
+    append(directory / "old/app.log.1", "late\n");
+    CHECK(said_with({}).find("the last 5 bytes of " + log.string() + " are not read") != std::string::npos);
+
+    const auto stored = tasks.snapshot();
+    append(log, "unread\n");
+    std::filesystem::remove(log);
+    put(log, "c\n");
+    CHECK(said_with({"c"}).find("the last 7 bytes of " + log.string() + " are not read") != std::string::npos);
+    const std::string said = warnings_of([&] { CHECK(Followers(log, 2, stored, attempt).look() == Lines{"c"}); });
+    CHECK(said.find(log.string() + " was replaced while the job was down") != std::string::npos);
+
+    put(directory / "app.log.1.gz", compressed(Compression::Gzip, "c\nunread\n"));
+    put(log, "d\n");
+    CHECK(said_with({"d"}).find(log.string() + " was emptied and its copy compressed at once") != std::string::npos);
+  }
+}
+
+TEST_CASE("in a cluster a log that comes and is rotated between two looks is told of, and so is one that was empty") {
+  const TemporaryDirectory directory;
+  const auto log = directory / "app.log";
+  put(log, "");
+  if (!tells_births(log)) return;
+  await_younger_files();
+  Followers tasks(log, 3, {}, kInCluster);
+  CHECK(tasks.look().empty());
+  await_younger_files();
+  append(log, "a\n");
+  rotate_to(log, "app.log.2", "b\n");
+  rotate_to(log, "app.log.1", "c\n");
+  const std::string said = warnings_of([&] { CHECK(tasks.look() == Lines{"c"}); });
+  for (const char* name : {"app.log.1", "app.log.2"}) CHECK(said.find(name + (" may have rows of " + log.string())) != std::string::npos);
 }
 
 TEST_CASE("a copy of a log that is then rotated does not double its rows") {

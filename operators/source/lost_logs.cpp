@@ -1,0 +1,101 @@
+#include <weir/operators/lost_logs.hpp>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
+
+#include <weir/base/operator_warning.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::int64_t kClockSlackNs = 2'000'000'000;  // the times of files may lag behind the clock by so much
+
+/// Files by the name of their log and by their own; for each name oldest first.
+using RotatedFiles = std::multimap<std::string, FoundSplit>;
+
+RotatedFiles rotated_files(FollowedSplits& files, std::int64_t since_ns) {
+  RotatedFiles by_name;
+  for (const RotatedSplit& rotated : files.rotated_since(since_ns)) {
+    by_name.emplace(rotated.former_name, rotated.split);
+    by_name.emplace(rotated.split.name, rotated.split);
+  }
+  return by_name;
+}
+
+/// Fewer bytes than a head may be a header, with which old logs begin, too.
+bool is_distinct(const SplitRecord& log) { return log.head_bytes == SplitRecord::kHeadBytes; }
+
+bool is_itself(const SplitRecord& log, const FoundSplit& file) {
+  return file.born_ns == log.born_ns && (file.name == log.split || (file.inode != 0 && in_one_place(log, file)));
+}
+
+/// The one that is in the log's place on the disk, or else the longest. Where others may only have the same header, the oldest.
+std::optional<FoundSplit> rest_among(const RotatedFiles& rotated, const SplitRecord& log, const LogSearch& search, FollowedSplits& files) {
+  std::optional<FoundSplit> rest;
+  for (auto [at, end] = rotated.equal_range(log.split); at != end; ++at) {
+    const FoundSplit& file = at->second;
+    if (search.is_known(file) || !holds_rest_of(log, files, file)) continue;
+    if (file.name == log.split && !is_itself(log, file)) continue;  // the next log has been rotated to its name
+    if (file.inode != 0 && in_one_place(log, file)) return file;
+    if (!rest || (is_distinct(log) && file.bytes > rest->bytes)) rest = file;
+  }
+  return rest;
+}
+
+bool is_compressed_log(const std::string& name, const std::string& log) {
+  const auto ends_in = [&](const char* extension) { return name.ends_with(extension); };
+  const std::string stem = log.substr(0, log.find('.', log.rfind('/') + 2));
+  return name.starts_with(stem) && std::ranges::any_of(std::array{".gz", ".zst", ".xz", ".bz2", ".lz4", ".zip"}, ends_in);
+}
+
+/// `logs` have successors, and no file has their bytes. While a job runs, its source tells of those that were moved or removed.
+void warn_of_lost_rows(const std::vector<std::string>& logs, const LogSearch& search, FollowedSplits& files) {
+  if (logs.empty()) return;
+  if (search.is_restore) {
+    return warn(search.source, logs.front() + (logs.size() > 1 ? " (and " + std::to_string(logs.size() - 1) + " more)" : "") +
+                                   " was replaced while the job was down, and no file beside it has what was read; rows that the old one" +
+                                   " got after the checkpoint are not read");
+  }
+  for (const FoundSplit& file : files.beside(logs)) {
+    if (file.version != FoundSplit::kUnsettled && file.version <= search.looked_ns) continue;
+    const auto log = std::ranges::find_if(logs, [&](const std::string& name) { return is_compressed_log(file.name, name); });
+    if (log == logs.end()) continue;
+    return warn(search.source, *log + " was emptied and its copy compressed at once, so rows written since the last look may be left out" +
+                                   "; use delaycompress");
+  }
+}
+
+}  // namespace
+
+bool holds_rest_of(const SplitRecord& log, FollowedSplits& files, const FoundSplit& file) {
+  return log.head_bytes > 0 && std::cmp_greater_equal(file.bytes, log.position.offset) && has_bytes_of(log, files, file);
+}
+
+std::vector<LostLog> trace_logs(std::vector<SplitRecord> records, const LogSearch& search, FollowedSplits* files) {
+  if (records.empty()) return {};
+  const RotatedFiles recent = search.looked_ns > 0 ? rotated_files(*files, search.looked_ns - kClockSlackNs) : RotatedFiles();
+  const RotatedFiles all = search.is_restore || std::ranges::any_of(records, is_distinct) ? rotated_files(*files, 0) : RotatedFiles();
+  std::vector<LostLog> logs;
+  std::vector<std::string> without_trace;
+  for (SplitRecord& record : records) {
+    auto rest = rest_among(all, record, search, *files);
+    if (!rest || !(is_distinct(record) || is_itself(record, *rest))) rest = rest_among(recent, record, search, *files);
+    // Without an inode, a header alone would pass for the beginning of the next log that gets this name.
+    if (rest && rest->inode == 0 && !is_distinct(record) && std::cmp_equal(rest->bytes, record.position.offset)) continue;
+    if (rest || !record.ended) {
+      logs.push_back({std::move(record), std::move(rest)});
+      continue;
+    }
+    const auto successor = files->look_at(record.split);
+    const auto rotated = all.find(record.split);
+    const bool was_rotated_before = rotated != all.end() && rotated->second.name == record.split;
+    if (!successor || was_rotated_before || has_bytes_of(record, *files, *successor)) continue;
+    if (search.is_restore || in_one_place(record, *successor)) without_trace.push_back(record.split);
+  }
+  warn_of_lost_rows(without_trace, search, *files);
+  return logs;
+}
+
+}  // namespace weir
