@@ -81,6 +81,12 @@ TimePattern::TimePattern(std::string_view format) {
     items_.push_back(item);
   }
   if (std::ranges::all_of(items_, [](const Item& item) { return item.directive == 0; })) throw refuse("no directive");
+  const auto count = [&](std::string_view directives) {
+    return std::ranges::count_if(items_, [&](const Item& item) { return directives.find(item.directive) != std::string_view::npos; });
+  };
+  const bool lacks_month = count("de") > 0 && count("mbBj") == 0 && count("M") > count("HI");
+  const bool lacks_minute = count("HI") > 0 && count("M") == 0 && count("m") > 0 && count("mbB") > 1;
+  confuses_month_and_minute_ = lacks_month || lacks_minute;
 }
 
 bool TimePattern::is_number(std::size_t index) const {
@@ -88,6 +94,7 @@ bool TimePattern::is_number(std::size_t index) const {
 }
 
 std::optional<TimeScan> TimePattern::scan(std::string_view text) const {
+  if (confuses_month_and_minute_) return std::nullopt;
   TimeScan scan{text};
   for (std::size_t index = 0; index < items_.size(); ++index) {
     if (!scan_item(index, scan)) return std::nullopt;

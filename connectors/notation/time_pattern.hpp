@@ -27,6 +27,8 @@ class TimePattern {
 
   /// The time that a text begins with, and what is left of the text.
   std::optional<TimeScan> scan(std::string_view text) const;
+  /// As in %Y-%M-%d or %F %H:%m. Such a format reads no time, since nearly all would be wrong.
+  bool confuses_month_and_minute() const { return confuses_month_and_minute_; }
   void append(std::string& out, const ZonedTime& time) const;
 
  private:
@@ -40,6 +42,7 @@ class TimePattern {
 
   std::vector<Item> items_;
   bool has_fraction_ = false;
+  bool confuses_month_and_minute_ = false;
 };
 
 }  // namespace weir

@@ -41,6 +41,8 @@ class TimeRules {
 
   /// Empty where the usual forms are read.
   const std::string& format() const { return format_; }
+  /// For the message about a text that the format does not read. Mostly empty.
+  std::string advice() const { return pattern_ && pattern_->confuses_month_and_minute() ? "; %m is the month, %M the minute" : ""; }
 
   std::optional<ReadTime> read(std::string_view text) const;
   std::optional<ReadTime> find(std::string_view line) const;

@@ -60,11 +60,13 @@ bool TimeScan::month_name() {
 bool TimeScan::weekday_name() { return name_among(kWeekdayNames).has_value(); }
 
 bool TimeScan::half_of_day() {
-  const bool afternoon = begins_in_any_case(rest, "pm");
-  if (!afternoon && !begins_in_any_case(rest, "am")) return false;
-  time.afternoon = afternoon;
-  rest.remove_prefix(2);
-  return true;
+  for (const std::string_view word : {"am", "pm", "a.m.", "p.m."}) {
+    if (!begins_in_any_case(rest, word)) continue;
+    time.afternoon = word.front() == 'p';
+    rest.remove_prefix(word.size());
+    return true;
+  }
+  return false;
 }
 
 bool TimeScan::fraction() {

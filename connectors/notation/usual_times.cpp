@@ -95,10 +95,19 @@ class UsualTime {
     if (!scan_.take(' ')) return false;
     if (scan_.rest.starts_with("GMT") || scan_.rest.starts_with("UTC")) {
       scan_.rest.remove_prefix(3);
-      return scan_.offset();
+      return scan_.offset() || short_offset();
     }
     const std::size_t before = scan_.rest.size();
     return scan_.offset() && (before - scan_.rest.size() != kHoursAlone || scan_.rest.empty());
+  }
+  /// As in GMT+2 and UTC+5:30.
+  bool short_offset() {
+    const int sign = scan_.rest.starts_with('-') ? -1 : 1;
+    const auto hours = scan_.take_one_of("+-") ? scan_.number(1, 1) : std::nullopt;
+    const auto minutes = scan_.take(':') ? scan_.number(2, 2) : 0;
+    if (!hours || !minutes || *minutes > 59) return false;
+    scan_.time.offset_seconds = sign * (*hours * 60 + *minutes) * 60;
+    return true;
   }
   bool name_behind_blank() { return scan_.take(' ') && scan_.zone_name(); }
   /// It says again what the offset has said.

@@ -119,7 +119,7 @@ std::optional<Misreading> read_any_time(std::string_view text, const ValueType& 
   const TimeRules& rules = time_rules_of(type);
   if (!rules.format().empty()) {
     if (const auto time = written_timestamp(text, rules, times)) return store_time(*time, type.kind, value);
-    return Misreading{"is not a time of the format " + quoted_excerpt(rules.format())};
+    return Misreading{"is not a time of the format " + quoted_excerpt(rules.format()), rules.advice()};
   }
   if (is_instant(type.kind)) {
     if (const auto time = usual_instant(text, type, times)) return store_time(*time, type.kind, value);

@@ -293,4 +293,12 @@ TEST_CASE("what the sinks of files write in a notation, their sources read") {
   for (const char* name : {"one.json", "parts"}) CHECK(read(JsonLines<Fare>{.path = directory / name, .notation = notation}));
 }
 
+TEST_CASE("a format that confuses month and minute reads no time") {
+  for (const char* format : {"%Y-%M-%d %H:%M", "%Y-%m-%d %H:%m"}) {
+    CHECK(has(from_json<EventTime>(R"("2024-04-17 09:05")", {.time_format = format}).text, "; %m is the month, %M the minute"));
+  }
+  CHECK(has(from_csv<Shipment>("id,at", "1,17.04.2024", {.time_format = "%d.%M.%Y"}).text, "; %m is the month, %M the minute"));
+  CHECK(from_json<EventTime>(R"("2024-04-17 09")", {.time_format = "%F %H"}) == R"("2024-04-17T09:00:00Z")");
+}
+
 }  // namespace notation_test

@@ -80,7 +80,8 @@ TEST_CASE("a time is found within a line") {
   for (const std::string_view line :
        {R"(10.0.0.1 - - [17/Apr/2024:09:30:00 +0200] "GET / HTTP/1.1" 200)", "<34>Apr 17 09:30:00 host su: 2 failed",
         "Apr 17 09:30:00 WEB 1234", "<34>1 2024-04-17T07:30:00Z host", "2024-04-17 09:30:00,000 INFO started",
-        "2024/04/17 09:30:00 [error] 7#7", "[Wed Apr 17 09:30:00.000000 2024] [core:error]", "2024-04-17 09:30:00 -12 degrees"}) {
+        "2024/04/17 09:30:00 [error] 7#7", "[Wed Apr 17 09:30:00.000000 2024] [core:error]", "2024-04-17 09:30:00 -12 degrees",
+        "2024-04-17 12:30:00 GMT+5 up", "2024-04-17 04:00 UTC-3:30 up", "Apr 17, 2024 4:30 p.m. JST up"}) {
     CAPTURE(line);
     CHECK(usual.find(line) == kAprilMorning);
   }
