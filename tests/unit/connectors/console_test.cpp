@@ -123,6 +123,14 @@ TEST_CASE("a console prints CSV and JSON lines for other programs") {
   CHECK_THROWS_AS(printed<Result3>({.style = ConsoleStyle::Csv}, {}), Failure);
 }
 
+TEST_CASE("a console prints CSV and JSON in its notation") {
+  const Notation names{.names = {{"key", "Key $"}}, .delimiter = ';', .formulas = CsvFormulas::Escape};
+  CHECK(printed<Pair>({.style = ConsoleStyle::Csv, .notation = names}, {{{"=6*7", -1}}}) == "Key $;count\n'=6*7;-1\n");
+  const Notation times{.names = {{"day", "@day"}}, .time_format = "%d.%m.%Y %H:%M", .time_zone = "+01:00"};
+  CHECK(printed<Result3>({.style = ConsoleStyle::Json, .notation = times}, {{{"ATL", 1, 0.5, {}, {978310020000}}}}) ==
+        "{\"origin\":\"ATL\",\"departures\":1,\"mean\":0.5,\"worst\":[],\"@day\":\"01.01.2001 01:47\"}\n");
+}
+
 TEST_CASE("lines of tasks that print side by side do not mix") {
   Screen screen;
   Console console{.style = ConsoleStyle::Csv,

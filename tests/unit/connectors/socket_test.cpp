@@ -202,6 +202,15 @@ TEST_CASE("a socket sink sends rows in its format and finishes when all are sent
   run_to_end(task);
 }
 
+TEST_CASE("a socket sink sends rows in its notation") {
+  LoopbackServer server;
+  const SocketSink options{.host = "127.0.0.1", .port = server.port(), .notation = {.time_format = "%d.%m.%Y %R", .time_zone = "+01:00"}};
+  TaskHarness task([&] { return std::make_unique<WriteSink<EventTime>>(options.make<EventTime>()); });
+  server.accept();
+  task.push<EventTime>({{EventTime{978310020000}, 1}});
+  CHECK(server.receive(19) == "\"01.01.2001 01:47\"\n");
+}
+
 TEST_CASE("after a connection broke, the row that was being sent is sent from its beginning") {
   LoopbackServer server;
   SocketSender sender({{"127.0.0.1", server.port()}}, [] {});
