@@ -1,5 +1,5 @@
-// A source that lets its server forget what was read must know which checkpoints are complete; see also CheckpointListener. Declared as state,
-// a SnapshotWatch hears of every snapshot of its task. A delta builds on the snapshot before it, whose checkpoint is therefore complete.
+// Declared as state, a SnapshotWatch hears of every snapshot of its task. A delta builds on the snapshot before it, whose checkpoint is
+// therefore complete. A source that lets its server forget what was read learns that sooner as a CheckpointListener.
 #pragma once
 
 #include <functional>

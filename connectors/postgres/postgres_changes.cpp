@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include <weir/connectors/snapshot_watch.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/postgres/capture.hpp>
 #include <weir/postgres/change_maker.hpp>
@@ -24,7 +23,7 @@ class ChangedRows final : public Rows {
   void declare_state(OperatorContext& context) override {
     progress_ = &context.state().list<CaptureProgress>("capture", ChunkKind::Union);
     if (context.task() != 0) progress_->clear();
-    context.state().declare("capture watch", std::make_unique<SnapshotWatch>([this](SnapshotMode mode) { on_snapshot(mode); }));
+    frozen_ = complete_ = needed_from(*progress_);
   }
 
   void open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
@@ -37,6 +36,7 @@ class ChangedRows final : public Rows {
     }
     batches_.resize(makers_.size());
     capture_ = std::make_unique<Capture>(options_, *progress_, context);
+    capture_->confirm(confirmed_);
     feed_ = std::make_unique<Feed<Captured>>(context, [this](Feed<Captured>& feed) { capture_->run(feed); });
   }
 
@@ -59,6 +59,19 @@ class ChangedRows final : public Rows {
   }
 
   SplitPosition position() const override { return {0, count_}; }
+
+  void on_snapshot(CheckpointId checkpoint) override {
+    frozen_ = needed_from(*progress_);
+    frozen_for_ = checkpoint;
+  }
+
+  /// The slot stays one checkpoint behind, since a job falls back to that one if the newest cannot be read.
+  void on_complete(CheckpointId checkpoint) override {
+    if (frozen_for_ != 0 && checkpoint != frozen_for_) return;
+    if (std::exchange(completed_, checkpoint) == checkpoint) return;
+    confirmed_ = std::exchange(complete_, frozen_);
+    if (capture_) capture_->confirm(confirmed_);
+  }
 
  private:
   /// Puts the stored tables in the order of the options. Earlier releases stored one, whose name is that of the split.
@@ -129,22 +142,19 @@ class ChangedRows final : public Rows {
     }
   }
 
-  /// A delta builds on the task's previous snapshot, whose checkpoint is therefore complete.
-  void on_snapshot(SnapshotMode mode) {
-    if (!capture_) return;
-    if (mode == SnapshotMode::Delta) capture_->confirm(frozen_);
-    frozen_ = needed_from(*progress_);
-  }
-
   const CaptureOptions options_;
   OperatorContext* context_ = nullptr;
   std::shared_ptr<const std::string> split_;  // owned with the batches
   SlotProgress* progress_ = nullptr;          // of what the task has read; in its state
   std::int64_t count_ = 0;                    // of records
-  Lsn frozen_ = 0;                            // the place in the previous snapshot
-  std::deque<ChangeMaker> makers_;            // by table
-  std::vector<BatchPtr> batches_;             // by table, within one read
-  std::set<std::string> superseded_;          // the tables of which that was told
+  CheckpointId frozen_for_ = 0;               // the last one that this task has taken
+  CheckpointId completed_ = 0;
+  Lsn frozen_ = 0;                    // the place in that snapshot, or in the restored one
+  Lsn complete_ = 0;                  // in the newest complete checkpoint
+  Lsn confirmed_ = 0;                 // in the one before
+  std::deque<ChangeMaker> makers_;    // by table
+  std::vector<BatchPtr> batches_;     // by table, within one read
+  std::set<std::string> superseded_;  // the tables of which that was told
   std::unique_ptr<Capture> capture_;
   std::unique_ptr<Feed<Captured>> feed_;
 };

@@ -3,6 +3,7 @@
 
 #include <weir/connectors/bad_rows.hpp>
 #include <weir/connectors/batch_room.hpp>
+#include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/postgres/columns.hpp>
 
@@ -18,6 +19,9 @@ class Rows {
   /// Adds to `records`, a container of type `type`.
   virtual ReadResult read(const ValueType& type, void* records, std::size_t max_records) = 0;
   virtual SplitPosition position() const = 0;
+  /// As in CheckpointListener.
+  virtual void on_snapshot(CheckpointId) {}
+  virtual void on_complete(CheckpointId) {}
 };
 
 /// Roughly, in memory.
@@ -46,7 +50,7 @@ class RecordMaker {
 };
 
 template <class T>
-class RowSource final : public Source<T>, public LogSplits {
+class RowSource final : public Source<T>, public LogSplits, public CheckpointListener {
  public:
   RowSource(std::string split, std::unique_ptr<Rows> rows) : split_(std::move(split)), rows_(std::move(rows)) {}
 
@@ -62,6 +66,8 @@ class RowSource final : public Source<T>, public LogSplits {
     rows_->open(split_, from, context);
     return std::make_unique<Reader>(*rows_);
   }
+  void on_snapshot(CheckpointId checkpoint, const SplitPositions&) override { rows_->on_snapshot(checkpoint); }
+  void on_complete(CheckpointId checkpoint) override { rows_->on_complete(checkpoint); }
 
  private:
   class Reader final : public SplitReader<T> {

@@ -141,7 +141,8 @@ TEST_CASE("a change that a restored server has logged before the job's place is 
   const std::string end = restored.server.ask("SELECT pg_current_wal_flush_lsn()").at(0);
   restored.trial->resume();
   restored.trial->run_until([&] {
-    restored.trial->task->snapshot(SnapshotMode::Delta);
+    restored.trial->task->snapshot();
+    restored.trial->task->complete();
     return !restored.server.ask("SELECT FROM pg_replication_slots WHERE confirmed_flush_lsn >= '" + end + "'").empty();
   });
   restored.trial->stop();

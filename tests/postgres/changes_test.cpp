@@ -140,7 +140,8 @@ TEST_CASE("the slot follows the checkpoints also while the table is idle, and st
   create("busy");
   const std::string now = database().ask("SELECT pg_current_wal_lsn()").at(0);
   mirror.read_until([&] {
-    mirror.task->snapshot(SnapshotMode::Delta);
+    mirror.task->snapshot();
+    mirror.task->complete();
     return slot_is("idle", "confirmed_flush_lsn >= '" + now + "'");
   });
   mirror.restore({&old});
@@ -148,6 +149,27 @@ TEST_CASE("the slot follows the checkpoints also while the table is idle, and st
   database().ask("SELECT pg_drop_replication_slot('idle')");
   mirror.restore({&old});
   CHECK_THROWS_WITH(mirror.read(1), doctest::Contains("slot 'idle' is gone"));
+}
+
+TEST_CASE("the slot keeps the changes behind the last two complete checkpoints") {
+  create("lagging");
+  Mirror mirror("lagging");
+  mirror.read_until([] { return capture::is_streaming("lagging"); });
+  std::vector<Snapshot> stored;
+  std::vector<std::string> before;  // the end of the log before each row
+  for (int item = 0; item < 4; ++item) {
+    before.push_back(database().ask("SELECT pg_current_wal_lsn()").at(0));
+    database().ask("INSERT INTO lagging VALUES (0, " + std::to_string(item) + ", 'a')");
+    mirror.read(1);
+    stored.push_back(mirror.snapshot());
+    if (item < 3) mirror.task->complete();
+  }
+  mirror.read_until([&] { return slot_is("lagging", "confirmed_flush_lsn > '" + before[1] + "'"); });
+  mirror.rows.erase({"a", 2});
+  mirror.rows.erase({"a", 3});
+  mirror.restore({&stored[1]});
+  mirror.read(2);
+  CHECK(mirror.rows.size() == 4);
 }
 
 TEST_CASE("a table that cannot be captured is refused with what to do, and leaves no slot") {
