@@ -268,6 +268,25 @@ TEST_CASE("a field is empty in changes that are older than its column, follows a
   WEIR_CHECK_SAYS(trial.failure(), "column 'country' was replaced by another of that name");
 }
 
+TEST_CASE("a new field is told if rows that were read have a value for it") {
+  const auto told_after = [](const std::string& table, const std::string& at_first, const std::string& later) {
+    create_accounts(table);
+    database().ask("ALTER TABLE " + table + " ADD " + at_first);
+    CaptureTrial trial(changes_of(table));
+    read_first_row(trial, table);
+    trial.stop();
+    database().ask("ALTER TABLE " + table + " ADD " + later + "; ALTER TABLE " + table + " RENAME mail TO address");
+    database().ask("INSERT INTO " + table + " VALUES (2, 'b')");
+    trial.resume(changes_of<NextAccount>(table));
+    trial.read<NextAccount>(1);
+    CHECK(trial.errors.has("the field 'country' is new") == (trial.metric("unlogged_changes") > 0));
+    return trial.metric("unlogged_changes");
+  };
+  CHECK(told_after("unread", "country text", "other int") == 1);
+  CHECK(told_after("filled", "other int", "country text DEFAULT 'NZ'") == 1);
+  CHECK(told_after("blank", "other int", "country text") == 0);
+}
+
 TEST_CASE("a publication that leaves changes out is told at the start") {
   create_accounts("narrow");
   database().ask("CREATE PUBLICATION narrow FOR TABLE narrow WITH (publish = 'insert, update')");

@@ -182,6 +182,7 @@ std::vector<Captured> CatalogWatch::check(Connection& server, std::size_t index)
   if (now.publication.version.empty()) read_same_table(server, index);  // it may have been dropped in the middle of the look
   require_key(index, now);
   require_published(index, now);
+  for (ColumnShape& column : now.columns) column.unread = std::ranges::count(session_.columns(index), column.name) == 0;
   std::vector<Captured> found = standing_notices(index);
   if (progress.begun() && progress.shape.number != 0) {
     carry_former_names(progress.shape, now);

@@ -49,7 +49,15 @@ class DriftFinder {
       } else if (was != nullptr) {
         compare_labels(*was, column);
       }
+      if (has_unread_values(column))
+        drift_.possible.push_back("the field '" + name + "' is new; rows that the job has read lack that column's value until they change");
     }
+  }
+
+  /// A column that was added without a default has only values that the job has yet to read.
+  bool has_unread_values(const ColumnShape& column) const {
+    const auto was = std::ranges::find(before_.columns, column.number, &ColumnShape::number);
+    return was == before_.columns.end() ? column.has_default && before_.column(column.name) == nullptr : was->unread;
   }
 
   void compare_labels(const ColumnShape& was, const ColumnShape& column) {

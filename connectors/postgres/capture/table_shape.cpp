@@ -32,7 +32,8 @@ std::string published_table(const std::string& number, const std::string& public
 std::string columns_query(const std::string& number, const std::string& publication) {
   return "SELECT 'column', attnum, attname, format_type(atttypid, atttypmod), atttypid, atttypmod, xmin, "
          "(attgenerated = '' OR current_setting('server_version_num')::int >= 180000) AND coalesce((SELECT to_jsonb(t) -> 'attnames' FROM" +
-         published_table(number, publication) + ") ? attname::text, true) FROM pg_attribute WHERE attrelid = " + number +
+         published_table(number, publication) +
+         ") ? attname::text, true), atthasdef OR atthasmissing OR attidentity <> '' FROM pg_attribute WHERE attrelid = " + number +
          " AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
 }
 
@@ -124,7 +125,7 @@ std::optional<TableShape> read_table_shape(Connection& server, const std::string
       shape.seen_at = parse_lsn(row.text());
       shape.horizon = row.number();
     } else if (kind == "column") {
-      shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}});
+      shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}, row.flag()});
     } else if (kind == "label") {
       const auto column = std::ranges::find(shape.columns, row.number(), &ColumnShape::number);
       if (column != shape.columns.end()) column->labels.push_back(row.text());

@@ -19,8 +19,10 @@ struct ColumnShape {
   bool published = true;                  // the log has its values
   std::vector<std::string> former_names;  // under which older changes may have it
   std::vector<std::string> labels;        // of an enum
+  bool has_default = false;               // so that it had values as soon as it was added
+  bool unread = false;                    // the job's record has no field for it
 };
-WEIR_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels);
+WEIR_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels, has_default, unread);
 
 struct KeyColumn {
   std::string name;
