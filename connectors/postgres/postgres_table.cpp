@@ -18,9 +18,10 @@ using postgres::RowLayout;
 
 constexpr Duration kParcelSilence{120'000};  // far longer than a statement over one parcel takes
 
-// A wait for a lock is reported, a frozen worker gives up its locks, and a commit that was answered survives a crash.
+// A wait for a lock is reported, a frozen worker gives up its locks, and a commit that was answered survives a crash. A parcel that takes
+// longer than the server's statement_timeout would do so at every try.
 constexpr const char* kWritingSettings =
-    "SET LOCAL lock_timeout = '10s'; SET LOCAL idle_in_transaction_session_timeout = '30s'; "
+    "SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = '10s'; SET LOCAL idle_in_transaction_session_timeout = '30s'; "
     "SELECT WHERE CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) IS NULL END; ";
 
 bool has_field(const RowLayout& layout, const std::string& name) {

@@ -58,7 +58,9 @@ std::string describe_row(std::string_view rows, const RowLayout& layout) {
 bool is_fault_of_rows(const ServerRefusal& refusal) {
   const ServerReport& report = refusal.report();
   if (report.state == "42501") return report.routine == "ExecWithCheckOptions";  // a policy, and not a privilege
-  if (report.state == "42601") return report.context.starts_with("COPY ");       // the syntax of a value, such as a tsquery
+  // A type may refuse a text with any SQLSTATE. In the server's language: COPY orders, line 1, column mail: "…".
+  const std::string_view place = std::string_view(report.context).substr(0, report.context.find_first_of(":\n"));
+  if (place.starts_with("COPY ") && std::ranges::count(place, ',') >= 2) return true;
   // By SQLSTATE: features, a sequence at its end, transactions, logins, names, the state of objects, settings, foreign servers, the
   // server's own errors.
   constexpr std::array kNotOfRows{"0A", "2200H", "25", "28", "3D", "3F", "42", "55", "F0", "HV", "XX"};

@@ -125,6 +125,19 @@ TEST_CASE("each refused row is named with its column and the others are written"
   ask("DROP TABLE picky, known; DROP FUNCTION no_sevens");
 }
 
+TEST_CASE("a text that its type refuses is a bad row whatever the error's code is") {
+  ask("CREATE TABLE typed (id bigint, mail regclass); CREATE TABLE asked (id bigint, mail tsquery)");
+  CHECK(columns_of(write_rows<Account>({{1, "nosuch"}, {2, "typed"}}, {.table = "typed"})) == Texts{"mail"});
+  CHECK(ask("TABLE typed") == Texts{"2|typed"});
+  CHECK(columns_of(write_rows<Account>({{1, "a & &"}, {2, "a"}}, {.table = "asked"})) == Texts{"mail"});
+}
+
+TEST_CASE("rows are written without the user's statement_timeout") {
+  ask("CREATE TABLE limited (id bigint, mail text, timeout text DEFAULT current_setting('statement_timeout'))");
+  write_rows<Account>({{1, "a"}}, {.connection = database().connection() + " options='-c statement_timeout=1min'", .table = "limited"});
+  CHECK(ask("TABLE limited") == Texts{"1|a|0"});
+}
+
 TEST_CASE("what is wrong with the table is not blamed on its rows") {
   ask("CREATE TABLE audited (id bigint, mail text);"
       "CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN INSERT INTO missing VALUES (1); RETURN NEW; END$$;"
