@@ -182,6 +182,8 @@ std::optional<std::string> TupleParser::parse(const Tuple& tuple, void* record) 
     if (!text) {
       if (part.type->kind != Kind::Optional) return wrong("is NULL; make its field a std::optional");
       part.type->clear(part.of(record));
+    } else if (!is_utf8(*text)) {
+      return wrong("is not UTF-8: " + quoted_excerpt(*text));
     } else if (const auto misfit = read(*text, *part.type, part.of(record))) {
       return wrong("does not fit its field" + *misfit);
     }

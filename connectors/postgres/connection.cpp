@@ -115,6 +115,9 @@ Connection::Connection(const Server& server, const StopSignal& stop, Mode mode) 
   PQsetnonblocking(handle_.get(), 1);
   if (mode != Mode::Transactions) run(text_form_statements("SET ") + kKeepAlive);
   else if (run("SELECT pg_backend_pid()").at(0).at(0) == std::to_string(PQbackendPID(handle_.get()))) run(kKeepAlive);  // no pooler
+  // Such a database holds any bytes, and would end the whole query or stream at a value that is not UTF-8.
+  if (mode != Mode::Transactions && or_empty(PQparameterStatus(handle_.get(), "server_encoding")) == "SQL_ASCII")
+    run("SET client_encoding = SQL_ASCII");
   silence_.reset();
 }
 

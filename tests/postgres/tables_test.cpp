@@ -139,6 +139,15 @@ TEST_CASE("a row that does not fit its record is a bad row") {
   CHECK(read<Total>({.query = query, .errors = {BadRows::Skip}}).size() == 1);
 }
 
+TEST_CASE("bytes that are not UTF-8 in a database without an encoding make a bad row") {
+  database().ask("CREATE DATABASE raw ENCODING 'SQL_ASCII' LOCALE 'C' TEMPLATE template0");
+  PostgresQuery<Total> query{.connection = database().connection() + " dbname=raw",
+                             .query = R"(SELECT * FROM (VALUES (E'caf\xe9', 1), ('café', 2)) t (shop, sum))"};
+  CHECK(failure_of([&] { read<Total>(query); }).starts_with("query:1: column 'shop' is not UTF-8"));
+  query.errors = {BadRows::Skip};
+  CHECK(read<Total>(query).at(0).shop == "café");
+}
+
 TEST_CASE("an interrupted query goes on behind the rows it has read, unless they have changed") {
   database().ask("CREATE TABLE many AS SELECT repeat('x', 1000) shop, generate_series(0, 19999) sum");
   Relay relay(database().port());
