@@ -73,8 +73,12 @@ void Outbox::serve() {
   if (!status().due) thread_.end_wait();  // otherwise not yet: a server that is full accepts connections
   thread_.wake();
   if (!looked_) look_for_lost_rows(*publisher);
-  for (auto due = await_due(); !due.empty(); due = await_due()) {
-    if (!await_older_lanes(*publisher, due.front()->place.generation)) return;
+  while (true) {
+    // Before there are rows to wait: once the server has lost a marker, nobody sets it again.
+    const bool has_only_own_rows = options_.others.empty() || lanes().size() == 1;
+    if (has_only_own_rows && !await_older_lanes(*publisher, UINT64_MAX)) return;
+    std::vector<SharedRows> due = await_due();
+    if (due.empty() || !await_older_lanes(*publisher, due.front()->place.generation)) return;
     publish(*publisher, parcel_of(std::exchange(due, {})));
     thread_.answered();
   }

@@ -123,6 +123,22 @@ TEST_CASE_FIXTURE(WithRedis, "what was published before a refused message is not
   CHECK(subscriber.read(3) == Words{"first", "1", "3"});
 }
 
+TEST_CASE_FIXTURE(WithRedis, "a task does not wait for the marker of another that Redis has lost since the restore") {
+  const RedisStream sink{.server = server, .stream = "rows"};
+  redis.create("rows");
+  DrivenSink<ContractRow> other(sink);
+  other.write(contract_rows(0, 1));
+  Stored stored = other.snapshot();
+  other.publish({}).await([&] { return !redis.get("rows").empty(); });
+  std::erase_if(stored[0].chunks, [](const StateChunk& chunk) { return chunk.table == "staged rows"; });  // they fall to another task
+
+  redis.ask({"CONFIG", "RESETSTAT"});
+  DrivenSink<ContractRow> restored(sink, stored);
+  restored.await([&] { return redis.ask({"INFO", "commandstats"}).at(0).find("cmdstat_hget:") != std::string::npos; });
+  redis.ask({"FLUSHALL"});
+  restored.publish(contract_rows(1, 2)).await([&] { return redis.get("rows") == contract_rows(1, 2); });
+}
+
 TEST_CASE_FIXTURE(WithRedis, "a subscriber gets what is published to the channels of its pattern") {
   DrivenSource subscriber(RedisMessages<TopicMessage<std::string>>{.server = server, .channels = "news.*"});
   eventually("the subscription", [&] { return redis.ask({"PUBSUB", "NUMPAT"}) == Words{"1"}; });
