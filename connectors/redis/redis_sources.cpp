@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/hash.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/lost_position.hpp>
 #include <weir/connectors/warning.hpp>
@@ -24,6 +25,13 @@ using EntryId = std::pair<std::uint64_t, std::uint64_t>;  // milliseconds and se
 
 EntryId id_in(std::string_view text) { return {number_in(text), number_in(text.substr(text.find('-') + 1))}; }
 
+/// Tells an entry from another that a producer has given its ID.
+std::uint64_t hash_of(const Reply& fields) {
+  std::uint64_t hash = 0;
+  for (const Reply& part : fields.elements) hash = hash_join(hash, hash_bytes(part.text));
+  return hash;
+}
+
 /// What XINFO STREAM says.
 struct StreamInfo {
   EntryId newest;                 // that it ever had
@@ -41,7 +49,11 @@ class StreamInput final : public QueueInput {
     if (start.behind) {
       last_ = {start.behind->offset, start.behind->sequence.value_or(0)};
       passed_ = start.behind->count;
-      lacks_last_ = connection_.ask({"XRANGE", options_.stream, last_text(), last_text()}).elements.empty();
+      last_hash_ = start.behind->hash;
+      const Reply found = connection_.ask({"XRANGE", options_.stream, last_text(), last_text()});
+      lacks_last_ = found.elements.empty();
+      if (!lacks_last_ && last_hash_ != 0 && hash_of(found[0][1]) != last_hash_)
+        throw lost(PositionLoss::Replaced, "entry " + last_text() + " is not the one that was read: it was deleted and made again");
     } else if (options_.start == RedisStart::End && exists()) {
       const StreamInfo info = info_in(connection_.ask({"XINFO", "STREAM", options_.stream}));
       last_ = info.newest;
@@ -68,6 +80,7 @@ class StreamInput final : public QueueInput {
     at_end_ = entries.size() < count_;
     for (const Reply& entry : entries) {
       last_ = id_in(entry[0].text);
+      last_hash_ = hash_of(entry[1]);
       passed_ = at_end_ && &entry == &entries.back() ? info.added : passed_ + 1;  // at the end, deleted entries are passed too
       bytes += messages.emplace_back(message_of(entry[1])).bytes.size();
     }
@@ -76,7 +89,7 @@ class StreamInput final : public QueueInput {
   }
 
  private:
-  QueuePlace place() const { return {last_.first, last_.second, passed_}; }
+  QueuePlace place() const { return {last_.first, last_.second, passed_, last_hash_}; }
   std::string last_text() const { return std::to_string(last_.first) + "-" + std::to_string(last_.second); }
   bool exists() { return connection_.ask({"EXISTS", options_.stream}).text == "1"; }
 
@@ -91,12 +104,13 @@ class StreamInput final : public QueueInput {
     return {id_in(field("last-generated-id").text), oldest, added, added - length, id_in(field("max-deleted-entry-id").text)};
   }
 
+  PermanentFailure lost(PositionLoss cause, const std::string& evidence) const {
+    return lost_position({source_, "stream '" + options_.stream + "' of " + connection_.name(), cause, evidence});
+  }
+
   /// Redis skips trimmed entries without a word, and a stream has no identity. But it counts the entries that it ever had: one that no longer
   /// has the last entry that was read has removed exactly those up to that entry.
   void require_no_gap(const StreamInfo& info) const {
-    const auto lost = [&](PositionLoss cause, const std::string& evidence) {
-      return lost_position({source_, "stream '" + options_.stream + "' of " + connection_.name(), cause, evidence});
-    };
     const std::string last = "entry " + last_text() + ", which was read last";
     if (info.newest < last_) throw lost(PositionLoss::WentBack, "it ends before " + last + ": it was restored, or the stream was deleted");
     const bool begins_later = !info.oldest || *info.oldest > last_;
@@ -150,9 +164,10 @@ class StreamInput final : public QueueInput {
   const std::shared_ptr<const ValueType> record_;  // with the source's other connections
   Connection connection_;
   EntryId last_;
-  std::uint64_t passed_ = 0;  // entries that the stream ever had up to that one
-  bool placed_ = false;       // whether that count is known
-  bool lacks_last_ = false;   // that entry was not there when this connection began
+  std::uint64_t last_hash_ = 0;  // of that entry; 0: not known
+  std::uint64_t passed_ = 0;     // entries that the stream ever had up to that one
+  bool placed_ = false;          // whether that count is known
+  bool lacks_last_ = false;      // that entry was not there when this connection began
   bool at_end_ = false;
   std::size_t count_ = kFirstEntries;
 };

@@ -174,6 +174,11 @@ TEST_CASE_FIXTURE(WithRedis, "a stream that was made again or restored is not re
   DrivenSource first(entries);
   first.read(3);
   const Stored stored = first.snapshot();
+  SUBCASE("other entries have the same IDs") {
+    redis.ask({"DEL", "again"});
+    for (const char* id : {"1-0", "2-0", "3-0", "4-0"}) redis.ask({"XADD", "again", id, "shop", "other", "day", "b"});
+    WEIR_CHECK_REFUSED("entry 3-0 is not the one that was read", DrivenSource(entries, stored).read(1));
+  }
   SUBCASE("only the last entry is deleted") {
     redis.ask({"XDEL", "again", "3-0"});
     add("4-0");
