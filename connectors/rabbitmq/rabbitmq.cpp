@@ -20,6 +20,7 @@ constexpr std::uint16_t kStreamPrefetch = 5'000;  // messages on their way; more
 constexpr std::size_t kMostUnconfirmed = 2'000;   // many share one sync of the broker's disk; a broken connection may double as many
 constexpr std::string_view kOffset = "x-stream-offset";
 constexpr std::string_view kDeliveries = "x-delivery-count";
+constexpr Duration kLastMessageWithin{2'000};     // a stream that has it sends it at once
 constexpr std::size_t kHashedBytes = 256;         // of a stream's message: with its size they tell it from others
 constexpr std::uint64_t kHarmlessDeliveries = 2;  // as any job has that is restarted
 
@@ -168,21 +169,31 @@ class StreamConsumer final : public QueueInput {
       messages.push_back(std::move(message));
     }
     if (received_ > before) consumer_.acknowledge(received_);
+    if (received_ == 0 && last_) await_last_message();
     return messages;
   }
   void keep_alive() override { consumer_.keep_alive(); }
 
  private:
+  /// A stream that ends before the offset is silent until it has grown that far. So is a slow broker, so this is no failure yet.
+  void await_last_message() {
+    if (++silent_receives_ != kLastMessageWithin / kReceiveLimit) return;
+    warn(source_, to_text(lost(PositionLoss::WentBack,
+                               "does not come again; unless the broker is slow, nothing is read until the job fails there")));
+  }
+
+  LostPosition lost(PositionLoss cause, const std::string& evidence) const {
+    return {source_, "stream '" + queue_ + "' of " + consumer_.server(), cause,
+            "offset " + std::to_string(*last_) + " was read last, and " + evidence};
+  }
+
   void require_same_stream(const QueuePlace& first) const {
-    const auto lost = [&](PositionLoss cause, const std::string& evidence) {
-      return lost_position({source_, "stream '" + queue_ + "' of " + consumer_.server(), cause,
-                            "offset " + std::to_string(*last_) + " was read last, and " + evidence});
-    };
     const std::string found = std::to_string(first.offset);
-    if (first.offset < *last_) throw lost(PositionLoss::WentBack, "its newest message is at " + found);
-    if (first.offset > *last_ + 1) throw lost(PositionLoss::Expired, "it has no such message any more; its first is at " + found);
+    if (first.offset < *last_) throw lost_position(lost(PositionLoss::WentBack, "its newest message is at " + found));
+    if (first.offset > *last_ + 1)
+      throw lost_position(lost(PositionLoss::Expired, "it has no such message any more; its first is at " + found));
     if (first.offset == *last_ && last_hash_ != 0 && first.hash != last_hash_)
-      throw lost(PositionLoss::Replaced, "another message is there");
+      throw lost_position(lost(PositionLoss::Replaced, "another message is there"));
   }
 
   Consumer consumer_;
@@ -191,6 +202,7 @@ class StreamConsumer final : public QueueInput {
   std::optional<std::uint64_t> last_;  // offset
   std::uint64_t last_hash_ = 0;        // of the message there when this connection began
   std::uint64_t received_ = 0;         // messages
+  std::int64_t silent_receives_ = 0;   // before the first
 };
 
 class ExchangeOutput final : public QueueOutput {

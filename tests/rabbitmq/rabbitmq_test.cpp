@@ -8,6 +8,7 @@
 #include "contract/queue_checks.hpp"
 #include "contract/unplugged.hpp"
 #include "rabbitmq/server.hpp"
+#include "support/printed_errors.hpp"
 
 namespace weir::testing {
 
@@ -113,6 +114,36 @@ TEST_CASE("a stream that has dropped unread messages fails the job") {
     return DrivenSource(stream).read(1)[0].n >= 10;
   });
   WEIR_CHECK_REFUSED("has no such message any more", DrivenSource(stream, stored).read());
+}
+
+TEST_CASE("a stream that was made again and is shorter is named before it has grown") {
+  TestRabbit& broker = TestRabbit::shared("stream");
+  broker.create("shorter");
+  broker.put("shorter", contract_rows(0, 10));
+  const RabbitStream<ContractRow> stream{.server = broker.by_tls(), .queue = "shorter"};
+  const Stored stored = [&] {
+    DrivenSource first(stream);
+    first.read(10);
+    return first.snapshot();
+  }();
+  broker.replace("shorter");
+  broker.put("shorter", contract_rows(0, 3));
+  const PrintedErrors errors;
+  DrivenSource resumed(stream, stored);
+  resumed.await([&] { return errors.has("has gone back: offset 9 was read last, and does not come again"); });
+  broker.put("shorter", contract_rows(20, 30));
+  WEIR_CHECK_REFUSED("offset 9 was read last", resumed.read());
+}
+
+TEST_CASE("messages are written and read in a notation") {
+  const Notation notation{.names = {{"n", "@n"}}};
+  TestRabbit& broker = TestRabbit::shared("stream");
+  broker.create("notated");
+  DrivenSink<ContractRow> sink(RabbitExchange{.server = broker.by_tls(), .exchange = "notated", .notation = notation});
+  sink.publish({{7, 1, "a"}});
+  CHECK(DrivenSource(RabbitStream<std::string>{.server = broker.by_tls(), .queue = "notated"}).read(1)[0] ==
+        R"({"@n":7,"key":1,"text":"a"})");
+  CHECK(DrivenSource(RabbitStream<ContractRow>{.server = broker.by_tls(), .queue = "notated", .notation = notation}).read(1)[0].n == 7);
 }
 
 TEST_CASE("a broker whose certificate is a stranger's or for another name is refused") {
