@@ -27,6 +27,11 @@ std::string tag_of(const JsonValue& status) {
   return id.is_number() ? id.dump() : "";
 }
 
+std::optional<std::uint64_t> length_of(const JsonValue& status) {
+  const JsonValue& length = member(status, {"length"});
+  return length.is_number_unsigned() ? std::optional(length.get<std::uint64_t>()) : std::nullopt;
+}
+
 std::string folder_of_pieces(const std::string& name) {
   // Commas separate the sources of CONCAT, so the pieces lie above any folder that has one in its name.
   const std::string folder = name.substr(0, name.rfind('/', name.find(',')) + 1);
@@ -83,7 +88,7 @@ class HdfsStore final : public ObjectStore {
         const bool folder = text_of(member(entry, {"type"})) == "DIRECTORY" && !name.empty();
         std::string found = call.path + (name.empty() || call.path.ends_with('/') ? "" : "/") + name;
         if (folder) folders.push_back(std::move(found));
-        else files.push_back({std::move(found), tag_of(entry)});
+        else files.push_back({std::move(found), tag_of(entry), length_of(entry).value_or(0)});
       }
     }
     return files;
@@ -137,9 +142,10 @@ class HdfsStore final : public ObjectStore {
     const StoreAnswer answer = send(call);
     const JsonValue json = json_of(answer);
     if (answer.status == 404 && json.contains("RemoteException")) return std::nullopt;
-    const JsonValue& length = member(json, {"FileStatus", "length"});
-    if (!length.is_number_unsigned()) fail(call, answer);
-    return ObjectVersion{length.get<std::uint64_t>(), tag_of(member(json, {"FileStatus"}))};
+    const JsonValue& file = member(json, {"FileStatus"});
+    const auto length = length_of(file);
+    if (!length) fail(call, answer);
+    return ObjectVersion{*length, tag_of(file)};
   }
 
   StoreAnswer send(const Call& call) {

@@ -54,10 +54,10 @@ bool ObjectFetcher::is_up_to_date() const {
   return next_look_ && std::chrono::steady_clock::now() < *next_look_ + reading_.look_every.value_or(kIdle) + kLongestListing;
 }
 
-std::string ObjectFetcher::listed_tag(const std::string& split) const {
+ObjectVersion ObjectFetcher::listed_version(const std::string& split) const {
   const auto lock = thread_.lock();
-  const auto found = tags_.find(split);
-  return found == tags_.end() ? "" : found->second;
+  const auto found = versions_.find(split);
+  return found == versions_.end() ? ObjectVersion() : found->second;
 }
 
 SharedBlock ObjectFetcher::fetch(ObjectBlock wanted) {
@@ -101,17 +101,17 @@ void ObjectFetcher::serve_until_failure() {
 
 void ObjectFetcher::look() {
   std::vector<std::string> splits;
-  std::map<std::string, std::string> tags;
+  std::map<std::string, ObjectVersion> versions;
   for (ListedObject& object : store_->list_versions(reading_.path)) {
     if (!is_wanted(reading_, object.name)) continue;
     splits.push_back(reading_.server.root + object.name);
-    if (reading_.look_every) tags.emplace(splits.back(), std::move(object.tag));
+    if (reading_.look_every) versions.emplace(splits.back(), ObjectVersion{object.bytes, std::move(object.tag)});
   }
   std::ranges::sort(splits);
   {
     const auto lock = thread_.lock();
     splits_ = std::move(splits);
-    tags_ = std::move(tags);
+    versions_ = std::move(versions);
     next_look_ = std::chrono::steady_clock::now() + reading_.look_every.value_or(kIdle);
   }
   thread_.answered();
@@ -120,7 +120,7 @@ void ObjectFetcher::look() {
 void ObjectFetcher::load(ObjectBlock& block) {
   const std::string name = block.split.substr(reading_.server.root.size());
   auto range = store_->read_version(name, block.offset, kBlockBytes, block.version ? block.version->tag : "");
-  if (!range) throw PermanentFailure(block.split + " is gone before it was read to its end; bring it back or start over");
+  if (!range) throw lost_position({source_, block.split, PositionLoss::Gone, "it was not read to its end", "bring it back and resume"});
   const ObjectVersion version = block.version.value_or(range->version);  // a file of HDFS may have grown since
   if (range->version.tag != version.tag || range->version.bytes < version.bytes) {
     const auto text = [](const ObjectVersion& one) { return std::to_string(one.bytes) + " bytes, version '" + one.tag + "'"; };

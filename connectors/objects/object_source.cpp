@@ -109,10 +109,16 @@ bool ObjectSplits::can_discover() const { return !reading_.look_every || fetcher
 
 std::vector<std::string> ObjectSplits::found() {
   for (const ReadObject& object : *read_) {
-    std::string tag = fetcher_->listed_tag(object.split);
-    if (tag.empty() || object.version.tag.empty() || tag == object.version.tag || std::exchange(replaced_[object.split], tag) == tag)
-      continue;
-    warn(context_->name(), object.split + " was replaced after it was opened, and is not read again; give new rows a new name");
+    const ObjectVersion listed = fetcher_->listed_version(object.split);
+    if (listed.tag.empty() || object.version.tag.empty()) continue;
+    const bool replaced = listed.tag != object.version.tag;
+    if (!replaced && listed.bytes <= object.version.bytes) continue;
+    if (std::exchange(told_[object.split], listed.tag) == listed.tag) continue;
+    warn(context_->name(), object.split + (replaced ? " was replaced" : " has grown") +
+                               " after it was opened, and is not read again; give new rows a new name");
+    if (context_->metrics() == nullptr) continue;
+    const auto cell = context_->metrics()->metric({"changed_objects", MetricKind::Counter, 0, 0, {}, {}, {}});
+    cell->add(cell->count, std::uint64_t{1});
   }
   return fetcher_->splits();
 }
@@ -121,8 +127,8 @@ void ObjectSplits::remember(const std::string& split, const ObjectVersion& versi
   const auto [at, is_new] = index_.try_emplace(split, read_->size());
   if (is_new) read_->push_back({split, version});
   else (*read_)[at->second].version = version;
-  replaced_[split] = fetcher_->listed_tag(split);  // the listing may be older than the bytes
-  if (replaced_[split].empty() || replaced_[split] == version.tag) replaced_.erase(split);
+  told_[split] = fetcher_->listed_version(split).tag;  // the listing may be older than the bytes
+  if (told_[split].empty() || told_[split] == version.tag) told_.erase(split);
 }
 
 std::unique_ptr<UntypedReader> ObjectSplits::open_object(const std::string& split, const SplitPosition& from, const ValueType& record) {

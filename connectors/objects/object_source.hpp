@@ -1,7 +1,7 @@
 // Reads the objects of a store as a file source reads files. S3<T> and Hdfs<T> are this description.
 //
 // Guarantee: exactly once. Every object is a split, read by the task that its name decides, and checkpoints keep its version, byte and
-// line. An object that is replaced while it is read fails the job; one that is followed and replaced later gets a warning. A task opens its
+// line. An object that is replaced while it is read fails the job; one that is followed and changes later gets a warning. A task opens its
 // objects in the order of their names. Hidden ones are left out: object_names.hpp.
 #pragma once
 
@@ -58,9 +58,9 @@ class ObjectSplits : public LogSplits {
 
   const ObjectReading reading_;
   OperatorContext* context_ = nullptr;
-  std::vector<ReadObject>* read_ = nullptr;      // state: this task's
-  std::map<std::string, std::size_t> index_;     // into that, by split
-  std::map<std::string, std::string> replaced_;  // the tag that each of these was last listed with, where that is another one
+  std::vector<ReadObject>* read_ = nullptr;   // state: this task's
+  std::map<std::string, std::size_t> index_;  // into that, by split
+  std::map<std::string, std::string> told_;   // the tag that each of these was listed with when it was found changed
   std::unique_ptr<ObjectFetcher> fetcher_;
 };
 

@@ -10,6 +10,7 @@
 
 #include "contract/driven.hpp"
 #include "contract/object_server.hpp"
+#include "support/printed_errors.hpp"
 
 namespace weir::testing {
 
@@ -146,6 +147,16 @@ void check_replaced_object(ObjectContractServer& server, const auto& sink_at) {
   const Stored stored = reader.snapshot();
   server.put_object("replaced", "export", "new 1\nnew 2\n");
   WEIR_CHECK_REFUSED("/replaced/export is no longer the same", DrivenSource(source, stored).read());
+
+  auto followed = source;
+  followed.follow = Follow::NewFiles;
+  followed.look_every = Duration(20);
+  DrivenSource follower(followed);
+  follower.read(2);
+  const PrintedErrors errors;
+  server.put_object("replaced", "export", "newer\n");
+  follower.await([&] { return follower.metric("changed_objects") == 1; });
+  CHECK(errors.has("/replaced/export was replaced after it was opened"));
 }
 
 inline std::vector<StoredObject> parts_in(const Stored& stored) {

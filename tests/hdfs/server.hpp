@@ -36,6 +36,7 @@ class TestHdfs final : public ObjectContractServer {
     ask("PUT", path + "._COPYING_", "CREATE", bytes);
     ask("PUT", path + "._COPYING_", "RENAME&renameoptions=OVERWRITE&destination=/" + percent_encoded(path));
   }
+  void append(const std::string& path, const std::string& bytes) { ask("POST", path, "APPEND", bytes); }
   std::string get_object(const std::string& place, const std::string& name) override { return ask("GET", place + "/" + name, "OPEN"); }
   void remove_object(const std::string& place, const std::string& name) override { ask("DELETE", place + "/" + name, "DELETE"); }
   std::vector<std::string> visible_names(const std::string& place) override {
