@@ -305,6 +305,32 @@ TEST_CASE("a deferrable key is told at the start") {
   WEIR_CHECK_SAYS(trial.errors.text(), "its key is deferrable");
 }
 
+TEST_CASE("a row that has taken a deferrable key comes again when the other row leaves it") {
+  database().ask(
+      "CREATE TABLE shifting (id bigint PRIMARY KEY DEFERRABLE, mail text, cents integer); ALTER TABLE shifting REPLICA IDENTITY FULL;"
+      "INSERT INTO shifting VALUES (1, 'a', 10), (2, 'b', 20)");
+  CaptureTrial trial(changes_of("shifting"));
+  trial.read(2);
+  database().ask("UPDATE shifting SET id = id + 1");
+  CHECK(trial.read(5) ==
+        Lines{"{1, a, 10} > none", "none > {2, a, 10}", "{2, b, 20} > none", "{2, a, 10} > {2, a, 10}", "none > {3, b, 20}"});
+  database().ask("INSERT INTO shifting VALUES (7, 'c', 0); UPDATE shifting SET cents = 1 WHERE id = 7; DELETE FROM shifting WHERE id = 7");
+  database().ask("DELETE FROM shifting WHERE id = 3");
+  CHECK(trial.read(4) == Lines{"none > {7, c, 0}", "{7, c, 0} > {7, c, 1}", "{7, c, 1} > none", "{3, b, 20} > none"});
+}
+
+TEST_CASE("changes from a time without the publication fail the job with the way on") {
+  create_accounts("republished");
+  CaptureTrial trial(changes_of("republished"));
+  read_first_row(trial, "republished");
+  trial.stop();
+  for (const char* sql :
+       {"DROP PUBLICATION republished", "DELETE FROM republished", "CREATE PUBLICATION republished FOR TABLE republished"})
+    database().ask(sql);
+  trial.resume();
+  WEIR_CHECK_SAYS(trial.failure(), "did not exist when changes were made that the job has yet to read; to read it anew");
+}
+
 TEST_CASE("a publication that lacks a column is refused before there is a slot") {
   create_accounts("partial");
   database().ask("CREATE PUBLICATION partial FOR TABLE partial (id, mail)");

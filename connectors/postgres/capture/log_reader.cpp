@@ -22,7 +22,7 @@ void LogReader::run() {
     if (Clock::now() >= next_status_) tell_status();
     if (Clock::now() >= next_check_) check_catalog();
     const auto wait = std::chrono::ceil<Duration>(std::min(next_status_, next_check_) - Clock::now());
-    const auto bytes = log_->receive(std::max(wait, Duration(0)));
+    const auto bytes = receive(std::max(wait, Duration(0)));
     if (!bytes) continue;
     take(parse_log_message(*bytes));
     heard = Clock::now();
@@ -45,6 +45,16 @@ void LogReader::start() {
   log_->run("START_REPLICATION SLOT " + slot + " LOGICAL " + lsn_text(overlap_->start()) + " (proto_version '1', publication_names '" +
             slot + "')");
   session_.feed().reached();
+}
+
+std::optional<std::string> LogReader::receive(Duration patience) {
+  try {
+    return log_->receive(patience);
+  } catch (const ServerRefusal& refusal) {
+    if (refusal.report().state != "42704") throw;  // the server looks for the publication as of each change
+    session_.lose(log_->title(), PositionLoss::Expired,
+                  "publication '" + session_.options().slot + "' did not exist when changes were made that the job has yet to read");
+  }
 }
 
 Connection& LogReader::queries() {

@@ -26,6 +26,7 @@ class LogReader {
   using Clock = std::chrono::steady_clock;
 
   void start();
+  std::optional<std::string> receive(Duration patience);
   Connection& queries();
   void tell_status();
   void check_catalog();

@@ -4,11 +4,13 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/postgres/row_source.hpp>
 
 namespace weir::postgres {
 namespace {
 
-constexpr Duration kVisibleAgain{10};  // between two looks whether a commit is visible
+constexpr Duration kVisibleAgain{10};                 // between two looks whether a commit is visible
+constexpr std::size_t kMostNewcomerBytes = 16 << 20;  // a transaction may be of any size
 
 bool identifies(const LogMessage& leaf, const std::string& column) {
   const auto found = std::ranges::find(leaf.columns, column, &LoggedColumn::name);
@@ -164,6 +166,27 @@ std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const Row
   return std::move(rows[0]);
 }
 
+/// Under a deferrable key a row may take a key before another leaves it, as in SET id = id + 1. To a consumer that goes by key the leaving
+/// one then removes the newcomer. Returns the newcomer's fields in that case.
+std::optional<Tuple> TableDecoder::other_holder(const LogMessage& change, const RowKey& old_key, const RowKey& new_key) {
+  const bool leaves = !change.after || old_key != new_key;
+  bool arrives = change.kind == LogMessage::Kind::Insert || old_key != new_key;
+  std::optional<Tuple> holder;
+  if (const auto found = change.before ? newcomers_.find(old_key) : newcomers_.end(); found != newcomers_.end()) {
+    const bool is_itself = found->second.logged == *change.before;
+    if (leaves && !is_itself) holder = std::move(found->second.fields);
+    if (leaves || is_itself) newcomers_.erase(found);
+    arrives = arrives || is_itself;
+  }
+  if (newcomer_bytes_ > kMostNewcomerBytes) newcomers_.clear();
+  if (newcomers_.empty()) newcomer_bytes_ = 0;
+  if (change.after && arrives && change.unchanged.empty()) {
+    newcomers_[new_key] = {*change.after, fields_of(*change.after)};
+    newcomer_bytes_ += bytes_of(*change.after);
+  }
+  return holder;
+}
+
 std::optional<Captured> TableDecoder::next_step(PostgresAction action) {
   const LogPlace place{transaction_.lsn, ++steps_};
   if (place <= progress().place) return std::nullopt;
@@ -188,6 +211,7 @@ std::vector<Captured> TableDecoder::decode(const LogMessage& change, const Trans
     transaction_ = transaction;
     steps_ = 0;
     visible_ = false;
+    newcomers_.clear();
   }
   if (transaction.lsn < progress().place.lsn) return {};
   if (change.kind == LogMessage::Kind::Truncate) return truncation();
@@ -203,6 +227,13 @@ std::vector<Captured> TableDecoder::decode(const LogMessage& change, const Trans
   std::vector<Captured> steps;
   if (auto step = moves || !change.after ? next_step(PostgresAction::Delete) : std::nullopt) {
     if (!was_copied(old_key)) step->before = fields_of(*change.before);
+    steps.push_back(std::move(*step));
+  }
+  // An update that changes nothing brings the other row back.
+  const std::optional<Tuple> holder = shape().deferrable_key ? other_holder(change, old_key, new_key) : std::nullopt;
+  if (auto step = holder ? next_step(PostgresAction::Update) : std::nullopt) {
+    if (!was_copied(old_key)) step->after = holder;
+    if (!by_key) step->before = step->after;
     steps.push_back(std::move(*step));
   }
   const bool updates = !inserts && !moves;

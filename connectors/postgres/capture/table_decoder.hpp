@@ -29,6 +29,12 @@ class TableDecoder {
     std::vector<std::optional<std::size_t>> fields = {};  // empty: the column was added later
   };
 
+  /// A row that has got its key in the open transaction.
+  struct Newcomer {
+    Tuple logged;
+    Tuple fields;
+  };
+
   const CapturedTable& table() const { return session_.table(index_); }
   const CaptureProgress& progress() const { return session_.progress()[index_]; }
   const TableShape& shape() const { return watch_.shape(index_); }
@@ -46,6 +52,7 @@ class TableDecoder {
   Tuple fields_of(const Tuple& row) const;
   bool was_copied(const RowKey& key) const;
   std::optional<Tuple> whole_row(const LogMessage& change, const RowKey& key);
+  std::optional<Tuple> other_holder(const LogMessage& change, const RowKey& old_key, const RowKey& new_key);
 
   const CaptureSession& session_;
   const CatalogWatch& watch_;
@@ -57,6 +64,8 @@ class TableDecoder {
   Transaction transaction_;                   // of the last change
   std::uint64_t steps_ = 0;                   // in it so far
   bool visible_ = false;                      // queries see what it has written
+  std::map<RowKey, Newcomer> newcomers_;      // of it, under a deferrable key
+  std::size_t newcomer_bytes_ = 0;            // of all that were added since it was empty
 };
 
 }  // namespace weir::postgres
