@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include "contract/change_rules.hpp"
 #include "contract/contract_run.hpp"
 #include "support/seeds.hpp"
 
@@ -183,6 +184,7 @@ void check_both_ways(ContractServer& server, const ContractTerms& terms, const s
   SUBCASE("the job is resumed while the server is away") { resumes_without_the_server({server, terms, role}); }
   SUBCASE("the job goes on from a savepoint and goes back to it") { goes_on_from_a_savepoint({server, terms, role}); }
   SUBCASE("a new job names a wrong address or password or place in one line") { names_what_is_wrong({server, terms, role}); }
+  check_change_rules(server, terms, role);
 }
 
 }  // namespace

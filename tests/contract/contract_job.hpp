@@ -24,11 +24,13 @@ class ContractJob {
       : port(static_cast<std::uint16_t>(options.number("port"))),
         place(options.get("place")),
         password(Secret::file(options.get("password-file"))),
+        name(options.get("name", {.fallback = "server"})),
         pipeline_(pipeline),
         role_(
             options.get("role", {.choices = {"write", "write-and-end", "flood", "read", "read-timed", "read-from-now", "read-skipping"}})),
         file_(options.get("file")),
-        refused_(options.get("refused", {.fallback = "fail", .choices = {"fail", "skip", "collect"}})) {}
+        refused_(options.get("refused", {.fallback = "fail", .choices = {"fail", "skip", "collect"}})),
+        fails_at_(options.number("fails-at", {.fallback = "-1"})) {}
 
   std::string address() const { return "127.0.0.1:" + std::to_string(port); }
   bool reads() const { return role_.starts_with("read"); }
@@ -39,35 +41,44 @@ class ContractJob {
   template <class Source>
   void read(Source source) const {
     source.errors = source_errors();
-    keep(pipeline_.source("server", std::move(source)));
+    keep(pipeline_.source(name, std::move(source)));
   }
   /// For a source whose records must be turned into rows first.
   void keep(Stream<ContractRow> rows) const {
     if (role_ == "read-timed") rows = beside_ticks(rows);
     if (starts_now()) rows = rows.filter([](const ContractRow& row) { return say("read row " + std::to_string(row.n)); });
-    rows.sink("file", JsonFile{.path = file_});
+    unless_failing(rows).sink("file", JsonFile{.path = file_});
   }
 
   template <class Sink>
   void write(Sink sink) const {
     const auto tell_bad = [](const ContractRow& row) { return row.n >= 0 || say("read a bad row: " + std::to_string(row.n)); };
-    const Stream<ContractRow> keyed = (refused_ == "collect" ? rows().filter(tell_bad) : rows()).key_by(&ContractRow::key).stream();
+    const Stream<ContractRow> all = unless_failing(rows());
+    const Stream<ContractRow> keyed = (refused_ == "collect" ? all.filter(tell_bad) : all).key_by(&ContractRow::key).stream();
     if constexpr (RejectingSink<Sink>) {
       sink.errors = {refused_ == "fail" ? BadRows::Fail : refused_ == "skip" ? BadRows::Skip : BadRows::Collect};
       if (sink.emits_rejected())
-        return keyed.sink_with_bad_rows("server", std::move(sink)).sink("refused", JsonFile{.path = file_ + ".refused"});
+        return keyed.sink_with_bad_rows(name, std::move(sink)).sink("refused", JsonFile{.path = file_ + ".refused"});
     }
-    keyed.sink("server", std::move(sink));
+    keyed.sink(name, std::move(sink));
   }
 
   const std::uint16_t port;
   const std::string place;  // the topic, table or queue
   const Secret password;
+  const std::string name;  // of the source or sink
 
  private:
   static constexpr Duration kDisorder = std::chrono::hours(1);  // rows have their numbers as milliseconds
 
   static bool say(const std::string& line) { return std::fputs((line + ".\n").c_str(), stderr) >= 0; }
+
+  Stream<ContractRow> unless_failing(const Stream<ContractRow>& rows) const {
+    return rows.filter([bug = fails_at_](const ContractRow& row) {
+      if (bug >= 0 && row.n == bug) throw PermanentFailure("asked to fail");
+      return true;
+    });
+  }
 
   /// Ticks are rows with the key -1. Says for each one whether the watermark has left the server's rows behind, and spoils a row that is late.
   struct TellTime {
@@ -107,7 +118,8 @@ class ContractJob {
   Pipeline& pipeline_;
   std::string role_;
   std::string file_;
-  std::string refused_;  // what becomes of rows that the server refuses
+  std::string refused_;    // what becomes of rows that the server refuses
+  std::int64_t fails_at_;  // the row at which this version of the job has a bug; -1: none
 };
 
 }  // namespace weir::testing

@@ -82,6 +82,12 @@ void names_a_replaced_place(ContractRun&& run) {
   CHECK(run.await_end() != 0);
   for (const std::string& part : {std::string("source 'server' cannot go on: "), run.place, std::string("; or start over")})
     CHECK_MESSAGE(run.has_printed(part), run.printed());
+
+  // The way on that every source has.
+  run.resume(3, {"--name", "anew", "--drop-state", "server"});
+  run.await_all();
+  run.stop();
+  run.check();
 }
 
 void tells_what_it_skips(ContractRun&& run) {
@@ -102,7 +108,7 @@ void check_source_rules(ContractServer& server, const ContractTerms& terms) {
   if (terms.can_start_now) {
     SUBCASE("a start at the end is stored before the first read") { stores_its_start_first({server, terms, "read-from-now"}); }
   }
-  SUBCASE("a place that was made again is named") { names_a_replaced_place({server, terms, "read"}); }
+  SUBCASE("a place that was made again is named, and read anew under another name") { names_a_replaced_place({server, terms, "read"}); }
   SUBCASE("skipped rows are told while the job runs") { tells_what_it_skips({server, terms, "read-skipping"}); }
 }
 

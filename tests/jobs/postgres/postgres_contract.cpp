@@ -17,5 +17,5 @@ WEIR_JOB(postgres_contract) {
                                                    .slot = job.place,
                                                    .start = job.starts_now() ? weir::PostgresStart::Now : weir::PostgresStart::Snapshot,
                                                    .errors = job.source_errors()};
-  job.keep(pipeline.source("server", changes).map([](const weir::Change<ContractRow>& change) { return change.row(); }));
+  job.keep(pipeline.source(job.name, changes).map([](const weir::Change<ContractRow>& change) { return change.row(); }));
 }
