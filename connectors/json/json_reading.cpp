@@ -16,7 +16,7 @@
 namespace weir {
 namespace {
 
-constexpr double kExact = 0x1p53;  // up to here a double has every integer
+constexpr double kExact = 0x1p53;  // below it no two integers are the same double
 
 std::string_view expectation(Kind kind) {
   switch (kind) {
@@ -336,8 +336,11 @@ bool JsonReading::read_integer(std::uint32_t at, Kind kind, Number& number) {
   };
   if (value.kind == JsonKind::Integer) return take(value.integer);
   if (value.kind == JsonKind::UnsignedInteger) return take(value.unsigned_integer);
-  if (value.kind == JsonKind::Real && std::abs(value.real) <= kExact && std::trunc(value.real) == value.real)
-    return take(static_cast<std::int64_t>(value.real));
+  if (value.kind != JsonKind::Real || std::trunc(value.real) != value.real) return refuse(at, Fault::Kind, kind);
+  if (std::abs(value.real) < kExact) return take(static_cast<std::int64_t>(value.real));
+  const Result<Int128> digits = parse_decimal(document_.source(at), {20, 0}, Rounding::Refuse);  // the double has lost some
+  if (digits && *digits == static_cast<std::int64_t>(*digits)) return take(static_cast<std::int64_t>(*digits));
+  if (digits && *digits == static_cast<std::uint64_t>(*digits)) return take(static_cast<std::uint64_t>(*digits));
   return refuse(at, Fault::Kind, kind);
 }
 

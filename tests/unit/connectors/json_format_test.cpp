@@ -140,6 +140,9 @@ TEST_CASE("durations are milliseconds, and read as text with a unit too") {
 TEST_CASE("a whole number with a fraction of zero is an integer") {
   CHECK(*parse<int>("3.0") == 3);
   CHECK(*parse<std::int64_t>("-1.2e3") == -1200);
+  CHECK(*parse<std::int64_t>("9007199254740993.0") == 9'007'199'254'740'993);
+  CHECK(*parse<std::int64_t>("-1.234567890123456789e18") == -1'234'567'890'123'456'789);
+  CHECK(error_of<std::int64_t>("9007199254740993.5") == "bids.jsonl:12:1: 9007199254740993.5 is not an integer for the line (int64)");
   CHECK(error_of<std::int8_t>("300.0") == "bids.jsonl:12:1: 300.0 is out of range for the line (int8)");
 }
 
