@@ -9,10 +9,10 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <optional>
 
 #include <weir/record/codec.hpp>
+#include <weir/state/key_comparison.hpp>
 
 namespace weir {
 
@@ -71,11 +71,11 @@ class Materialized {
   }
 
   /// The rows that hold now, in order of keys.
-  const std::map<K, Row>& rows() const { return rows_; }
+  const KeyMap<K, Row>& rows() const { return rows_; }
 
  private:
   KeyOf key_of_;
-  std::map<K, Row> rows_;
+  KeyMap<K, Row> rows_;
 };
 
 }  // namespace weir

@@ -6,8 +6,7 @@
 // tasks alike.
 #pragma once
 
-#include <map>
-
+#include <weir/state/key_comparison.hpp>
 #include <weir/state/operator_state.hpp>
 #include <weir/state/state_cell.hpp>
 
@@ -18,7 +17,7 @@ class BroadcastTable final : public Table {
  public:
   BroadcastTable(std::string name, std::uint32_t task) : name_(std::move(name)), task_(task) {}
 
-  std::map<K, V> entries;
+  KeyMap<K, V> entries;
 
   void freeze(SnapshotMode) override {
     rows_.clear();
@@ -73,7 +72,7 @@ class BroadcastMap {
   std::size_t size() const { return entries().size(); }
   bool empty() const { return entries().empty(); }
   /// All of it, in order of keys.
-  const std::map<K, V>& entries() const { return detail::bound(table_).entries; }
+  const KeyMap<K, V>& entries() const { return detail::bound(table_).entries; }
 
  private:
   friend class BroadcastWriter;

@@ -2,6 +2,7 @@
 // all NaNs are one value, as in SQL's GROUP BY, however deep in the key they lie. Keys without floating-point numbers pay nothing for it.
 #pragma once
 
+#include <map>
 #include <string>
 #include <type_traits>
 
@@ -75,6 +76,34 @@ bool key_before(const K& a, const K& b) {
   }
   return a < b;
 }
+
+namespace detail {
+
+struct KeyBefore {
+  template <class K>
+  bool operator()(const K& a, const K& b) const {
+    return key_before(a, b);
+  }
+};
+
+template <class K, class V>
+struct RealKeyMap : std::map<K, V, KeyBefore> {
+  /// Without the keys that hold a NaN, which such a map cannot order.
+  operator std::map<K, V>() const {
+    std::map<K, V> plain;
+    for (const auto& entry : *this) {
+      if (!holds_nan(entry.first)) plain.insert(plain.end(), entry);
+    }
+    return plain;
+  }
+  friend bool operator==(const RealKeyMap& a, const std::map<K, V>& b) { return a.size() == b.size() && std::map<K, V>(a) == b; }
+};
+
+}  // namespace detail
+
+/// A std::map in the order of key_before(). Where keys hold no floating-point numbers it is std::map<K, V>; otherwise it converts to that.
+template <class K, class V>
+using KeyMap = std::conditional_t<detail::has_reals<K>(), detail::RealKeyMap<K, V>, std::map<K, V>>;
 
 /// Whether a join finds no partner for a key, as for SQL's NULL: the key, or a part of a key of several, is an absent optional or NaN.
 template <class K>

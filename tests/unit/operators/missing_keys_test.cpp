@@ -93,6 +93,34 @@ TEST_CASE("a map in state has one entry for NaN, behind all numbers, whether it 
   CHECK(counts.take() == std::vector{std::string(40, '1') + "3"});
 }
 
+TEST_CASE("a materialized table has one row for NaN, and is a plain map to whoever wants one") {
+  using Row = std::pair<double, int>;
+  Materialized<Row, double Row::*> table(&Row::first);
+  table.apply({1.0, 1});
+  CHECK(table.rows() == std::map<double, Row>{{1.0, {1.0, 1}}});
+  for (const Row& row : {Row(kNan, 2), Row(0.0, 3), Row(-kNan, 4)}) table.apply(row);
+  std::vector<int> values;
+  for (const auto& [key, row] : table.rows()) values.push_back(row.second);
+  CHECK(values == std::vector{3, 1, 4});
+  const std::map<double, Row>& plain = table.rows();
+  CHECK(plain.size() == 2);
+}
+
+TEST_CASE("broadcast state has one entry for NaN, which hides no other") {
+  BroadcastTable<Place, int> table("limits", 0);
+  BroadcastMap limits(table);
+  BroadcastWriter writer;
+  writer.put(limits, {"a", kNan}, 1);
+  writer.put(limits, {"a", 0.5}, 2);
+  writer.put(limits, {"a", -kNan}, 3);
+  CHECK(limits.size() == 2);
+  CHECK(*limits.find({"a", kNan}) == 3);
+  CHECK_FALSE(limits.contains({"a", 7.0}));
+  writer.erase(limits, {"a", kNan});
+  CHECK(*limits.find({"a", 0.5}) == 2);
+  CHECK_FALSE(limits.contains({"a", kNan}));
+}
+
 TEST_CASE("a key with an absent part or NaN joins nothing, and an outer join tells each of its records once") {
   using Ids = std::pair<std::int64_t, std::int64_t>;
   const auto ids = [](const Probe* left, const Probe* right) { return Ids{left ? left->id : 0, right ? right->id : 0}; };
