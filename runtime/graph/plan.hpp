@@ -81,7 +81,8 @@ struct Plan {
   KeyRanges ranges(std::uint32_t vertex) const;
   KeyGroupRange groups_of(std::uint32_t task) const { return ranges(tasks[task].vertex).of(tasks[task].index); }
   /// Of each task the one in an earlier plan of the same code that runs the same operators on the same keys, if there is one. A job with
-  /// a loop has none: records on their way round are in its checkpoint, and only new tasks read them from there.
+  /// a loop has none: records on their way round are in its checkpoint, and only new tasks read them from there. Nor has a task
+  /// that heard only some senders of an edge, unless these stay.
   std::vector<std::optional<std::uint32_t>> same_tasks(const Plan& before) const;
 
   /// The parts of a task without stored state, ready for Task's constructor.
