@@ -125,7 +125,7 @@ Element decode_element(const FrameItem& item, std::span<const std::byte> blob, c
     case Kind::Idle: return Idle{};
     case Kind::Barrier:
       return Barrier{static_cast<CheckpointId>(item.number), item.second,
-                     checked_enum(item.edge % 256, Barrier::Mode::Switching, "barrier mode"),
+                     checked_enum(item.edge % 256, Barrier::Mode::Draining, "barrier mode"),
                      checked_enum(item.edge / 256, Barrier::Afterwards::Hold, "end of a barrier")};
     case Kind::Probe: return Probe{item.number != 0};
     case Kind::End: return End{};

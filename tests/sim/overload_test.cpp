@@ -208,6 +208,19 @@ TEST_CASE("an overloaded job is rescaled twice in a row, and what keeps up stand
   }
 }
 
+TEST_CASE("an upgrade waits until an overloaded job has worked off what is in flight, and what keeps up goes on meanwhile") {
+  for (const Shape& shape : shapes()) {
+    INFO("behind ", shape.name);
+    Overloaded overloaded(shape, 10ms);
+    overloaded.job.run_for(5s);
+    overloaded.job.upgrade();
+    overloaded.job.run_for(1s);
+    CHECK(overloaded.load.longest_wait.count() < 200);
+    const bool same = overloaded.results(shape) == Overloaded(shape, {}).results(shape);
+    CHECK(same);
+  }
+}
+
 TEST_CASE("the checkpoints of an overloaded job keep to the alignment limit, its turns are short, and it stops within three seconds") {
   for (const Shape& shape : shapes()) {
     INFO("behind ", shape.name);

@@ -251,7 +251,8 @@ class SimJob final : public JobSide {
   bool trigger() {
     if (checkpoints_left_ > 0) --checkpoints_left_;
     const std::size_t kind = pick(20);
-    const auto usual = change_ && kind < 16 ? Barrier::Mode::Switching : Barrier::Mode::Aligned;
+    const auto of_round = kind < 14 ? Barrier::Mode::Switching : Barrier::Mode::Draining;
+    const auto usual = change_ && kind < 18 ? of_round : Barrier::Mode::Aligned;
     const auto mode = kind == 0 ? Barrier::Mode::Savepoint : kind < 4 ? Barrier::Mode::Overtaking : usual;
     const auto barrier = coordinator_->trigger(mode, clock_);
     WEIR_CHECK(barrier.has_value(), "a checkpoint cannot start");

@@ -154,12 +154,18 @@ void TimedJob::run_to_end() {
   run_until([this] { return supervisor_->phase() == JobSupervisor::Phase::Ended; });
 }
 
-Duration TimedJob::rescale(std::uint32_t parallelism) {
+Duration TimedJob::change(std::uint32_t parallelism, const WantedChange& wanted) {
   const Duration start = time_.elapsed();
   plans_.push_back(std::make_unique<Plan>(Plan::make(graph_, {.parallelism = parallelism})));
-  tell_after({}, [this] { change_->begin({.name = "the change"}); });
+  tell_after({}, [this, wanted] { change_->begin(wanted); });
   run_until([this] { return plan_ == plans_.back().get() && change_->stage() == ChangeDriver::Stage::Idle; });
   return time_.elapsed() - start;
+}
+
+/// For each task of the wanted plan, the running one that it is.
+std::vector<std::optional<std::uint32_t>> TimedJob::staying() const {
+  const Plan& wanted = *plans_.back();
+  return change_->wanted().new_code ? std::vector<std::optional<std::uint32_t>>(wanted.tasks.size()) : wanted.same_tasks(*plan_);
 }
 
 Duration TimedJob::stop() {
@@ -200,7 +206,7 @@ void TimedJob::tell_tasks(const std::function<void(Seat&)>& message) {
 
 Result<std::uint64_t> TimedJob::prepare(Handover::Copying) {
   rounds_ = {};
-  for (const auto& same : plans_.back()->same_tasks(*plan_)) successors_.push_back(same ? nullptr : std::make_shared<Seat>(*this));
+  for (const auto& same : staying()) successors_.push_back(same ? nullptr : std::make_shared<Seat>(*this));
   tell_after(kDiskTakes, [this] { change_->prepared(); });
   return supervisor_->reserve_attempt();
 }
@@ -260,7 +266,7 @@ void TimedJob::begin() {
   if (change_->stage() == ChangeDriver::Stage::Switching) {
     change_->settle();
     manifest = rounds_.rest(*newest_);
-    const auto same = plans_.back()->same_tasks(*plan_);
+    const auto same = staying();
     for (std::size_t number = 0; number < same.size(); ++number) {
       if (same[number]) seats_[number] = before[*same[number]];
     }

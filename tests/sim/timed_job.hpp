@@ -33,8 +33,9 @@ class TimedJob final : private ChangeEnvironment {
 
   void run_for(Duration time);
   void run_to_end();
-  /// These two return how long it took.
-  Duration rescale(std::uint32_t parallelism);
+  /// These three return how long it took. An upgrade is to the same code.
+  Duration rescale(std::uint32_t parallelism) { return change(parallelism, {.name = "the rescale"}); }
+  Duration upgrade() { return change(plan_->options.parallelism, {.name = "the upgrade", .new_code = true}); }
   Duration stop();
   /// Of a job that has stopped: it goes on from its last checkpoint.
   void resume();
@@ -56,6 +57,8 @@ class TimedJob final : private ChangeEnvironment {
   void entered(const std::string&) override {}
   void undone(const std::string& why) override { ledger_.faults.push_back(why); }
 
+  Duration change(std::uint32_t parallelism, const WantedChange& wanted);
+  std::vector<std::optional<std::uint32_t>> staying() const;
   ProcessingTime now() const { return {time_.elapsed().count()}; }
   void after(std::chrono::nanoseconds delay, std::function<void()> event);
   /// The same for what the supervisor or the driver is to hear.

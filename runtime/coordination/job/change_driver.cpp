@@ -56,12 +56,13 @@ void ChangeDriver::hand_over(const Manifest* newest, ProcessingTime now) {
   if (hold() == 0) enter("copying");
   // Other code may have no use for records in flight, and a shadow must begin at the same row as the job.
   const bool aligns = wanted_.new_code || wanted_.drops_state || wanted_.shadow;
-  const Barrier::Mode mode = aligns ? Barrier::Mode::Aligned : Barrier::Mode::Switching;
+  const Barrier::Mode of_round = aligns ? Barrier::Mode::Draining : Barrier::Mode::Switching;
+  const Barrier::Mode of_switch = aligns ? Barrier::Mode::Aligned : Barrier::Mode::Switching;
   switch (handover_.next(supervisor_.checkpoints(), newest, now)) {
     case Handover::Step::Wait: return;
     case Handover::Step::Checkpoint:
-      return supervisor_.checkpoint(now, supervisor_.checkpoints().next_is_full() ? Barrier::Mode::Aligned : mode);
-    case Handover::Step::Hold: return supervisor_.checkpoint(now, mode, Barrier::Afterwards::Hold);
+      return supervisor_.checkpoint(now, supervisor_.checkpoints().next_is_full() ? Barrier::Mode::Aligned : of_round);
+    case Handover::Step::Hold: return supervisor_.checkpoint(now, of_switch, Barrier::Afterwards::Hold);
     case Handover::Step::Switch: return switch_over(now);
     case Handover::Step::Copy: environment_.copy(*newest); break;  // which is over at once when all tasks stay
     case Handover::Step::StartOver: start_over(); break;

@@ -32,6 +32,7 @@ struct Barrier {
     Overtaking,  // passes everything queued
     Savepoint,   // always aligned and full
     Switching,   // of a change: soon overtakes, but only records that other tasks can take over without losing a key's order
+    Draining,    // of a change to other code: overtakes nothing, and an overloaded source rests behind it, so that channels stay empty
   };
   /// What the job does once the checkpoint is complete.
   enum class Afterwards : std::uint8_t {

@@ -271,6 +271,7 @@ class Task {
   bool passes_postponed(const Barrier& barrier) const;
   bool overdraws() const;
   void store_postponed(CheckpointId checkpoint);
+  bool overloaded() const;
   bool would_delay_switch();
   void rest_if_slow(const Barrier& barrier);
   void limit_rest(CheckpointId complete);

@@ -45,8 +45,8 @@ void Task::await(const Barrier& barrier) {
   const bool switching = barrier.mode == Barrier::Mode::Switching;
   if (!awaited_ || awaited_->barrier.checkpoint < barrier.checkpoint) {
     awaited_ = Awaited{barrier, now + (switching ? std::min(kSwitchingLimit, options_.alignment_limit) : options_.alignment_limit)};
-    if (!switching) rest_.reset();
-    else if (rest_) rest_until(now + kRestForBarrier);
+    if (switching && rest_) rest_until(now + kRestForBarrier);
+    else if (barrier.mode != Barrier::Mode::Draining) rest_.reset();
   }
   if (barrier.mode == Barrier::Mode::Overtaking && barrier.checkpoint == awaited_->barrier.checkpoint) awaited_->due = now;
 }
@@ -68,6 +68,7 @@ void Task::overtake_if_due() {
 
 /// Successors get what a switch overtakes from the checkpoint, so there must be one.
 bool Task::may_overtake(const Barrier& barrier) const {
+  if (barrier.mode == Barrier::Mode::Draining) return false;
   return !barrier.exact() || (barrier.mode == Barrier::Mode::Switching && options_.checkpointed);
 }
 
@@ -124,11 +125,13 @@ bool Task::barrier_waits_downstream() const {
          std::any_of(edges_.begin(), edges_.end(), [&](const auto& edge) { return edge->holds(snapshot_->barrier.checkpoint); });
 }
 
+bool Task::overloaded() const { return wait_ != TaskWait::Input && environment_.ticks_ns() - busy_since_ns_ >= kOverloadedAfter; }
+
 /// Whether the whole job would wait for this task at a switch: for long work that no barrier can pass, or for a slow receiver to empty a
 /// channel that the switch does not overtake on.
 bool Task::would_delay_switch() {
   if (long_work_before_ns_ && lap_ns_ - *long_work_before_ns_ < kLongWorkRemembered) return true;
-  if (wait_ == TaskWait::Input || environment_.ticks_ns() - busy_since_ns_ < kOverloadedAfter) return false;
+  if (!overloaded()) return false;
   for (std::uint32_t index = 0; index < edges_.size(); ++index) {
     if (!output_specs_[index].dealable && edges_[index]->batch_records() < options_.credit.batch_records) return true;
   }
@@ -137,7 +140,8 @@ bool Task::would_delay_switch() {
 
 void Task::rest_if_slow(const Barrier& barrier) {
   const bool round = barrier.mode == Barrier::Mode::Switching && barrier.afterwards == Barrier::Afterwards::GoOn;
-  if (round && (rest_ || would_delay_switch())) rest_ = Rest{barrier.checkpoint, std::nullopt};
+  const bool drains = barrier.mode == Barrier::Mode::Draining && source_ != nullptr;
+  if ((round && (rest_ || would_delay_switch())) || (drains && (rest_ || overloaded()))) rest_ = Rest{barrier.checkpoint, std::nullopt};
   else rest_.reset();
 }
 
