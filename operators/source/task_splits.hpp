@@ -8,6 +8,7 @@
 // A split's name, or its first one, decides alone which task reads it, since tasks may see a new one at different moments; numbers are
 // dealt out in turn. A followed split that was read to its end is read on when it has grown, also under a name that the source does not
 // look for, and forgotten when it is gone. A log that has come and been rotated since the last look is known by its birth after that look.
+// One whose bytes have moved to a rotated copy is read on there: lost_logs.hpp.
 #pragma once
 
 #include <deque>

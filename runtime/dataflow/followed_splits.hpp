@@ -63,7 +63,7 @@ class FollowedSplits {
   virtual bool removed(const std::string& name, std::uint64_t device) = 0;
   /// Now, as births are counted; 0 where they are not.
   virtual std::int64_t clock_ns() { return 0; }
-  /// Those that were born after that time, oldest first. Comes after a look() that was not empty.
+  /// Those that were born or written after that time, oldest first. Comes after a look().
   virtual std::vector<RotatedSplit> rotated_since(std::int64_t /*born_ns*/) { return {}; }
 };
 
