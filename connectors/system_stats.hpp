@@ -22,7 +22,7 @@ struct SystemSample {
   std::int64_t memory_total_bytes = 0;
   EventTime at;
 };
-WEIR_RECORD(SystemSample, host, cpu, memory_used_bytes, memory_total_bytes, at);
+WEIR_LAZY_RECORD(SystemSample, host, cpu, memory_used_bytes, memory_total_bytes, at);
 
 /// Time that all processors together spent since the machine started, in ticks.
 struct CpuTicks {

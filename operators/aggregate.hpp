@@ -188,7 +188,7 @@ struct MeanAccumulator {
     return *this;
   }
 };
-WEIR_RECORD(MeanAccumulator, sum, count);
+WEIR_LAZY_RECORD(MeanAccumulator, sum, count);
 
 template <int Scale>
 struct DecimalMeanAccumulator {

@@ -25,7 +25,7 @@ struct StateKey {
 
   friend bool operator==(const StateKey& a, const StateKey& b) { return a.bytes == b.bytes; }
 };
-WEIR_RECORD(StateKey, group, bytes);
+WEIR_LAZY_RECORD(StateKey, group, bytes);
 
 inline std::uint64_t group_hash(const StateKey& key) { return key.group; }
 

@@ -52,7 +52,7 @@ struct StagedSegment {
 
   static constexpr std::uint64_t kTailBytes = 64 << 10;  // few enough to be read again at every checkpoint
 };
-WEIR_RECORD(StagedSegment, number, checkpoint, begin, bytes, job, attempt, tail_hash);
+WEIR_LAZY_RECORD(StagedSegment, number, checkpoint, begin, bytes, job, attempt, tail_hash);
 
 struct FileProgress {
   std::string path;         // absolute
@@ -61,7 +61,7 @@ struct FileProgress {
   std::vector<StagedSegment> staged;
   Compression compression = Compression::None;  // a file goes on as it began
 };
-WEIR_RECORD(FileProgress, path, bytes, next_number, staged, compression);
+WEIR_LAZY_RECORD(FileProgress, path, bytes, next_number, staged, compression);
 
 class CommittedFile {
  public:

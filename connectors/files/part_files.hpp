@@ -56,7 +56,7 @@ struct StoredPart {
   std::uint64_t attempt = 0;
   std::optional<std::string> suffix = {};  // of its name, since a later run may have another format; checkpoints of an older Weir lack it
 };
-WEIR_RECORD(StoredPart, bucket, number, bytes, checkpoint, job, attempt, suffix);
+WEIR_LAZY_RECORD(StoredPart, bucket, number, bytes, checkpoint, job, attempt, suffix);
 
 struct PartLane {
   std::uint32_t lane = 0;
@@ -66,7 +66,7 @@ struct PartLane {
   std::vector<StoredPart> rolled;
   std::uint64_t first_number = 0;  // those before it are an earlier run's
 };
-WEIR_RECORD(PartLane, lane, directory, next_number, open, rolled, first_number);
+WEIR_LAZY_RECORD(PartLane, lane, directory, next_number, open, rolled, first_number);
 
 struct PartOptions {
   std::filesystem::path directory;

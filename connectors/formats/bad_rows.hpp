@@ -31,7 +31,7 @@ struct BadRow {
   std::string message;      // begins with file:line:column
   std::string text;         // the row's first bytes, 4096 at the most
 };
-WEIR_RECORD(BadRow, file, line, column, message, text);
+WEIR_LAZY_RECORD(BadRow, file, line, column, message, text);
 
 /// How many bad rows were left out since the program started; rows read again after a restart count again. Any thread.
 class BadRowCount {

@@ -28,7 +28,7 @@ struct BufferPlace {
   std::uint64_t number = 0;
   friend auto operator<=>(const BufferPlace&, const BufferPlace&) = default;
 };
-WEIR_RECORD(BufferPlace, time, number);
+WEIR_LAZY_RECORD(BufferPlace, time, number);
 
 /// Records of keys in these groups are done with up to a time.
 struct DoneWith {
@@ -38,7 +38,7 @@ struct DoneWith {
   EventTime passed = EventTime::min();  // the last watermark that the join has passed on, before the end of time
   bool marks_matched = true;            // whether records are marked when they find a partner
 };
-WEIR_RECORD(DoneWith, first_group, end_group, until, passed, marks_matched);
+WEIR_LAZY_RECORD(DoneWith, first_group, end_group, until, passed, marks_matched);
 
 template <class K, class T>
 class JoinTable final : public Table {

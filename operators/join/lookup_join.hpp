@@ -30,7 +30,7 @@ namespace weir {
 struct LookupProgress {
   bool loaded = false;
 };
-WEIR_RECORD(LookupProgress, loaded);
+WEIR_LAZY_RECORD(LookupProgress, loaded);
 
 /// Rows that come for a table which is complete would be joined beside those that they are meant to replace.
 class SurplusRows {

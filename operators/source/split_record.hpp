@@ -28,7 +28,7 @@ struct SplitRecord {
   /// Then any file that has its name may be a longer copy of it.
   friend bool is_blank(const SplitRecord& record) { return record.position.offset == 0 && record.head_bytes == 0; }
 };
-WEIR_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns);
+WEIR_LAZY_RECORD(SplitRecord, split, position, ended, device, inode, head_bytes, head_hash, tail_end, tail_hash, version, born_ns);
 
 inline bool in_one_place(const SplitRecord& record, const FoundSplit& now) {
   return record.device == now.device && record.inode == now.inode;

@@ -39,7 +39,7 @@ struct SplitProgress {
   std::string split;  // empty: the whole task
   EventTime greatest;
 };
-WEIR_RECORD(SplitProgress, split, greatest);
+WEIR_LAZY_RECORD(SplitProgress, split, greatest);
 
 /// What assigning event times is for records of any type; AssignEventTime does the rest.
 class WatermarkMaker : public ContextOperator {

@@ -35,7 +35,7 @@ struct ListChunkId {
   std::uint32_t number = 0;
   friend auto operator<=>(const ListChunkId&, const ListChunkId&) = default;
 };
-WEIR_RECORD(ListChunkId, list, number);
+WEIR_LAZY_RECORD(ListChunkId, list, number);
 
 /// The chunks of all lists of an operator. Lists are changed through it, by the key and id they belong to.
 template <class K, class T>

@@ -30,7 +30,7 @@ struct FiredUpTo {
   std::uint32_t order = 0;
   EventTime forgotten = EventTime::min();
 };
-WEIR_RECORD(FiredUpTo, first_group, end_group, fired_before, order, forgotten);
+WEIR_LAZY_RECORD(FiredUpTo, first_group, end_group, fired_before, order, forgotten);
 
 class FiringProgress {
  public:

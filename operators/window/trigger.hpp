@@ -61,7 +61,7 @@ struct WindowTimers {
 
   friend bool operator==(const WindowTimers&, const WindowTimers&) = default;
 };
-WEIR_RECORD(WindowTimers, event, processing_ms);
+WEIR_LAZY_RECORD(WindowTimers, event, processing_ms);
 
 /// What a trigger sees and may change when it is called.
 template <class State>
@@ -145,7 +145,7 @@ struct Never {
 struct ContinuousState {
   std::optional<EventTime> next;
 };
-WEIR_RECORD(ContinuousState, next);
+WEIR_LAZY_RECORD(ContinuousState, next);
 
 struct Continuous {
   using State = ContinuousState;
@@ -173,7 +173,7 @@ struct EarlyLateState {
   std::int64_t count = 0;  // records since the last firing
   bool armed = false;
 };
-WEIR_RECORD(EarlyLateState, count, armed);
+WEIR_LAZY_RECORD(EarlyLateState, count, armed);
 
 struct EarlyLate {
   using State = EarlyLateState;

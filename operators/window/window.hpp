@@ -24,7 +24,7 @@ struct Window {
 
   friend constexpr auto operator<=>(const Window&, const Window&) = default;
 };
-WEIR_RECORD(Window, start, end);
+WEIR_LAZY_RECORD(Window, start, end);
 
 /// What an aggregate made of a key's records in a window: a row of (key, start, end, value).
 template <class K, class V>

@@ -34,7 +34,7 @@ struct MetricFigures {
   std::vector<std::uint64_t> buckets;  // how many values fell into each
   std::optional<std::uint32_t> task;   // of a job's gauge, which each task has for itself: the task's number among the operator's
 };
-WEIR_RECORD(MetricFigures, name, kind, count, value, bounds, buckets, task);
+WEIR_LAZY_RECORD(MetricFigures, name, kind, count, value, bounds, buckets, task);
 
 /// An operator at one moment.
 struct OperatorFigures {
@@ -43,7 +43,7 @@ struct OperatorFigures {
   std::vector<MetricFigures> metrics;
   std::string waits = {};  // why it cannot go on, such as a server that is away; empty: it can
 };
-WEIR_RECORD(OperatorFigures, name, late, metrics, waits);
+WEIR_LAZY_RECORD(OperatorFigures, name, late, metrics, waits);
 
 /// Adds what the operators of a task show, the `index`th of its kind, to what those of a job do: counts and histograms are summed, gauges
 /// stay apart.

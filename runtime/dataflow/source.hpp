@@ -25,7 +25,7 @@ struct SplitPosition {
   std::int64_t record = 0;
   friend auto operator<=>(const SplitPosition&, const SplitPosition&) = default;
 };
-WEIR_RECORD(SplitPosition, offset, record);
+WEIR_LAZY_RECORD(SplitPosition, offset, record);
 
 /// What became of a read. A reader that waits says why, since only a split that is read to its end may become idle.
 struct ReadResult {
