@@ -305,6 +305,14 @@ TEST_CASE("a deferrable key is told at the start") {
   WEIR_CHECK_SAYS(trial.errors.text(), "its key is deferrable");
 }
 
+TEST_CASE("tables that inherit from the captured one are told at the start") {
+  database().ask("CREATE TABLE elder (id int PRIMARY KEY, mail text, cents int); ALTER TABLE elder REPLICA IDENTITY FULL");
+  database().ask("CREATE TABLE heir () INHERITS (elder); ALTER TABLE heir REPLICA IDENTITY FULL; INSERT INTO elder VALUES (1, 'a', 10)");
+  CaptureTrial trial(changes_of("elder"));
+  read_first_row(trial, "elder");
+  WEIR_CHECK_SAYS(trial.errors.text(), "other tables inherit from it");
+}
+
 TEST_CASE("a row that has taken a deferrable key comes again when the other row leaves it") {
   database().ask(
       "CREATE TABLE shifting (id bigint PRIMARY KEY DEFERRABLE, mail text, cents integer); ALTER TABLE shifting REPLICA IDENTITY FULL;"

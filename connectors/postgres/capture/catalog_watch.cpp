@@ -39,6 +39,7 @@ std::vector<std::string> lasting_losses(const TableShape& shape, const std::stri
   }
   if (shape.deferrable_key)
     losses.emplace_back("its key is deferrable, so two rows may have it for a while and be taken for one; make it NOT DEFERRABLE");
+  if (shape.inherited) losses.emplace_back("other tables inherit from it, and their rows are not read; capture each of them too");
   for (const LeafShape& leaf : shape.leaves) {
     if (!leaf.logged) losses.push_back("'" + leaf.name + "' is unlogged; run ALTER TABLE " + leaf.name + " SET LOGGED");
   }

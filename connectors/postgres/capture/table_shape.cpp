@@ -18,7 +18,9 @@ constexpr const char* kIdentityOfRelation = R"(
 
 std::string table_query(const std::string& number) {
   return std::string("SELECT 'table', relkind = 'p', ") + kIdentityOfRelation + ", has_table_privilege(oid, 'SELECT'), " + kLogEnd +
-         ", txid_snapshot_xmin(txid_current_snapshot()) % 4294967296 FROM pg_class c WHERE oid = " + number;
+         ", txid_snapshot_xmin(txid_current_snapshot()) % 4294967296, "
+         "relkind <> 'p' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) FROM pg_class c WHERE oid = " +
+         number;
 }
 
 /// The row `t` of pg_publication_tables for the table.
@@ -124,6 +126,7 @@ std::optional<TableShape> read_table_shape(Connection& server, const std::string
       shape.wholly_readable = row.flag();
       shape.seen_at = parse_lsn(row.text());
       shape.horizon = row.number();
+      shape.inherited = row.flag();
     } else if (kind == "column") {
       shape.columns.push_back({row.number(), row.text(), row.text(), row.logged_type(), row.number(), row.flag(), {}, {}, row.flag()});
     } else if (kind == "label") {
