@@ -17,14 +17,14 @@ struct LanePlace {
   std::uint64_t generation = 0;  // greater than that of every lane in the checkpoint that the lane's task was restored from
   std::uint64_t number = 0;
 };
-WEIR_RECORD(LanePlace, lane, generation, number);
+WEIR_LAZY_RECORD(LanePlace, lane, generation, number);
 
 struct StagedRows {
   LanePlace place;
   std::string rows;
   std::string layout = {};  // the same for all of a lane; checkpoints of earlier releases have none
 };
-WEIR_RECORD(StagedRows, place, rows, layout);
+WEIR_LAZY_RECORD(StagedRows, place, rows, layout);
 
 /// Owned by the outbox and by the snapshot that is being written.
 using SharedRows = std::shared_ptr<const StagedRows>;

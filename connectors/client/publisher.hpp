@@ -42,7 +42,7 @@ struct Refusal {
   std::string column = {};   // empty when the server does not say
   std::string reason = {};   // one line with the server's address and words
 };
-WEIR_RECORD(Refusal, after, offset, column, reason);
+WEIR_LAZY_RECORD(Refusal, after, offset, column, reason);
 
 class Publisher {
  public:

@@ -27,7 +27,7 @@ struct RefusedRow {
   std::string message = {};  // why
   std::string text = {};     // the whole row; the connector's README says in which form
 };
-WEIR_RECORD(RefusedRow, place, column, message, text);
+WEIR_LAZY_RECORD(RefusedRow, place, column, message, text);
 
 /// The first of some staged rows, for people and for RefusedRow::text. Called on the task's thread and on the sink's.
 using DescribeRow = std::function<std::string(std::string_view rows, const std::string& layout)>;

@@ -33,7 +33,7 @@ struct LastKafkaMessage {
   std::int64_t offset = -1;  // negative: there is none
   std::uint64_t hash = 0;
 };
-WEIR_RECORD(LastKafkaMessage, partition, offset, hash);
+WEIR_LAZY_RECORD(LastKafkaMessage, partition, offset, hash);
 
 /// Where reading goes on when its position is lost: what `auto.offset.reset` says.
 enum class KafkaReset : std::uint8_t { Fail, Earliest, Latest };

@@ -33,7 +33,7 @@ struct ReadObject {
   std::string split;
   ObjectVersion version;
 };
-WEIR_RECORD(ReadObject, split, version);
+WEIR_LAZY_RECORD(ReadObject, split, version);
 
 class ObjectFetcher;
 

@@ -26,7 +26,7 @@ struct ObjectUpload {
   std::vector<std::string> tags = {};  // the server's receipt for each piece
   std::uint64_t bytes = 0;             // of these pieces
 };
-WEIR_RECORD(ObjectUpload, name, id, tags, bytes);
+WEIR_LAZY_RECORD(ObjectUpload, name, id, tags, bytes);
 
 /// The upload is no longer there: it was completed or aborted.
 class UploadGone : public PermanentFailure {
@@ -39,7 +39,7 @@ struct ObjectVersion {
   std::uint64_t bytes = 0;
   std::string tag = {};  // S3's ETag, the file id of HDFS; empty where the store has none
 };
-WEIR_RECORD(ObjectVersion, bytes, tag);
+WEIR_LAZY_RECORD(ObjectVersion, bytes, tag);
 
 struct ListedObject {
   std::string name;

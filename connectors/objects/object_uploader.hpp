@@ -23,7 +23,7 @@ struct StoredObject {
   std::vector<std::string> pieces = {};  // that the server does not have yet
   bool closed = false;                   // so it is published when the checkpoint is complete
 };
-WEIR_RECORD(StoredObject, root, upload, pieces, closed);
+WEIR_LAZY_RECORD(StoredObject, root, upload, pieces, closed);
 
 class ObjectUploader {
  public:

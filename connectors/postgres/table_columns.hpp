@@ -13,7 +13,7 @@ struct FieldShape {
   std::uint32_t lists = 0;                                          // how deep they are nested
   std::optional<std::map<std::string, std::int64_t>> symbols = {};  // of an enum that has names
 };
-WEIR_RECORD(FieldShape, name, kind, lists, symbols);
+WEIR_LAZY_RECORD(FieldShape, name, kind, lists, symbols);
 
 FieldShape shape_of(std::string_view name, const ValueType& type);
 

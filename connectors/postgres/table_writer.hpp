@@ -17,7 +17,7 @@ struct RowLayout {
   std::vector<FieldShape> fields;
   std::vector<std::string> key;
 };
-WEIR_RECORD(RowLayout, fields, key);
+WEIR_LAZY_RECORD(RowLayout, fields, key);
 
 std::string layout_text(const RowLayout& layout);
 RowLayout layout_in(const std::string& text);

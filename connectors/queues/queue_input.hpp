@@ -25,7 +25,7 @@ struct QueuePlace {
   std::uint64_t count = 0;                     // of the messages up to here, where offsets do not tell that
   std::uint64_t hash = 0;                      // of the message, where a queue that is made again has the same offsets; 0: not known
 };
-WEIR_RECORD(QueuePlace, offset, sequence, count, hash);
+WEIR_LAZY_RECORD(QueuePlace, offset, sequence, count, hash);
 
 struct QueueMessage {
   std::string bytes;

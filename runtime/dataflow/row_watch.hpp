@@ -21,14 +21,14 @@ struct SeenRow {
   std::string json;  // of a sampled row only the beginning
   std::uint64_t hash = 0;
 };
-WEIR_RECORD(SeenRow, name, json, hash);
+WEIR_LAZY_RECORD(SeenRow, name, json, hash);
 
 struct SeenRows {
   std::vector<SeenRow> tapped;
   std::vector<SeenRow> sampled;
   std::uint32_t level = 0;  // from now on a sampled row's hash begins with at least so many zero bits
 };
-WEIR_RECORD(SeenRows, tapped, sampled, level);
+WEIR_LAZY_RECORD(SeenRows, tapped, sampled, level);
 
 /// The first `most` records of a batch, each as a line of JSON.
 using JsonOfBatch = std::vector<std::string> (*)(const AnyBatch& batch, std::size_t most);

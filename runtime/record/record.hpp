@@ -201,7 +201,7 @@ using RecordOr = std::conditional_t<RequireRecord<T>::value, T, detail::Assumed<
   constexpr ::std::string_view weir_enum_name(const Type*) { return #Type; }                                      \
   static_assert(::std::is_enum_v<Type>, "WEIR_ENUM(" #Type "): the type must be an enum")
 
-/// WEIR_RECORD for Weir's own messages, which many sources include and few encode: the fields are listed only where they are asked for, and
+/// WEIR_RECORD for Weir's own records, which many sources include and few encode: the fields are listed only where they are asked for, and
 /// a field that is no Record is reported only there.
 #define WEIR_LAZY_RECORD(Type, ...)                                                    \
   template <class Self = Type>                                                         \

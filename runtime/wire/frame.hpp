@@ -35,14 +35,14 @@ struct FrameItem {
   std::uint64_t second = 0;   // Barrier: the parent. Credit: records of a batch
   std::uint32_t edge = 0;     // Credit: of the receiver's outputs. Barrier: mode and, times 256, afterwards
 };
-WEIR_RECORD(FrameItem, task, channel, kind, blob_bytes, number, second, edge);
+WEIR_LAZY_RECORD(FrameItem, task, channel, kind, blob_bytes, number, second, edge);
 
 struct FrameHeader {
   std::uint64_t attempt = 0;
   std::uint64_t sequence = 0;
   std::vector<FrameItem> items;
 };
-WEIR_RECORD(FrameHeader, attempt, sequence, items);
+WEIR_LAZY_RECORD(FrameHeader, attempt, sequence, items);
 
 /// An element on its way to a channel of a task; `blob` is empty unless it is a batch.
 struct EncodedItem {

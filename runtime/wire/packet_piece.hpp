@@ -14,12 +14,12 @@ struct PacketPiece {
   std::uint64_t offset = 0;        // of this one
   std::string bytes;
 };
-WEIR_RECORD(PacketPiece, kind, packet_bytes, offset, bytes);
+WEIR_LAZY_RECORD(PacketPiece, kind, packet_bytes, offset, bytes);
 
 /// Answers each of them.
 struct PieceTaken {
   std::uint64_t bytes = 0;
 };
-WEIR_RECORD(PieceTaken, bytes);
+WEIR_LAZY_RECORD(PieceTaken, bytes);
 
 }  // namespace weir::wire

@@ -17,14 +17,14 @@ struct CopiedRange {
   RowKey after;  // empty: from the first key
   Lsn lsn = 0;   // the copy has the transactions that commit before this
 };
-WEIR_RECORD(CopiedRange, after, lsn);
+WEIR_LAZY_RECORD(CopiedRange, after, lsn);
 
 struct LogPlace {
   Lsn lsn = 0;              // the transactions that commit before this were read
   std::uint64_t steps = 0;  // and so many changes of the table in the one that commits here
   friend auto operator<=>(const LogPlace&, const LogPlace&) = default;
 };
-WEIR_RECORD(LogPlace, lsn, steps);
+WEIR_LAZY_RECORD(LogPlace, lsn, steps);
 
 /// Without an xid it is a place between two transactions.
 struct Transaction {
@@ -33,14 +33,14 @@ struct Transaction {
   EventTime committed;
   friend bool operator==(const Transaction&, const Transaction&) = default;
 };
-WEIR_RECORD(Transaction, lsn, xid, committed);
+WEIR_LAZY_RECORD(Transaction, lsn, xid, committed);
 
 /// Which log a place is in.
 struct ServerIdentity {
   std::string system;  // initdb chooses it, and standbys and backups share it; empty: not known
   std::uint32_t timeline = 0;
 };
-WEIR_RECORD(ServerIdentity, system, timeline);
+WEIR_LAZY_RECORD(ServerIdentity, system, timeline);
 
 /// The order in which a table is copied. Earlier releases knew only that of the key's text.
 enum class CopyOrder : std::uint8_t { Text, Index };
@@ -62,7 +62,7 @@ struct CaptureProgress {
 
   bool begun() const { return !ranges.empty(); }
 };
-WEIR_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer);
+WEIR_LAZY_RECORD(CaptureProgress, table, ranges, last_copied, copied, place, name, server, order, last, shape, truncated, oldest_writer);
 
 /// In the order of the source's tables. Until the first step, those that the job no longer reads follow.
 using SlotProgress = std::vector<CaptureProgress>;

@@ -22,7 +22,7 @@ struct ColumnShape {
   bool has_default = false;               // so that it had values as soon as it was added
   bool unread = false;                    // the job's record has no field for it
 };
-WEIR_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels, has_default, unread);
+WEIR_LAZY_RECORD(ColumnShape, number, name, type, logged_type, altered_by, published, former_names, labels, has_default, unread);
 
 struct KeyColumn {
   std::string name;
@@ -32,7 +32,7 @@ struct KeyColumn {
   bool is_integer() const { return type == "smallint" || type == "integer" || type == "bigint"; }
   friend bool operator==(const KeyColumn&, const KeyColumn&) = default;
 };
-WEIR_RECORD(KeyColumn, name, type, collation);
+WEIR_LAZY_RECORD(KeyColumn, name, type, collation);
 
 /// What stores rows: a partition that has no partitions, or such a table itself.
 struct LeafShape {
@@ -48,7 +48,7 @@ struct LeafShape {
   std::uint32_t tablespace = 0;
   std::string links;  // the transactions of all attachments up to the table; which is the youngest changes when their numbers wrap around
 };
-WEIR_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted, tablespace, links);
+WEIR_LAZY_RECORD(LeafShape, number, name, file, created_by, attached_by, attached_at, identity, logged, counted, tablespace, links);
 
 struct PublicationShape {
   std::string version;   // changes when the publication is altered for this table; empty: it lacks the table
@@ -56,7 +56,7 @@ struct PublicationShape {
   bool truncates = true;
   std::string row_filter;
 };
-WEIR_RECORD(PublicationShape, version, left_out, truncates, row_filter);
+WEIR_LAZY_RECORD(PublicationShape, version, left_out, truncates, row_filter);
 
 struct TableShape {
   std::uint32_t number = 0;  // 0: the table was never looked at
@@ -77,7 +77,7 @@ struct TableShape {
   /// The table in a FROM clause, without tables that inherit from it.
   std::string in_query(const std::string& name) const { return (partitioned ? "" : "ONLY ") + quote_table(name); }
 };
-WEIR_RECORD(TableShape, number, partitioned, identity, wholly_readable, columns, key, deferrable_key, leaves, publication, seen_at,
+WEIR_LAZY_RECORD(TableShape, number, partitioned, identity, wholly_readable, columns, key, deferrable_key, leaves, publication, seen_at,
             horizon, inherited);
 
 /// The end of the log in SQL, also on a standby.
