@@ -196,9 +196,7 @@ CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char
         if (duration) store(value, *duration);
         return duration.has_value();
       }
-      default:
-        number_fault = read_csv_number(text, row_end, type.kind, value);
-        return number_fault == NumberFault::None;
+      default: number_fault = read_csv_number(text, row_end, type.kind, value); return number_fault == NumberFault::None;
     }
   };
   if (read()) return Fault::None;

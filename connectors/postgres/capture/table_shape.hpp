@@ -78,7 +78,7 @@ struct TableShape {
   std::string in_query(const std::string& name) const { return (partitioned ? "" : "ONLY ") + quote_table(name); }
 };
 WEIR_LAZY_RECORD(TableShape, number, partitioned, identity, wholly_readable, columns, key, deferrable_key, leaves, publication, seen_at,
-            horizon, inherited);
+                 horizon, inherited);
 
 /// The end of the log in SQL, also on a standby.
 inline constexpr const char* kLogEnd = "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END";

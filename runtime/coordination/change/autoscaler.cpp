@@ -18,7 +18,7 @@ constexpr double kHeldBack = 0.1;  // of a source's time, from which on the job 
 constexpr double kLeastGain = 1.1;  // in records, for more tasks to have helped
 constexpr std::uint32_t kWindowsToGrow = 2;
 constexpr std::uint32_t kWindowsToShrink = 12;
-constexpr double kLeastKeyedRecords = 100;      // with fewer, chance alone makes a key look hot
+constexpr double kLeastKeyedRecords = 100;  // with fewer, chance alone makes a key look hot
 
 std::string whole(double number) { return std::to_string(std::llround(number)); }
 
