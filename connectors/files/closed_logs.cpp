@@ -15,7 +15,7 @@ void ClosedLogs::keep(const InputFile& file, std::uint64_t read_bytes) noexcept 
   try {
     if (file.is_local()) logs_.push_back({file.duplicate(), file.path(), read_bytes, file.status()});
   } catch (const std::exception&) {
-    // Without a descriptor to spare there is no warning.
+    return;  // without a descriptor to spare there is no warning
   }
   if (logs_.size() > kMostLogs) logs_.pop_front();
 }

@@ -25,6 +25,7 @@ LogSplits* log_of(AnySource& source) { return dynamic_cast<LogSplits*>(&source);
 template <class Splits>
 std::vector<const SplitRecord*> records_of(const Splits& splits) {
   std::vector<const SplitRecord*> records;
+  records.reserve(splits.size());
   for (const auto& [id, split] : splits) records.push_back(&split.record);
   return records;
 }
