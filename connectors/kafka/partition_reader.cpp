@@ -14,10 +14,11 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kHashedBytes = 256;  // of a message's key and value: with its time and size they tell it from others
-constexpr std::size_t kMostWarnings = 16;  // of a task's parsers; their texts have names from outside
-constexpr std::int64_t kLookBack = 16;     // offsets before a start; those right before it may be markers of transactions
-constexpr Duration kEndTimeGrace{2'000};   // for messages that are older than the end and still on their way
+constexpr std::size_t kHashedBytes = 256;   // of a message's key and value: with its time and size they tell it from others
+constexpr std::size_t kMostWarnings = 16;   // of a task's parsers; their texts have names from outside
+constexpr std::int64_t kLookBack = 16;      // offsets before a start; those right before it may be markers of transactions
+constexpr Duration kLongestStall{120'000};  // twice the time after which librdkafka gives a fetch up
+constexpr Duration kEndTimeGrace{2'000};    // for messages that are older than the end and still on their way
 
 std::string_view bytes_at(const void* bytes, std::size_t size) { return {static_cast<const char*>(bytes), bytes == nullptr ? 0 : size}; }
 
@@ -133,6 +134,16 @@ ReadResult PartitionReader::wait() {
   return ReadResult::nothing_new();
 }
 
+void PartitionReader::renew_stalled_fetcher() {
+  const kafka::PartitionView& view = *options_.view;
+  if (!view.is_fresh() || (view.end == next_ && !awaits_last_)) return stalled_since_.reset();
+  const auto now = std::chrono::steady_clock::now();
+  if (!stalled_since_) stalled_since_ = now;
+  if (now - *stalled_since_ < stall_patience_ || !queue_->is_filled_by(*fetcher_)) return;
+  stall_patience_ = std::min(2 * stall_patience_, kLongestStall);
+  options_.renew_fetcher();
+}
+
 ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
   kafka::Message newest;
   std::optional<ReadResult> waits;
@@ -141,8 +152,10 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
     if (front == nullptr) {
       if (std::exchange(markers_may_follow_, false)) next_ = std::max(next_, queue_->passed());
       if (taken == 0) waits = wait();
+      renew_stalled_fetcher();
       break;
     }
+    stalled_since_.reset();
     if (passes_over_last(*front)) {
       await_bounds(Stage::LastMissing);
       return ReadResult::cannot_read();
@@ -285,6 +298,7 @@ void PartitionReader::fetch_from(std::int64_t offset) {
   stage_ = Stage::Fetching;
   doubts_ = options_.view->doubts;
   markers_may_follow_ = false;
+  stalled_since_.reset();
   awaits_last_ = offset >= 0 && offset == options_.last.offset;
   queue_ = std::make_unique<kafka::PartitionQueue>(fetcher_, kafka::PartitionQueue::Start{name_, offset, context_.waker()});
 }

@@ -6,6 +6,8 @@
 // or was truncated and has grown since. So does none in its place, unless the topic is compacted.
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -52,6 +54,7 @@ struct PartitionOptions {
   std::set<std::string>& warned;                    // what the task's parsers have warned of, since all would say the same
   std::unique_ptr<RowParser> key_parser = nullptr;  // null: keys are bytes
   bool ends_with_log = false;                       // `end` is where the partition ended when the task began
+  std::function<void()> renew_fetcher;              // replaces the task's fetcher
 };
 
 class PartitionReader {
@@ -93,6 +96,8 @@ class PartitionReader {
 
   ReadResult read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records);
   ReadResult wait();
+  /// From 2.3 on librdkafka fetches nothing more, without an error, from a topic that was made again. A new client does.
+  void renew_stalled_fetcher();
   /// Whether this message or event shows that the offset of the last message has none.
   bool passes_over_last(const rd_kafka_message_s& message) const;
   /// False when the message is not the one that was read at its offset before.
@@ -123,6 +128,8 @@ class PartitionReader {
   bool awaits_last_ = false;                      // it is fetched again, and has not come yet
   bool markers_may_follow_ = false;               // the last message
   std::unique_ptr<kafka::PartitionQueue> queue_;  // while it is fetching
+  std::optional<std::chrono::steady_clock::time_point> stalled_since_;  // nothing has come, though something should
+  Duration stall_patience_{5'000};                                      // doubles, since a fetch may just be slow
 };
 
 }  // namespace weir

@@ -101,8 +101,11 @@ void TopicReader::fit_fetcher(const kafka::PartitionNames& partitions) {
   const auto is_own = [&](const std::string& split) { return number_of(split) % context_->parallelism() == context_->task(); };
   const auto own = static_cast<std::size_t>(std::ranges::count_if(partitions, is_own));
   const std::size_t share = reading_.prefetch_bytes / std::max<std::size_t>(1, own);
-  if (fetcher_ && fetcher_->share_bytes <= share) return;
-  fetcher_ = std::make_shared<kafka::Fetcher>(reading_.cluster, reading_.group, share);
+  if (!fetcher_ || fetcher_->share_bytes > share) make_fetcher(share);
+}
+
+void TopicReader::make_fetcher(std::size_t share_bytes) {
+  fetcher_ = std::make_shared<kafka::Fetcher>(reading_.cluster, reading_.group, share_bytes);
   if (watch_) watch_->replace(fetcher_);
 }
 
@@ -192,7 +195,8 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
                            .last = last,
                            .warned = warned_,
                            .key_parser = std::move(key_parser),
-                           .ends_with_log = ends_.contains(split) && !reading_.end_offsets.contains(split)};
+                           .ends_with_log = ends_.contains(split) && !reading_.end_offsets.contains(split),
+                           .renew_fetcher = [this] { make_fetcher(fetcher_->share_bytes); }};
   return std::make_unique<PartitionReader>(fetcher_, split, std::move(options), from, std::move(parser), context);
 }
 

@@ -51,6 +51,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   Result<kafka::PartitionNames> ask_partitions();
   /// Makes a new fetcher unless the task's share of these partitions keeps within `prefetch_bytes` by the present one.
   void fit_fetcher(const kafka::PartitionNames& partitions);
+  void make_fetcher(std::size_t share_bytes);
   KafkaOffsets start_offsets(const kafka::PartitionNames& partitions);
   KafkaOffsets end_offsets(const kafka::PartitionNames& partitions);
   std::optional<std::int64_t> end_of(const std::string& split) const;

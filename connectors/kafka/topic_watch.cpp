@@ -16,7 +16,9 @@ constexpr Duration kMissingFor{3'000};     // until a partition counts as gone: 
 
 }  // namespace
 
-bool PartitionView::ends_at(std::int64_t offset) const { return Clock::now() - seen.load() < kLookHolds && offset >= written; }
+bool PartitionView::is_fresh() const { return Clock::now() - seen.load() < kLookHolds; }
+
+bool PartitionView::ends_at(std::int64_t offset) const { return is_fresh() && offset >= written; }
 
 TopicWatch::TopicWatch(WatchOptions options, std::shared_ptr<Fetcher> fetcher, OperatorContext& context)
     : options_(std::move(options)),

@@ -38,6 +38,8 @@ struct PartitionView {
   std::atomic<bool> gone{false};
   std::atomic<bool> has_no_gaps{false};  // the topic is known not to be compacted
 
+  /// Whether the cluster has told the offsets a moment ago.
+  bool is_fresh() const;
   /// Whether the cluster has said a moment ago that nothing follows this offset.
   bool ends_at(std::int64_t offset) const;
   /// Whether the reader has all that the partition is known to have had, however long ago.
