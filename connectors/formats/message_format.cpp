@@ -151,7 +151,7 @@ ValueType slot_of(const ValueType& value) {
   ValueType slot;
   slot.kind = Kind::Optional;
   slot.element = &value;
-  slot.add_element = [](void* container, void* context, bool (*fill)(void*, void*)) { return fill(context, container); };
+  slot.elements.add = [](const ValueType&, void* container, void* context, ValueType::Fill fill) { return fill(context, container); };
   return slot;
 }
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include <weir/base/time.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 namespace weir::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir::cli {

@@ -31,23 +31,30 @@ struct Origin {
 /// "flights.csv:1042", or "unknown position".
 std::string to_text(const Origin& origin);
 
-/// What the engine can do with records of a type without knowing it. One static object per type.
-struct RecordType {
-  Schema (*schema)();
-  std::size_t columns;
-  bool picked;  // see Records
-  BatchPtr (*make)();
+/// What the engine can do with records of a type without knowing it. A C++ type has one static object; rows whose columns are told at run
+/// time have one that their operators and batches own.
+class RecordType {
+ public:
+  virtual Schema schema() const = 0;
+  virtual BatchPtr make() const = 0;
   /// Another batch of the same records.
-  BatchPtr (*copy)(AnyBatch& batch);
+  virtual BatchPtr copy(AnyBatch& batch) const = 0;
   /// Moves, or copies, all records of `from` behind those of `to`.
-  void (*append)(AnyBatch& from, AnyBatch& to);
+  virtual void append(AnyBatch& from, AnyBatch& to) const = 0;
   /// Moves, or copies, record i of `from` behind those of to[targets[i]], making batches where there are none. Where these are empty
   /// and records are not small, they share those of `from` without moving any.
-  void (*scatter)(AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to);
+  virtual void scatter(AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to) const = 0;
   /// Appends records and times to the columns of a (time, record, origin) tuple; the origin is in the first row only.
-  void (*encode)(const AnyBatch& batch, Columns& block);
+  virtual void encode(const AnyBatch& batch, Columns& block) const = 0;
   /// Reads `rows` such tuples.
-  BatchPtr (*decode)(Cursors& in, std::uint32_t rows);
+  virtual BatchPtr decode(Cursors& in, std::uint32_t rows) const = 0;
+
+  const std::size_t columns;  // of that tuple
+  const bool picked;          // see Records
+
+ protected:
+  constexpr RecordType(std::size_t column_count, bool is_picked) : columns(column_count), picked(is_picked) {}
+  ~RecordType() = default;
 };
 
 /// The records of a batch in order, in batches of the same origin with up to `most` records each.
@@ -117,12 +124,15 @@ Batch<T>& batch_of(AnyBatch& batch) {
 namespace detail {
 
 template <class T>
-struct BatchOperations {
+class BatchOperations final : public RecordType {
+ public:
   using Row = std::tuple<EventTime, T, StoredOrigin>;
 
-  static Schema schema() { return Codec<Row>::schema(); }
-  static BatchPtr make() { return std::make_unique<Batch<T>>(); }
-  static BatchPtr copy(AnyBatch& batch) {
+  constexpr BatchOperations() : RecordType(Codec<Row>::columns, Records<T>::kPicked) {}
+
+  Schema schema() const override { return Codec<Row>::schema(); }
+  BatchPtr make() const override { return std::make_unique<Batch<T>>(); }
+  BatchPtr copy(AnyBatch& batch) const override {
     auto& source = static_cast<Batch<T>&>(batch);
     auto made = std::make_unique<Batch<T>>();
     made->records = source.records.share();
@@ -131,7 +141,7 @@ struct BatchOperations {
     return made;
   }
 
-  static void append(AnyBatch& from, AnyBatch& to) {
+  void append(AnyBatch& from, AnyBatch& to) const override {
     auto& source = static_cast<Batch<T>&>(from);
     std::vector<T>& records = static_cast<Batch<T>&>(to).records.own();
     if constexpr (Records<T>::kPicked) source.records.append_to(records);
@@ -139,7 +149,7 @@ struct BatchOperations {
     append_times(from, to);
   }
 
-  static void scatter(AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to) {
+  void scatter(AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to) const override {
     auto& source = static_cast<Batch<T>&>(from);
     const std::vector<std::uint32_t> counts = prepare_parts(from, targets, to);
     if constexpr (Records<T>::kPicked) {
@@ -157,14 +167,14 @@ struct BatchOperations {
     deal_times(from, targets, to);
   }
 
-  static void encode(const AnyBatch& batch, Columns& block) {
+  void encode(const AnyBatch& batch, Columns& block) const override {
     const auto& source = static_cast<const Batch<T>&>(batch);
     const T* records = source.records.data();
     write_run<T>(block, 1, source.records.size(), [&](std::size_t i) -> const T& { return records[i]; });
     write_rest(batch, block, kOrigin);
   }
 
-  static BatchPtr decode(Cursors& in, std::uint32_t rows) {
+  BatchPtr decode(Cursors& in, std::uint32_t rows) const override {
     auto batch = std::make_unique<Batch<T>>();
     read_times(in, rows, *batch);
     std::vector<T>& records = batch->records.own();
@@ -187,12 +197,7 @@ struct BatchOperations {
 
 template <class T>
 const RecordType& record_type() {
-  using Operations = detail::BatchOperations<T>;
-  static constexpr RecordType type{Operations::schema,  Codec<typename Operations::Row>::columns,
-                                   Records<T>::kPicked, Operations::make,
-                                   Operations::copy,    Operations::append,
-                                   Operations::scatter, Operations::encode,
-                                   Operations::decode};
+  static constexpr detail::BatchOperations<T> type;
   return type;
 }
 

@@ -40,10 +40,20 @@ struct ValueType {
   std::vector<ValuePart> parts;        // of a record or tuple
   const ValueType* element = nullptr;  // what an optional, a list or a map holds; a map holds pairs
 
-  // An optional is a container with room for one element.
-  void (*clear)(void* container) = nullptr;
-  bool (*add_element)(void* container, void* context, bool (*fill)(void* context, void* element)) = nullptr;
-  void (*visit_elements)(const void* container, void* context, void (*visit)(void* context, const void* element)) = nullptr;
+  using Fill = bool (*)(void* context, void* element);
+  using Visit = void (*)(void* context, const void* element);
+
+  /// How a container is emptied, filled and looked through. An optional is a container with room for one element.
+  struct Elements {
+    void (*clear)(const ValueType& type, void* container) = nullptr;
+    bool (*add)(const ValueType& type, void* container, void* context, Fill fill) = nullptr;
+    void (*visit)(const ValueType& type, const void* container, void* context, Visit visit) = nullptr;
+    const void* layout = nullptr;  // of a type that was made at run time: what these functions know of it
+    /// Of an optional that begins with its element, which exists also while it is absent: the offset of the bool that says it is there.
+    /// Readers may then store both by themselves. Otherwise 0.
+    std::size_t presence = 0;
+  };
+  Elements elements{};
 
   DecimalType digits{};                     // of a decimal; logical_value.hpp reads and writes such values
   std::span<const EnumSymbol> symbols{};    // of an enum that WEIR_ENUM names, in that order; otherwise empty
@@ -61,16 +71,20 @@ struct ValueType {
     else *static_cast<Text*>(value) = text;
   }
 
+  void clear(void* container) const { elements.clear(*this, container); }
+  bool add_element(void* container, void* context, Fill fill) const { return elements.add(*this, container, context, fill); }
+  void visit_elements(const void* container, void* context, Visit visit) const { elements.visit(*this, container, context, visit); }
+
   /// Adds an element and has `fill(void*)` give it its value. If that returns false, so does this, and the element is gone again. In a
   /// map, an element replaces the one with its key.
-  template <class Fill>
-  bool add(void* container, Fill fill) const {
-    return add_element(container, &fill, [](void* context, void* element) { return (*static_cast<Fill*>(context))(element); });
+  template <class F>
+  bool add(void* container, F fill) const {
+    return add_element(container, &fill, [](void* context, void* element) { return (*static_cast<F*>(context))(element); });
   }
   /// Calls `visit(const void*)` for each element, in order.
-  template <class Visit>
-  void each(const void* container, Visit visit) const {
-    visit_elements(container, &visit, [](void* context, const void* element) { (*static_cast<Visit*>(context))(element); });
+  template <class V>
+  void each(const void* container, V visit) const {
+    visit_elements(container, &visit, [](void* context, const void* element) { (*static_cast<V*>(context))(element); });
   }
 };
 
@@ -94,14 +108,11 @@ namespace detail {
 /// How containers are filled and looked through.
 template <class T>
 struct ElementsOf {
-  using Fill = bool (*)(void*, void*);
-  using Visit = void (*)(void*, const void*);
-
-  static void clear(void* container) {
+  static void clear(const ValueType&, void* container) {
     if constexpr (IsOptional<T>::value) static_cast<T*>(container)->reset();
     else static_cast<T*>(container)->clear();
   }
-  static bool add(void* container, void* context, Fill fill) {
+  static bool add(const ValueType&, void* container, void* context, ValueType::Fill fill) {
     T& elements = *static_cast<T*>(container);
     if constexpr (IsOptional<T>::value) {
       if (fill(context, &elements.emplace())) return true;
@@ -123,7 +134,7 @@ struct ElementsOf {
       return false;
     }
   }
-  static void visit(const void* container, void* context, Visit visit) {
+  static void visit(const ValueType&, const void* container, void* context, ValueType::Visit visit) {
     const T& elements = *static_cast<const T*>(container);
     if constexpr (IsOptional<T>::value) {
       if (elements) visit(context, &*elements);
@@ -155,9 +166,7 @@ ValueType make_value_type() {
     type.kind = IsOptional<T>::value ? Kind::Optional : IsVector<T>::value ? Kind::List : Kind::Map;
     if constexpr (IsMap<T>::value) type.element = &value_type<std::pair<typename T::key_type, typename T::mapped_type>>();
     else type.element = &value_type<typename T::value_type>();
-    type.clear = ElementsOf<T>::clear;
-    type.add_element = ElementsOf<T>::add;
-    type.visit_elements = ElementsOf<T>::visit;
+    type.elements = {ElementsOf<T>::clear, ElementsOf<T>::add, ElementsOf<T>::visit};
   } else if constexpr (TextType<T>) {
     type.kind = Kind::Text;
     type.is_string = !std::is_same_v<T, Text>;

@@ -7,7 +7,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/node/branches.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 namespace weir {
 namespace {

@@ -7,7 +7,7 @@
 #include <iterator>
 
 #include <weir/base/text.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 #include <weir/node/tls_files.hpp>
 
 namespace weir {

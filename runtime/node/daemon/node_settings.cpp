@@ -6,7 +6,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 namespace weir {
 namespace {

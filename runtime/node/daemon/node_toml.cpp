@@ -13,7 +13,7 @@
 #include <toml++/toml.h>
 
 #include <weir/base/text.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 namespace weir {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include <weir/base/text.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 namespace weir {
 namespace {

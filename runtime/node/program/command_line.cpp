@@ -11,7 +11,7 @@
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/node/admin_port.hpp>
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir {

@@ -1,7 +1,7 @@
 // Which word was meant.
 #include <doctest/doctest.h>
 
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 using namespace weir;
 

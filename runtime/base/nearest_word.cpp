@@ -1,4 +1,4 @@
-#include <weir/node/nearest_word.hpp>
+#include <weir/base/nearest_word.hpp>
 
 #include <algorithm>
 #include <numeric>
