@@ -1,0 +1,99 @@
+// A TIMESTAMP_LTZ is an instant, but it is shown, cut into days and compared with a TIMESTAMP as the clocks of a zone read it. Instants
+// are milliseconds since 1970-01-01T00:00Z; local times are milliseconds since the zone's clocks read 1970-01-01 00:00.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace weir::rows {
+
+/// The offsets from UTC that a place has had, as the system's zoneinfo tells them. A value, cheap to copy, for any thread. Each question
+/// searches the rules; ZoneClock converts runs of times faster.
+class TimeZone {
+ public:
+  /// UTC.
+  TimeZone() = default;
+
+  /// The zone that java.time.ZoneId knows by this name: 'Europe/Berlin', 'UTC', 'Z', '+08:00', 'GMT+08:00', 'UTC-3'.
+  static std::optional<TimeZone> named(std::string_view name);
+
+  /// The zone that java.util.TimeZone takes this name for: it also knows 'PST' and 'GMT+8:00', and takes what it does not know for UTC.
+  static TimeZone named_or_utc(std::string_view name);
+
+  static TimeZone fixed(std::int32_t offset_seconds);
+
+  /// As Java writes it: 'GMT+8' is 'GMT+08:00'.
+  const std::string& name() const { return name_; }
+
+  /// Whether the offset never changes.
+  bool is_fixed() const { return rules_ == nullptr; }
+  bool is_utc() const { return is_fixed() && fixed_ms_ == 0; }
+
+  /// How far the clocks are ahead of UTC at an instant.
+  std::int64_t offset_ms(std::int64_t instant_ms) const;
+
+  /// Such as CEST.
+  std::string abbreviation(std::int64_t instant_ms) const;
+
+  std::int64_t to_local(std::int64_t instant_ms) const;
+
+  /// As LocalDateTime.atZone: a time that the clocks skipped moves on by the length of the gap, and of a time that they read twice the
+  /// earlier instant counts.
+  std::int64_t to_instant(std::int64_t local_ms) const;
+
+  /// As java.util.Calendar: the same, but of a time that the clocks read twice the later instant counts.
+  std::int64_t to_later_instant(std::int64_t local_ms) const;
+
+  friend bool operator==(const TimeZone& a, const TimeZone& b) { return a.name_ == b.name_; }
+
+ private:
+  struct Rules;
+  static std::optional<TimeZone> of_region(std::string_view name);
+
+  std::string name_ = "UTC";
+  std::shared_ptr<const Rules> rules_;  // shared by the copies of this value
+  std::int64_t fixed_ms_ = 0;
+};
+
+/// Converts as its TimeZone does, and remembers the offset of the day it was last asked about. One thread.
+class ZoneClock {
+ public:
+  explicit ZoneClock(TimeZone zone = {});
+
+  const TimeZone& zone() const { return zone_; }
+
+  std::int64_t to_local(std::int64_t instant_ms) {
+    if (instant_ms < instants_.first || instant_ms > instants_.last) [[unlikely]]
+      learn_instants(instant_ms);
+    return wrapping_sum(instant_ms, instants_.offset_ms);
+  }
+
+  std::int64_t to_instant(std::int64_t local_ms) {
+    if (local_ms < locals_.first || local_ms > locals_.last) [[unlikely]]
+      learn_locals(local_ms);
+    return wrapping_sum(local_ms, -locals_.offset_ms);
+  }
+
+ private:
+  /// Times with one offset.
+  struct Stretch {
+    std::int64_t first = 0;
+    std::int64_t last = -1;
+    std::int64_t offset_ms = 0;
+  };
+
+  static std::int64_t wrapping_sum(std::int64_t a, std::int64_t b) {
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
+  }
+  void learn_instants(std::int64_t instant_ms);
+  void learn_locals(std::int64_t local_ms);
+
+  TimeZone zone_;
+  Stretch instants_;
+  Stretch locals_;
+};
+
+}  // namespace weir::rows
