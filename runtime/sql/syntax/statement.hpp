@@ -1,0 +1,102 @@
+// The statements of a script, as they were written. The catalog keeps the definitions among them.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/sql/syntax.hpp>
+
+namespace weir::sql::syntax {
+
+struct Column {
+  enum class Kind : std::uint8_t { Physical, Computed, Metadata };
+  Kind kind = Kind::Physical;
+  Name name = {};
+  TypeName type = {};       // of Physical and Metadata
+  Expr value = {};          // of Computed
+  Name metadata_key = {};   // FROM 'key', else the column's name
+  bool is_virtual = false;  // metadata that is read, never written
+  std::string comment = {};
+};
+
+/// WATERMARK FOR column AS value
+struct Watermark {
+  Name column;
+  Expr value;
+};
+
+/// What CREATE TABLE says about a table.
+struct TableDefinition {
+  std::vector<Column> columns = {};
+  std::optional<Watermark> watermark = {};
+  std::vector<Name> primary_key = {};
+  std::vector<Name> partitioned_by = {};
+  std::vector<Option> options = {};
+  std::string comment = {};
+};
+
+/// `EXCLUDING OPTIONS` behind LIKE, in capitals.
+struct LikeRule {
+  Name how;
+  Name what;
+};
+
+struct Statement {
+  enum class Kind : std::uint8_t {
+    Select,          // query
+    Insert,          // name, hints, columns, partition, overwrite, query
+    StatementSet,    // statements: the INSERTs
+    Explain,         // statements[0]
+    CreateTable,     // name, table; like and like_rules, or query
+    CreateView,      // name, columns, table.comment, materialized, query
+    CreateFunction,  // name; the parameters as table.columns and body, or the class as argument and language
+    CreateDatabase,  // name, table.options, table.comment
+    CreateCatalog,   // the same
+    Drop,            // object, name, cascade
+    Rename,          // ALTER object name RENAME TO like
+    SetOptions,      // ALTER TABLE name SET (table.options)
+    ResetOptions,    // ALTER TABLE name RESET (columns)
+    AddToTable,      // ALTER TABLE name ADD table
+    ModifyTable,     // ALTER TABLE name MODIFY table
+    DropFromTable,   // ALTER TABLE name DROP columns, or the argument WATERMARK or PRIMARY KEY
+    AlterView,       // ALTER VIEW name AS query
+    Use,             // object, name
+    Set,             // table.options: one, or none to list them
+    Reset,           // argument: the key, or empty for all
+    Show,            // argument: TABLES, CURRENT DATABASE, CREATE TABLE, ...; name; body: NOT or LIKE around a pattern, if any
+    Describe,        // name
+    Ignored,         // argument: ADD JAR, LOAD MODULE, ...: what only a JVM needs
+  };
+  enum class Object : std::uint8_t { Table, View, Function, Database, Catalog };
+
+  Kind kind = Kind::Select;
+  Place place = {};  // its first words
+  Object object = Object::Table;
+  Path name = {};
+  bool temporary = false;
+  bool materialized = false;
+  bool if_exists = false;  // IF EXISTS, or IF NOT EXISTS
+  bool or_replace = false;
+  bool cascade = false;
+  bool overwrite = false;
+
+  TableDefinition table = {};
+  Path like = {};
+  std::vector<LikeRule> like_rules = {};
+  std::vector<Hint> hints = {};
+  std::vector<Name> columns = {};
+  std::vector<Item> partition = {};  // PARTITION (alias = value, ...)
+  std::shared_ptr<const Query> query = {};
+  std::optional<Expr> body = {};
+  Name argument = {};
+  Name language = {};
+  std::vector<Statement> statements = {};
+};
+
+/// As SQL that parses to the same tree, without the semicolon.
+std::string text_of(const Statement& statement);
+
+}  // namespace weir::sql::syntax
