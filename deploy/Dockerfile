@@ -32,6 +32,7 @@ RUN apt-get update && \
       libfmt9 \
       libhiredis0.14 \
       liblmdb0 \
+      libpcre2-8-0 \
       libpq5 \
       libprotobuf32 \
       librabbitmq4 \

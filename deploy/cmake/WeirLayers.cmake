@@ -31,11 +31,15 @@ function(weir_add_layer name folder)
   endif()
 endfunction()
 
-# The sources, headers and schemas of a layer and its parts. A main.cpp is a program's, and a connector's folder is a layer of its own.
+# The sources, headers and schemas of a layer and its parts. A main.cpp is a program's, and the folders of connectors and of rows are layers
+# of their own.
 function(weir_find_layer_files folder result)
   set(top "${PROJECT_SOURCE_DIR}/${folder}")
   file(GLOB_RECURSE files CONFIGURE_DEPENDS "${top}/*.cpp" "${top}/*.hpp" "${top}/*.capnp")
   list(FILTER files EXCLUDE REGEX "/main\\.cpp$")
+  if(folder MATCHES "^(operators|connectors)$")
+    list(FILTER files EXCLUDE REGEX "/${folder}/rows/([^/]+/)*[^/]+$")
+  endif()
   if(folder STREQUAL "connectors")
     get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
     list(JOIN connectors "|" connectors)
