@@ -1,0 +1,176 @@
+// What a table is read from and written to. A planner describes the table, learns facts about it, and gets nodes for its graph:
+//
+//   const ConnectedTable table(spec, connectors);            checks the options
+//   const ReadFacts facts = table.reading();
+//   GraphNode node = table.source({.columns = {{0}, {3, 2}}, .type = type});     the planner names it
+//
+// All functions throw TableError for what cannot run. None looks at a file or a server: that begins when the job does. Connectors have
+// no state and serve any thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/graph/job_graph.hpp>
+#include <weir/rows/datum.hpp>
+#include <weir/rows/row_batch.hpp>
+#include <weir/rows/time_zone.hpp>
+#include <weir/tables/table_options.hpp>
+
+namespace weir::rows {
+
+struct TableColumn {
+  std::string name;
+  DataType type;
+  std::optional<std::string> metadata = {};  // the key of a METADATA column
+  bool is_virtual = false;                   // metadata that is not written
+};
+
+/// A table without its computed columns and its watermark, which are the planner's.
+struct TableSpec {
+  std::string name;  // as messages call it
+  std::vector<TableColumn> columns;
+  ColumnList primary_key = {};
+  ColumnList partition_keys = {};
+  TableOptions options = {};  // with those of a hint in their place
+  TimeZone zone = {};         // of the session
+};
+
+/// A column's number, then those of fields within ROWs.
+using FieldPath = std::vector<std::uint32_t>;
+const DataType& type_at(const TableSpec& table, const FieldPath& path);
+
+/// How rows change; see newest_rows.hpp. Upserts go by the table's primary key.
+enum class RowChanges : std::uint8_t { Appends, Upserts, Changes };
+
+struct MetadataKey {
+  std::string key;
+  DataType type;
+};
+
+struct ReadFacts {
+  RowChanges changes = RowChanges::Appends;
+  bool bounded = false;
+  bool has_lookup = false;  // otherwise a lookup join must read the whole table
+  /// A METADATA column is read as the type that is given here; the planner casts it to the one that was declared.
+  std::vector<MetadataKey> metadata = {};
+  /// Fields in which no two rows have the same value, NULL aside. The primary key is not among them.
+  std::vector<FieldPath> unique = {};
+  /// Times that never go back within a split, NULL aside, also from one of these fields to another: no row is late by them.
+  std::vector<FieldPath> ascending = {};
+  std::optional<Duration> idle_timeout = {};  // 'scan.watermark.idle-timeout'
+  std::optional<Duration> max_drift = {};     // 'scan.watermark.alignment.max-drift'
+};
+
+/// Every reader of the rows drops those in which this column has none of these values.
+struct Restriction {
+  FieldPath column;
+  std::vector<Datum> values;  // of the column's type
+};
+
+struct ReadPlan {
+  /// Each becomes a column of the batches, in any order and also twice or not at all. A field of a ROW that is NULL is NULL.
+  std::vector<FieldPath> columns;
+  RowTypePtr type;  // of the batches: a field for each of `columns`, and signs unless the table appends
+  /// A connector may leave such rows out, or not: the filter stays with the planner.
+  std::vector<Restriction> restrictions = {};
+  /// Of a table of Changes with a primary key: an update gives its new row alone, unless it changes the key.
+  bool as_upserts = false;
+};
+
+struct WriteFacts {
+  /// Every sink takes rows that append. Where it takes Upserts, or has a primary key, changing rows must be dealt by that key.
+  RowChanges takes = RowChanges::Appends;
+  bool takes_any = false;   // upserts will do for changes, by whatever key
+  bool only_final = false;  // 'changes' = 'final': the planner gives it the rows that remain when the input has ended
+  /// The planner casts a METADATA column to the type that is given here.
+  std::vector<MetadataKey> metadata = {};
+};
+
+struct WritePlan {
+  std::string name;  // of the node; it differs between the INSERTs of a job
+  RowTypePtr type;   // of the batches: the columns that are not virtual, in the table's order and of its types
+  RowChanges changes = RowChanges::Appends;
+  ColumnList key = {};  // in which changing rows are unique, if that is known: it tells an update from a deletion and an insertion
+};
+
+struct LookupPlan {
+  ColumnList key;                  // columns of the table
+  std::vector<FieldPath> columns;  // as in a ReadPlan
+};
+
+/// Finds the rows of a server's table that have certain keys. Lives in a task's thread, and never blocks it.
+class TableLookup {
+ public:
+  struct Answer {
+    Vectors columns;                  // of the rows that were found
+    std::vector<std::uint32_t> ends;  // for each key, where its rows end; they begin where those of the key before end
+  };
+
+  virtual ~TableLookup() = default;
+  virtual void open(OperatorContext& context) = 0;
+  /// `keys` has a vector for each column of the key, of its type. A key with a NULL finds nothing.
+  virtual void ask(Vectors keys, std::size_t size) = 0;
+  /// To the oldest question that has none yet. If there is none, the task is woken when there is. Throws Failure.
+  virtual std::optional<Answer> answer() = 0;
+};
+using LookupFactory = std::function<std::unique_ptr<TableLookup>()>;
+
+/// One value of 'connector'. What it does not override it cannot do, and says so.
+class TableConnector {
+ public:
+  virtual ~TableConnector() = default;
+  /// With those of its formats; without those that all tables have. The other functions get tables that keep these rules.
+  virtual OptionRules options(const TableSpec& table) const = 0;
+  virtual ReadFacts reading(const TableSpec& table) const;
+  virtual GraphNode source(const TableSpec& table, const ReadPlan& plan) const;
+  virtual LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const;
+  virtual WriteFacts writing(const TableSpec& table) const;
+  virtual GraphNode sink(const TableSpec& table, const WritePlan& plan) const;
+};
+using TableConnectorPtr = std::shared_ptr<const TableConnector>;  // owned by lists and by tables
+
+/// The connectors that a program has. A value.
+struct TableConnectors {
+  std::map<std::string, TableConnectorPtr> by_name;
+  /// Asked for a table whose connector is not listed, and for a 'filesystem' whose path is a URL of another store. Null if there is none.
+  std::function<TableConnectorPtr(const TableSpec& table)> load = {};
+  /// If not empty, nothing goes to any sink: what it would get is written to files in a folder of its name below this one.
+  std::string rows_to = {};
+};
+
+/// filesystem, datagen, nexmark, print and blackhole.
+TableConnectors builtin_connectors();
+
+/// A table with its connector. A value.
+class ConnectedTable {
+ public:
+  ConnectedTable(TableSpec table, const TableConnectors& connectors);
+
+  const TableSpec& spec() const { return table_; }
+  /// The value of 'connector'.
+  const std::string& connector() const { return name_; }
+  const std::vector<OptionNotice>& notices() const { return notices_; }
+
+  ReadFacts reading() const;
+  /// Without a name. Its operator is a ReadSplits, whose batches have no event times.
+  GraphNode source(const ReadPlan& plan) const;
+  LookupFactory lookup(const LookupPlan& plan) const;
+
+  WriteFacts writing() const;
+  GraphNode sink(const WritePlan& plan) const;
+
+ private:
+  TableSpec table_;
+  std::string name_;
+  TableConnectorPtr connector_;
+  std::string rows_to_;
+  std::vector<OptionNotice> notices_;
+};
+
+}  // namespace weir::rows
