@@ -1,0 +1,18 @@
+// Filters rows and computes new columns of them: WHERE and the list of a SELECT. Rows keep their order, times and signs. It has no state.
+#pragma once
+
+#include <weir/dataflow/operator.hpp>
+#include <weir/rows/expression.hpp>
+#include <weir/rows/row_batch.hpp>
+
+namespace weir::rows {
+
+struct CalcSpec {
+  Expression condition;  // TRUE: all rows
+  Expressions results;
+  RowTypePtr output;  // a field for each result
+};
+
+OperatorFactory calc_operator(CalcSpec spec);
+
+}  // namespace weir::rows

@@ -1,0 +1,44 @@
+// Values as the text that CAST(x AS STRING) gives in Flink, and such texts as values. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <weir/rows/time_zone.hpp>
+#include <weir/rows/vector.hpp>
+
+namespace weir::rows {
+
+/// An entry of any type: TRUE, 4.90, 1.0E-4, 2025-05-06 08:00:26.500, [1, NULL], {a=1}, (1, a), NULL.
+void append_value(std::string& out, const Vector& vector, std::size_t row, const DataType& type, const TimeZone& zone);
+
+/// As Java writes them: 100.0, 1.0E7, NaN, -Infinity.
+void append_real(std::string& out, double value);
+void append_real(std::string& out, float value);
+void append_date(std::string& out, std::int64_t days);
+/// With `precision` digits of the second.
+void append_time(std::string& out, std::int32_t ms_of_day, int precision);
+
+/// A timestamp of either storage.
+struct Moment {
+  std::int64_t ms = 0;
+  std::int32_t nanos = 0;  // of the millisecond
+
+  static Moment of_nanos(Int128 nanos);
+  Int128 all_nanos() const { return Int128{ms} * 1'000'000 + nanos; }
+};
+void append_timestamp(std::string& out, Moment moment, int precision);
+
+// Each is empty for a text that CAST does not take.
+std::optional<bool> boolean_from(std::string_view text);
+/// Cuts off a fraction.
+std::optional<std::int64_t> integer_from(std::string_view text);
+std::optional<double> double_from(std::string_view text);
+std::optional<float> float_from(std::string_view text);
+std::optional<std::int32_t> date_from(std::string_view text);
+std::optional<std::int32_t> time_from(std::string_view text);
+std::optional<Moment> timestamp_from(std::string_view text);
+
+}  // namespace weir::rows
