@@ -1,0 +1,177 @@
+#include <weir/rows/characters.hpp>
+
+#include <algorithm>
+#include <array>
+#include <clocale>
+#include <cwctype>
+#include <utility>
+
+#include <weir/base/result.hpp>
+
+namespace weir::rows::characters {
+
+namespace {
+
+constexpr char32_t kFirstSurrogate = 0xd800;
+constexpr char32_t kFirstLowSurrogate = 0xdc00;
+constexpr char32_t kLastSurrogate = 0xdfff;
+constexpr char32_t kFirstOfTwoUnits = 0x10000;
+
+/// Letters whose capital is several letters. Those of polytonic Greek are left out.
+constexpr std::array<std::pair<char32_t, std::string_view>, 18> kLongCapitals{{{U'ß', "SS"},
+                                                                               {U'ŉ', "ʼN"},
+                                                                               {U'ǰ', "J\u030c"},
+                                                                               {U'\u0390', "Ι\u0308\u0301"},
+                                                                               {U'\u03b0', "Υ\u0308\u0301"},
+                                                                               {U'և', "ԵՒ"},
+                                                                               {U'ẖ', "H\u0331"},
+                                                                               {U'ẗ', "T\u0308"},
+                                                                               {U'ẘ', "W\u030a"},
+                                                                               {U'ẙ', "Y\u030a"},
+                                                                               {U'ẚ', "Aʾ"},
+                                                                               {U'ﬀ', "FF"},
+                                                                               {U'ﬁ', "FI"},
+                                                                               {U'ﬂ', "FL"},
+                                                                               {U'ﬃ', "FFI"},
+                                                                               {U'ﬄ', "FFL"},
+                                                                               {U'ﬅ', "ST"},
+                                                                               {U'ﬆ', "ST"}}};
+
+/// The C library's tables of Unicode, whatever the locale of the process.
+locale_t unicode_locale() {
+  static auto* const locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  if (locale == nullptr) throw PermanentFailure("the case of letters beyond ASCII needs the locale C.UTF-8, which this system lacks");
+  return locale;
+}
+
+bool has_case(char32_t character) { return iswupper_l(character, unicode_locale()) != 0 || iswlower_l(character, unicode_locale()) != 0; }
+
+}  // namespace
+
+std::size_t count(std::string_view text) {
+  if (is_ascii(text)) return text.size();
+  return 1 + static_cast<std::size_t>(std::ranges::count_if(text.substr(1), [](char c) { return !continues(c); }));
+}
+
+std::string_view first(std::string_view text, std::size_t n) {
+  if (n >= text.size()) return text;
+  if (is_ascii(text.substr(0, n + 1))) return text.substr(0, n);
+  std::size_t at = 0;
+  for (; n > 0 && at < text.size(); --n) at = next(text, at);
+  return text.substr(0, at);
+}
+
+std::string_view last(std::string_view text, std::size_t n) {
+  if (n >= text.size()) return text;
+  if (is_ascii(text.substr(text.size() - n))) return text.substr(text.size() - n);
+  std::size_t at = text.size();
+  for (; n > 0 && at > 0; --n) at = previous(text, at);
+  return text.substr(at);
+}
+
+char32_t take(std::string_view& text) {
+  const auto lead = static_cast<unsigned char>(text[0]);
+  const std::size_t size = lead < 0xc2 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 1;
+  char32_t character = size == 1 ? lead : lead & (0x7fU >> size);
+  std::size_t taken = 1;
+  for (; taken < size && taken < text.size() && continues(text[taken]); ++taken) character = character << 6 | (text[taken] & 0x3f);
+  text.remove_prefix(taken);
+  constexpr std::array<char32_t, 5> kLeast{0, 0, 0x80, 0x800, kFirstOfTwoUnits};
+  if (size == 1) return lead < 0x80 ? character : kReplacement;
+  const bool is_surrogate = character >= kFirstSurrogate && character <= kLastSurrogate;
+  return taken < size || character < kLeast[size] || character > 0x10ffff || is_surrogate ? kReplacement : character;
+}
+
+void append(std::string& out, char32_t character) {
+  if (character < 0x80) return out.push_back(static_cast<char>(character));
+  const int more = character < 0x800 ? 1 : character < kFirstOfTwoUnits ? 2 : 3;
+  out.push_back(static_cast<char>(0xff80U >> more | character >> 6 * more));
+  for (int i = more - 1; i >= 0; --i) out.push_back(static_cast<char>(0x80 | (character >> 6 * i & 0x3f)));
+}
+
+void append_valid(std::string& out, std::string_view bytes) {
+  if (is_ascii(bytes)) out += std::exchange(bytes, {});
+  while (!bytes.empty()) append(out, take(bytes));
+}
+
+std::size_t find(std::string_view text, std::string_view part, std::size_t from) {
+  constexpr std::size_t kShortBytes = 16;  // up to here looking for the first byte is faster than what memmem prepares
+  if (part.size() == 1) return text.find(part[0], from);
+  if (part.size() <= kShortBytes || from >= text.size()) return text.find(part, from);
+  const void* const found = memmem(text.data() + from, text.size() - from, part.data(), part.size());
+  return found == nullptr ? std::string_view::npos : static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+}
+
+std::string_view trimmed(std::string_view text) {
+  while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ') text.remove_prefix(1);
+  while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ') text.remove_suffix(1);
+  return text;
+}
+
+bool starts_without_case(std::string_view text, std::string_view ascii_start) {
+  return std::ranges::equal(text.substr(0, ascii_start.size()), ascii_start, {}, lower, lower);
+}
+
+void append_upper(std::string& out, std::string_view text) {
+  while (!text.empty()) {
+    const char32_t character = take(text);
+    if (character < 0x80) {
+      out += upper(static_cast<char>(character));
+      continue;
+    }
+    const auto* const known = std::ranges::find(kLongCapitals, character, [](const auto& entry) { return entry.first; });
+    if (known != kLongCapitals.end()) out += known->second;
+    else append(out, towupper_l(character, unicode_locale()));
+  }
+}
+
+void append_lower(std::string& out, std::string_view text) {
+  for (char32_t before = 0; !text.empty();) {
+    const char32_t character = take(text);
+    std::string_view rest = text;
+    if (character < 0x80) out += lower(static_cast<char>(character));
+    else if (character == U'İ') out += "i\u0307";
+    else if (character == U'Σ' && has_case(before) && (rest.empty() || !has_case(take(rest)))) out += "ς";
+    else append(out, towlower_l(character, unicode_locale()));
+    before = character;
+  }
+}
+
+bool is_alphabetic(char32_t character) {
+  return character < 0x80 ? is_letter(static_cast<char>(character)) : iswalpha_l(character, unicode_locale()) != 0;
+}
+
+int compare_as_utf16(std::string_view a, std::string_view b) {
+  const auto [in_a, in_b] = std::ranges::mismatch(a, b);
+  if (in_a == a.end() || in_b == b.end()) return (in_a != a.end() ? 1 : 0) - (in_b != b.end() ? 1 : 0);
+  // Characters from U+E000 to U+FFFF, which begin with these two bytes, come after surrogates.
+  const auto rank = [](char c) { return static_cast<unsigned char>(c) + (c == '\xee' || c == '\xef' ? 0x100 : 0); };
+  return rank(*in_a) - rank(*in_b);
+}
+
+std::u16string to_utf16(std::string_view text) {
+  std::u16string units;
+  while (!text.empty()) {
+    const char32_t character = take(text);
+    if (character >= kFirstOfTwoUnits) units += static_cast<char16_t>(kFirstSurrogate + ((character - kFirstOfTwoUnits) >> 10));
+    units += static_cast<char16_t>(character >= kFirstOfTwoUnits ? kFirstLowSurrogate + (character & 0x3ff) : character);
+  }
+  return units;
+}
+
+void append_utf16(std::string& out, std::u16string_view units, char32_t lone) {
+  for (std::size_t i = 0; i < units.size(); ++i) {
+    const char32_t unit = units[i];
+    const char32_t following = i + 1 < units.size() ? units[i + 1] : 0;
+    if (unit < kFirstSurrogate || unit > kLastSurrogate) {
+      append(out, unit);
+    } else if (unit < kFirstLowSurrogate && following >= kFirstLowSurrogate && following <= kLastSurrogate) {
+      append(out, kFirstOfTwoUnits + ((unit - kFirstSurrogate) << 10) + (following - kFirstLowSurrogate));
+      ++i;
+    } else {
+      append(out, lone);
+    }
+  }
+}
+
+}  // namespace weir::rows::characters

@@ -1,0 +1,85 @@
+// Texts are UTF-8, and SQL counts their characters. Most are ASCII, where a character is a byte, so each function here tries that first.
+// Bytes that are no UTF-8 do no harm: a character is a byte that continues none, with those that continue it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <string>
+#include <string_view>
+
+namespace weir::rows::characters {
+
+/// What stands for bytes that are no character.
+inline constexpr char32_t kReplacement = 0xfffd;
+
+constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
+constexpr bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
+constexpr bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
+constexpr bool is_letter(char c) { return is_upper(c) || is_lower(c); }
+constexpr char lower(char c) { return is_upper(c) ? static_cast<char>(c + ('a' - 'A')) : c; }
+constexpr char upper(char c) { return is_lower(c) ? static_cast<char>(c - ('a' - 'A')) : c; }
+constexpr bool continues(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
+
+/// -1 for what is no hexadecimal digit.
+constexpr int hex_value(char c) { return is_digit(c) ? c - '0' : lower(c) >= 'a' && lower(c) <= 'f' ? lower(c) - 'a' + 10 : -1; }
+
+inline bool is_ascii(std::string_view text) {
+  std::uint64_t seen = 0;
+  std::size_t i = 0;
+  for (std::uint64_t word = 0; i + sizeof word <= text.size(); i += sizeof word) {
+    std::memcpy(&word, text.data() + i, sizeof word);
+    seen |= word;
+  }
+  for (; i < text.size(); ++i) seen |= static_cast<unsigned char>(text[i]);
+  return (seen & 0x8080808080808080) == 0;
+}
+
+std::size_t count(std::string_view text);
+
+/// Where the character after the one at `at` begins.
+inline std::size_t next(std::string_view text, std::size_t at) {
+  for (++at; at < text.size() && continues(text[at]);) ++at;
+  return at;
+}
+
+/// Where the character before `at` begins; `at` is not 0.
+inline std::size_t previous(std::string_view text, std::size_t at) {
+  for (--at; at > 0 && continues(text[at]);) --at;
+  return at;
+}
+
+/// The first, or all but the first, or the last `n` characters, as far as there are any.
+std::string_view first(std::string_view text, std::size_t n);
+inline std::string_view after(std::string_view text, std::size_t n) { return text.substr(first(text, n).size()); }
+std::string_view last(std::string_view text, std::size_t n);
+
+/// Takes the first character off a text that is not empty.
+char32_t take(std::string_view& text);
+void append(std::string& out, char32_t character);
+
+/// Appends bytes, with kReplacement for those that are no UTF-8.
+void append_valid(std::string& out, std::string_view bytes);
+
+/// As string_view::find, but in linear time.
+std::size_t find(std::string_view text, std::string_view part, std::size_t from = 0);
+
+/// As Java's String.trim: without blanks and control characters at its ends.
+std::string_view trimmed(std::string_view text);
+
+bool starts_without_case(std::string_view text, std::string_view ascii_start);
+
+/// By Unicode's rules for no particular language: ß becomes SS, and Σ at the end of a word ς.
+void append_upper(std::string& out, std::string_view text);
+void append_lower(std::string& out, std::string_view text);
+bool is_alphabetic(char32_t character);
+
+/// Below, at or above 0 in the order of Java's strings, which is that of UTF-16.
+int compare_as_utf16(std::string_view a, std::string_view b);
+
+/// As Java holds a text.
+std::u16string to_utf16(std::string_view text);
+/// A surrogate without its partner becomes `lone`.
+void append_utf16(std::string& out, std::u16string_view units, char32_t lone = '?');
+
+}  // namespace weir::rows::characters

@@ -1,0 +1,124 @@
+#include <weir/rows/regex.hpp>
+
+#include <algorithm>
+#include <array>
+#include <new>
+
+#define PCRE2_CODE_UNIT_WIDTH 8
+#include <pcre2.h>
+
+#include <weir/base/result.hpp>
+#include <weir/rows/characters.hpp>
+#include <weir/rows/regex_translation.hpp>
+
+namespace weir::rows {
+
+namespace {
+
+/// For backtracking. Java's stack ends sooner.
+constexpr std::size_t kMostRegexStackBytes = 64 << 20;
+
+/// The mistakes that are mistakes in Java too.
+constexpr std::array kRegexMistakes{PCRE2_ERROR_QUANTIFIER_OUT_OF_ORDER,     PCRE2_ERROR_MISSING_SQUARE_BRACKET,
+                                    PCRE2_ERROR_CLASS_RANGE_ORDER,           PCRE2_ERROR_QUANTIFIER_INVALID,
+                                    PCRE2_ERROR_MISSING_CLOSING_PARENTHESIS, PCRE2_ERROR_UNMATCHED_CLOSING_PARENTHESIS,
+                                    PCRE2_ERROR_CLASS_INVALID_RANGE,         PCRE2_ERROR_DUPLICATE_SUBPATTERN_NAME};
+
+template <class T>
+using PcreOwner = std::unique_ptr<T, void (*)(T*)>;
+
+template <class T>
+PcreOwner<T> pcre_owned(T* made, void (*free)(T*)) {
+  if (made == nullptr) throw std::bad_alloc();
+  return {made, free};
+}
+
+std::string pcre_message(int code) {
+  std::array<PCRE2_UCHAR, 256> message{};
+  pcre2_get_error_message(code, message.data(), message.size());
+  return reinterpret_cast<const char*>(message.data());
+}
+
+}  // namespace
+
+struct Regex::Compiled {
+  std::string pattern;
+  TranslatedRegex translated;
+  PcreOwner<pcre2_code> code;
+  bool is_machine_code = pcre2_jit_compile(code.get(), PCRE2_JIT_COMPLETE) == 0;
+  PcreOwner<pcre2_match_data> match = pcre_owned(pcre2_match_data_create_from_pattern(code.get(), nullptr), pcre2_match_data_free);
+  PcreOwner<pcre2_match_context> context = pcre_owned(pcre2_match_context_create(nullptr), pcre2_match_context_free);
+  PcreOwner<pcre2_jit_stack> stack{nullptr, pcre2_jit_stack_free};  // made when that of the thread does not suffice
+  const PCRE2_SIZE* offsets = pcre2_get_ovector_pointer(match.get());
+  std::size_t groups_set = 0;
+};
+
+Regex::Regex(std::string_view pattern) {
+  std::optional<TranslatedRegex> translated = translate_regex(pattern);
+  if (!translated) return;
+  const auto context = pcre_owned(pcre2_compile_context_create(nullptr), pcre2_compile_context_free);
+  pcre2_set_newline(context.get(), PCRE2_NEWLINE_ANYCRLF);
+  const std::uint32_t options = PCRE2_UTF | PCRE2_MATCH_INVALID_UTF | (translated->unicode_classes ? PCRE2_UCP : 0);
+  int error = 0;
+  PCRE2_SIZE place = 0;
+  pcre2_code* const code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(translated->pattern.data()), translated->pattern.size(), options,
+                                         &error, &place, context.get());
+  if (code == nullptr && std::ranges::find(kRegexMistakes, error) != kRegexMistakes.end()) return;
+  if (code == nullptr)
+    throw PermanentFailure("Weir cannot run the regular expression '" + std::string(pattern) + "': " + pcre_message(error));
+  compiled_ = std::make_unique<Compiled>(Compiled{std::string(pattern), std::move(*translated), pcre_owned(code, pcre2_code_free)});
+  pcre2_set_match_limit(compiled_->context.get(), kMostRegexSteps);
+  pcre2_set_heap_limit(compiled_->context.get(), kMostRegexStackBytes >> 10);
+}
+
+Regex::Regex(Regex&&) noexcept = default;
+Regex& Regex::operator=(Regex&&) noexcept = default;
+Regex::~Regex() = default;
+
+std::size_t Regex::groups() const { return is_valid() ? pcre2_get_ovector_count(compiled_->match.get()) - 1 : 0; }
+
+bool Regex::find_from(std::string_view text, std::size_t from) {
+  if (!is_valid()) return false;
+  Compiled& compiled = *compiled_;
+  text_ = text.data() == nullptr ? "" : text;
+  if (const TranslatedRegex& hints = compiled.translated; !hints.landmark.empty()) {
+    std::size_t at = characters::find(text_, hints.landmark, from);
+    if (at == std::string_view::npos) return false;
+    if (hints.most_before_landmark) from = at - characters::last(text_.substr(from, at - from), *hints.most_before_landmark).size();
+  }
+  const auto search = [&] {
+    const auto* const subject = reinterpret_cast<PCRE2_SPTR>(text_.data());
+    return (compiled.is_machine_code ? pcre2_jit_match : pcre2_match)(compiled.code.get(), subject, text_.size(), from, 0,
+                                                                      compiled.match.get(), compiled.context.get());
+  };
+  int found = search();
+  if (found == PCRE2_ERROR_JIT_STACKLIMIT && !compiled.stack) {
+    compiled.stack = pcre_owned(pcre2_jit_stack_create(1 << 20, kMostRegexStackBytes, nullptr), pcre2_jit_stack_free);
+    pcre2_jit_stack_assign(compiled.context.get(), nullptr, compiled.stack.get());
+    found = search();
+  }
+  if (found == PCRE2_ERROR_NOMATCH) return false;
+  if (found < 0) {
+    throw PermanentFailure("the regular expression '" + compiled.pattern + "' backtracks too much in a text of " +
+                           std::to_string(text.size()) + " bytes (" + pcre_message(found) + "); avoid repetitions inside repetitions");
+  }
+  compiled.groups_set = static_cast<std::size_t>(found);
+  return true;
+}
+
+bool Regex::find_next() {
+  if (end() > begin()) return find_from(text_, end());
+  return end() < text_.size() && find_from(text_, characters::next(text_, end()));
+}
+
+std::size_t Regex::begin() const { return compiled_->offsets[0]; }
+std::size_t Regex::end() const { return compiled_->offsets[1]; }
+
+std::optional<std::string_view> Regex::group(std::size_t number) const {
+  if (number >= compiled_->groups_set) return std::nullopt;
+  const PCRE2_SIZE* const bounds = compiled_->offsets + 2 * number;
+  if (bounds[0] == PCRE2_UNSET) return std::nullopt;
+  return text_.substr(bounds[0], bounds[1] - bounds[0]);
+}
+
+}  // namespace weir::rows

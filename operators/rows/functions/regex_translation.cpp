@@ -1,0 +1,252 @@
+#include <weir/rows/regex_translation.hpp>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include <weir/rows/characters.hpp>
+
+namespace weir::rows {
+
+namespace {
+
+/// Classes inside classes; PCRE2 takes 250 levels of parentheses.
+constexpr int kDeepestRegexClass = 50;
+
+/// Java's names of properties, and what they are inside a class of PCRE2.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 29> kRegexProperties{
+    {{"Lower", "[:lower:]"},
+     {"Upper", "[:upper:]"},
+     {"ASCII", "[:ascii:]"},
+     {"Alpha", "[:alpha:]"},
+     {"Digit", "[:digit:]"},
+     {"Alnum", "[:alnum:]"},
+     {"Punct", "[:punct:]"},
+     {"Graph", "[:graph:]"},
+     {"Print", "[:print:]"},
+     {"Blank", "[:blank:]"},
+     {"Cntrl", "[:cntrl:]"},
+     {"XDigit", "[:xdigit:]"},
+     {"Space", "[:space:]"},
+     {"javaLowerCase", "\\p{Ll}"},
+     {"javaUpperCase", "\\p{Lu}"},
+     {"javaLetter", "\\p{L}"},
+     {"javaDigit", "\\p{Nd}"},
+     {"javaLetterOrDigit", "\\p{L}\\p{Nd}"},
+     {"javaWhitespace", "\\p{Xsp}"},
+     {"IsLetter", "\\p{L}"},
+     {"IsDigit", "\\p{Nd}"},
+     {"IsPunctuation", "\\p{P}"},
+     {"IsControl", "\\p{Cc}"},
+     {"LC", "\\p{L&}"},
+     {"InBasicLatin", "[:ascii:]"},
+     {"InCombiningDiacriticalMarks", "\\x{300}-\\x{36f}"},
+     {"InGreek", "\\x{370}-\\x{3ff}"},
+     {"InCyrillic", "\\x{400}-\\x{4ff}"},
+     {"InCJKUnifiedIdeographs", "\\x{4e00}-\\x{9fff}"}}};
+
+class RegexTranslator {
+ public:
+  explicit RegexTranslator(std::string_view pattern) : whole_(pattern), rest_(pattern) {}
+
+  std::optional<TranslatedRegex> run() {
+    while (!rest_.empty() && valid_) translate_next();
+    end_run();
+    if (!has_landmarks_) result_.landmark.clear();
+    return valid_ ? std::optional(std::move(result_)) : std::nullopt;
+  }
+
+ private:
+  bool take(std::string_view start) {
+    if (!rest_.starts_with(start)) return false;
+    rest_.remove_prefix(start.size());
+    return true;
+  }
+
+  std::string_view take_bytes(std::size_t size) {
+    const std::string_view taken = rest_.substr(0, size);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+
+  std::string_view take_until(std::string_view end) {
+    const std::string_view taken = take_bytes(rest_.find(end));
+    take(end);
+    return taken;
+  }
+
+  void translate_next() {
+    const char c = rest_[0];
+    if (std::string_view("\\[(){|*+?.^$").find(c) == std::string_view::npos) return add_literal();
+    end_run();
+    rest_.remove_prefix(1);
+    std::string& out = result_.pattern;
+    if (c == '\\') {
+      out += escape();
+    } else if (c == '[') {
+      out += class_of(1);
+    } else {
+      out += c;
+      if (c == '(') open_group();
+      if (c == ')') --depth_;
+      if (c == '|' && depth_ == 0) has_landmarks_ = false;
+      if (c == '*' || c == '+' || c == '{') is_bounded_ = false;
+      if (c == '{') valid_ = !rest_.empty() && characters::is_digit(rest_[0]) && rest_.find('}') != std::string_view::npos;
+      if (c == '{') out.append(take_until("}")) += '}';
+    }
+  }
+
+  void add_literal() {
+    const std::size_t before = whole_.size() - rest_.size();
+    const std::string_view character = take_bytes(characters::next(rest_, 0));
+    result_.pattern += character;
+    if (depth_ > 0 || rest_.starts_with('?') || rest_.starts_with('*') || rest_.starts_with('{')) return;
+    // Without repetition, no byte of a pattern matches more than a character.
+    if (run_.empty()) most_before_run_ = is_bounded_ ? std::optional(before) : std::nullopt;
+    run_ += character;
+  }
+
+  void end_run() {
+    if (run_.size() > result_.landmark.size()) {
+      result_.landmark = run_;
+      result_.most_before_landmark = most_before_run_;
+    }
+    run_.clear();
+  }
+
+  void open_group() {
+    ++depth_;
+    if (rest_.starts_with('*')) valid_ = false;
+    if (!take("?")) return;
+    result_.pattern += '?';
+    if (!rest_.empty() && std::string_view(":=!<>").find(rest_[0]) != std::string_view::npos) return;
+    has_landmarks_ = false;
+    for (const char flag : take_bytes(rest_.find_first_not_of("idmsuxU-"))) {
+      if (flag == 'U') result_.unicode_classes = true;
+      else if (flag != 'u' && flag != 'd') result_.pattern += flag;
+    }
+    if (!rest_.starts_with(':') && !rest_.starts_with(')')) valid_ = false;
+  }
+
+  /// What follows a backslash outside of classes.
+  std::string escape() {
+    const std::string word = "[\\p{L}\\p{Nd}_]";
+    if (take("b")) return "(?:(?<=" + word + ")(?!" + word + ")|(?<!" + word + ")(?=" + word + "))";
+    if (take("B")) return "(?:(?<=" + word + ")(?=" + word + ")|(?<!" + word + ")(?!" + word + "))";
+    if (take("p")) return '[' + property() + ']';
+    if (take("P")) return "[^" + property() + ']';
+    if (rest_.empty() || std::string_view("123456789kAGZzRX").find(rest_[0]) == std::string_view::npos) return plain_escape();
+    has_landmarks_ = false;
+    return '\\' + std::string(take_bytes(1));
+  }
+
+  /// Those that mean the same inside a class.
+  std::string plain_escape() {
+    if (rest_.empty()) valid_ = false;
+    if (take("Q")) return "\\Q" + std::string(take_until("\\E")) + "\\E";
+    if (take("x{")) return "\\x{" + std::string(take_until("}")) + '}';
+    if (take("x")) return "\\x{" + std::string(take_digits(2)) + '}';
+    if (take("u")) return unicode_escape();
+    if (take("c")) return "\\c" + std::string(take_bytes(1));
+    if (take("N")) return "\\N{" + std::string(take_until("}")) + '}';
+    if (take("0")) {
+      const std::size_t most = !rest_.empty() && rest_[0] <= '3' ? 3 : 2;
+      const std::string_view digits = take_bytes(std::min(most, rest_.find_first_not_of("01234567")));
+      if (digits.empty()) valid_ = false;
+      return "\\o{" + std::string(digits) + '}';
+    }
+    if (!valid_) return {};
+    const char c = rest_[0];
+    const bool is_known = std::string_view("dDsSwWhHvVtnrfae").find(c) != std::string_view::npos;
+    if ((characters::is_letter(c) || characters::is_digit(c)) && !is_known) valid_ = false;
+    return '\\' + std::string(take_bytes(characters::next(rest_, 0)));
+  }
+
+  std::string_view take_digits(std::size_t count) {
+    const std::string_view digits = take_bytes(count);
+    if (digits.size() < count || std::ranges::any_of(digits, [](char c) { return characters::hex_value(c) < 0; })) valid_ = false;
+    return digits;
+  }
+
+  std::string unicode_escape() {
+    const auto unit = [&] {
+      unsigned value = 0;
+      for (const char c : take_digits(4)) value = value * 16 + (characters::hex_value(c) & 15);
+      return value;
+    };
+    unsigned character = unit();
+    if (character >= 0xd800 && character < 0xdc00 && take("\\u")) character = 0x10000 + ((character & 0x3ff) << 10) + (unit() & 0x3ff);
+    std::string out = "\\o{";
+    for (int shift = 18; shift >= 0; shift -= 3) out += static_cast<char>('0' + (character >> shift & 7));
+    return out + '}';
+  }
+
+  std::string property() {
+    std::string_view name = take("{") ? take_until("}") : take_bytes(1);
+    for (const auto& [java, pcre] : kRegexProperties) {
+      if (name == java) return std::string(pcre);
+    }
+    if (name.starts_with("Is")) name.remove_prefix(2);
+    if (name.starts_with("gc=") || name.starts_with("sc=") || name.starts_with("script=")) name.remove_prefix(name.find('=') + 1);
+    // A bare script would take in the characters that it shares with others.
+    const bool is_script = name.size() > 2 && name != "Alphabetic" && name != "Ideographic" && name != "Lowercase" && name != "Uppercase" &&
+                           name != "White_Space" && !name.starts_with("Emoji");
+    return (is_script ? "\\p{sc:" : "\\p{") + std::string(name) + '}';
+  }
+
+  /// What follows an opening bracket. PCRE2 has no classes inside classes, so those become alternatives and looks ahead.
+  std::string class_of(int depth) {
+    const bool negated = take("^");
+    std::string conditions;
+    std::vector<std::string> inner;
+    std::string members;
+    const auto any_of_them = [&] {
+      std::string any = members.empty() ? "" : '[' + std::exchange(members, {}) + ']';
+      for (const std::string& other : std::exchange(inner, {})) any += (any.empty() ? "" : "|") + other;
+      return any.empty() ? "(?s:.)" : "(?:" + any + ')';
+    };
+    for (bool is_first = true; is_first || !take("]"); is_first = false) {
+      if (rest_.empty() || depth > kDeepestRegexClass) valid_ = false;
+      if (!valid_) return {};
+      if (take("[")) inner.push_back(class_of(depth + 1));
+      else if (take("&&")) conditions += "(?=" + any_of_them() + ')';
+      else if (take("\\P")) inner.push_back("[^" + property() + ']');
+      else members += class_member();
+    }
+    if (conditions.empty() && inner.empty()) return (negated ? "[^" : "[") + members + ']';
+    const std::string all = conditions + any_of_them();
+    return negated ? "(?:(?!" + all + ")(?s:.))" : "(?:" + all + ')';
+  }
+
+  /// A character, a range or a named set.
+  std::string class_member() {
+    if (take("\\p")) return property();
+    const bool is_set = rest_.size() > 1 && rest_[0] == '\\' && std::string_view("dDsSwWhHvV").find(rest_[1]) != std::string_view::npos;
+    std::string member = class_character();
+    if (!is_set && rest_.size() > 1 && rest_[1] != ']' && rest_[1] != '[' && take("-")) member += '-' + class_character();
+    return member;
+  }
+
+  std::string class_character() {
+    if (take("\\")) return plain_escape();
+    const std::string character(take_bytes(characters::next(rest_, 0)));
+    return std::string_view("]^-:.=").find(character[0]) == std::string_view::npos ? character : '\\' + character;
+  }
+
+  std::string_view whole_;
+  std::string_view rest_;
+  TranslatedRegex result_;
+  bool valid_ = true;
+  int depth_ = 0;  // of parentheses
+  bool has_landmarks_ = true;
+  bool is_bounded_ = true;  // nothing so far may repeat
+  std::string run_;         // the newest characters that a match must have side by side
+  std::optional<std::size_t> most_before_run_;
+};
+
+}  // namespace
+
+std::optional<TranslatedRegex> translate_regex(std::string_view java_pattern) { return RegexTranslator(java_pattern).run(); }
+
+}  // namespace weir::rows
