@@ -1,0 +1,103 @@
+// Makes relations of queries. A SELECT is bound on a Block that grows clause by clause:
+//
+//   FROM -> WHERE -> GROUP BY -> HAVING -> OVER -> QUALIFY -> the list -> DISTINCT -> ORDER BY and LIMIT
+//
+// Subqueries and OVER add columns at the end of the block's relation, so what was bound before stays valid. The clauses that need
+// operators with state are bound by the functions of clauses.hpp, which call back here. All functions throw SqlError. One thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <weir/sql/scope.hpp>
+
+namespace weir::rows {
+struct TableConnectors;
+}
+
+namespace weir::sql {
+
+struct Grouping;
+class NamedRelations;
+
+/// In what is bound within a subquery, column kOuterColumns + i is column i of the enclosing block's relation.
+inline constexpr std::uint32_t kOuterColumns = 1U << 24U;
+bool has_outer_columns(const Expression& expression);
+
+/// A SELECT as far as it is bound.
+struct Block {
+  RelationPtr relation;
+  Scope scope = {};
+  const Block* outer = nullptr;  // of a subquery: where names are looked for next
+  /// Of a correlated subquery: the columns that must equal values of the enclosing row. Whatever looks at several rows (GROUP BY,
+  /// DISTINCT, OVER, LIMIT) does so for each value of these by itself.
+  ColumnList correlation = {};
+  /// Behind GROUP BY, where `scope` is still that of the rows that were grouped.
+  std::shared_ptr<const Grouping> grouping = {};
+};
+
+/// A query that may name columns of an enclosing one, as a relation that does not. For a row of the enclosing block, it gives `values`
+/// for each row of `relation` for which `condition` is TRUE. In both, columns are numbered as in a join: the enclosing relation's as it
+/// was at the call, then those of `relation`.
+struct Subquery {
+  RelationPtr relation;
+  Expression condition;  // TRUE if it is not correlated
+  Expressions values;    // mostly just columns
+  std::vector<std::string> names;
+  /// Of an aggregate without GROUP BY, HAVING and LIMIT, else empty: its `values` where `relation` has no such row, such as 0 for COUNT.
+  Expressions values_of_no_rows = {};
+};
+
+class QueryBinder {
+ public:
+  /// Borrows all.
+  QueryBinder(const Catalog& catalog, const ScriptSettings& settings, NamedRelations& named, std::vector<Notice>& notices);
+  QueryBinder(const QueryBinder&) = delete;
+  QueryBinder& operator=(const QueryBinder&) = delete;
+  ~QueryBinder();
+
+  const ScriptSettings& settings() const { return settings_; }
+  const ExpressionContext& context() const { return context_; }
+  const rows::Session& session() const { return context_.session; }
+  void notice(const Place& place, std::string message);
+
+  /// A query that names no column of another. The result's columns have the names that it gives them.
+  RelationPtr bind_query(const syntax::Query& query);
+  /// Throws for a kind of correlation that cannot be made a join.
+  Subquery bind_subquery(const syntax::Query& query, const Block& outer);
+  /// A table, a join or whatever else follows FROM, under its alias. `outer` is passed on to the result.
+  Block bind_from(const syntax::From& from, const Block* outer);
+  /// The same for a From of the kind Table, whose `as_of` it leaves to the caller. Of a table of the catalog, see scan.hpp.
+  Block bind_table(const syntax::From& from, const Block* outer);
+  /// The names of some values under the alias, and the aliases of columns, that `from` has.
+  static Scope scope_of(const syntax::From& from, const Expressions& values, const std::vector<std::string>& names);
+
+  /// Over the block's relation, which subqueries in it make wider. `clause` is for messages: "ON". Aggregates are refused unless the block
+  /// is grouped, and so are OVER and the columns of an enclosing query.
+  Expression bind(const syntax::Expr& expression, Block& block, std::string_view clause);
+  Expression bind_condition(const syntax::Expr& expression, Block& block, std::string_view clause);
+
+ private:
+  friend class SelectBinder;
+  friend class BlockScope;
+  struct With;
+  struct Result;
+
+  Result bind_any(const syntax::Query& query, const Block* outer);
+  Result bind_values(const syntax::Query& query);
+  Result bind_set(const syntax::Query& query);
+  RelationPtr bind_view(const CatalogEntryPtr& view, const Place& place);
+  RelationPtr find_with(const syntax::Path& path);
+  Block bind_derived(const syntax::From& from, const Block* outer);
+  Block bind_unnest(const syntax::From& from, Block left, const syntax::From* join);
+
+  const Catalog& catalog_;
+  const ScriptSettings& settings_;
+  NamedRelations& named_;
+  ExpressionContext context_;
+  With* with_ = nullptr;  // the innermost
+};
+
+}  // namespace weir::sql

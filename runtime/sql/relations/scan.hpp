@@ -1,0 +1,77 @@
+// The rows of a table as its connector reads them, with event times if it has a watermark. Binding a table gives a Calc over a Scan: the
+// Calc has the table's columns, computed ones too, and the Scan offers each stored column and each field within its ROWs as a column
+// of its own, so that pruning columns also prunes fields.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/sql/catalog.hpp>
+#include <weir/sql/relation.hpp>
+#include <weir/tables/table_connector.hpp>
+
+namespace weir::sql {
+
+/// A table with its connector, for reading or for writing.
+struct OpenTable {
+  CatalogEntryPtr entry;
+  std::vector<syntax::Option> options;  // with those of hints
+  rows::ConnectedTable connected;
+
+  /// Throws the error as an SqlError at the option or the column that it is about, or else at `otherwise`.
+  [[noreturn]] void fail(const rows::TableError& error, const Place& otherwise) const;
+};
+
+/// What all scans of a table have in common.
+struct ScannedTable {
+  /// WATERMARK FOR, over the columns of `paths`.
+  struct Watermark {
+    std::string name;
+    Expression time;
+    Expression value;
+  };
+
+  OpenTable table;
+  rows::ReadFacts reading;
+  std::vector<rows::FieldPath> paths = {};  // each stored column in order, then the fields within ROWs
+  rows::Fields fields = {};                 // for each of those, as it is read
+  std::optional<Watermark> watermark = {};
+  bool punctual = false;
+  std::string identity = {};
+};
+
+class Scan final : public Relation {
+ public:
+  struct Spec {
+    std::shared_ptr<const ScannedTable> table;  // owned by its scans
+    /// Numbers of `paths`, ascending; the number of paths stands for the event time, where that is computed.
+    ColumnList columns;
+    Expressions promised = {};  // over `paths`: conditions that every reader applies, so the connector may
+    bool as_upserts = false;
+  };
+
+  Scan(Spec spec, const Place& place);
+
+  const ScannedTable& table() const { return *spec_.table; }
+  const Spec& spec() const { return spec_; }
+  /// What a column is in the table; null for an event time that is computed.
+  const rows::FieldPath* path_of(std::uint32_t column) const;
+  /// With its own columns in the place of the fields of ROWs.
+  Expression with_fields_as_columns(const Expression& expression) const;
+  /// The same rows for readers that all apply these conjuncts; null if the connector has no use for them.
+  RelationPtr promising(const Expressions& conjuncts) const;
+
+  std::string identity() const override;
+  std::vector<ColumnList> needs(const ColumnList&) const override { return {}; }
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
+  RelationPtr as_upserts(const ColumnList& key) const override;
+  Description describe() const override;
+  RowStream build(GraphBuilder& builder) const override;
+
+ private:
+  Spec spec_;
+};
+
+}  // namespace weir::sql
