@@ -1,0 +1,218 @@
+#include <weir/rows/newest_rows.hpp>
+
+#include <algorithm>
+#include <cstring>
+#include <numeric>
+#include <utility>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/row_table.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// Packed rows on their way into a batch.
+class PendingChanges {
+ public:
+  void add(std::string_view row, Sign sign, EventTime time) {
+    ends_.push_back(bytes_.append(row).size());
+    signs_.push_back(sign);
+    times_.push_back(time);
+  }
+  std::size_t size() const { return ends_.size(); }
+
+  RowBatchPtr take(const RowTypePtr& type) {
+    std::vector<std::string_view> rows;
+    std::size_t begin = 0;
+    for (const std::size_t end : ends_) {
+      rows.emplace_back(bytes_.data() + begin, end - begin);
+      begin = end;
+    }
+    std::vector<Vector> columns = vectors_for(type->fields());
+    unpack_rows(rows, columns);
+    RowBatchPtr batch = make_batch(type, share(std::move(columns)), size());
+    if (type->has_signs()) batch->signs = std::move(signs_);
+    batch->times = std::move(times_);
+    *this = {};
+    return batch;
+  }
+
+ private:
+  std::string bytes_;
+  std::vector<std::size_t> ends_;
+  std::vector<Sign> signs_;
+  std::vector<EventTime> times_;
+};
+
+/// What the three have in common: packed rows and keys of each batch, and a table.
+class KeyedRows : public ContextOperator {
+ public:
+  KeyedRows(RowTypePtr type, KeyColumns key) : type_(std::move(type)), key_(std::move(key)) {}
+
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    table_ = &RowTable::declare(context.state(), "rows", {});
+  }
+  bool opens_ahead() const override { return true; }
+
+  void process(BatchPtr batch, std::uint32_t) final {
+    const RowBatch& rows = rows_of(*batch);
+    keys_.assign(rows, key_);
+    packed_.assign(rows.columns, rows.size());
+    table_->prefetch(keys_.all());
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+      time_ = rows.times[row];
+      if (rows.sign(row) > 0) add(keys_[row], packed_[row]);
+      else take_back(keys_[row], packed_[row]);
+    }
+    flush();
+  }
+
+ protected:
+  virtual void add(const RowKey& key, std::string_view row) = 0;
+  virtual void take_back(const RowKey& key, std::string_view row) = 0;
+
+  RowTable& table() { return *table_; }
+  void send(std::string_view row, Sign sign) { pending_.add(row, sign, time_); }
+  std::size_t unsent() const { return pending_.size(); }
+  void flush() {
+    if (unsent() > 0) context().emit(0, pending_.take(type_));
+  }
+
+ private:
+  RowTypePtr type_;
+  KeyColumns key_;
+  RowTable* table_ = nullptr;
+  RowKeys keys_;
+  PackedRows packed_;
+  PendingChanges pending_;
+  EventTime time_ = EventTime::min();  // of the last row
+};
+
+///   entry := key -> row
+class ChangesOfUpserts final : public KeyedRows {
+ public:
+  using KeyedRows::KeyedRows;
+
+ private:
+  void add(const RowKey& key, std::string_view row) override {
+    const auto [slot, is_new] = table().find_or_add(key, row.size());
+    if (!is_new && table().value(slot) == row) return;
+    if (!is_new) send(table().value(slot), -1);
+    table().assign(slot, row);
+    send(row, 1);
+  }
+  void take_back(const RowKey& key, std::string_view) override {
+    const Slot slot = table().find(key);
+    if (slot == kNoSlot) return;
+    send(table().value(slot), -1);
+    table().erase(slot);
+  }
+};
+
+/// A key mostly has one row, and for a moment two.
+///
+///   entry := key -> (row, its size in 4 bytes)*       the newest last
+class UpsertsOfChanges final : public KeyedRows {
+ public:
+  using KeyedRows::KeyedRows;
+
+ private:
+  using Size = std::uint32_t;
+
+  static std::string_view last_of(std::string_view rows) {
+    Size size = 0;
+    std::memcpy(&size, rows.data() + rows.size() - sizeof size, sizeof size);
+    return rows.substr(rows.size() - sizeof size - size, size);
+  }
+
+  void add(const RowKey& key, std::string_view row) override {
+    const Slot slot = table().find_or_add(key).first;
+    const std::size_t before = table().value(slot).size();
+    const auto size = static_cast<Size>(row.size());
+    char* const to = table().resize(slot, before + size + sizeof size).data() + before;
+    std::memcpy(to + row.copy(to, size), &size, sizeof size);
+    send(row, 1);
+  }
+  /// The oldest of equal rows goes, as in Flink.
+  void take_back(const RowKey& key, std::string_view row) override {
+    const Slot slot = table().find(key);
+    if (slot == kNoSlot) return;
+    const std::string_view all = table().value(slot);
+    std::size_t begin = std::string_view::npos;
+    for (std::string_view rest = all; !rest.empty();) {
+      const std::string_view last = last_of(rest);
+      rest.remove_suffix(last.size() + sizeof(Size));
+      if (last == row) begin = rest.size();
+    }
+    if (begin == std::string_view::npos) return;
+    const std::size_t end = begin + row.size() + sizeof(Size);
+    if (end - begin == all.size()) {
+      send(row, -1);
+      return table().erase(slot);
+    }
+    if (end == all.size()) send(last_of(all.substr(0, begin)), 1);
+    const std::span<char> bytes = table().edit(slot);
+    std::memmove(bytes.data() + begin, bytes.data() + end, bytes.size() - end);
+    table().resize(slot, bytes.size() - (end - begin));
+  }
+};
+
+///   entry := row -> how often it is there, in 8 bytes
+class FinalRows final : public KeyedRows {
+ public:
+  using KeyedRows::KeyedRows;
+
+  Progress on_watermark(EventTime time) override {
+    if (time != EventTime::max()) return Progress::Done;
+    while (next_ < table().slots() && !context().output_full()) {
+      if (!table().is_live(next_) || count_of(next_) < 0) {
+        ++next_;
+        continue;
+      }
+      send(table().key(next_).bytes, 1);
+      count(next_, -1);
+      if (unsent() >= context().batch_records()) flush();
+    }
+    flush();
+    if (next_ < table().slots()) return Progress::More;
+    next_ = 0;
+    return Progress::Done;
+  }
+  /// Operators before this one may send more while event time ends for them.
+  Progress finish() override { return on_watermark(context().watermark()); }
+
+ private:
+  std::int64_t count_of(Slot slot) {
+    std::int64_t count = 0;
+    std::memcpy(&count, table().value(slot).data(), sizeof count);
+    return count;
+  }
+  void count(Slot slot, std::int64_t more) {
+    const std::int64_t sum = count_of(slot) + more;
+    if (sum == 0) table().erase(slot);
+    else std::memcpy(table().edit(slot).data(), &sum, sizeof sum);
+  }
+  void add(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, 1); }
+  void take_back(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, -1); }
+
+  Slot next_ = 0;  // to be sent
+};
+
+}  // namespace
+
+OperatorFactory changes_of_upserts(RowTypePtr type, KeyColumns key) {
+  return [type = std::move(type), key = std::move(key)] { return std::make_unique<ChangesOfUpserts>(type, key); };
+}
+
+OperatorFactory upserts_of_changes(RowTypePtr type, KeyColumns key) {
+  return [type = std::move(type), key = std::move(key)] { return std::make_unique<UpsertsOfChanges>(type, key); };
+}
+
+OperatorFactory final_rows(RowTypePtr type, ColumnList dealt_by) {
+  KeyColumns key{ColumnList(type->fields().size()), std::move(dealt_by)};
+  std::iota(key.key.begin(), key.key.end(), 0);
+  return [type = std::move(type), key = std::move(key)] { return std::make_unique<FinalRows>(type, key); };
+}
+
+}  // namespace weir::rows

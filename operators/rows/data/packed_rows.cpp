@@ -1,0 +1,238 @@
+#include <weir/rows/packed_rows.hpp>
+
+#include <array>
+#include <bit>
+#include <cmath>
+#include <cstring>
+#include <limits>
+
+namespace weir::rows {
+namespace {
+
+__extension__ using UInt128 = unsigned __int128;
+
+constexpr std::size_t kMostNumberBytes = 1 + sizeof(Int128);
+constexpr std::size_t kMostVarintBytes = 5;  // of the length of a text or a list
+
+// Each put_ writes a value, returns where it ends, and may write over the bytes behind it, up to most_bytes_of().
+
+char* put_varint(char* to, std::size_t number) {
+  for (; number >= 0x80; number >>= 7) *to++ = static_cast<char>(number | 0x80);
+  *to++ = static_cast<char>(number);
+  return to;
+}
+
+template <class T>
+constexpr std::size_t most_bytes_of(const T& entry) {
+  if constexpr (std::is_same_v<T, Text>) return kMostVarintBytes + entry.size();
+  else return sizeof entry > 8 ? kMostNumberBytes : 9;
+}
+
+template <class T>
+char* put_entry(char* to, const T& entry) {
+  if constexpr (std::is_same_v<T, Text>) {
+    to = put_varint(to, entry.size() + 1);
+    std::memcpy(to, entry.data(), entry.size());
+    return to + entry.size();
+  } else if constexpr (std::is_floating_point_v<T>) {
+    const double number = std::isnan(entry) ? std::numeric_limits<double>::quiet_NaN() : entry;
+    *to = 1;
+    std::memcpy(to + 1, &number, sizeof number);
+    return to + 1 + sizeof number;
+  } else if constexpr (std::is_same_v<T, Int128>) {
+    const UInt128 zigzag = static_cast<UInt128>(entry) << 1 ^ static_cast<UInt128>(entry >> 127);
+    const auto high = static_cast<std::uint64_t>(zigzag >> 64);
+    const std::size_t bits = high != 0 ? 64 + std::bit_width(high) : std::bit_width(static_cast<std::uint64_t>(zigzag));
+    *to = static_cast<char>((bits + 7) / 8 + 1);
+    std::memcpy(to + 1, &zigzag, sizeof zigzag);
+    return to + *to;
+  } else {
+    const std::int64_t number = entry;
+    const std::uint64_t zigzag = static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);
+    const std::size_t bytes = (std::bit_width(zigzag) + 7) / 8 + 1;
+    *to = static_cast<char>(bytes);
+    std::memcpy(to + 1, &zigzag, sizeof zigzag);
+    return to + bytes;
+  }
+}
+
+template <class T>
+void append_entry(const T& entry, std::string& out) {
+  std::array<char, kMostNumberBytes> bytes;
+  if constexpr (std::is_same_v<T, Text>) out.append(bytes.data(), put_varint(bytes.data(), entry.size() + 1)).append(entry.view());
+  else out.append(bytes.data(), put_entry(bytes.data(), entry));
+}
+
+[[noreturn]] void fail_packed() { throw Failure("a row in state does not have the types that its operator expects"); }
+
+std::string_view take_bytes(std::string_view& bytes, std::size_t count) {
+  if (count > bytes.size()) [[unlikely]]
+    fail_packed();
+  const std::string_view taken(bytes.data(), count);
+  bytes.remove_prefix(count);
+  return taken;
+}
+
+/// The first number of every value. 0 is NULL.
+[[gnu::always_inline]] inline std::size_t take_tag(std::string_view& bytes) {
+  std::size_t number = 0;
+  for (std::size_t shift = 0; shift < 7 * kMostVarintBytes; shift += 7) {
+    const auto byte = static_cast<std::uint8_t>(take_bytes(bytes, 1)[0]);
+    number |= std::size_t{byte & 0x7fU} << shift;
+    if (byte < 0x80) [[likely]]
+      return number;
+  }
+  fail_packed();
+}
+
+/// What follows a tag that is not 0.
+template <class T>
+T take_entry(std::string_view& bytes, std::size_t tag) {
+  if constexpr (std::is_same_v<T, Text>) {
+    return take_bytes(bytes, tag - 1);
+  } else if constexpr (std::is_floating_point_v<T>) {
+    double number = 0;
+    std::memcpy(&number, take_bytes(bytes, sizeof number).data(), sizeof number);
+    return static_cast<T>(number);
+  } else {
+    std::conditional_t<std::is_same_v<T, Int128>, UInt128, std::uint64_t> zigzag = 0;
+    if (tag - 1 > sizeof zigzag) [[unlikely]]
+      fail_packed();
+    const std::string_view digits = take_bytes(bytes, tag - 1);
+    for (std::size_t i = digits.size(); i-- > 0;) zigzag = zigzag << 8 | static_cast<std::uint8_t>(digits[i]);
+    return static_cast<T>(zigzag >> 1 ^ (0 - (zigzag & 1)));
+  }
+}
+
+bool is_nested(const Vector& vector) { return vector.storage() == Storage::Row || vector.storage() == Storage::List; }
+
+template <class T>
+void unpack_column(std::span<std::string_view> rows, Vector& out) {
+  out.reserve(out.size() + rows.size());
+  for (std::string_view& bytes : rows) {
+    const std::size_t tag = bytes.empty() ? 0 : take_tag(bytes);
+    if (tag == 0) out.push_null();
+    else out.push(take_entry<T>(bytes, tag));
+  }
+}
+
+/// Adds the most bytes that each row's value can take to its `end`.
+void add_room(const Vector& column, std::span<PackedRows::Span> spans) {
+  if (is_nested(column)) {
+    std::string bytes;
+    for (std::size_t row = 0; row < spans.size(); ++row) {
+      bytes.clear();
+      pack_value(column, row, bytes);
+      spans[row].end += bytes.size();
+    }
+    return;
+  }
+  with_entries(column.storage(), [&]<class T>(std::type_identity<T>) {
+    const std::span<const T> entries = column.values<T>();
+    for (std::size_t row = 0; row < spans.size(); ++row) spans[row].end += most_bytes_of(entries[row]);
+  });
+}
+
+void pack_column(const Vector& column, std::span<PackedRows::Span> spans, char* bytes) {
+  if (is_nested(column)) {
+    std::string value;
+    for (std::size_t row = 0; row < spans.size(); ++row) {
+      value.clear();
+      pack_value(column, row, value);
+      spans[row].end += value.copy(bytes + spans[row].end, value.size());
+    }
+    return;
+  }
+  with_entries(column.storage(), [&]<class T>(std::type_identity<T>) {
+    const std::span<const T> entries = column.values<T>();
+    const std::span<const std::uint8_t> nulls = column.nulls();
+    for (std::size_t row = 0; row < spans.size(); ++row) {
+      char* to = bytes + spans[row].end;
+      if (!nulls.empty() && nulls[row] != 0) *to++ = 0;
+      else to = put_entry(to, entries[row]);
+      spans[row].end = static_cast<std::size_t>(to - bytes);
+    }
+  });
+}
+
+}  // namespace
+
+void pack_value(const Vector& vector, std::size_t row, std::string& out) {
+  if (vector.is_null(row)) {
+    out += '\0';
+  } else if (vector.storage() == Storage::Row) {
+    out += '\1';
+    pack_row(vector.children(), row, out);
+  } else if (vector.storage() == Storage::List) {
+    std::array<char, kMostVarintBytes> tag{};
+    out.append(tag.data(), put_varint(tag.data(), vector.end_of(row) - vector.begin_of(row) + 1));
+    for (std::uint32_t i = vector.begin_of(row); i < vector.end_of(row); ++i) pack_value(vector.child(), i, out);
+  } else {
+    with_entries(vector.storage(), [&]<class T>(std::type_identity<T>) { append_entry(vector.values<T>()[row], out); });
+  }
+}
+
+void pack_row(const Vectors& columns, std::size_t row, std::string& out) {
+  for (const VectorPtr& column : columns) pack_value(*column, row, out);
+}
+
+void pack_integer(Int128 value, std::string& out) { append_entry(value, out); }
+
+void unpack_value(std::string_view& bytes, Vector& out) {
+  const std::size_t tag = take_tag(bytes);
+  if (tag == 0) return out.push_null();
+  if (!is_nested(out)) return with_entries(out.storage(), [&]<class T>(std::type_identity<T>) { out.push(take_entry<T>(bytes, tag)); });
+  if (out.storage() == Storage::Row) {
+    for (std::size_t i = 0; i < out.children().size(); ++i) unpack_value(bytes, out.edit_child(i));
+  } else {
+    for (std::size_t i = 1; i < tag; ++i) unpack_value(bytes, out.edit_child());
+  }
+  out.push_nested();
+}
+
+void unpack_row(std::string_view& bytes, std::span<Vector> out) {
+  for (Vector& column : out) unpack_value(bytes, column);
+}
+
+Int128 unpack_integer(std::string_view& bytes) {
+  const std::size_t tag = take_tag(bytes);
+  return tag == 0 ? 0 : take_entry<Int128>(bytes, tag);
+}
+
+std::string_view take_value(std::string_view& bytes, const DataType& type) {
+  const std::string_view all = bytes;
+  const std::size_t tag = take_tag(bytes);
+  if (tag == 0) return all.substr(0, 1);
+  if (type.storage() == Storage::Row) {
+    for (const Field& field : type.fields) take_value(bytes, field.type);
+  } else if (type.storage() == Storage::List) {
+    for (std::size_t i = 1; i < tag; ++i) take_value(bytes, type.element());
+  } else {
+    take_bytes(bytes, type.is_real() ? sizeof(double) : tag - 1);
+  }
+  return all.substr(0, all.size() - bytes.size());
+}
+
+void unpack_rows(std::span<std::string_view> rows, std::span<Vector> out) {
+  for (Vector& column : out) {
+    if (!is_nested(column)) {
+      with_entries(column.storage(), [&]<class T>(std::type_identity<T>) { unpack_column<T>(rows, column); });
+      continue;
+    }
+    for (std::string_view& bytes : rows) {
+      if (bytes.empty()) column.push_null();
+      else unpack_value(bytes, column);
+    }
+  }
+}
+
+void PackedRows::assign(const Vectors& columns, std::size_t size) {
+  spans_.assign(size, {});
+  for (const VectorPtr& column : columns) add_room(*column, spans_);
+  std::size_t room = 0;
+  for (Span& span : spans_) room += std::exchange(span, {room, room}).end;
+  if (bytes_.size() <= room) bytes_.resize(room + 1);  // so that even empty rows have an address
+  for (const VectorPtr& column : columns) pack_column(*column, spans_, bytes_.data());
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,206 @@
+#include <weir/rows/row_table.hpp>
+
+#include <algorithm>
+
+#include <weir/base/page_allocator.hpp>
+#include <weir/state/snapshot_rows.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::size_t kCachedEntries = 1 << 14;     // a table of fewer lies in a core's cache
+constexpr std::size_t kLookupsAhead = 16;           // as many misses as a core can have
+constexpr std::size_t kMostEntryBytes = 256 << 20;  // a chunk of a checkpoint holds twice as much
+
+using SlabAllocator = PageAllocator<std::uint64_t>;
+
+}  // namespace
+
+/// The rows of snapshots, and room in which an entry becomes one.
+class RowTable::Stored : public SnapshotRows<StateKey, std::string> {
+ public:
+  using SnapshotRows::SnapshotRows;
+
+  void add_entry(const RowKey& key, std::string_view value) {
+    key_.group = key.hash;
+    key_.bytes = key.bytes;
+    value_ = value;
+    add(key_, value_);
+  }
+
+ private:
+  StateKey key_;
+  std::string value_;
+};
+
+RowTable& RowTable::declare(OperatorState& state, const std::string& name, Options options) {
+  return state.declare(name, std::make_unique<RowTable>(name, state.scope(), std::move(options)));
+}
+
+RowTable::RowTable(std::string name, const StateScope& scope, Options options)
+    : options_(std::move(options)),
+      entry_bytes_(sizeof(Head) + std::max(padded(options_.usual_bytes), sizeof(char*))),
+      marks_(scope),
+      ownership_(scope.ownership),
+      stored_(std::make_unique<Stored>(std::move(name))) {}
+
+RowTable::~RowTable() {
+  for (Slot slot = 0; slot < slots_ && outside_bytes_ > 0; ++slot) release(head(slot));
+  for (std::size_t slab = 0; slab < slab_count_; ++slab) {
+    auto* const memory = reinterpret_cast<std::uint64_t*>(slabs_[slab] + SlabSizes::capacity_of(slab) * entry_bytes_);
+    SlabAllocator().deallocate(memory, SlabSizes::size_of(slab) * entry_bytes_ / sizeof *memory);
+  }
+}
+
+void RowTable::prefetch(std::span<const RowKey> keys) const {
+  if (index_.size() < kCachedEntries) return;
+  for (std::size_t i = 0; i < keys.size() + kLookupsAhead; ++i) {
+    if (i < keys.size()) index_.prefetch(keys[i].hash);
+    if (i < kLookupsAhead) continue;
+    const Slot slot = index_.guess(keys[i - kLookupsAhead].hash);
+    if (slot >= slots_) continue;
+    const char* const entry = reinterpret_cast<const char*>(&head(slot));
+    __builtin_prefetch(entry, 1);
+    __builtin_prefetch(entry + entry_bytes_ - 1, 1);
+  }
+}
+
+std::pair<Slot, bool> RowTable::find_or_add(const RowKey& wanted, std::size_t value_bytes) {
+  return index_.find_or_add(
+      wanted.hash, [&](Slot slot) { return key(slot).bytes == wanted.bytes; }, [&] { return add(wanted, value_bytes); });
+}
+
+void RowTable::find_or_add(std::span<const RowKey> keys, std::size_t value_bytes, std::vector<Slot>& slots) {
+  constexpr std::size_t kRun = 256;  // keys whose entries the first cache holds
+  slots.resize(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (i % kRun == 0) prefetch(keys.subspan(i, std::min(kRun, keys.size() - i)));
+    slots[i] = find_or_add(keys[i], value_bytes).first;
+  }
+}
+
+Slot RowTable::add(const RowKey& wanted, std::size_t value_bytes) {
+  if (free_.empty()) {
+    if (slots_ == SlabSizes::capacity_of(slab_count_)) {
+      WEIR_CHECK(slab_count_ < SlabSizes::kMost, "a table is full:", slots_);
+      const std::uint64_t* const memory = SlabAllocator().allocate(SlabSizes::size_of(slab_count_) * entry_bytes_ / sizeof(std::uint64_t));
+      slabs_[slab_count_++] = reinterpret_cast<std::uintptr_t>(memory) - std::uintptr_t{slots_} * entry_bytes_;
+    }
+    free_.push_back(slots_);
+    head(slots_++) = {};
+  }
+  const Slot slot = free_.back();
+  Head& entry = head(slot);
+  make_room(entry, padded(wanted.bytes.size()) + value_bytes);
+  free_.pop_back();
+  entry.hash = wanted.hash;
+  entry.key_bytes = static_cast<std::uint32_t>(wanted.bytes.size());
+  entry.value_bytes = static_cast<std::uint32_t>(value_bytes);
+  char* const bytes = const_cast<char*>(bytes_of(entry));
+  wanted.bytes.copy(bytes, wanted.bytes.size());
+  std::memset(bytes + padded(entry.key_bytes), 0, value_bytes);
+  marks_.add(entry.mark, slot);
+  return slot;
+}
+
+void RowTable::erase(Slot slot) {
+  Head& entry = head(slot);
+  WEIR_CHECK(SnapshotMarks::live(entry.mark), "an entry is erased twice:", slot);
+  if (marks_.pending(entry.mark)) write_out(slot);
+  if (SnapshotMarks::stored(entry.mark)) stored_->erased({entry.hash, std::string(key(slot).bytes)});
+  index_.erase(entry.hash, slot);
+  release(entry);
+  entry = {};
+  free_.push_back(slot);
+}
+
+std::span<char> RowTable::resize(Slot slot, std::size_t value_bytes) {
+  const std::size_t before = edit(slot).size();
+  Head& entry = head(slot);
+  make_room(entry, padded(entry.key_bytes) + value_bytes);
+  entry.value_bytes = static_cast<std::uint32_t>(value_bytes);
+  const std::span<char> bytes = edit(slot);
+  if (value_bytes > before) std::ranges::fill(bytes.subspan(before), 0);
+  return bytes;
+}
+
+void RowTable::assign(Slot slot, std::string_view bytes) { bytes.copy(resize(slot, bytes.size()).data(), bytes.size()); }
+
+void RowTable::make_room(Head& entry, std::size_t bytes) {
+  const std::size_t room = entry.outside_bytes != 0 ? entry.outside_bytes : entry_bytes_ - sizeof(Head);
+  if (bytes <= room) return;
+  if (bytes > kMostEntryBytes) {
+    throw PermanentFailure("a value in state '" + stored_->table() + "' has grown beyond " + std::to_string(kMostEntryBytes) + " bytes");
+  }
+  const std::size_t wanted = padded(std::max(bytes, entry.outside_bytes + std::size_t{entry.outside_bytes} / 2));
+  char* const outside = new char[wanted];
+  std::memcpy(outside, bytes_of(entry), padded(entry.key_bytes) + entry.value_bytes);
+  release(entry);
+  std::memcpy(static_cast<void*>(&entry + 1), static_cast<const void*>(&outside), sizeof outside);
+  entry.outside_bytes = static_cast<std::uint32_t>(wanted);
+  outside_bytes_ += wanted;
+}
+
+void RowTable::release(Head& entry) {
+  if (entry.outside_bytes == 0) return;
+  delete[] bytes_of(entry);
+  outside_bytes_ -= std::exchange(entry.outside_bytes, 0);
+}
+
+void RowTable::touch(Slot slot) {
+  Mark& mark = head(slot).mark;
+  WEIR_CHECK(SnapshotMarks::live(mark), "an erased entry is changed:", slot);
+  if (marks_.pending(mark)) write_out(slot);
+  marks_.dirty(mark, slot);
+}
+
+void RowTable::write_out(Slot slot) {
+  stored_->add_entry(key(slot), value(slot));
+  marks_.written(head(slot).mark);
+}
+
+void RowTable::freeze(SnapshotMode mode) {
+  marks_.freeze(mode, slots_);
+  stored_->freeze(mode);
+}
+
+bool RowTable::write_some(std::size_t budget, const ChunkSink& sink) {
+  if (!marks_.writing()) return true;
+  const auto next = [this] {
+    const Slot slot = marks_.next();
+    if (marks_.pending(head(slot).mark)) write_out(slot);
+  };
+  const bool done = stored_->write_some(budget, [this] { return marks_.left(); }, next, sink);
+  if (done) marks_.finish();
+  return done;
+}
+
+void RowTable::discard() {
+  if (!marks_.writing()) return;
+  marks_.discard([this](Slot slot) -> Mark& { return head(slot).mark; });
+  stored_->discard();
+}
+
+void RowTable::restore(const StateChunk& chunk) {
+  const auto put = [this](const StateKey& stored, const std::string& bytes) {
+    if (!ownership_.owns(stored.group)) return;
+    const auto [slot, is_new] = find_or_add({stored.group, stored.bytes}, bytes.size());
+    if (!is_new && options_.forgetting) options_.forgetting(*this, slot);
+    assign(slot, bytes);
+    marks_.restored(head(slot).mark);
+    if (options_.restored) options_.restored(*this, slot);
+  };
+  const auto forget = [this](const StateKey& stored) {
+    const Slot slot = find({stored.group, stored.bytes});
+    if (slot == kNoSlot) return;
+    if (options_.forgetting) options_.forgetting(*this, slot);
+    erase(slot);
+  };
+  stored_->read(chunk, put, forget);
+}
+
+std::size_t RowTable::memory_bytes() const {
+  return slots_ * entry_bytes_ + outside_bytes_ + index_.memory_bytes() + marks_.memory_bytes() + free_.capacity() * sizeof(Slot);
+}
+
+}  // namespace weir::rows
