@@ -29,6 +29,10 @@ FOLDERS = {
     "testing": "runtime/testing",
     "operators": "operators",
     "connectors": "connectors",
+    "rows": "operators/rows",
+    "tables": "connectors/rows",
+    "sql": "runtime/sql",
+    "shell": "runtime/shell",
 }
 # Each connector to another system, and the header of its client library, which its sources include, and its own library.hpp, which is not
 # installed.
@@ -56,6 +60,11 @@ for user in ("actors", "node", "cli"):
 # A node attaches sinks to running jobs; Admin builds pipelines.
 ALLOWED["node"] = ALLOWED["node"] | {"operators", "connectors"}
 ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
+# SQL lies on top of all that C++ jobs use, and only the binary has it.
+ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
+ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
+ALLOWED["sql"] = ALLOWED["tables"] | {"sql"}
+ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 
 # The one header that gathers what a pipeline author includes.
 UMBRELLA = "operators/weir.hpp"
