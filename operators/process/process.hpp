@@ -23,6 +23,7 @@
 #pragma once
 
 #include <weir/operators/named_step.hpp>
+#include <weir/operators/order_watch.hpp>
 #include <weir/operators/task_function.hpp>
 
 namespace weir {
@@ -33,16 +34,20 @@ class KeyedProcess final : public KeyedFunction<KeyOfResult<T, KeyOf>, F> {
   using K = KeyOfResult<T, KeyOf>;
 
   KeyedProcess(std::shared_ptr<const FunctionPrototype<F>> prototype, KeyOf key_of, KeyOrder order = KeyOrder::Arrival)
-      : KeyedFunction<K, F>(std::move(prototype), order), key_of_(std::move(key_of)) {}
+      : KeyedFunction<K, F>(std::move(prototype), order), key_of_(std::move(key_of)) {
+    if (order == KeyOrder::Arrival) order_watch_.emplace();
+  }
 
   void process(BatchPtr batch, std::uint32_t) override {
     const auto& in = batch_of<T>(*batch);
+    if (order_watch_) order_watch_->see(in, this->context().name());
     this->each(in, key_of_, [this](const T& record, auto& context) { this->function().process(record, context); });
     this->done(in.records.size());
   }
 
  private:
   KeyOf key_of_;
+  std::optional<OrderWatch> order_watch_;
 };
 
 template <class T, class F>
