@@ -67,6 +67,9 @@ class Run:
         self.script.write_text(self.text, "utf-8")
         return self.weir(binary, chance.randint(1, 3), *resume)
 
+    def in_mode(self, binary, mode, seed):
+        return self.killed_and_resumed(binary, seed) if mode == "killed" else self.weir(binary, mode)
+
     def printed(self, binary):
         status, said = self.weir(binary, 1)
         for name, place in self.places.items():
@@ -75,7 +78,7 @@ class Run:
 
 
 def rows_fault(case, run, mode, line):
-    status, said = run.killed_and_resumed(line.weir, line.seed) if mode == "killed" else run.weir(line.weir, mode)
+    status, said = run.in_mode(line.weir, mode, line.seed)
     if status != 0:
         return f"exit status {status}: {said[-800:]}"
     wanted = written_rows.load(case.with_suffix(".rows"))

@@ -1,0 +1,4 @@
+-- Bids with the folders of their address.
+CREATE TABLE q22 WITH ('connector' = 'blackhole') AS
+SELECT auction, bidder, price, channel, SPLIT_INDEX(url, '/', 3) AS dir1, SPLIT_INDEX(url, '/', 4) AS dir2, SPLIT_INDEX(url, '/', 5) AS dir3
+FROM bids;
