@@ -1,0 +1,111 @@
+#include <weir/sql/catalog.hpp>
+
+#include <algorithm>
+
+namespace weir::sql {
+namespace {
+
+bool is_function_entry(const CatalogEntryPtr& entry) { return entry->kind == CatalogEntry::Kind::Function; }
+
+}  // namespace
+
+std::string CatalogEntry::short_name() const {
+  if (database.catalog != Database().catalog) return full_name();
+  return database.name == Database().name ? name.text : database.name + "." + name.text;
+}
+
+std::string CatalogEntry::full_name() const { return database.catalog + "." + database.name + "." + name.text; }
+
+Catalog::Catalog() { add(current_); }
+
+Database Catalog::database_of(const syntax::Path& path, const Database& from) const {
+  if (path.size() > 3) throw SqlError(place_of(path), "a name has at most three parts: catalog.database.name");
+  if (path.size() == 1 && has(from)) return from;
+  Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
+  if (has(database)) return database;
+  std::vector<std::string> catalogs;
+  std::vector<std::string> names;
+  for (const auto& [known, entries] : databases_) {
+    catalogs.push_back(known.catalog);
+    if (known.catalog == database.catalog) names.push_back(known.name);
+  }
+  if (names.empty())
+    throw SqlError(path[0].place, "there is no catalog '" + database.catalog + "'" + did_you_mean(database.catalog, catalogs));
+  throw SqlError(path[path.size() == 3 ? 1 : 0].place, "there is no database '" + database.name + "'" + did_you_mean(database.name, names));
+}
+
+std::vector<CatalogEntryPtr> Catalog::entries_named(const Database& database, const std::string& name) const {
+  std::vector<CatalogEntryPtr> named;
+  const auto found = databases_.find(database);
+  if (found == databases_.end()) return named;
+  for (auto [at, end] = found->second.equal_range(in_capitals(name)); at != end; ++at) {
+    named.insert(at->second->temporary ? named.begin() : named.end(), at->second);
+  }
+  return named;
+}
+
+std::vector<CatalogEntryPtr> Catalog::entries(const Database& database) const {
+  std::vector<CatalogEntryPtr> all;
+  for (const auto& [name, entry] : databases_.at(database)) all.push_back(entry);
+  std::ranges::sort(all, [](const CatalogEntryPtr& a, const CatalogEntryPtr& b) {
+    return a->name.text != b->name.text ? a->name.text < b->name.text : a->temporary && !b->temporary;
+  });
+  return all;
+}
+
+CatalogEntryPtr Catalog::find_table(const syntax::Path& path, const Database& from) const {
+  if (path.size() > 3) return nullptr;
+  const Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
+  std::vector<CatalogEntryPtr> named = entries_named(database, path.back().text);
+  std::erase_if(named, is_function_entry);
+  const auto is_called = [](const std::string& name) { return [&name](const CatalogEntryPtr& entry) { return entry->name.text == name; }; };
+  if (const auto exact = std::ranges::find_if(named, is_called(path.back().text)); exact != named.end()) return *exact;
+  return !named.empty() && std::ranges::all_of(named, is_called(named[0]->name.text)) ? named[0] : nullptr;
+}
+
+CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) const {
+  if (CatalogEntryPtr found = find_table(path, from)) return found;
+  std::vector<std::string> names;
+  for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
+    if (!is_function_entry(entry)) names.push_back(entry->name.text);
+  }
+  throw SqlError(path.back().place, "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
+}
+
+CatalogEntryPtr Catalog::find_function(const syntax::Path& path, const Database& from) const {
+  if (path.empty() || path.size() > 3) return nullptr;
+  const Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
+  for (const CatalogEntryPtr& entry : entries_named(database, path.back().text)) {
+    if (is_function_entry(entry)) return entry;
+  }
+  if (path.size() > 1) return nullptr;
+  // A TEMPORARY SYSTEM function belongs to no database, so a temporary one is found from all.
+  for (const auto& [other, unused] : databases_) {
+    for (const CatalogEntryPtr& entry : entries_named(other, path.back().text)) {
+      if (is_function_entry(entry) && entry->temporary) return entry;
+    }
+  }
+  return nullptr;
+}
+
+void Catalog::add(CatalogEntryPtr entry) {
+  Entries& entries = databases_.at(entry->database);
+  std::string key = in_capitals(entry->name.text);
+  entries.emplace(std::move(key), std::move(entry));
+}
+
+void Catalog::remove(const CatalogEntry& entry) {
+  Entries& entries = databases_.at(entry.database);
+  auto at = entries.lower_bound(in_capitals(entry.name.text));
+  while (at->second.get() != &entry) ++at;
+  entries.erase(at);
+}
+
+std::vector<Database> Catalog::databases() const {
+  std::vector<Database> all;
+  all.reserve(databases_.size());
+  for (const auto& [database, entries] : databases_) all.push_back(database);
+  return all;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,121 @@
+// Calls, with what may follow them: FILTER and OVER.
+#include <weir/sql/grammar.hpp>
+
+#include <utility>
+
+namespace weir::sql::syntax {
+namespace {
+
+Expr parse_argument(TokenCursor& cursor) {
+  if (cursor.at("*")) return {.kind = Expr::Kind::Star, .place = cursor.take().place};
+  if (cursor.at("TABLE") || cursor.at("=> TABLE", 1)) cursor.refuse("tables as arguments, except in TUMBLE, HOP, CUMULATE and SESSION");
+  Name label;
+  if (cursor.at("=>", 1)) {
+    label = cursor.any_name("an argument's name");
+    cursor.take();
+  }
+  const Place first = cursor.place();
+  Expr argument = cursor.at_query() ? Expr{.kind = Expr::Kind::Subquery, .query = parse_query(cursor)} : parse_expression(cursor);
+  if (argument.kind == Expr::Kind::Name && cursor.skip(". *")) argument.kind = Expr::Kind::Star;
+  argument.place = cursor.since(first);
+  argument.label = std::move(label);
+  return argument;
+}
+
+void parse_null_treatment(TokenCursor& cursor, Expr& call) {
+  if (!cursor.skip("RESPECT NULLS") && cursor.skip("IGNORE NULLS")) call.ignore_nulls = true;
+}
+
+void parse_arguments(TokenCursor& cursor, Expr& call) {
+  if (cursor.at(")")) return;
+  call.distinct = !cursor.skip("ALL") && cursor.skip("DISTINCT");
+  do call.arguments.push_back(parse_argument(cursor));
+  while (cursor.accept(","));
+  parse_null_treatment(cursor, call);
+  if (cursor.at("ORDER BY")) cursor.refuse("ORDER BY within an aggregate");
+}
+
+FrameBound parse_frame_bound(TokenCursor& cursor) {
+  using Kind = FrameBound::Kind;
+  FrameBound bound{.place = cursor.place()};
+  if (!cursor.accept("CURRENT ROW")) {
+    const bool unbounded = cursor.accept("UNBOUNDED");
+    if (!unbounded) bound.distance = parse_expression(cursor, Binding::Sum);
+    if (cursor.one_of({"PRECEDING", "FOLLOWING"}) == "PRECEDING") bound.kind = unbounded ? Kind::UnboundedPreceding : Kind::Preceding;
+    else bound.kind = unbounded ? Kind::UnboundedFollowing : Kind::Following;
+  }
+  bound.place = cursor.since(bound.place);
+  return bound;
+}
+
+void parse_frame(TokenCursor& cursor, Over& over) {
+  const bool between = cursor.accept("BETWEEN");
+  over.from = parse_frame_bound(cursor);
+  over.to = {.place = over.from.place};
+  if (between) {
+    cursor.expect("AND");
+    over.to = parse_frame_bound(cursor);
+  }
+  if (!cursor.skip("EXCLUDE NO OTHERS") && cursor.at("EXCLUDE")) cursor.refuse("EXCLUDE in a frame");
+}
+
+std::shared_ptr<const Over> parse_window_name(TokenCursor& cursor) {
+  const Name name = cursor.name("'(' or a window's name");
+  std::vector<std::string> defined;
+  if (const auto found = cursor.windows().find(name.text); found != cursor.windows().end()) return found->second;
+  for (const auto& [known, window] : cursor.windows()) defined.push_back(known);
+  throw SqlError(name.place, "no WINDOW clause defines '" + name.text + "'" + did_you_mean(name.text, defined));
+}
+
+}  // namespace
+
+std::vector<SortKey> parse_sort_keys(TokenCursor& cursor) {
+  std::vector<SortKey> keys;
+  do {
+    SortKey& key = keys.emplace_back(SortKey{parse_expression(cursor)});
+    key.descending = !cursor.accept("ASC") && cursor.accept("DESC");
+    if (cursor.skip("NULLS")) key.nulls = cursor.one_of({"FIRST", "LAST"}) == "FIRST" ? SortKey::Nulls::First : SortKey::Nulls::Last;
+  } while (cursor.accept(","));
+  return keys;
+}
+
+std::vector<Expr> parse_partition_keys(TokenCursor& cursor) {
+  std::vector<Expr> keys = parse_expressions(cursor);
+  if (keys.size() > 1 || !keys[0].is_call("ROW") || !keys[0].path.empty()) return keys;
+  return std::move(keys[0].arguments);
+}
+
+Over parse_window(TokenCursor& cursor) {
+  const Place first = cursor.place();
+  cursor.expect("(");
+  Over over;
+  if (cursor.at_name() && cursor.windows().contains(cursor.peek().text)) over = *parse_window_name(cursor);
+  if (over.partition_by.empty() && cursor.begin("PARTITION BY")) over.partition_by = parse_partition_keys(cursor);
+  if (over.order_by.empty() && cursor.begin("ORDER BY")) over.order_by = parse_sort_keys(cursor);
+  if (over.frame == Over::Frame::Unsaid) {
+    over.frame = cursor.accept("ROWS") ? Over::Frame::Rows : cursor.accept("RANGE") ? Over::Frame::Range : Over::Frame::Unsaid;
+    if (over.frame != Over::Frame::Unsaid) parse_frame(cursor, over);
+  }
+  cursor.expect(")");
+  over.place = cursor.since(first);
+  return over;
+}
+
+Expr parse_call(TokenCursor& cursor, Path name) {
+  Expr call{.kind = Expr::Kind::Call, .place = place_of(name), .text = in_capitals(name.back().text), .path = std::move(name)};
+  cursor.expect("(");
+  if (call.path.size() > 1 || !parse_special_arguments(cursor, call)) parse_arguments(cursor, call);
+  cursor.expect(")");
+  if (cursor.at("WITHIN GROUP")) cursor.refuse("WITHIN GROUP");
+  parse_null_treatment(cursor, call);
+  if (cursor.skip("FILTER (")) {
+    cursor.expect("WHERE");
+    call.filter = std::make_shared<const Expr>(parse_expression(cursor));
+    cursor.expect(")");
+  }
+  if (cursor.skip("OVER")) call.over = cursor.at("(") ? std::make_shared<const Over>(parse_window(cursor)) : parse_window_name(cursor);
+  call.place = cursor.since(call.place);
+  return call;
+}
+
+}  // namespace weir::sql::syntax

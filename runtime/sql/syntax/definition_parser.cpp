@@ -1,0 +1,229 @@
+// CREATE, ALTER and DROP.
+#include <weir/sql/grammar.hpp>
+
+#include <utility>
+
+namespace weir::sql::syntax {
+namespace {
+
+std::string parse_comment(TokenCursor& cursor) { return cursor.skip("COMMENT") ? cursor.text("a comment").text : ""; }
+
+/// `[CONSTRAINT name] PRIMARY KEY`
+bool parse_key_words(TokenCursor& cursor, const TableDefinition& table) {
+  if (cursor.at("CONSTRAINT") && (cursor.at("PRIMARY", 2) || cursor.at("UNIQUE", 2))) cursor.go_to(cursor.position() + 2);
+  if (cursor.at("UNIQUE (") || cursor.at("UNIQUE NOT ENFORCED")) cursor.refuse("UNIQUE constraints");
+  const Place first = cursor.place();
+  if (!cursor.skip("PRIMARY KEY")) return false;
+  if (!table.primary_key.empty()) throw SqlError(cursor.since(first), "the table has a primary key already");
+  return true;
+}
+
+void parse_enforcement(TokenCursor& cursor) {
+  if (cursor.at("ENFORCED")) cursor.refuse("ENFORCED keys; write NOT ENFORCED");
+  cursor.begin("NOT ENFORCED");
+}
+
+void parse_column(TokenCursor& cursor, TableDefinition& table) {
+  Column column{.name = cursor.any_name("a column's name")};
+  if (cursor.skip("AS")) {
+    column.kind = Column::Kind::Computed;
+    column.value = parse_expression(cursor);
+  } else {
+    column.type = parse_type(cursor);
+    if (cursor.skip("METADATA")) {
+      column.kind = Column::Kind::Metadata;
+      column.metadata_key = cursor.accept("FROM") ? cursor.text("the metadata's key") : column.name;
+      column.is_virtual = cursor.accept("VIRTUAL");
+    }
+    if (parse_key_words(cursor, table)) {
+      table.primary_key.push_back(column.name);
+      parse_enforcement(cursor);
+    }
+  }
+  column.comment = parse_comment(cursor);
+  table.columns.push_back(std::move(column));
+}
+
+void parse_table_elements(TokenCursor& cursor, TableDefinition& table) {
+  do parse_table_element(cursor, table);
+  while (cursor.accept(","));
+  cursor.expect(")");
+}
+
+void parse_like(TokenCursor& cursor, Statement& statement) {
+  statement.like = cursor.path("a table");
+  if (!cursor.skip("(")) return;
+  const auto word = [&](std::initializer_list<std::string_view> choices) {
+    const Place place = cursor.place();
+    return Name{std::string(cursor.one_of(choices)), place};
+  };
+  while (!cursor.accept(")")) {
+    Name how = word({"INCLUDING", "EXCLUDING", "OVERWRITING"});
+    statement.like_rules.push_back(
+        {std::move(how), word({"ALL", "CONSTRAINTS", "DISTRIBUTION", "GENERATED", "METADATA", "OPTIONS", "PARTITIONS", "WATERMARKS"})});
+  }
+}
+
+void parse_create_table(TokenCursor& cursor, Statement& statement) {
+  TableDefinition& table = statement.table;
+  if (cursor.at("(") && cursor.at_name(1) && (cursor.at(",", 2) || cursor.at(")", 2))) statement.columns = cursor.names("a column's name");
+  else if (cursor.accept("(")) parse_table_elements(cursor, table);
+  table.comment = parse_comment(cursor);
+  if (cursor.at("DISTRIBUTED")) cursor.refuse("DISTRIBUTED BY and DISTRIBUTED INTO: none of its connectors has buckets");
+  if (cursor.begin("PARTITIONED BY")) table.partitioned_by = cursor.names("a column's name");
+  if (cursor.accept("WITH")) table.options = parse_options(cursor);
+  if (cursor.accept("LIKE")) parse_like(cursor, statement);
+  else if (cursor.accept("AS")) statement.query = parse_query(cursor);
+  if (!statement.query && !statement.columns.empty()) throw SqlError(statement.columns[0].place, "this column needs a type");
+}
+
+void parse_create_view(TokenCursor& cursor, Statement& statement) {
+  if (cursor.at("(")) statement.columns = cursor.names("a column's name");
+  statement.table.comment = parse_comment(cursor);
+  cursor.expect("AS");
+  statement.query = parse_query(cursor);
+}
+
+void parse_create_function(TokenCursor& cursor, Statement& statement) {
+  if (!cursor.accept("(")) {
+    cursor.expect("AS");
+    statement.argument = cursor.text("a class");
+    if (cursor.accept("LANGUAGE")) statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON"})), statement.argument.place};
+    if (!cursor.skip("USING")) return;
+    do {
+      cursor.one_of({"JAR", "ARTIFACT"});
+      cursor.text("a path");
+    } while (cursor.accept(","));
+    return;
+  }
+  while (!cursor.accept(")")) {
+    if (!statement.table.columns.empty()) cursor.expect(",");
+    Name name = cursor.name("a parameter's name");
+    statement.table.columns.push_back({.name = std::move(name), .type = parse_type(cursor)});
+  }
+  cursor.expect("AS");
+  statement.body = parse_expression(cursor);
+}
+
+Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
+  using Object = Statement::Object;
+  statement.temporary = cursor.accept("TEMPORARY");
+  if (statement.temporary) cursor.skip("SYSTEM");
+  if (cursor.at("MODEL")) cursor.refuse("models");
+  if (cursor.at("MATERIALIZED TABLE")) cursor.refuse("materialized tables; write CREATE TABLE ... AS SELECT");
+  statement.materialized = cursor.at("MATERIALIZED VIEW") && cursor.skip("MATERIALIZED");
+  const std::string_view word = cursor.one_of({"TABLE", "VIEW", "FUNCTION", "DATABASE", "CATALOG"});
+  if (word == "TABLE") return Object::Table;
+  if (word == "VIEW") return Object::View;
+  return word == "FUNCTION" ? Object::Function : word == "DATABASE" ? Object::Database : Object::Catalog;
+}
+
+void parse_table_change(TokenCursor& cursor, Statement& statement) {
+  using Kind = Statement::Kind;
+  const std::string_view verb = cursor.one_of({"SET", "RESET", "ADD", "MODIFY", "DROP"});
+  if (cursor.at("PARTITION") || cursor.at("IF") || cursor.at("DISTRIBUTION")) cursor.refuse("ALTER TABLE for partitions and buckets");
+  if (verb == "SET") {
+    statement.kind = Kind::SetOptions;
+    statement.table.options = parse_options(cursor);
+  } else if (verb == "RESET") {
+    statement.kind = Kind::ResetOptions;
+    cursor.expect("(");
+    do statement.columns.push_back(cursor.text("an option"));
+    while (cursor.accept(","));
+    cursor.expect(")");
+  } else if (verb == "DROP") {
+    statement.kind = Kind::DropFromTable;
+    const Place place = cursor.place();
+    if (cursor.at("CONSTRAINT")) cursor.refuse("DROP CONSTRAINT; write DROP PRIMARY KEY");
+    if (cursor.accept("WATERMARK")) statement.argument = {"WATERMARK", place};
+    else if (cursor.accept("PRIMARY KEY")) statement.argument = {"PRIMARY KEY", place};
+    else statement.columns = cursor.at("(") ? cursor.names("a column's name") : std::vector{cursor.name("a column's name")};
+  } else {
+    statement.kind = verb == "ADD" ? Kind::AddToTable : Kind::ModifyTable;
+    const bool list = cursor.skip("(");
+    do {
+      parse_table_element(cursor, statement.table);
+      if (cursor.at("FIRST") || cursor.at("AFTER")) cursor.refuse("FIRST and AFTER in ALTER TABLE");
+    } while (list && cursor.accept(","));
+    if (list) cursor.expect(")");
+  }
+}
+
+}  // namespace
+
+std::vector<Option> parse_options(TokenCursor& cursor) {
+  std::vector<Option> options;
+  cursor.expect("(");
+  if (cursor.skip(")")) return options;
+  do {
+    Name key = cursor.text("an option");
+    cursor.expect("=");
+    options.push_back({std::move(key), cursor.text("a value")});
+  } while (cursor.accept(","));
+  cursor.expect(")");
+  return options;
+}
+
+void parse_table_element(TokenCursor& cursor, TableDefinition& table) {
+  if (const Place first = cursor.place(); cursor.skip("WATERMARK FOR")) {
+    if (table.watermark) throw SqlError(cursor.since(first), "the table has a watermark already");
+    Name column = cursor.any_name("the time column");
+    if (cursor.at(".")) cursor.refuse("a watermark for a field of a ROW; make a computed column of the field");
+    cursor.expect("AS");
+    table.watermark = {std::move(column), parse_expression(cursor)};
+  } else if (parse_key_words(cursor, table)) {
+    table.primary_key = cursor.names("a column's name");
+    parse_enforcement(cursor);
+  } else {
+    parse_column(cursor, table);
+  }
+}
+
+void parse_create(TokenCursor& cursor, Statement& statement) {
+  using Object = Statement::Object;
+  using Kind = Statement::Kind;
+  statement.or_replace = cursor.skip("OR REPLACE");
+  statement.object = parse_object(cursor, statement);
+  statement.place = cursor.since(statement.place);
+  statement.if_exists = cursor.at("IF NOT") && cursor.begin("IF NOT EXISTS");
+  statement.name = cursor.path("a name");
+  switch (statement.object) {
+    case Object::Table: statement.kind = Kind::CreateTable; return parse_create_table(cursor, statement);
+    case Object::View: statement.kind = Kind::CreateView; return parse_create_view(cursor, statement);
+    case Object::Function: statement.kind = Kind::CreateFunction; return parse_create_function(cursor, statement);
+    case Object::Database: statement.kind = Kind::CreateDatabase; break;
+    case Object::Catalog: statement.kind = Kind::CreateCatalog; break;
+  }
+  statement.table.comment = parse_comment(cursor);
+  if (cursor.accept("WITH")) statement.table.options = parse_options(cursor);
+}
+
+void parse_alter(TokenCursor& cursor, Statement& statement) {
+  if (cursor.at(Token::Kind::Word) && !cursor.at("TABLE") && !cursor.at("VIEW")) cursor.refuse("ALTER " + in_capitals(cursor.peek().text));
+  statement.object = cursor.one_of({"TABLE", "VIEW"}) == "TABLE" ? Statement::Object::Table : Statement::Object::View;
+  statement.place = cursor.since(statement.place);
+  statement.if_exists = cursor.skip("IF EXISTS");
+  statement.name = cursor.path("a name");
+  if (cursor.at("RENAME") && !cursor.at("TO", 1)) cursor.refuse("the renaming of columns");
+  if (cursor.accept("RENAME TO")) {
+    statement.kind = Statement::Kind::Rename;
+    statement.like = cursor.path("the new name");
+  } else if (statement.object == Statement::Object::View) {
+    statement.kind = Statement::Kind::AlterView;
+    cursor.expect("AS");
+    statement.query = parse_query(cursor);
+  } else {
+    parse_table_change(cursor, statement);
+  }
+}
+
+void parse_drop(TokenCursor& cursor, Statement& statement) {
+  statement.kind = Statement::Kind::Drop;
+  statement.object = parse_object(cursor, statement);
+  statement.place = cursor.since(statement.place);
+  statement.if_exists = cursor.skip("IF EXISTS");
+  statement.name = cursor.path("a name");
+  statement.cascade = !cursor.skip("RESTRICT") && cursor.skip("CASCADE");
+}
+
+}  // namespace weir::sql::syntax

@@ -1,0 +1,349 @@
+#include <weir/sql/lexer.hpp>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+namespace weir::sql {
+namespace {
+
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; }
+bool is_blank(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
+bool continues_word(char c) { return is_letter(c) || is_digit(c) || c == '$' || static_cast<unsigned char>(c) >= 0x80; }
+
+/// The bytes of the number at the beginning of a text, or 0.
+std::size_t number_size(std::string_view text) {
+  const auto behind_digits = [&](std::size_t at) { return std::min(text.find_first_not_of("0123456789", at), text.size()); };
+  const std::size_t whole = behind_digits(0);
+  const std::size_t size = text.substr(whole).starts_with('.') ? behind_digits(whole + 1) : whole;
+  if (whole == 0 && size <= 1) return 0;
+  if (size + 1 >= text.size() || (text[size] != 'e' && text[size] != 'E')) return size;
+  const std::size_t exponent = size + (text[size + 1] == '+' || text[size + 1] == '-' ? 2 : 1);
+  return behind_digits(exponent) > exponent ? behind_digits(exponent) : size;
+}
+
+std::optional<std::uint32_t> hex_number(std::string_view text, std::size_t digits) {
+  std::uint32_t number = 0;
+  if (text.size() < digits || std::from_chars(text.data(), text.data() + digits, number, 16).ptr != text.data() + digits) return {};
+  return number;
+}
+
+/// As UTF-8. The second half of a surrogate pair joins the first.
+void append_code_point(std::string& out, std::uint32_t code) {
+  const auto byte = [&](std::size_t back) -> std::uint32_t { return static_cast<unsigned char>(out[out.size() - back]); };
+  if (code >= 0xDC00 && code < 0xE000 && out.size() >= 3 && byte(3) == 0xED && (byte(2) & 0xF0) == 0xA0) {
+    code = 0x10000 + ((byte(2) & 0xF) << 16 | (byte(1) & 0x3F) << 10 | (code & 0x3FF));
+    out.resize(out.size() - 3);
+  }
+  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  out += static_cast<char>(more == 0 ? code : (0xFF80U >> more | code >> (6 * more)));
+  for (int i = more - 1; i >= 0; --i) out += static_cast<char>(0x80 | (code >> (6 * i) & 0x3F));
+}
+
+constexpr std::uint32_t kLastCodePoint = 0x10FFFF;
+
+std::optional<std::string> with_unicode_escapes(std::string_view text, char escape) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != escape || (at + 1 < text.size() && text[at + 1] == escape)) {
+      out += text[at];
+      if (text[at] == escape) ++at;
+      continue;
+    }
+    const bool wide = text.substr(at + 1).starts_with('+');
+    const auto code = hex_number(text.substr(at + (wide ? 2 : 1)), wide ? 6 : 4);
+    if (!code || *code > kLastCodePoint) return {};
+    append_code_point(out, *code);
+    at += wide ? 7 : 4;
+  }
+  return out;
+}
+
+std::optional<std::string> with_c_escapes(std::string_view text) {
+  constexpr std::string_view kLetters = "bfnrt", kMeanings = "\b\f\n\r\t";
+  std::string out;
+  for (std::size_t at = 0; at < text.size();) {
+    char c = text[at++];
+    if (c != '\\' || at == text.size()) {
+      out += c;
+      continue;
+    }
+    c = text[at];
+    std::uint32_t code = 0;
+    if (c == 'u' || c == 'U') {
+      const auto number = hex_number(text.substr(at + 1), c == 'u' ? 4 : 8);
+      if (!number || *number > kLastCodePoint) return {};
+      append_code_point(out, *number);
+      at += c == 'u' ? 5 : 9;
+    } else if ((c >= '0' && c <= '7') || (c == 'x' && hex_number(text.substr(at + 1), 1))) {
+      const std::string_view digits = c == 'x' ? text.substr(at + 1, 2) : text.substr(at, 3);
+      at = static_cast<std::size_t>(std::from_chars(digits.data(), digits.data() + digits.size(), code, c == 'x' ? 16 : 8).ptr -
+                                    text.data());
+      append_code_point(out, code);
+    } else {
+      out += kLetters.find(c) == std::string_view::npos ? c : kMeanings[kLetters.find(c)];
+      ++at;
+    }
+  }
+  return out;
+}
+
+std::optional<std::string> bytes_of_hex(std::string_view text) {
+  std::string bytes;
+  for (std::size_t at = 0; at < text.size(); at += 2) {
+    const auto byte = hex_number(text.substr(at), 2);
+    if (!byte) return {};
+    bytes += static_cast<char>(*byte);
+  }
+  return bytes;
+}
+
+class Lexer {
+ public:
+  Lexer(ScriptText& script, const Placeholders& placeholders) : script_(script), text_(script.text()), placeholders_(placeholders) {}
+
+  std::vector<Token> run() && {
+    if (text_.starts_with("\xEF\xBB\xBF")) at_ = 3;  // a byte order mark
+    while (skip_blanks_and_comments()) read_token();
+    // A message about the end points behind the last word, not at empty lines.
+    const std::uint32_t end = tokens_.empty() ? 0 : tokens_.back().place.end;
+    tokens_.push_back({Token::Kind::End, "", {&script_, end, end}});
+    return std::move(tokens_);
+  }
+
+ private:
+  std::string_view rest() const { return text_.substr(at_); }
+
+  void add(Token::Kind kind, std::string text) {
+    tokens_.push_back({kind, std::move(text), {&script_, static_cast<std::uint32_t>(begin_), static_cast<std::uint32_t>(at_)}});
+  }
+
+  /// False at the end of the script.
+  bool skip_blanks_and_comments() {
+    while (at_ < text_.size()) {
+      if (is_blank(text_[at_])) {
+        ++at_;
+      } else if (rest().starts_with("\xC2\xA0")) {  // the no-break space of scripts copied from web pages
+        at_ += 2;
+      } else if (rest().starts_with("--") || rest().starts_with("//")) {
+        at_ = std::min(text_.find('\n', at_), text_.size());
+      } else if (rest().starts_with("/*") && !rest().starts_with("/*+")) {
+        const std::size_t end = text_.find("*/", at_ + 2);
+        if (end == std::string_view::npos) never_closed(2, "comment");
+        else at_ = end + 2;
+      } else {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void never_closed(std::size_t opening_bytes, const std::string& what) {
+    begin_ = at_;
+    at_ += opening_bytes;
+    add(Token::Kind::Fault, "this " + what + " is never closed");
+    at_ = text_.size();
+  }
+
+  void read_token() {
+    begin_ = at_;
+    const char c = text_[at_];
+    const bool behind_name = !tokens_.empty() && tokens_.back().place.end == at_ && tokens_.back().kind == Token::Kind::QuotedName;
+    if (c == '\'') return read_text("");
+    if (c == '`' || c == '"') return read_quoted_name();
+    if (equal_but_for_case(rest().substr(0, 3), "U&'")) {
+      at_ += 2;
+      return read_text("U&");
+    }
+    if (is_digit(c) || (c == '.' && !behind_name && at_ + 1 < text_.size() && is_digit(text_[at_ + 1]))) {
+      const std::size_t size = number_size(rest());
+      at_ += size;
+      return add(Token::Kind::Number, std::string(text_.substr(begin_, size)));
+    }
+    if (continues_word(c)) return read_word();
+    read_symbol();
+  }
+
+  void read_symbol() {
+    constexpr std::array<std::string_view, 9> kLonger = {"/*+", "*/", "<>", "!=", "<=", ">=", "||", "::", "=>"};
+    const auto* longer = std::ranges::find_if(kLonger, [&](std::string_view symbol) { return rest().starts_with(symbol); });
+    const bool is_longer = longer != kLonger.end() && (*longer != "*/" || in_hint_);
+    const std::string symbol(is_longer ? *longer : rest().substr(0, 1));
+    at_ += symbol.size();
+    if (symbol == "/*+" || symbol == "*/" || symbol == ";") in_hint_ = symbol == "/*+";
+    if (static_cast<unsigned char>(symbol[0]) < ' ' || symbol[0] == '\x7f') return add(Token::Kind::Fault, "a control character is here");
+    add(Token::Kind::Symbol, symbol == "!=" ? "<>" : symbol);
+  }
+
+  void read_word() {
+    bool filled = false;
+    while (at_ < text_.size() && continues_word(text_[at_]) && !rest().starts_with("\xC2\xA0")) {
+      const std::size_t size = placeholder_size(rest());
+      filled = filled || size > 0;
+      at_ += std::max<std::size_t>(size, 1);
+    }
+    const std::string_view word = text_.substr(begin_, at_ - begin_);
+    if (filled) return add_filled_word(with_values(word));
+    if (rest().starts_with('\'')) {
+      const std::string prefix = in_capitals(word);
+      if (prefix == "X" || prefix == "E" || prefix == "N" || prefix == "_UTF8" || prefix == "_UTF16") return read_text(prefix);
+    }
+    const bool first = tokens_.empty() || (tokens_.back().kind == Token::Kind::Symbol && tokens_.back().text == ";");
+    add(Token::Kind::Word, std::string(word));
+    if (first && (equal_but_for_case(word, "SET") || equal_but_for_case(word, "RESET"))) read_bare_setting();
+  }
+
+  void add_filled_word(std::string value) {
+    if (value.empty()) return add(Token::Kind::Fault, "this option is empty, but stands for a name or a number");
+    const std::string_view digits = std::string_view(value).substr(value.starts_with('-') ? 1 : 0);
+    if (digits.empty() || number_size(digits) != digits.size()) return add(Token::Kind::QuotedName, std::move(value));
+    if (digits.size() < value.size()) add(Token::Kind::Symbol, "-");
+    add(Token::Kind::Number, std::string(digits));
+  }
+
+  /// `SET key=value;` of older scripts has no quotes, and its value may be `file:///tmp`.
+  void read_bare_setting() {
+    if (!skip_blanks_and_comments() || !is_letter(text_[at_])) return;
+    read_bare_text("=;\n");
+    if (!rest().starts_with('=')) return;
+    begin_ = at_++;
+    add(Token::Kind::Symbol, "=");
+    while (rest().starts_with(' ')) ++at_;
+    if (!rest().starts_with('\'')) read_bare_text(";\n");
+  }
+
+  void read_bare_text(const char* ends) {
+    const std::size_t end = std::min(text_.find_first_of(ends, at_), text_.size());
+    begin_ = at_;
+    for (at_ = end; at_ > begin_ && is_blank(text_[at_ - 1]);) --at_;
+    add(Token::Kind::Text, with_values(text_.substr(begin_, at_ - begin_)));
+    hide_if_secret(0);
+    at_ = end;
+  }
+
+  /// What is between the quote at `at_` and its partner, with doubled quotes made single. Where a backslash escapes, it stays.
+  std::optional<std::string> read_between_quotes(char escape) {
+    const char quote = text_[at_];
+    std::string content;
+    for (std::size_t at = at_ + 1; at < text_.size(); ++at) {
+      if (text_[at] == escape && escape != quote && at + 1 < text_.size()) {
+        content += text_[at++];
+      } else if (text_[at] == quote && (++at == text_.size() || text_[at] != quote)) {
+        at_ = at;
+        return content;
+      }
+      content += text_[at];
+    }
+    if (names_secret_before(tokens_.size())) hide_line_from(at_ + 1);
+    never_closed(1, quote == '\'' ? "text" : "name");
+    return {};
+  }
+
+  void read_quoted_name() {
+    const auto name = read_between_quotes(text_[at_]);
+    if (!name) return;
+    std::string filled = with_values(*name);
+    if (filled.empty()) return add(Token::Kind::Fault, "a name cannot be empty; a text is written in single quotes");
+    add(Token::Kind::QuotedName, std::move(filled));
+    hide_if_secret(1);
+  }
+
+  void read_text(const std::string& prefix) {
+    std::optional<std::string> text = read_between_quotes(prefix == "E" ? '\\' : '\'');
+    if (!text) return;
+    if (prefix == "X") {
+      text = bytes_of_hex(*text);
+      return text ? add(Token::Kind::Bytes, *text) : add(Token::Kind::Fault, "bytes are written as pairs of hexadecimal digits");
+    }
+    if (prefix == "E") text = with_c_escapes(*text);
+    if (prefix == "U&") text = with_unicode_escapes(*text, read_escape_character());
+    if (!text) return add(Token::Kind::Fault, "an escape in this text names no character");
+    add(Token::Kind::Text, with_values(*text));
+    hide_if_secret(1);
+  }
+
+  char read_escape_character() {
+    const auto behind_blanks = [&](std::size_t at) { return std::min(text_.find_first_not_of(" \t\r\n", at), text_.size()); };
+    const std::size_t word = behind_blanks(at_);
+    if (!equal_but_for_case(text_.substr(word, 7), "UESCAPE")) return '\\';
+    const std::size_t quote = behind_blanks(word + 7);
+    if (quote + 2 >= text_.size() || text_[quote] != '\'' || text_[quote + 2] != '\'') return '\\';
+    at_ = quote + 3;
+    return text_[quote + 1];
+  }
+
+  std::string with_values(std::string_view text) const {
+    std::string out;
+    for (std::size_t at = 0; at < text.size();) {
+      const bool escaped = text[at] == '$' && placeholder_size(text.substr(at + 1)) > 0;
+      if (escaped) ++at;
+      const std::size_t size = placeholder_size(text.substr(at));
+      if (size == 0) out += text[at];
+      else if (escaped) out += text.substr(at, size);
+      else out += placeholders_(std::string(text.substr(at + 2, size - 3)));
+      at += std::max<std::size_t>(size, 1);
+    }
+    return out;
+  }
+
+  /// Whether the token at `index` is the value of an option for a password, also where the `=` was forgotten.
+  bool names_secret_before(std::size_t index) const {
+    if (index > 0 && tokens_[index - 1].kind == Token::Kind::Symbol && tokens_[index - 1].text == "=") --index;
+    if (index == 0) return false;
+    const Token& key = tokens_[index - 1];
+    return (key.kind == Token::Kind::Text || key.kind == Token::Kind::QuotedName) && holds_secret(key.text, "");
+  }
+
+  void hide_if_secret(std::uint32_t quote_bytes) {
+    const Token& value = tokens_.back();
+    if (!names_secret_before(tokens_.size() - 1) && !holds_secret("", value.text)) return;
+    script_.hide(value.place.begin + quote_bytes, value.place.end - quote_bytes);
+  }
+
+  void hide_line_from(std::size_t begin) {
+    script_.hide(static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(std::min(text_.find('\n', begin), text_.size())));
+  }
+
+  ScriptText& script_;
+  std::string_view text_;
+  const Placeholders& placeholders_;
+  std::vector<Token> tokens_;
+  std::size_t begin_ = 0;  // of the token that is being read
+  std::size_t at_ = 0;
+  bool in_hint_ = false;
+};
+
+}  // namespace
+
+std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders) {
+  if (script.text().size() > kLongestScriptBytes) {
+    throw SqlError({}, script.name() + " is longer than the " + std::to_string(kLongestScriptBytes >> 20) + " MiB that a script may have");
+  }
+  return Lexer(script, placeholders).run();
+}
+
+std::size_t placeholder_size(std::string_view text) {
+  if (!text.starts_with("${") || text.size() < 4 || !is_letter(text[2])) return 0;
+  std::size_t at = 3;
+  while (at < text.size() && (is_letter(text[at]) || is_digit(text[at]) || text[at] == '-')) ++at;
+  return text.substr(at).starts_with('}') ? at + 1 : 0;
+}
+
+bool holds_secret(std::string_view key, std::string_view value) {
+  constexpr std::array<std::string_view, 9> kSecretKeys = {"PASSWORD",  "PASSWD",    "SECRET",  "TOKEN",       "JAAS.CONFIG",
+                                                           "USER-INFO", "USER.INFO", "API-KEY", "KEYSTORE.KEY"};
+  const std::string name = in_capitals(key);
+  const auto in_name = [&](std::string_view word) { return name.find(word) != std::string::npos; };
+  if (!name.ends_with("-FILE") && !name.ends_with("-ENV") && std::ranges::any_of(kSecretKeys, in_name)) return true;
+
+  if (in_capitals(value).find("PASSWORD=") != std::string::npos) return true;
+  const std::size_t scheme = value.find("://");
+  if (scheme == std::string_view::npos) return false;
+  const std::string_view authority = value.substr(scheme + 3, value.find('/', scheme + 3) - scheme - 3);
+  return authority.find('@') != std::string_view::npos && authority.find(':') < authority.rfind('@');
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,176 @@
+#include <weir/sql/parser.hpp>
+
+#include <array>
+#include <utility>
+
+#include <weir/sql/grammar.hpp>
+
+namespace weir::sql {
+namespace syntax {
+namespace {
+
+void parse_static_partition(TokenCursor& cursor, Statement& insert) {
+  do {
+    Name column = cursor.any_name("a column's name");
+    if (cursor.accept("=")) insert.partition.push_back({parse_expression(cursor), std::move(column)});
+  } while (cursor.accept(","));
+  cursor.expect(")");
+}
+
+Statement parse_insert(TokenCursor& cursor) {
+  Statement insert{.kind = Statement::Kind::Insert, .place = cursor.place()};
+  cursor.expect("INSERT");
+  insert.overwrite = cursor.one_of({"INTO", "OVERWRITE"}) == "OVERWRITE";
+  insert.place = cursor.since(insert.place);
+  cursor.skip("TABLE");
+  insert.name = cursor.path("a table");
+  insert.hints = parse_hints(cursor);
+  if (cursor.skip("PARTITION (")) parse_static_partition(cursor, insert);
+  if (cursor.at("(") && !cursor.at("(", 1) && !cursor.at_query(1)) insert.columns = cursor.names("a column's name");
+  insert.query = parse_query(cursor);
+  if (cursor.at("ON CONFLICT")) cursor.refuse("ON CONFLICT");
+  return insert;
+}
+
+Statement parse_statement_set(TokenCursor& cursor, const Place& first) {
+  Statement set{.kind = Statement::Kind::StatementSet, .place = cursor.since(first)};
+  do {
+    set.statements.push_back(parse_insert(cursor));
+    if (!cursor.at("END")) cursor.expect(";");
+    while (cursor.skip(";")) {}
+  } while (!cursor.accept("END"));
+  return set;
+}
+
+/// What runs or is explained: a query, an INSERT or a set of them. Nothing if the cursor is at another statement.
+std::optional<Statement> parse_job_statement(TokenCursor& cursor) {
+  const Place first = cursor.place();
+  if (cursor.at("EXECUTE PLAN")) cursor.refuse("EXECUTE PLAN");
+  const bool execute = cursor.skip("EXECUTE");
+  if (cursor.skip("STATEMENT") || cursor.skip("BEGIN")) {
+    if (cursor.skip("STATEMENT SET")) cursor.expect(";");
+    else cursor.expect("SET BEGIN");
+    return parse_statement_set(cursor, first);
+  }
+  if (cursor.at("INSERT")) return parse_insert(cursor);
+  if (cursor.at_query() || cursor.at("(")) return Statement{.place = first, .query = parse_query(cursor)};
+  if (execute) cursor.one_of({"STATEMENT SET", "INSERT", "SELECT"});
+  return std::nullopt;
+}
+
+void parse_explain(TokenCursor& cursor, Statement& explain) {
+  explain.kind = Statement::Kind::Explain;
+  cursor.skip("PLAN FOR");
+  // Weir's plan always tells how rows change, and has no costs.
+  while (cursor.skip("ESTIMATED_COST") || cursor.skip("CHANGELOG_MODE") || cursor.skip("PLAN_ADVICE") || cursor.skip(",")) {}
+  if (cursor.at("JSON_EXECUTION_PLAN")) cursor.refuse("EXPLAIN JSON_EXECUTION_PLAN");
+  std::optional<Statement> explained = parse_job_statement(cursor);
+  if (!explained) cursor.fail("a query, INSERT or STATEMENT SET");
+  explain.statements.push_back(std::move(*explained));
+}
+
+void parse_show(TokenCursor& cursor, Statement& show) {
+  show.kind = Statement::Kind::Show;
+  show.argument.place = cursor.place();
+  for (const char* lacking : {"JOBS", "PARTITIONS", "PROCEDURES", "MODELS", "MODULES", "FULL", "JARS"}) {
+    if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking));
+  }
+  show.argument.text = cursor.one_of({"TABLES", "VIEWS", "COLUMNS", "FUNCTIONS", "USER FUNCTIONS", "DATABASES", "CATALOGS",
+                                      "CURRENT DATABASE", "CURRENT CATALOG", "CREATE TABLE", "CREATE VIEW"});
+  if (show.argument.text == "COLUMNS" && !cursor.at("IN") && !cursor.at("FROM")) cursor.expect("FROM");
+  if (show.argument.text.starts_with("CREATE") || cursor.skip("FROM") || cursor.skip("IN")) show.name = cursor.path("a name");
+  const bool is_not = cursor.skip("NOT");
+  if (!is_not && !cursor.at("LIKE") && !cursor.at("ILIKE")) return;
+  const std::string_view like = cursor.one_of({"LIKE", "ILIKE"});
+  const Name pattern = cursor.text("a pattern");
+  show.body = operation(like, pattern.place, Expr{.kind = Expr::Kind::Text, .place = pattern.place, .text = pattern.text});
+  if (is_not) show.body = operation("NOT", pattern.place, std::move(*show.body));
+}
+
+void parse_set(TokenCursor& cursor, Statement& set) {
+  set.kind = Statement::Kind::Set;
+  if (cursor.at(";") || cursor.at(Token::Kind::End)) return;
+  Name key = cursor.text("a setting");
+  cursor.expect("=");
+  set.table.options.push_back({std::move(key), cursor.text("a value")});
+}
+
+/// Jars and modules bring classes to a JVM. What a script then uses of them is refused where it is used.
+bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
+  for (const char* phrase : {"ADD JAR", "REMOVE JAR", "LOAD MODULE", "UNLOAD MODULE", "USE MODULES"}) {
+    if (!cursor.skip(phrase)) continue;
+    statement.kind = Statement::Kind::Ignored;
+    statement.argument = {phrase, cursor.since(statement.place)};
+    while (!cursor.at(";") && !cursor.at(Token::Kind::End)) cursor.take();
+    return true;
+  }
+  return false;
+}
+
+Statement parse_statement(TokenCursor& cursor) {
+  if (std::optional<Statement> job = parse_job_statement(cursor)) return std::move(*job);
+  Statement statement{.place = cursor.place()};
+  if (parse_jvm_statement(cursor, statement)) return statement;
+  for (const char* lacking : {"UPDATE", "DELETE", "MERGE", "TRUNCATE", "ANALYZE", "CALL", "COMPILE", "STOP", "REPLACE"}) {
+    if (cursor.at(lacking)) cursor.refuse("the statement " + std::string(lacking));
+  }
+  const std::string_view verb =
+      cursor.skip("DESC")
+          ? "DESCRIBE"
+          : cursor.one_of({"CREATE", "INSERT", "SELECT", "SET", "RESET", "DROP", "ALTER", "USE", "SHOW", "DESCRIBE", "EXPLAIN", "EXECUTE"});
+  if (verb == "CREATE") parse_create(cursor, statement);
+  if (verb == "ALTER") parse_alter(cursor, statement);
+  if (verb == "DROP") parse_drop(cursor, statement);
+  if (verb == "SET") parse_set(cursor, statement);
+  if (verb == "SHOW") parse_show(cursor, statement);
+  if (verb == "EXPLAIN") parse_explain(cursor, statement);
+  if (verb == "RESET") {
+    statement.kind = Statement::Kind::Reset;
+    if (cursor.at(Token::Kind::Text)) statement.argument = cursor.text("a setting");
+  }
+  if (verb == "USE") {
+    statement.kind = Statement::Kind::Use;
+    statement.object = cursor.at_name(1) && cursor.skip("CATALOG") ? Statement::Object::Catalog : Statement::Object::Database;
+    statement.name = cursor.path("a name");
+  }
+  if (verb == "DESCRIBE") {
+    statement.kind = Statement::Kind::Describe;
+    if (cursor.at_name(1) && !cursor.skip("EXTENDED") && !cursor.skip("TABLE"))
+      cursor.refuse("DESCRIBE for other things than tables and views");
+    statement.name = cursor.path("a table");
+  }
+  return statement;
+}
+
+/// Goes behind the semicolon of the statement that begins at `begin`, which for a set of statements is the one behind END.
+void skip_statement(TokenCursor& cursor, std::size_t begin) {
+  const std::size_t failed_at = cursor.position();
+  cursor.go_to(begin);
+  const bool is_set = cursor.at("STATEMENT SET") || cursor.at("STATEMENT SET", 1) || cursor.at("STATEMENT SET", 2);
+  cursor.go_to(failed_at);
+  while (!cursor.at(Token::Kind::End) && !cursor.skip(is_set ? "; END" : ";")) cursor.go_to(cursor.position() + 1);
+  cursor.windows().clear();
+}
+
+}  // namespace
+}  // namespace syntax
+
+ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders) {
+  TokenCursor cursor(tokens_of(script, placeholders));
+  ParsedScript parsed;
+  while (!cursor.at(Token::Kind::End) && parsed.errors.size() < kMostErrors) {
+    if (cursor.skip(";")) continue;
+    const std::size_t begin = cursor.position();
+    try {
+      syntax::Statement statement = syntax::parse_statement(cursor);
+      if (!cursor.at(Token::Kind::End)) cursor.expect(";");
+      parsed.statements.push_back(std::move(statement));
+    } catch (const SqlError& error) {
+      parsed.errors.push_back(error);
+      syntax::skip_statement(cursor, begin);
+    }
+  }
+  return parsed;
+}
+
+}  // namespace weir::sql

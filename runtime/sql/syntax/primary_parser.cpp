@@ -1,0 +1,181 @@
+// What operators work on: literals, names, CASE, and whatever is in parentheses or brackets.
+#include <weir/sql/grammar.hpp>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace weir::sql::syntax {
+namespace {
+
+constexpr std::array<std::string_view, 19> kTimeUnits = {"YEAR",   "QUARTER",     "MONTH",       "WEEK",       "DAY",  "HOUR",   "MINUTE",
+                                                         "SECOND", "MILLISECOND", "MICROSECOND", "NANOSECOND", "DOW",  "ISODOW", "ISOYEAR",
+                                                         "DOY",    "DECADE",      "CENTURY",     "MILLENNIUM", "EPOCH"};
+
+/// Empty if the token is none.
+std::string_view unit_named(const Token& token) {
+  if (token.kind != Token::Kind::Word) return {};
+  std::string word = in_capitals(token.text);
+  if (word.starts_with("SQL_TSI_")) word.erase(0, 8);
+  if (word.ends_with('S')) word.pop_back();
+  if (word == "DAYOFWEEK") return "DOW";
+  if (word == "DAYOFYEAR") return "DOY";
+  const auto* unit = std::ranges::find(kTimeUnits, word);
+  return unit == kTimeUnits.end() ? std::string_view() : *unit;
+}
+
+/// Texts on successive lines are one.
+Expr parse_text(TokenCursor& cursor) {
+  Expr text{.kind = Expr::Kind::Text, .text = cursor.peek().text};
+  for (Place last = cursor.take().place; cursor.at(Token::Kind::Text); last = cursor.take().place) {
+    if (last.script->line_of(last.end) == last.script->line_of(cursor.place().begin)) break;
+    text.text += cursor.peek().text;
+  }
+  return text;
+}
+
+Expr parse_interval_unit(TokenCursor& cursor) {
+  Expr unit = parse_unit(cursor);
+  if (!cursor.skip("(")) return unit;
+  do cursor.whole_number("a precision");
+  while (cursor.skip(","));
+  cursor.expect(")");
+  return unit;
+}
+
+bool at_interval(const TokenCursor& cursor) {
+  if (!cursor.at("INTERVAL")) return false;
+  const std::size_t value = cursor.at("-", 1) || cursor.at("+", 1) ? 2 : 1;
+  if (cursor.at(Token::Kind::Text, value)) return true;
+  return (cursor.at(Token::Kind::Number, value) || cursor.at_name(value) || cursor.at("(", value)) && at_unit(cursor, cursor.behind(value));
+}
+
+/// `INTERVAL n DAY` is `n * INTERVAL '1' DAY`.
+Expr parse_interval(TokenCursor& cursor) {
+  const Place first = cursor.take().place;
+  const bool negative = cursor.skip("-");
+  if (!negative) cursor.skip("+");
+  Expr interval{.kind = Expr::Kind::Interval, .text = "1"};
+  std::optional<Expr> factor;
+  if (cursor.at(Token::Kind::Text) || cursor.at(Token::Kind::Number)) interval.text = cursor.take().text;
+  else factor = parse_expression(cursor, Binding::Suffix);
+  if (negative && interval.text.starts_with('+')) interval.text.erase(0, 1);
+  if (negative) interval.text = interval.text.starts_with('-') ? interval.text.substr(1) : "-" + interval.text;
+  interval.arguments.push_back(parse_interval_unit(cursor));
+  if (cursor.skip("TO")) interval.arguments.push_back(parse_interval_unit(cursor));
+  interval.place = cursor.since(first);
+  return factor ? operation("*", {}, std::move(*factor), std::move(interval)) : std::move(interval);
+}
+
+bool at_typed_text(const TokenCursor& cursor) {
+  if (!cursor.at("DATE") && !cursor.at("TIME") && !cursor.at("TIMESTAMP") && !cursor.at("TIMESTAMP_LTZ")) return false;
+  return cursor.at(Token::Kind::Text, 1) || (cursor.at("WITH LOCAL TIME ZONE", 1) && cursor.at(Token::Kind::Text, 5));
+}
+
+std::size_t nodes_in(const Expr& tree) {
+  std::size_t nodes = 1 + tree.text.size() / sizeof(Expr) + tree.path.size();
+  for (const Expr& argument : tree.arguments) nodes += nodes_in(argument);
+  return nodes;
+}
+
+Expr parse_case(TokenCursor& cursor) {
+  Expr choice = operation(cursor.at("WHEN") ? "CASE" : "CASE OF", {});
+  const bool has_operand = choice.text == "CASE OF";
+  if (has_operand) choice.arguments.push_back(parse_expression(cursor));
+  cursor.expect("WHEN");
+  do {
+    std::vector<Expr> values;
+    do values.push_back(parse_expression(cursor));
+    while (has_operand && cursor.skip(","));
+    cursor.expect("THEN");
+    Expr result = parse_expression(cursor);
+    if (values.size() > 1) cursor.count_copies(result.place, nodes_in(result) * (values.size() - 1));  // WHEN 1, 2 THEN result
+    for (std::size_t i = 0; i + 1 < values.size(); ++i) choice.arguments.insert(choice.arguments.end(), {values[i], result});
+    choice.arguments.push_back(std::move(values.back()));
+    choice.arguments.push_back(std::move(result));
+  } while (cursor.accept("WHEN"));
+  choice.arguments.push_back(cursor.accept("ELSE") ? parse_expression(cursor) : Expr{.place = cursor.place()});
+  cursor.expect("END");
+  return choice;
+}
+
+Expr parse_parenthesized(TokenCursor& cursor) {
+  if (cursor.at_subquery()) return {.kind = Expr::Kind::Subquery, .query = parse_subquery(cursor)};
+  cursor.take();
+  Expr row = operation("ROW", {});
+  row.arguments = parse_expressions(cursor);
+  cursor.expect(")");
+  return std::move(row.arguments.size() == 1 ? row.arguments.front() : row);
+}
+
+Expr parse_collection(TokenCursor& cursor) {
+  Expr collection = operation(in_capitals(cursor.take().text), {});
+  cursor.take();
+  if (!cursor.at("]")) collection.arguments = parse_expressions(cursor);
+  cursor.expect("]");
+  return collection;
+}
+
+Expr parse_named(TokenCursor& cursor) {
+  constexpr std::array<std::string_view, 5> kWithoutParentheses = {"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "LOCALTIME",
+                                                                   "LOCALTIMESTAMP"};
+  const bool is_call = std::ranges::any_of(kWithoutParentheses, [&](std::string_view word) { return cursor.at(word); });
+  Path path = cursor.path("a value");
+  if (cursor.at("(")) return parse_call(cursor, std::move(path));
+  if (is_call && path.size() == 1) return {.kind = Expr::Kind::Call, .text = in_capitals(path[0].text), .path = std::move(path)};
+  return {.kind = Expr::Kind::Name, .path = std::move(path)};
+}
+
+Expr parse_primary_words(TokenCursor& cursor) {
+  using Kind = Expr::Kind;
+  if (cursor.at(Token::Kind::Number)) return {.kind = Kind::Number, .text = cursor.take().text};
+  if (cursor.at(Token::Kind::Bytes)) return {.kind = Kind::Bytes, .text = cursor.take().text};
+  if (cursor.at(Token::Kind::Text)) return parse_text(cursor);
+  if (cursor.at("(")) return parse_parenthesized(cursor);
+  if (cursor.skip("NULL")) return {};
+  if (cursor.skip("UNKNOWN")) {
+    Expr unknown = operation("CAST", {}, Expr{.place = cursor.place()});
+    unknown.type = std::make_shared<const TypeName>(TypeName{.place = cursor.place(), .name = "BOOLEAN"});
+    return unknown;
+  }
+  if (cursor.at("TRUE") || cursor.at("FALSE")) return {.kind = Kind::Boolean, .text = in_capitals(cursor.take().text)};
+  if (cursor.skip("CASE")) return parse_case(cursor);
+  if (at_interval(cursor)) return parse_interval(cursor);
+  if (at_typed_text(cursor)) {
+    auto type = std::make_shared<const TypeName>(parse_type(cursor));
+    return {.kind = Kind::Typed, .text = cursor.take().text, .type = std::move(type)};
+  }
+  if (cursor.at("EXISTS (")) {
+    cursor.take();
+    return {.kind = Kind::Exists, .query = parse_subquery(cursor)};
+  }
+  if (cursor.at("ARRAY [") || cursor.at("MAP [")) return parse_collection(cursor);
+  if (cursor.at("FINAL") || cursor.at("RUNNING")) {
+    if (cursor.at_name(1) && !ends_item(cursor.peek(1).text) && (cursor.at("(", 2) || cursor.at(".", 2))) {
+      const std::string word = in_capitals(cursor.take().text);
+      return operation(word, {}, parse_expression(cursor, Binding::Suffix));
+    }
+  }
+  if (cursor.at("?")) cursor.refuse("parameters written as ?; write ${NAME} and give --NAME VALUE");
+  if (!cursor.at_name()) cursor.fail("a value");
+  return parse_named(cursor);
+}
+
+}  // namespace
+
+bool at_unit(const TokenCursor& cursor, std::size_t ahead) { return !unit_named(cursor.peek(ahead)).empty(); }
+
+Expr parse_unit(TokenCursor& cursor) {
+  const std::string_view unit = unit_named(cursor.peek());
+  if (unit.empty()) cursor.fail("a unit of time such as SECOND, MINUTE, HOUR or DAY");
+  return symbol(unit, cursor.take().place);
+}
+
+Expr parse_primary(TokenCursor& cursor) {
+  const Place first = cursor.place();
+  Expr primary = parse_primary_words(cursor);
+  primary.place = cursor.since(first);
+  return primary;
+}
+
+}  // namespace weir::sql::syntax

@@ -1,0 +1,117 @@
+#include <weir/sql/type_names.hpp>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+namespace weir::sql {
+namespace {
+
+using rows::DataType;
+using rows::TypeId;
+
+/// A type without children, and the number in its parentheses.
+struct PlainType {
+  std::string_view name;
+  TypeId id;
+  int unsaid = 0;
+  int least = 0;
+  int most = 0;  // 0: it takes no number
+};
+
+constexpr int kMostDigits = 38;
+constexpr int kMostDigitsOfSecond = 9;
+
+constexpr std::array<PlainType, 21> kPlainTypes = {{
+    {"NULL", TypeId::Null},
+    {"BOOLEAN", TypeId::Boolean},
+    {"TINYINT", TypeId::TinyInt},
+    {"SMALLINT", TypeId::SmallInt},
+    {"INT", TypeId::Int},
+    {"BIGINT", TypeId::BigInt},
+    {"FLOAT", TypeId::Float},
+    {"DOUBLE", TypeId::Double},
+    {"DECIMAL", TypeId::Decimal, 10, 1, kMostDigits},
+    {"CHAR", TypeId::Char, 1, 1, rows::kAnyLength},
+    {"STRING", TypeId::VarChar, rows::kAnyLength},
+    {"VARCHAR", TypeId::VarChar, rows::kAnyLength, 1, rows::kAnyLength},
+    {"BYTES", TypeId::Bytes, rows::kAnyLength},
+    {"VARBINARY", TypeId::Bytes, rows::kAnyLength, 1, rows::kAnyLength},
+    {"BINARY", TypeId::Bytes, 1, 1, rows::kAnyLength},
+    {"DATE", TypeId::Date},
+    {"TIME", TypeId::Time, 0, 0, kMostDigitsOfSecond},
+    {"TIMESTAMP", TypeId::Timestamp, 6, 0, kMostDigitsOfSecond},
+    {"TIMESTAMP_LTZ", TypeId::TimestampLtz, 6, 0, kMostDigitsOfSecond},
+    {"INTERVAL MONTH", TypeId::IntervalMonths},
+    {"INTERVAL SECOND", TypeId::IntervalMillis},
+}};
+
+int number_in_range(const syntax::TypeName& name, std::size_t index, int least, int most) {
+  const std::int64_t number = name.numbers[index];
+  if (number >= least && number <= most) return static_cast<int>(number);
+  const std::string what = index == 1 ? "scale" : most == rows::kAnyLength ? "length" : "precision";
+  throw SqlError(name.place, "the " + what + " of " + name.name + " goes from " + std::to_string(least) + " to " + std::to_string(most) +
+                                 ", not to " + std::to_string(number));
+}
+
+DataType plain_type_of(const syntax::TypeName& name) {
+  const PlainType& plain = *std::ranges::find(kPlainTypes, name.name, &PlainType::name);
+  const std::size_t most_numbers = plain.id == TypeId::Decimal ? 2 : plain.most > 0 ? 1 : 0;
+  if (name.numbers.size() > most_numbers) {
+    constexpr std::array<const char*, 3> kCounts = {"no number", "one number", "two numbers"};
+    throw SqlError(name.place, name.name + " takes " + kCounts[most_numbers] + " in parentheses");
+  }
+  if (most_numbers == 0) return DataType::of(plain.id);
+  const int precision = name.numbers.empty() ? plain.unsaid : number_in_range(name, 0, plain.least, plain.most);
+  return DataType::of(plain.id, precision, name.numbers.size() < 2 ? 0 : number_in_range(name, 1, 0, precision));
+}
+
+DataType nullable_type_of(const syntax::TypeName& name) {
+  if (name.name == "ARRAY") return DataType::array(type_of(name.children[0]));
+  if (name.name == "MULTISET") return DataType::multiset(type_of(name.children[0]));
+  if (name.name == "MAP") return DataType::map(type_of(name.children[0]), type_of(name.children[1]));
+  if (name.name != "ROW") return plain_type_of(name);
+  rows::Fields fields;
+  std::set<std::string_view> taken;
+  for (std::size_t i = 0; i < name.fields.size(); ++i) {
+    const syntax::Name& field = name.fields[i];
+    if (!taken.insert(field.text).second) throw SqlError(field.place, "the ROW has a field '" + field.text + "' already");
+    fields.push_back({field.text, type_of(name.children[i])});
+  }
+  return DataType::row(std::move(fields));
+}
+
+}  // namespace
+
+DataType type_of(const syntax::TypeName& name) {
+  DataType type = nullable_type_of(name);
+  type.nullable = !name.not_null;
+  return type;
+}
+
+syntax::TypeName name_of_type(const DataType& type, const Place& place) {
+  syntax::TypeName name{.place = place, .not_null = !type.nullable};
+  if (type.id == TypeId::Row) {
+    name.name = "ROW";
+    for (const rows::Field& field : type.fields) {
+      name.fields.push_back({field.name, place});
+      name.children.push_back(name_of_type(field.type, place));
+    }
+  } else if (type.is_nested()) {
+    name.name = type.id == TypeId::Array ? "ARRAY" : type.id == TypeId::Map ? "MAP" : "MULTISET";
+    name.children.push_back(name_of_type(type.id == TypeId::Array ? type.element() : type.key(), place));
+    if (type.id == TypeId::Map) name.children.push_back(name_of_type(type.value(), place));
+  } else {
+    const auto fits = [&](const PlainType& plain) {
+      return plain.id == type.id && (plain.most > 0 || plain.unsaid == 0 || plain.unsaid == type.precision);
+    };
+    const PlainType& plain = *std::ranges::find_if(kPlainTypes, fits);
+    name.name = plain.name;
+    if (plain.most > 0) name.numbers.push_back(std::max(type.precision, plain.least));
+    if (type.id == TypeId::Decimal) name.numbers.push_back(type.scale);
+  }
+  return name;
+}
+
+}  // namespace weir::sql

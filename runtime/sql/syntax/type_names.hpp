@@ -1,0 +1,15 @@
+// From the words for a type to the type, and back.
+#pragma once
+
+#include <weir/rows/data_type.hpp>
+#include <weir/sql/syntax.hpp>
+
+namespace weir::sql {
+
+/// With Flink's defaults for lengths and precisions. Throws SqlError for a number out of range.
+rows::DataType type_of(const syntax::TypeName& name);
+
+/// Every part of the name gets that place.
+syntax::TypeName name_of_type(const rows::DataType& type, const Place& place);
+
+}  // namespace weir::sql
