@@ -12,6 +12,8 @@
 namespace weir::rows {
 
 /// An entry of any type: TRUE, 4.90, 1.0E-4, 2025-05-06 08:00:26.500, [1, NULL], {a=1}, (1, a), NULL.
+void append_value(std::string& out, const Vector& vector, std::size_t row, const DataType& type, ZoneClock& clock);
+/// The same, where values are few: it searches the zone's rules for each.
 void append_value(std::string& out, const Vector& vector, std::size_t row, const DataType& type, const TimeZone& zone);
 
 /// As Java writes them: 100.0, 1.0E7, NaN, -Infinity.

@@ -1,0 +1,256 @@
+// + - * / % and the sign, of numbers. Integers wrap around, a decimal that does not fit is NULL, and an exact division by zero fails.
+//
+// Integers and floating numbers are cast to their common type. The operands of a decimal stay as they are, each with its own scale.
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/column_loops.hpp>
+#include <weir/rows/operator_tables.hpp>
+#include <weir/rows/type_rules.hpp>
+
+namespace weir::rows {
+namespace {
+
+char sign_of_call(const Expression& call) { return call.name().front(); }
+
+[[noreturn]] void fail_overflow(const Operands& in, std::size_t row) { in.fail(row, "overflow of " + name_of(in.call().type())); }
+
+/// TINYINT and SMALLINT are computed in 32 bits.
+Vector wrapped_to_type(Vector result, TypeId type) {
+  if (type != TypeId::TinyInt && type != TypeId::SmallInt) return result;
+  for (std::int32_t& value : result.edit<std::int32_t>()) value = static_cast<std::int32_t>(wrapped_to(type, value));
+  return result;
+}
+
+/// An operand in the result's storage, times a power of ten. `room` holds it where it had to be converted.
+template <class T>
+Entries<T> widened_operand(const Operand& operand, int zeros, std::optional<Vector>& room) {
+  const Vector& vector = operand.vector();
+  if constexpr (!std::is_floating_point_v<T> && !std::is_same_v<T, std::int32_t>) {
+    if (vector.storage() != kStorageOf<T> || zeros != 0) {
+      const auto factor = static_cast<T>(units_of_one(zeros));
+      room = with_exact_entries(vector.storage(), [&]<class In>(std::type_identity<In>) {
+        return map_entries<T, In>(vector, [factor](In value) { return wrapped_product(static_cast<T>(value), factor); });
+      });
+    }
+  }
+  return {(room ? *room : vector).template values<T>().data(), operand.mask};
+}
+
+/// Whatever cannot fail: floating numbers, integers that wrap, and decimals whose type has room for every result.
+template <class T>
+Vector compute_freely(const Operands& in) {
+  const Expression& call = in.call();
+  const char sign = sign_of_call(call);
+  const auto zeros = [&](std::size_t i) { return sign == '*' ? 0 : call.type().scale - call.argument(i).type().scale; };
+  std::optional<Vector> left;
+  std::optional<Vector> right;
+  const Entries<T> a = widened_operand<T>(in[0], zeros(0), left);
+  const Entries<T> b = widened_operand<T>(in[1], zeros(1), right);
+  if constexpr (std::is_floating_point_v<T>) {
+    if (sign == '/') return map_pairs<T>(a, b, in.size(), [](T x, T y) { return x / y; });
+    if (sign == '%') return map_pairs<T>(a, b, in.size(), [](T x, T y) { return std::fmod(x, y); });
+  }
+  if (sign == '+') return map_pairs<T>(a, b, in.size(), [](T x, T y) { return wrapped_sum(x, y); });
+  if (sign == '-') return map_pairs<T>(a, b, in.size(), [](T x, T y) { return wrapped_difference(x, y); });
+  return map_pairs<T>(a, b, in.size(), [](T x, T y) { return wrapped_product(x, y); });
+}
+
+KernelPtr free_arithmetic_kernel(const Expression&) {
+  return kernel_of([](const Operands& in) {
+    const DataType& type = in.call().type();
+    return wrapped_to_type(with_number_entries(type.storage(), [&]<class T>(std::type_identity<T>) { return compute_freely<T>(in); }),
+                           type.id);
+  });
+}
+
+/// A divisor of 2 to 2^32 - 1 divides numbers of 32 bits by a multiplication: Lemire, Kaser and Kurz, "Faster remainder by direct
+/// computation". 0 for any other divisor.
+std::uint64_t reciprocal_of(std::int64_t divisor) {
+  return divisor > 1 && divisor >> 32 == 0 ? ~std::uint64_t{0} / static_cast<std::uint64_t>(divisor) + 1 : 0;
+}
+
+template <class T>
+Vector divide_integers(const Operands& in) {
+  const Entries<T> a = in.entries<T>(0);
+  const Entries<T> b = in.entries<T>(1);
+  const bool remainder = sign_of_call(in.call()) == '%';
+  const std::uint64_t reciprocal = in[1].is_constant() ? reciprocal_of(b[0]) : 0;
+  Vector result = in.result();
+  T* __restrict const out = result.edit<T>().data();
+  for (std::size_t row = 0, size = in.size(); row < size; ++row) {
+    const T x = a[row];
+    const T y = b[row];
+    T quotient = 0;
+    if (reciprocal != 0 && std::int64_t{x} >> 32 == 0) quotient = static_cast<T>(Int128{reciprocal} * x >> 64);
+    else if (y == -1) quotient = wrapped_difference(T{0}, x);
+    else if (y != 0) quotient = x / y;
+    else if (!in.skips(row)) in.fail(row, "division by zero");
+    out[row] = remainder ? wrapped_difference(x, wrapped_product(quotient, y)) : quotient;
+  }
+  return wrapped_to_type(std::move(result), in.call().type().id);
+}
+
+Int128 exact_integer_result(char sign, Int128 a, Int128 b) {
+  switch (sign) {
+    case '+': return a + b;
+    case '-': return a - b;
+    case '*': return a * b;
+    case '/': return a / b;
+    default: return a % b;
+  }
+}
+
+/// What remains of a / b, in units of the greater scale.
+Scaled decimal_remainder(Scaled a, Scaled b) {
+  if (a.scale >= b.scale) {
+    Int128 divisor = 0;
+    return {__builtin_mul_overflow(b.units, units_of_one(a.scale - b.scale), &divisor) ? a.units : a.units % divisor, a.scale};
+  }
+  using Unsigned = WrappingOf<Int128>::Type;
+  const auto divisor = static_cast<Unsigned>(b.units < 0 ? -b.units : b.units);
+  Unsigned rest = static_cast<Unsigned>(a.units < 0 ? -a.units : a.units) % divisor;
+  for (int scale = a.scale; scale < b.scale; ++scale) {
+    const Unsigned twice = rest * 2 % divisor;  // ten times the rest may not fit
+    rest = (twice * 2 % divisor * 2 % divisor + twice) % divisor;
+  }
+  return {a.units < 0 ? -static_cast<Int128>(rest) : static_cast<Int128>(rest), b.scale};
+}
+
+Result<Int128> exact_decimal_result(char sign, Scaled a, Scaled b, DecimalType type) {
+  switch (sign) {
+    case '+': return add_decimals(a, b, type);
+    case '-': return add_decimals(a, {-b.units, b.scale}, type);
+    case '*': return multiply_decimals(a, b, type);
+    case '/': return divide_decimals(a, b, type);
+    default: return rescale(decimal_remainder(a, b), type, Rounding::HalfAwayFromZero);
+  }
+}
+
+/// Works out each exact result, and looks whether it fits.
+Vector compute_checked(const Operands& in) {
+  const Expression& call = in.call();
+  const DataType& type = call.type();
+  const char sign = sign_of_call(call);
+  const int a_scale = call.argument(0).type().scale;
+  const int b_scale = call.argument(1).type().scale;
+  std::optional<Vector> left;
+  std::optional<Vector> right;
+  const Entries<Int128> a = widened_operand<Int128>(in[0], 0, left);
+  const Entries<Int128> b = widened_operand<Int128>(in[1], 0, right);
+  Vector result(type);
+  result.reserve(in.size());
+  for (std::size_t row = 0; row < in.size(); ++row) {
+    if (in.skips(row)) {
+      result.push_integer(0);
+    } else if (b[row] == 0 && (sign == '/' || sign == '%')) {
+      in.fail(row, "division by zero");
+    } else if (type.is_integer()) {
+      const Int128 value = exact_integer_result(sign, a[row], b[row]);
+      if (value != wrapped_to(type.id, static_cast<std::int64_t>(value))) fail_overflow(in, row);
+      result.push_integer(value);
+    } else if (const auto units = exact_decimal_result(sign, {a[row], a_scale}, {b[row], b_scale}, type.digits())) {
+      result.push_integer(*units);
+    } else {
+      if (call.session().overflow_fails) fail_overflow(in, row);
+      result.push_null();
+    }
+  }
+  return result;
+}
+
+KernelPtr checked_arithmetic_kernel(const Expression& call) {
+  if (!call.type().is_integer() || call.session().overflow_fails) return kernel_of(&compute_checked);
+  return kernel_of(call.type().id == TypeId::BigInt ? &divide_integers<std::int64_t> : &divide_integers<std::int32_t>);
+}
+
+Vector negate_numbers(const Operands& in) {
+  const VectorPtr operand = in.expanded(0);
+  Vector result = with_number_entries(operand->storage(), [&]<class T>(std::type_identity<T>) {
+    return map_entries<T, T>(*operand, [](T value) { return wrapped_product(value, T{-1}); });
+  });
+  return wrapped_to_type(std::move(result), in.call().type().id);
+}
+
+Expression bind_arithmetic(Call& call);
+Expression bind_sign(Call& call);
+
+constexpr std::string_view kArithmeticSigns = "+-*/%";
+
+constexpr std::array<Function, 5> arithmetic_by_sign(KernelPtr (*kernel)(const Expression&), Function::Cost cost) {
+  std::array<Function, 5> functions;
+  for (std::size_t i = 0; i < functions.size(); ++i) {
+    functions[i] = {.name = kArithmeticSigns.substr(i, 1), .bind = &bind_arithmetic, .kernel = kernel, .cost = cost};
+  }
+  return functions;
+}
+
+constexpr auto kFreeArithmetic = arithmetic_by_sign(&free_arithmetic_kernel, Function::Cost::Cheap);
+constexpr auto kCheckedArithmetic = arithmetic_by_sign(&checked_arithmetic_kernel, Function::Cost::Guarded);
+constexpr Function kNegate = {.name = "NEGATE",
+                              .bind = &bind_sign,
+                              .kernel = [](const Expression&) { return kernel_of(&negate_numbers); },
+                              .cost = Function::Cost::Cheap};
+
+Expression free_arithmetic(Call& call, const DataType& type) {
+  return plain_call(kFreeArithmetic[kArithmeticSigns.find(call.function().name)], call.arguments(), type);
+}
+
+Expression checked_arithmetic(Call& call, DataType type) {
+  type.nullable = type.nullable || call.type(0).nullable || call.type(1).nullable;
+  const Function& function = kCheckedArithmetic[kArithmeticSigns.find(call.function().name)];
+  return Expression::call(function, call.arguments(), std::move(type), {.overflow_fails = call.session().overflow_fails});
+}
+
+Expression bind_decimal_arithmetic(Call& call, char sign) {
+  const DecimalType a = as_decimal(call.type(0)).digits();
+  const DecimalType b = as_decimal(call.type(1)).digits();
+  const DecimalType digits = sign == '*'   ? digits_of_product(a, b)
+                             : sign == '/' ? digits_of_quotient(a, b)
+                             : sign == '%' ? digits_of_remainder(a, b)
+                                           : digits_of_sum(a, b);
+  DataType type = DataType::of(TypeId::Decimal, digits.precision, digits.scale);
+  const bool has_room = digits.precision < kMaxPrecision;
+  if (has_room && sign != '/' && sign != '%') return free_arithmetic(call, type);
+  type.nullable = !has_room;
+  return checked_arithmetic(call, std::move(type));
+}
+
+Expression bind_sign(Call& call) {
+  const DataType& type = call.count(1, 1).type(0);
+  if (!type.is_number() && !type.is_interval() && type.id != TypeId::Null) throw CallError(name_of(type) + " can have no sign", 0);
+  if (call.function().name == "+" || type.id == TypeId::Null) return call[0];
+  if (type.is_integer() && call.session().overflow_fails) return make_call("-", {integer_of(0, type.id), call[0]}, call.session());
+  return plain_call(kNegate, {call[0]}, type);
+}
+
+Expression bind_arithmetic(Call& call) {
+  const char sign = call.function().name.front();
+  if (call.size() == 1 && (sign == '+' || sign == '-')) return bind_sign(call);
+  call.count(2, 2);
+  for (std::size_t i = 0; i < 2; ++i) {
+    if (call.type(i).id == TypeId::Null && (call.type(1 - i).is_number() || call.type(1 - i).id == TypeId::Null)) {
+      return null_of(call.type(1 - i));
+    }
+  }
+  if (!call.type(0).is_number() || !call.type(1).is_number()) return bind_time_arithmetic(call);
+  if (common_type(call.type(0), call.type(1))->id == TypeId::Decimal) return bind_decimal_arithmetic(call, sign);
+  const DataType divisor = call.type(1);
+  const DataType type = call.unify();
+  if (type.is_real() || (sign != '/' && sign != '%' && !call.session().overflow_fails)) return free_arithmetic(call, type);
+  const Expression result = checked_arithmetic(call, type);
+  return sign == '%' ? cast_to(result, divisor, {}) : result;
+}
+
+}  // namespace
+
+std::span<const Function> arithmetic_operators() {
+  static constexpr std::array kAll = {kFreeArithmetic[0], kFreeArithmetic[1], kFreeArithmetic[2],
+                                      kFreeArithmetic[3], kFreeArithmetic[4], kNegate};
+  return kAll;
+}
+
+}  // namespace weir::rows

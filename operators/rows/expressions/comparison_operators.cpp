@@ -1,0 +1,277 @@
+// = <> < <= > >=, IS DISTINCT FROM, BETWEEN and IN. Numbers compare as IEEE says, so NaN equals nothing; texts by their bytes.
+#include <algorithm>
+#include <array>
+#include <unordered_set>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/column_loops.hpp>
+#include <weir/rows/operator_tables.hpp>
+#include <weir/rows/type_rules.hpp>
+
+namespace weir::rows {
+namespace {
+
+bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type);
+
+/// Maps are equal in any order.
+bool same_maps(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type) {
+  const auto by_key = [](const Vector& maps, std::size_t row) {
+    RowNumbers order;
+    for (std::uint32_t entry = maps.begin_of(row); entry < maps.end_of(row); ++entry) order.push_back(entry);
+    const Vector& keys = maps.child().child(0);
+    std::ranges::sort(order, [&](std::uint32_t x, std::uint32_t y) { return compare(keys, x, keys, y) < 0; });
+    return order;
+  };
+  return std::ranges::equal(by_key(a, a_row), by_key(b, b_row),
+                            [&](std::uint32_t x, std::uint32_t y) { return same_entries(a.child(), x, b.child(), y, type.element()); });
+}
+
+/// Within rows, arrays and maps NULL equals NULL.
+bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type) {
+  if (!type.is_nested() || a.is_null(a_row) || b.is_null(b_row)) return compare(a, a_row, b, b_row) == 0;
+  if (type.id == TypeId::Row) {
+    for (std::size_t i = 0; i < type.fields.size(); ++i) {
+      if (!same_entries(a.child(i), a_row, b.child(i), b_row, type.fields[i].type)) return false;
+    }
+    return true;
+  }
+  const std::uint32_t size = a.end_of(a_row) - a.begin_of(a_row);
+  if (size != b.end_of(b_row) - b.begin_of(b_row)) return false;
+  if (type.id != TypeId::Array) return same_maps(a, a_row, b, b_row, type);
+  for (std::uint32_t i = 0; i < size; ++i) {
+    if (!same_entries(a.child(), a.begin_of(a_row) + i, b.child(), b.begin_of(b_row) + i, type.element())) return false;
+  }
+  return true;
+}
+
+class ComparisonKernel final : public Kernel {
+ public:
+  explicit ComparisonKernel(std::string_view name)
+      : test_(name == "<" || name == ">"     ? Test::Less
+              : name == "<=" || name == ">=" ? Test::NotGreater
+                                             : Test::Equal),
+        left_(name.starts_with('>') ? 1 : 0),
+        negated_(name == "<>" || name == "IS DISTINCT FROM"),
+        sees_nulls_(name == "IS DISTINCT FROM") {}
+
+  Vector run(const Operands& in) override {
+    const DataType& type = in.call().argument(0).type();
+    Vector result =
+        type.is_nested() ? test_nested(in) : with_entries(type.storage(), [&]<class T>(std::type_identity<T>) { return test<T>(in); });
+    const std::span<std::uint8_t> out = result.edit<std::uint8_t>();
+    if (negated_) {
+      for (std::uint8_t& holds : out) holds ^= 1;
+    }
+    if (!sees_nulls_ || (!in[0].vector().has_nulls() && !in[1].vector().has_nulls())) return result;
+    for (std::size_t row = 0; row < out.size(); ++row) {
+      if (in[0].is_null(row) || in[1].is_null(row)) out[row] = in[0].is_null(row) != in[1].is_null(row) ? 1 : 0;
+    }
+    return result;
+  }
+
+ private:
+  enum class Test : std::uint8_t { Equal, Less, NotGreater };
+
+  template <class T>
+  Vector test(const Operands& in) const {
+    const Entries<T> a = in.entries<T>(left_);
+    const Entries<T> b = in.entries<T>(1 - left_);
+    if (test_ == Test::Equal) return map_pairs<std::uint8_t>(a, b, in.size(), [](const T& x, const T& y) { return x == y; });
+    if (test_ == Test::Less) return map_pairs<std::uint8_t>(a, b, in.size(), [](const T& x, const T& y) { return x < y; });
+    return map_pairs<std::uint8_t>(a, b, in.size(), [](const T& x, const T& y) { return x <= y; });
+  }
+
+  Vector test_nested(const Operands& in) const {
+    const Operand& a = in[left_];
+    const Operand& b = in[1 - left_];
+    Vector result = in.result();
+    const std::span<std::uint8_t> out = result.edit<std::uint8_t>();
+    for (std::size_t row = 0; row < out.size(); ++row) {
+      const bool holds = test_ == Test::Equal ? same_entries(a.vector(), a.at(row), b.vector(), b.at(row), in.call().argument(0).type())
+                                              : compare(a.vector(), a.at(row), b.vector(), b.at(row)) < (test_ == Test::Less ? 0 : 1);
+      out[row] = holds ? 1 : 0;
+    }
+    return result;
+  }
+
+  Test test_;
+  std::size_t left_;  // a > b is b < a
+  bool negated_;
+  bool sees_nulls_;
+};
+
+/// Up to this many constants are tried one after the other.
+constexpr std::size_t kShortList = 8;
+
+template <class T>
+class InListKernel final : public Kernel {
+ public:
+  explicit InListKernel(const Expression& call) {
+    Vector list(kStorageOf<T>);
+    for (const Expression& constant : std::span(call.arguments()).subspan(1)) constant.value().append_to(list);
+    list_.assign(list.values<T>().begin(), list.values<T>().end());
+    if (list_.size() <= kShortList) return;
+    if constexpr (std::is_same_v<T, Text>) set_.insert(list_.begin(), list_.end());
+    else std::ranges::sort(list_);
+  }
+
+  Vector run(const Operands& in) override {
+    const VectorPtr values = in.expanded(0);
+    if (list_.size() > kShortList) return map_entries<std::uint8_t, T>(*values, [this](const T& value) { return contains(value); });
+    Vector result = in.result();
+    std::uint8_t* __restrict const out = result.edit<std::uint8_t>().data();
+    const std::span<const T> entries = values->values<T>();
+    for (const T& constant : list_) {
+      for (std::size_t row = 0; row < entries.size(); ++row) out[row] |= entries[row] == constant ? 1 : 0;
+    }
+    return result;
+  }
+
+ private:
+  bool contains(const T& value) const {
+    if constexpr (std::is_same_v<T, Text>) {
+      return set_.contains(value.view());
+    } else {
+      const T* first = list_.data();
+      for (std::size_t count = list_.size(); count > 1; count -= count / 2) first += first[count / 2] <= value ? count / 2 : 0;
+      return *first == value;
+    }
+  }
+
+  std::vector<T> list_;
+  std::unordered_set<std::string_view> set_;  // borrows from list_
+};
+
+KernelPtr in_list_kernel(const Expression& call) {
+  const Storage storage = call.argument(0).type().storage();
+  if (storage == Storage::Text) return std::make_unique<InListKernel<Text>>(call);
+  return with_exact_entries(storage, [&]<class T>(std::type_identity<T>) -> KernelPtr { return std::make_unique<InListKernel<T>>(call); });
+}
+
+/// The constant as a value of the other side's type, if it is one: then that side needs no cast.
+std::optional<Expression> as_constant_of(const Expression& constant, const DataType& type) {
+  const DataType& own = constant.type();
+  if (!constant.is_constant() || !((own.is_exact() && type.is_exact()) || (own.is_timestamp() && own.id == type.id))) return std::nullopt;
+  Expression narrowed = cast_to(constant, type, {});
+  if (!narrowed.is_constant() || cast_to(narrowed, own, {}) != constant) return std::nullopt;
+  return narrowed;
+}
+
+Expression as_compared(const Expression& value, const DataType& type, const Session& session) {
+  const DataType& own = value.type();
+  const bool may_not_fit =
+      type.id == TypeId::Decimal && own.is_exact() && as_decimal(own).precision - own.scale + type.scale > kMaxPrecision;
+  return may_not_fit ? rescaled_for_comparison(value, type.scale) : with_entries_of(value, type, session);
+}
+
+/// Both sides with one storage and scale.
+Expressions comparable_sides(const Expression& a, const Expression& b, const Session& session) {
+  if (auto constant = as_constant_of(b, a.type())) return {a, std::move(*constant)};
+  if (auto constant = as_constant_of(a, b.type())) return {std::move(*constant), b};
+  const auto type = comparison_type(a.type(), b.type());
+  if (!type) throw CallError(name_of(a.type()) + " cannot be compared with " + name_of(b.type()));
+  return {as_compared(a, *type, session), as_compared(b, *type, session)};
+}
+
+/// (a, b) = (c, d) is a = c AND b = d, and (a, b) < (c, d) is a < c OR (a = c AND b < d).
+Expression compare_written_rows(std::string_view name, const Expressions& a, const Expressions& b, const Session& session) {
+  if (name == "=" || name == "<>") {
+    Expressions parts;
+    for (std::size_t i = 0; i < a.size(); ++i) parts.push_back(make_call(name, {a[i], b[i]}, session));
+    return name == "=" ? all_of(std::move(parts)) : any_of(std::move(parts));
+  }
+  Expression rest = make_call(name, {a.back(), b.back()}, session);
+  for (std::size_t i = a.size() - 1; i-- > 0;) {
+    rest = any_of({make_call(name.substr(0, 1), {a[i], b[i]}, session), all_of({equals(a[i], b[i], session), rest})});
+  }
+  return rest;
+}
+
+Expressions written_fields(const Expression& row) {
+  Expressions fields;
+  if (row.type().id != TypeId::Row || !(row.is_call("ROW") || (row.is_constant() && !row.is_null()))) return fields;
+  for (std::size_t i = 0; i < row.type().fields.size(); ++i) fields.push_back(field_of(row, i));
+  return fields;
+}
+
+Expression bind_comparison(Call& call) {
+  call.count(2, 2);
+  const Expressions a = written_fields(call[0]);
+  const Expressions b = written_fields(call[1]);
+  if (!a.empty() && a.size() == b.size()) return compare_written_rows(call.function().name, a, b, call.session());
+  Expressions sides = comparable_sides(call[0], call[1], call.session());
+  const bool orders = call.function().name != "=" && call.function().name != "<>";
+  const TypeId type = sides[0].type().id;
+  if (orders && (type == TypeId::Map || type == TypeId::Multiset)) call.refuse(name_of(sides[0].type()) + " has no order");
+  if (sides[0].is_null() || sides[1].is_null()) return null_of(DataType::of(TypeId::Boolean));
+  return plain_call(call.function(), std::move(sides), DataType::of(TypeId::Boolean));
+}
+
+Expression bind_distinct(Call& call) {
+  call.count(2, 2);
+  return Expression::call(call.function(), comparable_sides(call[0], call[1], call.session()), DataType::of(TypeId::Boolean).not_null());
+}
+
+Expression bind_between(Call& call) {
+  call.count(3, 3);
+  const auto between = [&](const Expression& low, const Expression& high) {
+    return all_of({make_call(">=", {call[0], low}, call.session()), make_call("<=", {call[0], high}, call.session())});
+  };
+  if (call.function().name == "BETWEEN") return between(call[1], call[2]);
+  return any_of({between(call[1], call[2]), between(call[2], call[1])});
+}
+
+/// Constants that are compared with the same value go into one list; the others are tried with =.
+Expression bind_in(Call& call) {
+  call.count(2, Expression::kLargest);
+  std::vector<Expressions> lists;
+  Expressions alternatives;
+  for (std::size_t i = 1; i < call.size(); ++i) {
+    if (!comparison_type(call.type(0), call.type(i))) {
+      throw CallError(name_of(call.type(0)) + " cannot be compared with " + name_of(call.type(i)), i);
+    }
+    Expression equal = equals(call[0], call[i], call.session());
+    const DataType* const type = equal.is_call("=") && equal.argument(1).is_constant() ? &equal.argument(0).type() : nullptr;
+    if (type == nullptr || type->is_nested() || type->is_real() || type->storage() == Storage::Bool) {
+      alternatives.push_back(std::move(equal));
+      continue;
+    }
+    auto list = std::ranges::find(lists, equal.argument(0), [](const Expressions& known) { return known.front(); });
+    if (list == lists.end()) list = lists.insert(list, {equal.argument(0)});
+    list->push_back(equal.argument(1));
+  }
+  for (Expressions& list : lists) {
+    const Function& function = list.size() == 2 ? *find_function("=") : call.function();
+    alternatives.insert(alternatives.begin(), plain_call(function, std::move(list), DataType::of(TypeId::Boolean)));
+  }
+  return any_of(std::move(alternatives));
+}
+
+constexpr Function comparison_operator(std::string_view name) {
+  const bool distinct = name == "IS DISTINCT FROM";
+  return {.name = name,
+          .bind = distinct ? &bind_distinct : &bind_comparison,
+          .kernel = [](const Expression& call) -> KernelPtr { return std::make_unique<ComparisonKernel>(call.name()); },
+          .nulls = distinct ? Function::Nulls::Seen : Function::Nulls::Propagate,
+          .cost = Function::Cost::Cheap};
+}
+
+constexpr std::array<Function, 10> kComparisonOperators = {{
+    comparison_operator("="),
+    comparison_operator("<>"),
+    comparison_operator("<"),
+    comparison_operator("<="),
+    comparison_operator(">"),
+    comparison_operator(">="),
+    comparison_operator("IS DISTINCT FROM"),
+    {.name = "IN", .bind = &bind_in, .kernel = &in_list_kernel, .cost = Function::Cost::Cheap},
+    {.name = "BETWEEN", .bind = &bind_between},
+    {.name = "BETWEEN SYMMETRIC", .bind = &bind_between},
+}};
+
+}  // namespace
+
+std::span<const Function> comparison_operators() { return kComparisonOperators; }
+
+}  // namespace weir::rows

@@ -1,0 +1,84 @@
+#include <weir/rows/row_event_time.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/operators/watermark_maker.hpp>
+#include <weir/rows/calls.hpp>
+#include <weir/rows/evaluator.hpp>
+#include <weir/rows/row_batch.hpp>
+
+namespace weir::rows {
+namespace {
+
+Expression in_milliseconds(const Expression& time) {
+  if (time.type().storage() == Storage::Int64) return time;
+  return cast_to(time, DataType::of(time.type().id, kMillisPrecision), {});
+}
+
+/// WatermarkMaker takes a millisecond off the greatest time that it is told, so it is told each row's watermark and a millisecond.
+class RowEventTime final : public WatermarkMaker {
+ public:
+  explicit RowEventTime(const RowEventTimeSpec& spec)
+      : WatermarkMaker({.idle_after = spec.idle_after, .max_drift = spec.max_drift}),
+        name_of_time_(to_text(spec.time)),
+        evaluator_(Expressions{in_milliseconds(spec.time), in_milliseconds(spec.watermark)}) {}
+
+  void open(OperatorContext& context) override {
+    WatermarkMaker::open(context);
+    evaluator_.open(context);
+  }
+
+  void process(BatchPtr batch, std::uint32_t) override {
+    RowBatch& in = rows_of(*batch);
+    const Vectors values = evaluator_.evaluate(in.columns, in.size());
+    assign_times(*values[0], in);
+    const Vector& marks = *values[1];
+    const std::int64_t* const mark = marks.values<std::int64_t>().data();
+    const std::uint8_t* const unmarked = marks.has_nulls() ? marks.nulls().data() : nullptr;
+    const std::span<const EventTime> times = in.times;
+
+    SplitTimes::Entry& split = split_of(in);
+    EventTime greatest = split.second.greatest;
+    std::size_t start = 0;
+    for (std::size_t row = 0; row < times.size(); ++row) {
+      if (times[row] < greatest && advance(split, greatest)) [[unlikely]] {
+        if (row > start) context().emit(0, in.slice(start, row - start));
+        start = row;
+        tell();
+      }
+      if (unmarked == nullptr || unmarked[row] == 0) greatest = std::max(greatest, EventTime{mark[row]} + Duration(1));
+    }
+    const bool rose = advance(split, greatest);
+    if (start == 0) context().emit(0, std::move(batch));
+    else context().emit(0, in.slice(start, in.size() - start));
+    if (rose) tell();
+  }
+
+ private:
+  void assign_times(const Vector& times, RowBatch& batch) const {
+    if (std::ranges::find(times.nulls(), 1) != times.nulls().end()) {
+      throw PermanentFailure("the event time " + name_of_time_ +
+                             " of a row is NULL: give such rows a time with COALESCE in a computed column");
+    }
+    std::ranges::transform(times.values<std::int64_t>(), batch.times.begin(), [](std::int64_t ms) { return EventTime{ms}; });
+  }
+
+  /// The row comes again, and must not be late by its own watermark.
+  EventTime time_of_first(const AnyBatch& batch) const override {
+    const Vectors values = evaluator_.evaluate(rows_of(batch).slice(0, 1)->columns, 1);
+    if (values[0]->is_null(0) || values[1]->is_null(0)) return EventTime::min();
+    return std::min(EventTime{values[0]->values<std::int64_t>()[0]}, EventTime{values[1]->values<std::int64_t>()[0]} + Duration(1));
+  }
+
+  std::string name_of_time_;
+  mutable Evaluator evaluator_;
+};
+
+}  // namespace
+
+OperatorFactory row_event_time(RowEventTimeSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<RowEventTime>(spec); };
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,250 @@
+#include <weir/sql/expression_binder.hpp>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/function.hpp>
+#include <weir/rows/type_rules.hpp>
+#include <weir/sql/literals.hpp>
+#include <weir/sql/type_names.hpp>
+
+namespace weir::sql {
+namespace {
+
+/// Where no name means anything.
+class ConstantScope final : public ExpressionScope {
+ public:
+  explicit ConstantScope(std::string_view what) : what_(what) {}
+  Resolved resolve(const syntax::Path& path) override { throw SqlError(place_of(path), std::string(what_) + " must be a constant"); }
+
+ private:
+  std::string_view what_;
+};
+
+/// The parameters of a function of the script, as the columns of its body.
+class ParameterScope final : public ExpressionScope {
+ public:
+  ParameterScope(const CatalogEntry& function, rows::Expressions values) : function_(function), values_(std::move(values)) {}
+
+  Resolved resolve(const syntax::Path& path) override {
+    std::vector<std::string> names;
+    for (const auto& parameter : function_.table.columns) names.push_back(parameter.name.text);
+    const std::string& name = path.front().text;
+    auto found = std::ranges::find(names, name);
+    if (found == names.end())
+      found = std::ranges::find_if(names, [&](const std::string& other) { return equal_but_for_case(name, other); });
+    if (found == names.end()) {
+      throw SqlError(path.front().place, function_.name.text + " has no parameter '" + name + "'" + did_you_mean(name, names));
+    }
+    return {values_[static_cast<std::size_t>(found - names.begin())]};
+  }
+
+ private:
+  const CatalogEntry& function_;
+  rows::Expressions values_;
+};
+
+/// For the message when one stands where it cannot.
+bool looks_at_many_rows(std::string_view function) {
+  constexpr std::array<std::string_view, 29> kNames = {
+      "COUNT",          "SUM",        "AVG",        "MIN",          "MAX",        "STDDEV",      "STDDEV_POP", "STDDEV_SAMP",
+      "VARIANCE",       "VAR_POP",    "VAR_SAMP",   "COLLECT",      "LISTAGG",    "FIRST_VALUE", "LAST_VALUE", "GROUPING",
+      "ROW_NUMBER",     "RANK",       "DENSE_RANK", "LAG",          "LEAD",       "NTILE",       "ARRAY_AGG",  "JSON_ARRAYAGG",
+      "JSON_OBJECTAGG", "PERCENTILE", "CUME_DIST",  "PERCENT_RANK", "GROUPING_ID"};
+  return std::ranges::find(kNames, function) != kNames.end();
+}
+
+/// What the binder calls itself, and a script cannot name.
+bool is_inner_function(std::string_view name) { return name == "FIELD" || name == "NEGATE" || name == "ITEM"; }
+
+class ExpressionBinder {
+ public:
+  /// A function whose body is being bound, and those that called it.
+  struct Inlining {
+    const CatalogEntry* function = nullptr;
+    const Inlining* caller = nullptr;
+  };
+  /// Of the expression and the bodies of the functions that it calls.
+  struct Work {
+    std::size_t parts = 0;
+    std::size_t depth = 0;
+  };
+
+  ExpressionBinder(ExpressionScope& scope, const ExpressionContext& context, Work& work, const Inlining* inlining = nullptr)
+      : scope_(scope), context_(context), work_(work), inlining_(inlining) {}
+
+  rows::Expression bind(const syntax::Expr& expression) {
+    if (++work_.parts > rows::Expression::kLargest || work_.depth > rows::Expression::kDeepest) {
+      throw SqlError(expression.place, "the expression is too large when its functions are written out");
+    }
+    if (auto literal = bind_literal(expression, context_.session)) return std::move(*literal);
+    if (auto special = scope_.intercept(expression)) return std::move(*special);
+    ++work_.depth;
+    rows::Expression bound = bind_scalar(expression);
+    --work_.depth;
+    return bound;
+  }
+
+ private:
+  rows::Expression bind_scalar(const syntax::Expr& expression) {
+    using Kind = syntax::Expr::Kind;
+    switch (expression.kind) {
+      case Kind::Name: return bind_name(expression.path);
+      case Kind::Field: return bind_field(bind(expression.arguments.front()), expression.path.front());
+      case Kind::Call: return bind_function(expression);
+      case Kind::Star: throw SqlError(expression.place, "* stands only in the list of a SELECT and in COUNT(*)");
+      default: throw SqlError(expression.place, "a subquery is not allowed here");
+    }
+  }
+
+  rows::Expression bind_name(const syntax::Path& path) {
+    auto [value, names] = scope_.resolve(path);
+    for (const syntax::Name& field : std::span(path).subspan(names)) value = bind_field(value, field);
+    return value;
+  }
+
+  rows::Expression bind_function(const syntax::Expr& call) {
+    const bool named = !call.path.empty();
+    const CatalogEntryPtr own =
+        named && context_.catalog != nullptr ? context_.catalog->find_function(call.path, context_.database) : nullptr;
+    const bool built_in = call.path.size() <= 1 && rows::find_function(call.text) != nullptr && !(named && is_inner_function(call.text));
+    if (!own && !built_in) refuse_unknown(call);
+    refuse_clauses(call);
+    rows::Expressions arguments;
+    arguments.reserve(call.arguments.size());
+    for (const syntax::Expr& argument : call.arguments) arguments.push_back(bind(argument));
+    try {
+      if (own && own->body) return inline_function(*own, std::move(arguments), call.place);
+      const std::optional<rows::DataType> returning = call.type ? std::optional(type_of(*call.type)) : std::nullopt;
+      return rows::make_call(own ? function_of_class(*own, call.place) : call.text, std::move(arguments), context_.session, returning);
+    } catch (const rows::CallError& error) {
+      const std::size_t argument = error.argument().value_or(call.arguments.size());
+      const bool written = argument < call.arguments.size() && call.arguments[argument].place.script != nullptr;
+      throw SqlError(written ? call.arguments[argument].place : call.place, error.what());
+    }
+  }
+
+  [[noreturn]] static void refuse_unknown(const syntax::Expr& call) {
+    if (call.over) throw SqlError(call.place, "OVER is not allowed here");
+    if (looks_at_many_rows(call.text)) throw SqlError(call.place, call.text + " looks at many rows, which is not allowed here");
+    if (call.path.empty()) throw SqlError(call.place, call.text + " is not allowed here");
+    std::vector<std::string> names = rows::function_names();
+    std::erase_if(names, is_inner_function);
+    throw SqlError(place_of(call.path), "Weir has no function " + text_of(call.path) + did_you_mean(call.text, names));
+  }
+
+  static void refuse_clauses(const syntax::Expr& call) {
+    const std::string_view clause = call.over           ? "OVER"
+                                    : call.filter       ? "FILTER"
+                                    : call.distinct     ? "DISTINCT"
+                                    : call.ignore_nulls ? "IGNORE NULLS"
+                                                        : "";
+    if (!clause.empty()) throw SqlError(call.place, call.text + " is no aggregate, so it cannot have " + std::string(clause));
+    for (const syntax::Expr& argument : call.arguments) {
+      if (!argument.label.text.empty()) throw SqlError(argument.label.place, call.text + " takes its arguments by position, not by name");
+    }
+  }
+
+  static std::string function_of_class(const CatalogEntry& function, const Place& place) {
+    std::string name = in_capitals(function.foreign_class.text);
+    if (name.find('.') != std::string::npos && rows::find_function(name) != nullptr) return name;
+    throw SqlError(place, function.name.text + " is the class '" + function.foreign_class.text +
+                              "', and Weir runs no Java or Python: write it as CREATE FUNCTION " + function.name.text +
+                              "(x TYPE) AS expression");
+  }
+
+  rows::Expression inline_function(const CatalogEntry& function, rows::Expressions arguments, const Place& place) const {
+    const std::string& name = function.name.text;
+    for (const Inlining* outer = inlining_; outer != nullptr; outer = outer->caller) {
+      if (outer->function == &function) throw SqlError(place, name + " calls itself");
+    }
+    const auto& parameters = function.table.columns;
+    if (arguments.size() != parameters.size()) {
+      throw SqlError(place, name + " takes " + std::to_string(parameters.size()) + (parameters.size() == 1 ? " argument" : " arguments") +
+                                ", not " + std::to_string(arguments.size()));
+    }
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+      const rows::DataType type = type_of(parameters[i].type);
+      if (!rows::casts_implicitly(arguments[i].type(), type)) {
+        throw rows::CallError(
+            name + " takes " + to_text(type) + " as " + parameters[i].name.text + ", not " + to_text(arguments[i].type().or_null()), i);
+      }
+      arguments[i] = rows::cast_to(arguments[i], type, context_.session);
+    }
+    ParameterScope scope(function, std::move(arguments));
+    ExpressionContext context = context_;
+    context.database = function.written_in;
+    const Inlining inlining{&function, inlining_};
+    return ExpressionBinder(scope, context, work_, &inlining).bind(*function.body);
+  }
+
+  ExpressionScope& scope_;
+  const ExpressionContext& context_;
+  Work& work_;
+  const Inlining* inlining_;
+};
+
+}  // namespace
+
+rows::Session session_of(const ScriptSettings& settings) {
+  auto zone = rows::TimeZone::named(settings.time_zone);
+  if (!zone) {
+    throw SqlError(settings.time_zone_place,
+                   "there is no time zone '" + settings.time_zone + "'; name one as 'Europe/Berlin' or 'GMT+01:00'");
+  }
+  return {.zone = std::move(*zone), .overflow_fails = settings.overflow_fails};
+}
+
+rows::Expression bind_expression(const syntax::Expr& expression, ExpressionScope& scope, const ExpressionContext& context) {
+  ExpressionBinder::Work work;
+  return ExpressionBinder(scope, context, work).bind(expression);
+}
+
+rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope& scope, const ExpressionContext& context,
+                                std::string_view clause) {
+  const rows::Expression condition = bind_expression(expression, scope, context);
+  const rows::DataType boolean = rows::DataType::of(rows::TypeId::Boolean);
+  if (rows::casts_implicitly(condition.type(), boolean)) return rows::cast_to(condition, boolean, context.session);
+  throw SqlError(expression.place, std::string(clause) + " needs a BOOLEAN, not " + to_text(condition.type().or_null()));
+}
+
+rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionContext& context, std::string_view what) {
+  ConstantScope scope(what);
+  rows::Expression value = bind_expression(expression, scope, context);
+  if (!value.is_constant()) throw SqlError(expression.place, std::string(what) + " must be a constant");
+  return value;
+}
+
+rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Place& place, const ExpressionContext& context) {
+  try {
+    return rows::make_call(name, std::move(arguments), context.session);
+  } catch (const rows::CallError& error) {
+    throw SqlError(place, error.what());
+  }
+}
+
+rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Place& place,
+                           const ExpressionContext& context) {
+  try {
+    return rows::cast_to(value, type, context.session);
+  } catch (const rows::CallError& error) {
+    throw SqlError(place, error.what());
+  }
+}
+
+rows::Expression bind_field(const rows::Expression& row, const syntax::Name& name) {
+  if (row.type().id != rows::TypeId::Row) {
+    throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "': it is " + to_text(row.type().or_null()) + ", not a ROW");
+  }
+  std::vector<std::string> names;
+  for (const rows::Field& field : row.type().fields) names.push_back(field.name);
+  const auto alike = [&](const std::string& other) { return equal_but_for_case(name.text, other); };
+  auto found = std::ranges::find(names, name.text);
+  if (found == names.end() && std::ranges::count_if(names, alike) == 1) found = std::ranges::find_if(names, alike);
+  if (found == names.end()) throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
+  return rows::field_of(row, static_cast<std::size_t>(found - names.begin()));
+}
+
+}  // namespace weir::sql
