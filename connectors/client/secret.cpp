@@ -12,6 +12,7 @@ namespace weir {
 
 std::string Secret::read(const std::string& purpose) const {
   if (place_ == Place::Nowhere) return {};
+  if (place_ == Place::Here) return name_;
   const std::string missing = purpose + " is missing: ";
   if (place_ == Place::Environment) {
     const char* value = std::getenv(name_.c_str());

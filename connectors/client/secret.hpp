@@ -15,6 +15,8 @@ class Secret {
   static Secret environment(std::string variable) { return Secret(Place::Environment, std::move(variable)); }
   /// A file that has the secret alone. A line end behind it is no part of it.
   static Secret file(std::string path) { return Secret(Place::File, std::move(path)); }
+  /// One that is at hand, since a script has it. Nothing shows a Secret, but whatever holds the script does.
+  static Secret text(std::string secret) { return Secret(Place::Here, std::move(secret)); }
 
   bool empty() const { return place_ == Place::Nowhere; }
   /// Throws PermanentFailure when it is not there, saying what it is for: "the password of Kafka user 'weir'".
@@ -23,7 +25,7 @@ class Secret {
   friend bool operator==(const Secret&, const Secret&) = default;
 
  private:
-  enum class Place { Nowhere, Environment, File };
+  enum class Place { Nowhere, Environment, File, Here };
   Secret(Place place, std::string name) : place_(place), name_(std::move(name)) {}
 
   Place place_ = Place::Nowhere;

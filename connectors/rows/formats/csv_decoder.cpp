@@ -1,0 +1,255 @@
+#include <algorithm>
+#include <utility>
+
+#include <weir/connectors/ascii.hpp>
+#include <weir/tables/csv_dialect.hpp>
+#include <weir/tables/field_reader.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// The first of a character before `end`, or `end`. 16 bytes behind that can be read.
+[[gnu::always_inline]] inline const char* find_padded(const char* at, const char* end, char c) {
+#ifdef __SSE2__
+  for (; at < end; at += usual_json::kBlock) {
+    const auto found = static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(usual_json::block_at(at), _mm_set1_epi8(c))));
+    if (found != 0) return std::min(at + std::countr_zero(found), end);
+  }
+  return end;
+#else
+  return std::find(at, end, c);
+#endif
+}
+
+/// Whether a value in its usual form can be taken for what it seems: it holds no delimiter, and is not the word for NULL.
+bool allows_usual_values(const CsvDialect& dialect) {
+  const auto may_be_part = [](std::optional<char> c) {
+    return c && (ascii::is_letter_or_digit(*c) || std::string_view(".-: ").find(*c) != std::string_view::npos);
+  };
+  if (may_be_part(dialect.delimiter) || may_be_part(dialect.quote) || may_be_part(dialect.escape)) return false;
+  const std::string null = dialect.null_literal.value_or("");
+  return null != "true" && null != "false" && std::ranges::none_of(null, ascii::is_digit);
+}
+
+class CsvDecoder final : public RowDecoder {
+ public:
+  CsvDecoder(std::string place, const FormatReading& reading, CsvDialect dialect)
+      : place_(std::move(place)), dialect_(std::move(dialect)), columns_(reading.fields, reading.columns) {
+    const auto reader_of = [](ReadColumn* column) {
+      return column == nullptr ? std::nullopt : std::optional(FieldReader(*column, FieldReader::Dialect::Csv, TimeStandard::Sql));
+    };
+    for (std::size_t i = 0; i < reading.fields.size(); ++i) {
+      ReadColumn* const column = columns_.root().part(i);
+      Place& added = places_.emplace_back(Place{.name = reading.fields[i].name, .reader = reader_of(column)});
+      if (column == nullptr) continue;
+      ++wanted_;
+      if (allows_usual_values(dialect_)) added.usual = added.reader->usual();
+      for (std::size_t part = 0; part < column->type().fields.size(); ++part) added.parts.push_back(reader_of(column->part(part)));
+    }
+  }
+
+  std::optional<FormatError> decode(const Row& row) override {
+    if (row.cut) return row_too_long(place_, row);
+    if (row.not_utf8) return format_error(place_, row, 0, "the row is not UTF-8");
+    std::string_view text = row.text;
+    if (row.behind < usual_json::kPadding) text = std::string_view(padded_.assign(text).append(usual_json::kPadding, '\0')).substr(0, text.size());
+    at_ = text.data();
+    end_ = at_ + text.size();
+    fault_.reset();
+    const bool is_read = read_fields(columns_.begin_row());
+    if (is_read) columns_.keep_row();
+    if (!fault_ || (is_read && has_warned_)) [[likely]]
+      return std::nullopt;
+    FormatError error = format_error(place_, row, static_cast<std::size_t>(fault_->at - text.data()), fault_->message);
+    if (is_read) {
+      has_warned_ = true;
+      warning_ = error.message + "; such fields are read as NULL";
+      return std::nullopt;
+    }
+    columns_.drop_rows(columns_.size());
+    error.swallows_lines = fault_->message == kOpenQuote;
+    error.empty = text.empty();
+    return error;
+  }
+
+  std::size_t size() const override { return columns_.size(); }
+  DecodedRows take() override {
+    const std::size_t rows = size();
+    return {.columns = columns_.take(), .signs = {}, .size = rows};
+  }
+  std::string take_warning() override { return std::exchange(warning_, {}); }
+
+ private:
+  static constexpr std::string_view kOpenQuote = "the quote is not closed";
+
+  struct Place {
+    std::string name;
+    std::optional<FieldReader> reader;  // if it is wanted
+    FieldReader::Usual usual = FieldReader::Usual::None;
+    std::vector<std::optional<FieldReader>> parts = {};  // the fields of a ROW, or the element of an ARRAY
+  };
+  struct Fault {
+    const char* at;
+    std::string message;
+  };
+
+  /// `at_` is at the beginning of a field, or beyond the end when there is none.
+  bool read_fields(std::size_t row) {
+    while (dialect_.has_comments && at_ < end_ && *at_ == ' ') ++at_;
+    std::size_t count = 0;
+    for (Place& place : places_) {
+      if (at_ > end_) break;
+      ++count;
+      if (const char* const behind = usual_value(place, row); behind == end_ || (behind != nullptr && behind < end_ && *behind == dialect_.delimiter)) {
+        place.reader->column().mark(row);
+        at_ = behind + 1;
+        continue;
+      }
+      const char* const begin = at_;
+      std::string_view field;
+      if (!next_field(field) || (place.reader && !read_field(place, field, row, begin))) return false;
+    }
+    return (count == places_.size() && at_ > end_) || accepts_count(count);
+  }
+
+  [[gnu::always_inline]] const char* usual_value(Place& place, std::size_t row) {
+    switch (place.usual) {
+      case FieldReader::Usual::BigInt: return place.reader->usual_integer<std::int64_t>(at_, row);
+      case FieldReader::Usual::Int: return place.reader->usual_integer<std::int32_t>(at_, row);
+      case FieldReader::Usual::Double: return place.reader->usual_double(at_, row);
+      case FieldReader::Usual::Decimal: return place.reader->usual_decimal(at_, row);
+      case FieldReader::Usual::Boolean: return place.reader->usual_boolean(at_, row);
+      case FieldReader::Usual::Millis:
+      case FieldReader::Usual::Nanos: {
+        const bool is_quoted = *at_ == dialect_.quote;
+        const char* const at = at_ + int{is_quoted};
+        const char* const behind = place.usual == FieldReader::Usual::Millis ? place.reader->usual_millis(at, row) : place.reader->usual_nanos(at, row);
+        return !is_quoted || behind == nullptr ? behind : *behind == dialect_.quote ? behind + 1 : nullptr;
+      }
+      default: return nullptr;
+    }
+  }
+
+  [[gnu::noinline]] bool accepts_count(std::size_t count) {
+    const std::string wanted = "the table has " + std::to_string(places_.size()) + " fields, but the row has ";
+    if (count < places_.size()) {
+      const bool is_enough = !dialect_.needs_all_fields && (dialect_.ignores_errors || count >= wanted_);
+      return is_enough || fail(end_, wanted + std::to_string(count));
+    }
+    const char* const surplus = at_;
+    std::string_view field;
+    if (dialect_.ignores_surplus) return true;
+    if (dialect_.allows_last_delimiter && next_field(field) && trimmed(field).empty() && at_ > end_) return true;
+    return fail(surplus, wanted + "more");
+  }
+
+  /// The text is in the row or in `scratch_`; 16 bytes can be read from its beginning.
+  [[gnu::always_inline]] bool next_field(std::string_view& field) {
+    if (dialect_.trims) skip_blanks();
+    if (at_ < end_ && *at_ == dialect_.quote) return next_quoted(field);
+    const char* const begin = at_;
+    at_ = find_padded(begin, end_, dialect_.delimiter);
+    field = {begin, at_};
+    if (dialect_.escape && field.find(*dialect_.escape) != std::string_view::npos) field = unescaped(begin, dialect_.delimiter);
+    if (dialect_.trims) field = trimmed(field);
+    ++at_;
+    return true;
+  }
+
+  bool next_quoted(std::string_view& field) {
+    const char* const opening = at_;
+    at_ = find_padded(opening + 1, end_, *dialect_.quote);
+    field = {opening + 1, at_};
+    const bool has_escape = dialect_.escape && field.find(*dialect_.escape) != std::string_view::npos;
+    if (has_escape || (at_ + 1 < end_ && at_[1] == dialect_.quote)) field = unescaped(opening + 1, *dialect_.quote);
+    if (at_ == end_) return fail(opening, std::string(kOpenQuote));
+    ++at_;
+    skip_blanks();
+    if (at_ < end_ && *at_ != dialect_.delimiter) return fail(at_, "there is text behind the closing quote");
+    ++at_;
+    return true;
+  }
+
+  /// Reads up to `stop`, where `at_` is then. A quote that is doubled stops nothing.
+  [[gnu::noinline]] std::string_view unescaped(const char* begin, char stop) {
+    scratch_.clear();
+    for (at_ = begin; at_ < end_; ++at_) {
+      if (*at_ == stop) {
+        if (stop != dialect_.quote || at_ + 1 == end_ || at_[1] != stop) break;
+        scratch_ += *at_++;
+      } else if (*at_ == dialect_.escape && at_ + 1 < end_) {
+        const std::size_t letter = std::string_view("0nrt").find(*++at_);
+        scratch_ += letter == std::string_view::npos ? *at_ : std::string_view("\0\n\r\t", 4)[letter];
+      } else {
+        scratch_ += *at_;
+      }
+    }
+    const std::size_t size = scratch_.size();
+    return std::string_view(scratch_.append(usual_json::kBlock, '\0')).substr(0, size);
+  }
+
+  void skip_blanks() {
+    while (at_ < end_ && static_cast<unsigned char>(*at_) <= ' ' && *at_ != dialect_.delimiter) ++at_;
+  }
+
+  bool is_null(std::string_view field) const { return (dialect_.empty_is_null && field.empty()) || field == dialect_.null_literal; }
+
+  [[gnu::always_inline]] bool read_field(Place& place, std::string_view field, std::size_t row, const char* begin) {
+    if (!place.parts.empty()) return read_elements(place, field, row, begin);
+    if (is_null(field)) return true;
+    if (place.reader->usual() != FieldReader::Usual::Text) return place.reader->read(field, row) || refuse(place, *place.reader, field, begin);
+    const bool is_short = field.size() <= Text::kInside;
+    place.reader->column().put(row, is_short ? Text::inside(field.data(), static_cast<std::uint32_t>(field.size())) : Text(field));
+    return true;
+  }
+
+  /// An empty field is an ARRAY without elements, or a ROW that is NULL.
+  [[gnu::noinline]] bool read_elements(Place& place, std::string_view field, std::size_t row, const char* begin) {
+    ReadColumn& column = place.reader->column();
+    const bool is_array = column.type().id == TypeId::Array;
+    if (is_array || !field.empty()) column.mark(row);
+    if (field.empty()) return true;
+    std::size_t count = 0;
+    for (std::size_t at = 0; at <= field.size() && (is_array || count < place.parts.size()); ++count) {
+      const std::size_t end = std::min(field.find(dialect_.between_elements, at), field.size());
+      const std::string_view element = dialect_.trims ? trimmed(field.substr(at, end - at)) : field.substr(at, end - at);
+      at = end + dialect_.between_elements.size();
+      std::optional<FieldReader>& reader = place.parts[is_array ? 0 : count];
+      const std::size_t its_row = is_array ? column.add_element(row) : row;
+      if (reader && !is_null(element) && !reader->read(element, its_row) && !refuse(place, *reader, element, begin)) return false;
+    }
+    if (count >= place.parts.size() || dialect_.ignores_errors) return true;
+    return fail(begin, place.name + ": the ROW has " + std::to_string(place.parts.size()) + " fields, but there are " + std::to_string(count));
+  }
+
+  /// Whether reading goes on.
+  [[gnu::noinline]] bool refuse(const Place& place, const FieldReader& reader, std::string_view text, const char* begin) {
+    if (!fault_ && !has_warned_) fault_ = {begin, place.name + ": " + reader.complaint(text)};
+    return dialect_.ignores_errors;
+  }
+  bool fail(const char* at, std::string message) {
+    fault_ = {at, std::move(message)};
+    return false;
+  }
+
+  const std::string place_;
+  const CsvDialect dialect_;
+  ReadColumns columns_;
+  std::vector<Place> places_;
+  std::size_t wanted_ = 0;  // of them
+  const char* at_ = nullptr;
+  const char* end_ = nullptr;
+  std::optional<Fault> fault_;
+  std::string scratch_;
+  std::string padded_;  // for a row behind which too little can be read
+  std::string warning_;
+  bool has_warned_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<RowDecoder> csv_decoder(std::string place, const FormatReading& reading, const CsvDialect& dialect) {
+  return std::make_unique<CsvDecoder>(std::move(place), reading, dialect);
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,133 @@
+#include <weir/tables/field_reader.hpp>
+
+#include <algorithm>
+#include <charconv>
+
+#include <weir/connectors/ascii.hpp>
+#include <weir/connectors/format.hpp>
+#include <weir/rows/base64.hpp>
+
+namespace weir::rows {
+namespace {
+
+FieldReader::Usual usual_form_of(const DataType& type) {
+  using enum FieldReader::Usual;
+  if (type.is_text()) return Text;
+  if (type.is_timestamp()) return type.storage() == Storage::Int64 ? Millis : Nanos;
+  switch (type.id) {
+    case TypeId::Boolean: return Boolean;
+    case TypeId::Int: return Int;
+    case TypeId::BigInt: return BigInt;
+    case TypeId::Double: return Double;
+    case TypeId::Decimal: return type.storage() == Storage::Int64 ? Decimal : None;
+    default: return None;
+  }
+}
+
+/// [+-] digits [. digits] [e [+-] digits], where one of the first two runs of digits may be empty.
+bool is_decimal_number(std::string_view text) {
+  const auto take = [&](std::string_view any_of) {
+    const bool found = !text.empty() && any_of.find(text.front()) != std::string_view::npos;
+    if (found) text.remove_prefix(1);
+    return found;
+  };
+  const auto digits = [&] {
+    const auto count = static_cast<std::size_t>(std::ranges::find_if_not(text, ascii::is_digit) - text.begin());
+    text.remove_prefix(count);
+    return count;
+  };
+  take("+-");
+  const std::size_t whole = digits();
+  if (whole + (take(".") ? digits() : 0) == 0) return false;
+  if (!take("eE")) return text.empty();
+  take("+-");
+  return digits() > 0 && text.empty();
+}
+
+}  // namespace
+
+std::string_view trimmed(std::string_view text) {
+  while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ') text.remove_prefix(1);
+  while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ') text.remove_suffix(1);
+  return text;
+}
+
+FieldReader::FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard)
+    : column_(&column),
+      dialect_(dialect),
+      usual_(usual_form_of(column.type())),
+      precision_(static_cast<unsigned>(column.type().precision)),
+      scale_(static_cast<unsigned>(column.type().scale)),
+      timestamps_(standard, column.type()) {}
+
+template <class T>
+bool FieldReader::put_found(const std::optional<T>& value, std::size_t row) {
+  if (value) column_->put(row, *value);
+  return value.has_value();
+}
+
+bool FieldReader::read(std::string_view text, std::size_t row) {
+  const bool is_csv = dialect_ == Dialect::Csv;
+  switch (column_->type().id) {
+    case TypeId::Null: return true;
+    case TypeId::Char:
+    case TypeId::VarChar: column_->put(row, Text(text)); return true;
+    case TypeId::Boolean:
+      column_->put(row, std::uint8_t{std::ranges::equal(trimmed(text), std::string_view("true"), {}, ascii::lower)});
+      return true;
+    case TypeId::Bytes: {
+      const auto bytes = text.size() % 4 == 0 ? bytes_from_base64(text) : std::nullopt;
+      if (bytes) column_->put(row, Text(*bytes));
+      return bytes.has_value();
+    }
+    case TypeId::Float: return put_found(float_from(text), row);
+    case TypeId::Double: return put_found(double_from(text), row);
+    case TypeId::Decimal: return read_decimal(is_csv ? text : trimmed(text), row);
+    case TypeId::Date: return put_found(is_csv ? read_lenient_date(text) : read_iso_date(text), row);
+    case TypeId::Time: return read_time(text, row);
+    case TypeId::Timestamp:
+    case TypeId::TimestampLtz: {
+      const auto moment = timestamps_.read(is_csv ? trimmed(text) : text);
+      if (moment) column_->put_integer(row, usual_ == Usual::Millis ? Int128{moment->ms} : moment->all_nanos());
+      return moment.has_value();
+    }
+    default: return !column_->type().is_nested() && read_integer(trimmed(text), row);
+  }
+}
+
+bool FieldReader::read_integer(std::string_view text, std::size_t row) {
+  if (text.size() > 1 && text.front() == '+' && text[1] != '-') text.remove_prefix(1);
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return false;
+  const TypeId id = column_->type().id;
+  const int bits = id == TypeId::TinyInt ? 8 : id == TypeId::SmallInt ? 16 : column_->storage() == Storage::Int32 ? 32 : 64;
+  if (number >> (bits - 1) != number >> 63) return false;
+  column_->put_integer(row, number);
+  return true;
+}
+
+bool FieldReader::read_decimal(std::string_view text, std::size_t row) {
+  const Result<Int128> units = parse_decimal(text, column_->type().digits(), Rounding::HalfAwayFromZero);
+  if (units) column_->put_integer(row, *units);
+  return units || is_decimal_number(text);
+}
+
+bool FieldReader::read_time(std::string_view text, std::size_t row) {
+  if (dialect_ == Dialect::Json) return put_found(read_time_of_day(text, TimeStandard::Sql), row);
+  auto ms = read_time_of_day(text, TimeStandard::Iso);
+  if (ms && precision_ < kMillisPrecision) *ms -= static_cast<std::int32_t>(*ms % kTens[kMillisPrecision - precision_]);
+  return put_found(ms, row);
+}
+
+std::string FieldReader::complaint(std::string_view text) const {
+  const DataType& type = column_->type();
+  std::string message = quoted_excerpt(text) + " is no " + to_text(type.or_null());
+  if (type.is_timestamp()) message += " such as '" + timestamps_.example() + "'";
+  if (type.id == TypeId::Bytes) message += " in base64";
+  if (dialect_ == Dialect::Csv) return text.empty() ? message + "; to read it as NULL, set 'csv.null-literal' = ''" : message;
+  const bool is_iso = type.is_timestamp() && TimestampTexts(TimeStandard::Iso, type).read(text);
+  return is_iso ? message + "; set 'timestamp-format.standard' of the format to 'ISO-8601'" : message;
+}
+
+}  // namespace weir::rows

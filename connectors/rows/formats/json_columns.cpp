@@ -1,0 +1,317 @@
+#include <weir/tables/json_columns.hpp>
+
+#include <algorithm>
+#include <cmath>
+#include <unordered_map>
+#include <utility>
+
+#include <weir/connectors/json_document.hpp>
+#include <weir/tables/field_reader.hpp>
+
+namespace weir::rows {
+namespace {
+
+bool has_decimal(const Fields& fields) {
+  return std::ranges::any_of(fields, [](const Field& field) { return field.type.id == TypeId::Decimal || has_decimal(field.type.fields); });
+}
+
+/// What Flink's reader would know of: whole columns, and only the wanted ones.
+Fields wanted_fields(const Fields& fields, const std::vector<FieldPath>& wanted) {
+  Fields found;
+  for (const FieldPath& path : wanted) found.push_back(fields[path.front()]);
+  return found;
+}
+
+bool is_json_null(const char* at) { return std::memcmp(at, "null", 4) == 0; }
+
+}  // namespace
+
+/// Where a value of the row goes. A ROW that nobody wants has a place too, so that shapes go through it.
+struct JsonColumns::Place {
+  Place(std::string its_path, const DataType& type, ReadColumn* its_column, TimeStandard times)
+      : path(std::move(its_path)), id(type.id), column(its_column) {
+    if (column != nullptr && !type.is_nested()) reader.emplace(*column, FieldReader::Dialect::Json, times);
+    if (column == nullptr && id != TypeId::Row) return;
+    parts.reserve(type.fields.size());
+    for (std::size_t i = 0; i < type.fields.size(); ++i) {
+      const Field& field = type.fields[i];
+      const std::string inner = id != TypeId::Row ? path : path.empty() ? field.name : path + "." + field.name;
+      parts.emplace_back(inner, field.type, column != nullptr ? column->part(i) : nullptr, times).name = field.name;
+      if (parts.back().column != nullptr) ++wanted;
+    }
+    for (Place& part : parts) by_name.emplace(part.name, &part);
+  }
+
+  /// Members mostly come in the order of the fields.
+  Place* part_named(std::string_view member, const Place* before) {
+    const std::size_t next = before == nullptr ? 0 : static_cast<std::size_t>(before - parts.data()) + 1;
+    if (next < parts.size() && parts[next].name == member) return &parts[next];
+    const auto found = by_name.find(member);
+    return found == by_name.end() ? nullptr : found->second;
+  }
+
+  std::string path;  // for messages
+  std::string name;
+  TypeId id;
+  ReadColumn* column;                 // null if nothing here is wanted
+  std::optional<FieldReader> reader;  // of a wanted value that holds no others
+  std::vector<Place> parts;           // of a ROW; or the element of a list
+  std::unordered_map<std::string_view, Place*> by_name;
+  std::size_t wanted = 0;     // parts
+  std::uint64_t objects = 0;  // that were read here
+  std::uint64_t seen_in = 0;  // the last of the whole's objects that had this part
+};
+
+class JsonColumns::Reading : public JsonScan {
+ public:
+  struct Fault {
+    const char* at;
+    std::string message;
+  };
+
+  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.room_.data(), owner.times_), owner_(owner) {}
+
+  /// Reads a row of a shape that was seen before.
+  bool follow(const JsonStep* const steps, std::size_t row) {
+    const char* at = at_;  // in a register
+    const char* const end = end_;
+    for (const JsonStep* step = steps;;) {
+      step = steps + step->next;
+      while (!step->before.begins(at, at + ShortText::kSize) || (step->what == JsonStep::What::End && at + step->before.size() != end)) {
+        if (step->other == 0) return false;
+        step = steps + step->other;
+      }
+      if (step->what == JsonStep::What::End) return true;
+      at += step->before.size();
+      if (at > end) return false;
+      const char* const behind = usual_step(*step, at, row);
+      at = behind != nullptr ? behind : any_step(*step, at, row);
+      if (at == nullptr || at > end) return false;
+    }
+  }
+
+  /// Reads an object member by member. With `found`, notes where its values stand.
+  bool look(std::size_t row, std::vector<JsonShapes::Found>* found) {
+    found_ = found;
+    return peek() == '{' && object(*owner_.root_, row);
+  }
+
+  /// The first value that did not fit its type.
+  const std::optional<Fault>& fault() const { return fault_; }
+  /// Whether another row of this shape may be read by following it.
+  bool is_usual() const { return is_usual_ && at_ == end_; }
+
+ private:
+  [[gnu::always_inline]] const char* usual_step(const JsonStep& step, const char* at, std::size_t row) {
+    if (step.what != JsonStep::What::Simple) {
+      if (step.what == JsonStep::What::Skipped) return usual_json::skip(at, end_);
+      if (step.what == JsonStep::What::Object) static_cast<Place*>(step.place)->column->mark(row);
+      return step.what == JsonStep::What::Value ? nullptr : at;
+    }
+    FieldReader& reader = *static_cast<Place*>(step.place)->reader;
+    const char* const behind = usual_value(reader, at, row);
+    if (behind != nullptr) reader.column().mark(row);
+    return behind;
+  }
+
+  [[gnu::always_inline]] const char* usual_value(FieldReader& reader, const char* at, std::size_t row) {
+    const auto closed = [](const char* behind) { return behind != nullptr && *behind == '"' ? behind + 1 : nullptr; };
+    switch (reader.usual()) {
+      case FieldReader::Usual::Text: return usual_json::read_text(at, end_, reader.column().entry<Text>(row));
+      case FieldReader::Usual::BigInt: return reader.usual_integer<std::int64_t>(at, row);
+      case FieldReader::Usual::Int: return reader.usual_integer<std::int32_t>(at, row);
+      case FieldReader::Usual::Double: return reader.usual_double(at, row);
+      case FieldReader::Usual::Decimal: return reader.usual_decimal(at, row);
+      case FieldReader::Usual::Boolean: return reader.usual_boolean(at, row);
+      case FieldReader::Usual::Millis: return *at == '"' ? closed(reader.usual_millis(at + 1, row)) : nullptr;
+      case FieldReader::Usual::Nanos: return *at == '"' ? closed(reader.usual_nanos(at + 1, row)) : nullptr;
+      case FieldReader::Usual::None: break;
+    }
+    return nullptr;
+  }
+
+  /// Returns the end of the step's value, or null to give up.
+  [[gnu::noinline]] const char* any_step(const JsonStep& step, const char* at, std::size_t row) {
+    if (is_json_null(at)) return at + 4;
+    at_ = at;
+    const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*static_cast<Place*>(step.place), row);
+    return is_read && (!fault_ || owner_.has_warned_) ? at_ : nullptr;
+  }
+
+  bool value(Place& place, std::size_t row) {
+    if (take("null")) return true;
+    if (place.reader) return plain(place, row);
+    if (peek() != (place.id == TypeId::Array ? '[' : '{')) return misplaced(place);
+    place.column->mark(row);
+    if (place.id == TypeId::Row) return object(place, row);
+    Place& element = place.parts.front();
+    if (place.id == TypeId::Array) return elements('[', ']', [&] { return value(element, place.column->add_element(row)); });
+    return elements('{', '}', [&] {
+      std::string_view key;
+      if (!member_name(key)) return false;
+      const std::size_t entry = place.column->add_element(row);
+      element.column->mark(entry);
+      element.parts[0].column->put(entry, Text(key));
+      return value(element.parts[1], entry);
+    });
+  }
+
+  bool plain(Place& place, std::size_t row) {
+    FieldReader& reader = *place.reader;
+    const char* const begin = at_;
+    if (const char* const behind = usual_value(reader, at_, row); behind != nullptr && behind <= end_) {
+      reader.column().mark(row);
+      at_ = behind;
+      return true;
+    }
+    const char first = peek();
+    const bool is_text = reader.usual() == FieldReader::Usual::Text;
+    std::string_view found;
+    std::string rewritten;
+    if (first == '{' || first == '[') {
+      if (!is_text) return misplaced(place);
+      return copy_value(rewritten, owner_.fractions_) && reader.read(rewritten, row);
+    }
+    if (!plain_value(found)) return false;
+    if (first != '"' && first <= '9' && rewrite_number(found, place, rewritten)) found = rewritten;
+    const bool is_bare_bytes = place.id == TypeId::Bytes && first != '"';
+    return (!is_bare_bytes && reader.read(found, row)) || refuse(begin, place, reader.complaint(found));
+  }
+
+  /// An INT or a BIGINT takes a number with a fraction, and cuts that off.
+  bool rewrite_number(std::string_view number, const Place& place, std::string& out) const {
+    if ((place.id == TypeId::Int || place.id == TypeId::BigInt) && is_json_fraction(number)) {
+      const double whole = std::trunc(double_from(number).value_or(0));
+      if (std::abs(whole) < 0x1p63) out = std::to_string(static_cast<std::int64_t>(whole));
+    } else if (owner_.rules_.as_tree && (number == "-0" || place.reader->usual() == FieldReader::Usual::Text)) {
+      append_tree_number(out, number, owner_.fractions_);
+    }
+    return !out.empty();
+  }
+
+  /// Reads the members of an object. Of a member that comes again the last counts, unless all wanted ones have come before it.
+  bool object(Place& place, std::size_t row) {
+    const char* const begin = at_;
+    const std::uint64_t number = ++place.objects;
+    std::size_t count = 0;
+    Place* before = nullptr;
+    const bool is_read = elements('{', '}', [&] {
+      std::string_view name;
+      if (!member_name(name)) return false;
+      Place* part = place.part_named(name, before);
+      if (part == nullptr) return member(nullptr, row);
+      before = part;
+      const bool is_repeated = std::exchange(part->seen_in, number) == number;
+      if (is_repeated) is_usual_ = false;
+      if (part->column == nullptr) return member(part, row);
+      if (count++ >= place.wanted) return member(nullptr, row);
+      if (is_repeated) part->column->clear(row);
+      return member(part, row);
+    });
+    if (!is_read || !owner_.rules_.needs_all_fields || count >= place.wanted) return is_read;
+    const auto missing = std::ranges::find_if(place.parts, [&](const Place& part) { return part.column != nullptr && part.seen_in != number; });
+    return refuse(begin, *missing, "the field is missing, and 'fail-on-missing-field' is set");
+  }
+
+  /// Reads a member's value, and notes what no row of the same shape has between its values.
+  bool member(Place* place, std::size_t row) {
+    const bool is_wanted = place != nullptr && place->column != nullptr;
+    if (found_ == nullptr) return is_wanted ? value(*place, row) : skip_value();
+    if (place != nullptr && place->id == TypeId::Row) {
+      if (take("null")) return true;
+      if (peek() == '{' && is_wanted) {
+        found_->push_back({at_ + 1, at_ + 1, JsonStep::What::Object, 0, nullptr, place});
+        place->column->mark(row);
+      }
+      if (peek() == '{') return object(*place, row);
+      is_usual_ = false;
+    }
+    const char* const begin = at_;
+    auto* const found = std::exchange(found_, nullptr);
+    const bool is_read = member(place, row);
+    found_ = found;
+    const auto what = !is_wanted ? JsonStep::What::Skipped : place->reader ? JsonStep::What::Simple : JsonStep::What::Value;
+    found_->push_back({begin, at_, what, 0, nullptr, is_wanted ? place : nullptr});
+    return is_read;
+  }
+
+  bool misplaced(const Place& place) {
+    const char* const begin = at_;
+    return skip_value() && refuse(begin, place, quoted_excerpt({begin, at_}) + " is no " + to_text(place.column->type().or_null()));
+  }
+
+  /// Whether reading goes on.
+  bool refuse(const char* at, const Place& place, const std::string& complaint) {
+    if (!fault_) fault_ = {at, place.path + ": " + complaint};
+    return owner_.rules_.ignores_errors;
+  }
+
+  JsonColumns& owner_;
+  std::vector<JsonShapes::Found>* found_ = nullptr;  // where values are noted, unless they are in a list
+  std::optional<Fault> fault_;
+  bool is_usual_ = true;
+};
+
+JsonColumns::JsonColumns(std::string place, const Fields& fields, const std::vector<FieldPath>& wanted, JsonRules rules)
+    : place_(std::move(place)),
+      rules_(std::move(rules)),
+      fractions_(has_decimal(wanted_fields(fields, wanted)) ? JsonScan::Fractions::Decimals : JsonScan::Fractions::Doubles),
+      columns_(fields, wanted),
+      root_(std::make_unique<Place>("", columns_.root().type(), &columns_.root(), rules_.times)) {}
+
+JsonColumns::~JsonColumns() = default;
+
+std::optional<FormatError> JsonColumns::read(const Row& row) {
+  if (row.cut) return row_too_long(place_, row);
+  if (row.text.empty()) return std::nullopt;
+  if (room_.size() < row.text.size() + kTextRoom) room_.resize(2 * row.text.size() + kTextRoom);
+  std::string_view text = row.text;
+  if (row.behind < usual_json::kPadding) {
+    if (padded_.size() < text.size() + usual_json::kPadding) padded_.resize(2 * text.size() + usual_json::kPadding);
+    text = {padded_.data(), text.copy(padded_.data(), text.size())};
+  }
+  if (shapes_.useful()) {
+    if (Reading(*this, text).follow(shapes_.steps(), columns_.begin_row())) {
+      shapes_.familiar();
+      columns_.keep_row();
+      return std::nullopt;
+    }
+    shapes_.strange();
+    columns_.drop_rows(columns_.size());
+  }
+  return read_with_care(row, text);
+}
+
+std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::string_view text) {
+  const std::size_t before = columns_.size();
+  Reading reading(*this, text);
+  const auto object = [&](std::vector<JsonShapes::Found>* found) {
+    if (!reading.look(columns_.begin_row(), found)) return false;
+    columns_.keep_row();
+    return true;
+  };
+  found_.clear();
+  reading.blanks();
+  const bool is_array = reading.peek() == '[';
+  const bool learns = !is_array && shapes_.useful();
+  const bool is_read = is_array ? reading.elements('[', ']', [&] { return object(nullptr); }) : object(learns ? &found_ : nullptr);
+  reading.blanks();
+  if (is_read && learns && reading.is_usual()) shapes_.learn(text, found_);
+  const auto error_at = [&](const char* at, const std::string& message) {
+    return format_error(place_, row, static_cast<std::size_t>(at - text.data()), message);
+  };
+  const auto& fault = reading.fault();
+  if (is_read) {
+    if (fault && !std::exchange(has_warned_, true)) warning_ = error_at(fault->at, fault->message).message + "; such fields are read as NULL";
+    return std::nullopt;
+  }
+  // As in Flink, the objects of an array that came before its fault stay where errors are ignored.
+  columns_.drop_rows(rules_.ignores_errors ? columns_.size() : before);
+  if (fault && !rules_.ignores_errors) return error_at(fault->at, fault->message);
+  const auto malformed = JsonDocument().parse(text);
+  if (!malformed) return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(JsonScan::kMostDepth) + " deep at most");
+  const std::string advice = malformed->at >= text.size() ? "; each line must hold one whole object" : "";
+  return format_error(place_, row, malformed->at, malformed->reason + advice);
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,54 @@
+// Reads JSON objects straight into columns, with Flink's conversions. It goes about it as DirectJson does, with the same parts: a row of a
+// shape that was seen before is read by following that (json_shapes.hpp), any other member by member.
+//
+// A value of null is a step's value like any other, so that sparse rows have one shape; only a ROW that is null makes another. Members
+// that nobody wants are checked for being JSON, not for their types. One thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/connectors/json_shapes.hpp>
+#include <weir/tables/json_rules.hpp>
+#include <weir/tables/json_scan.hpp>
+#include <weir/tables/read_columns.hpp>
+
+namespace weir::rows {
+
+class JsonColumns {
+ public:
+  JsonColumns(std::string place, const Fields& fields, const std::vector<FieldPath>& wanted, JsonRules rules);
+  ~JsonColumns();
+
+  /// Adds the row of an object, or those of an array of objects. What follows them is ignored.
+  std::optional<FormatError> read(const Row& row);
+
+  ReadColumns& columns() { return columns_; }
+  const ReadColumns& columns() const { return columns_; }
+  const std::string& place() const { return place_; }
+  /// About the first field that became NULL for being bad; afterwards nothing.
+  std::string take_warning() { return std::exchange(warning_, {}); }
+
+ private:
+  struct Place;
+  class Reading;
+
+  std::optional<FormatError> read_with_care(const Row& row, std::string_view text);
+
+  const std::string place_;
+  const JsonRules rules_;
+  const JsonScan::Fractions fractions_;
+  ReadColumns columns_;
+  std::unique_ptr<Place> root_;
+  JsonShapes shapes_;
+  std::vector<JsonShapes::Found> found_;  // in a row
+  std::vector<char> room_;                // for texts with escapes
+  std::vector<char> padded_;              // for a row behind which too little can be read
+  TimeNumbers times_;                     // that JsonValues asks for; Flink reads no numbers as times
+  std::string warning_;
+  bool has_warned_ = false;
+};
+
+}  // namespace weir::rows

@@ -1,0 +1,160 @@
+#include <weir/tables/json_encoder.hpp>
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include <weir/base/hex.hpp>
+#include <weir/rows/base64.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::size_t kEscapeBytes = 6;  // \u001F
+
+char* write_code_unit(char* to, std::uint32_t unit) {
+  *to++ = '\\';
+  *to++ = 'u';
+  for (int shift = 12; shift >= 0; shift -= 4) *to++ = kUpperHexDigits[unit >> shift & 0xf];
+  return to;
+}
+
+char* write_escape(char* to, char c) {
+  constexpr std::string_view kMeant = "\"\\\b\f\n\r\t";
+  const std::size_t found = kMeant.find(c);
+  if (found == std::string_view::npos) return write_code_unit(to, static_cast<unsigned char>(c));
+  *to++ = '\\';
+  *to++ = std::string_view("\"\\bfnrt")[found];
+  return to;
+}
+
+/// Returns whether the text is ASCII.
+bool append_escaped(RowBytes& out, std::string_view text) {
+  bool ascii = true;
+  const char* at = text.data();
+  const char* const end = at + text.size();
+  while (true) {
+    char* const to = copy_to_text_end(at, end, out.room(static_cast<std::size_t>(end - at) + kTextRoom + kEscapeBytes), ascii);
+    out.end_at(at == end ? to : write_escape(to, *at));
+    if (at == end) return ascii;
+    ++at;
+  }
+}
+
+/// How many bytes the character has that a text begins with; 0 if it is no UTF-8.
+std::size_t character_bytes(std::string_view text) {
+  const auto first = static_cast<unsigned char>(text.front());
+  const std::size_t size = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+  return size <= text.size() && is_utf8(text.substr(0, size)) ? size : 0;
+}
+
+/// Flink escapes what takes two of Java's characters, and replaces what is no UTF-8.
+void append_beyond_ascii(RowBytes& out, std::string_view text) {
+  while (!text.empty()) {
+    const std::size_t size = character_bytes(text);
+    if (size == 4) {
+      std::uint32_t code = text[0] & 0x07;
+      for (std::size_t i = 1; i < size; ++i) code = code << 6 | (text[i] & 0x3f);
+      code -= 0x10000;
+      out.end_at(write_code_unit(write_code_unit(out.room(2 * kEscapeBytes), 0xd800 + (code >> 10)), 0xdc00 + (code & 0x3ff)));
+    } else {
+      append_escaped(out, size == 0 ? "\xEF\xBF\xBD" : text.substr(0, size));
+    }
+    text.remove_prefix(std::max<std::size_t>(size, 1));
+  }
+}
+
+void append_json_string(RowBytes& out, std::string_view text) {
+  out.append('"');
+  const std::size_t begin = out.size();
+  const auto is_long_character = [](char c) { return static_cast<unsigned char>(c) >= 0xf0; };
+  if (!append_escaped(out, text) && (std::ranges::any_of(text, is_long_character) || !is_utf8(text))) {
+    out.end_at(out.view().data() + begin);
+    append_beyond_ascii(out, text);
+  }
+  out.append('"');
+}
+
+}  // namespace
+
+std::string json_text_of(std::string_view text) {
+  RowBytes out;
+  append_escaped(out, text);
+  return "\"" + std::string(out.view()) + "\"";
+}
+
+JsonEncoder::Part::Part(const Field& field, const JsonRules& rules)
+    : name(field.name), member(json_text_of(field.name) + ":"), id(field.type.id), writer(field.type, rules.times, rules.decimals) {
+  for (const Field& inner : field.type.fields) parts.emplace_back(inner, rules);
+}
+
+JsonEncoder::JsonEncoder(const Fields& fields, JsonRules rules) : rules_(std::move(rules)) {
+  require_json_types(fields);
+  for (const Field& field : fields) parts_.emplace_back(field, rules_);
+}
+
+void JsonEncoder::append(RowBytes& out, std::size_t row, Sign /*sign*/) { append_object(out, parts_, *columns_, row); }
+
+void JsonEncoder::append_object(RowBytes& out, std::vector<Part>& parts, const Vectors& fields, std::size_t row) {
+  char before = '{';
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (rules_.omits_nulls && fields[i]->is_null(row)) continue;
+    const std::string& member = parts[i].member;
+    char* const to = out.room(member.size() + 1);
+    *to = std::exchange(before, ',');
+    out.end_at(std::copy(member.begin(), member.end(), to + 1));
+    append_value(out, parts[i], *fields[i], row);
+  }
+  if (before == '{') out.append('{');
+  out.append('}');
+}
+
+void JsonEncoder::append_value(RowBytes& out, Part& part, const Vector& vector, std::size_t row) {
+  if (vector.is_null(row)) return out.append("null");
+  bool is_quoted = false;
+  switch (part.id) {
+    case TypeId::Null: return out.append("null");
+    case TypeId::Char:
+    case TypeId::VarChar: return append_json_string(out, vector.values<Text>()[row]);
+    case TypeId::Bytes:
+      scratch_.clear();
+      append_base64(scratch_, vector.values<Text>()[row]);
+      return append_json_string(out, scratch_);
+    case TypeId::Row: return append_object(out, part.parts, vector.children(), row);
+    case TypeId::Array:
+    case TypeId::Map:
+    case TypeId::Multiset: return append_list(out, part, vector, row);
+    case TypeId::Float: is_quoted = !std::isfinite(vector.values<float>()[row]); break;
+    case TypeId::Double: is_quoted = !std::isfinite(vector.values<double>()[row]); break;
+    default: is_quoted = part.id >= TypeId::Date && part.id <= TypeId::TimestampLtz;
+  }
+  char* to = out.room(FieldWriter::kRoom + 2);
+  *to = '"';
+  to = part.writer.write(to + int{is_quoted}, vector, row);
+  *to = '"';
+  out.end_at(to + int{is_quoted});
+}
+
+void JsonEncoder::append_list(RowBytes& out, Part& part, const Vector& vector, std::size_t row) {
+  const bool is_array = part.id == TypeId::Array;
+  const Vector& elements = vector.child();
+  out.append(is_array ? '[' : '{');
+  bool is_first = true;
+  for (std::uint32_t element = vector.begin_of(row); element < vector.end_of(row); ++element) {
+    const bool lacks_key = !is_array && elements.child(0).is_null(element);
+    if (lacks_key && rules_.null_keys == JsonRules::NullKeys::Drop) continue;
+    if (lacks_key && rules_.null_keys == JsonRules::NullKeys::Fail)
+      throw PermanentFailure("a key in the MAP " + part.name + " is NULL; set 'map-null-key.mode' of the format to 'DROP' or 'LITERAL'");
+    if (!std::exchange(is_first, false)) out.append(',');
+    if (is_array) {
+      append_value(out, part.parts[0], elements, element);
+    } else {
+      append_json_string(out, lacks_key ? std::string_view(rules_.null_key) : elements.child(0).values<Text>()[element].view());
+      out.append(':');
+      append_value(out, part.parts[0].parts[1], elements.child(1), element);
+    }
+  }
+  out.append(is_array ? ']' : '}');
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,133 @@
+#include <weir/tables/json_scan.hpp>
+
+#include <map>
+#include <vector>
+
+#include <weir/tables/json_encoder.hpp>
+
+namespace weir::rows {
+
+bool JsonScan::quoted(std::string_view& found) {
+  if (!take('"')) return false;
+  const char* const begin = at_;
+  if (text(found)) return true;
+  at_ = begin;
+  return unusual_text(found);
+}
+
+bool JsonScan::unusual_text(std::string_view& found) {
+  char* to = room_;
+  while (at_ != end_ && *at_ != '"') {
+    if (!take('\\')) {
+      *to++ = *at_++;
+    } else if (const char meant = usual_json::unescaped(peek()); meant != '\0') {
+      *to++ = meant;
+      ++at_;
+    } else {
+      if (!take('u')) return false;
+      const char* const code = at_;
+      if (code_point(to)) continue;
+      at_ = code;
+      std::uint32_t half = 0;
+      if (!hex(half)) return false;
+      *to++ = '?';
+    }
+  }
+  found = {room_, to};
+  return is_utf8(found) && take('"');
+}
+
+bool JsonScan::member_name(std::string_view& name) {
+  if (!quoted(name)) return false;
+  blanks();
+  if (!take(':')) return false;
+  blanks();
+  return true;
+}
+
+bool JsonScan::digits() {
+  std::uint64_t ignored = 0;
+  return take_digits(at_, end_, ignored) > 0;
+}
+
+bool JsonScan::plain_value(std::string_view& found) {
+  if (peek() == '"') return quoted(found);
+  const char* const begin = at_;
+  if (!take("true") && !take("false")) {
+    take('-');
+    if ((!take('0') && !digits()) || (take('.') && !digits())) return false;
+    if (take('e') || take('E')) {
+      if (!take('+')) take('-');
+      if (!digits()) return false;
+    }
+  }
+  found = {begin, at_};
+  return true;
+}
+
+bool JsonScan::skip_value(int depth) {
+  if (const char* const behind = usual_json::skip(at_, end_); behind != nullptr && behind <= end_) {
+    at_ = behind;
+    return true;
+  }
+  std::string_view ignored;
+  switch (peek()) {
+    case 'n': return take("null");
+    case '{': return depth > 0 && elements('{', '}', [&] { return member_name(ignored) && skip_value(depth - 1); });
+    case '[': return depth > 0 && elements('[', ']', [&] { return skip_value(depth - 1); });
+    default: return plain_value(ignored);
+  }
+}
+
+bool JsonScan::copy_value(std::string& out, Fractions fractions, int depth) {
+  const char first = peek();
+  if (first == '{') return depth > 0 && copy_object(out, fractions, depth - 1);
+  if (first == '[') {
+    const std::size_t begin = (out += '[').size();
+    const bool is_read = depth > 0 && elements('[', ']', [&] { return copy_value(out.size() > begin ? out += ',' : out, fractions, depth - 1); });
+    out += ']';
+    return is_read;
+  }
+  std::string_view found = "null";
+  if (!take("null") && !plain_value(found)) return false;
+  if (first == '"') out += json_text_of(found);
+  else if (first >= 'f') out += found;
+  else append_tree_number(out, found, fractions);
+  return true;
+}
+
+/// A member that comes again keeps its first place and gets its last value.
+bool JsonScan::copy_object(std::string& out, Fractions fractions, int depth) {
+  std::map<std::string, std::string> values;
+  std::vector<const std::pair<const std::string, std::string>*> members;
+  const bool is_read = elements('{', '}', [&] {
+    std::string_view name;
+    if (!member_name(name)) return false;
+    const auto [member, is_new] = values.insert_or_assign(json_text_of(name), std::string());
+    if (is_new) members.push_back(&*member);
+    return copy_value(member->second, fractions, depth);
+  });
+  out += '{';
+  for (const auto* member : members) out.append(member == members.front() ? "" : ",").append(member->first).append(":").append(member->second);
+  out += '}';
+  return is_read;
+}
+
+void append_tree_number(std::string& out, std::string_view number, JsonScan::Fractions fractions) {
+  if (!is_json_fraction(number)) {
+    out += number == "-0" ? "0" : number;
+    return;
+  }
+  if (fractions == JsonScan::Fractions::Doubles) return append_real(out, double_from(number).value_or(0));
+  const std::size_t mark = std::min(number.find_first_of("eE"), number.size());
+  std::int32_t exponent = 0;
+  if (mark < number.size()) std::from_chars(&number[mark + (number[mark + 1] == '+' ? 2 : 1)], number.data() + number.size(), exponent);
+  std::string digits(number.substr(0, mark));
+  const auto scale = static_cast<std::int64_t>(mark - std::min(digits.find('.'), mark - 1) - 1) - exponent;
+  std::erase_if(digits, [](char c) { return c == '.' || c == '-'; });
+  std::string text(digits.size() + FieldWriter::kRoom, '\0');
+  text.resize(static_cast<std::size_t>(write_shortest_decimal(text.data(), digits, scale) - text.data()));
+  out.append(number.front() == '-' && text != "0" ? "-" : "").append(text);
+}
+
+}  // namespace weir::rows

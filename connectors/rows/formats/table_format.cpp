@@ -1,0 +1,59 @@
+#include <weir/tables/table_format.hpp>
+
+#include <algorithm>
+#include <array>
+
+#include <weir/connectors/text_lines.hpp>
+#include <weir/tables/builtin_formats.hpp>
+
+namespace weir::rows {
+namespace {
+
+struct NamedFormat {
+  std::string_view name;
+  OptionRules (*options)();
+  TableFormatPtr (*make)(const TableOptions&);
+};
+
+constexpr std::array<NamedFormat, 4> kFormats{{{"json", json_format_options, json_format},
+                                               {"csv", csv_format_options, csv_format},
+                                               {"raw", raw_format_options, raw_format},
+                                               {"debezium-json", debezium_format_options, debezium_format}}};
+
+const NamedFormat& format_named_by(const TableOptions& options, const std::string& key) {
+  const std::string name = options.required(key);
+  const auto found = std::ranges::find(kFormats, name, &NamedFormat::name);
+  if (found != kFormats.end()) return *found;
+  throw TableError({.option = key}, "the format '" + name + "' is not supported here; there are json, csv, raw and debezium-json");
+}
+
+std::string prefix_of(const std::string& key, const NamedFormat& format) {
+  return key.substr(0, key.rfind("format")).append(format.name) + ".";
+}
+
+struct FilledLineRule : LineRule {
+  bool blank(std::string_view text) const { return text.empty(); }
+};
+
+}  // namespace
+
+std::unique_ptr<AnyScanner> TableFormat::scanner() const {
+  return any_scanner([](FilePosition start) { return RowScanner<FilledLineRule>({}, start); });
+}
+
+bool is_builtin_format(std::string_view name) { return std::ranges::find(kFormats, name, &NamedFormat::name) != kFormats.end(); }
+
+OptionRules format_options(const TableOptions& options, const std::string& key) {
+  if (!options.has(key)) return {};
+  const NamedFormat& format = format_named_by(options, key);
+  OptionRules rules = format.options();
+  for (OptionRule& rule : rules) rule.key.insert(0, prefix_of(key, format));
+  return rules;
+}
+
+TableFormatPtr make_format(const TableOptions& options, const std::string& key) {
+  const NamedFormat& format = format_named_by(options, key);
+  return format.make(options.under(prefix_of(key, format)));
+}
+
+}  // namespace weir::rows

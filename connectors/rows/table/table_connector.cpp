@@ -1,0 +1,145 @@
+#include <weir/tables/table_connector.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/base/nearest_word.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::int64_t kMostTasks = 32'768;  // as many as Flink allows
+
+OptionRules rules_of_all_tables() {
+  using enum OptionRule::Use;
+  return {{.key = "connector", .older = "connector.type"},
+          {"changes"},
+          {"scan.parallelism"},
+          {"sink.parallelism"},
+          {"scan.watermark.idle-timeout"},
+          {"scan.watermark.alignment.max-drift"},
+          {"scan.watermark.alignment.group"},
+          {"scan.watermark.alignment.update-interval", Tuning},
+          {"scan.watermark.emit.strategy", Tuning},
+          {"connector.property-version", Tuning},
+          {"format.property-version", Tuning},
+          {"property-version", Tuning},
+          {"update-mode", Tuning}};
+}
+
+TableConnectorPtr find_connector(const TableSpec& table, const std::string& key, const TableConnectors& connectors) {
+  const std::string name = table.options.required(key);
+  const std::string path = table.options.text("path").value_or("");
+  const bool is_elsewhere = name == "filesystem" && path.find("://") != std::string::npos && !path.starts_with("file:");
+  const auto listed = connectors.by_name.find(name);
+  if (listed != connectors.by_name.end() && !is_elsewhere) return listed->second;
+  if (TableConnectorPtr loaded = connectors.load ? connectors.load(table) : nullptr) return loaded;
+  if (is_elsewhere) table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3));
+  std::vector<std::string> names;
+  for (const auto& [known, connector] : connectors.by_name) names.push_back(known);
+  const auto nearest = nearest_word(name, names);
+  throw TableError({.option = key}, "the connector '" + name + "' is not supported" + (nearest ? "; did you mean '" + *nearest + "'?" : ""));
+}
+
+void require_metadata(const TableColumn& column, const std::vector<MetadataKey>& keys, const std::string& connector, const std::string& verb) {
+  if (std::ranges::find(keys, *column.metadata, &MetadataKey::key) != keys.end()) return;
+  std::string known;
+  for (const MetadataKey& key : keys) known += (known.empty() ? "; it has '" : ", '") + key.key + "'";
+  if (verb == "write") known += "; declare the column VIRTUAL if it is only read";
+  throw TableError({.column = column.name}, "the connector '" + connector + "' has no metadata '" + *column.metadata + "' to " + verb + known);
+}
+
+std::optional<std::uint32_t> tasks_of(const TableOptions& options, std::string_view key) {
+  const auto tasks = options.integer(key, 1, kMostTasks);
+  return tasks ? std::optional(static_cast<std::uint32_t>(*tasks)) : std::nullopt;
+}
+
+std::string connector_of(const TableSpec& table) { return "the connector '" + table.options.text("connector").value_or("") + "'"; }
+
+}  // namespace
+
+const DataType& type_at(const TableSpec& table, const FieldPath& path) {
+  const DataType* type = &table.columns.at(path.at(0)).type;
+  for (std::size_t depth = 1; depth < path.size(); ++depth) type = &type->fields.at(path[depth]).type;
+  return *type;
+}
+
+ReadFacts TableConnector::reading(const TableSpec& table) const {
+  throw TableError({.option = "connector"}, connector_of(table) + " can only be written to");
+}
+
+GraphNode TableConnector::source(const TableSpec& table, const ReadPlan& /*plan*/) const {
+  throw TableError({.option = "connector"}, connector_of(table) + " cannot be read as a stream");
+}
+
+LookupFactory TableConnector::lookup(const TableSpec& table, const LookupPlan& /*plan*/) const {
+  throw TableError({.option = "connector"}, connector_of(table) + " cannot look up rows by a key");
+}
+
+WriteFacts TableConnector::writing(const TableSpec& table) const {
+  throw TableError({.option = "connector"}, connector_of(table) + " can only be read");
+}
+
+GraphNode TableConnector::sink(const TableSpec& table, const WritePlan& /*plan*/) const {
+  throw TableError({.option = "connector"}, connector_of(table) + " can only be read");
+}
+
+ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connectors) : table_(std::move(table)), rows_to_(connectors.rows_to) {
+  const std::string key = table_.options.has("connector.type") && !table_.options.has("connector") ? "connector.type" : "connector";
+  name_ = table_.options.required(key);
+  connector_ = find_connector(table_, key, connectors);
+  OptionRules rules = connector_->options(table_);
+  for (OptionRule& rule : rules_of_all_tables()) rules.push_back(std::move(rule));
+  notices_ = table_.options.apply(rules, name_);
+}
+
+ReadFacts ConnectedTable::reading() const {
+  ReadFacts facts = connector_->reading(table_);
+  for (const TableColumn& column : table_.columns) {
+    if (column.metadata) require_metadata(column, facts.metadata, name_, "read");
+  }
+  if (const auto idle = table_.options.duration("scan.watermark.idle-timeout"); idle && *idle > Duration(0)) facts.idle_timeout = idle;
+  facts.max_drift = table_.options.duration("scan.watermark.alignment.max-drift");
+  return facts;
+}
+
+GraphNode ConnectedTable::source(const ReadPlan& plan) const {
+  GraphNode node = connector_->source(table_, plan);
+  if (!node.parallelism) node.parallelism = tasks_of(table_.options, "scan.parallelism");
+  return node;
+}
+
+LookupFactory ConnectedTable::lookup(const LookupPlan& plan) const { return connector_->lookup(table_, plan); }
+
+WriteFacts ConnectedTable::writing() const {
+  WriteFacts facts = connector_->writing(table_);
+  for (const TableColumn& column : table_.columns) {
+    if (column.metadata && !column.is_virtual) require_metadata(column, facts.metadata, name_, "write");
+  }
+  facts.only_final = table_.options.choice("changes", {"all", "final"}) == 1U;
+  if (!rows_to_.empty() && facts.takes != RowChanges::Appends) {  // files of changes can be folded without knowing a key
+    facts.takes = RowChanges::Changes;
+    facts.takes_any = false;
+  }
+  return facts;
+}
+
+GraphNode ConnectedTable::sink(const WritePlan& plan) const {
+  if (!rows_to_.empty()) {
+    TableSpec files{.name = table_.name, .columns = {}};
+    std::uint32_t written = 0;
+    for (const TableColumn& column : table_.columns) {
+      if (!column.is_virtual) files.columns.push_back({column.name, plan.type->fields().at(written++).type});
+    }
+    std::string folder = table_.name;
+    std::ranges::replace(folder, '/', '_');
+    files.options.set("path", rows_to_ + "/" + folder);
+    files.options.set("format", plan.changes == RowChanges::Appends ? "json" : "debezium-json");
+    return builtin_connectors().by_name.at("filesystem")->sink(files, plan);
+  }
+  GraphNode node = connector_->sink(table_, plan);
+  if (!node.parallelism) node.parallelism = tasks_of(table_.options, "sink.parallelism");
+  return node;
+}
+
+}  // namespace weir::rows

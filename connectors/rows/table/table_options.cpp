@@ -1,0 +1,232 @@
+#include <weir/tables/table_options.hpp>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <limits>
+#include <utility>
+
+#include <weir/base/nearest_word.hpp>
+#include <weir/connectors/ascii.hpp>
+#include <weir/connectors/value_texts.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::string_view kFromEnvironment = ".from-environment";
+constexpr std::string_view kFromFile = ".from-file";
+
+std::string in_small_letters(std::string_view text) {
+  std::string small(text);
+  for (char& c : small) c = ascii::lower(c);
+  return small;
+}
+
+/// The key of the secret whose place an option names; otherwise the option's own.
+std::string_view without_place(std::string_view key) {
+  for (const std::string_view place : {kFromEnvironment, kFromFile}) {
+    if (key.ends_with(place)) return key.substr(0, key.size() - place.size());
+  }
+  return key;
+}
+
+/// An exact key comes before those with a star.
+const OptionRule* rule_for(std::string_view key, const OptionRules& rules) {
+  for (const OptionRule& rule : rules) {
+    if (key == rule.key || (!rule.older.empty() && key == rule.older)) return &rule;
+    if (rule.use == OptionRule::Use::Secret && without_place(key) == rule.key) return &rule;
+  }
+  for (const OptionRule& rule : rules) {
+    if (rule.key.ends_with('*') && key.starts_with(std::string_view(rule.key).substr(0, rule.key.size() - 1))) return &rule;
+  }
+  return nullptr;
+}
+
+std::string advice_on_key(std::string_view key, const OptionRules& rules) {
+  std::vector<std::string> keys;
+  for (const OptionRule& rule : rules) {
+    if (rule.key.ends_with("." + std::string(key))) return "; did you mean '" + rule.key + "'?";
+    if (!rule.key.ends_with('*')) keys.push_back(rule.key);
+  }
+  const auto nearest = nearest_word(key, keys);
+  return nearest ? "; did you mean '" + *nearest + "'?" : "";
+}
+
+struct Amount {
+  std::int64_t number = 0;
+  std::string unit;
+};
+
+std::optional<Amount> amount_of(std::string_view text) {
+  text = without_blanks(text);
+  Amount amount;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount.number);
+  if (error != std::errc() || amount.number < 0) return std::nullopt;
+  amount.unit = in_small_letters(without_blanks(text.substr(static_cast<std::size_t>(end - text.data()))));
+  return amount;
+}
+
+struct Unit {
+  std::string_view names;  // each between blanks
+  std::int64_t times;
+  std::int64_t per = 1;
+};
+
+constexpr std::array<Unit, 7> kTimeUnits{{{"  ms milli millis millisecond milliseconds ", 1},
+                                          {" s sec secs second seconds ", 1000},
+                                          {" m min minute minutes ", 60'000},
+                                          {" h hour hours ", 3'600'000},
+                                          {" d day days ", 86'400'000},
+                                          {" \u00b5s micro micros microsecond microseconds ", 1, 1000},
+                                          {" ns nano nanos nanosecond nanoseconds ", 1, 1'000'000}}};
+constexpr std::array<Unit, 5> kSizeUnits{{{"  b bytes ", 1},
+                                          {" k kb kibibytes ", 1 << 10},
+                                          {" m mb mebibytes ", 1 << 20},
+                                          {" g gb gibibytes ", 1 << 30},
+                                          {" t tb tebibytes ", std::int64_t{1} << 40}}};
+
+template <std::size_t N>
+std::optional<std::int64_t> in_least_unit(std::string_view text, const std::array<Unit, N>& units) {
+  const auto amount = amount_of(text);
+  if (!amount || amount->unit.find(' ') != std::string::npos) return std::nullopt;
+  for (const Unit& unit : units) {
+    if (unit.names.find(" " + amount->unit + " ") == std::string_view::npos) continue;
+    if (amount->number > std::numeric_limits<std::int64_t>::max() / 4 / unit.times) return std::nullopt;
+    return amount->number * unit.times / unit.per;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool is_secret_option(std::string_view key, std::string_view value) {
+  if (without_place(key) != key) return false;
+  const std::string name = in_small_letters(key);
+  for (const std::string_view word : {"password", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
+    if (name.find(word) != std::string::npos) return true;
+  }
+  const std::string text = in_small_letters(value);
+  const std::size_t scheme = text.find("://");
+  if (scheme == std::string::npos) return false;
+  const std::size_t at = text.find('@', scheme);
+  return text.find("password=") != std::string::npos || (at != std::string::npos && text.find(':', scheme + 1) < at);
+}
+
+std::vector<OptionNotice> TableOptions::apply(const OptionRules& rules, std::string_view connector) {
+  std::vector<OptionNotice> notices;
+  for (const auto& [key, value] : Values(values_)) {
+    const OptionRule* rule = rule_for(key, rules);
+    if (rule == nullptr)
+      throw TableError({.option = key}, "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice_on_key(key, rules));
+    if (rule->use == OptionRule::Use::Refused) refuse(key, "is not supported");
+    if (rule->use == OptionRule::Use::Tuning) notices.push_back({key, "option '" + key + "' only tunes Flink, and is ignored"});
+    if (key != rule->older) continue;
+    if (has(rule->key)) refuse(key, "is an older name of '" + rule->key + "'; give one of them");
+    values_[rule->key] = value;
+    values_.erase(key);
+    older_keys_[rule->key] = key;
+  }
+  return notices;
+}
+
+TableOptions TableOptions::under(std::string_view prefix) const {
+  TableOptions inner;
+  inner.prefix_ = prefix_ + std::string(prefix);
+  inner.older_keys_ = older_keys_;
+  for (const auto& [key, value] : values_) {
+    if (key.starts_with(prefix)) inner.set(key.substr(prefix.size()), value);
+  }
+  return inner;
+}
+
+std::optional<std::string> TableOptions::text(std::string_view key) const {
+  const auto found = values_.find(key);
+  return found == values_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::string TableOptions::required(std::string_view key) const {
+  if (!has(key)) throw TableError("option '" + prefix_ + std::string(key) + "' is missing");
+  return *text(key);
+}
+
+std::optional<bool> TableOptions::flag(std::string_view key) const {
+  const auto chosen = choice(key, {"true", "false"});
+  return chosen ? std::optional(*chosen == 0) : std::nullopt;
+}
+
+std::optional<std::int64_t> TableOptions::integer(std::string_view key, std::int64_t least, std::int64_t most) const {
+  const auto value = text(key);
+  if (!value) return std::nullopt;
+  std::int64_t number = 0;
+  if (read_number_as<std::int64_t>(std::string_view(*value).substr(value->starts_with('+') ? 1 : 0), &number) != NumberFault::None)
+    refuse(key, "must be a whole number, not " + quoted_excerpt(*value));
+  if (number < least) refuse(key, "must be at least " + std::to_string(least) + ", not " + *value);
+  if (number > most) refuse(key, "must be at most " + std::to_string(most) + ", not " + *value);
+  return number;
+}
+
+std::optional<double> TableOptions::real(std::string_view key) const {
+  const auto value = text(key);
+  if (!value) return std::nullopt;
+  double number = 0;
+  if (read_number_text(*value, Kind::Float64, &number) != NumberFault::None || number - number != 0)
+    refuse(key, "must be a number, not " + quoted_excerpt(*value));
+  return number;
+}
+
+std::optional<Duration> TableOptions::duration(std::string_view key) const {
+  const auto value = text(key);
+  if (!value) return std::nullopt;
+  const auto ms = in_least_unit(*value, kTimeUnits);
+  if (!ms) refuse(key, "must be a duration such as '30 s' or '1 min', not " + quoted_excerpt(*value));
+  return Duration(*ms);
+}
+
+std::optional<std::uint64_t> TableOptions::bytes(std::string_view key) const {
+  const auto value = text(key);
+  if (!value) return std::nullopt;
+  const auto size = in_least_unit(*value, kSizeUnits);
+  if (!size) refuse(key, "must be a size such as '128 MB', not " + quoted_excerpt(*value));
+  return static_cast<std::uint64_t>(*size);
+}
+
+std::optional<std::size_t> TableOptions::choice(std::string_view key, const std::vector<std::string>& words) const {
+  const auto value = text(key);
+  if (!value) return std::nullopt;
+  std::string all;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (in_small_letters(words[i]) == in_small_letters(without_blanks(*value))) return i;
+    all.append(i == 0 ? "'" : i + 1 < words.size() ? ", '" : " or '").append(words[i]).append("'");
+  }
+  refuse(key, "must be " + all + ", not " + quoted_excerpt(*value));
+}
+
+std::vector<std::string> TableOptions::list(std::string_view key) const {
+  const std::string value = text(key).value_or("");
+  std::vector<std::string> parts;
+  for (std::size_t begin = 0; begin < value.size();) {
+    const std::size_t end = std::min(value.find(';', begin), value.size());
+    const std::string_view part = without_blanks(std::string_view(value).substr(begin, end - begin));
+    if (!part.empty()) parts.emplace_back(part);
+    begin = end + 1;
+  }
+  return parts;
+}
+
+Secret TableOptions::secret(std::string_view key) const {
+  const auto given = text(key);
+  const auto variable = text(std::string(key).append(kFromEnvironment));
+  const auto file = text(std::string(key).append(kFromFile));
+  if (int{given.has_value()} + int{variable.has_value()} + int{file.has_value()} > 1) refuse(key, "is given in more than one way");
+  if (variable) return Secret::environment(*variable);
+  if (file) return Secret::file(*file);
+  return given ? Secret::text(*given) : Secret();
+}
+
+void TableOptions::refuse(std::string_view key, const std::string& complaint) const {
+  std::string written = prefix_ + std::string(key);
+  if (const auto older = older_keys_.find(written); older != older_keys_.end()) written = older->second;
+  throw TableError({.option = written}, "option '" + written + "' " + complaint);
+}
+
+}  // namespace weir::rows
