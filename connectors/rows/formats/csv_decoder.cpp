@@ -52,7 +52,8 @@ class CsvDecoder final : public RowDecoder {
     if (row.cut) return row_too_long(place_, row);
     if (row.not_utf8) return format_error(place_, row, 0, "the row is not UTF-8");
     std::string_view text = row.text;
-    if (row.behind < usual_json::kPadding) text = std::string_view(padded_.assign(text).append(usual_json::kPadding, '\0')).substr(0, text.size());
+    if (row.behind < usual_json::kPadding)
+      text = std::string_view(padded_.assign(text).append(usual_json::kPadding, '\0')).substr(0, text.size());
     at_ = text.data();
     end_ = at_ + text.size();
     fault_.reset();
@@ -100,7 +101,8 @@ class CsvDecoder final : public RowDecoder {
     for (Place& place : places_) {
       if (at_ > end_) break;
       ++count;
-      if (const char* const behind = usual_value(place, row); behind == end_ || (behind != nullptr && behind < end_ && *behind == dialect_.delimiter)) {
+      if (const char* const behind = usual_value(place, row);
+          behind == end_ || (behind != nullptr && behind < end_ && *behind == dialect_.delimiter)) {
         place.reader->column().mark(row);
         at_ = behind + 1;
         continue;
@@ -123,7 +125,8 @@ class CsvDecoder final : public RowDecoder {
       case FieldReader::Usual::Nanos: {
         const bool is_quoted = *at_ == dialect_.quote;
         const char* const at = at_ + int{is_quoted};
-        const char* const behind = place.usual == FieldReader::Usual::Millis ? place.reader->usual_millis(at, row) : place.reader->usual_nanos(at, row);
+        const char* const behind =
+            place.usual == FieldReader::Usual::Millis ? place.reader->usual_millis(at, row) : place.reader->usual_nanos(at, row);
         return !is_quoted || behind == nullptr ? behind : *behind == dialect_.quote ? behind + 1 : nullptr;
       }
       default: return nullptr;
@@ -197,7 +200,8 @@ class CsvDecoder final : public RowDecoder {
   [[gnu::always_inline]] bool read_field(Place& place, std::string_view field, std::size_t row, const char* begin) {
     if (!place.parts.empty()) return read_elements(place, field, row, begin);
     if (is_null(field)) return true;
-    if (place.reader->usual() != FieldReader::Usual::Text) return place.reader->read(field, row) || refuse(place, *place.reader, field, begin);
+    if (place.reader->usual() != FieldReader::Usual::Text)
+      return place.reader->read(field, row) || refuse(place, *place.reader, field, begin);
     const bool is_short = field.size() <= Text::kInside;
     place.reader->column().put(row, is_short ? Text::inside(field.data(), static_cast<std::uint32_t>(field.size())) : Text(field));
     return true;
@@ -219,7 +223,8 @@ class CsvDecoder final : public RowDecoder {
       if (reader && !is_null(element) && !reader->read(element, its_row) && !refuse(place, *reader, element, begin)) return false;
     }
     if (count >= place.parts.size() || dialect_.ignores_errors) return true;
-    return fail(begin, place.name + ": the ROW has " + std::to_string(place.parts.size()) + " fields, but there are " + std::to_string(count));
+    return fail(begin,
+                place.name + ": the ROW has " + std::to_string(place.parts.size()) + " fields, but there are " + std::to_string(count));
   }
 
   /// Whether reading goes on.

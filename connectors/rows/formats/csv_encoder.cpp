@@ -107,6 +107,8 @@ class CsvEncoder final : public RowEncoder {
 
 }  // namespace
 
-std::unique_ptr<RowEncoder> csv_encoder(const Fields& fields, const CsvDialect& dialect) { return std::make_unique<CsvEncoder>(fields, dialect); }
+std::unique_ptr<RowEncoder> csv_encoder(const Fields& fields, const CsvDialect& dialect) {
+  return std::make_unique<CsvEncoder>(fields, dialect);
+}
 
 }  // namespace weir::rows

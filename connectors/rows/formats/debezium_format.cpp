@@ -63,7 +63,8 @@ class DebeziumDecoder final : public RowDecoder {
     const std::size_t changes = changes_.size();
     auto error = json_.read(row);
     for (std::size_t message = first; !error && message < json_.columns().size(); ++message) {
-      if (const char* const complaint = add_changes(static_cast<std::uint32_t>(message))) error = format_error(json_.place(), row, 0, complaint);
+      if (const char* const complaint = add_changes(static_cast<std::uint32_t>(message)))
+        error = format_error(json_.place(), row, 0, complaint);
     }
     if (!error) return std::nullopt;
     json_.columns().drop_rows(first);
@@ -117,7 +118,8 @@ class DebeziumDecoder final : public RowDecoder {
   Fields message_fields() const {
     const DataType row = DataType::row(reading_.fields);
     const DataType text = DataType::of(TypeId::VarChar);
-    Fields fields{{"before", row}, {"after", row}, {"op", text}, {"ts_ms", DataType::of(TypeId::BigInt)}, {"source", DataType::map(text, text)}};
+    Fields fields{
+        {"before", row}, {"after", row}, {"op", text}, {"ts_ms", DataType::of(TypeId::BigInt)}, {"source", DataType::map(text, text)}};
     if (envelope_ == Envelope::WithSchema) fields = {{"payload", DataType::row(std::move(fields))}};
     fields.push_back({"schema", text});
     return fields;

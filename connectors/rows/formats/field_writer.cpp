@@ -114,11 +114,13 @@ void append_java_object(std::string& out, const Vector& vector, std::size_t row,
   } else if (type.id == TypeId::Bytes) {
     const Text& bytes = vector.values<Text>()[row];
     out += '[';
-    for (std::size_t i = 0; i < bytes.size(); ++i) out.append(i == 0 ? "" : ", ").append(std::to_string(static_cast<std::int8_t>(bytes[i])));
+    for (std::size_t i = 0; i < bytes.size(); ++i)
+      out.append(i == 0 ? "" : ", ").append(std::to_string(static_cast<std::int8_t>(bytes[i])));
     out += ']';
   } else if (type.id == TypeId::Row) {
     out += "+I[";
-    for (std::size_t i = 0; i < type.fields.size(); ++i) append_java_object(out += i == 0 ? "" : ", ", vector.child(i), row, type.fields[i].type);
+    for (std::size_t i = 0; i < type.fields.size(); ++i)
+      append_java_object(out += i == 0 ? "" : ", ", vector.child(i), row, type.fields[i].type);
     out += ']';
   } else if (type.is_nested()) {
     append_java_list(out, vector, row, type);

@@ -209,7 +209,8 @@ class JsonColumns::Reading : public JsonScan {
       return member(part, row);
     });
     if (!is_read || !owner_.rules_.needs_all_fields || count >= place.wanted) return is_read;
-    const auto missing = std::ranges::find_if(place.parts, [&](const Place& part) { return part.column != nullptr && part.seen_in != number; });
+    const auto missing =
+        std::ranges::find_if(place.parts, [&](const Place& part) { return part.column != nullptr && part.seen_in != number; });
     return refuse(begin, *missing, "the field is missing, and 'fail-on-missing-field' is set");
   }
 
@@ -302,14 +303,16 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
   };
   const auto& fault = reading.fault();
   if (is_read) {
-    if (fault && !std::exchange(has_warned_, true)) warning_ = error_at(fault->at, fault->message).message + "; such fields are read as NULL";
+    if (fault && !std::exchange(has_warned_, true))
+      warning_ = error_at(fault->at, fault->message).message + "; such fields are read as NULL";
     return std::nullopt;
   }
   // As in Flink, the objects of an array that came before its fault stay where errors are ignored.
   columns_.drop_rows(rules_.ignores_errors ? columns_.size() : before);
   if (fault && !rules_.ignores_errors) return error_at(fault->at, fault->message);
   const auto malformed = JsonDocument().parse(text);
-  if (!malformed) return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(JsonScan::kMostDepth) + " deep at most");
+  if (!malformed)
+    return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(JsonScan::kMostDepth) + " deep at most");
   const std::string advice = malformed->at >= text.size() ? "; each line must hold one whole object" : "";
   return format_error(place_, row, malformed->at, malformed->reason + advice);
 }

@@ -27,14 +27,16 @@ JsonRules json_rules_of(const TableOptions& options) {
   rules.decimals = options.flag("encode.decimal-as-plain-number").value_or(false) ? DecimalStyle::Plain : DecimalStyle::Shortest;
   rules.null_keys = static_cast<JsonRules::NullKeys>(options.choice("map-null-key.mode", {"FAIL", "DROP", "LITERAL"}).value_or(0));
   rules.null_key = options.text("map-null-key.literal").value_or(rules.null_key);
-  if (rules.ignores_errors && rules.needs_all_fields) options.refuse("fail-on-missing-field", "cannot be set where parse errors are ignored");
+  if (rules.ignores_errors && rules.needs_all_fields)
+    options.refuse("fail-on-missing-field", "cannot be set where parse errors are ignored");
   return rules;
 }
 
 void require_json_types(const Fields& fields) {
   for (const Field& field : fields) {
     if (has_odd_keys(field.type))
-      throw TableError({.column = field.name}, "JSON has only texts as the keys of a MAP, but " + field.name + " is " + to_text(field.type));
+      throw TableError({.column = field.name},
+                       "JSON has only texts as the keys of a MAP, but " + field.name + " is " + to_text(field.type));
   }
 }
 

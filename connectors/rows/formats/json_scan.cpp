@@ -84,7 +84,8 @@ bool JsonScan::copy_value(std::string& out, Fractions fractions, int depth) {
   if (first == '{') return depth > 0 && copy_object(out, fractions, depth - 1);
   if (first == '[') {
     const std::size_t begin = (out += '[').size();
-    const bool is_read = depth > 0 && elements('[', ']', [&] { return copy_value(out.size() > begin ? out += ',' : out, fractions, depth - 1); });
+    const bool is_read =
+        depth > 0 && elements('[', ']', [&] { return copy_value(out.size() > begin ? out += ',' : out, fractions, depth - 1); });
     out += ']';
     return is_read;
   }
@@ -108,7 +109,8 @@ bool JsonScan::copy_object(std::string& out, Fractions fractions, int depth) {
     return copy_value(member->second, fractions, depth);
   });
   out += '{';
-  for (const auto* member : members) out.append(member == members.front() ? "" : ",").append(member->first).append(":").append(member->second);
+  for (const auto* member : members)
+    out.append(member == members.front() ? "" : ",").append(member->first).append(":").append(member->second);
   out += '}';
   return is_read;
 }

@@ -61,7 +61,8 @@ class RawDecoder final : public RowDecoder {
   std::optional<FormatError> decode(const Row& row) override {
     if (row.cut) return row_too_long(place_, row);
     if (width_ != 0 && row.text.size() != width_)
-      return format_error(place_, row, 0, "the value must have " + std::to_string(width_) + " bytes, not " + std::to_string(row.text.size()));
+      return format_error(place_, row, 0,
+                          "the value must have " + std::to_string(width_) + " bytes, not " + std::to_string(row.text.size()));
     const std::size_t index = columns_.begin_row();
     if (ReadColumn* const column = columns_.root().part(0)) put(*column, index, row.text);
     columns_.keep_row();
@@ -78,7 +79,8 @@ class RawDecoder final : public RowDecoder {
   void put(ReadColumn& column, std::size_t row, std::string_view bytes) const {
     if (width_ == 0) return column.put(row, rules_.is_latin && column.type().is_text() ? Text(utf8_of_latin(bytes)) : Text(bytes));
     std::uint64_t bits = 0;
-    for (std::size_t i = 0; i < width_; ++i) bits = bits << 8 | static_cast<unsigned char>(bytes[rules_.order == std::endian::big ? i : width_ - 1 - i]);
+    for (std::size_t i = 0; i < width_; ++i)
+      bits = bits << 8 | static_cast<unsigned char>(bytes[rules_.order == std::endian::big ? i : width_ - 1 - i]);
     const std::size_t unused = 64 - 8 * width_;
     switch (column.storage()) {
       case Storage::Bool: return column.put(row, std::uint8_t{bits != 0});
@@ -106,7 +108,8 @@ class RawEncoder final : public RowEncoder {
     if (column_->is_null(row)) return;
     if (width_ == 0) return rules_.is_latin ? append_latin(out, column_->values<Text>()[row]) : out.append(column_->values<Text>()[row]);
     const std::uint64_t bits = bits_at(row);
-    for (std::size_t i = 0; i < width_; ++i) out.append(static_cast<char>(bits >> 8 * (rules_.order == std::endian::big ? width_ - 1 - i : i)));
+    for (std::size_t i = 0; i < width_; ++i)
+      out.append(static_cast<char>(bits >> 8 * (rules_.order == std::endian::big ? width_ - 1 - i : i)));
   }
 
  private:

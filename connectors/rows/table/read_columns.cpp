@@ -30,7 +30,7 @@ VectorPtr without_repeated_keys(VectorPtr entries, std::vector<std::uint32_t>& e
   }
   if (repeated.empty()) return entries;
   RowNumbers kept;
-  for (std::uint32_t entry = 0; std::uint32_t & end : ends) {
+  for (std::uint32_t entry = 0; std::uint32_t& end : ends) {
     for (; entry < end; ++entry) {
       if (repeated[entry] == 0) kept.push_back(entry);
     }

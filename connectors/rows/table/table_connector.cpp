@@ -38,15 +38,18 @@ TableConnectorPtr find_connector(const TableSpec& table, const std::string& key,
   std::vector<std::string> names;
   for (const auto& [known, connector] : connectors.by_name) names.push_back(known);
   const auto nearest = nearest_word(name, names);
-  throw TableError({.option = key}, "the connector '" + name + "' is not supported" + (nearest ? "; did you mean '" + *nearest + "'?" : ""));
+  throw TableError({.option = key},
+                   "the connector '" + name + "' is not supported" + (nearest ? "; did you mean '" + *nearest + "'?" : ""));
 }
 
-void require_metadata(const TableColumn& column, const std::vector<MetadataKey>& keys, const std::string& connector, const std::string& verb) {
+void require_metadata(const TableColumn& column, const std::vector<MetadataKey>& keys, const std::string& connector,
+                      const std::string& verb) {
   if (std::ranges::find(keys, *column.metadata, &MetadataKey::key) != keys.end()) return;
   std::string known;
   for (const MetadataKey& key : keys) known += (known.empty() ? "; it has '" : ", '") + key.key + "'";
   if (verb == "write") known += "; declare the column VIRTUAL if it is only read";
-  throw TableError({.column = column.name}, "the connector '" + connector + "' has no metadata '" + *column.metadata + "' to " + verb + known);
+  throw TableError({.column = column.name},
+                   "the connector '" + connector + "' has no metadata '" + *column.metadata + "' to " + verb + known);
 }
 
 std::optional<std::uint32_t> tasks_of(const TableOptions& options, std::string_view key) {
@@ -84,7 +87,8 @@ GraphNode TableConnector::sink(const TableSpec& table, const WritePlan& /*plan*/
   throw TableError({.option = "connector"}, connector_of(table) + " can only be read");
 }
 
-ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connectors) : table_(std::move(table)), rows_to_(connectors.rows_to) {
+ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connectors)
+    : table_(std::move(table)), rows_to_(connectors.rows_to), rows_per_second_(connectors.rows_per_second) {
   const std::string key = table_.options.has("connector.type") && !table_.options.has("connector") ? "connector.type" : "connector";
   name_ = table_.options.required(key);
   connector_ = find_connector(table_, key, connectors);
@@ -104,7 +108,9 @@ ReadFacts ConnectedTable::reading() const {
 }
 
 GraphNode ConnectedTable::source(const ReadPlan& plan) const {
-  GraphNode node = connector_->source(table_, plan);
+  ReadPlan paced = plan;
+  if (paced.rows_per_second == 0) paced.rows_per_second = rows_per_second_;
+  GraphNode node = connector_->source(table_, paced);
   if (!node.parallelism) node.parallelism = tasks_of(table_.options, "scan.parallelism");
   return node;
 }

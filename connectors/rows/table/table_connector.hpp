@@ -81,6 +81,7 @@ struct ReadPlan {
   std::vector<Restriction> restrictions = {};
   /// Of a table of Changes with a primary key: an update gives its new row alone, unless it changes the key.
   bool as_upserts = false;
+  double rows_per_second = 0;  // of each split; 0: as many as it can
 };
 
 struct WriteFacts {
@@ -142,6 +143,7 @@ struct TableConnectors {
   std::function<TableConnectorPtr(const TableSpec& table)> load = {};
   /// If not empty, nothing goes to any sink: what it would get is written to files in a folder of its name below this one.
   std::string rows_to = {};
+  double rows_per_second = 0;  // for the ReadPlans that have none
 };
 
 /// filesystem, datagen, nexmark, print and blackhole.
@@ -170,6 +172,7 @@ class ConnectedTable {
   std::string name_;
   TableConnectorPtr connector_;
   std::string rows_to_;
+  double rows_per_second_;
   std::vector<OptionNotice> notices_;
 };
 

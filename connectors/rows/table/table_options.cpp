@@ -117,7 +117,8 @@ std::vector<OptionNotice> TableOptions::apply(const OptionRules& rules, std::str
   for (const auto& [key, value] : Values(values_)) {
     const OptionRule* rule = rule_for(key, rules);
     if (rule == nullptr)
-      throw TableError({.option = key}, "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice_on_key(key, rules));
+      throw TableError({.option = key},
+                       "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice_on_key(key, rules));
     if (rule->use == OptionRule::Use::Refused) refuse(key, "is not supported");
     if (rule->use == OptionRule::Use::Tuning) notices.push_back({key, "option '" + key + "' only tunes Flink, and is ignored"});
     if (key != rule->older) continue;

@@ -1,0 +1,9 @@
+#include <weir/tables/builtin_tables.hpp>
+
+namespace weir::rows {
+
+TableConnectors builtin_connectors() {
+  return {.by_name = {{"filesystem", filesystem_connector()}, {"print", print_connector()}, {"blackhole", blackhole_connector()}}};
+}
+
+}  // namespace weir::rows

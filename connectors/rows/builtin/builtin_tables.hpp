@@ -1,0 +1,14 @@
+// The connectors that every program has.
+#pragma once
+
+#include <weir/tables/table_connector.hpp>
+
+namespace weir::rows {
+
+TableConnectorPtr filesystem_connector();
+TableConnectorPtr datagen_connector();
+TableConnectorPtr nexmark_connector();
+TableConnectorPtr print_connector();
+TableConnectorPtr blackhole_connector();
+
+}  // namespace weir::rows

@@ -1,0 +1,42 @@
+#include <weir/tables/file_lines.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+bool repeats_row_before(const Vector& column, std::size_t row) {
+  if (column.storage() != Storage::Text || column.has_nulls()) return Datum::at(column, row) == Datum::at(column, row - 1);
+  return column.values<Text>()[row] == column.values<Text>()[row - 1];
+}
+
+}  // namespace
+
+FileLines::FileLines(FileTable table)
+    : table_(std::move(table)),
+      stored_(written_places(table_.spec(), table_.stored())),
+      keys_(written_places(table_.spec(), table_.spec().partition_keys)),
+      encoder_(table_.format().encoder(fields_of(table_.spec(), table_.stored()))) {}
+
+void FileLines::write(const RowBatch& batch, const Write& write) {
+  const Vectors columns = batch.columns_at(stored_);
+  const Vectors keys = batch.columns_at(keys_);
+  encoder_->bind(columns);
+  RowBytes* lines = nullptr;
+  for (std::size_t row = 0; row < batch.size(); ++row) {
+    const auto repeats = [row](const VectorPtr& key) { return repeats_row_before(*key, row); };
+    if (row == 0 || !std::ranges::all_of(keys, repeats)) lines = &lines_[table_.folder_of(keys, row)];
+    encoder_->append(*lines, row, batch.sign(row));
+    lines->append('\n');
+  }
+  std::erase_if(lines_, [](const auto& entry) { return entry.second.size() == 0; });
+  for (auto& [folder, bytes] : lines_) {
+    write(folder, bytes.view());
+    bytes.clear();
+  }
+}
+
+}  // namespace weir::rows

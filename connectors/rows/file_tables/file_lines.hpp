@@ -1,0 +1,32 @@
+// Turns the batches of a sink into the lines of a table's files, by partition. Knows nothing of where files are stored. One thread.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include <weir/tables/file_table.hpp>
+
+namespace weir::rows {
+
+class FileLines {
+ public:
+  /// Gets whole lines. The folder is empty where the table has no partitions.
+  using Write = std::function<void(const std::string& folder, std::string_view lines)>;
+
+  /// Throws TableError for a type that the format lacks.
+  explicit FileLines(FileTable table);
+
+  const FileTable& table() const { return table_; }
+  void write(const RowBatch& batch, const Write& write);
+
+ private:
+  FileTable table_;
+  ColumnList stored_;  // in the batches
+  ColumnList keys_;
+  std::unique_ptr<RowEncoder> encoder_;
+  std::map<std::string, RowBytes> lines_;  // by folder; those of the last batch keep their room
+};
+
+}  // namespace weir::rows

@@ -1,0 +1,102 @@
+#include <weir/tables/file_scan.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+std::optional<std::uint32_t> place_among(const ColumnList& columns, std::uint32_t column) {
+  const auto found = std::ranges::find(columns, column);
+  return found == columns.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - columns.begin()));
+}
+
+/// A column that is the same in all rows of a file.
+struct FileConstant {
+  std::size_t place;  // in the batch
+  Datum value;
+  VectorPtr repeated = {};  // for the batch before
+};
+
+class FileBatches final : public AnySplitReader {
+ public:
+  FileBatches(std::unique_ptr<UntypedReader> rows, RowDecoder& decoder, std::vector<FileConstant> constants)
+      : rows_(std::move(rows)), decoder_(decoder), constants_(std::move(constants)) {}
+
+  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    const ReadResult result = rows_->read(batch, no_records_, nullptr, max_records);
+    DecodedRows rows = decoder_.take();
+    for (FileConstant& constant : constants_) {
+      if (!constant.repeated || constant.repeated->size() != rows.size)
+        constant.repeated = share(constant.value.repeated(rows_of(batch).row_type->fields()[constant.place].type, rows.size));
+      rows.columns.insert(rows.columns.begin() + static_cast<std::ptrdiff_t>(constant.place), constant.repeated);
+    }
+    fill_batch(batch, std::move(rows.columns), rows.size);
+    rows_of(batch).signs = std::move(rows.signs);
+    return result;
+  }
+  SplitPosition position() const override { return rows_->position(); }
+
+ private:
+  const ValueType no_records_;
+  std::unique_ptr<UntypedReader> rows_;
+  RowDecoder& decoder_;
+  std::vector<FileConstant> constants_;
+};
+
+Datum metadata_of(const ScannedFile& file, const std::string& key) {
+  if (key == "file.path") return Datum::of_text(file.path);
+  if (key == "file.name") return Datum::of_text(file.path.substr(file.path.rfind('/') + 1));
+  return Datum::of_integer(key == "file.size" ? file.bytes : file.modified_ms);
+}
+
+}  // namespace
+
+std::vector<MetadataKey> FileScan::metadata() {
+  const DataType text = DataType::of(TypeId::VarChar).not_null();
+  return {{"file.path", text},
+          {"file.name", text},
+          {"file.size", DataType::of(TypeId::BigInt).not_null()},
+          {"file.modification-time", DataType::of(TypeId::TimestampLtz, kMillisPrecision).not_null()}};
+}
+
+FileScan::FileScan(FileTable table, ReadPlan plan) : table_(std::move(table)), plan_(std::move(plan)) {
+  reading_.fields = fields_of(table_.spec(), table_.stored());
+  for (FieldPath path : plan_.columns) {
+    const auto place = place_among(table_.stored(), path.front());
+    if (!place) continue;
+    path.front() = *place;
+    reading_.columns.push_back(std::move(path));
+  }
+  for (const std::uint32_t column : table_.spec().primary_key) {
+    if (const auto place = place_among(table_.stored(), column); place && plan_.as_upserts) reading_.upsert_key.push_back(*place);
+  }
+  decoder({});
+}
+
+bool FileScan::reads(const std::string& path, std::string_view below) const {
+  const std::string names = "/" + std::string(below);
+  if (names.find("/.") != std::string::npos || names.find("/_") != std::string::npos) return false;
+  const auto partition = table_.partition_of(std::string_view(path).substr(0, path.rfind('/')));
+  return partition && std::ranges::all_of(plan_.restrictions, [&](const Restriction& restriction) {
+           const auto key = place_among(table_.spec().partition_keys, restriction.column.front());
+           return !key ||
+                  std::ranges::any_of(restriction.values, [&](const Datum& value) { return compare(value, (*partition)[*key]) == 0; });
+         });
+}
+
+std::unique_ptr<AnySplitReader> FileScan::reader(const ScannedFile& file, std::unique_ptr<UntypedReader> rows, RowDecoder& decoder) const {
+  const auto partition = table_.partition_of(std::string_view(file.path).substr(0, file.path.rfind('/')));
+  if (!partition) throw PermanentFailure(file.path + " is in no partition of " + table_.spec().name);
+  std::vector<FileConstant> constants;
+  for (std::size_t place = 0; place < plan_.columns.size(); ++place) {
+    const std::uint32_t column = plan_.columns[place].front();
+    if (const auto key = place_among(table_.spec().partition_keys, column)) constants.push_back({place, (*partition)[*key]});
+    else if (const auto& metadata = table_.spec().columns[column].metadata) constants.push_back({place, metadata_of(file, *metadata)});
+  }
+  return std::make_unique<FileBatches>(std::move(rows), decoder, std::move(constants));
+}
+
+}  // namespace weir::rows

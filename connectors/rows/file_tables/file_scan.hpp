@@ -1,0 +1,44 @@
+// What a query reads of a table of files: which files, and for each of its columns whether it comes from the format, from the file's
+// folders or from its metadata. Knows nothing of where files are stored. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <weir/connectors/untyped_reader.hpp>
+#include <weir/tables/file_table.hpp>
+
+namespace weir::rows {
+
+struct ScannedFile {
+  std::string path;
+  std::int64_t bytes = 0;
+  std::int64_t modified_ms = 0;
+};
+
+class FileScan {
+ public:
+  static std::vector<MetadataKey> metadata();
+
+  /// Throws TableError for a type that the format lacks.
+  FileScan(FileTable table, ReadPlan plan);
+
+  const FileTable& table() const { return table_; }
+  const ReadPlan& plan() const { return plan_; }
+
+  /// Whether a file belongs to the table, and to a partition that the query needs. `below` is its path below the table's, in which names
+  /// that begin with . or _ are hidden.
+  bool reads(const std::string& path, std::string_view below) const;
+  std::unique_ptr<RowDecoder> decoder(const std::string& path) const { return table_.format().decoder(path, reading_); }
+  /// `rows` drives the decoder, and owns it.
+  std::unique_ptr<AnySplitReader> reader(const ScannedFile& file, std::unique_ptr<UntypedReader> rows, RowDecoder& decoder) const;
+
+ private:
+  FileTable table_;
+  ReadPlan plan_;
+  FormatReading reading_;
+};
+
+}  // namespace weir::rows

@@ -1,0 +1,118 @@
+#include <weir/tables/file_table.hpp>
+
+#include <charconv>
+#include <utility>
+
+#include <weir/base/hex.hpp>
+#include <weir/tables/field_reader.hpp>
+#include <weir/tables/field_writer.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+void append_folder_text(std::string& out, std::string_view text) {
+  for (const char c : text) {
+    const bool is_unfit =
+        static_cast<unsigned char>(c) < ' ' || std::string_view("\"#%'*/:=?\\\x7f{}[]^").find(c) != std::string_view::npos;
+    if (is_unfit) append_hex(out += '%', c, kUpperHexDigits);
+    else out += c;
+  }
+}
+
+std::string text_of_folder(std::string_view name) {
+  std::string text;
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    unsigned char byte = 0;
+    const char* const digits = name.data() + i + 1;
+    const bool is_escape = name[i] == '%' && i + 2 < name.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    text += is_escape ? static_cast<char>(byte) : name[i];
+    if (is_escape) i += 2;
+  }
+  return text;
+}
+
+std::optional<Datum> partition_value(const TableColumn& column, const std::string& text) {
+  if (column.type.id == TypeId::Bytes) return Datum::of_text(text);
+  for (const TimeStandard standard : {TimeStandard::Iso, TimeStandard::Sql}) {
+    ReadColumns columns({{column.name, column.type}}, {{0}});
+    const std::size_t row = columns.begin_row();
+    if (!FieldReader(*columns.root().part(0), FieldReader::Dialect::Csv, standard).read(text, row)) continue;
+    columns.keep_row();
+    return Datum::at(*columns.take().front(), row);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+OptionRules FileTable::options(const TableSpec& table) {
+  const bool is_older = table.options.has("format.type") && !table.options.has("format");
+  TableOptions options = table.options;
+  if (is_older) options.set("format", options.required("format.type"));
+  OptionRules rules = format_options(options, "format");
+  for (OptionRule& rule : rules) {
+    if (is_older) rule.older = "format" + rule.key.substr(rule.key.find('.'));
+  }
+  rules.push_back({.key = "format", .older = "format.type"});
+  rules.push_back({.key = "path", .older = "connector.path"});
+  rules.push_back({"format.derive-schema", OptionRule::Use::Tuning});
+  rules.push_back({"partition.default-name"});
+  return rules;
+}
+
+FileTable::FileTable(TableSpec table)
+    : table_(std::move(table)),
+      format_(make_format(table_.options, "format")),
+      stored_(physical_columns(table_, table_.partition_keys)),
+      null_name_(table_.options.text("partition.default-name").value_or("__DEFAULT_PARTITION__")) {
+  if (stored_.empty()) throw TableError("a table of files needs a physical column that it is not partitioned by");
+  for (const std::uint32_t key : table_.partition_keys) {
+    const TableColumn& column = table_.columns[key];
+    if (column.type.is_nested()) throw TableError({.column = column.name}, "a table cannot be partitioned by a " + to_text(column.type));
+  }
+}
+
+std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {
+  std::string folder;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const TableColumn& column = table_.columns[table_.partition_keys[i]];
+    std::string value;
+    if (!keys[i]->is_null(row)) append_java_object(value, *keys[i], row, column.type);
+    append_folder_text(folder += i == 0 ? "" : "/", column.name);
+    append_folder_text(folder += '=', value.empty() ? null_name_ : value);
+  }
+  return folder;
+}
+
+std::optional<std::vector<std::string>> FileTable::partition_texts(std::string_view path) const {
+  const std::string folders = "/" + std::string(path) + "/";
+  std::vector<std::string> texts;
+  for (const std::uint32_t key : table_.partition_keys) {
+    std::string head = "/";
+    append_folder_text(head, table_.columns[key].name);
+    const std::size_t found = folders.rfind(head += '=');
+    if (found == std::string::npos) return std::nullopt;
+    const std::size_t begin = found + head.size();
+    texts.push_back(text_of_folder(std::string_view(folders).substr(begin, folders.find('/', begin) - begin)));
+  }
+  return texts;
+}
+
+std::optional<std::vector<Datum>> FileTable::partition_of(std::string_view path) const {
+  const auto texts = partition_texts(path);
+  if (!texts) return std::nullopt;
+  std::vector<Datum> values;
+  for (const std::string& text : *texts) {
+    const TableColumn& column = table_.columns[table_.partition_keys[values.size()]];
+    const auto value = text == null_name_ ? Datum() : partition_value(column, text);
+    if (!value) {
+      throw PermanentFailure("the partition " + std::string(path) + " of " + table_.name + " cannot be read: " + quoted_excerpt(text) +
+                             " is no " + to_text(column.type.or_null()));
+    }
+    values.push_back(*value);
+  }
+  return values;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,103 @@
+#include <weir/tables/success_files.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/connectors/file_system.hpp>
+#include <weir/connectors/partition_name.hpp>
+#include <weir/rows/value_text.hpp>
+
+namespace weir::rows {
+
+OptionRules SuccessFiles::options() {
+  return {{"sink.partition-commit.trigger"},
+          {"sink.partition-commit.delay"},
+          {"sink.partition-commit.watermark-time-zone"},
+          {"sink.partition-commit.policy.kind"},
+          {"sink.partition-commit.success-file.name"},
+          {"sink.partition-commit.policy.class*", OptionRule::Use::Refused},
+          {"partition.time-extractor.kind"},
+          {"partition.time-extractor.timestamp-pattern"},
+          {"partition.time-extractor.timestamp-formatter"},
+          {"partition.time-extractor.class", OptionRule::Use::Refused}};
+}
+
+std::optional<SuccessFiles> SuccessFiles::of(const FileTable& table) {
+  const bool is_wanted = table.spec().options.choice("sink.partition-commit.policy.kind", {"success-file"}).has_value();
+  return is_wanted && !table.spec().partition_keys.empty() ? std::optional(SuccessFiles(table)) : std::nullopt;
+}
+
+SuccessFiles::SuccessFiles(const FileTable& table) : table_(table) {
+  const TableOptions commit = table.spec().options.under("sink.partition-commit.");
+  const TableOptions extractor = table.spec().options.under("partition.time-extractor.");
+  name_ = commit.text("success-file.name").value_or("_SUCCESS");
+  if (name_.empty() || name_.find('/') != std::string::npos) commit.refuse("success-file.name", "must be the name of a file");
+  delay_ = commit.duration("delay").value_or(Duration(0));
+  goes_by_watermark_ = commit.choice("trigger", {"process-time", "partition-time"}) == 1U;
+  const auto zone = TimeZone::named(commit.text("watermark-time-zone").value_or("UTC"));
+  if (!zone) commit.refuse("watermark-time-zone", "must be a time zone such as 'Europe/Berlin' or 'GMT+08:00'");
+  zone_ = *zone;
+  extractor.choice("kind", {"default"});
+  pattern_ = extractor.text("timestamp-pattern").value_or("$" + table.spec().columns[table.spec().partition_keys.front()].name);
+  formatter_ = extractor.text("timestamp-formatter");
+  if (formatter_) extractor.refuse("timestamp-formatter", "is not supported");
+}
+
+void SuccessFiles::open(OperatorContext& context, std::filesystem::path parts) {
+  context_ = &context;
+  parts_ = std::move(parts);
+  // All tasks look after all partitions, since any of them may be the last to publish what it has restored.
+  stored_ = &context.state().list<BegunPartition>("partitions", ChunkKind::Union);
+  for (const BegunPartition& partition : std::exchange(*stored_, {})) begun_.emplace(partition.folder, partition.due_ms);
+}
+
+void SuccessFiles::on_rows(const std::string& folder) {
+  if (!begun_.contains(folder)) begun_.emplace(folder, (goes_by_watermark_ ? time_of(folder) : context_->now().ms) + delay_.count());
+}
+
+bool SuccessFiles::before_snapshot(CheckpointId checkpoint) {
+  const std::int64_t now = goes_by_watermark_ ? context_->watermark().ms : context_->now().ms + 1;
+  std::erase_if(*stored_, [](const BegunPartition& partition) { return partition.checkpoint == 0; });
+  const auto is_due = [&](const auto& partition) { return has_ended_ || now > partition.second; };
+  for (const auto& partition : begun_) stored_->push_back({partition.first, partition.second, is_due(partition) ? checkpoint : 0});
+  return std::erase_if(begun_, is_due) > 0;
+}
+
+void SuccessFiles::on_complete(CheckpointId checkpoint) {
+  const auto is_published = [&](const BegunPartition& partition) {
+    return partition.checkpoint != 0 && partition.checkpoint <= checkpoint;
+  };
+  for (const BegunPartition& partition : *stored_) {
+    if (is_published(partition)) mark(partition.folder);
+  }
+  std::erase_if(*stored_, is_published);
+}
+
+std::int64_t SuccessFiles::time_of(const std::string& folder) const {
+  const TableSpec& table = table_.spec();
+  const std::vector<std::string> texts = table_.partition_texts(folder).value();
+  std::string text = pattern_;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    const std::string name = "$" + table.columns[table.partition_keys[i]].name;
+    for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + texts[i].size()))
+      text.replace(at, name.size(), texts[i]);
+  }
+  const auto moment = timestamp_from(text);
+  if (!moment) {
+    throw PermanentFailure("the partition " + folder + " of " + table.name + " has no time: " + quoted_excerpt(text) +
+                           "; mend 'partition.time-extractor.timestamp-pattern'");
+  }
+  return zone_.to_instant(moment->ms);
+}
+
+void SuccessFiles::mark(const std::string& folder) const {
+  FileSystem& files = real_file_system();
+  const std::filesystem::path directory = parts_.parent_path() / partition_path(folder);
+  const std::string hidden = "." + parts_.filename().string() + "-";
+  const auto is_hidden_part = [&](const std::filesystem::path& file) { return file.filename().string().starts_with(hidden); };
+  if (!files.size(directory) || std::ranges::any_of(files.list(directory, FileSystem::Depth::Recursive), is_hidden_part)) return;
+  files.open(directory / name_, 0)->sync();
+  files.sync_directory(directory);
+}
+
+}  // namespace weir::rows
