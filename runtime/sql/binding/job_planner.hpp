@@ -44,6 +44,8 @@ class JobPlanner {
   /// Its rows are printed.
   void add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings);
   bool empty() const;
+  /// Whether all that they read has an end.
+  bool bounded() const;
 
   /// Of all statements that were added.
   PlannedJob plan();

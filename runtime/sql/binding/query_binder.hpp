@@ -13,12 +13,9 @@
 
 #include <weir/sql/scope.hpp>
 
-namespace weir::rows {
-struct TableConnectors;
-}
-
 namespace weir::sql {
 
+struct BoundQuery;
 struct Grouping;
 class NamedRelations;
 
@@ -65,6 +62,7 @@ class QueryBinder {
 
   /// A query that names no column of another. The result's columns have the names that it gives them.
   RelationPtr bind_query(const syntax::Query& query);
+  RelationPtr bind_view(const CatalogEntryPtr& view);
   /// Throws for a kind of correlation that cannot be made a join.
   Subquery bind_subquery(const syntax::Query& query, const Block& outer);
   /// A table, a join or whatever else follows FROM, under its alias. `outer` is passed on to the result.
@@ -81,20 +79,19 @@ class QueryBinder {
 
  private:
   friend class SelectBinder;
-  friend class BlockScope;
   struct With;
-  struct Result;
 
-  Result bind_any(const syntax::Query& query, const Block* outer);
-  Result bind_values(const syntax::Query& query);
-  Result bind_set(const syntax::Query& query);
-  RelationPtr bind_view(const CatalogEntryPtr& view, const Place& place);
+  BoundQuery bind_any(const syntax::Query& query, const Block* outer);
+  BoundQuery bind_values(const syntax::Query& query);
+  BoundQuery bind_set(const syntax::Query& query, const Block* outer);
   RelationPtr find_with(const syntax::Path& path);
-  Block bind_derived(const syntax::From& from, const Block* outer);
   Block bind_unnest(const syntax::From& from, Block left, const syntax::From* join);
+  void bind_hints(const syntax::Query& query);
+  static std::optional<ScriptSettings::Milliseconds> hinted_ttl(const syntax::Hint& hint);
 
   const Catalog& catalog_;
-  const ScriptSettings& settings_;
+  ScriptSettings settings_;  // with the hint STATE_TTL of the SELECT that is being bound
+  std::optional<ScriptSettings::Milliseconds> script_ttl_;
   NamedRelations& named_;
   ExpressionContext context_;
   With* with_ = nullptr;  // the innermost

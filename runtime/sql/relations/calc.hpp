@@ -52,6 +52,10 @@ class Calc final : public Relation {
   RowStream build(GraphBuilder& builder) const override;
 
  private:
+  /// Whether it must remember its results, since it could not compute them again for a row that is taken back.
+  bool remembers() const;
+  RowStream build_remembering(GraphBuilder& builder) const;
+
   Spec spec_;
 };
 

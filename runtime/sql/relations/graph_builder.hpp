@@ -74,6 +74,9 @@ class GraphBuilder {
   std::string state_name(const std::string& what) const;
   std::string state_name(const std::string& verb, const Relation& keyed, const ColumnList& keys) const;
 
+  /// The name that add() would give a node of this name now.
+  std::string next_name(const std::string& name) const;
+
   /// Says which view or sink the names of a relation's state begin with.
   void set_owner(const Relation& relation, std::string owner) { owners_[&relation] = std::move(owner); }
   /// Of a relation that was built: how rows reach its operators, for EXPLAIN.
@@ -82,8 +85,9 @@ class GraphBuilder {
   JobGraph finish() &&;
 
  private:
-  std::string free_name(const std::string& name);
-  Routing routing_of(const RowInput& input, const GraphNode& node, std::size_t inputs);
+  void set_parallelism(GraphNode& node, const std::vector<RowInput>& inputs) const;
+  /// `fusable`: the node has no other input, and may join the task of this one.
+  Routing routing_of(const RowInput& input, const GraphNode& node, bool fusable);
 
   JobGraph graph_;
   std::map<const Relation*, RowStream> streams_;

@@ -117,6 +117,9 @@ class Relation : public std::enable_shared_from_this<Relation> {
 /// The same relation over inputs with the same columns.
 RelationPtr with_inputs(const Relation& relation, const Relations& inputs);
 
+/// A text of up to `most` bytes; one that is longer ends in a hash of the whole.
+std::string shortened(std::string text, std::size_t most);
+
 /// "1,0,4", for identity().
 std::string identity_of(const ColumnList& columns);
 

@@ -24,6 +24,10 @@ struct OpenTable {
   [[noreturn]] void fail(const rows::TableError& error, const Place& otherwise) const;
 };
 
+/// The same for a table that could not be opened.
+[[noreturn]] void fail_table(const CatalogEntry& table, const std::vector<syntax::Option>& options, const rows::TableError& error,
+                             const Place& otherwise);
+
 /// What all scans of a table have in common.
 struct ScannedTable {
   /// WATERMARK FOR, over the columns of `paths`.
@@ -42,6 +46,9 @@ struct ScannedTable {
   std::string identity = {};
 };
 
+/// Which of `paths` a field of a ROW is, such as `a.b.c`, where column i is the path numbers[i]; kNoColumn for any other value.
+std::uint32_t number_of_field(const ScannedTable& table, const Expression& value, const ColumnList& numbers);
+
 class Scan final : public Relation {
  public:
   struct Spec {
@@ -50,6 +57,7 @@ class Scan final : public Relation {
     ColumnList columns;
     Expressions promised = {};  // over `paths`: conditions that every reader applies, so the connector may
     bool as_upserts = false;
+    bool timed = true;  // false where no reader looks at the watermark
   };
 
   Scan(Spec spec, const Place& place);
@@ -71,7 +79,13 @@ class Scan final : public Relation {
   RowStream build(GraphBuilder& builder) const override;
 
  private:
+  bool normalises() const;
+  ColumnList paths_to_read() const;
+
   Spec spec_;
 };
+
+/// Whether the connector says that no two rows have the same value in this column, NULL aside. Looks through Calcs at a Scan.
+bool is_unique_but_for_null(const Relation& relation, std::uint32_t column);
 
 }  // namespace weir::sql

@@ -1,0 +1,101 @@
+#include <weir/rows/unnest_rows.hpp>
+
+#include <weir/operators/typed_operator.hpp>
+
+namespace weir::rows {
+namespace {
+
+class UnnestRows final : public ContextOperator {
+ public:
+  explicit UnnestRows(UnnestSpec spec) : spec_(std::move(spec)) {}
+
+  bool opens_ahead() const override { return true; }
+
+  void process(BatchPtr batch, std::uint32_t input) override {
+    const RowBatch& in = rows_of(*batch);
+    const Vector& lists = in.column(spec_.list);
+    const bool counted = spec_.list_type.id == TypeId::Multiset;
+    const Vector& values = counted ? lists.child().child(0) : lists.child();
+    const std::span<const std::int32_t> counts = counted ? lists.child().child(1).values<std::int32_t>() : std::span<const std::int32_t>();
+    const bool skips_nulls = values.storage() == Storage::Row && values.has_nulls();
+    const std::size_t most = context().batch_records();
+    for (std::uint32_t row = 0; row < in.size(); ++row) {
+      if (rows_.size() >= most) {
+        send(in);
+        if (context().output_full()) return context().postpone(std::move(batch), row, input);
+      }
+      std::int32_t ordinal = 0;
+      bool found = false;
+      for (std::uint32_t at = lists.begin_of(row), end = lists.is_null(row) ? at : lists.end_of(row); at < end; ++at) {
+        for (std::int32_t left = counted ? counts[at] : 1; left > 0; --left) {
+          ++ordinal;
+          if (skips_nulls && values.is_null(at)) continue;
+          if (rows_.size() >= most) send(in);
+          add(row, at, ordinal);
+          found = true;
+        }
+      }
+      if (!found && spec_.keeps_empty) add(row, kNoRow, 0);
+    }
+    send(in);
+  }
+
+ private:
+  void add(std::uint32_t row, std::uint32_t element, std::int32_t ordinal) {
+    rows_.push_back(row);
+    elements_.push_back(element);
+    if (spec_.ordinal) ordinals_.push_back(ordinal);
+  }
+
+  void send(const RowBatch& in) {
+    if (rows_.empty()) return;
+    const Vector& entries = in.column(spec_.list).child();
+    const Vector& values = spec_.list_type.id == TypeId::Multiset ? entries.child(0) : entries;
+    Vectors columns = gather(in.columns_at(spec_.kept), rows_);
+    for (const std::uint32_t part : spec_.parts) {
+      columns.push_back(gather(values.storage() == Storage::Row ? values.child(part) : values, elements_));
+    }
+    if (spec_.ordinal) columns.push_back(share(ordinal_column()));
+    RowBatchPtr out = make_batch(spec_.output, std::move(columns), rows_.size());
+    out->origin = in.origin;
+    for (std::size_t i = 0; i < rows_.size(); ++i) out->times[i] = in.times[rows_[i]];
+    if (!in.signs.empty()) {
+      out->signs.resize(rows_.size());
+      for (std::size_t i = 0; i < rows_.size(); ++i) out->signs[i] = in.signs[rows_[i]];
+    }
+    rows_.clear();
+    elements_.clear();
+    ordinals_.clear();
+    context().emit(0, std::move(out));
+  }
+
+  Vector ordinal_column() const {
+    Vector column(Storage::Int32);
+    column.reserve(ordinals_.size());
+    for (const std::int32_t ordinal : ordinals_) {
+      if (ordinal == 0) column.push_null();
+      else column.push(ordinal);
+    }
+    return column;
+  }
+
+  UnnestSpec spec_;
+  // Of each row that is about to be sent. The row of an empty list has kNoRow and 0.
+  RowNumbers rows_;
+  RowNumbers elements_;
+  std::vector<std::int32_t> ordinals_;
+};
+
+}  // namespace
+
+Fields element_fields(const DataType& list_type) {
+  if (list_type.id == TypeId::Map) return {{"KEY", list_type.key()}, {"VALUE", list_type.value()}};
+  const DataType& element = list_type.id == TypeId::Multiset ? list_type.key() : list_type.element();
+  return element.id == TypeId::Row ? element.fields : Fields{{"", element}};
+}
+
+OperatorFactory unnest_rows(UnnestSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<UnnestRows>(spec); };
+}
+
+}  // namespace weir::rows

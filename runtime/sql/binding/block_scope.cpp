@@ -1,0 +1,125 @@
+#include <weir/sql/block_scope.hpp>
+
+#include <algorithm>
+
+#include <weir/sql/clauses.hpp>
+
+namespace weir::sql {
+namespace {
+
+bool is_call_of_group(const syntax::Expr& expression) {
+  return expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression);
+}
+
+}  // namespace
+
+bool has_outer_columns(const Expression& expression) {
+  const ColumnList columns = rows::columns_of(expression);
+  return !columns.empty() && columns.back() >= kOuterColumns;
+}
+
+bool Grouping::covers(const Expression& value) const {
+  bool covered = true;
+  rows::walk(value, [&](const Expression& part) {
+    if (keys.contains(part)) return false;
+    if (part.is_column() && part.index() < kOuterColumns) covered = false;
+    return covered;
+  });
+  return covered;
+}
+
+Expression Grouping::of_groups(const Expression& value, const Place& place) const {
+  return rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
+    if (part.is_constant()) return part;
+    if (const auto key = keys.find(part); key != keys.end()) return key->second;
+    if (!part.is_column() || part.index() >= kOuterColumns) return std::nullopt;
+    throw SqlError(place, "'" + std::string(part.name()) + "' has many values in a group: add it to GROUP BY, or put it into an aggregate");
+  });
+}
+
+bool is_subquery(const syntax::Expr& expression) { return expression.query != nullptr; }
+
+bool any_part(const syntax::Expr& expression, const std::function<bool(const syntax::Expr&)>& matches) {
+  const auto within = [&](const syntax::Expr& part) { return any_part(part, matches); };
+  if (matches(expression) || std::ranges::any_of(expression.arguments, within)) return true;
+  if (expression.filter != nullptr && within(*expression.filter)) return true;
+  return expression.over != nullptr && (std::ranges::any_of(expression.over->partition_by, within) ||
+                                        std::ranges::any_of(expression.over->order_by, within, &syntax::SortKey::value));
+}
+
+const syntax::Item* item_called(const syntax::Expr& name, const std::vector<syntax::Item>& items) {
+  if (name.kind != syntax::Expr::Kind::Name || name.path.size() != 1) return nullptr;
+  const auto found = std::ranges::find_if(items, [&](const syntax::Item& item) { return item.alias.text == name.path.front().text; });
+  return found == items.end() ? nullptr : &*found;
+}
+
+ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
+  // `t.x` is not looked for further out once t is a table here.
+  const bool own_table = path.size() > 1 && !block_.scope.star({path.front()}).empty();
+  if (const std::optional<Scope::Found> found = block_.scope.find(path)) {
+    if (found->by_inner_table) {
+      binder_.notice(path.front().place, "'" + path.front().text + "' is a table within a subquery, which Flink would not find here");
+    }
+    if (!rules_.takes_outer && has_outer_columns(found->column->value)) {
+      throw SqlError(syntax::place_of(path), "Weir cannot yet use a column of an enclosing query in " + std::string(rules_.clause));
+    }
+    return {found->column->value, found->names};
+  }
+  for (const Block* outer = block_.outer; outer != nullptr && !own_table; outer = outer->outer) {
+    const std::optional<Scope::Found> found = outer->scope.find(path);
+    if (!found) continue;
+    if (outer == block_.outer && !has_outer_columns(found->column->value)) return resolve_outer(path, *found);
+    throw SqlError(syntax::place_of(path), "Weir cannot yet use a column of a query that is two levels further out");
+  }
+  if (!own_table && path.size() > 1 && block_.outer != nullptr && !block_.outer->scope.star({path.front()}).empty()) {
+    block_.outer->scope.fail_unknown(path);
+  }
+  block_.scope.fail_unknown(path);
+}
+
+ExpressionScope::Resolved BlockScope::resolve_outer(const syntax::Path& path, const Scope::Found& found) const {
+  const Place place = syntax::place_of(path);
+  if (!rules_.takes_outer) throw SqlError(place, "Weir cannot yet use a column of an enclosing query in " + std::string(rules_.clause));
+  const Grouping* grouping = block_.outer->grouping.get();
+  const Expression value = grouping == nullptr ? found.column->value : grouping->of_groups(found.column->value, place);
+  return {rows::shift_columns(value, kOuterColumns), found.names};
+}
+
+const syntax::Item* BlockScope::aliased_item(const syntax::Expr& expression) const {
+  const syntax::Item* item = rules_.aliases == nullptr ? nullptr : item_called(expression, *rules_.aliases);
+  return item != nullptr && (rules_.aliases_first || !block_.scope.find(expression.path)) ? item : nullptr;
+}
+
+std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) {
+  if (of_rows_) return std::nullopt;
+  if (const syntax::Item* item = aliased_item(expression)) {
+    BlockScope plain(binder_, block_, {.clause = rules_.clause, .takes_outer = rules_.takes_outer, .windows = rules_.windows});
+    return bind_expression(item->value, plain, binder_.context());
+  }
+  if (expression.over != nullptr) {
+    if (rules_.windows != nullptr && rules_.windows->contains(&expression)) return rules_.windows->at(&expression);
+    throw SqlError(expression.place, "OVER is not allowed in " + std::string(rules_.clause) + "; compute it in a subquery");
+  }
+  if (is_call_of_group(expression)) {
+    if (block_.grouping != nullptr && block_.grouping->calls.contains(&expression)) return block_.grouping->calls.at(&expression);
+    throw SqlError(expression.place, expression.text + " looks at a group of rows, and is not allowed in " + std::string(rules_.clause));
+  }
+  if (is_subquery(expression)) return bind_subquery_value(binder_, expression, block_);
+  if (block_.grouping == nullptr) return std::nullopt;
+  const bool mixed = any_part(expression, [&](const syntax::Expr& part) {
+    return part.over != nullptr || is_subquery(part) || is_call_of_group(part) || aliased_item(part) != nullptr;
+  });
+  return mixed ? std::nullopt : bind_of_groups(expression);
+}
+
+std::optional<Expression> BlockScope::bind_of_groups(const syntax::Expr& expression) {
+  if (expression.kind == syntax::Expr::Kind::Symbol || expression.kind == syntax::Expr::Kind::Star) return std::nullopt;
+  BlockScope rows(binder_, block_, rules_);
+  rows.of_rows_ = true;
+  const Expression value = bind_expression(expression, rows, binder_.context());
+  // Of a call that is no key itself, the arguments are asked about next: binding may reshape a key within it, as in `(a AND b) AND c`.
+  if (!expression.arguments.empty() && !block_.grouping->covers(value)) return std::nullopt;
+  return block_.grouping->of_groups(value, expression.place);
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,175 @@
+#include <weir/sql/insert_binder.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/type_rules.hpp>
+#include <weir/sql/calc.hpp>
+
+namespace weir::sql {
+namespace {
+
+using rows::TypeId;
+
+/// Fills in what the connector takes.
+std::shared_ptr<WrittenTable> written_table(OpenTable table, const ScriptSettings& settings, const Place& place) {
+  auto written = std::make_shared<WrittenTable>(WrittenTable{std::move(table), {}});
+  try {
+    written->writing = written->table.connected.writing();
+  } catch (const rows::TableError& error) {
+    written->table.fail(error, place);
+  }
+  written->writing.only_final = written->writing.only_final || settings.batch;
+  written->drops_nulls = settings.drop_nulls;
+  const rows::TableSpec& spec = written->table.connected.spec();
+  ColumnList places;
+  for (const rows::TableColumn& column : spec.columns) {
+    places.push_back(column.is_virtual ? kNoColumn : static_cast<std::uint32_t>(written->fields.size()));
+    if (column.is_virtual) continue;
+    const std::vector<rows::MetadataKey>& keys = written->writing.metadata;
+    const auto key = column.metadata ? std::ranges::find(keys, *column.metadata, &rows::MetadataKey::key) : keys.end();
+    written->fields.push_back({column.name, key == keys.end() ? column.type : key->type});
+  }
+  written->key = renumbered(spec.primary_key, places);
+  if (std::ranges::count(written->key, kNoColumn) > 0) throw SqlError(place, "the primary key of " + spec.name + " has a VIRTUAL column");
+  return written;
+}
+
+class InsertBinder {
+ public:
+  InsertBinder(const syntax::Statement& insert, QueryBinder& binder, const WrittenTable& table)
+      : insert_(insert), binder_(binder), table_(table), name_(table.table.entry->short_name()), values_(table.fields.size()) {
+    for (const rows::TableColumn& column : table.table.connected.spec().columns) {
+      if (!column.is_virtual) declared_.push_back({column.name, column.type});
+    }
+  }
+
+  /// The query's rows with the table's columns.
+  RelationPtr bind() {
+    bind_partition();
+    const ColumnList targets = target_columns();
+    const RelationPtr rows = binder_.bind_query(*insert_.query);
+    if (rows->width() != targets.size()) {
+      std::string names;
+      for (const std::uint32_t column : targets) names += (names.empty() ? "" : ", ") + declared_[column].name;
+      throw SqlError(insert_.query->place, "the query has " + std::to_string(rows->width()) +
+                                               (rows->width() == 1 ? " column" : " columns") + ", but " + name_ + " takes " +
+                                               std::to_string(targets.size()) + ": " + shortened(names, 300));
+    }
+    for (std::uint32_t i = 0; i < targets.size(); ++i) values_[targets[i]] = assigned(rows->column(i), targets[i], place_of_item(i));
+    Expressions results;
+    std::vector<std::string> names;
+    for (std::size_t column = 0; column < values_.size(); ++column) {
+      if (!values_[column] && !declared_[column].type.nullable) {
+        throw SqlError(syntax::place_of(insert_.columns),
+                       "column '" + declared_[column].name + "' of " + name_ + " is NOT NULL, and gets no value");
+      }
+      results.push_back(values_[column].value_or(rows::null_of(table_.fields[column].type)));
+      names.push_back(declared_[column].name);
+    }
+    return projected(rows, std::move(results), std::move(names), insert_.query->place);
+  }
+
+ private:
+  std::uint32_t column_called(const syntax::Name& name) const {
+    auto found = std::ranges::find(declared_, name.text, &rows::Field::name);
+    const auto is_alike = [&](const rows::Field& field) { return equal_but_for_case(field.name, name.text); };
+    if (found == declared_.end() && std::ranges::count_if(declared_, is_alike) == 1) found = std::ranges::find_if(declared_, is_alike);
+    if (found != declared_.end()) return static_cast<std::uint32_t>(found - declared_.begin());
+    std::vector<std::string> names;
+    for (const rows::Field& field : declared_) names.push_back(field.name);
+    throw SqlError(name.place, name_ + " has no column '" + name.text + "' that can be written" + did_you_mean(name.text, names));
+  }
+
+  void bind_partition() {
+    const std::vector<syntax::Name>& keys = table_.table.entry->table.partitioned_by;
+    for (const syntax::Item& item : insert_.partition) {
+      const std::uint32_t column = column_called(item.alias);
+      if (std::ranges::count(keys, declared_[column].name, &syntax::Name::text) == 0) {
+        throw SqlError(item.alias.place, name_ + " is not partitioned by '" + item.alias.text + "'");
+      }
+      if (values_[column]) throw SqlError(item.alias.place, "'" + item.alias.text + "' is named twice");
+      const Expression value = bind_constant(item.value, binder_.context(), "the value of a partition");
+      values_[column] = bind_cast(value, declared_[column].type, item.value.place, binder_.context());
+    }
+  }
+
+  ColumnList target_columns() const {
+    ColumnList targets;
+    std::vector<bool> named(values_.size());
+    for (const syntax::Name& name : insert_.columns) {
+      const std::uint32_t column = targets.emplace_back(column_called(name));
+      if (named[column] || values_[column]) throw SqlError(name.place, "'" + name.text + "' is named twice");
+      named[column] = true;
+    }
+    for (std::uint32_t column = 0; insert_.columns.empty() && column < values_.size(); ++column) {
+      if (!values_[column]) targets.push_back(column);
+    }
+    return targets;
+  }
+
+  Place place_of_item(std::size_t position) const {
+    const syntax::Query* query = insert_.query.get();
+    while (!query->inputs.empty()) query = &query->inputs.front();
+    if (!query->rows.empty()) return query->rows.front()[position].place;
+    const auto is_star = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Star; };
+    return std::ranges::any_of(query->items, is_star) ? query->place : query->items[position].value.place;
+  }
+
+  Expression assigned(const Expression& value, std::uint32_t column, const Place& place) {
+    const rows::Field& target = declared_[column];
+    const std::string what = "column '" + target.name + "' of " + name_;
+    if (value.type().is_number() && target.type.is_text()) {
+      binder_.notice(place, "a number goes into " + what + " as text, which Flink would refuse");
+    } else if (!rows::casts_implicitly(value.type(), target.type)) {
+      throw SqlError(place, what + " is " + rows::to_text(target.type.or_null()) + ", but gets " + rows::to_text(value.type().or_null()) +
+                                "; INSERT goes by position" +
+                                (rows::casts_explicitly(value.type(), target.type) ? ", and needs a CAST here" : ""));
+    }
+    const Expression declared = converted(value, target.type, place);
+    return target.type == table_.fields[column].type ? declared : converted(declared, table_.fields[column].type, place);
+  }
+
+  Expression converted(const Expression& value, const rows::DataType& type, const Place& place) const {
+    const bool has_length = type.is_text() || type.id == TypeId::Bytes;
+    const bool is_alike = value.type().is_text() ? type.is_text() : value.type().id == type.id;
+    if (is_alike && has_length && !binder_.settings().trim_and_pad) return value;
+    return rows::keeps_entries(value.type(), type) ? value : bind_cast(value, type, place, binder_.context());
+  }
+
+  const syntax::Statement& insert_;
+  QueryBinder& binder_;
+  const WrittenTable& table_;
+  std::string name_;
+  rows::Fields declared_;                          // the columns that are written
+  std::vector<std::optional<Expression>> values_;  // for each of those
+};
+
+}  // namespace
+
+std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBinder& binder, const NamedRelations& named) {
+  const Place place = syntax::place_of(insert.name);
+  const ExpressionContext& context = binder.context();
+  const CatalogEntryPtr entry = context.catalog->table(insert.name, context.database);
+  if (entry->kind != CatalogEntry::Kind::Table) throw SqlError(place, entry->short_name() + " is a view, and cannot be written");
+  if (insert.overwrite) throw SqlError(insert.place, "Weir has no INSERT OVERWRITE; a run adds to what a table has");
+  const auto table = written_table(named.open({entry, insert.hints, place}, binder.settings(), context), binder.settings(), place);
+  return std::make_shared<Sink>(InsertBinder(insert, binder, *table).bind(), table, place);
+}
+
+std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors) {
+  const RelationPtr rows = binder.bind_query(query);
+  const auto entry = std::make_shared<const CatalogEntry>(CatalogEntry{.name = {"result", query.place}});
+  rows::TableSpec spec{.name = entry->name.text, .columns = {}, .zone = binder.session().zone};
+  for (const Attribute& column : rows->columns()) spec.columns.push_back({column.name, column.type.or_null()});
+  spec.options.set("connector", "print");
+  try {
+    const auto table = written_table({entry, {}, rows::ConnectedTable(std::move(spec), connectors)}, binder.settings(), query.place);
+    table->prints = true;
+    return std::make_shared<Sink>(rows, table, query.place);
+  } catch (const rows::TableError& error) {
+    fail_table(*entry, {}, error, query.place);
+  }
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,111 @@
+#include <weir/sql/job_planner.hpp>
+
+#include <algorithm>
+#include <set>
+
+#include <weir/sql/explain.hpp>
+#include <weir/sql/insert_binder.hpp>
+
+namespace weir::sql {
+namespace {
+
+std::vector<DescribedColumn> described_columns(const Relation& relation) {
+  std::vector<DescribedColumn> columns;
+  for (const Attribute& column : relation.columns()) {
+    columns.push_back({column.name, column.type, column.time == TimeKind::Event, column.time == TimeKind::Processing});
+  }
+  return columns;
+}
+
+/// Planning makes calls that no script wrote, and so has no place for one that is too large.
+template <class Work>
+auto at_place(const Place& place, const Work& work) {
+  try {
+    return work();
+  } catch (const rows::CallError& error) {
+    throw SqlError(place, error.what());
+  }
+}
+
+}  // namespace
+
+struct JobPlanner::Parts {
+  rows::TableConnectors connectors;
+  LogicalPlan plan = {};
+  std::vector<Notice> notices = {};
+  std::set<std::string> told = {};
+
+  void add(const std::shared_ptr<const Sink>& sink) {
+    claim(plan.owners, sink, sink->name());
+    plan.sinks.push_back(sink);
+  }
+};
+
+JobPlanner::JobPlanner(rows::TableConnectors connectors) : parts_(std::make_unique<Parts>(Parts{std::move(connectors)})) {}
+
+JobPlanner::~JobPlanner() = default;
+
+std::vector<DescribedColumn> JobPlanner::columns_of(const CatalogEntryPtr& entry, const Catalog& catalog, const ScriptSettings& settings) {
+  Owners owners;
+  NamedRelations named(parts_->connectors, owners);
+  QueryBinder binder(catalog, settings, named, parts_->notices);
+  if (entry->kind != CatalogEntry::Kind::Table)
+    return at_place(entry->name.place, [&] { return described_columns(*binder.bind_view(entry)); });
+  Expressions stored;
+  for (const rows::TableColumn& column : describe_table(*entry, binder.session()).columns) {
+    stored.push_back(Expression::column(static_cast<std::uint32_t>(stored.size()), column.type, column.name));
+  }
+  const TableColumns bound = bind_table_columns(*entry, stored, binder.context());
+  std::vector<DescribedColumn> columns;
+  for (std::size_t i = 0; i < bound.values.size(); ++i) {
+    columns.push_back({entry->table.columns[i].name.text, bound.values[i].type(), bound.time == i, bound.values[i].is_call("PROCTIME")});
+  }
+  return columns;
+}
+
+std::vector<DescribedColumn> JobPlanner::columns_of(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings) {
+  Owners owners;
+  NamedRelations named(parts_->connectors, owners);
+  QueryBinder binder(catalog, settings, named, parts_->notices);
+  return at_place(query.place, [&] { return described_columns(*binder.bind_query(query)); });
+}
+
+void JobPlanner::add_insert(const syntax::Statement& insert, const Catalog& catalog, const ScriptSettings& settings) {
+  NamedRelations named(parts_->connectors, parts_->plan.owners);
+  QueryBinder binder(catalog, settings, named, parts_->notices);
+  parts_->add(at_place(insert.place, [&] { return bind_insert(insert, binder, named); }));
+}
+
+void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings) {
+  NamedRelations named(parts_->connectors, parts_->plan.owners);
+  QueryBinder binder(catalog, settings, named, parts_->notices);
+  parts_->add(at_place(query.place, [&] { return bind_printed(query, binder, parts_->connectors); }));
+}
+
+bool JobPlanner::empty() const { return parts_->plan.sinks.empty(); }
+
+bool JobPlanner::bounded() const {
+  return std::ranges::all_of(inputs_first(parts_->plan.sinks),
+                             [](const RelationPtr& relation) { return !relation->inputs().empty() || relation->facts().bounded; });
+}
+
+PlannedJob JobPlanner::plan() {
+  return at_place(empty() ? Place() : parts_->plan.sinks.front()->place(), [&] {
+    const LogicalPlan plan = optimise(parts_->plan);
+    GraphBuilder builder;
+    for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
+    for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
+    std::string text = explain(plan.sinks, builder);
+    return PlannedJob{std::move(builder).finish(), std::move(text), endless_state(plan.sinks)};
+  });
+}
+
+std::vector<Notice> JobPlanner::take_notices() {
+  std::vector<Notice> fresh;
+  for (Notice& notice : std::exchange(parts_->notices, {})) {
+    if (parts_->told.insert(notice.text()).second) fresh.push_back(std::move(notice));
+  }
+  return fresh;
+}
+
+}  // namespace weir::sql

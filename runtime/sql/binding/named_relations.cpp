@@ -1,0 +1,220 @@
+#include <weir/sql/named_relations.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calls.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/scope.hpp>
+#include <weir/sql/type_names.hpp>
+
+namespace weir::sql {
+namespace {
+
+using ColumnKind = syntax::Column::Kind;
+
+class DefinitionScope final : public ExpressionScope {
+ public:
+  void add(const CatalogEntry& table, const std::string& name, const Expression& value) {
+    scope_.columns.push_back({{table.name.text}, name, value});
+  }
+
+  Resolved resolve(const syntax::Path& path) override {
+    const std::optional<Scope::Found> found = scope_.find(path);
+    if (!found) scope_.fail_unknown(path);
+    return {found->column->value, found->names};
+  }
+
+ private:
+  Scope scope_;
+};
+
+void check_time_type(const rows::DataType& type, const std::string& what, const Place& place) {
+  if (type.is_timestamp() && type.precision <= rows::kMillisPrecision) return;
+  throw SqlError(place, what + " must be a TIMESTAMP(p) or TIMESTAMP_LTZ(p) with p from 0 to 3, not " + rows::to_text(type));
+}
+
+ColumnList stored_numbers(const rows::TableSpec& spec, const std::vector<syntax::Name>& names) {
+  ColumnList numbers;
+  for (const syntax::Name& name : names) {
+    const auto found = std::ranges::find(spec.columns, name.text, &rows::TableColumn::name);
+    if (found == spec.columns.end()) throw SqlError(name.place, "'" + name.text + "' is computed, and cannot be a part of a key");
+    numbers.push_back(static_cast<std::uint32_t>(found - spec.columns.begin()));
+  }
+  return numbers;
+}
+
+/// Adds the fields of ROWs behind the columns, level by level.
+void add_nested_fields(ScannedTable& table) {
+  for (std::size_t number = 0; number < table.fields.size(); ++number) {
+    if (table.fields[number].type.id != rows::TypeId::Row) continue;
+    const rows::Field row = table.fields[number];
+    for (std::uint32_t i = 0; i < row.type.fields.size(); ++i) {
+      const rows::Field& field = row.type.fields[i];
+      table.paths.push_back(rows::FieldPath(table.paths[number]));
+      table.paths.back().push_back(i);
+      table.fields.push_back({row.name + "." + field.name, row.type.nullable ? field.type.or_null() : field.type});
+    }
+  }
+}
+
+/// Whether a value is always one of the fields that the connector says ascend.
+bool ascends(const Expression& time, const ScannedTable& table) {
+  if (time.is_null()) return true;
+  if (time.is_column()) return std::ranges::count(table.reading.ascending, table.paths[time.index()]) > 0;
+  if (!time.is_call("CASE") && !time.is_call("COALESCE")) return false;
+  const Expressions& arms = time.arguments();
+  for (std::size_t i = 0; i < arms.size(); ++i) {
+    const bool is_value = time.is_call("COALESCE") || i % 2 == 1 || i + 1 == arms.size();
+    if (is_value && !ascends(arms[i], table)) return false;
+  }
+  return true;
+}
+
+/// Of times that ascend, equal ones are late unless the watermark stays behind.
+bool stays_behind(const ScannedTable::Watermark& watermark) {
+  if (!watermark.value.is_call("-") || watermark.value.argument(0) != watermark.time) return false;
+  const Expression& distance = watermark.value.argument(1);
+  return distance.is_constant() && !distance.is_null() && distance.value().integer() > 0;
+}
+
+std::string scanned_identity(const ScannedTable& table) {
+  const rows::TableSpec& spec = table.table.connected.spec();
+  std::string text = std::to_string(reinterpret_cast<std::uintptr_t>(table.table.entry.get())) + " " + spec.zone.name();
+  for (const auto& [key, value] : spec.options.all()) text += " " + key + "=" + std::to_string(value.size()) + ":" + value;
+  if (table.watermark) text += " " + rows::identity_of(table.watermark->time) + " " + rows::identity_of(table.watermark->value);
+  if (table.reading.idle_timeout) text += " idle " + std::to_string(table.reading.idle_timeout->count());
+  return text + (table.punctual ? " punctual" : "");
+}
+
+/// Fills in the paths and fields, and returns each stored column as it was declared.
+Expressions add_stored_columns(ScannedTable& table, const Place& place, const ExpressionContext& context) {
+  Expressions stored;
+  for (const rows::TableColumn& column : table.table.connected.spec().columns) {
+    const auto number = static_cast<std::uint32_t>(stored.size());
+    rows::DataType type = column.type;
+    if (column.metadata) {
+      const auto key = std::ranges::find(table.reading.metadata, *column.metadata, &rows::MetadataKey::key);
+      if (key != table.reading.metadata.end()) type = key->type;
+    }
+    table.paths.push_back({number});
+    table.fields.push_back({column.name, type});
+    const Expression read = Expression::column(number, type, column.name);
+    stored.push_back(column.metadata ? bind_cast(read, column.type, place, context) : read);
+  }
+  add_nested_fields(table);
+  return stored;
+}
+
+}  // namespace
+
+TableColumns bind_table_columns(const CatalogEntry& table, const Expressions& stored, ExpressionContext context) {
+  context.database = table.database;
+  const std::vector<syntax::Column>& columns = table.table.columns;
+  DefinitionScope scope;
+  TableColumns bound{Expressions(columns.size())};
+  for (std::size_t i = 0, next = 0; i < columns.size(); ++i) {
+    if (columns[i].kind != ColumnKind::Computed) scope.add(table, columns[i].name.text, bound.values[i] = stored[next++]);
+  }
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (columns[i].kind != ColumnKind::Computed) continue;
+    scope.add(table, columns[i].name.text, bound.values[i] = bind_expression(columns[i].value, scope, context));
+  }
+  if (!table.table.watermark) return bound;
+  const syntax::Watermark& watermark = *table.table.watermark;
+  const auto named = std::ranges::find_if(columns, [&](const syntax::Column& column) { return column.name.text == watermark.column.text; });
+  bound.time = static_cast<std::size_t>(named - columns.begin());
+  const Expression& time = bound.values.at(*bound.time);
+  if (time.is_call("PROCTIME")) throw SqlError(watermark.column.place, "a column of processing time cannot have a watermark");
+  check_time_type(time.type(), "the column of a watermark", watermark.column.place);
+  bound.watermark = bind_expression(watermark.value, scope, context);
+  check_time_type(bound.watermark.type(), "a watermark", watermark.value.place);
+  return bound;
+}
+
+rows::TableSpec describe_table(const CatalogEntry& table, const rows::Session& session) {
+  rows::TableSpec spec{.name = table.short_name(), .columns = {}, .zone = session.zone};
+  for (const syntax::Column& column : table.table.columns) {
+    if (column.kind == ColumnKind::Computed) continue;
+    rows::TableColumn& described = spec.columns.emplace_back(rows::TableColumn{column.name.text, type_of(column.type)});
+    if (column.kind == ColumnKind::Metadata)
+      described.metadata = column.metadata_key.text.empty() ? column.name.text : column.metadata_key.text;
+    described.is_virtual = column.is_virtual;
+  }
+  spec.primary_key = stored_numbers(spec, table.table.primary_key);
+  spec.partition_keys = stored_numbers(spec, table.table.partitioned_by);
+  return spec;
+}
+
+OpenTable NamedRelations::open(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) const {
+  std::vector<syntax::Option> options = use.table->table.options;
+  for (const syntax::Hint& hint : use.hints) {
+    if (hint.name.text != "OPTIONS") throw SqlError(hint.name.place, "the only hint that a table takes is OPTIONS, not " + hint.name.text);
+    options.insert(options.end(), hint.options.begin(), hint.options.end());
+  }
+  rows::TableSpec spec = describe_table(*use.table, context.session);
+  for (const syntax::Option& option : options) spec.options.set(option.key.text, option.value.text);
+  (void)settings;
+  try {
+    rows::ConnectedTable connected(std::move(spec), connectors_);
+    for (const rows::OptionNotice& notice : connected.notices()) {
+      Place place = use.place;
+      for (const syntax::Option& option : options) place = option.key.text == notice.option ? option.key.place : place;
+      context.notices->push_back({place, notice.message});
+    }
+    return {use.table, std::move(options), std::move(connected)};
+  } catch (const rows::TableError& error) {
+    fail_table(*use.table, options, error, use.table->name.place);
+  }
+}
+
+RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) {
+  if (use.hints.empty() && known_.contains(use.table)) return known_.at(use.table);
+  const auto table = std::make_shared<ScannedTable>(ScannedTable{open(use, settings, context), {}});
+  try {
+    table->reading = table->table.connected.reading();
+  } catch (const rows::TableError& error) {
+    table->table.fail(error, use.place);
+  }
+  if (settings.batch && !table->reading.bounded) {
+    throw SqlError(use.place, use.table->short_name() + " has no end, and 'execution.runtime-mode' = 'batch' needs one");
+  }
+  if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;
+  TableColumns columns = bind_table_columns(*use.table, add_stored_columns(*table, use.place, context), context);
+  std::vector<std::string> names;
+  for (const syntax::Column& column : use.table->table.columns) names.push_back(column.name.text);
+  ColumnList numbers = first_columns(table->paths.size());
+  if (columns.time) {
+    const auto of_paths = [&](const Expression& value) {
+      return rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
+        const std::uint32_t number = number_of_field(*table, part, numbers);
+        return number == kNoColumn ? std::nullopt : std::optional(Expression::column(number, part.type(), table->fields[number].name));
+      });
+    };
+    Expression& time = columns.values[*columns.time];
+    table->watermark = {names[*columns.time], of_paths(time), of_paths(columns.watermark)};
+    table->punctual = settings.no_late_rows || (ascends(table->watermark->time, *table) && stays_behind(*table->watermark));
+    time = table->watermark->time;
+    if (!time.is_column()) {
+      numbers.push_back(static_cast<std::uint32_t>(table->paths.size()));
+      time = Expression::column(numbers.back(), time.type(), table->watermark->name);
+    }
+  }
+  table->identity = scanned_identity(*table);
+  const RelationPtr scan = std::make_shared<Scan>(Scan::Spec{table, std::move(numbers)}, use.place);
+  RelationPtr relation = projected(scan, std::move(columns.values), std::move(names), use.place);
+  claim(owners_, relation, use.table->short_name());
+  if (use.hints.empty()) known_[use.table] = relation;
+  return relation;
+}
+
+RelationPtr NamedRelations::view(const CatalogEntryPtr& view) const {
+  const auto found = known_.find(view);
+  return found == known_.end() ? nullptr : found->second;
+}
+
+void NamedRelations::add_view(const CatalogEntryPtr& view, const RelationPtr& relation) {
+  claim(owners_, relation, view->short_name());
+  known_[view] = relation;
+}
+
+}  // namespace weir::sql

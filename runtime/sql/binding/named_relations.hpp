@@ -1,0 +1,51 @@
+// The tables and views that one statement names, each bound once however often it is named. One thread.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include <weir/sql/expression_binder.hpp>
+#include <weir/sql/optimiser.hpp>
+#include <weir/sql/scan.hpp>
+
+namespace weir::sql {
+
+/// A table's columns as expressions over its stored ones.
+struct TableColumns {
+  Expressions values;  // for each column of the definition
+  std::optional<std::size_t> time = {};
+  Expression watermark = {};
+};
+
+/// `stored` has a value for each column that is not computed. Throws SqlError for a bad computed column or watermark.
+TableColumns bind_table_columns(const CatalogEntry& table, const Expressions& stored, ExpressionContext context);
+
+/// What a connector is told of a table, without options.
+rows::TableSpec describe_table(const CatalogEntry& table, const rows::Session& session);
+
+class NamedRelations {
+ public:
+  /// Borrows both.
+  NamedRelations(const rows::TableConnectors& connectors, Owners& owners) : connectors_(connectors), owners_(owners) {}
+
+  struct Use {
+    CatalogEntryPtr table;
+    const std::vector<syntax::Hint>& hints;
+    Place place;
+  };
+  OpenTable open(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) const;
+  /// A Calc with the table's columns over a Scan.
+  RelationPtr table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context);
+
+  /// Null until it was added.
+  RelationPtr view(const CatalogEntryPtr& view) const;
+  void add_view(const CatalogEntryPtr& view, const RelationPtr& relation);
+
+ private:
+  const rows::TableConnectors& connectors_;
+  Owners& owners_;
+  std::map<CatalogEntryPtr, RelationPtr> known_;  // tables without hints, and views
+};
+
+}  // namespace weir::sql

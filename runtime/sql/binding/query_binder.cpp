@@ -1,0 +1,342 @@
+#include <weir/sql/query_binder.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/type_rules.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/named_relations.hpp>
+#include <weir/sql/select_binder.hpp>
+#include <weir/sql/union_all.hpp>
+#include <weir/sql/unnest.hpp>
+#include <weir/sql/values.hpp>
+
+namespace weir::sql {
+namespace {
+
+using FromKind = syntax::From::Kind;
+using QueryKind = syntax::Query::Kind;
+
+/// Gives a variable another value until the end of a scope.
+template <class T>
+class Meanwhile {
+ public:
+  Meanwhile(T& variable, T value) : variable_(variable), before_(std::exchange(variable, std::move(value))) {}
+  Meanwhile(const Meanwhile&) = delete;
+  Meanwhile& operator=(const Meanwhile&) = delete;
+  ~Meanwhile() { variable_ = std::move(before_); }
+
+ private:
+  T& variable_;
+  T before_;
+};
+
+std::string count_of_columns(std::size_t count) { return std::to_string(count) + (count == 1 ? " column" : " columns"); }
+
+std::vector<std::string> renamed(std::vector<std::string> names, const std::vector<syntax::Name>& given) {
+  if (given.empty()) return names;
+  if (given.size() != names.size()) {
+    throw SqlError(syntax::place_of(given), "these are names for " + count_of_columns(given.size()) + ", but there " +
+                                                (names.size() == 1 ? "is 1" : "are " + std::to_string(names.size())));
+  }
+  for (std::size_t i = 0; i < given.size(); ++i) names[i] = given[i].text;
+  return names;
+}
+
+/// With its values for columns, and no others.
+RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>& names, const Place& place) {
+  if (query.is_correlated()) throw SqlError(place, "Weir cannot yet use a column of an enclosing query in this part of a subquery");
+  const BoundQuery whole = BoundQuery::of(query.relation);
+  if (names.empty() && whole.values == query.values && whole.names == query.names) return query.relation;
+  return projected(query.relation, query.values, renamed(query.names, names), place);
+}
+
+Block named_block(const syntax::From& from, const RelationPtr& relation, const Block* outer) {
+  const BoundQuery columns = BoundQuery::of(relation);
+  return {relation, QueryBinder::scope_of(from, columns.values, columns.names), outer};
+}
+
+/// Widens `type` so that it holds a further value of a column of VALUES or of a UNION.
+void widen(rows::DataType& type, const rows::DataType& other, const std::string& column, const Place& place) {
+  const std::optional<rows::DataType> common = rows::common_type(type, other);
+  if (!common) {
+    throw SqlError(place, column + " is " + rows::to_text(other.or_null()) + " here, and " + rows::to_text(type.or_null()) + " before");
+  }
+  type = *common;
+}
+
+/// A time attribute stays one where only the name of its type differs.
+Expression in_type(const Expression& value, const rows::DataType& type, const Place& place, const ExpressionContext& context) {
+  return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, place, context);
+}
+
+}  // namespace
+
+struct QueryBinder::With {
+  With* enclosing = nullptr;
+  std::map<std::string, RelationPtr> queries = {};
+};
+
+QueryBinder::QueryBinder(const Catalog& catalog, const ScriptSettings& settings, NamedRelations& named, std::vector<Notice>& notices)
+    : catalog_(catalog),
+      settings_(settings),
+      script_ttl_(settings.state_ttl),
+      named_(named),
+      context_{session_of(settings), &catalog, catalog.current(), &notices} {}
+
+QueryBinder::~QueryBinder() = default;
+
+void QueryBinder::notice(const Place& place, std::string message) { context_.notices->push_back({place, std::move(message)}); }
+
+Expression QueryBinder::bind(const syntax::Expr& expression, Block& block, std::string_view clause) {
+  BlockScope scope(*this, block, {clause});
+  return bind_expression(expression, scope, context_);
+}
+
+Expression QueryBinder::bind_condition(const syntax::Expr& expression, Block& block, std::string_view clause) {
+  BlockScope scope(*this, block, {clause});
+  return sql::bind_condition(expression, scope, context_, clause);
+}
+
+RelationPtr QueryBinder::bind_query(const syntax::Query& query) { return as_relation(bind_any(query, nullptr), {}, query.place); }
+
+Subquery QueryBinder::bind_subquery(const syntax::Query& query, const Block& outer) {
+  const auto width = static_cast<std::uint32_t>(outer.relation->width());
+  BoundQuery bound = bind_any(query, &outer);
+  const auto as_joined = [&](Expressions values) {
+    for (Expression& value : values) {
+      value = rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
+        if (!part.is_column()) return std::nullopt;
+        const std::uint32_t index = part.index() >= kOuterColumns ? part.index() - kOuterColumns : part.index() + width;
+        return Expression::column(index, part.type(), std::string(part.name()));
+      });
+    }
+    return values;
+  };
+  return {bound.relation, rows::all_of(as_joined(bound.correlated)), as_joined(bound.values), std::move(bound.names),
+          as_joined(bound.of_no_rows)};
+}
+
+BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer) {
+  With with{with_};
+  const Meanwhile in_with(with_, &with);
+  const Meanwhile without_hint(settings_.state_ttl, script_ttl_);
+  for (const syntax::NamedQuery& named : query.with) {
+    RelationPtr relation = as_relation(bind_any(*named.query, outer), named.columns, named.name.place);
+    if (!with.queries.emplace(named.name.text, std::move(relation)).second) {
+      throw SqlError(named.name.place, "WITH defines " + named.name.text + " twice");
+    }
+  }
+  bind_hints(query);
+  SelectBinder select(*this, query, outer);
+  switch (query.kind) {
+    case QueryKind::Select: return std::move(select).bind();
+    case QueryKind::Values: return std::move(select).bind_order_of(bind_values(query));
+    case QueryKind::Nested: return std::move(select).bind_order_of(bind_any(query.inputs.front(), outer));
+    default: return std::move(select).bind_order_of(bind_set(query, outer));
+  }
+}
+
+void QueryBinder::bind_hints(const syntax::Query& query) {
+  const std::vector<std::string> tuning = {"BROADCAST", "SHUFFLE_HASH", "SHUFFLE_MERGE", "NEST_LOOP", "MULTI_JOIN", "LOOKUP"};
+  for (const syntax::Hint& hint : query.hints) {
+    const syntax::Name& name = hint.name;
+    if (name.text == "STATE_TTL") {
+      settings_.state_ttl = hinted_ttl(hint);
+      continue;
+    }
+    if (std::ranges::count(tuning, name.text) == 0) {
+      throw SqlError(name.place, "a SELECT takes no hint " + name.text + did_you_mean(name.text, tuning));
+    }
+    for (const syntax::Option& option : hint.options) {
+      if (option.key.text == "retry-predicate") throw SqlError(option.key.place, "Weir cannot yet repeat a lookup that finds nothing");
+    }
+    notice(name.place, "the hint " + name.text + " only tunes Flink, and is ignored");
+  }
+}
+
+std::optional<ScriptSettings::Milliseconds> QueryBinder::hinted_ttl(const syntax::Hint& hint) {
+  using Milliseconds = ScriptSettings::Milliseconds;
+  std::vector<Milliseconds> times;
+  for (const syntax::Option& option : hint.options) {
+    try {
+      const rows::TableOptions one(rows::TableOptions::Values{{option.key.text, option.value.text}});
+      const auto time = std::chrono::duration_cast<Milliseconds>(*one.duration(option.key.text));
+      times.push_back(time.count() == 0 ? Milliseconds::max() : time);
+    } catch (const rows::TableError& error) {
+      throw SqlError(option.value.place, error.what());
+    }
+  }
+  if (times.empty()) throw SqlError(hint.name.place, "STATE_TTL needs a table and a time, such as STATE_TTL('orders' = '1d')");
+  const auto [shortest, longest] = std::ranges::minmax(times);
+  if (shortest != longest) throw SqlError(hint.name.place, "Weir cannot yet keep the tables of one SELECT for different times");
+  return longest == Milliseconds::max() ? std::nullopt : std::optional(longest);
+}
+
+BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
+  Block nothing{one_row(query.place)};
+  std::vector<Expressions> listed;
+  rows::Fields fields;
+  for (const std::vector<syntax::Expr>& row : query.rows) {
+    if (row.size() != query.rows.front().size()) {
+      throw SqlError(row.empty() ? query.place : spanning(row.front().place, row.back().place),
+                     "this row has " + count_of_columns(row.size()) + ", and the first has " + std::to_string(query.rows.front().size()));
+    }
+    Expressions& values = listed.emplace_back();
+    for (const syntax::Expr& cell : row) {
+      if (any_part(cell, is_subquery)) throw SqlError(cell.place, "Weir cannot yet use a subquery in VALUES; write SELECT ... UNION ALL");
+      const std::size_t column = values.size();
+      values.push_back(bind(cell, nothing, "VALUES"));
+      if (column == fields.size()) fields.push_back({"EXPR$" + std::to_string(column), values.back().type()});
+      else widen(fields[column].type, values.back().type(), "column " + std::to_string(column + 1) + " of VALUES", cell.place);
+    }
+  }
+  for (std::size_t row = 0; row < listed.size(); ++row) {
+    for (std::size_t column = 0; column < fields.size(); ++column) {
+      listed[row][column] = in_type(listed[row][column], fields[column].type, query.rows[row][column].place, context_);
+    }
+  }
+  return BoundQuery::of(listed_values(fields, std::move(listed), query.place));
+}
+
+BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer) {
+  const std::string verb = query.kind == QueryKind::Union ? "UNION" : query.kind == QueryKind::Except ? "EXCEPT" : "INTERSECT";
+  Relations inputs;
+  rows::Fields fields;
+  for (const syntax::Query& input : query.inputs) {
+    const Relation& bound = *inputs.emplace_back(as_relation(bind_any(input, outer), {}, input.place));
+    if (inputs.size() == 1) fields = bound.fields();
+    if (bound.width() != fields.size()) {
+      throw SqlError(input.place, "this part of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " +
+                                      std::to_string(fields.size()));
+    }
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      widen(fields[i].type, bound.columns()[i].type, "column '" + fields[i].name + "' of " + verb, input.place);
+    }
+  }
+  std::vector<std::string> names;
+  for (const rows::Field& field : fields) names.push_back(field.name);
+  for (std::size_t i = 0; i < inputs.size(); ++i) {
+    Expressions values = inputs[i]->all_columns();
+    for (std::size_t column = 0; column < values.size(); ++column) {
+      values[column] = in_type(values[column], fields[column].type, query.inputs[i].place, context_);
+    }
+    inputs[i] = projected(inputs[i], std::move(values), names, query.inputs[i].place);
+  }
+  if (query.kind != QueryKind::Union) return BoundQuery::of(bind_except_or_intersect(*this, query, std::move(inputs)));
+  const RelationPtr all = union_all(std::move(inputs), query.place);
+  return BoundQuery::of(query.all ? all : bind_distinct(*this, all, query.place));
+}
+
+Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values, const std::vector<std::string>& names) {
+  const std::vector<std::string> called = renamed(names, from.column_aliases);
+  const std::vector<std::string> table = from.alias.text.empty() ? std::vector<std::string>() : std::vector{from.alias.text};
+  Scope scope;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const Expression& value = values[i];
+    scope.columns.push_back({table, called[i], value.is_column() ? Expression::column(value.index(), value.type(), called[i]) : value});
+  }
+  return scope;
+}
+
+Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
+  switch (from.kind) {
+    case FromKind::Table:
+      if (from.as_of) throw SqlError(from.as_of->place, "FOR SYSTEM_TIME AS OF belongs to the right side of a join");
+      return bind_table(from, outer);
+    case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->place), outer);
+    case FromKind::Join: {
+      const bool unnests = from.inputs[1].kind == FromKind::Unnest;
+      Block joined = unnests ? bind_unnest(from.inputs[1], bind_from(from.inputs[0], outer), &from) : bind_join(*this, from, outer);
+      if (from.alias.text.empty()) return joined;
+      Expressions values;
+      std::vector<std::string> names;
+      for (const NamedColumn* column : joined.scope.star({})) {
+        values.push_back(column->value);
+        names.push_back(column->name);
+      }
+      return {joined.relation, scope_of(from, values, names), outer};
+    }
+    case FromKind::Window: return named_block(from, bind_window_table(*this, from, bind_from(from.inputs.front(), outer)), outer);
+    case FromKind::Match: return named_block(from, bind_match(*this, from, bind_from(from.inputs.front(), outer)), outer);
+    case FromKind::Unnest: return bind_unnest(from, {one_row(from.place), {}, outer}, nullptr);
+    case FromKind::Function: break;
+  }
+  throw SqlError(from.call.place, "Weir has no table function " + from.call.text + "; it has TUMBLE, HOP, CUMULATE, SESSION and UNNEST");
+}
+
+Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
+  const Place place = syntax::place_of(from.path);
+  RelationPtr relation = find_with(from.path);
+  const CatalogEntryPtr entry = relation == nullptr ? catalog_.table(from.path, context_.database) : nullptr;
+  const bool is_table = entry != nullptr && entry->kind == CatalogEntry::Kind::Table;
+  if (!is_table && !from.hints.empty()) {
+    throw SqlError(from.hints.front().name.place, syntax::text_of(from.path) + " is a view, and only a table takes a hint");
+  }
+  if (entry != nullptr) relation = is_table ? named_.table({entry, from.hints, place}, settings_, context_) : bind_view(entry);
+  Block block = named_block(from, relation, outer);
+  if (!from.alias.text.empty()) return block;
+  const std::vector<std::string> table =
+      entry == nullptr ? std::vector{from.path.front().text} : std::vector{entry->database.catalog, entry->database.name, entry->name.text};
+  for (NamedColumn& column : block.scope.columns) column.table = table;
+  return block;
+}
+
+RelationPtr QueryBinder::find_with(const syntax::Path& path) {
+  if (path.size() != 1) return nullptr;
+  for (const With* with = with_; with != nullptr; with = with->enclosing) {
+    if (const auto found = with->queries.find(path.front().text); found != with->queries.end()) return found->second;
+  }
+  if (with_ == nullptr || catalog_.find_table(path, context_.database) != nullptr) return nullptr;
+  for (const With* with = with_; with != nullptr; with = with->enclosing) {
+    for (const auto& [name, relation] : with->queries) {
+      if (equal_but_for_case(name, path.front().text)) return relation;
+    }
+  }
+  return nullptr;
+}
+
+RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
+  if (RelationPtr known = named_.view(view)) return known;
+  const Meanwhile<With*> without_with(with_, nullptr);
+  const Meanwhile in_its_database(context_.database, view->written_in);
+  RelationPtr relation = as_relation(bind_any(*view->query, nullptr), view->column_names, view->name.place);
+  named_.add_view(view, relation);
+  return relation;
+}
+
+Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const syntax::From* join) {
+  const syntax::JoinKind kind = join == nullptr ? syntax::JoinKind::Cross : join->join;
+  if (kind == syntax::JoinKind::Right || kind == syntax::JoinKind::Full) {
+    throw SqlError(join->place, "UNNEST depends on the left side's row, so it takes no RIGHT or FULL JOIN");
+  }
+  if (join != nullptr && (join->natural || !join->using_columns.empty()))
+    throw SqlError(join->place, "UNNEST is joined by ON, or by nothing");
+  if (from.call.arguments.size() != 1) throw SqlError(from.call.place, "UNNEST takes one ARRAY, MAP or MULTISET");
+  const syntax::Expr& argument = from.call.arguments.front();
+  const Expression list = bind(argument, left, "UNNEST");
+  if (list.type().storage() != rows::Storage::List) {
+    throw SqlError(argument.place, "UNNEST takes an ARRAY, a MAP or a MULTISET, not " + rows::to_text(list.type()));
+  }
+  const Extended listed = extended(left.relation, {list}, from.place);
+  const std::size_t width = listed.relation->width();
+  Block block{unnested(listed.relation, {listed.columns.front(), from.with_ordinality, kind == syntax::JoinKind::Left}, from.place),
+              {},
+              left.outer};
+  Expressions values;
+  std::vector<std::string> names;
+  for (std::size_t i = width; i < block.relation->width(); ++i) {
+    const Attribute& column = block.relation->columns()[i];
+    values.push_back(Expression::column(static_cast<std::uint32_t>(i - width), column.type));
+    names.push_back(!column.name.empty() ? column.name : from.alias.text.empty() ? "EXPR$0" : from.alias.text);
+  }
+  block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.place);
+  if (join == nullptr || !join->on) return block;
+  const Expression condition = bind_condition(*join->on, block, "ON");
+  if (kind == syntax::JoinKind::Left && !condition.is_true()) throw SqlError(join->on->place, "Weir can LEFT JOIN UNNEST only ON TRUE");
+  block.relation = filtered(block.relation, condition, join->on->place);
+  return block;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,121 @@
+#include <weir/sql/scope.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace weir::sql {
+namespace {
+
+enum class NameCase : std::uint8_t { Counts, Ignored };
+
+bool is_same_name(const std::string& a, const std::string& b, NameCase name_case) {
+  return name_case == NameCase::Counts ? a == b : equal_but_for_case(a, b);
+}
+
+/// Whether the first `count` names of the path are the last ones of the table's.
+bool names_table(const syntax::Path& path, std::size_t count, const std::vector<std::string>& table, NameCase name_case) {
+  if (count > table.size()) return false;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (!is_same_name(path[i].text, table[table.size() - count + i], name_case)) return false;
+  }
+  return true;
+}
+
+template <class Matches>
+const NamedColumn* only_column(const Scope& scope, const syntax::Name& name, const Matches& matches) {
+  const NamedColumn* found = nullptr;
+  for (const NamedColumn& column : scope.columns) {
+    if (!matches(column)) continue;
+    if (found != nullptr) {
+      const auto full = [](const NamedColumn& one) { return (one.table.empty() ? "" : one.table.back() + ".") + one.name; };
+      throw SqlError(name.place, "'" + name.text + "' may mean " + full(*found) + " or " + full(column) + "; say which");
+    }
+    found = &column;
+  }
+  return found;
+}
+
+}  // namespace
+
+Scope Scope::of(const Relation& relation, const std::string& alias) {
+  Scope scope;
+  for (std::uint32_t i = 0; i < relation.width(); ++i) {
+    scope.columns.push_back(
+        {alias.empty() ? std::vector<std::string>() : std::vector{alias}, relation.columns()[i].name, relation.column(i)});
+  }
+  return scope;
+}
+
+Scope Scope::joined(const Scope& left, const Scope& right, std::size_t left_width, const Attributes& joined, const Place& place) {
+  Scope both;
+  const auto add = [&](NamedColumn column, std::size_t first) {
+    column.value = rows::rewrite(column.value, [&](const Expression& part) -> std::optional<Expression> {
+      if (!part.is_column() || part.index() + first >= joined.size()) return std::nullopt;
+      const auto index = static_cast<std::uint32_t>(part.index() + first);
+      return Expression::column(index, joined[index].type, std::string(part.name()));
+    });
+    both.columns.push_back(std::move(column));
+  };
+  std::set<std::vector<std::string>> tables;
+  for (const NamedColumn& column : left.columns) {
+    if (!column.table.empty()) tables.insert(column.table);
+    add(column, 0);
+  }
+  for (const NamedColumn& column : right.columns) {
+    if (tables.contains(column.table)) throw SqlError(place, "two tables are called " + column.table.back() + "; give one an alias");
+    add(column, left_width);
+  }
+  return both;
+}
+
+std::optional<Scope::Found> Scope::find(const syntax::Path& path) const {
+  for (const NameCase name_case : {NameCase::Counts, NameCase::Ignored}) {
+    for (std::size_t tables = path.size(); tables-- > 0;) {
+      const NamedColumn* column = only_column(*this, path[tables], [&](const NamedColumn& one) {
+        return (tables > 0 || !one.needs_table) && is_same_name(path[tables].text, one.name, name_case) &&
+               names_table(path, tables, one.table, name_case);
+      });
+      if (column != nullptr) return Found{column, tables + 1};
+    }
+  }
+  if (path.size() < 2) return std::nullopt;
+  const NamedColumn* column =
+      only_column(*this, path[1], [&](const NamedColumn& one) { return one.inner_table == path[0].text && one.name == path[1].text; });
+  return column == nullptr ? std::nullopt : std::optional(Found{column, 2, true});
+}
+
+void Scope::fail_unknown(const syntax::Path& path) const {
+  std::vector<std::string> names;
+  for (std::size_t tables = path.size() - 1; tables > 0; --tables) {
+    const syntax::Path table(path.begin(), path.begin() + static_cast<std::ptrdiff_t>(tables));
+    for (const NamedColumn* column : star(table)) names.push_back(column->name);
+    if (names.empty()) continue;
+    const syntax::Name& name = path[tables];
+    throw SqlError(name.place, syntax::text_of(table) + " has no column '" + name.text + "'" + did_you_mean(name.text, names));
+  }
+  std::set<std::string> tables;
+  for (const NamedColumn& column : columns) {
+    names.push_back(column.name);
+    tables.insert(column.table.empty() ? "" : column.table.back());
+  }
+  const syntax::Name& name = path.front();
+  std::string message = tables.size() == 1 && !tables.begin()->empty() ? *tables.begin() + " has no column '" : "there is no column '";
+  if (path.size() > 1) {
+    message = "there is no table or column '";
+    names.insert(names.begin(), tables.begin(), tables.end());
+  }
+  throw SqlError(name.place, message + name.text + "'" + did_you_mean(name.text, names));
+}
+
+std::vector<const NamedColumn*> Scope::star(const syntax::Path& table) const {
+  std::vector<const NamedColumn*> found;
+  for (const NameCase name_case : {NameCase::Counts, NameCase::Ignored}) {
+    for (const NamedColumn& column : columns) {
+      if (table.empty() ? !column.needs_table : names_table(table, table.size(), column.table, name_case)) found.push_back(&column);
+    }
+    if (!found.empty()) break;
+  }
+  return found;
+}
+
+}  // namespace weir::sql

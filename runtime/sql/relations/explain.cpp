@@ -1,0 +1,98 @@
+#include <weir/sql/explain.hpp>
+
+#include <algorithm>
+
+#include <weir/sql/optimiser.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kLongestStep = 400;   // bytes
+constexpr std::size_t kWidestColumn = 70;   // longer steps do not move the others' notes to the right
+constexpr std::size_t kDeepestIndent = 40;  // levels
+constexpr std::size_t kMostNamedStates = 6;
+
+std::string text_of_changes(const Relation& relation) {
+  const Facts& facts = relation.facts();
+  if (facts.changes != Changes::Upserts) return facts.appends() ? "appends" : "changes";
+  const bool keyed = !facts.unique_keys.empty() && !facts.unique_keys.front().empty();
+  return keyed ? "newest row by " + relation.text_of(facts.unique_keys.front()) : "newest row";
+}
+
+class PlanWriter {
+ public:
+  PlanWriter(const Relations& sinks, const GraphBuilder& builder) : readers_(readers_of(sinks)), builder_(builder) {
+    for (const RelationPtr& sink : sinks) add(*sink, 0);
+  }
+
+  std::string text() const {
+    std::size_t width = 0;
+    for (const Line& line : lines_) width = std::max(width, line.step.size() <= kWidestColumn ? line.step.size() : 0);
+    std::string text;
+    for (const Line& line : lines_) {
+      text += line.step;
+      if (!line.notes.empty()) text += std::string(width - std::min(width, line.step.size()) + 3, ' ') + line.notes;
+      text += "\n";
+    }
+    return text;
+  }
+
+ private:
+  struct Line {
+    std::string step;
+    std::string notes;
+  };
+
+  void add(const Relation& relation, std::size_t level) {
+    std::string step = level == 0 ? "" : std::string(2 * std::min(level, kDeepestIndent), ' ') + "<- ";
+    if (const auto shown = numbers_.find(&relation); shown != numbers_.end()) {
+      lines_.push_back({step + "[" + std::to_string(shown->second) + "]", {}});
+      return;
+    }
+    const Description description = relation.describe();
+    if (description.text.empty() && description.states.empty() && relation.inputs().size() == 1 && !is_shared(relation)) {
+      return add(relation.input(), level);
+    }
+    if (is_shared(relation)) step += "[" + std::to_string(numbers_.emplace(&relation, numbers_.size() + 1).first->second) + "] ";
+    step += description.text.empty() ? "columns " + relation.text_of(first_columns(relation.width())) : description.text;
+    std::vector<std::string> notes = builder_.exchanges_of(relation);
+    if (level > 0) notes.insert(notes.begin(), text_of_changes(relation));
+    for (const StateNote& state : description.states) {
+      notes.push_back("state: " + state.grows_by + ", " + (state.until.empty() ? "for ever" : state.until));
+    }
+    Line& line = lines_.emplace_back(Line{shortened(std::move(step), kLongestStep), {}});
+    for (const std::string& note : notes) line.notes += (line.notes.empty() ? "" : "; ") + note;
+    for (const RelationPtr& input : relation.inputs()) add(*input, level + 1);
+  }
+
+  bool is_shared(const Relation& relation) const {
+    const auto found = readers_.find(&relation);
+    return found != readers_.end() && found->second.size() > 1;
+  }
+
+  Readers readers_;
+  const GraphBuilder& builder_;
+  std::map<const Relation*, std::size_t> numbers_;
+  std::vector<Line> lines_;
+};
+
+}  // namespace
+
+std::string explain(const Relations& sinks, const GraphBuilder& builder) { return PlanWriter(sinks, builder).text(); }
+
+std::string endless_state(const Relations& sinks) {
+  std::string listed;
+  std::size_t count = 0;
+  for (const RelationPtr& relation : inputs_first(sinks)) {
+    const auto ends = [](const RelationPtr& input) { return input->facts().bounded; };
+    if (relation->inputs().empty() ? relation->facts().bounded : std::ranges::all_of(relation->inputs(), ends)) continue;
+    for (const StateNote& state : relation->describe().states) {
+      if (!state.until.empty() || state.grows_by == "one row" || ++count > kMostNamedStates) continue;
+      listed += (listed.empty() ? "" : "; ") + state.grows_by + " (" + relation->place().where() + ")";
+    }
+  }
+  if (count > kMostNamedStates) listed += "; and " + std::to_string(count - kMostNamedStates) + " more";
+  return count == 0 ? "" : "state that is kept for ever: " + listed + ". SET 'table.exec.state.ttl' gives it an end";
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,161 @@
+#include <weir/sql/graph_builder.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calc_operator.hpp>
+#include <weir/rows/row_keys.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kLongestName = 200;  // bytes; names go into metrics and messages
+
+std::string names_of_columns(const RowStream& stream, const ColumnList& columns) {
+  std::string names;
+  for (const std::uint32_t column : columns) names += (names.empty() ? "" : ", ") + stream.type->fields()[column].name;
+  return names;
+}
+
+/// An edge borrows its type. Its routing holds it, and goes wherever the edge is copied to.
+Routing holding(Routing routing, rows::RowTypePtr type) {
+  return {routing.kind, [make = std::move(routing.partitioner), type = std::move(type)](const EdgeShape& shape) { return make(shape); }};
+}
+
+}  // namespace
+
+RowInput forwarded(RowStream stream) { return {std::move(stream), RowInput::Kind::Forward}; }
+RowInput to_one_task(RowStream stream) { return {std::move(stream), RowInput::Kind::OneTask}; }
+RowInput broadcast(RowStream stream) { return {std::move(stream), RowInput::Kind::Broadcast}; }
+
+RowInput dealt_by(RowStream stream, ColumnList columns) {
+  if (columns.empty()) return to_one_task(std::move(stream));
+  return {std::move(stream), RowInput::Kind::Dealt, std::move(columns)};
+}
+
+RowInput grouped_by(RowStream stream, const ColumnList& keys) {
+  const ColumnList wanted = as_set(keys);
+  const auto part = std::ranges::find_if(
+      stream.dealt_by, [&](const ColumnList& dealt) { return !dealt.empty() && std::ranges::includes(wanted, as_set(dealt)); });
+  ColumnList columns = part == stream.dealt_by.end() ? keys : *part;
+  return dealt_by(std::move(stream), std::move(columns));
+}
+
+RowStream GraphBuilder::stream_of(const Relation& relation) {
+  if (const auto built = streams_.find(&relation); built != streams_.end()) return built->second;
+  const Relation* reader = std::exchange(building_, &relation);
+  if (!owners_.contains(&relation) && reader != nullptr) owners_[&relation] = owners_[reader];
+  RowStream stream = relation.build(*this);
+  building_ = reader;
+  WEIR_CHECK(stream.type == nullptr || stream.type->fields().size() == relation.width(),
+             "a relation built a stream of other columns:", relation.describe().text);
+  return streams_[&relation] = std::move(stream);
+}
+
+RowStream GraphBuilder::add(NewOperator spec) {
+  GraphNode node;
+  node.name = spec.name.find('/') == std::string::npos ? state_name(spec.name) : spec.name;
+  node.make = std::move(spec.make);
+  node.starts_task = spec.starts_task;
+  RowStream stream = add(std::move(node), spec.inputs, std::move(spec.type));
+  // Each chain of fused operators has key ranges of its own, which only an exchange by key follows.
+  const bool fused = spec.inputs.size() == 1 && !spec.starts_task;
+  const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Dealt, &RowInput::kind) > 0;
+  if (keyed || (fused && spec.inputs.front().kind == RowInput::Kind::Forward)) stream.dealt_by = std::move(spec.dealt_by);
+  std::erase(stream.dealt_by, ColumnList());
+  return stream;
+}
+
+RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs, rows::RowTypePtr type) {
+  const auto id = static_cast<NodeId>(graph_.nodes.size());
+  const std::string wanted = shortened(node.name, kLongestName);
+  node.name = next_name(wanted);
+  if (node.name != wanted) ++names_[wanted];
+  ++names_[node.name];
+  set_parallelism(node, inputs);
+  const bool fusable = inputs.size() == 1 && !node.starts_task && node.fusable;
+  for (std::uint32_t number = 0; number < inputs.size(); ++number) {
+    const RowInput& input = inputs[number];
+    const auto channel = input.kind == RowInput::Kind::Broadcast ? InputChannel::Kind::Copies : InputChannel::Kind::Ordinary;
+    graph_.edges.push_back(
+        {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
+  }
+  graph_.nodes.push_back(std::move(node));
+  return {id, std::move(type)};
+}
+
+RowStream GraphBuilder::add_calc(const RowStream& input, const Expression& condition, const Expressions& results, rows::RowTypePtr type) {
+  ColumnList sources;
+  for (const Expression& result : results) sources.push_back(result.is_column() ? result.index() : kNoColumn);
+  return add({.name = "calc",
+              .make = rows::calc_operator({condition, results, type}),
+              .inputs = {forwarded(input)},
+              .type = std::move(type),
+              .dealt_by = surviving_keys(input.dealt_by, places_among(sources, input.type->fields().size()))});
+}
+
+void GraphBuilder::set_parallelism(GraphNode& node, const std::vector<RowInput>& inputs) const {
+  if (std::ranges::count(inputs, RowInput::Kind::OneTask, &RowInput::kind) > 0) {
+    node.parallelism = node.most_parallelism = 1;
+    return;
+  }
+  if (node.parallelism || std::ranges::count(inputs, RowInput::Kind::Dealt, &RowInput::kind) > 0) return;
+  const GraphNode* widest = nullptr;
+  for (const RowInput& input : inputs) {
+    if (input.kind != RowInput::Kind::Forward) continue;
+    const GraphNode& sender = graph_.nodes[input.stream.node];
+    if (widest == nullptr || !sender.parallelism || (widest->parallelism && sender.parallelism > widest->parallelism)) widest = &sender;
+  }
+  if (widest == nullptr) return;
+  node.parallelism = widest->parallelism;
+  if (!node.most_parallelism) node.most_parallelism = widest->most_parallelism;
+  if (node.parallelism && node.most_parallelism) node.parallelism = std::min(node.parallelism, node.most_parallelism);
+}
+
+Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, bool fusable) {
+  const GraphNode& sender = graph_.nodes[input.stream.node];
+  const bool as_parallel = sender.parallelism == node.parallelism;
+  std::vector<std::string>& notes = exchanges_[building_];
+  switch (input.kind) {
+    case RowInput::Kind::Broadcast: notes.emplace_back("broadcast"); return broadcast_routing();
+    case RowInput::Kind::OneTask:
+      notes.emplace_back("in one task");
+      return as_parallel && sender.most_parallelism == 1 ? forward_routing() : global_routing();
+    case RowInput::Kind::Dealt: {
+      const bool stays = fusable && as_parallel && std::ranges::count(input.stream.dealt_by, input.dealt_by) > 0;
+      notes.push_back("dealt by " + names_of_columns(input.stream, input.dealt_by) + (stays ? " already" : ""));
+      return stays ? forward_routing() : rows::key_routing(input.dealt_by);
+    }
+    case RowInput::Kind::Forward: break;
+  }
+  if (as_parallel) return forward_routing();
+  const bool spreads = node.kind == GraphNode::Kind::Sink && node.parallelism != 1;
+  if (node.parallelism == 1 || (sender.parallelism == 1 && !spreads)) return global_routing();
+  if (input.stream.type->has_signs()) return rows::key_routing(first_columns(input.stream.type->fields().size()));
+  return rebalance_routing();
+}
+
+std::string GraphBuilder::next_name(const std::string& name) const {
+  const auto taken = names_.find(name);
+  if (taken == names_.end()) return name;
+  int number = taken->second + 1;
+  while (names_.contains(name + "-" + std::to_string(number))) ++number;
+  return name + "-" + std::to_string(number);
+}
+
+std::string GraphBuilder::state_name(const std::string& what) const {
+  const auto owner = owners_.find(building_);
+  return (owner == owners_.end() ? "" : owner->second) + "/" + what;
+}
+
+std::string GraphBuilder::state_name(const std::string& verb, const Relation& keyed, const ColumnList& keys) const {
+  return state_name(keys.empty() ? verb : verb + " by " + keyed.text_of(keys));
+}
+
+std::vector<std::string> GraphBuilder::exchanges_of(const Relation& relation) const {
+  const auto found = exchanges_.find(&relation);
+  return found == exchanges_.end() ? std::vector<std::string>() : found->second;
+}
+
+JobGraph GraphBuilder::finish() && { return std::move(graph_); }
+
+}  // namespace weir::sql

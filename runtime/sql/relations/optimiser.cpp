@@ -1,0 +1,301 @@
+#include <weir/sql/optimiser.hpp>
+
+#include <algorithm>
+#include <functional>
+#include <unordered_map>
+#include <unordered_set>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/simplify.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/filter_pushdown.hpp>
+#include <weir/sql/sink.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kLargestRepeated = 40;  // parts of a cheap expression of a shared Calc that each reader may compute for itself
+
+void list_inputs_first(const RelationPtr& relation, std::unordered_set<const Relation*>& seen, Relations& order) {
+  if (!seen.insert(relation.get()).second) return;
+  for (const RelationPtr& input : relation->inputs()) list_inputs_first(input, seen, order);
+  order.push_back(relation);
+}
+
+bool passes_all(const Calc& calc) {
+  if (!calc.condition().is_true() || calc.width() != calc.input().width()) return false;
+  for (std::uint32_t i = 0; i < calc.width(); ++i) {
+    const Expression& result = calc.results()[i];
+    if (!result.is_column() || result.index() != i || result.type().not_null() != calc.input().columns()[i].type.not_null()) return false;
+  }
+  return true;
+}
+
+/// Whether the readers of a shared Calc lose nothing if `reader` computes for itself what it takes from there.
+bool is_cheap_to_repeat(const Calc& shared, const Calc& reader) {
+  if (!shared.condition().is_true()) return false;
+  ColumnList taken = rows::columns_of(reader.condition());
+  for (const Expression& result : reader.results()) add_columns(taken, result);
+  return std::ranges::all_of(taken, [&](std::uint32_t column) {
+    const Expression& result = shared.results()[column];
+    return result.is_call("PROCTIME") || (!result.is_guarded() && result.size() <= kLargestRepeated);
+  });
+}
+
+/// Both as one Calc, or empty.
+std::optional<Calc::Spec> merged(const Calc& lower, const Calc::Spec& upper) {
+  const std::optional<Expression> condition = lower.below(upper.condition);
+  if (!condition || lower.condition().size() + condition->size() >= Expression::kLargest) return std::nullopt;
+  Calc::Spec spec{rows::all_of({lower.condition(), *condition}), {}, upper.names};
+  // Copies of a large result are cheap to make, but not to walk.
+  std::size_t size = 0;
+  std::size_t allowed = Expression::kLargest / 100;
+  for (const Expression& result : lower.results()) allowed += result.size();
+  for (const Expression& result : upper.results) {
+    std::optional<Expression> moved = lower.below(result);
+    if (!moved || (size += moved->size()) > (allowed += result.size())) return std::nullopt;
+    spec.results.push_back(std::move(*moved));
+  }
+  return spec;
+}
+
+/// A result that is just a column stays one, with all that is known about it.
+Calc::Spec simplified(Calc::Spec spec) {
+  spec.condition = rows::simplify_condition(spec.condition);
+  Expressions facts = rows::conjuncts_of(spec.condition);
+  std::erase_if(facts, [](const Expression& fact) { return !fact.is_deterministic(); });
+  for (Expression& result : spec.results) {
+    if (!result.is_column()) result = rows::simplify(result, facts);
+  }
+  return spec;
+}
+
+/// A relation that reads or gives a column of event time may wait for the watermarks of all its inputs.
+bool asks_for_watermark(const Relation& relation) {
+  if (const auto* sink = dynamic_cast<const Sink*>(&relation)) {
+    const auto& options = sink->table().table.connected.spec().options.all();
+    return std::ranges::any_of(options, [](const auto& option) { return option.second == "partition-time"; });
+  }
+  const auto is_timed = [](const Relation& one) {
+    return std::ranges::any_of(one.columns(), [](const Attribute& column) {
+      return column.time == TimeKind::Event || column.after_watermark_ms || (column.window && column.window->shape.time == TimeKind::Event);
+    });
+  };
+  if (is_timed(relation) || std::ranges::any_of(relation.inputs(), [&](const RelationPtr& input) { return is_timed(*input); })) return true;
+  const auto* calc = dynamic_cast<const Calc*>(&relation);
+  if (calc == nullptr) return false;
+  bool found = false;
+  const auto look = [&](const Expression& part) {
+    found = found || part.is_call("CURRENT_WATERMARK");
+    return !part.is_deterministic();
+  };
+  rows::walk(calc->condition(), look);
+  for (const Expression& result : calc->results()) rows::walk(result, look);
+  return found;
+}
+
+class Optimiser {
+ public:
+  explicit Optimiser(LogicalPlan plan) : plan_(std::move(plan)) {}
+
+  LogicalPlan run() && {
+    share_equals();
+    merge_calcs();
+    share_equals();
+    push_filters(plan_);
+    merge_calcs();
+    prune_columns();
+    merge_calcs();
+    prune_columns();
+    merge_calcs();
+    share_equals();
+    narrow_scans();
+    send_upserts();
+    return std::move(plan_);
+  }
+
+ private:
+  /// Gets a relation as it was, and the same over its new inputs; returns what takes its place, with the same columns.
+  using Step = std::function<RelationPtr(const Relation& old, RelationPtr now)>;
+
+  void rewrite(const Step& step) {
+    std::unordered_map<const Relation*, RelationPtr> made;
+    Owners owners;
+    for (const RelationPtr& old : inputs_first(plan_.sinks)) {
+      Relations inputs;
+      for (const RelationPtr& input : old->inputs()) inputs.push_back(made.at(input.get()));
+      const RelationPtr& now = made[old.get()] = step(*old, with_inputs(*old, inputs));
+      pass_owner(old, now, owners);
+    }
+    for (RelationPtr& sink : plan_.sinks) sink = made.at(sink.get());
+    plan_.owners = std::move(owners);
+  }
+
+  void pass_owner(const RelationPtr& old, const RelationPtr& now, Owners& owners) const {
+    if (const auto owner = plan_.owners.find(old); owner != plan_.owners.end()) claim(owners, now, owner->second);
+  }
+
+  void share_equals() {
+    std::unordered_map<std::string, RelationPtr> known;
+    rewrite([&](const Relation&, RelationPtr now) {
+      std::string identity;
+      for (const RelationPtr& input : now->inputs()) identity += std::to_string(reinterpret_cast<std::uintptr_t>(input.get())) + ",";
+      identity += now->identity();
+      return known.try_emplace(std::move(identity), std::move(now)).first->second;
+    });
+  }
+
+  void merge_calcs() {
+    const Readers readers = readers_of(plan_.sinks);
+    std::unordered_set<const Relation*> shared;  // of the new relations
+    rewrite([&](const Relation& old, RelationPtr now) {
+      if (const auto* calc = dynamic_cast<const Calc*>(now.get())) now = merge_calc(*calc, shared);
+      if (const auto found = readers.find(&old); found != readers.end() && found->second.size() > 1) shared.insert(now.get());
+      return now;
+    });
+  }
+
+  static RelationPtr merge_calc(const Calc& calc, const std::unordered_set<const Relation*>& shared) {
+    RelationPtr input = calc.inputs().front();
+    Calc::Spec spec = calc.spec();
+    const auto* lower = dynamic_cast<const Calc*>(input.get());
+    if (lower != nullptr && (!shared.contains(lower) || is_cheap_to_repeat(*lower, calc))) {
+      if (std::optional<Calc::Spec> both = merged(*lower, spec)) {
+        spec = std::move(*both);
+        input = lower->inputs().front();
+      }
+    }
+    spec = simplified(std::move(spec));
+    if (const auto* scan = dynamic_cast<const Scan*>(input.get())) {
+      spec.condition = scan->with_fields_as_columns(spec.condition);
+      for (Expression& result : spec.results) result = scan->with_fields_as_columns(result);
+    }
+    auto made = std::make_shared<Calc>(input, std::move(spec), calc.place());
+    return passes_all(*made) ? input : made;
+  }
+
+  void prune_columns() {
+    const Relations order = inputs_first(plan_.sinks);
+    std::unordered_map<const Relation*, ColumnList> wanted;
+    std::unordered_map<const Relation*, std::vector<ColumnList>> needs;
+    for (auto relation = order.rbegin(); relation != order.rend(); ++relation) {
+      ColumnList& own = wanted[relation->get()];
+      own = as_set(std::move(own));
+      std::vector<ColumnList>& needed = needs[relation->get()] = (*relation)->needs(own);
+      for (std::size_t i = 0; i < needed.size(); ++i) {
+        needed[i] = as_set(std::move(needed[i]));
+        ColumnList& theirs = wanted[&(*relation)->input(i)];
+        theirs.insert(theirs.end(), needed[i].begin(), needed[i].end());
+      }
+    }
+    std::unordered_map<const Relation*, Rebuilt> made;
+    Owners owners;
+    for (const RelationPtr& old : order) {
+      std::vector<Rebuilt> inputs;
+      for (std::size_t i = 0; i < old->inputs().size(); ++i) {
+        const Rebuilt& input = made.at(&old->input(i));
+        const ColumnList& needed = needs.at(old.get()).at(i);
+        if (dynamic_cast<const Calc*>(old.get()) != nullptr) inputs.push_back(input);
+        else
+          inputs.push_back({with_columns(input.relation, renumbered(needed, input.places)), places_among(needed, old->input(i).width())});
+      }
+      const Rebuilt& now = made[old.get()] = old->rebuilt(wanted.at(old.get()), inputs);
+      pass_owner(old, now.relation, owners);
+    }
+    for (RelationPtr& sink : plan_.sinks) sink = made.at(sink.get()).relation;
+    plan_.owners = std::move(owners);
+  }
+
+  /// Leaves out the watermarks that nothing looks at, and tells connectors of the filters that all their readers have.
+  void narrow_scans() {
+    const Readers readers = readers_of(plan_.sinks);
+    const Relations order = inputs_first(plan_.sinks);
+    std::unordered_set<const Relation*> timed;
+    for (auto relation = order.rbegin(); relation != order.rend(); ++relation) {
+      if (!timed.contains(relation->get()) && !asks_for_watermark(**relation)) continue;
+      timed.insert(relation->get());
+      for (const RelationPtr& input : (*relation)->inputs()) timed.insert(input.get());
+    }
+    rewrite([&](const Relation& old, RelationPtr now) {
+      if (dynamic_cast<const Scan*>(now.get()) == nullptr) return now;
+      Scan::Spec spec = static_cast<const Scan&>(*now).spec();
+      spec.timed = timed.contains(&old);
+      const auto scan = std::make_shared<Scan>(std::move(spec), now->place());
+      const RelationPtr promised = scan->promising(common_conjuncts(readers.at(&old)));
+      return promised != nullptr ? promised : RelationPtr(scan);
+    });
+  }
+
+  /// What holds for each row that one of the readers lets through, as far as it is about single columns.
+  static Expressions common_conjuncts(const std::vector<const Relation*>& readers) {
+    std::map<std::uint32_t, Expressions> arms;  // by column: a conjunct of each reader
+    for (std::size_t done = 0; done < readers.size(); ++done) {
+      const auto* calc = dynamic_cast<const Calc*>(readers[done]);
+      if (calc == nullptr) return {};
+      if (readers.size() == 1) return rows::conjuncts_of(calc->condition());
+      for (const Expression& conjunct : rows::conjuncts_of(calc->condition())) {
+        const ColumnList named = rows::columns_of(conjunct);
+        const bool lists_values = conjunct.is_call("=") || conjunct.is_call("IN") || conjunct.is_call("OR");
+        if (lists_values && named.size() == 1 && arms[named.front()].size() == done) arms[named.front()].push_back(conjunct);
+      }
+    }
+    Expressions common;
+    for (auto& [column, conditions] : arms) {
+      if (conditions.size() == readers.size()) common.push_back(rows::any_of(std::move(conditions)));
+    }
+    return common;
+  }
+
+  /// Where a sink needs only the newest row of each key, and shares nothing that would have to be computed twice for it.
+  void send_upserts() {
+    const Readers readers = readers_of(plan_.sinks);
+    for (RelationPtr& root : plan_.sinks) {
+      const std::optional<ColumnList> key = static_cast<const Sink&>(*root).upsert_key();
+      const RelationPtr upserts = key ? root->input().as_upserts(*key) : nullptr;
+      if (upserts == nullptr) continue;
+      const Relations kept = inputs_first({upserts});
+      const std::unordered_set<RelationPtr> stays(kept.begin(), kept.end());
+      const auto is_doubled = [&](const RelationPtr& old) { return !stays.contains(old) && readers.at(old.get()).size() > 1; };
+      if (std::ranges::any_of(inputs_first(root->inputs()), is_doubled)) continue;
+      const RelationPtr sink = with_inputs(*root, {upserts});
+      inherit_owners(root, sink);
+      root = sink;
+    }
+  }
+
+  /// For two plans of one shape.
+  void inherit_owners(const RelationPtr& old, const RelationPtr& now) {
+    if (plan_.owners.contains(now) || !plan_.owners.contains(old)) return;
+    plan_.owners[now] = plan_.owners.at(old);
+    for (std::size_t i = 0; i < std::min(old->inputs().size(), now->inputs().size()); ++i)
+      inherit_owners(old->inputs()[i], now->inputs()[i]);
+  }
+
+  LogicalPlan plan_;
+};
+
+}  // namespace
+
+LogicalPlan optimise(LogicalPlan plan) { return Optimiser(std::move(plan)).run(); }
+
+void claim(Owners& owners, const RelationPtr& relation, const std::string& owner) {
+  if (!owners.try_emplace(relation, owner).second) return;
+  for (const RelationPtr& input : relation->inputs()) claim(owners, input, owner);
+}
+
+Relations inputs_first(const Relations& roots) {
+  Relations order;
+  std::unordered_set<const Relation*> seen;
+  for (const RelationPtr& root : roots) list_inputs_first(root, seen, order);
+  return order;
+}
+
+Readers readers_of(const Relations& roots) {
+  Readers readers;
+  for (const RelationPtr& relation : inputs_first(roots)) {
+    for (const RelationPtr& input : relation->inputs()) readers[input.get()].push_back(relation.get());
+  }
+  return readers;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,97 @@
+#include <weir/sql/relation.hpp>
+
+#include <algorithm>
+
+#include <weir/base/hash.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kDeepestPlan = 1500;   // relations; the optimiser and the builder recurse
+constexpr std::size_t kMostUniqueKeys = 8;   // joins multiply them
+constexpr std::size_t kLongestOrigin = 120;  // bytes; each level of views could double it
+
+void tidy_keys(Facts& facts) {
+  std::vector<ColumnList> keys = std::move(facts.unique_keys);
+  for (ColumnList& key : keys) {
+    key = as_set(std::move(key));
+    std::erase_if(key, [&](std::uint32_t column) { return facts.columns[column].constant.has_value(); });
+  }
+  std::ranges::stable_sort(keys, {}, [](const ColumnList& key) { return key.size(); });
+  facts.unique_keys.clear();
+  for (ColumnList& key : keys) {
+    const bool implied = std::ranges::any_of(facts.unique_keys, [&](const ColumnList& less) { return std::ranges::includes(key, less); });
+    if (!implied && facts.unique_keys.size() < kMostUniqueKeys) facts.unique_keys.push_back(std::move(key));
+  }
+}
+
+}  // namespace
+
+Relation::Relation(Relations inputs, Facts facts, const Place& place)
+    : inputs_(std::move(inputs)), facts_(std::move(facts)), place_(place) {
+  for (const RelationPtr& input : inputs_) depth_ = std::max(depth_, input->depth() + 1);
+  if (depth_ > kDeepestPlan)
+    throw SqlError(place, "the query has more than " + std::to_string(kDeepestPlan) + " steps one above the other");
+  for (Attribute& column : facts_.columns) {
+    column.origin = shortened(column.origin.empty() ? column.name : std::move(column.origin), kLongestOrigin);
+  }
+  tidy_keys(facts_);
+}
+
+rows::Fields Relation::fields() const {
+  rows::Fields fields;
+  fields.reserve(width());
+  for (const Attribute& column : columns()) fields.push_back({column.name, column.type});
+  return fields;
+}
+
+rows::RowTypePtr Relation::row_type() const {
+  return rows::make_row_type(fields(), facts_.appends() ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
+}
+
+Expression Relation::column(std::uint32_t index) const { return Expression::column(index, columns()[index].type, columns()[index].name); }
+
+Expressions Relation::all_columns() const { return rows::all_columns(fields()); }
+
+std::string Relation::text_of(const ColumnList& columns) const {
+  std::string text;
+  for (const std::uint32_t column : columns) text += (text.empty() ? "" : ", ") + facts_.columns[column].origin;
+  return text;
+}
+
+std::string Relation::text_of(const Expression& expression) const {
+  return rows::to_text(rows::rewrite(expression, [&](const Expression& part) -> std::optional<Expression> {
+    if (!part.is_column() || part.index() >= width()) return std::nullopt;
+    return Expression::column(part.index(), part.type(), columns()[part.index()].origin);
+  }));
+}
+
+RelationPtr with_inputs(const Relation& relation, const Relations& inputs) {
+  if (inputs == relation.inputs()) return relation.shared_from_this();
+  std::vector<Rebuilt> unmoved;
+  for (const RelationPtr& input : inputs) unmoved.push_back({input, first_columns(input->width())});
+  const ColumnList all = first_columns(relation.width());
+  Rebuilt made = relation.rebuilt(all, unmoved);
+  WEIR_CHECK(made.places == all && made.relation->width() == all.size(), "a relation moved its columns:", relation.describe().text);
+  return std::move(made.relation);
+}
+
+std::string shortened(std::string text, std::size_t most) {
+  constexpr std::size_t kHashDigits = 8;
+  if (text.size() <= most) return text;
+  std::uint64_t hash = hash_bytes(text);
+  std::size_t end = most - kHashDigits - 3;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;  // within a character
+  text.resize(end);
+  text += "...";
+  for (std::size_t digit = 0; digit < kHashDigits; ++digit, hash >>= 4U) text += "0123456789abcdef"[hash & 15U];
+  return text;
+}
+
+std::string identity_of(const ColumnList& columns) {
+  std::string text;
+  for (const std::uint32_t column : columns) text += (text.empty() ? "" : ",") + std::to_string(column);
+  return text;
+}
+
+}  // namespace weir::sql

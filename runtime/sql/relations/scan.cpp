@@ -1,0 +1,275 @@
+#include <weir/sql/scan.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/newest_rows.hpp>
+#include <weir/rows/row_event_time.hpp>
+#include <weir/rows/simplify.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+using rows::RowChanges;
+
+/// Among the numbers of Scan::Spec::columns.
+std::uint32_t number_of_time(const ScannedTable& table) {
+  if (!table.watermark) return kNoColumn;
+  return table.watermark->time.is_column() ? table.watermark->time.index() : static_cast<std::uint32_t>(table.paths.size());
+}
+
+rows::Field scanned_field(const ScannedTable& table, std::uint32_t number) {
+  return number < table.fields.size() ? table.fields[number] : rows::Field{table.watermark->name, table.watermark->time.type()};
+}
+
+Facts scan_facts(const Scan::Spec& spec, const Place& place) {
+  const ScannedTable& table = *spec.table;
+  const std::string& name = table.table.connected.spec().name;
+  Facts facts{.columns = {}, .bounded = table.reading.bounded, .punctual = table.punctual};
+  for (const std::uint32_t number : spec.columns) {
+    const rows::Field field = scanned_field(table, number);
+    Attribute& column = facts.columns.emplace_back(Attribute{field.name, field.type, name + "." + field.name});
+    if (number != number_of_time(table)) continue;
+    column.time = TimeKind::Event;
+    if (table.reading.changes == RowChanges::Appends) column.after_watermark_ms = 0;
+  }
+  if (table.reading.changes != RowChanges::Appends) {
+    facts.changes = spec.as_upserts ? Changes::Upserts : Changes::Retracts;
+    facts.why_changes = "table " + name + ", " + place.where();
+  }
+  const ColumnList& key = table.table.connected.spec().primary_key;
+  if (!key.empty()) facts.unique_keys = surviving_keys({key}, places_among(spec.columns, table.paths.size()));
+  return facts;
+}
+
+/// Of `column = constant`, `column IN (constants)`, and an OR of those for one column.
+std::optional<rows::Restriction> restriction_of(const Expression& conjunct, const ScannedTable& table) {
+  if (conjunct.is_call("OR")) {
+    std::optional<rows::Restriction> all = restriction_of(conjunct.argument(0), table);
+    for (std::size_t arm = 1; all && arm < conjunct.arguments().size(); ++arm) {
+      const std::optional<rows::Restriction> more = restriction_of(conjunct.argument(arm), table);
+      if (!more || more->column != all->column) return std::nullopt;
+      all->values.insert(all->values.end(), more->values.begin(), more->values.end());
+    }
+    return all;
+  }
+  if (!conjunct.is_call("=") && !conjunct.is_call("IN")) return std::nullopt;
+  const std::size_t side = conjunct.is_call("=") && conjunct.argument(0).is_constant() ? 1 : 0;
+  const Expression& column = conjunct.argument(side);
+  if (!column.is_column() || column.index() >= table.paths.size() || column.type().is_real() || column.type().is_nested())
+    return std::nullopt;
+  rows::Restriction restriction{table.paths[column.index()], {}};
+  for (std::size_t i = 0; i < conjunct.arguments().size(); ++i) {
+    if (i == side) continue;
+    if (!conjunct.argument(i).is_constant()) return std::nullopt;
+    if (!conjunct.argument(i).is_null()) restriction.values.push_back(conjunct.argument(i).value());
+  }
+  return restriction;
+}
+
+rows::RowTypePtr scanned_type(const ScannedTable& table, const ColumnList& numbers) {
+  rows::Fields fields;
+  for (const std::uint32_t number : numbers) fields.push_back(scanned_field(table, number));
+  const bool appends = table.reading.changes == RowChanges::Appends;
+  return rows::make_row_type(std::move(fields), appends ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
+}
+
+/// A stream, and which of the table's numbers its columns have.
+struct ScannedStream {
+  RowStream stream;
+  ColumnList numbers;
+};
+
+ScannedStream select_numbers(GraphBuilder& builder, const ScannedTable& table, const ScannedStream& from, const ColumnList& numbers) {
+  if (numbers == from.numbers) return from;
+  const ColumnList places = places_among(from.numbers, table.paths.size() + 1);
+  Expressions results;
+  for (const std::uint32_t number : numbers) {
+    const bool computed = places[number] == kNoColumn;
+    results.push_back(computed ? rows::renumber(table.watermark->time, places)
+                               : Expression::column(places[number], scanned_field(table, number).type));
+  }
+  return {builder.add_calc(from.stream, rows::boolean_of(true), results, scanned_type(table, numbers)), numbers};
+}
+
+/// The watermark's expression, with a computed time as a column so that it is computed once.
+Expression watermark_of_time(const ScannedTable& table) {
+  const ScannedTable::Watermark& watermark = *table.watermark;
+  const Expression time = Expression::column(number_of_time(table), watermark.time.type(), watermark.name);
+  return rows::rewrite(watermark.value,
+                       [&](const Expression& part) { return part == watermark.time ? std::optional(time) : std::nullopt; });
+}
+
+ScannedStream add_event_time(GraphBuilder& builder, const ScannedTable& table, ScannedStream read, const ColumnList& needed) {
+  const Expression watermark = watermark_of_time(table);
+  const std::uint32_t time = number_of_time(table);
+  if (time == table.paths.size()) {
+    ColumnList numbers = needed;
+    numbers.push_back(time);
+    add_columns(numbers, watermark);
+    read = select_numbers(builder, table, read, as_set(std::move(numbers)));
+  }
+  const ColumnList places = places_among(read.numbers, table.paths.size() + 1);
+  GraphNode node;
+  node.name = table.table.connected.spec().name + "/watermark";
+  node.times = GraphNode::Times::Given;
+  node.make = rows::row_event_time({.time = Expression::column(places[time], table.watermark->time.type(), table.watermark->name),
+                                    .watermark = rows::renumber(watermark, places),
+                                    .idle_after = table.reading.idle_timeout,
+                                    .max_drift = table.reading.max_drift});
+  return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};
+}
+
+}  // namespace
+
+void OpenTable::fail(const rows::TableError& error, const Place& otherwise) const { fail_table(*entry, options, error, otherwise); }
+
+void fail_table(const CatalogEntry& table, const std::vector<syntax::Option>& options, const rows::TableError& error,
+                const Place& otherwise) {
+  Place place = otherwise;
+  for (const syntax::Column& column : table.table.columns) {
+    if (column.name.text == error.about.column) place = column.name.place;
+  }
+  for (const syntax::Option& option : options) {
+    if (option.key.text == error.about.option) place = option.key.place;
+  }
+  throw SqlError(place.script == nullptr ? otherwise : place, table.short_name() + ": " + error.what());
+}
+
+Scan::Scan(Spec spec, const Place& place) : Relation({}, scan_facts(spec, place), place), spec_(std::move(spec)) {}
+
+const rows::FieldPath* Scan::path_of(std::uint32_t column) const {
+  return spec_.columns[column] < table().paths.size() ? &table().paths[spec_.columns[column]] : nullptr;
+}
+
+Expression Scan::with_fields_as_columns(const Expression& expression) const {
+  return rows::rewrite(expression, [&](const Expression& part) -> std::optional<Expression> {
+    const std::uint32_t number = number_of_field(table(), part, spec_.columns);
+    const auto found = std::ranges::lower_bound(spec_.columns, number);
+    if (found == spec_.columns.end() || *found != number) return std::nullopt;
+    return Expression::column(static_cast<std::uint32_t>(found - spec_.columns.begin()), part.type(), table().fields[number].name);
+  });
+}
+
+std::uint32_t number_of_field(const ScannedTable& table, const Expression& value, const ColumnList& numbers) {
+  rows::FieldPath backwards;
+  const Expression* row = &value;
+  for (; row->is_call("FIELD"); row = &row->argument(0))
+    backwards.push_back(static_cast<std::uint32_t>(row->argument(1).value().integer()));
+  if (backwards.empty() || !row->is_column() || numbers[row->index()] >= table.paths.size()) return kNoColumn;
+  rows::FieldPath path = table.paths[numbers[row->index()]];
+  path.insert(path.end(), backwards.rbegin(), backwards.rend());
+  const auto found = std::ranges::find(table.paths, path);
+  return found == table.paths.end() ? kNoColumn : static_cast<std::uint32_t>(found - table.paths.begin());
+}
+
+RelationPtr Scan::promising(const Expressions& conjuncts) const {
+  // Rows that are left out would not move the watermark, and other rows would be late.
+  const bool moves_watermark = table().watermark && spec_.timed && !table().punctual;
+  if (moves_watermark || !facts().appends()) return nullptr;
+  Spec spec = spec_;
+  spec.promised.clear();
+  for (const Expression& conjunct : conjuncts) {
+    Expression promise = rows::renumber(conjunct, spec_.columns);
+    if (restriction_of(promise, table())) spec.promised.push_back(std::move(promise));
+  }
+  return spec.promised.empty() ? nullptr : std::make_shared<Scan>(std::move(spec), place());
+}
+
+std::string Scan::identity() const {
+  std::string text = "scan " + table().identity + " " + identity_of(spec_.columns) + (spec_.as_upserts ? " upserts" : "");
+  for (const Expression& promise : spec_.promised) text += ";" + rows::identity_of(promise);
+  return text + (spec_.timed ? "" : " untimed");
+}
+
+Rebuilt Scan::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>&) const {
+  Spec spec = spec_;
+  spec.columns = renumbered(wanted, spec_.columns);
+  return {std::make_shared<Scan>(std::move(spec), place()), places_among(wanted, width())};
+}
+
+RelationPtr Scan::as_upserts(const ColumnList& key) const {
+  const ColumnList& own = table().table.connected.spec().primary_key;
+  if (facts().appends() || own.empty() || as_set(renumbered(key, spec_.columns)) != as_set(own)) return nullptr;
+  Spec spec = spec_;
+  spec.as_upserts = true;
+  return std::make_shared<Scan>(std::move(spec), place());
+}
+
+bool Scan::normalises() const { return table().reading.changes == RowChanges::Upserts && !spec_.as_upserts; }
+
+ColumnList Scan::paths_to_read() const {
+  ColumnList numbers = spec_.columns;
+  const ColumnList& key = table().table.connected.spec().primary_key;
+  if (normalises() || spec_.as_upserts) numbers.insert(numbers.end(), key.begin(), key.end());
+  if (table().watermark && spec_.timed) {
+    add_columns(numbers, table().watermark->time);
+    add_columns(numbers, table().watermark->value);
+  }
+  std::erase(numbers, table().paths.size());
+  return as_set(std::move(numbers));
+}
+
+Description Scan::describe() const {
+  const rows::TableSpec& described = table().table.connected.spec();
+  std::vector<std::string> names;
+  for (const rows::Field& field : table().fields) names.push_back(field.name);
+  if (table().watermark) names.push_back(table().watermark->name);
+  const auto listed = [&](const ColumnList& numbers) {
+    std::string list;
+    for (const std::uint32_t number : numbers) list += (list.empty() ? "" : ", ") + names[number];
+    return list;
+  };
+  Description description{"scan " + described.name + " (" + listed(paths_to_read()) + ")"};
+  if (!spec_.promised.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.promised), names);
+  if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
+  if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key)});
+  return description;
+}
+
+RowStream Scan::build(GraphBuilder& builder) const {
+  const rows::ConnectedTable& connected = table().table.connected;
+  ScannedStream read{{}, paths_to_read()};
+  rows::ReadPlan plan{.columns = {}, .type = scanned_type(table(), read.numbers)};
+  for (const std::uint32_t number : read.numbers) plan.columns.push_back(table().paths[number]);
+  for (const Expression& promise : spec_.promised) plan.restrictions.push_back(*restriction_of(promise, table()));
+  plan.as_upserts = spec_.as_upserts && table().reading.changes == RowChanges::Changes;
+  try {
+    GraphNode source = connected.source(plan);
+    source.name = connected.spec().name;
+    read.stream = builder.add(std::move(source), {}, plan.type);
+  } catch (const rows::TableError& error) {
+    table().table.fail(error, place());
+  }
+  ColumnList needed = spec_.columns;
+  const ColumnList& primary_key = connected.spec().primary_key;
+  if (normalises()) needed.insert(needed.end(), primary_key.begin(), primary_key.end());
+  if (table().watermark && spec_.timed) read = add_event_time(builder, table(), std::move(read), needed);
+  if (normalises()) {
+    read = select_numbers(builder, table(), read, as_set(std::move(needed)));
+    const ColumnList key = renumbered(primary_key, places_among(read.numbers, table().paths.size()));
+    read.stream = builder.add({.name = connected.spec().name + "/newest rows",
+                               .make = rows::changes_of_upserts(read.stream.type, {key, key}),
+                               .inputs = {dealt_by(read.stream, key)},
+                               .type = read.stream.type,
+                               .dealt_by = {key}});
+  }
+  return select_numbers(builder, table(), read, spec_.columns).stream;
+}
+
+bool is_unique_but_for_null(const Relation& relation, std::uint32_t column) {
+  std::optional<Expression> value = relation.column(column);
+  const Relation* below = &relation;
+  for (const Calc* calc = nullptr; value && (calc = dynamic_cast<const Calc*>(below)) != nullptr; below = &calc->input()) {
+    value = calc->below(*value);
+  }
+  const auto* scan = dynamic_cast<const Scan*>(below);
+  if (!value || scan == nullptr) return false;
+  const Expression stored = scan->with_fields_as_columns(rows::simplify(*value));
+  const rows::FieldPath* path = stored.is_column() ? scan->path_of(stored.index()) : nullptr;
+  return path != nullptr && std::ranges::count(scan->table().reading.unique, *path) > 0;
+}
+
+}  // namespace weir::sql

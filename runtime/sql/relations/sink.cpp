@@ -1,0 +1,112 @@
+#include <weir/sql/sink.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/newest_rows.hpp>
+#include <weir/rows/pass_rows.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+
+Sink::Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Place& place)
+    : Relation({input}, {}, place), table_(std::move(table)) {}
+
+bool Sink::keeps_final_rows() const { return table_->writing.only_final && !input().facts().appends(); }
+
+bool Sink::keeps_rows_by_key() const {
+  const Facts& known = input().facts();
+  if (known.changes != Changes::Retracts || table_->key.empty() || keeps_final_rows() || table_->writing.takes_any) return false;
+  return !known.is_unique(table_->key) || !known.keys_in_order;
+}
+
+std::optional<ColumnList> Sink::upsert_key() const {
+  const Facts& known = input().facts();
+  if (known.changes != Changes::Retracts || !known.keys_in_order || keeps_final_rows() || table_->drops_nulls) return std::nullopt;
+  if (table_->writing.takes_any) return known.unique_keys.empty() ? std::nullopt : std::optional(known.unique_keys.front());
+  if (table_->writing.takes != rows::RowChanges::Upserts) return std::nullopt;
+  // Where the table's key has more columns than the rows', an update may move a row to another key, and the old one must be deleted.
+  ColumnList key = as_set(table_->key);
+  std::erase_if(key, [&](std::uint32_t column) { return known.columns[column].constant; });
+  return std::ranges::count(known.unique_keys, key) > 0 ? std::optional(key) : std::nullopt;
+}
+
+std::string Sink::identity() const { return "sink " + std::to_string(reinterpret_cast<std::uintptr_t>(table_.get())); }
+
+Rebuilt Sink::rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const {
+  return {std::make_shared<Sink>(with_columns(inputs.front().relation, inputs.front().places), table_, place()), {}};
+}
+
+Description Sink::describe() const {
+  Description description{table_->prints ? "print" : "insert into " + name()};
+  if (keeps_final_rows()) description.states.push_back({"all rows that are not taken back", "until the input ends"});
+  if (keeps_rows_by_key()) description.states.push_back({"all rows that are not taken back, by " + input().text_of(table_->key)});
+  return description;
+}
+
+void Sink::check_changes() const {
+  const Facts& known = input().facts();
+  if (known.appends()) return;
+  if (table_->writing.only_final) {
+    if (known.bounded) return;
+    throw SqlError(place(), name() + " takes only the last rows of bounded input, but its rows change (" + known.why_changes +
+                                ") and their input has no end");
+  }
+  if (table_->writing.takes != rows::RowChanges::Appends || table_->writing.takes_any) return;
+  throw SqlError(place(), name() + " only appends, but its rows change (" + known.why_changes +
+                              "): group by a window, or set 'format' = 'debezium-json', or 'changes' = 'final' for the last rows of "
+                              "bounded input");
+}
+
+RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) const {
+  const bool signs = stream.type->has_signs();
+  rows::PassSpec spec{.output = rows::make_row_type(table_->fields, signs ? rows::RowType::Signs::Some : rows::RowType::Signs::None),
+                      .drops_nulls = table_->drops_nulls,
+                      .table = name()};
+  for (std::uint32_t column = 0; column < table_->fields.size(); ++column) {
+    if (!table_->fields[column].type.nullable) spec.required.push_back(column);
+  }
+  return builder.add(
+      {.name = "check", .make = rows::pass_rows(spec), .inputs = {forwarded(stream)}, .type = spec.output, .dealt_by = stream.dealt_by});
+}
+
+RowStream Sink::build(GraphBuilder& builder) const {
+  check_changes();
+  const Facts& known = input().facts();
+  const ColumnList& key = table_->key;
+  RowStream stream = in_its_type(builder, builder.stream_of(input()));
+  rows::WritePlan plan{.name = builder.next_name(name()), .type = stream.type};
+  const auto then = [&](const std::string& verb, const RowInput& in, OperatorFactory make) {
+    stream = builder.add({.name = verb, .make = std::move(make), .inputs = {in}, .type = plan.type, .dealt_by = {in.dealt_by}});
+  };
+  const bool takes_upserts = table_->writing.takes == rows::RowChanges::Upserts;
+  if (keeps_final_rows()) {
+    const RowInput in = grouped_by(stream, first_columns(input().width()));
+    plan.type = rows::make_row_type(table_->fields);
+    then("final rows", in, rows::final_rows(plan.type, in.dealt_by));
+  } else if (keeps_rows_by_key()) {
+    const RowInput in = grouped_by(stream, key);
+    then("rows by key", in, rows::upserts_of_changes(plan.type, {key, in.dealt_by}));
+    if (!takes_upserts) then("newest rows", grouped_by(stream, key), rows::changes_of_upserts(plan.type, {key, in.dealt_by}));
+    plan.changes = takes_upserts ? rows::RowChanges::Upserts : rows::RowChanges::Changes;
+    plan.key = key;
+  } else if (!known.appends()) {
+    plan.changes = known.changes == Changes::Upserts ? rows::RowChanges::Upserts : rows::RowChanges::Changes;
+    if (!key.empty() && known.is_unique(key)) plan.key = key;
+    else if (!known.unique_keys.empty()) plan.key = known.unique_keys.front();
+  }
+  GraphNode node;
+  try {
+    node = table_->table.connected.sink(plan);
+  } catch (const rows::TableError& error) {
+    table_->table.fail(error, place());
+  }
+  node.name = plan.name;
+  const bool changes = plan.changes != rows::RowChanges::Appends;
+  RowInput in = forwarded(stream);
+  if (node.parallelism != 1 && !key.empty() && !table_->writing.takes_any && (changes || takes_upserts)) in = grouped_by(stream, key);
+  else if (node.parallelism > 1 && changes && !plan.key.empty()) in = dealt_by(stream, plan.key);
+  return builder.add(std::move(node), {in}, nullptr);
+}
+
+}  // namespace weir::sql

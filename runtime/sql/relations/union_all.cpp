@@ -1,0 +1,71 @@
+#include <weir/sql/union_all.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/pass_rows.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+void keep_common_facts(Attribute& column, const Attribute& other) {
+  if (other.type.nullable) column.type = column.type.or_null();
+  if (column.time != other.time) column.time = TimeKind::None;
+  if (column.window != other.window) column.window.reset();
+  if (column.constant != other.constant) column.constant.reset();
+  if (!other.after_watermark_ms) column.after_watermark_ms.reset();
+  if (column.after_watermark_ms) column.after_watermark_ms = std::min(column.after_watermark_ms, other.after_watermark_ms);
+}
+
+Facts union_facts(const Relations& inputs) {
+  Facts facts{.columns = inputs.front()->columns(), .bounded = true, .punctual = true};
+  for (const RelationPtr& input : inputs) {
+    const Facts& known = input->facts();
+    for (std::size_t column = 0; column < facts.columns.size(); ++column) keep_common_facts(facts.columns[column], known.columns[column]);
+    if (facts.appends() && !known.appends()) {
+      facts.changes = Changes::Retracts;
+      facts.why_changes = known.why_changes;
+    }
+    facts.bounded = facts.bounded && known.bounded;
+    facts.punctual = facts.punctual && known.punctual;
+  }
+  return facts;
+}
+
+class UnionAll final : public Relation {
+ public:
+  UnionAll(const Relations& inputs, const Place& place) : Relation(inputs, union_facts(inputs), place) {}
+
+  std::string identity() const override { return "union all"; }
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override { return {inputs().size(), wanted}; }
+
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override {
+    Relations narrow;
+    for (const Rebuilt& input : inputs) narrow.push_back(with_columns(input.relation, renumbered(wanted, input.places)));
+    return {std::make_shared<UnionAll>(narrow, place()), places_among(wanted, width())};
+  }
+
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
+    std::vector<InputFilter> filters;
+    for (std::size_t i = 0; i < inputs().size(); ++i) filters.push_back({i, conjunct});
+    return filters;
+  }
+
+  Description describe() const override { return {"union all"}; }
+
+  RowStream build(GraphBuilder& builder) const override {
+    std::vector<RowInput> streams;
+    for (const RelationPtr& input : inputs()) streams.push_back(forwarded(builder.stream_of(*input)));
+    const rows::RowTypePtr type = row_type();
+    return builder.add({.name = "union", .make = rows::pass_rows({.output = type}), .inputs = std::move(streams), .type = type});
+  }
+};
+
+}  // namespace
+
+RelationPtr union_all(Relations inputs, const Place& place) {
+  return inputs.size() == 1 ? std::move(inputs.front()) : std::make_shared<UnionAll>(inputs, place);
+}
+
+}  // namespace weir::sql

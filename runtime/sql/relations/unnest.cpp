@@ -1,0 +1,96 @@
+#include <weir/sql/unnest.hpp>
+
+#include <weir/rows/unnest_rows.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+Facts unnest_facts(const Relation& input, const rows::UnnestSpec& spec) {
+  Facts facts = input.facts();
+  facts.columns.clear();
+  for (const std::uint32_t column : spec.kept) facts.columns.push_back(input.columns()[column]);
+  const std::string& origin = input.columns()[spec.list].origin;
+  const rows::Fields fields = rows::element_fields(spec.list_type);
+  for (const std::uint32_t part : spec.parts) {
+    const rows::Field& field = fields[part];
+    facts.columns.push_back({field.name, field.type, origin + (field.name.empty() ? "[]" : "[]." + field.name)});
+  }
+  facts.unique_keys = spec.ordinal ? surviving_keys(facts.unique_keys, places_among(spec.kept, input.width())) : std::vector<ColumnList>();
+  for (ColumnList& key : facts.unique_keys) key.push_back(static_cast<std::uint32_t>(facts.columns.size()));
+  if (spec.ordinal) facts.columns.push_back({"ORDINALITY", rows::DataType::of(rows::TypeId::Int).not_null(), "place in " + origin});
+  for (std::size_t column = spec.kept.size(); spec.keeps_empty && column < facts.columns.size(); ++column) {
+    facts.columns[column] = facts.columns[column].or_null();
+  }
+  return facts;
+}
+
+class Unnest final : public Relation {
+ public:
+  Unnest(const RelationPtr& input, rows::UnnestSpec spec, const Place& place)
+      : Relation({input}, unnest_facts(*input, spec), place), spec_(std::move(spec)) {}
+
+  std::string identity() const override {
+    return "unnest " + std::to_string(spec_.list) + ";" + identity_of(spec_.kept) + ";" + identity_of(spec_.parts) +
+           (spec_.ordinal ? " ordinal" : "") + (spec_.keeps_empty ? " left" : "");
+  }
+
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override {
+    ColumnList needed{spec_.list};
+    for (const std::uint32_t column : wanted) {
+      if (column < spec_.kept.size()) needed.push_back(spec_.kept[column]);
+    }
+    return {needed};
+  }
+
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override {
+    const ColumnList& places = inputs.front().places;
+    rows::UnnestSpec spec{.list = places[spec_.list], .list_type = spec_.list_type, .keeps_empty = spec_.keeps_empty};
+    for (const std::uint32_t column : wanted) {
+      if (column < spec_.kept.size()) spec.kept.push_back(places[spec_.kept[column]]);
+      else if (column < spec_.kept.size() + spec_.parts.size()) spec.parts.push_back(spec_.parts[column - spec_.kept.size()]);
+      else spec.ordinal = true;
+    }
+    return {std::make_shared<Unnest>(inputs.front().relation, std::move(spec), place()), places_among(wanted, width())};
+  }
+
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
+    const ColumnList named = rows::columns_of(conjunct);
+    // What may fail must not meet the rows whose lists are empty.
+    if ((!named.empty() && named.back() >= spec_.kept.size()) || (conjunct.is_guarded() && !spec_.keeps_empty)) return {};
+    return {{0, rows::renumber(conjunct, spec_.kept)}};
+  }
+
+  Description describe() const override {
+    return {(spec_.keeps_empty ? "left unnest " : "unnest ") + input().columns()[spec_.list].origin};
+  }
+
+  RowStream build(GraphBuilder& builder) const override {
+    const RowStream in = builder.stream_of(input());
+    rows::UnnestSpec spec = spec_;
+    spec.output = row_type();
+    return builder.add({.name = "unnest",
+                        .make = rows::unnest_rows(spec),
+                        .inputs = {forwarded(in)},
+                        .type = spec.output,
+                        .dealt_by = surviving_keys(in.dealt_by, places_among(spec_.kept, input().width()))});
+  }
+
+ private:
+  rows::UnnestSpec spec_;  // without its output
+};
+
+}  // namespace
+
+RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const Place& place) {
+  const rows::DataType& type = input->columns()[clause.list].type;
+  const rows::UnnestSpec spec{.list = clause.list,
+                              .list_type = type,
+                              .kept = first_columns(input->width()),
+                              .parts = first_columns(rows::element_fields(type).size()),
+                              .ordinal = clause.ordinal,
+                              .keeps_empty = clause.keeps_empty};
+  return std::make_shared<Unnest>(input, spec, place);
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,17 @@
+// UNNEST: each row once for each element of one of its columns.
+#pragma once
+
+#include <weir/sql/relation.hpp>
+
+namespace weir::sql {
+
+struct UnnestClause {
+  std::uint32_t list = 0;    // a column that is an ARRAY, a MAP or a MULTISET
+  bool ordinal = false;      // WITH ORDINALITY
+  bool keeps_empty = false;  // LEFT JOIN
+};
+
+/// The input's columns, then rows::element_fields(), then the ordinal.
+RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const Place& place);
+
+}  // namespace weir::sql

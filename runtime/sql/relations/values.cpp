@@ -1,0 +1,66 @@
+#include <weir/sql/values.hpp>
+
+#include <weir/rows/listed_rows.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+Facts values_facts(const rows::Fields& fields, std::size_t rows) {
+  Facts facts{.columns = {}, .bounded = true, .punctual = true};
+  for (const rows::Field& field : fields) facts.columns.push_back({field.name, field.type});
+  if (rows <= 1) facts.unique_keys.emplace_back();
+  return facts;
+}
+
+class Values final : public Relation {
+ public:
+  Values(const rows::Fields& fields, std::vector<Expressions> rows, const Place& place)
+      : Relation({}, values_facts(fields, rows.size()), place), rows_(std::move(rows)) {}
+
+  std::string identity() const override {
+    std::string text = "values";
+    for (const Attribute& column : columns()) text += " " + rows::to_text(column.type);
+    for (const Expressions& row : rows_) {
+      text += ";";
+      for (const Expression& value : row) text += rows::identity_of(value) + ",";
+    }
+    return text;
+  }
+
+  std::vector<ColumnList> needs(const ColumnList&) const override { return {}; }
+
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>&) const override {
+    rows::Fields kept;
+    std::vector<Expressions> narrow(rows_.size());
+    for (const std::uint32_t column : wanted) {
+      kept.push_back({columns()[column].name, columns()[column].type});
+      for (std::size_t row = 0; row < rows_.size(); ++row) narrow[row].push_back(rows_[row][column]);
+    }
+    return {listed_values(kept, std::move(narrow), place()), places_among(wanted, width())};
+  }
+
+  Description describe() const override {
+    return {rows_.size() == 1 ? "values, 1 row" : "values, " + std::to_string(rows_.size()) + " rows"};
+  }
+
+  RowStream build(GraphBuilder& builder) const override {
+    const rows::RowTypePtr type = row_type();
+    GraphNode node = rows::listed_rows(rows_, type);
+    node.name = builder.state_name("values");
+    return builder.add(std::move(node), {}, type);
+  }
+
+ private:
+  std::vector<Expressions> rows_;
+};
+
+}  // namespace
+
+RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> rows, const Place& place) {
+  return std::make_shared<Values>(fields, std::move(rows), place);
+}
+
+RelationPtr one_row(const Place& place) { return listed_values({}, std::vector<Expressions>(1), place); }
+
+}  // namespace weir::sql
