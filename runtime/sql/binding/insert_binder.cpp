@@ -131,9 +131,12 @@ class InsertBinder {
   }
 
   Expression converted(const Expression& value, const rows::DataType& type, const Place& place) const {
-    const bool has_length = type.is_text() || type.id == TypeId::Bytes;
-    const bool is_alike = value.type().is_text() ? type.is_text() : value.type().id == type.id;
-    if (is_alike && has_length && !binder_.settings().trim_and_pad) return value;
+    const bool has_length = (type.is_text() || type.id == TypeId::Bytes) && type.precision != rows::kAnyLength;
+    if (has_length && binder_.settings().trim_and_pad && rows::keeps_entries(value.type(), type)) {
+      // A source may give a longer value than its type says.
+      const Expression any = value.with_type(rows::DataType::of(type.is_text() ? TypeId::VarChar : TypeId::Bytes));
+      return bind_cast(any, type, place, binder_.context());
+    }
     return rows::keeps_entries(value.type(), type) ? value : bind_cast(value, type, place, binder_.context());
   }
 
@@ -153,7 +156,7 @@ std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBi
   const CatalogEntryPtr entry = context.catalog->table(insert.name, context.database);
   if (entry->kind != CatalogEntry::Kind::Table) throw SqlError(place, entry->short_name() + " is a view, and cannot be written");
   if (insert.overwrite) throw SqlError(insert.place, "Weir has no INSERT OVERWRITE; a run adds to what a table has");
-  const auto table = written_table(named.open({entry, insert.hints, place}, binder.settings(), context), binder.settings(), place);
+  const auto table = written_table(named.open({entry, insert.hints, place}, context), binder.settings(), place);
   return std::make_shared<Sink>(InsertBinder(insert, binder, *table).bind(), table, place);
 }
 

@@ -1,6 +1,7 @@
 #include <weir/sql/named_relations.hpp>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/calc.hpp>
@@ -145,7 +146,7 @@ rows::TableSpec describe_table(const CatalogEntry& table, const rows::Session& s
   return spec;
 }
 
-OpenTable NamedRelations::open(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) const {
+OpenTable NamedRelations::open(const Use& use, const ExpressionContext& context) const {
   std::vector<syntax::Option> options = use.table->table.options;
   for (const syntax::Hint& hint : use.hints) {
     if (hint.name.text != "OPTIONS") throw SqlError(hint.name.place, "the only hint that a table takes is OPTIONS, not " + hint.name.text);
@@ -153,7 +154,6 @@ OpenTable NamedRelations::open(const Use& use, const ScriptSettings& settings, c
   }
   rows::TableSpec spec = describe_table(*use.table, context.session);
   for (const syntax::Option& option : options) spec.options.set(option.key.text, option.value.text);
-  (void)settings;
   try {
     rows::ConnectedTable connected(std::move(spec), connectors_);
     for (const rows::OptionNotice& notice : connected.notices()) {
@@ -169,7 +169,7 @@ OpenTable NamedRelations::open(const Use& use, const ScriptSettings& settings, c
 
 RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) {
   if (use.hints.empty() && known_.contains(use.table)) return known_.at(use.table);
-  const auto table = std::make_shared<ScannedTable>(ScannedTable{open(use, settings, context), {}});
+  const auto table = std::make_shared<ScannedTable>(ScannedTable{open(use, context), {}});
   try {
     table->reading = table->table.connected.reading();
   } catch (const rows::TableError& error) {
@@ -179,6 +179,9 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     throw SqlError(use.place, use.table->short_name() + " has no end, and 'execution.runtime-mode' = 'batch' needs one");
   }
   if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;
+  if (const auto pace = settings.given.find("weir.source.rows-per-second"); pace != settings.given.end()) {
+    table->rows_per_second = std::strtod(pace->second.c_str(), nullptr);
+  }
   TableColumns columns = bind_table_columns(*use.table, add_stored_columns(*table, use.place, context), context);
   std::vector<std::string> names;
   for (const syntax::Column& column : use.table->table.columns) names.push_back(column.name.text);
@@ -192,7 +195,9 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     };
     Expression& time = columns.values[*columns.time];
     table->watermark = {names[*columns.time], of_paths(time), of_paths(columns.watermark)};
-    table->punctual = settings.no_late_rows || (ascends(table->watermark->time, *table) && stays_behind(*table->watermark));
+    if (settings.batch) table->watermark->value = rows::null_of(columns.watermark.type());  // time moves when the input ends
+    table->punctual =
+        settings.batch || settings.no_late_rows || (ascends(table->watermark->time, *table) && stays_behind(*table->watermark));
     time = table->watermark->time;
     if (!time.is_column()) {
       numbers.push_back(static_cast<std::uint32_t>(table->paths.size()));

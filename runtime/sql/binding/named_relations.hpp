@@ -34,7 +34,7 @@ class NamedRelations {
     const std::vector<syntax::Hint>& hints;
     Place place;
   };
-  OpenTable open(const Use& use, const ScriptSettings& settings, const ExpressionContext& context) const;
+  OpenTable open(const Use& use, const ExpressionContext& context) const;
   /// A Calc with the table's columns over a Scan.
   RelationPtr table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context);
 

@@ -75,7 +75,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
   const bool fusable = inputs.size() == 1 && !node.starts_task && node.fusable;
   for (std::uint32_t number = 0; number < inputs.size(); ++number) {
     const RowInput& input = inputs[number];
-    const auto channel = input.kind == RowInput::Kind::Broadcast ? InputChannel::Kind::Copies : InputChannel::Kind::Ordinary;
+    const auto channel = input.kind == RowInput::Kind::Broadcast ? InputChannel::Kind::Table : InputChannel::Kind::Ordinary;
     graph_.edges.push_back(
         {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
   }

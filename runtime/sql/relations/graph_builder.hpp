@@ -43,6 +43,7 @@ RowInput dealt_by(RowStream stream, ColumnList columns);
 RowInput grouped_by(RowStream stream, const ColumnList& keys);
 /// The operator has one task, and so have those that follow it without an exchange.
 RowInput to_one_task(RowStream stream);
+/// Every task gets all rows, as a table to look rows up in: their event time means nothing to the operator.
 RowInput broadcast(RowStream stream);
 
 struct NewOperator {

@@ -236,6 +236,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   for (const std::uint32_t number : read.numbers) plan.columns.push_back(table().paths[number]);
   for (const Expression& promise : spec_.promised) plan.restrictions.push_back(*restriction_of(promise, table()));
   plan.as_upserts = spec_.as_upserts && table().reading.changes == RowChanges::Changes;
+  plan.rows_per_second = table().rows_per_second;
   try {
     GraphNode source = connected.source(plan);
     source.name = connected.spec().name;

@@ -43,6 +43,7 @@ struct ScannedTable {
   rows::Fields fields = {};                 // for each of those, as it is read
   std::optional<Watermark> watermark = {};
   bool punctual = false;
+  double rows_per_second = 0;  // as in a ReadPlan
   std::string identity = {};
 };
 
