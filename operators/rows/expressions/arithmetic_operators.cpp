@@ -219,6 +219,12 @@ Expression bind_decimal_arithmetic(Call& call, char sign) {
   return checked_arithmetic(call, std::move(type));
 }
 
+Expression bind_plain_arithmetic(Call& call, const DataType& type) {
+  for (Expression& operand : call.arguments()) operand = with_entries_of(operand, type, call.session());
+  const bool may_fail = call.function().name == "/" || call.function().name == "%" || call.session().overflow_fails;
+  return type.is_integer() && may_fail ? checked_arithmetic(call, type) : free_arithmetic(call, type);
+}
+
 Expression bind_sign(Call& call) {
   const DataType& type = call.count(1, 1).type(0);
   if (!type.is_number() && !type.is_interval() && type.id != TypeId::Null) throw CallError(name_of(type) + " can have no sign", 0);
@@ -237,12 +243,10 @@ Expression bind_arithmetic(Call& call) {
     }
   }
   if (!call.type(0).is_number() || !call.type(1).is_number()) return bind_time_arithmetic(call);
-  if (common_type(call.type(0), call.type(1))->id == TypeId::Decimal) return bind_decimal_arithmetic(call, sign);
+  const DataType type = *common_type(call.type(0), call.type(1));
   const DataType divisor = call.type(1);
-  const DataType type = call.unify();
-  if (type.is_real() || (sign != '/' && sign != '%' && !call.session().overflow_fails)) return free_arithmetic(call, type);
-  const Expression result = checked_arithmetic(call, type);
-  return sign == '%' ? cast_to(result, divisor, {}) : result;
+  const Expression result = type.id == TypeId::Decimal ? bind_decimal_arithmetic(call, sign) : bind_plain_arithmetic(call, type);
+  return sign == '%' && type.is_exact() && result.type().scale == 0 ? cast_to(result, divisor, {}) : result;
 }
 
 }  // namespace

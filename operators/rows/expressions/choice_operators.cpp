@@ -153,6 +153,13 @@ Expression bind_coalesce(Call& call) {
   return Expression::call(*find_function("COALESCE"), std::move(parts), std::move(type));
 }
 
+/// Of two times, the first gives the type.
+Expression bind_if(Call& call) {
+  const DataType type = call.count(3, 3).type(1);
+  if ((type.is_timestamp() && call.type(2).is_timestamp()) || (type.id == TypeId::Time && call.type(2).id == type.id)) call.cast(2, type);
+  return bind_case(call);
+}
+
 Expression bind_nullif(Call& call) {
   call.count(2, 2);
   return if_else(equals(call[0], call[1], call.session()), null_of(call.type(0)), call[0], call.session());
@@ -162,7 +169,7 @@ constexpr std::array<Function, 6> kChoiceOperators = {{
     {.name = "CASE", .bind = &bind_case, .kernel = &choice_kernel, .nulls = Function::Nulls::Seen, .cost = Function::Cost::Cheap},
     {.name = "COALESCE", .bind = &bind_coalesce, .kernel = &choice_kernel, .nulls = Function::Nulls::Seen, .cost = Function::Cost::Cheap},
     {.name = "CASE OF", .bind = &bind_case_of},
-    {.name = "IF", .bind = [](Call& call) { return bind_case(call.count(3, 3)); }},
+    {.name = "IF", .bind = &bind_if},
     {.name = "IFNULL", .bind = &bind_coalesce},
     {.name = "NULLIF", .bind = &bind_nullif},
 }};

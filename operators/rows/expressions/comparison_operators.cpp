@@ -14,6 +14,10 @@ namespace {
 
 bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type);
 
+bool same_elements(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type) {
+  return !a.is_null(a_row) && same_entries(a, a_row, b, b_row, type);
+}
+
 /// Maps are equal in any order.
 bool same_maps(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type) {
   const auto by_key = [](const Vector& maps, std::size_t row) {
@@ -23,11 +27,13 @@ bool same_maps(const Vector& a, std::size_t a_row, const Vector& b, std::size_t 
     std::ranges::sort(order, [&](std::uint32_t x, std::uint32_t y) { return compare(keys, x, keys, y) < 0; });
     return order;
   };
-  return std::ranges::equal(by_key(a, a_row), by_key(b, b_row),
-                            [&](std::uint32_t x, std::uint32_t y) { return same_entries(a.child(), x, b.child(), y, type.element()); });
+  return std::ranges::equal(by_key(a, a_row), by_key(b, b_row), [&](std::uint32_t x, std::uint32_t y) {
+    return same_entries(a.child().child(0), x, b.child().child(0), y, type.key()) &&
+           same_elements(a.child().child(1), x, b.child().child(1), y, type.value());
+  });
 }
 
-/// Within rows, arrays and maps NULL equals NULL.
+/// As fields of rows NULL equals NULL; as elements of arrays and values of maps it does not.
 bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type) {
   if (!type.is_nested() || a.is_null(a_row) || b.is_null(b_row)) return compare(a, a_row, b, b_row) == 0;
   if (type.id == TypeId::Row) {
@@ -40,7 +46,7 @@ bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size
   if (size != b.end_of(b_row) - b.begin_of(b_row)) return false;
   if (type.id != TypeId::Array) return same_maps(a, a_row, b, b_row, type);
   for (std::uint32_t i = 0; i < size; ++i) {
-    if (!same_entries(a.child(), a.begin_of(a_row) + i, b.child(), b.begin_of(b_row) + i, type.element())) return false;
+    if (!same_elements(a.child(), a.begin_of(a_row) + i, b.child(), b.begin_of(b_row) + i, type.element())) return false;
   }
   return true;
 }
@@ -165,42 +171,26 @@ Expression as_compared(const Expression& value, const DataType& type, const Sess
   return may_not_fit ? rescaled_for_comparison(value, type.scale) : with_entries_of(value, type, session);
 }
 
-/// Both sides with one storage and scale.
-Expressions comparable_sides(const Expression& a, const Expression& b, const Session& session) {
+/// Both sides with one storage and scale. For = and <> Flink casts both to their common type, even where that rounds one; the other
+/// comparisons lose nothing.
+Expressions comparable_sides(const Call& call) {
+  const Expression& a = call[0];
+  const Expression& b = call[1];
   if (auto constant = as_constant_of(b, a.type())) return {a, std::move(*constant)};
   if (auto constant = as_constant_of(a, b.type())) return {std::move(*constant), b};
-  const auto type = comparison_type(a.type(), b.type());
+  auto type = comparison_type(a.type(), b.type());
   if (!type) throw CallError(name_of(a.type()) + " cannot be compared with " + name_of(b.type()));
-  return {as_compared(a, *type, session), as_compared(b, *type, session)};
-}
-
-/// (a, b) = (c, d) is a = c AND b = d, and (a, b) < (c, d) is a < c OR (a = c AND b < d).
-Expression compare_written_rows(std::string_view name, const Expressions& a, const Expressions& b, const Session& session) {
-  if (name == "=" || name == "<>") {
-    Expressions parts;
-    for (std::size_t i = 0; i < a.size(); ++i) parts.push_back(make_call(name, {a[i], b[i]}, session));
-    return name == "=" ? all_of(std::move(parts)) : any_of(std::move(parts));
+  if (call.function().name != "=" && call.function().name != "<>") {
+    const auto either_is = [&](TypeId id) { return a.type().id == id || b.type().id == id; };
+    if (type->id == TypeId::Decimal) type->scale = std::max(a.type().scale, b.type().scale);
+    if (either_is(TypeId::Double)) type->id = TypeId::Double;
+    if (either_is(TypeId::TimestampLtz)) type->id = TypeId::TimestampLtz;
   }
-  Expression rest = make_call(name, {a.back(), b.back()}, session);
-  for (std::size_t i = a.size() - 1; i-- > 0;) {
-    rest = any_of({make_call(name.substr(0, 1), {a[i], b[i]}, session), all_of({equals(a[i], b[i], session), rest})});
-  }
-  return rest;
-}
-
-Expressions written_fields(const Expression& row) {
-  Expressions fields;
-  if (row.type().id != TypeId::Row || !(row.is_call("ROW") || (row.is_constant() && !row.is_null()))) return fields;
-  for (std::size_t i = 0; i < row.type().fields.size(); ++i) fields.push_back(field_of(row, i));
-  return fields;
+  return {as_compared(a, *type, call.session()), as_compared(b, *type, call.session())};
 }
 
 Expression bind_comparison(Call& call) {
-  call.count(2, 2);
-  const Expressions a = written_fields(call[0]);
-  const Expressions b = written_fields(call[1]);
-  if (!a.empty() && a.size() == b.size()) return compare_written_rows(call.function().name, a, b, call.session());
-  Expressions sides = comparable_sides(call[0], call[1], call.session());
+  Expressions sides = comparable_sides(call.count(2, 2));
   const bool orders = call.function().name != "=" && call.function().name != "<>";
   const TypeId type = sides[0].type().id;
   if (orders && (type == TypeId::Map || type == TypeId::Multiset)) call.refuse(name_of(sides[0].type()) + " has no order");
@@ -209,8 +199,7 @@ Expression bind_comparison(Call& call) {
 }
 
 Expression bind_distinct(Call& call) {
-  call.count(2, 2);
-  return Expression::call(call.function(), comparable_sides(call[0], call[1], call.session()), DataType::of(TypeId::Boolean).not_null());
+  return Expression::call(call.function(), comparable_sides(call.count(2, 2)), DataType::of(TypeId::Boolean).not_null());
 }
 
 Expression bind_between(Call& call) {
@@ -222,6 +211,16 @@ Expression bind_between(Call& call) {
   return any_of({between(call[1], call[2]), between(call[2], call[1])});
 }
 
+/// Rows are compared field by field, and a number with a FLOAT as a FLOAT.
+Expression equals_item(const Expression& value, const Expression& item, const Session& session) {
+  if (value.type().is_real() && item.type().is_number()) return equals(value, cast_to(item, value.type(), session));
+  if (value.type().id != TypeId::Row || item.type().id != TypeId::Row) return equals(value, item, session);
+  Expressions fields;
+  for (std::size_t i = 0; i < value.type().fields.size(); ++i)
+    fields.push_back(equals_item(field_of(value, i), field_of(item, i), session));
+  return all_of(std::move(fields));
+}
+
 /// Constants that are compared with the same value go into one list; the others are tried with =.
 Expression bind_in(Call& call) {
   call.count(2, Expression::kLargest);
@@ -231,7 +230,7 @@ Expression bind_in(Call& call) {
     if (!comparison_type(call.type(0), call.type(i))) {
       throw CallError(name_of(call.type(0)) + " cannot be compared with " + name_of(call.type(i)), i);
     }
-    Expression equal = equals(call[0], call[i], call.session());
+    Expression equal = equals_item(call[0], call[i], call.session());
     const DataType* const type = equal.is_call("=") && equal.argument(1).is_constant() ? &equal.argument(0).type() : nullptr;
     if (type == nullptr || type->is_nested() || type->is_real() || type->storage() == Storage::Bool) {
       alternatives.push_back(std::move(equal));

@@ -63,6 +63,14 @@ std::string_view without_blank_ends(std::string_view text) {
   return text.substr(0, text.find_last_not_of(kBlanks) + 1);
 }
 
+/// By the digits that Java writes for the number.
+Result<Int128> units_of_real(double real, DecimalType digits) {
+  if (std::abs(real) < 0x1p53) return decimal_from_double(real, digits, Rounding::HalfAwayFromZero);
+  std::string text;
+  append_real(text, real);
+  return parse_decimal(text, digits, Rounding::HalfAwayFromZero);
+}
+
 bool has_room_for(const DataType& exact, const DataType& decimal) {
   const int carry = decimal.scale < exact.scale ? 1 : 0;  // of rounding
   return as_decimal(exact).precision - exact.scale + carry <= decimal.precision - decimal.scale;
@@ -96,9 +104,14 @@ Vector Conversion::convert(const Vector& in, const std::uint8_t* skipped) {
   if (from_.is_text()) return from_texts(in);
   if (to_.is_nested()) return to_nested(in);
   if (to_.id == TypeId::Boolean) {
-    return with_exact_entries(in.storage(), [&]<class In>(std::type_identity<In>) {
+    return with_number_entries(in.storage(), [&]<class In>(std::type_identity<In>) {
       return map_entries<std::uint8_t, In>(in, [](In value) { return value != 0; });
     });
+  }
+  if (to_.is_interval()) {
+    Vector lengths(to_);
+    for (std::size_t row = 0; row < in.size(); ++row) lengths.push_integer(in.integer(row));
+    return lengths;
   }
   if (!to_.is_number()) return to_times(in);
   const auto to_numbers = [&](const Vector& numbers) {
@@ -170,8 +183,8 @@ Vector Conversion::to_decimals(const Vector& in) {
       continue;
     }
     const double real = !from_.is_real() ? 0 : from_.id == TypeId::Float ? in.values<float>()[row] : in.values<double>()[row];
-    const auto units = from_.is_real() ? decimal_from_double(real, digits, Rounding::HalfAwayFromZero)
-                                       : rescale({in.integer(row), from_.scale}, digits, Rounding::HalfAwayFromZero);
+    const auto units =
+        from_.is_real() ? units_of_real(real, digits) : rescale({in.integer(row), from_.scale}, digits, Rounding::HalfAwayFromZero);
     if (units) out[row] = *units;
     else if (std::isfinite(real)) overflow(result, row);
     else faults_.push_back(static_cast<std::uint32_t>(row));

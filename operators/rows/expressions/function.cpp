@@ -95,7 +95,7 @@ DataType Call::unify(std::size_t first) {
   count(first + 1, Expression::kLargest);
   DataType common = type(first);
   for (std::size_t i = first + 1; i < size(); ++i) {
-    auto wider = common_type(common, type(i));
+    auto wider = merged_type(common, type(i));
     if (!wider) {
       throw CallError(
           std::string(function_->name) + " needs values of a common type, but has " + name_of(common) + " and " + name_of(type(i)), i);

@@ -44,7 +44,7 @@ class Call {
   Call& take(std::size_t index, TypeId type);
   /// Casts an argument as CAST does.
   Call& cast(std::size_t index, const DataType& type);
-  /// Casts the arguments from `first` on to their common_type(), and returns it.
+  /// Casts the arguments from `first` on to their merged_type(), and returns it.
   DataType unify(std::size_t first = 0);
   /// The characters of an argument that must be a constant text, or a keyword.
   std::string_view word(std::size_t index) const;

@@ -73,12 +73,11 @@ Expression bind_connective(Call& call) {
   return plain_call(call.function(), std::move(parts), DataType::of(TypeId::Boolean));
 }
 
-/// The comparison that is FALSE where this one is TRUE; empty for other calls, and where NaN makes both FALSE.
+/// The comparison that is FALSE where this one is TRUE; empty for other calls. Flink turns comparisons round although NaN makes both FALSE.
 std::string_view opposite_comparison(const Expression& condition) {
-  if (condition.is_call("=")) return "<>";
-  if (condition.is_call("<>")) return "=";
-  if (!condition.is_call() || condition.arguments().size() != 2 || condition.argument(0).type().is_real()) return {};
+  if (!condition.is_call()) return {};
   const std::string_view name = condition.name();
+  if (name == "=" || name == "<>") return name == "=" ? "<>" : "=";
   return name == "<" ? ">=" : name == "<=" ? ">" : name == ">" ? "<=" : name == ">=" ? "<" : "";
 }
 

@@ -1,6 +1,6 @@
 // ROW, ARRAY and MAP are built and taken apart. Arrays count from 1, and what is not there is NULL.
-#include <algorithm>
 #include <array>
+#include <unordered_map>
 #include <utility>
 
 #include <weir/rows/calls.hpp>
@@ -16,50 +16,30 @@ Vector build_rows(const Operands& in) {
   return Vector::rows_of(std::move(fields), in.size());
 }
 
-/// The operands from `first` on, each `step`th, one after the other: so row r of the nth is entry n * in.size() + r.
-Vector stacked_operands(const Operands& in, std::size_t first, std::size_t step) {
-  Vector all = in[first].vector().empty_copy();
-  for (std::size_t i = first; i < in.count(); i += step) all.append(*in.expanded(i));
-  return all;
-}
-
-Vector build_arrays(const Operands& in) {
-  RowNumbers elements;
-  std::vector<std::uint32_t> ends;
+/// The operands from `first` on, each `step`th, row by row.
+VectorPtr interleaved_operands(const Operands& in, std::size_t first, std::size_t step) {
+  Vector stacked = in[first].vector().empty_copy();
+  for (std::size_t i = first; i < in.count(); i += step) stacked.append(*in.expanded(i));
+  RowNumbers order;
+  order.reserve(stacked.size());
   for (std::size_t row = 0; row < in.size(); ++row) {
-    for (std::size_t i = 0; i < in.count(); ++i) elements.push_back(static_cast<std::uint32_t>(i * in.size() + row));
-    ends.push_back(static_cast<std::uint32_t>(elements.size()));
+    for (std::size_t entry = row; entry < stacked.size(); entry += in.size()) order.push_back(static_cast<std::uint32_t>(entry));
   }
-  return Vector::lists_of(gather(stacked_operands(in, 0, 1), elements), ends);
+  return gather(stacked, order);
 }
 
-/// A key that comes again keeps its place and gets the later value.
+Vector lists_of_one_length(VectorPtr elements, std::size_t count) {
+  std::vector<std::uint32_t> ends(count);
+  const std::size_t length = elements->size() / count;
+  for (std::size_t row = 0; row < count; ++row) ends[row] = static_cast<std::uint32_t>((row + 1) * length);
+  return Vector::lists_of(std::move(elements), ends);
+}
+
+Vector build_arrays(const Operands& in) { return lists_of_one_length(interleaved_operands(in, 0, 1), in.size()); }
+
 Vector build_maps(const Operands& in) {
-  const Vector keys = stacked_operands(in, 0, 2);
-  const auto key_order = [&](std::uint32_t a, std::uint32_t b) { return compare(keys, a, keys, b); };
-  RowNumbers key_rows;
-  RowNumbers value_rows;
-  RowNumbers by_key;
-  RowNumbers value_of_key(in.count() / 2);
-  std::vector<std::uint32_t> ends;
-  for (std::size_t row = 0; row < in.size(); ++row) {
-    by_key.clear();
-    for (std::size_t entry = row; entry < keys.size(); entry += in.size()) by_key.push_back(static_cast<std::uint32_t>(entry));
-    std::ranges::sort(by_key, [&](std::uint32_t a, std::uint32_t b) { return key_order(a, b) < (a < b ? 1 : 0); });
-    std::ranges::fill(value_of_key, kNoRow);
-    for (std::size_t i = 0, first = 0; i < by_key.size(); ++i) {
-      if (i > 0 && key_order(by_key[first], by_key[i]) != 0) first = i;
-      value_of_key[by_key[first] / in.size()] = by_key[i];
-    }
-    for (std::size_t key = 0; key < value_of_key.size(); ++key) {
-      if (value_of_key[key] == kNoRow) continue;
-      key_rows.push_back(static_cast<std::uint32_t>(key * in.size() + row));
-      value_rows.push_back(value_of_key[key]);
-    }
-    ends.push_back(static_cast<std::uint32_t>(key_rows.size()));
-  }
-  Vectors entries = {gather(keys, key_rows), gather(stacked_operands(in, 1, 2), value_rows)};
-  return Vector::lists_of(share(Vector::rows_of(std::move(entries), key_rows.size())), ends);
+  Vector entries = Vector::rows_of({interleaved_operands(in, 0, 2), interleaved_operands(in, 1, 2)}, in.size() * in.count() / 2);
+  return lists_of_one_length(share(std::move(entries)), in.size());
 }
 
 Vector entries_at(const Vector& vector, const RowNumbers& rows) {
@@ -117,25 +97,39 @@ Expression bind_row(Call& call) {
   return Expression::call(call.function(), call.arguments(), DataType::row(std::move(fields)).not_null());
 }
 
+/// Casts the arguments from `first` on, each `step`th, to their common type, and returns that.
+DataType unify_parts(Call& call, std::size_t first, std::size_t step, std::string_view parts) {
+  DataType type = call.type(first);
+  for (std::size_t i = first + step; i < call.size(); i += step) {
+    auto common = common_type(type, call.type(i));
+    if (!common) throw CallError(std::string(parts) + " need a common type, but are " + name_of(type) + " and " + name_of(call.type(i)), i);
+    type = std::move(*common);
+  }
+  for (std::size_t i = first; i < call.size(); i += step) {
+    call.arguments()[i] = with_entries_of(call[i], type, call.session());
+    type.nullable = type.nullable || call.type(i).nullable;
+  }
+  return type;
+}
+
 Expression bind_array(Call& call) {
-  const DataType element = call.unify();
+  const DataType element = unify_parts(call.count(1, Expression::kLargest), 0, 1, "the elements of an ARRAY");
   return Expression::call(call.function(), call.arguments(), DataType::array(element).not_null());
 }
 
+/// A key that is written again keeps its place and gets the later value. Keys that only happen to be equal both stay, as in Flink.
 Expression bind_map(Call& call) {
   if (call.size() == 0 || call.size() % 2 != 0) call.refuse("MAP takes keys and values in pairs, but has " + std::to_string(call.size()));
-  std::array<DataType, 2> types = {call.type(0), call.type(1)};
-  for (std::size_t i = 2; i < call.size(); ++i) {
-    auto common = common_type(types[i % 2], call.type(i));
-    if (!common) {
-      throw CallError(std::string(i % 2 == 0 ? "the keys" : "the values") + " of a MAP need a common type, but are " +
-                          name_of(types[i % 2]) + " and " + name_of(call.type(i)),
-                      i);
-    }
-    types[i % 2] = std::move(*common);
+  const DataType key = unify_parts(call, 0, 2, "the keys of a MAP");
+  const DataType value = unify_parts(call, 1, 2, "the values of a MAP");
+  Expressions parts;
+  std::unordered_map<Expression, std::size_t, Expression::Hash> place_of_key;
+  for (std::size_t i = 0; i < call.size(); i += 2) {
+    const auto [entry, added] = place_of_key.try_emplace(cast_to(call[i], key, {}), parts.size());
+    if (added) parts.insert(parts.end(), {call[i], call[i + 1]});
+    else parts[entry->second + 1] = call[i + 1];
   }
-  for (std::size_t i = 0; i < call.size(); ++i) call.arguments()[i] = with_entries_of(call[i], types[i % 2], call.session());
-  return Expression::call(call.function(), call.arguments(), DataType::map(types[0], types[1]).not_null());
+  return Expression::call(call.function(), std::move(parts), DataType::map(key, value).not_null());
 }
 
 Expression bind_field_by_index(Call& call) {

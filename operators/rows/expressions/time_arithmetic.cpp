@@ -114,7 +114,7 @@ Expression bind_time_arithmetic(Call& call) {
   if ((sign != '+' && sign != '-') || !second.type().is_interval() || (!is_point_in_time(type) && type.id != second.type().id)) {
     refuse_operands(call);
   }
-  if (type.id == TypeId::Time && second.type().id == TypeId::IntervalMonths) refuse_operands(call);
+  if (type.id == TypeId::Time && second.type().id == TypeId::IntervalMonths) return if_else(is_null(second), null_of(type), first);
   return plain_call(sign == '+' ? kTimePlus : kTimeMinus, {first, second}, type);
 }
 

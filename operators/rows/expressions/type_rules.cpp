@@ -17,7 +17,7 @@ int whole_digits(DecimalType type) { return type.precision - type.scale; }
 
 DataType common_number(const DataType& a, const DataType& b) {
   const bool decimal = a.id == TypeId::Decimal || b.id == TypeId::Decimal;
-  if (a.is_real() || b.is_real()) return DataType::of(decimal ? TypeId::Double : std::max(a.id, b.id));
+  if (a.is_real() || b.is_real()) return DataType::of(decimal ? TypeId::Double : a.is_real() ? a.id : b.id);
   if (!decimal) return DataType::of(std::max(a.id, b.id));
   const int whole = std::max(whole_digits(as_decimal(a).digits()), whole_digits(as_decimal(b).digits()));
   const int scale = std::min(std::max(a.scale, b.scale), kMaxPrecision - whole);
@@ -47,6 +47,7 @@ std::optional<DataType> common_values(const DataType& a, const DataType& b) {
   if (a.is_number() && b.is_number()) return common_number(a, b);
   const int precision = std::max(a.precision, b.precision);
   if (a.is_text() && b.is_text()) return DataType::of(TypeId::VarChar, precision);
+  if (a.is_timestamp() && b.is_timestamp() && a.id != b.id) return DataType::of(a.precision > b.precision ? b.id : a.id, precision);
   if (a.id == b.id || (has_day(a) && has_day(b))) return DataType::of(std::max(a.id, b.id), precision);
   return std::nullopt;
 }
@@ -70,16 +71,24 @@ std::optional<DataType> common_type(std::span<const DataType> types) {
   return common;
 }
 
+std::optional<DataType> merged_type(const DataType& a, const DataType& b) {
+  auto type = a.is_nested() && b.is_nested() ? with_joined_fields(a, b, &merged_type) : common_values(a, b);
+  if (!type) return std::nullopt;
+  if (type->is_real() || type->is_timestamp()) type->id = std::max(a.id, b.id);
+  if (a.id == TypeId::Date || b.id == TypeId::Date) type = DataType::of(TypeId::Date);
+  type->nullable = a.nullable || b.nullable;
+  return type;
+}
+
 std::optional<DataType> comparison_type(const DataType& a, const DataType& b) {
   std::optional<DataType> type;
   if (a.is_nested() && b.is_nested()) {
     type = with_joined_fields(a, b, &comparison_type);
   } else if (a.is_text() != b.is_text() && a.id != TypeId::Null && b.id != TypeId::Null) {
     const DataType& other = a.is_text() ? b : a;
-    if (!other.is_nested() && !other.is_interval() && other.id != TypeId::Bytes) type = other;
+    if (!other.is_nested() && !other.is_interval() && other.id != TypeId::Bytes && other.id != TypeId::Boolean) type = other;
   } else {
     type = common_values(a, b);
-    if (type && type->id == TypeId::Decimal) type->scale = std::max(a.scale, b.scale);
   }
   if (type) type->nullable = a.nullable || b.nullable;
   return type;
@@ -107,7 +116,8 @@ bool casts_explicitly(const DataType& from, const DataType& to) {
   if (from.id == to.id) return true;
   if (from.is_text()) return to.id != TypeId::Null && !to.is_interval();
   if (to.is_number()) return from.is_number() || from.id == TypeId::Boolean;
-  if (to.id == TypeId::Boolean) return from.is_integer();
+  if (to.id == TypeId::Boolean) return from.is_number();
+  if (to.is_interval()) return from.is_integer();
   if (to.is_timestamp()) return has_day(from) || from.id == TypeId::Time;
   return (to.id == TypeId::Date || to.id == TypeId::Time) && from.is_timestamp();
 }

@@ -8,11 +8,14 @@
 
 namespace weir::rows {
 
-/// The type of CASE, COALESCE, ARRAY[…] and a column of UNION or VALUES; empty if there is none. It is nullable if one of them is.
+/// The type of CASE, ARRAY[…], a sum and a column of UNION or VALUES; empty if there is none. It is nullable if one of them is. Of FLOAT
+/// and DOUBLE the first wins, and so it does of TIMESTAMP and TIMESTAMP_LTZ of one precision.
 std::optional<DataType> common_type(const DataType& a, const DataType& b);
 std::optional<DataType> common_type(std::span<const DataType> types);
+/// The same for the arguments of COALESCE and other functions, for which Flink has other rules: their order does not count.
+std::optional<DataType> merged_type(const DataType& a, const DataType& b);
 
-/// The type to which both sides of a comparison, or the keys of a join, are cast; empty if they cannot be compared.
+/// The type to which both sides of =, or the keys of a join, are cast; empty if they cannot be compared.
 std::optional<DataType> comparison_type(const DataType& a, const DataType& b);
 
 /// Whether INSERT takes a value for a column, and a function for a parameter, without a CAST. Where NULL is allowed does not count.

@@ -125,16 +125,26 @@ std::optional<std::int32_t> date_from(std::string_view text) {
   return static_cast<std::int32_t>(days_of(date));
 }
 
-/// time := hours [':' minutes [':' seconds ['.' digits]]]
+/// time := hours [':' minutes [':' seconds ['.' digits]]] [sign hours [':' minutes]]
+/// A fraction is rounded to milliseconds, and an offset is added.
 std::optional<std::int32_t> time_from(std::string_view text) {
   ValueScanner scanner(characters::trimmed(text));
-  const std::int32_t hours = scanner.take_loose_number();
-  const std::int32_t minutes = scanner.take(':') ? scanner.take_loose_number() : 0;
-  const bool has_seconds = scanner.take(':');
-  const std::int32_t seconds = has_seconds ? scanner.take_loose_number() : 0;
-  const std::int32_t ms = has_seconds && scanner.take('.') ? fraction_from(scanner.take_digits(), kMillisPrecision) : 0;
+  const auto number_after = [&scanner](char before) { return scanner.take(before) ? scanner.take_loose_number() : 0; };
+  std::int64_t hours = scanner.take_loose_number();
+  std::int64_t minutes = number_after(':');
+  const bool has_seconds = scanner.rest().starts_with(':');
+  const std::int64_t seconds = number_after(':');
+  const std::int32_t ms = has_seconds && scanner.take('.') ? (fraction_from(scanner.take_digits(), 4) + 5) / 10 : 0;
+  if (std::min(hours, minutes) < 0) return std::nullopt;
+  if (const int sign = scanner.take('+') ? 1 : scanner.take('-') ? -1 : 0; sign != 0) {
+    const std::int32_t offset_hours = scanner.take_loose_number();
+    const std::int32_t offset_minutes = number_after(':');
+    if (std::min(offset_hours, offset_minutes) < 0) return std::nullopt;
+    hours += sign * offset_hours;
+    minutes += sign * offset_minutes;
+  }
   if (!scanner.at_end() || std::min({hours, minutes, seconds}) < 0 || hours > 23 || minutes > 59 || seconds > 59) return std::nullopt;
-  return ((hours * 60 + minutes) * 60 + seconds) * 1000 + ms;
+  return static_cast<std::int32_t>((hours * kMsPerHour + minutes * kMsPerMinute + seconds * kMsPerSecond + ms) % kMsPerDay);
 }
 
 /// timestamp := yyyy '-' M[M] '-' d[d] [' ' H[H] ':' m[m] ':' s[s] ['.' up to 9 digits]]

@@ -1,9 +1,11 @@
 #include <weir/rows/value_text.hpp>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
+#include <limits>
 
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/characters.hpp>
@@ -31,17 +33,28 @@ void append_clock(std::string& out, std::int64_t ms) {
   append_two_digits(out, ':', ms / kMsPerSecond % 60);
 }
 
-/// At least `precision` digits, and more unless they are zeros.
+/// The first `precision` of nine digits.
 void append_fraction(std::string& out, std::int64_t nanos, int precision) {
-  int digits = 9;
-  if (precision <= kMillisPrecision && nanos % 1'000'000 == 0) {
-    nanos /= 1'000'000;
-    digits = kMillisPrecision;
-  }
-  for (; digits > precision && nanos % 10 == 0; --digits) nanos /= 10;
-  if (digits == 0) return;
+  if (precision == 0) return;
   out += '.';
-  append_digits(out, nanos, static_cast<std::size_t>(digits));
+  append_digits(out, nanos, 9);
+  out.resize(out.size() - static_cast<std::size_t>(9 - precision));
+}
+
+/// Java 17 writes a whole number of 10^7 to 2^63 with more digits than are needed: it rounds off only as many as lie wholly below a
+/// quarter of the step between two numbers of the type.
+void append_whole_real(std::string& out, double value, int significant_bits) {
+  const int spare_bits = std::max(0, std::ilogb(value) - significant_bits - 1);
+  std::int64_t unit = 1;
+  while (unit * 10 <= std::int64_t{1} << spare_bits) unit *= 10;
+  const auto whole = static_cast<std::int64_t>(std::abs(value));
+  std::string digits;
+  append_digits(digits, whole / unit + (whole % unit * 2 >= unit ? 1 : 0));
+  const std::size_t exponent = digits.size() - 1 + static_cast<std::size_t>(std::lround(std::log10(unit)));
+  digits.resize(std::max<std::size_t>(digits.find_last_not_of('0') + 1, 2));
+  if (value < 0) out += '-';
+  out.append(digits, 0, 1).append(1, '.').append(digits, 1).append(1, 'E');
+  append_digits(out, static_cast<std::int64_t>(exponent));
 }
 
 /// Java writes the shortest digits that tell the number apart, at least two, and an exponent below 10^-3 and from 10^7 on.
@@ -50,6 +63,9 @@ void append_as_java(std::string& out, Real value) {
   if (!std::isfinite(value)) {
     out += std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
     return;
+  }
+  if (std::abs(value) >= static_cast<Real>(1e7) && std::abs(value) < static_cast<Real>(0x1p63) && value == std::trunc(value)) {
+    return append_whole_real(out, value, std::numeric_limits<Real>::digits);
   }
   const bool plain = value == 0 || (std::abs(value) >= static_cast<Real>(1e-3) && std::abs(value) < static_cast<Real>(1e7));
   std::array<char, 40> room{};
@@ -132,7 +148,8 @@ void append_date(std::string& out, std::int64_t days) {
 void append_time(std::string& out, std::int32_t ms_of_day, int precision) {
   const std::int64_t ms = floor_mod(ms_of_day, kMsPerDay);
   append_clock(out, ms);
-  if (precision > 0) append_fraction(out, ms % kMsPerSecond * 1'000'000, precision);
+  append_fraction(out, ms % kMsPerSecond * 1'000'000, precision);
+  for (; precision > 1 && out.back() == '0'; --precision) out.pop_back();
 }
 
 void append_timestamp(std::string& out, Moment moment, int precision) {

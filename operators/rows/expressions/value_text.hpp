@@ -20,7 +20,7 @@ void append_value(std::string& out, const Vector& vector, std::size_t row, const
 void append_real(std::string& out, double value);
 void append_real(std::string& out, float value);
 void append_date(std::string& out, std::int64_t days);
-/// With `precision` digits of the second.
+/// With up to `precision` digits of the second, and at least one unless that is 0.
 void append_time(std::string& out, std::int32_t ms_of_day, int precision);
 
 /// A timestamp of either storage.

@@ -136,6 +136,7 @@ class ExpressionBinder {
   }
 
   static void refuse_clauses(const syntax::Expr& call) {
+    if (call.type && call.type->name == "BINARY") throw SqlError(call.type->place, "Weir does not pad bytes: cast to VARBINARY or BYTES");
     const std::string_view clause = call.over           ? "OVER"
                                     : call.filter       ? "FILTER"
                                     : call.distinct     ? "DISTINCT"

@@ -33,7 +33,8 @@ rows::Expression number_literal(const syntax::Expr& literal) {
   }
   const auto whole = static_cast<int>(point - std::min(text.find_first_not_of("+-0"), point));
   if (whole + scale > kMaxPrecision) throw SqlError(literal.place, "a number has at most 38 digits; write a DOUBLE with an exponent");
-  const DataType type = DataType::of(TypeId::Decimal, std::min(std::max(whole, 1) + scale, kMaxPrecision), scale).not_null();
+  const auto written = std::min<std::ptrdiff_t>(std::ranges::count_if(text, rows::characters::is_digit), kMaxPrecision);
+  const DataType type = DataType::of(TypeId::Decimal, static_cast<int>(written), scale).not_null();
   return rows::Expression::constant(Datum::of_integer(*parse_decimal(text, type.digits(), Rounding::Refuse)), type);
 }
 
