@@ -52,6 +52,12 @@ RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>
   return projected(query.relation, query.values, renamed(query.names, names), place);
 }
 
+void add_table_names(const syntax::From& from, std::vector<std::string>& names) {
+  if (!from.alias.text.empty()) names.push_back(from.alias.text);
+  if (!from.path.empty()) names.push_back(from.path.back().text);
+  for (const syntax::From& input : from.inputs) add_table_names(input, names);
+}
+
 Block named_block(const syntax::From& from, const RelationPtr& relation, const Block* outer) {
   const BoundQuery columns = BoundQuery::of(relation);
   return {relation, QueryBinder::scope_of(from, columns.values, columns.names), outer};
@@ -122,6 +128,7 @@ BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer)
   With with{with_};
   const Meanwhile in_with(with_, &with);
   const Meanwhile without_hint(settings_.state_ttl, script_ttl_);
+  const Meanwhile without_hints(hinted_ttls_, {});
   for (const syntax::NamedQuery& named : query.with) {
     RelationPtr relation = as_relation(bind_any(*named.query, outer), named.columns, named.name.place);
     if (!with.queries.emplace(named.name.text, std::move(relation)).second) {
@@ -143,7 +150,7 @@ void QueryBinder::bind_hints(const syntax::Query& query) {
   for (const syntax::Hint& hint : query.hints) {
     const syntax::Name& name = hint.name;
     if (name.text == "STATE_TTL") {
-      settings_.state_ttl = hinted_ttl(hint);
+      bind_state_ttl(hint, query);
       continue;
     }
     if (std::ranges::count(tuning, name.text) == 0) {
@@ -156,22 +163,28 @@ void QueryBinder::bind_hints(const syntax::Query& query) {
   }
 }
 
-std::optional<ScriptSettings::Milliseconds> QueryBinder::hinted_ttl(const syntax::Hint& hint) {
-  using Milliseconds = ScriptSettings::Milliseconds;
-  std::vector<Milliseconds> times;
-  for (const syntax::Option& option : hint.options) {
-    try {
-      const rows::TableOptions one(rows::TableOptions::Values{{option.key.text, option.value.text}});
-      const auto time = std::chrono::duration_cast<Milliseconds>(*one.duration(option.key.text));
-      times.push_back(time.count() == 0 ? Milliseconds::max() : time);
-    } catch (const rows::TableError& error) {
-      throw SqlError(option.value.place, error.what());
+void QueryBinder::bind_state_ttl(const syntax::Hint& hint, const syntax::Query& query) {
+  if (hint.options.empty()) throw SqlError(hint.name.place, "STATE_TTL needs a table and a time, such as STATE_TTL('orders' = '1d')");
+  std::vector<std::string> tables;
+  if (query.from) add_table_names(*query.from, tables);
+  for (const auto& [table, value] : hint.options) {
+    if (std::ranges::count(tables, table.text) == 0) {
+      throw SqlError(table.place, "this SELECT has no table '" + table.text + "'" + did_you_mean(table.text, tables));
     }
+    try {
+      const rows::TableOptions one(rows::TableOptions::Values{{table.text, value.text}});
+      const auto time = std::chrono::duration_cast<ScriptSettings::Milliseconds>(*one.duration(table.text));
+      hinted_ttls_[table.text] = time.count() == 0 ? StateTtl() : time;
+    } catch (const rows::TableError& error) {
+      throw SqlError(value.place, error.what());
+    }
+    if (query.from->kind != FromKind::Join) settings_.state_ttl = hinted_ttls_[table.text];
   }
-  if (times.empty()) throw SqlError(hint.name.place, "STATE_TTL needs a table and a time, such as STATE_TTL('orders' = '1d')");
-  const auto [shortest, longest] = std::ranges::minmax(times);
-  if (shortest != longest) throw SqlError(hint.name.place, "Weir cannot yet keep the tables of one SELECT for different times");
-  return longest == Milliseconds::max() ? std::nullopt : std::optional(longest);
+}
+
+QueryBinder::StateTtl QueryBinder::state_ttl_of(const std::string& table) const {
+  const auto hinted = hinted_ttls_.find(table);
+  return hinted == hinted_ttls_.end() ? script_ttl_ : hinted->second;
 }
 
 BoundQuery QueryBinder::bind_values(const syntax::Query& query) {

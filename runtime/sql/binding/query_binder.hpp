@@ -6,6 +6,7 @@
 // operators with state are bound by the functions of clauses.hpp, which call back here. All functions throw SqlError. One thread.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -49,6 +50,8 @@ struct Subquery {
 
 class QueryBinder {
  public:
+  using StateTtl = std::optional<ScriptSettings::Milliseconds>;  // empty: for ever
+
   /// Borrows all.
   QueryBinder(const Catalog& catalog, const ScriptSettings& settings, NamedRelations& named, std::vector<Notice>& notices);
   QueryBinder(const QueryBinder&) = delete;
@@ -59,6 +62,8 @@ class QueryBinder {
   const ExpressionContext& context() const { return context_; }
   const rows::Session& session() const { return context_.session; }
   void notice(const Place& place, std::string message);
+  /// How long a join keeps the rows of the table that has this alias or name: by the SELECT's hint STATE_TTL, or else by SET.
+  StateTtl state_ttl_of(const std::string& table) const;
 
   /// A query that names no column of another. The result's columns have the names that it gives them.
   RelationPtr bind_query(const syntax::Query& query);
@@ -87,11 +92,12 @@ class QueryBinder {
   RelationPtr find_with(const syntax::Path& path);
   Block bind_unnest(const syntax::From& from, Block left, const syntax::From* join);
   void bind_hints(const syntax::Query& query);
-  static std::optional<ScriptSettings::Milliseconds> hinted_ttl(const syntax::Hint& hint);
+  void bind_state_ttl(const syntax::Hint& hint, const syntax::Query& query);
 
   const Catalog& catalog_;
   ScriptSettings settings_;  // with the hint STATE_TTL of the SELECT that is being bound
-  std::optional<ScriptSettings::Milliseconds> script_ttl_;
+  StateTtl script_ttl_;
+  std::map<std::string, StateTtl> hinted_ttls_;  // by table
   NamedRelations& named_;
   ExpressionContext context_;
   With* with_ = nullptr;  // the innermost
