@@ -40,7 +40,7 @@ class Accumulators {
  public:
   /// The calls name columns of `input`. Rows can be taken back only with Signs::Some, under which MIN, MAX, FIRST_VALUE and LAST_VALUE
   /// keep all values.
-  Accumulators(std::vector<AggregateCall> calls, const Fields& input, RowType::Signs signs);
+  Accumulators(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs);
   ~Accumulators();
 
   /// Of no rows.

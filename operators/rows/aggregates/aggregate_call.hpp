@@ -12,7 +12,7 @@
 //   ListAgg                   a text                      NULL           STRING
 //   ArrayAgg; Collect         any                         NULL; {}       ARRAY; MULTISET
 //   JsonArray                 a text that is JSON         '[]'           STRING
-//   JsonObject                a name, a text of JSON      '{}'           STRING
+//   JsonObject                a name, and `"name":value`  '{}'           STRING
 //   Percentile                a DOUBLE [, a frequency]    NULL           DOUBLE, or an ARRAY of them
 #pragma once
 

@@ -1,0 +1,358 @@
+// The aggregates that need a fixed number of bytes. A cell begins with the number of values that it has, in 8 bytes:
+//
+//   COUNT                   count
+//   SUM, AVG                count sum            an int64 or a double; of decimals an Int128, and an int64 of how often that has wrapped
+//   VAR, STDDEV             count mean squares   doubles
+//   MIN, MAX, FIRST_VALUE…  count value          an int64, an Int128 or a double; count is 0, 1, or -1 for a NULL that is kept
+#include <cmath>
+#include <limits>
+#include <type_traits>
+
+#include <weir/rows/aggregator.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::size_t kWordBytes = sizeof(std::int64_t);
+
+std::int64_t count_in(const char* cell) { return load_cell<std::int64_t>(cell); }
+
+/// Wraps around.
+void add_to_word(char* at, std::int64_t more) { store_cell(at, load_cell<std::uint64_t>(at) + static_cast<std::uint64_t>(more)); }
+
+template <class T>
+const T* argument_of(const AggregateCall& call, const WeightedRows& rows) {
+  return rows.columns[call.arguments.front()]->values<T>().data() + rows.first;
+}
+
+/// Cuts a number to the width of an integer type.
+std::int64_t cut_to(TypeId type, std::int64_t value) {
+  switch (type) {
+    case TypeId::TinyInt: return static_cast<std::int8_t>(value);
+    case TypeId::SmallInt: return static_cast<std::int16_t>(value);
+    case TypeId::Int: return static_cast<std::int32_t>(value);
+    default: return value;
+  }
+}
+
+void push_whole(Vector& out, std::int64_t value) {
+  if (out.storage() == Storage::Int64) out.push(value);
+  else out.push(static_cast<std::int32_t>(value));
+}
+
+void push_fraction(Vector& out, double value) {
+  if (out.storage() == Storage::Double) out.push(value);
+  else out.push(static_cast<float>(value));
+}
+
+class CountCell final : public Aggregator {
+ public:
+  explicit CountCell(const AggregateCall& of) : Aggregator(of, {.shape = "count", .cell_bytes = kWordBytes, .commutes = true}) {}
+
+  void add(const WeightedRows& rows) override {
+    const std::size_t at = offset;
+    const Group* group = rows.groups;
+    for (const Sign weight : rows.weights) add_to_word((group++)->cells + at, weight);
+  }
+  void merge(Group to, Group from) override { add_to_word(to.cells + offset, count_in(from.cells + offset)); }
+  void append_results(std::span<const Group> groups, Vector& out) override {
+    for (const Group& group : groups) out.push(count_in(group.cells + offset));
+  }
+};
+
+template <class T>
+class IntegerSumCell final : public Aggregator {
+ public:
+  explicit IntegerSumCell(const AggregateCall& of) : Aggregator(of, {.shape = "sum", .cell_bytes = 2 * kWordBytes, .commutes = true}) {}
+
+  void add(const WeightedRows& rows) override {
+    const std::size_t at = offset;
+    const T* value = argument_of<T>(call, rows);
+    const Group* group = rows.groups;
+    for (const Sign weight : rows.weights) {
+      char* const cell = (group++)->cells + at;
+      add_to_word(cell, weight);
+      add_to_word(cell + kWordBytes, static_cast<std::int64_t>(static_cast<std::uint64_t>(*value++) * static_cast<std::uint64_t>(weight)));
+    }
+  }
+  void merge(Group to, Group from) override {
+    add_to_word(to.cells + offset, count_in(from.cells + offset));
+    add_to_word(to.cells + offset + kWordBytes, load_cell<std::int64_t>(from.cells + offset + kWordBytes));
+  }
+  void append_results(std::span<const Group> groups, Vector& out) override {
+    for (const Group& group : groups) {
+      const std::int64_t count = count_in(group.cells + offset);
+      const auto sum = load_cell<std::int64_t>(group.cells + offset + kWordBytes);
+      if (count <= 0 && call.kind != AggregateKind::Sum0) out.push_null();
+      else out.push(static_cast<T>(cut_to(call.type.id, call.kind == AggregateKind::Avg ? sum / count : sum)));
+    }
+  }
+};
+
+/// Of decimals, and of integers whose sum must not wrap.
+class ExactSumCell final : public Aggregator {
+ public:
+  ExactSumCell(const AggregateCall& of, int scale)
+      : Aggregator(of, {.shape = "exact sum " + std::to_string(scale), .cell_bytes = kWraps + kWordBytes, .commutes = true}), scale_(scale) {}
+
+  void add(const WeightedRows& rows) override {
+    switch (rows.columns[call.arguments.front()]->storage()) {
+      case Storage::Int32: return add_all(rows, argument_of<std::int32_t>(call, rows));
+      case Storage::Int64: return add_all(rows, argument_of<std::int64_t>(call, rows));
+      default: return add_all(rows, argument_of<Int128>(call, rows));
+    }
+  }
+  void merge(Group to, Group from) override {
+    const char* const other = from.cells + offset;
+    add_one(to.cells + offset, count_in(other), load_cell<Int128>(other + kWordBytes));
+    add_to_word(to.cells + offset + kWraps, load_cell<std::int64_t>(other + kWraps));
+  }
+  void append_results(std::span<const Group> groups, Vector& out) override {
+    for (const Group& group : groups) {
+      const char* const cell = group.cells + offset;
+      const bool is_empty = count_in(cell) <= 0 && call.kind != AggregateKind::Sum0;
+      const std::optional<Int128> result = is_empty ? std::nullopt : result_of(cell);
+      if (!result && !is_empty && call.overflow_fails) fail("the sum does not fit " + to_text(call.type.or_null()));
+      if (result) out.push_integer(*result);
+      else out.push_null();
+    }
+  }
+
+ private:
+  static constexpr std::size_t kWraps = kWordBytes + sizeof(Int128);
+  static constexpr Int128 kTenToThe19 = 10'000'000'000'000'000'000ULL;
+  static constexpr Int128 kTooLarge = kTenToThe19 * kTenToThe19;
+
+  static void add_one(char* cell, std::int64_t count, Int128 value) {
+    add_to_word(cell, count);
+    Int128 sum = 0;
+    if (__builtin_add_overflow(load_cell<Int128>(cell + kWordBytes), value, &sum)) add_to_word(cell + kWraps, value > 0 ? 1 : -1);
+    store_cell(cell + kWordBytes, sum);
+  }
+  template <class T>
+  void add_all(const WeightedRows& rows, const T* values) {
+    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
+      const Sign weight = rows.weights[i];
+      if (weight != 0) add_one(rows.groups[i].cells + offset, weight, weight > 0 ? Int128{values[i]} : -Int128{values[i]});
+    }
+  }
+
+  std::optional<Int128> result_of(const char* cell) const {
+    const auto sum = load_cell<Int128>(cell + kWordBytes);
+    if (load_cell<std::int64_t>(cell + kWraps) != 0 || sum >= kTooLarge || sum <= -kTooLarge) return std::nullopt;
+    const bool is_mean = call.kind == AggregateKind::Avg;
+    if (call.type.is_integer()) {
+      const Int128 result = is_mean ? sum / count_in(cell) : sum;
+      return cut_to(call.type.id, static_cast<std::int64_t>(result)) == result ? std::optional(result) : std::nullopt;
+    }
+    if (!is_mean) return sum;
+    const Result<Int128> mean = divide_decimals({sum, scale_}, {count_in(cell), 0}, call.type.digits());
+    return mean ? std::optional(*mean) : std::nullopt;
+  }
+
+  int scale_;
+};
+
+/// Sums are rounded to `Sum` at each step: Flink's SUM of FLOAT is a float all the way, its AVG a double.
+template <class T, class Sum>
+class RealSumCell final : public Aggregator {
+ public:
+  explicit RealSumCell(const AggregateCall& of) : Aggregator(of, {.shape = "real sum", .cell_bytes = 2 * kWordBytes}) {}
+
+  void add(const WeightedRows& rows) override {
+    const T* const values = argument_of<T>(call, rows);
+    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
+      const Sign weight = rows.weights[i];
+      if (weight != 0) add_one(rows.groups[i].cells + offset, weight, weight > 0 ? values[i] : -values[i]);
+    }
+  }
+  void merge(Group to, Group from) override {
+    const char* const other = from.cells + offset;
+    if (count_in(other) != 0) add_one(to.cells + offset, count_in(other), load_cell<double>(other + kWordBytes));
+  }
+  void append_results(std::span<const Group> groups, Vector& out) override {
+    for (const Group& group : groups) {
+      const std::int64_t count = count_in(group.cells + offset);
+      const auto sum = load_cell<double>(group.cells + offset + kWordBytes);
+      if (count <= 0 && call.kind != AggregateKind::Sum0) out.push_null();
+      else out.push(static_cast<T>(call.kind == AggregateKind::Avg ? sum / static_cast<double>(count) : sum));
+    }
+  }
+
+ private:
+  static void add_one(char* cell, std::int64_t count, double value) {
+    add_to_word(cell, count);
+    const Sum sum = static_cast<Sum>(load_cell<double>(cell + kWordBytes)) + static_cast<Sum>(value);
+    store_cell<double>(cell + kWordBytes, count_in(cell) == 0 ? 0 : sum);  // what rounding left over goes with the last value
+  }
+};
+
+/// Welford's updates (Technometrics 4(3), 1962), and for merging those of Chan, Golub and LeVeque (1979).
+class SpreadCell final : public Aggregator {
+ public:
+  SpreadCell(const AggregateCall& of, int scale) : Aggregator(of, {.shape = "spread", .cell_bytes = sizeof(Moments)}), scale_(scale) {}
+
+  void add(const WeightedRows& rows) override {
+    const Vector& values = *rows.columns[call.arguments.front()];
+    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
+      if (rows.weights[i] == 0) continue;
+      char* const cell = rows.groups[i].cells + offset;
+      store_cell(cell, changed(load_cell<Moments>(cell), real_at(values, rows.first + i), rows.weights[i]));
+    }
+  }
+  void merge(Group to, Group from) override {
+    const auto a = load_cell<Moments>(to.cells + offset);
+    const auto b = load_cell<Moments>(from.cells + offset);
+    if (b.count <= 0) return;
+    if (a.count <= 0) return store_cell(to.cells + offset, b);
+    const auto in_a = static_cast<double>(a.count);
+    const auto in_b = static_cast<double>(b.count);
+    const double distance = b.mean - a.mean;
+    store_cell(to.cells + offset, Moments{a.count + b.count, a.mean + in_b / (in_a + in_b) * distance,
+                                          a.squares + b.squares + in_a * in_b / (in_a + in_b) * distance * distance});
+  }
+  void append_results(std::span<const Group> groups, Vector& out) override {
+    const bool of_sample = call.kind == AggregateKind::VarSamp || call.kind == AggregateKind::StddevSamp;
+    const bool is_root = call.kind == AggregateKind::StddevPop || call.kind == AggregateKind::StddevSamp;
+    for (const Group& group : groups) {
+      const auto moments = load_cell<Moments>(group.cells + offset);
+      const std::int64_t divisor = moments.count - (of_sample ? 1 : 0);
+      const double variance = (moments.squares < 0 ? 0 : moments.squares) / static_cast<double>(divisor);
+      if (divisor <= 0) out.push_null();
+      else push_result(is_root ? std::sqrt(variance) : variance, out);
+    }
+  }
+
+ private:
+  struct Moments {
+    std::int64_t count;
+    double mean;
+    double squares;  // of the distances from the mean
+  };
+
+  static Moments changed(Moments old, double value, Sign weight) {
+    const std::int64_t count = old.count + weight;
+    if (count <= 0) return {};
+    const double mean = old.mean + weight * (value - old.mean) / static_cast<double>(count);
+    return {count, mean, old.squares + weight * (value - old.mean) * (value - mean)};
+  }
+  double real_at(const Vector& values, std::size_t row) const {
+    if (values.storage() == Storage::Double) return values.values<double>()[row];
+    if (values.storage() == Storage::Float) return values.values<float>()[row];
+    return scale_ == 0 ? static_cast<double>(values.integer(row)) : decimal_to_double({values.integer(row), scale_});
+  }
+  /// As CAST makes it of a DOUBLE.
+  void push_result(double value, Vector& out) const {
+    if (call.type.is_real()) return push_fraction(out, value);
+    if (call.type.is_integer()) {
+      const std::int64_t most = call.type.id == TypeId::BigInt ? std::numeric_limits<std::int64_t>::max() : std::numeric_limits<int>::max();
+      return push_whole(out, cut_to(call.type.id, value < static_cast<double>(most) ? static_cast<std::int64_t>(value) : most));
+    }
+    const Result<Int128> units = decimal_from_double(value, call.type.digits(), Rounding::HalfAwayFromZero);
+    if (units) out.push_integer(*units);
+    else out.push_null();
+  }
+
+  int scale_;
+};
+
+/// MIN, MAX, FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of rows that only append.
+template <class T>
+class KeptValueCell final : public Aggregator {
+ public:
+  explicit KeptValueCell(const AggregateCall& of)
+      : Aggregator(of, {.shape = "kept " + packed_shape(of.type) + (sizeof(Kept) > kWordBytes ? " wide" : ""),
+                        .cell_bytes = kWordBytes + sizeof(Kept),
+                        .commutes = !std::is_floating_point_v<T> && (of.kind == AggregateKind::Min || of.kind == AggregateKind::Max)}) {}
+
+  void add(const WeightedRows& rows) override {
+    if (call.kind == AggregateKind::Min) return keep_best(rows, std::less<Kept>());
+    if (call.kind == AggregateKind::Max) return keep_best(rows, std::greater<Kept>());
+    const Vector& column = *rows.columns[call.arguments.front()];
+    const T* const values = argument_of<T>(call, rows);
+    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
+      if (rows.weights[i] != 0) offer(rows.groups[i].cells + offset, column.is_null(rows.first + i) ? kNull : 1, values[i]);
+    }
+  }
+  void merge(Group to, Group from) override {
+    const char* const other = from.cells + offset;
+    if (count_in(other) != 0) offer(to.cells + offset, count_in(other), load_cell<Kept>(other + kWordBytes));
+  }
+  void append_results(std::span<const Group> groups, Vector& out) override {
+    for (const Group& group : groups) {
+      if (count_in(group.cells + offset) <= 0) out.push_null();
+      else out.push(static_cast<T>(load_cell<Kept>(group.cells + offset + kWordBytes)));
+    }
+  }
+
+ private:
+  using Kept = std::conditional_t<std::is_floating_point_v<T>, double, std::conditional_t<std::is_same_v<T, Int128>, Int128, std::int64_t>>;
+  static constexpr std::int64_t kNull = -1;
+
+  template <class Better>
+  void keep_best(const WeightedRows& rows, Better better) {
+    const std::size_t at = offset;
+    const T* next = argument_of<T>(call, rows);
+    const Group* group = rows.groups;
+    for (const Sign weight : rows.weights) {
+      char* const cell = (group++)->cells + at;
+      const Kept value = *next++;
+      if (weight == 0) continue;
+      const auto best = load_cell<Kept>(cell + kWordBytes);
+      store_cell(cell + kWordBytes, count_in(cell) == 0 || better(value, best) ? value : best);
+      store_cell<std::int64_t>(cell, 1);
+    }
+  }
+
+  void offer(char* cell, std::int64_t count, Kept value) const {
+    if (count_in(cell) != 0) {
+      const auto kept = load_cell<Kept>(cell + kWordBytes);
+      if (call.kind == AggregateKind::SingleValue) fail_second_row();
+      const bool wins = call.kind == AggregateKind::Min ? value < kept : call.kind == AggregateKind::Max && value > kept;
+      if (!wins && call.kind != AggregateKind::LastValue) return;
+    }
+    store_cell(cell, count);
+    store_cell(cell + kWordBytes, value);
+  }
+};
+
+std::unique_ptr<Aggregator> make_sum_cell(const AggregateCall& call, const DataType& argument) {
+  if (argument.id == TypeId::Double) return std::make_unique<RealSumCell<double, double>>(call);
+  if (argument.id == TypeId::Float && call.kind == AggregateKind::Avg) return std::make_unique<RealSumCell<float, double>>(call);
+  if (argument.id == TypeId::Float) return std::make_unique<RealSumCell<float, float>>(call);
+  if (argument.id == TypeId::Decimal || call.overflow_fails) return std::make_unique<ExactSumCell>(call, argument.scale);
+  if (argument.id == TypeId::BigInt) return std::make_unique<IntegerSumCell<std::int64_t>>(call);
+  return std::make_unique<IntegerSumCell<std::int32_t>>(call);
+}
+
+std::unique_ptr<Aggregator> make_kept_cell(const AggregateCall& call, const DataType& argument) {
+  if (argument.is_nested()) return nullptr;
+  return with_entries(argument.storage(), [&]<class T>(std::type_identity<T>) -> std::unique_ptr<Aggregator> {
+    if constexpr (std::is_same_v<T, Text>) return nullptr;
+    else return std::make_unique<KeptValueCell<T>>(call);
+  });
+}
+
+}  // namespace
+
+std::unique_ptr<Aggregator> make_cell_aggregator(const AggregateCall& call, const Fields& input, RowType::Signs signs) {
+  if (call.kind == AggregateKind::Count) return std::make_unique<CountCell>(call);
+  const DataType& argument = input[call.arguments.front()].type;
+  switch (call.kind) {
+    case AggregateKind::Sum:
+    case AggregateKind::Sum0:
+    case AggregateKind::Avg: return make_sum_cell(call, argument);
+    case AggregateKind::VarPop:
+    case AggregateKind::VarSamp:
+    case AggregateKind::StddevPop:
+    case AggregateKind::StddevSamp: return std::make_unique<SpreadCell>(call, argument.scale);
+    case AggregateKind::Min:
+    case AggregateKind::Max:
+    case AggregateKind::FirstValue:
+    case AggregateKind::LastValue:
+    case AggregateKind::SingleValue: return signs == RowType::Signs::None ? make_kept_cell(call, argument) : nullptr;
+    default: return nullptr;
+  }
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,206 @@
+#include <weir/rows/group_aggregate.hpp>
+
+#include <algorithm>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/batch_groups.hpp>
+#include <weir/rows/slot_timers.hpp>
+
+namespace weir::rows {
+namespace {
+
+class GroupAggregate final : public ContextOperator {
+ public:
+  explicit GroupAggregate(GroupAggregateSpec spec)
+      : options_(std::move(spec)),
+        spec_(options_.aggregate),
+        aggregates_(spec_.calls, spec_.input->fields(), spec_.input->has_signs() ? RowType::Signs::Some : RowType::Signs::None),
+        adder_(aggregates_, spec_.merged) {
+    const auto counts_rows = [](const AggregateCall& call) { return call.arguments.empty() && !call.filter; };
+    const bool appends = !spec_.input->has_signs();
+    repeats_ = !spec_.calls.empty() && (options_.time_to_live || (appends && std::ranges::any_of(spec_.calls, counts_rows)));
+    needs_old_ = !(repeats_ && appends && options_.upserts);
+  }
+
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    GroupTable::Hooks hooks;
+    if (options_.time_to_live) {
+      context.state().setting("time to live", std::to_string(options_.time_to_live->count()) + " ms", "it counts from each group's last row");
+      hooks.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { expiry_.cancel(slot); };
+      hooks.restored = [this](Slot slot, const RowKey&, const GroupHead& head) { expiry_.set(slot, expiry_of(head)); };
+    }
+    table_.emplace(context, aggregates_, usual_key_bytes(spec_.input->fields(), spec_.key.key), std::move(hooks));
+    wake_for_expiry();
+  }
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    table_->catch_up();
+    wake_for_expiry();
+  }
+  void before_snapshot(CheckpointId checkpoint) override { table_->before_snapshot(checkpoint); }
+
+  void process(BatchPtr batch, std::uint32_t /*input*/) override {
+    const RowBatch& rows = rows_of(*batch);
+    if (options_.has_row_for_no_rows) begin_without_rows();
+    if (options_.time_to_live) expire(table_->size());
+    const Vectors key = find_groups(rows);
+    std::vector<Vector> results = aggregates_.make_results();
+    for (Vector& result : results) result.reserve(groups_.size() + (needs_old_ ? known_.size() : 0));
+    if (needs_old_) aggregates_.append_results(known_, results);
+    adder_.add(rows, 0, in_batch_.numbers(), groups_);
+    aggregates_.append_results(groups_, results);
+    list_changes(results);
+    note_times();
+    send(key, share(std::move(results)));
+  }
+
+  Progress on_watermark(EventTime time) override {
+    if (time == EventTime::max() && options_.has_row_for_no_rows) begin_without_rows();
+    return Progress::Done;
+  }
+
+  Progress on_processing_time(ProcessingTime /*now*/) override {
+    const Progress progress = expire(kExpiriesInOneStep);
+    wake_for_expiry();
+    return progress;
+  }
+
+ private:
+  static constexpr std::size_t kWritten = 0;  // in GroupHead::times: when the last row came, by the clock
+  static constexpr std::size_t kExpiriesInOneStep = 4096;
+
+  bool has_result(Group group) const { return head_of(group).rows > 0 || options_.has_row_for_no_rows; }
+
+  /// Returns the key of each group of the batch.
+  Vectors find_groups(const RowBatch& rows) {
+    Vectors key = rows.columns_at(spec_.key.key);
+    in_batch_.assign(key, rows.size());
+    key = in_batch_.of_firsts(key);
+    keys_.assign(key, spec_.key.dealt_by == spec_.key.key ? key : in_batch_.of_firsts(rows.columns_at(spec_.key.dealt_by)), in_batch_.size());
+    table_->prefetch(keys_.all());
+    slots_.clear();
+    groups_.clear();
+    known_.clear();
+    old_rows_.clear();
+    for (const RowKey& one : keys_.all()) {
+      slots_.push_back(table_->find_or_add(one).first);
+      groups_.push_back(table_->edit(slots_.back()));
+      old_rows_.push_back(has_result(groups_.back()) ? static_cast<std::uint32_t>(known_.size()) : kNoRow);
+      if (old_rows_.back() != kNoRow) known_.push_back(groups_.back());
+    }
+    return key;
+  }
+
+  /// `results` has those of known_ before the batch, if they are needed, and then those of groups_.
+  void list_changes(const std::vector<Vector>& results) {
+    const auto first_new = static_cast<std::uint32_t>(needs_old_ ? known_.size() : 0);
+    for (std::uint32_t group = 0; group < groups_.size(); ++group) {
+      const std::uint32_t old_row = old_rows_[group];
+      const std::uint32_t new_row = first_new + group;
+      const auto is_same = [&](const Vector& result) { return compare(result, old_row, result, new_row) == 0; };
+      if (!has_result(groups_[group])) {
+        if (old_row != kNoRow) list_change(group, old_row, -1);
+      } else if (old_row == kNoRow) {
+        list_change(group, new_row, 1);
+      } else if (repeats_ || !std::ranges::all_of(results, is_same)) {
+        if (!options_.upserts) list_change(group, old_row, -1);
+        list_change(group, new_row, 1);
+      }
+    }
+  }
+
+  void list_change(std::uint32_t group, std::uint32_t result, Sign sign) {
+    sent_keys_.push_back(group);
+    sent_results_.push_back(result);
+    sent_signs_.push_back(sign);
+  }
+
+  /// Erases the groups that have no rows left, and notes when the others were written, also for a time to live that is set later.
+  void note_times() {
+    const std::int64_t now = context().now().ms;
+    for (std::size_t i = 0; i < groups_.size(); ++i) {
+      if (!has_result(groups_[i])) {
+        expiry_.cancel(slots_[i]);
+        table_->erase(slots_[i]);
+        continue;
+      }
+      head_of(groups_[i]).times[kWritten] = now;
+      if (options_.time_to_live && old_rows_[i] == kNoRow) expiry_.set(slots_[i], expiry_of(head_of(groups_[i])));
+    }
+    wake_for_expiry();
+  }
+
+  void send(const Vectors& key, const Vectors& results) {
+    if (sent_signs_.empty()) return;
+    const bool has_negative = std::ranges::find(sent_signs_, Sign{-1}) != sent_signs_.end();
+    Vectors columns = !has_negative && sent_keys_.size() == groups_.size() ? key : gather(key, sent_keys_);
+    for (const VectorPtr& result : results) {
+      columns.push_back(!has_negative && result->size() == sent_results_.size() ? result : gather(*result, sent_results_));
+    }
+    RowBatchPtr out = make_batch(spec_.output, std::move(columns), sent_signs_.size());
+    if (has_negative) out->signs = sent_signs_;
+    sent_keys_.clear();
+    sent_results_.clear();
+    sent_signs_.clear();
+    context().emit(0, std::move(out));
+  }
+
+  void begin_without_rows() {
+    keys_.assign({}, {}, 1);
+    if (table_->size() > 0 || !context().state().scope().ownership.owns(keys_[0].hash)) return;
+    const Group group = table_->edit(table_->find_or_add(keys_[0]).first);
+    std::vector<Vector> results = aggregates_.make_results();
+    aggregates_.append_results({&group, 1}, results);
+    context().emit(0, make_batch(spec_.output, share(std::move(results)), 1));
+  }
+
+  std::int64_t expiry_of(const GroupHead& head) const { return (ProcessingTime{head.times[kWritten]} + *options_.time_to_live).ms; }
+
+  /// A timer stays as it is when its group gets rows, and is put off when it is due.
+  Progress expire(std::size_t budget) {
+    const std::int64_t now = context().now().ms;
+    for (; budget > 0; --budget) {
+      const Slot slot = expiry_.take_due(now);
+      if (slot == kNoSlot) return Progress::Done;
+      const std::int64_t due = expiry_of(head_of(table_->look(slot)));
+      if (due <= now) table_->erase(slot);
+      else expiry_.set(slot, due);
+    }
+    return Progress::More;
+  }
+
+  void wake_for_expiry() {
+    if (const auto due = expiry_.earliest()) context().wake_at({*due});
+  }
+
+  const GroupAggregateSpec options_;
+  const AggregateSpec& spec_;
+  bool repeats_ = false;    // a group that gets a row is sent without a look at whether it has changed
+  bool needs_old_ = false;  // the results from before a batch
+  Aggregates aggregates_;
+  RowAdder adder_;
+  SlotTimers expiry_;
+  std::optional<GroupTable> table_;
+
+  // For each group of a batch.
+  BatchGroups in_batch_;
+  RowKeys keys_;
+  std::vector<Slot> slots_;
+  std::vector<Group> groups_;
+  RowNumbers old_rows_;       // its place in known_, or kNoRow
+  std::vector<Group> known_;  // those that had a result before
+
+  // For each row to send.
+  RowNumbers sent_keys_;
+  RowNumbers sent_results_;
+  std::vector<Sign> sent_signs_;
+};
+
+}  // namespace
+
+OperatorFactory group_aggregate(GroupAggregateSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<GroupAggregate>(spec); };
+}
+
+}  // namespace weir::rows

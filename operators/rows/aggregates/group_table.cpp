@@ -1,0 +1,213 @@
+#include <weir/rows/group_table.hpp>
+
+#include <algorithm>
+
+#include <weir/base/operator_warning.hpp>
+
+namespace weir::rows {
+
+using AggregatePart = Aggregates::Part;
+WEIR_RECORD(AggregatePart, identity, shape, offset, bytes, number);
+
+struct StoredAggregates {
+  std::vector<AggregatePart> parts;
+  std::uint32_t next_number = 0;
+};
+WEIR_RECORD(StoredAggregates, parts, next_number);
+
+namespace {
+
+constexpr std::size_t kPieceBytes = std::size_t{256} * 1024;  // half a chunk of a checkpoint
+constexpr std::size_t kPieceCostBytes = 64;                   // of an entry, beside its value
+constexpr std::size_t kHeadWords = sizeof(GroupHead) / sizeof(std::int64_t);
+
+}  // namespace
+
+std::span<const Group> SpareGroups::make(std::size_t count) {
+  const std::size_t width = kHeadWords + aggregates_.cell_bytes() / sizeof(std::int64_t);
+  words_.assign(count * width, 0);
+  bags_.resize(count);
+  groups_.resize(count);
+  for (std::size_t i = 0; i < count; ++i) {
+    bags_[i] = aggregates_.make_bags();
+    groups_[i] = {reinterpret_cast<char*>(words_.data() + i * width + kHeadWords), bags_[i].get()};
+  }
+  return groups_;
+}
+
+void merge_groups(Aggregates& aggregates, Group to, Group from) {
+  head_of(to).rows += head_of(from).rows;
+  aggregates.merge(to, from);
+}
+
+GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, std::size_t usual_key_bytes, Hooks hooks)
+    : context_(context),
+      aggregates_(aggregates),
+      has_bags_(aggregates.has_bags()),
+      saves_bags_(has_bags_ && context.state().scope().checkpointed),
+      next_number_(static_cast<std::uint32_t>(aggregates.size())) {
+  const auto telling = [this](auto hook) {
+    return [this, hook = std::move(hook)](const RowTable& table, Slot slot) {
+      note(slot, restored_);
+      if (hook) hook(slot, table.key(slot), load_cell<GroupHead>(table.value(slot).data()));
+    };
+  };
+  OperatorState& state = context.state();
+  stored_ = &state.list<StoredAggregates>("aggregates", ChunkKind::Union);
+  values_ = &RowTable::declare(state, "values", {});
+  groups_ = &RowTable::declare(state, "groups",
+                               {.usual_bytes = usual_key_bytes + sizeof(GroupHead) + aggregates.cell_bytes(),
+                                .forgetting = telling(std::move(hooks.forgetting)),
+                                .restored = telling(std::move(hooks.restored))});
+  std::vector<std::string> identities;
+  for (const AggregatePart& part : aggregates.parts()) identities.push_back(part.identity);
+  std::ranges::sort(identities);
+  std::string all;
+  for (const std::string& identity : identities) all += (all.empty() ? "" : ", ") + identity;
+  state.setting("aggregates", all.empty() ? "none" : all, "those that stay keep their values, and a new one counts from now on");
+  catch_up();
+}
+
+void GroupTable::note(Slot slot, SlotList& list) {
+  if (slot >= list.has.size()) list.has.resize(std::size_t{slot} + 1);
+  if (list.has[slot]) return;
+  list.has[slot] = true;
+  list.slots.push_back(slot);
+}
+
+std::vector<Slot> GroupTable::take(SlotList& list) {
+  for (const Slot slot : list.slots) list.has[slot] = false;
+  return std::exchange(list.slots, {});
+}
+
+void GroupTable::catch_up() {
+  if (stored_->empty()) return;
+  const StoredAggregates& stored = stored_->front();  // those of all tasks are equal
+  const std::vector<const AggregatePart*> sources = match_parts(stored);
+  bool same_cells = sources.size() == stored.parts.size();
+  for (std::size_t i = 0; same_cells && i < sources.size(); ++i) same_cells = sources[i] == &stored.parts[i];
+
+  if (has_bags_) kept_.resize(groups_->slots());
+  for (const Slot slot : take(restored_)) {
+    if (!same_cells && groups_->is_live(slot)) convert_cells(slot, sources);
+    if (has_bags_) load_bags(slot);
+  }
+  for (Slot slot = 0; !has_bags_ && values_->size() > 0; ++slot) {
+    if (values_->is_live(slot)) values_->erase(slot);
+  }
+}
+
+/// Finds the stored part of each call, or null, and numbers the calls accordingly.
+std::vector<const AggregatePart*> GroupTable::match_parts(const StoredAggregates& stored) {
+  std::vector<const AggregatePart*> sources;
+  std::vector<std::uint32_t> numbers;
+  std::vector<bool> taken(stored.parts.size());
+  next_number_ = stored.next_number;
+  for (const AggregatePart& part : aggregates_.parts()) {
+    std::size_t at = 0;
+    while (at < taken.size() && (taken[at] || stored.parts[at].identity != part.identity || stored.parts[at].shape != part.shape)) ++at;
+    const bool found = at < taken.size();
+    if (found) taken[at] = true;
+    else if (context_.task() == 0 && !warned_) warn(context_.name(), "the stored groups have no " + part.identity + "; it counts from now on");
+    sources.push_back(found ? &stored.parts[at] : nullptr);
+    numbers.push_back(found ? stored.parts[at].number : next_number_++);
+  }
+  warned_ = true;
+  aggregates_.renumber(numbers);
+  return sources;
+}
+
+void GroupTable::convert_cells(Slot slot, std::span<const AggregatePart* const> sources) {
+  const std::string_view old = groups_->value(slot);
+  bytes_ = old.substr(0, sizeof(GroupHead));
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    const std::size_t end = bytes_.size() + aggregates_.parts()[i].bytes;
+    if (sources[i] != nullptr) bytes_ += old.substr(sizeof(GroupHead) + sources[i]->offset, sources[i]->bytes);
+    bytes_.resize(end);
+  }
+  groups_->assign(slot, bytes_);
+}
+
+std::pair<Slot, bool> GroupTable::find_or_add(const RowKey& key) {
+  const auto [slot, is_new] = groups_->find_or_add(key, sizeof(GroupHead) + aggregates_.cell_bytes());
+  if (is_new && has_bags_) {
+    if (slot >= kept_.size()) kept_.resize(std::size_t{slot} + 1);
+    kept_[slot] = {aggregates_.make_bags()};
+  }
+  return {slot, is_new};
+}
+
+void GroupTable::erase(Slot slot) {
+  if (has_bags_) {
+    erase_pieces(slot);
+    kept_[slot] = {};
+  }
+  groups_->erase(slot);
+}
+
+/// Valid until the next call.
+RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) {
+  const RowKey group = key(slot);
+  bytes_ = group.bytes;
+  bytes_.append(reinterpret_cast<const char*>(&number), sizeof number);
+  return key_in(group.hash, bytes_);
+}
+
+/// Replays only the new pieces where the bags have had the others.
+void GroupTable::load_bags(Slot slot) {
+  Kept& kept = kept_[slot];
+  const Slot first = groups_->is_live(slot) ? values_->find(piece_key(slot, 0)) : kNoSlot;
+  if (first == kNoSlot) {
+    kept = {groups_->is_live(slot) ? aggregates_.make_bags() : nullptr};
+    return;
+  }
+  const auto rewritten = load_cell<CheckpointId>(values_->value(first).data());
+  if (kept.pieces == 0 || kept.key_hash != key(slot).hash || kept.rewritten != rewritten) {
+    kept = {.bags = aggregates_.make_bags(), .key_hash = key(slot).hash, .rewritten = rewritten};
+  }
+  std::string journal;
+  for (Slot piece = kNoSlot; (piece = values_->find(piece_key(slot, kept.pieces))) != kNoSlot; ++kept.pieces) {
+    journal += values_->value(piece).substr(kept.pieces == 0 ? sizeof rewritten : 0);
+    kept.stored_bytes += values_->value(piece).size() + kPieceCostBytes;
+  }
+  kept.bags->replay(aggregates_.lanes(), journal);
+  kept.bags->begin_journal();
+}
+
+void GroupTable::before_snapshot(CheckpointId checkpoint) {
+  *stored_ = {{aggregates_.parts(), next_number_}};
+  for (const Slot slot : take(edited_)) {
+    if (kept_[slot].bags && kept_[slot].bags->changed()) save_bags(slot, checkpoint);
+  }
+}
+
+void GroupTable::save_bags(Slot slot, CheckpointId checkpoint) {
+  Kept& kept = kept_[slot];
+  const std::string_view changes = kept.bags->journal();
+  if (!changes.empty() && kept.stored_bytes + changes.size() <= 2 * kept.bags->bytes()) {
+    add_pieces(slot, changes);
+  } else {
+    erase_pieces(slot);
+    std::string all(reinterpret_cast<const char*>(&checkpoint), sizeof checkpoint);
+    kept.bags->write_all(aggregates_.lanes(), all);
+    add_pieces(slot, all);
+  }
+  kept.bags->begin_journal();
+}
+
+void GroupTable::add_pieces(Slot slot, std::string_view journal) {
+  Kept& kept = kept_[slot];
+  for (std::size_t at = 0; at < journal.size(); at += kPieceBytes) {
+    const std::string_view piece = journal.substr(at, kPieceBytes);
+    values_->assign(values_->find_or_add(piece_key(slot, kept.pieces++), piece.size()).first, piece);
+    kept.stored_bytes += piece.size() + kPieceCostBytes;
+  }
+}
+
+void GroupTable::erase_pieces(Slot slot) {
+  Kept& kept = kept_[slot];
+  while (kept.pieces > 0) values_->erase(values_->find(piece_key(slot, --kept.pieces)));
+  kept.stored_bytes = 0;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,222 @@
+#include <weir/rows/window_operator_base.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calendar.hpp>
+
+namespace weir::rows {
+
+struct ClosedWindows {
+  std::uint32_t first_group = 0;
+  std::uint32_t end_group = 0;
+  std::int64_t until_ms = 0;
+};
+WEIR_RECORD(ClosedWindows, first_group, end_group, until_ms);
+
+namespace {
+
+constexpr std::uint32_t kLatePort = 1;
+constexpr std::size_t kTimersInOneStep = 4096;
+constexpr std::size_t kTimeKeyBytes = 8;
+constexpr std::int64_t kEndOfTime = EventTime::max().ms;
+
+}  // namespace
+
+KeyChains::Id KeyChains::find_or_add(const RowKey& key) {
+  const Id chain = keys_.find_or_add(key).first;
+  if (chain >= chains_.size()) chains_.resize(std::size_t{chain} + 1);
+  return chain;
+}
+
+KeyChains::Chain::iterator KeyChains::link(Id chain, std::int64_t time, Slot group) {
+  if (group >= of_groups_.size()) of_groups_.resize(std::size_t{group} + 1);
+  of_groups_[group] = chain;
+  return chains_[chain].insert_or_assign(chains_[chain].end(), time, group);
+}
+
+void KeyChains::unlink(std::int64_t time, Slot group) {
+  Chain& chain = chains_[of_group(group)];
+  // Within a restore another group may have taken its time.
+  if (const auto found = chain.find(time); found != chain.end() && found->second == group) chain.erase(found);
+  release(of_group(group));
+}
+
+void KeyChains::release(Id chain) {
+  if (chains_[chain].empty() && keys_.is_live(chain)) keys_.erase(chain);
+}
+
+WindowOperatorBase::WindowOperatorBase(WindowAggregateSpec spec)
+    : spec_(std::move(spec)),
+      slicer_(spec_.windows),
+      aggregates_(spec_.aggregate.calls, spec_.aggregate.input->fields(),
+                  spec_.aggregate.input->has_signs() ? RowType::Signs::Some : RowType::Signs::None),
+      adder_(aggregates_, spec_.aggregate.merged),
+      sent_results_(aggregates_.make_results()) {}
+
+void WindowOperatorBase::open(OperatorContext& context) {
+  ContextOperator::open(context);
+  if (OperatorMetrics* metrics = context.metrics()) metrics->mark_late(kLatePort);
+  stored_closed_ = &context.state().list<ClosedWindows>("closed", ChunkKind::Union);
+  const auto forget = [this](Slot slot, const RowKey&, const GroupHead& head) {
+    timers_.cancel(slot);
+    forgetting(slot, head);
+  };
+  const auto restore = [this](Slot slot, const RowKey& key, const GroupHead& head) { restored(slot, key, head); };
+  const std::size_t key_bytes = kTimeKeyBytes + usual_key_bytes(spec_.aggregate.input->fields(), spec_.aggregate.key.key);
+  table_.emplace(context, aggregates_, key_bytes, GroupTable::Hooks{.forgetting = forget, .restored = restore});
+  read_closed();
+  wake_for_timers();
+}
+
+void WindowOperatorBase::catch_up() {
+  table_->catch_up();
+  read_closed();
+  wake_for_timers();
+}
+
+void WindowOperatorBase::read_closed() {
+  if (stored_closed_->empty()) return;
+  const KeyOwnership& ownership = context().state().scope().ownership;
+  restored_closed_.assign(ownership.groups, kNoTime);
+  for (const ClosedWindows& range : *stored_closed_) {
+    const KeyGroup end = std::min(range.end_group, ownership.range.end);
+    for (KeyGroup group = std::max(range.first_group, ownership.range.first); group < end; ++group) restored_closed_[group] = range.until_ms;
+  }
+}
+
+void WindowOperatorBase::before_snapshot(CheckpointId checkpoint) {
+  table_->before_snapshot(checkpoint);
+  if (!restored_closed_.empty() && std::ranges::max(restored_closed_) <= closed_) restored_closed_.clear();
+  const KeyGroupRange range = context().state().scope().ownership.range;
+  stored_closed_->clear();
+  for (KeyGroup group = range.first; group < range.end; ++group) {
+    const std::int64_t until = restored_closed_.empty() ? closed_ : std::max(closed_, restored_closed_[group]);
+    if (stored_closed_->empty() || stored_closed_->back().until_ms != until) stored_closed_->push_back({group, group, until});
+    ++stored_closed_->back().end_group;
+  }
+}
+
+std::int64_t WindowOperatorBase::open_from(std::uint64_t hash) const {
+  if (windows().clock == Windows::Clock::Processing) return kNoTime + 2;
+  if (restored_closed_.empty()) return closed_ + 2;
+  return std::max(closed_, restored_closed_[key_group_of(hash, static_cast<std::uint32_t>(restored_closed_.size()))]) + 2;
+}
+
+std::int64_t WindowOperatorBase::now() {
+  if (windows().clock == Windows::Clock::Processing) now_ = std::max(now_, context().now().ms);
+  return now_;
+}
+
+void WindowOperatorBase::process(BatchPtr batch, std::uint32_t /*input*/) {
+  const std::size_t late = add(rows_of(*batch));
+  if (late > 0 && context().metrics() != nullptr) context().metrics()->drop_late(kLatePort, late);
+  wake_for_timers();
+}
+
+std::span<const RowKey> WindowOperatorBase::find_keys(const RowBatch& rows, const Vectors& key) {
+  in_batch_.assign(key, rows.size());
+  keys_.assign(in_batch_.of_firsts(key), in_batch_.of_firsts(rows.columns_at(spec_.aggregate.key.dealt_by)), in_batch_.size());
+  return keys_.all();
+}
+
+RowKey WindowOperatorBase::without_time(const RowKey& key) {
+  std::string_view bytes = key.bytes;
+  unpack_integer(bytes);
+  return key_in(key.hash, bytes);
+}
+
+RowKey WindowOperatorBase::with_time(std::int64_t time, const RowKey& key) {
+  key_.clear();
+  pack_integer(time, key_);
+  key_ += key.bytes;
+  return key_in(key.hash, key_);
+}
+
+Progress WindowOperatorBase::on_watermark(EventTime time) {
+  if (time != EventTime::max() && windows().clock != Windows::Clock::Watermark) return Progress::Done;
+  return close_until(slicer_.clock().closed_until(time.ms));
+}
+
+Progress WindowOperatorBase::on_processing_time(ProcessingTime /*now*/) {
+  const Progress progress = close_until(slicer_.clock().closed_until(now() - 1));
+  wake_for_timers();
+  return progress;
+}
+
+void WindowOperatorBase::wake_for_timers() {
+  if (windows().clock != Windows::Clock::Processing) return;
+  const std::optional<std::int64_t> end = timers_.earliest();
+  if (!end) return;
+  const std::int64_t from = now();
+  const std::int64_t wait = std::max<std::int64_t>(*end - 1 - slicer_.clock().closed_until(from - 1), 0);
+  context().wake_at({from + (windows().zone.is_fixed() ? wait : std::min(wait, kMsPerSecond))});  // the clocks may be put forward
+}
+
+Progress WindowOperatorBase::close_until(std::int64_t closed) {
+  if (closed != kEndOfTime) closed_ = std::max(closed_, closed);
+  for (std::size_t fired = 0;; ++fired) {
+    const std::optional<std::int64_t> end = timers_.earliest();
+    const bool is_done = !end || *end - 1 > closed;
+    if (is_done || fired == kTimersInOneStep || sent_ends_.size() >= context().batch_records()) {
+      flush();
+      return is_done ? Progress::Done : Progress::More;
+    }
+    closed_ = std::max(closed_, *end - 1);
+    fire(timers_.take_due(*end), *end);
+  }
+}
+
+void WindowOperatorBase::send(Group group, Slot keyed, std::int64_t start, std::int64_t end) {
+  if (head_of(group).rows <= 0) return;
+  std::string_view key = table_->key(keyed).bytes;
+  unpack_integer(key);
+  sent_keys_ += key;
+  sent_key_ends_.push_back(sent_keys_.size());
+  aggregates_.append_results({&group, 1}, sent_results_);
+  sent_starts_.push_back(start);
+  sent_ends_.push_back(end);
+}
+
+void WindowOperatorBase::flush() {
+  if (sent_ends_.empty()) return;
+  const Vectors results = share(std::exchange(sent_results_, aggregates_.make_results()));
+  Vectors bounds = slicer_.bounds_of(sent_starts_, sent_ends_);
+  if (windows().kind == Windows::Kind::Given) bounds.erase(bounds.begin());
+  Vectors columns;
+  if (spec_.spreads_rows) {
+    columns = spread(*results.front(), bounds);
+  } else {
+    std::vector<std::string_view> packed;
+    packed.reserve(sent_key_ends_.size());
+    std::size_t begin = 0;
+    for (const std::size_t end : sent_key_ends_) {
+      packed.emplace_back(sent_keys_.data() + begin, end - begin);
+      begin = end;
+    }
+    std::vector<Vector> key;
+    for (const std::uint32_t column : spec_.aggregate.key.key) key.emplace_back(spec_.aggregate.input->fields()[column].type);
+    unpack_rows(packed, key);
+    columns = share(std::move(key));
+    columns.insert(columns.end(), results.begin(), results.end());
+    columns.insert(columns.end(), bounds.begin(), bounds.end());
+  }
+  sent_keys_.clear();
+  sent_key_ends_.clear();
+  sent_starts_.clear();
+  sent_ends_.clear();
+
+  const std::span<const std::int64_t> times = columns.back()->values<std::int64_t>();
+  RowBatchPtr out = make_batch(spec_.aggregate.output, std::move(columns), times.size());
+  std::ranges::transform(times, out->times.begin(), [](std::int64_t time) { return EventTime{time}; });
+  for (BatchPtr& part : in_parts(std::move(out), context().batch_records())) context().emit(0, std::move(part));
+}
+
+Vectors WindowOperatorBase::spread(const Vector& lists, const Vectors& bounds) {
+  RowNumbers windows;
+  for (std::uint32_t window = 0; window < lists.size(); ++window) windows.resize(lists.end_of(window), window);
+  Vectors columns = lists.child().children();
+  for (const VectorPtr& bound : bounds) columns.push_back(gather(*bound, windows));
+  return columns;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,120 @@
+// What the operators of window_aggregate.hpp share: a table of groups, each with a timer for when a window closes, the passing of time, and
+// the rows that wait to be sent. A window is taken out of the state as it is sent, so a checkpoint may fall between any two.
+//
+//   a group's key := time key       the time as pack_integer() writes it: of a slice its end, of a session that of its first row
+//   "closed"      := for ranges of key groups, the local time up to which windows are closed, so that late rows stay late after a restore
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/batch_groups.hpp>
+#include <weir/rows/slot_timers.hpp>
+#include <weir/rows/window_aggregate.hpp>
+
+namespace weir::rows {
+
+/// The groups of each key, by a time. It is not stored. One thread.
+class KeyChains {
+ public:
+  using Chain = std::map<std::int64_t, Slot>;
+  using Id = Slot;
+
+  /// Of a key without a group's time. The id is good until the chain has become empty in unlink() or release().
+  Id find_or_add(const RowKey& key);
+  Id of_group(Slot group) const { return of_groups_[group]; }
+  Chain& operator[](Id chain) { return chains_[chain]; }
+  RowKey key(Id chain) const { return keys_.key(chain); }
+
+  Chain::iterator link(Id chain, std::int64_t time, Slot group);
+  void unlink(std::int64_t time, Slot group);
+  /// Forgets the key if it has no groups.
+  void release(Id chain);
+
+ private:
+  RowTable keys_{"keys", {}, {.usual_bytes = 24}};
+  std::vector<Chain> chains_;
+  std::vector<Id> of_groups_;
+};
+
+struct ClosedWindows;
+
+class WindowOperatorBase : public ContextOperator {
+ public:
+  explicit WindowOperatorBase(WindowAggregateSpec spec);
+
+  void open(OperatorContext& context) final;
+  bool opens_ahead() const final { return true; }
+  void catch_up() final;
+  void before_snapshot(CheckpointId checkpoint) final;
+
+  void process(BatchPtr batch, std::uint32_t input) final;
+  Progress on_watermark(EventTime time) final;
+  Progress on_processing_time(ProcessingTime now) final;
+
+ protected:
+  /// Returns how many rows were late.
+  virtual std::size_t add(const RowBatch& rows) = 0;
+  /// The group's timer is due, and windows that end at `end` are closed.
+  virtual void fire(Slot slot, std::int64_t end) = 0;
+  /// A restore has put a group, or is about to take it away. Its timer is cancelled for it.
+  virtual void restored(Slot slot, const RowKey& key, const GroupHead& head) = 0;
+  virtual void forgetting(Slot slot, const GroupHead& head) = 0;
+
+  const WindowAggregateSpec& spec() const { return spec_; }
+  const Windows& windows() const { return spec_.windows; }
+  Slicer& slicer() { return slicer_; }
+  Aggregates& aggregates() { return aggregates_; }
+  RowAdder& adder() { return adder_; }
+  GroupTable& table() { return *table_; }
+  SlotTimers& timers() { return timers_; }
+
+  /// The instant that rows have by processing time. It never goes back.
+  std::int64_t now();
+  /// The least end of a window that is open for keys with this hash.
+  std::int64_t open_from(std::uint64_t hash) const;
+
+  /// The keys of the batch's groups, made of these columns.
+  std::span<const RowKey> find_keys(const RowBatch& rows, const Vectors& key);
+  const BatchGroups& in_batch() const { return in_batch_; }
+  /// A group's key without its time, and with one. The second is valid until the next call.
+  static RowKey without_time(const RowKey& key);
+  RowKey with_time(std::int64_t time, const RowKey& key);
+
+  /// Sends the result of a group, unless it has no rows, with the key of the one in `keyed`.
+  void send(Group group, Slot keyed, std::int64_t start, std::int64_t end);
+
+ private:
+  void read_closed();
+  Progress close_until(std::int64_t closed);
+  void wake_for_timers();
+  void flush();
+  static Vectors spread(const Vector& lists, const Vectors& bounds);
+
+  const WindowAggregateSpec spec_;
+  Slicer slicer_;
+  Aggregates aggregates_;
+  RowAdder adder_;
+  SlotTimers timers_;  // at the ends of windows
+  std::optional<GroupTable> table_;
+  BatchGroups in_batch_;
+  RowKeys keys_;
+  std::string key_;
+
+  std::int64_t now_ = 0;
+  std::int64_t closed_ = kNoTime;          // as WindowClock::closed_until(); at the end of time, what the last window needed
+  std::vector<std::int64_t> restored_closed_;  // by key group, as long as some are further than closed_
+  std::vector<ClosedWindows>* stored_closed_ = nullptr;
+
+  // The rows that wait to be sent.
+  std::string sent_keys_;
+  std::vector<std::size_t> sent_key_ends_;
+  std::vector<Vector> sent_results_;
+  std::vector<std::int64_t> sent_starts_;
+  std::vector<std::int64_t> sent_ends_;
+};
+
+}  // namespace weir::rows
