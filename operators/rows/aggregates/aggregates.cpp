@@ -16,7 +16,8 @@ void clear_weights(std::span<Sign> weights, const std::uint8_t* bytes, std::uint
 
 }  // namespace
 
-Aggregates::Aggregates(const std::vector<AggregateCall>& calls, Fields input, RowType::Signs signs) : input_(std::move(input)), signs_(signs) {
+Aggregates::Aggregates(const std::vector<AggregateCall>& calls, Fields input, RowType::Signs signs)
+    : input_(std::move(input)), signs_(signs) {
   for (const AggregateCall& call : calls) {
     std::unique_ptr<Aggregator> of_cell = make_cell_aggregator(call, input_, signs);
     aggregators_.push_back(of_cell ? std::move(of_cell) : make_bag_aggregator(call, signs));

@@ -38,7 +38,9 @@ std::optional<DataType> aggregate_type(AggregateKind kind, const DataType& argum
   return std::nullopt;
 }
 
-void Aggregator::fail(const std::string& message) const { throw PermanentFailure(call.where.empty() ? message : call.where + ": " + message); }
+void Aggregator::fail(const std::string& message) const {
+  throw PermanentFailure(call.where.empty() ? message : call.where + ": " + message);
+}
 
 void Aggregator::fail_second_row() const { fail("a single value is wanted, but there is more than one row"); }
 

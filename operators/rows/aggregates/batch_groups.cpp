@@ -19,7 +19,8 @@ std::uint64_t word_of(const Text& text) {
   const std::size_t size = text.size();
   if (size > 16) return hash_bytes(text);
   if (size >= 8) return stirred(stirred(size, load_cell<std::uint64_t>(bytes)), load_cell<std::uint64_t>(bytes + size - 8));
-  if (size >= 4) return stirred(size << 58U, std::uint64_t{load_cell<std::uint32_t>(bytes)} << 32U | load_cell<std::uint32_t>(bytes + size - 4));
+  if (size >= 4)
+    return stirred(size << 58U, std::uint64_t{load_cell<std::uint32_t>(bytes)} << 32U | load_cell<std::uint32_t>(bytes + size - 4));
   std::uint64_t word = size;
   for (std::size_t i = 0; i < size; ++i) word = word << 8U | static_cast<std::uint8_t>(bytes[i]);
   return word;
@@ -150,14 +151,6 @@ std::size_t RowAdder::add_merged(const Vector& merged, std::size_t first) {
     aggregates_.merge(groups_[i], from);
   }
   return dropped;
-}
-
-std::size_t usual_key_bytes(const Fields& fields, const ColumnList& key) {
-  constexpr std::size_t kNumberBytes = 7;  // of a time, or of an id below 2^47
-  constexpr std::size_t kTextBytes = 16;
-  std::size_t bytes = 0;
-  for (const std::uint32_t column : key) bytes += fields[column].type.storage() >= Storage::Text ? kTextBytes : kNumberBytes;
-  return (bytes + 7) / 8 * 8;
 }
 
 }  // namespace weir::rows

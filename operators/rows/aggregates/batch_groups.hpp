@@ -58,7 +58,4 @@ class RowAdder {
   std::vector<Sign> weights_;
 };
 
-/// About how long a packed key of these columns is.
-std::size_t usual_key_bytes(const Fields& fields, const ColumnList& key);
-
 }  // namespace weir::rows

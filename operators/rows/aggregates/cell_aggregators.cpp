@@ -93,7 +93,8 @@ class IntegerSumCell final : public Aggregator {
 class ExactSumCell final : public Aggregator {
  public:
   ExactSumCell(const AggregateCall& of, int scale)
-      : Aggregator(of, {.shape = "exact sum " + std::to_string(scale), .cell_bytes = kWraps + kWordBytes, .commutes = true}), scale_(scale) {}
+      : Aggregator(of, {.shape = "exact sum " + std::to_string(scale), .cell_bytes = kWraps + kWordBytes, .commutes = true}),
+        scale_(scale) {}
 
   void add(const WeightedRows& rows) override {
     switch (rows.columns[call.arguments.front()]->storage()) {

@@ -14,7 +14,7 @@ class GroupAggregate final : public ContextOperator {
   explicit GroupAggregate(GroupAggregateSpec spec)
       : options_(std::move(spec)),
         spec_(options_.aggregate),
-        aggregates_(spec_.calls, spec_.input->fields(), spec_.input->has_signs() ? RowType::Signs::Some : RowType::Signs::None),
+        aggregates_(spec_.calls, spec_.input->fields(), spec_.signs()),
         adder_(aggregates_, spec_.merged) {
     const auto counts_rows = [](const AggregateCall& call) { return call.arguments.empty() && !call.filter; };
     const bool appends = !spec_.input->has_signs();
@@ -24,13 +24,14 @@ class GroupAggregate final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    GroupTable::Hooks hooks;
+    GroupTable::Options table{.key = spec_.key_fields()};
     if (options_.time_to_live) {
-      context.state().setting("time to live", std::to_string(options_.time_to_live->count()) + " ms", "it counts from each group's last row");
-      hooks.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { expiry_.cancel(slot); };
-      hooks.restored = [this](Slot slot, const RowKey&, const GroupHead& head) { expiry_.set(slot, expiry_of(head)); };
+      context.state().setting("time to live", std::to_string(options_.time_to_live->count()) + " ms",
+                              "it counts from each group's last row");
+      table.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { expiry_.cancel(slot); };
+      table.restored = [this](Slot slot, const RowKey&, const GroupHead& head) { expiry_.set(slot, expiry_of(head)); };
     }
-    table_.emplace(context, aggregates_, usual_key_bytes(spec_.input->fields(), spec_.key.key), std::move(hooks));
+    table_.emplace(context, aggregates_, std::move(table));
     wake_for_expiry();
   }
   bool opens_ahead() const override { return true; }
@@ -77,7 +78,8 @@ class GroupAggregate final : public ContextOperator {
     Vectors key = rows.columns_at(spec_.key.key);
     in_batch_.assign(key, rows.size());
     key = in_batch_.of_firsts(key);
-    keys_.assign(key, spec_.key.dealt_by == spec_.key.key ? key : in_batch_.of_firsts(rows.columns_at(spec_.key.dealt_by)), in_batch_.size());
+    keys_.assign(key, spec_.key.dealt_by == spec_.key.key ? key : in_batch_.of_firsts(rows.columns_at(spec_.key.dealt_by)),
+                 in_batch_.size());
     table_->prefetch(keys_.all());
     slots_.clear();
     groups_.clear();
@@ -198,6 +200,12 @@ class GroupAggregate final : public ContextOperator {
 };
 
 }  // namespace
+
+Fields AggregateSpec::key_fields() const {
+  Fields fields;
+  for (const std::uint32_t column : key.key) fields.push_back(input->fields()[column]);
+  return fields;
+}
 
 OperatorFactory group_aggregate(GroupAggregateSpec spec) {
   return [spec = std::move(spec)] { return std::make_unique<GroupAggregate>(spec); };

@@ -18,6 +18,9 @@ struct AggregateSpec {
   std::vector<AggregateCall> calls = {};
   std::optional<std::uint32_t> merged = {};  // the column that batch_merge() has added, if the rows come through one
   RowTypePtr output = {};
+
+  Fields key_fields() const;
+  RowType::Signs signs() const { return input->has_signs() ? RowType::Signs::Some : RowType::Signs::None; }
 };
 
 struct GroupAggregateSpec {

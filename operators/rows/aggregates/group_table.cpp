@@ -21,6 +21,14 @@ constexpr std::size_t kPieceBytes = std::size_t{256} * 1024;  // half a chunk of
 constexpr std::size_t kPieceCostBytes = 64;                   // of an entry, beside its value
 constexpr std::size_t kHeadWords = sizeof(GroupHead) / sizeof(std::int64_t);
 
+std::size_t usual_key_bytes(const Fields& key) {
+  constexpr std::size_t kNumberBytes = 7;  // of a packed time, or of an id below 2^47
+  constexpr std::size_t kTextBytes = 16;
+  std::size_t bytes = 0;
+  for (const Field& field : key) bytes += field.type.storage() >= Storage::Text ? kTextBytes : kNumberBytes;
+  return (bytes + 7) / 8 * 8;
+}
+
 }  // namespace
 
 std::span<const Group> SpareGroups::make(std::size_t count) {
@@ -40,7 +48,7 @@ void merge_groups(Aggregates& aggregates, Group to, Group from) {
   aggregates.merge(to, from);
 }
 
-GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, std::size_t usual_key_bytes, Hooks hooks)
+GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options options)
     : context_(context),
       aggregates_(aggregates),
       has_bags_(aggregates.has_bags()),
@@ -53,12 +61,17 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, std::si
     };
   };
   OperatorState& state = context.state();
+  const std::string shape = packed_shape(DataType::row(options.key));
+  if (const auto other = state.label("key", shape)) {
+    throw Failure("operator '" + context.name() + "' cannot read its groups, since their key has other types: " + *other + ", now " +
+                  shape);
+  }
   stored_ = &state.list<StoredAggregates>("aggregates", ChunkKind::Union);
   values_ = &RowTable::declare(state, "values", {});
   groups_ = &RowTable::declare(state, "groups",
-                               {.usual_bytes = usual_key_bytes + sizeof(GroupHead) + aggregates.cell_bytes(),
-                                .forgetting = telling(std::move(hooks.forgetting)),
-                                .restored = telling(std::move(hooks.restored))});
+                               {.usual_bytes = usual_key_bytes(options.key) + sizeof(GroupHead) + aggregates.cell_bytes(),
+                                .forgetting = telling(std::move(options.forgetting)),
+                                .restored = telling(std::move(options.restored))});
   std::vector<std::string> identities;
   for (const AggregatePart& part : aggregates.parts()) identities.push_back(part.identity);
   std::ranges::sort(identities);
@@ -108,7 +121,8 @@ std::vector<const AggregatePart*> GroupTable::match_parts(const StoredAggregates
     while (at < taken.size() && (taken[at] || stored.parts[at].identity != part.identity || stored.parts[at].shape != part.shape)) ++at;
     const bool found = at < taken.size();
     if (found) taken[at] = true;
-    else if (context_.task() == 0 && !warned_) warn(context_.name(), "the stored groups have no " + part.identity + "; it counts from now on");
+    else if (context_.task() == 0 && !warned_)
+      warn(context_.name(), "the stored groups have no " + part.identity + "; it counts from now on");
     sources.push_back(found ? &stored.parts[at] : nullptr);
     numbers.push_back(found ? stored.parts[at].number : next_number_++);
   }

@@ -4,6 +4,7 @@
 //   "groups"       key -> rows time time cell*          int64s; the cells are those of cell_aggregators.cpp
 //   "values"       key 0 -> checkpoint piece            4 bytes behind the group's key number the pieces of its journal (bags.hpp). All
 //                  key n -> piece                       are replaced when they outgrow the bags; `checkpoint`, 8 bytes, says when
+//   "key"          a label: the packed_shape() of the key
 //   "aggregates"   what each call is, where its cell lies, and the number of its lanes
 //
 // So the calls may differ from those that were stored: each keeps what one with its identity and shape has left, or else begins empty.
@@ -53,14 +54,15 @@ struct StoredAggregates;
 
 class GroupTable {
  public:
-  /// As in RowTable::Options.
-  struct Hooks {
+  struct Options {
+    Fields key;
+    // As in RowTable::Options.
     std::function<void(Slot, const RowKey&, const GroupHead&)> forgetting = {};
     std::function<void(Slot, const RowKey&, const GroupHead&)> restored = {};
   };
 
-  /// Declares the state. Borrows the context and the aggregates. Keys with `usual_key_bytes` or fewer need no allocation.
-  GroupTable(OperatorContext& context, Aggregates& aggregates, std::size_t usual_key_bytes, Hooks hooks);
+  /// Declares the state. Throws Failure when the stored keys are of other types. Borrows the context and the aggregates.
+  GroupTable(OperatorContext& context, Aggregates& aggregates, Options options);
   GroupTable(const GroupTable&) = delete;
   GroupTable& operator=(const GroupTable&) = delete;
 

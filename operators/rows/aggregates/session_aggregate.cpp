@@ -82,7 +82,8 @@ class SessionAggregate final : public WindowOperatorBase {
       add_numbered(rows);
       absorb(group, next->second);
     }
-    current = {current.chain, &session, static_cast<std::uint32_t>(groups_.size()), next == chain.end() ? EventTime::max().ms : next->first};
+    current = {current.chain, &session, static_cast<std::uint32_t>(groups_.size()),
+               next == chain.end() ? EventTime::max().ms : next->first};
     groups_.push_back(group);
   }
 

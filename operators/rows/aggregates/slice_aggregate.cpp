@@ -75,7 +75,8 @@ class SliceAggregate final : public WindowOperatorBase {
     KeyChains::Chain& chain = chains_[id];
     const Group total = windows().kind == Windows::Kind::Hop ? merge_anew(chain, end) : merge_into_first(id, end);
     send(total, chain.begin()->second, start, end);
-    for (; !chain.empty() && windows().last_with(chain.begin()->first) <= end; chain.erase(chain.begin())) table().erase(chain.begin()->second);
+    for (; !chain.empty() && windows().last_with(chain.begin()->first) <= end; chain.erase(chain.begin()))
+      table().erase(chain.begin()->second);
     if (chain.empty()) chains_.release(id);
     else set_due(chain.begin()->second, windows().first_from(std::max(chain.begin()->first, end + 1)));
   }

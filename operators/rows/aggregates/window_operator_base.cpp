@@ -17,7 +17,6 @@ namespace {
 
 constexpr std::uint32_t kLatePort = 1;
 constexpr std::size_t kTimersInOneStep = 4096;
-constexpr std::size_t kTimeKeyBytes = 8;
 constexpr std::int64_t kEndOfTime = EventTime::max().ms;
 
 }  // namespace
@@ -48,8 +47,7 @@ void KeyChains::release(Id chain) {
 WindowOperatorBase::WindowOperatorBase(WindowAggregateSpec spec)
     : spec_(std::move(spec)),
       slicer_(spec_.windows),
-      aggregates_(spec_.aggregate.calls, spec_.aggregate.input->fields(),
-                  spec_.aggregate.input->has_signs() ? RowType::Signs::Some : RowType::Signs::None),
+      aggregates_(spec_.aggregate.calls, spec_.aggregate.input->fields(), spec_.aggregate.signs()),
       adder_(aggregates_, spec_.aggregate.merged),
       sent_results_(aggregates_.make_results()) {}
 
@@ -62,8 +60,9 @@ void WindowOperatorBase::open(OperatorContext& context) {
     forgetting(slot, head);
   };
   const auto restore = [this](Slot slot, const RowKey& key, const GroupHead& head) { restored(slot, key, head); };
-  const std::size_t key_bytes = kTimeKeyBytes + usual_key_bytes(spec_.aggregate.input->fields(), spec_.aggregate.key.key);
-  table_.emplace(context, aggregates_, key_bytes, GroupTable::Hooks{.forgetting = forget, .restored = restore});
+  Fields key = spec_.aggregate.key_fields();
+  key.insert(key.begin(), {"time", DataType::of(TypeId::BigInt)});
+  table_.emplace(context, aggregates_, GroupTable::Options{.key = std::move(key), .forgetting = forget, .restored = restore});
   read_closed();
   wake_for_timers();
 }
@@ -80,7 +79,8 @@ void WindowOperatorBase::read_closed() {
   restored_closed_.assign(ownership.groups, kNoTime);
   for (const ClosedWindows& range : *stored_closed_) {
     const KeyGroup end = std::min(range.end_group, ownership.range.end);
-    for (KeyGroup group = std::max(range.first_group, ownership.range.first); group < end; ++group) restored_closed_[group] = range.until_ms;
+    for (KeyGroup group = std::max(range.first_group, ownership.range.first); group < end; ++group)
+      restored_closed_[group] = range.until_ms;
   }
 }
 
@@ -193,8 +193,7 @@ void WindowOperatorBase::flush() {
       packed.emplace_back(sent_keys_.data() + begin, end - begin);
       begin = end;
     }
-    std::vector<Vector> key;
-    for (const std::uint32_t column : spec_.aggregate.key.key) key.emplace_back(spec_.aggregate.input->fields()[column].type);
+    std::vector<Vector> key = vectors_for(spec_.aggregate.key_fields());
     unpack_rows(packed, key);
     columns = share(std::move(key));
     columns.insert(columns.end(), results.begin(), results.end());

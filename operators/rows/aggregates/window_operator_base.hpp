@@ -105,7 +105,7 @@ class WindowOperatorBase : public ContextOperator {
   std::string key_;
 
   std::int64_t now_ = 0;
-  std::int64_t closed_ = kNoTime;          // as WindowClock::closed_until(); at the end of time, what the last window needed
+  std::int64_t closed_ = kNoTime;              // as WindowClock::closed_until(); at the end of time, what the last window needed
   std::vector<std::int64_t> restored_closed_;  // by key group, as long as some are further than closed_
   std::vector<ClosedWindows>* stored_closed_ = nullptr;
 

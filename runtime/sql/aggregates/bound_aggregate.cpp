@@ -1,0 +1,226 @@
+#include <weir/sql/bound_aggregate.hpp>
+
+#include <algorithm>
+#include <array>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/value_text.hpp>
+
+namespace weir::sql {
+namespace {
+
+using rows::AggregateKind;
+
+struct AggregateName {
+  std::string_view name;
+  AggregateKind kind;
+  std::size_t most_arguments = 1;
+  std::string_view takes = {};  // for the message about an argument's type
+};
+
+// Plans call a kind by its first name.
+constexpr std::array<AggregateName, 21> kAggregateNames = {{
+    {"COUNT", AggregateKind::Count, 64},
+    {"SUM", AggregateKind::Sum, 1, "a number"},
+    {"$SUM0", AggregateKind::Sum0, 1, "a number"},
+    {"AVG", AggregateKind::Avg, 1, "a number"},
+    {"VAR_POP", AggregateKind::VarPop, 1, "a number"},
+    {"VAR_SAMP", AggregateKind::VarSamp, 1, "a number"},
+    {"VARIANCE", AggregateKind::VarSamp, 1, "a number"},
+    {"STDDEV_POP", AggregateKind::StddevPop, 1, "a number"},
+    {"STDDEV_SAMP", AggregateKind::StddevSamp, 1, "a number"},
+    {"STDDEV", AggregateKind::StddevSamp, 1, "a number"},
+    {"MIN", AggregateKind::Min, 1, "a value that is not nested"},
+    {"MAX", AggregateKind::Max, 1, "a value that is not nested"},
+    {"FIRST_VALUE", AggregateKind::FirstValue},
+    {"LAST_VALUE", AggregateKind::LastValue},
+    {"SINGLE_VALUE", AggregateKind::SingleValue},
+    {"LISTAGG", AggregateKind::ListAgg, 2, "a text"},
+    {"ARRAY_AGG", AggregateKind::ArrayAgg},
+    {"COLLECT", AggregateKind::Collect},
+    {"JSON_ARRAYAGG", AggregateKind::JsonArray},
+    {"JSON_OBJECTAGG", AggregateKind::JsonObject, 2, "a text as its key"},
+    {"PERCENTILE", AggregateKind::Percentile, 3, "a number"},
+}};
+
+const AggregateName* find_aggregate(std::string_view name) {
+  const auto found = std::ranges::find(kAggregateNames, name, &AggregateName::name);
+  return found == kAggregateNames.end() ? nullptr : &*found;
+}
+
+std::string aggregate_text(const BoundAggregate& aggregate, const std::function<std::string(const Expression&)>& text_of) {
+  const rows::AggregateCall& call = aggregate.call;
+  std::string arguments;
+  for (const Expression& argument : aggregate.arguments) arguments += (arguments.empty() ? "" : ", ") + text_of(argument);
+  if (call.separator != ",") arguments += ", " + text_of(rows::text_of(call.separator));
+  for (const double fraction : call.fractions) rows::append_real(arguments += ", ", fraction);
+  if (call.kind == AggregateKind::ArrayAgg && !call.keeps_nulls) arguments += " IGNORE NULLS";
+  if (call.kind != AggregateKind::ArrayAgg && call.kind != AggregateKind::SingleValue && call.keeps_nulls) arguments += " RESPECT NULLS";
+  return std::string(std::ranges::find(kAggregateNames, call.kind, &AggregateName::kind)->name) + (call.distinct ? "(DISTINCT " : "(") +
+         (arguments.empty() ? "*" : arguments) + ")" + (aggregate.filter ? " FILTER (WHERE " + text_of(*aggregate.filter) + ")" : "");
+}
+
+/// Binds one call.
+class AggregateBinder {
+ public:
+  AggregateBinder(const syntax::Expr& call, const ExpressionContext& context)
+      : call_(call), context_(context), function_(*find_aggregate(call.text)), written_(call.arguments) {
+    if (function_.kind == AggregateKind::JsonArray || function_.kind == AggregateKind::JsonObject) written_ = written_.subspan(1);
+  }
+
+  BoundAggregate bind(const ArgumentBinder& bind_argument) {
+    check_words();
+    const AggregateKind kind = function_.kind;
+    Expressions arguments;
+    for (const syntax::Expr& argument : written_) {
+      if (argument.kind != syntax::Expr::Kind::Star || !counts_rows()) arguments.push_back(bind_argument(argument));
+    }
+    if (kind == AggregateKind::JsonArray) arguments = {as_json(arguments.front())};
+    if (!arguments.empty() && !rows::aggregate_type(kind, arguments.front().type())) {
+      fail(0, "takes " + std::string(function_.takes) + ", not " + to_text(arguments.front().type().or_null()));
+    }
+    if (kind == AggregateKind::Count && !call_.distinct)
+      std::erase_if(arguments, [](const Expression& one) { return !one.type().nullable; });
+
+    BoundAggregate bound = aggregate_of(kind, std::move(arguments), call_.place);
+    bound.call.distinct = call_.distinct && kind != AggregateKind::Min && kind != AggregateKind::Max;
+    bound.call.overflow_fails = context_.session.overflow_fails;
+    if (kind == AggregateKind::ArrayAgg) bound.call.keeps_nulls = !call_.ignore_nulls;
+    if (kind == AggregateKind::ListAgg && written_.size() == 2) take_separator(bound);
+    if (kind == AggregateKind::JsonObject) make_member(bound);
+    if (kind == AggregateKind::Percentile) take_fractions(bound);
+    if (call_.filter) bound.filter = as_filter(bind_argument(*call_.filter));
+    return bound;
+  }
+
+ private:
+  [[noreturn]] void fail(std::size_t argument, const std::string& message) const {
+    throw SqlError(argument < written_.size() ? written_[argument].place : call_.place, call_.text + " " + message);
+  }
+
+  bool counts_rows() const {
+    return function_.kind == AggregateKind::Count && written_.size() == 1 && written_.front().path.empty() && !call_.distinct;
+  }
+
+  void check_words() const {
+    const std::size_t least = function_.kind == AggregateKind::JsonObject || function_.kind == AggregateKind::Percentile ? 2 : 1;
+    const std::size_t most = function_.most_arguments;
+    if (written_.size() < least || written_.size() > most) {
+      const std::string wanted = std::to_string(least) + (most == least ? "" : " to " + std::to_string(most));
+      throw SqlError(call_.place, call_.text + " takes " + wanted + (most == 1 ? " argument" : " arguments") + ", not " +
+                                      std::to_string(written_.size()));
+    }
+    for (const syntax::Expr& argument : written_) {
+      if (!argument.label.text.empty()) throw SqlError(argument.label.place, "the arguments of " + call_.text + " have no names");
+    }
+  }
+
+  Expression as_filter(const Expression& condition) const {
+    if (condition.type().id == rows::TypeId::Null) return rows::boolean_of(false);
+    if (condition.type().id == rows::TypeId::Boolean) return condition;
+    throw SqlError(call_.filter->place, "FILTER needs a condition, not " + to_text(condition.type().or_null()));
+  }
+
+  Expression called(std::string_view name, Expressions arguments) const {
+    return bind_call(name, std::move(arguments), call_.place, context_);
+  }
+
+  /// NULL where the value is to be absent.
+  Expression as_json(const Expression& value) const {
+    const Expression json = called("JSON_STRING", {value});
+    return call_.arguments.front().text == "NULL" ? called("COALESCE", {json, rows::text_of("null")}) : json;
+  }
+
+  void make_member(BoundAggregate& bound) const {
+    bound.arguments[1] = called("CONCAT", {called("JSON_STRING", {bound.arguments[0]}), rows::text_of(":"), as_json(bound.arguments[1])});
+  }
+
+  void take_separator(BoundAggregate& bound) const {
+    const Expression& separator = bound.arguments.back();
+    if (!separator.is_constant() || separator.is_null() || !separator.type().is_text()) fail(1, "takes a constant text as its separator");
+    bound.call.separator = separator.value().text().view();
+    bound.arguments.pop_back();
+  }
+
+  void take_fractions(BoundAggregate& bound) const {
+    const rows::DataType real = rows::DataType::of(rows::TypeId::Double);
+    const Expression given = bound.arguments[1];
+    const bool is_array = given.type().id == rows::TypeId::Array;
+    const std::string wanted = "takes a constant from 0 to 1, or an array of such";
+    if (!given.is_constant() || given.is_null() || !(is_array ? given.type().element() : given.type()).is_number()) fail(1, wanted);
+    if (is_array) bound.call.type = rows::DataType::array(real.or_null()).or_null();
+    const Expression fractions = rows::cast_to(given, bound.call.type, context_.session);
+    for (const rows::Datum& fraction : is_array ? fractions.value().parts() : std::vector{fractions.value()}) {
+      if (fraction.is_null() || !(fraction.real() >= 0 && fraction.real() <= 1)) fail(1, wanted);
+      bound.call.fractions.push_back(fraction.real());
+    }
+    if (written_.size() == 3 && !bound.arguments[2].type().is_integer()) fail(2, "takes an integer as the frequency");
+    bound.arguments[0] = rows::cast_to(bound.arguments[0], real, context_.session);
+    bound.arguments.erase(bound.arguments.begin() + 1);
+  }
+
+  const syntax::Expr& call_;
+  const ExpressionContext& context_;
+  const AggregateName& function_;
+  std::span<const syntax::Expr> written_;  // the arguments that are values
+};
+
+}  // namespace
+
+Expressions BoundAggregate::inputs() const {
+  Expressions values = arguments;
+  if (filter) values.push_back(*filter);
+  return values;
+}
+
+BoundAggregate BoundAggregate::with_inputs(const Expressions& values) const {
+  BoundAggregate other{call, values};
+  if (!filter) return other;
+  other.filter = values.back();
+  other.arguments.pop_back();
+  return other;
+}
+
+rows::AggregateCall BoundAggregate::in_columns(const ColumnList& columns, const Relation& over) const {
+  rows::AggregateCall placed = call;
+  placed.arguments.assign(columns.begin(), columns.end() - (filter ? 1 : 0));
+  if (filter) placed.filter = columns.back();
+  placed.identity = text(over);
+  return placed;
+}
+
+Expression BoundAggregate::of_no_rows() const {
+  switch (call.kind) {
+    case AggregateKind::Count:
+    case AggregateKind::Sum0:
+      return Expression::constant(call.type.is_real() ? rows::Datum::of_real(0) : rows::Datum::of_integer(0), call.type);
+    case AggregateKind::Collect: return Expression::constant(rows::Datum::of_parts({}), call.type);
+    case AggregateKind::JsonArray: return Expression::constant(rows::Datum::of_text("[]"), call.type);
+    case AggregateKind::JsonObject: return Expression::constant(rows::Datum::of_text("{}"), call.type);
+    default: return rows::null_of(call.type);
+  }
+}
+
+std::string BoundAggregate::text(const Relation& over) const {
+  return aggregate_text(*this, [&](const Expression& value) { return over.text_of(value); });
+}
+
+std::string BoundAggregate::identity() const {
+  return aggregate_text(*this, [](const Expression& value) { return rows::identity_of(value); }) + " " + to_text(call.type) +
+         (call.overflow_fails ? " or fail" : "");
+}
+
+bool is_aggregate_function(std::string_view name) { return find_aggregate(name) != nullptr; }
+
+BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bind_argument, const ExpressionContext& context) {
+  return AggregateBinder(call, context).bind(bind_argument);
+}
+
+BoundAggregate aggregate_of(AggregateKind kind, Expressions arguments, const Place& place) {
+  const std::optional<rows::DataType> type = rows::aggregate_type(kind, arguments.empty() ? rows::DataType() : arguments.front().type());
+  WEIR_CHECK(type.has_value(), "an aggregate does not take its argument:", place.where());
+  const bool keeps_nulls = kind == AggregateKind::SingleValue || kind == AggregateKind::ArrayAgg;
+  return {{.kind = kind, .type = *type, .keeps_nulls = keeps_nulls, .where = place.where()}, std::move(arguments)};
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,191 @@
+// Binds GROUP BY and the calls that have a value for each group: see clauses.hpp.
+#include <algorithm>
+#include <map>
+#include <unordered_map>
+
+#include <weir/rows/calls.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/group_planner.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kMostGroupingArguments = 63;  // bits of a BIGINT
+
+bool is_group_window(std::string_view name) { return name == "TUMBLE" || name == "HOP" || name == "SESSION"; }
+
+/// Of TUMBLE_START, HOP_ROWTIME and their like: what follows the window's name. Empty for other functions.
+std::string_view window_property_of(std::string_view name) {
+  const std::size_t cut = name.find('_');
+  if (cut == std::string_view::npos || !is_group_window(name.substr(0, cut))) return {};
+  const std::string_view property = name.substr(cut + 1);
+  return property == "START" || property == "END" || property == "ROWTIME" || property == "PROCTIME" ? property : std::string_view();
+}
+
+bool asks_for_set(std::string_view name) { return name == "GROUPING" || name == "GROUPING_ID" || name == "GROUP_ID"; }
+
+class GroupBinder {
+ public:
+  GroupBinder(QueryBinder& binder, const GroupClause& clause, Block rows) : binder_(binder), clause_(clause), rows_(std::move(rows)) {
+    request_.spec.place = clause.place;
+  }
+
+  Groups bind() {
+    bind_keys();
+    const std::size_t written_keys = request_.spec.keys.size();
+    ColumnList correlated;  // numbers of keys
+    for (const std::uint32_t column : rows_.correlation) correlated.push_back(number_of(rows_.relation->column(column)));
+    for (ColumnList& set : request_.sets) {
+      set.insert(set.end(), correlated.begin(), correlated.end());
+      set = as_set(std::move(set));
+    }
+    std::vector<std::size_t> aggregates;
+    for (const syntax::Expr* call : clause_.calls) aggregates.push_back(is_aggregate_function(call->text) ? add_aggregate(*call) : 0);
+    plan_ = plan_groups(binder_, rows_.relation, request_);
+
+    Groups groups{plan_.relation, {}, {}};
+    for (std::size_t key = 0; key < written_keys; ++key) groups.keys.push_back({request_.spec.keys[key], plan_.keys[key]});
+    for (const std::uint32_t key : correlated) groups.correlation.push_back(plan_.keys[key].index());
+    for (std::size_t i = 0; i < clause_.calls.size(); ++i) {
+      const syntax::Expr& call = *clause_.calls[i];
+      const bool is_aggregate = is_aggregate_function(call.text);
+      groups.calls.push_back(is_aggregate ? plan_.calls[aggregates[i]] : bind_other_call(call));
+      if (clause_.keys.empty())
+        groups.of_no_rows.push_back(is_aggregate ? request_.spec.calls[aggregates[i]].of_no_rows() : groups.calls.back());
+    }
+    return groups;
+  }
+
+ private:
+  struct WrittenWindow {
+    Expression time;
+    WindowShape shape;
+
+    friend bool operator==(const WrittenWindow&, const WrittenWindow&) = default;
+  };
+
+  std::uint32_t number_of(const Expression& key) {
+    const auto [entry, is_new] = key_numbers_.try_emplace(key, static_cast<std::uint32_t>(key_numbers_.size()));
+    if (is_new) request_.spec.keys.push_back(key);
+    return entry->second;
+  }
+
+  void bind_keys() {
+    std::vector<const syntax::Expr*> items;
+    for (const syntax::Expr& item : clause_.keys) {
+      if (item.kind != syntax::Expr::Kind::Call || !is_group_window(item.text)) {
+        items.push_back(&item);
+        continue;
+      }
+      if (window_) throw SqlError(item.place, "GROUP BY takes only one window");
+      window_ = bind_window(item, item.text);
+      request_.windowing = bind_windowing(window_->shape, window_->time, rows_, binder_, item.arguments.front().place);
+    }
+    request_.sets = grouping_sets_of(items, [&](const syntax::Expr& key) {
+      if (key.kind == syntax::Expr::Kind::Call && is_group_window(key.text)) {
+        throw SqlError(key.place, "a window stands in GROUP BY by itself, not within a grouping set");
+      }
+      return number_of(binder_.bind(key, rows_, "GROUP BY"));
+    });
+  }
+
+  WrittenWindow bind_window(const syntax::Expr& call, std::string_view function) {
+    if (call.arguments.size() != (function == "HOP" ? 3 : 2)) {
+      const std::string intervals = function == "HOP" ? "a slide and a size" : function == "SESSION" ? "a gap" : "a size";
+      throw SqlError(call.place, call.text + " takes a time and " + intervals + "; for an offset use the window table function");
+    }
+    return {binder_.bind(call.arguments.front(), rows_, call.text),
+            bind_window_shape(function, std::span(call.arguments).subspan(1), binder_)};
+  }
+
+  /// Returns its number.
+  std::size_t add_aggregate(const syntax::Expr& call) {
+    const auto bind_argument = [&](const syntax::Expr& argument) { return binder_.bind(argument, rows_, call.text); };
+    BoundAggregate bound = bind_aggregate(call, bind_argument, binder_.context());
+    const auto [entry, is_new] = call_numbers_.try_emplace(bound.identity(), call_numbers_.size());
+    if (is_new) request_.spec.calls.push_back(std::move(bound));
+    return entry->second;
+  }
+
+  Expression bind_other_call(const syntax::Expr& call) {
+    if (call.filter || call.distinct) throw SqlError(call.place, call.text + " takes neither FILTER nor DISTINCT");
+    if (call.text == "GROUP_ID") return by_set(ordinals_of_sets(call));
+    return asks_for_set(call.text) ? by_set(missing_keys_of_sets(call)) : bind_window_property(call);
+  }
+
+  Expression bind_window_property(const syntax::Expr& call) {
+    const std::string function = call.text.substr(0, call.text.find('_'));
+    if (!window_ || bind_window(call, function) != *window_) {
+      throw SqlError(call.place, call.text + " needs " + function + " with the same arguments in GROUP BY");
+    }
+    const std::string_view property = window_property_of(call.text);
+    if (property == "PROCTIME") return bind_call("PROCTIME", {}, call.place, binder_.context());
+    if (property == "ROWTIME" && request_.windowing->shape.time == TimeKind::Processing) {
+      throw SqlError(call.place, "a window by processing time has no event time; use " + function + "_PROCTIME");
+    }
+    return plan_.bounds[property == "START" ? 0 : property == "END" ? 1 : 2];
+  }
+
+  /// For each set, how many equal ones are before it.
+  std::vector<std::int64_t> ordinals_of_sets(const syntax::Expr& call) const {
+    if (!call.arguments.empty()) throw SqlError(call.place, "GROUP_ID takes no arguments");
+    std::map<ColumnList, std::int64_t> seen;
+    std::vector<std::int64_t> ordinals;
+    ordinals.reserve(request_.sets.size());
+    for (const ColumnList& set : request_.sets) ordinals.push_back(seen[set]++);
+    return ordinals;
+  }
+
+  /// For each set, a bit for each argument that it lacks; the last argument has the lowest.
+  std::vector<std::int64_t> missing_keys_of_sets(const syntax::Expr& call) {
+    if (call.arguments.empty() || call.arguments.size() > kMostGroupingArguments) {
+      throw SqlError(call.place, call.text + " takes 1 to " + std::to_string(kMostGroupingArguments) + " keys of GROUP BY");
+    }
+    std::vector<std::int64_t> bits(request_.sets.size());
+    for (const syntax::Expr& argument : call.arguments) {
+      const auto key = key_numbers_.find(binder_.bind(argument, rows_, call.text));
+      if (key == key_numbers_.end()) throw SqlError(argument.place, call.text + " takes keys of GROUP BY, and this is none");
+      for (std::size_t set = 0; set < bits.size(); ++set) {
+        bits[set] = 2 * bits[set] + (std::ranges::binary_search(request_.sets[set], key->second) ? 0 : 1);
+      }
+    }
+    return bits;
+  }
+
+  /// The value of a row's set.
+  Expression by_set(const std::vector<std::int64_t>& values) const {
+    Expressions constants;
+    for (const std::int64_t value : values) constants.push_back(rows::integer_of(value, rows::TypeId::BigInt));
+    if (std::ranges::count(values, values.front()) == std::ssize(values)) return constants.front();
+    const rows::DataType type = constants.front().type();
+    const Expression all = rows::make_call("ARRAY", std::move(constants), binder_.session());
+    return rows::make_call("ITEM", {all, plan_.set}, binder_.session()).with_type(type);
+  }
+
+  QueryBinder& binder_;
+  const GroupClause& clause_;
+  Block rows_;
+  GroupRequest request_;
+  std::optional<WrittenWindow> window_;
+  std::unordered_map<Expression, std::uint32_t, Expression::Hash> key_numbers_;
+  std::map<std::string, std::size_t> call_numbers_;  // by identity
+  GroupPlan plan_;
+};
+
+}  // namespace
+
+bool is_group_call(const syntax::Expr& call) {
+  if (call.kind != syntax::Expr::Kind::Call || call.over || call.path.size() > 1) return false;
+  return is_aggregate_function(call.text) || asks_for_set(call.text) || !window_property_of(call.text).empty();
+}
+
+Groups bind_group_by(QueryBinder& binder, const GroupClause& clause, Block rows) {
+  return GroupBinder(binder, clause, std::move(rows)).bind();
+}
+
+RelationPtr bind_distinct(QueryBinder& binder, RelationPtr input, const Place& place) {
+  Expressions keys = input->all_columns();
+  return grouped(binder, std::move(input), {.keys = std::move(keys), .place = place});
+}
+
+}  // namespace weir::sql

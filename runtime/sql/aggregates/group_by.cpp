@@ -1,0 +1,194 @@
+#include <weir/sql/group_by.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/batch_merge.hpp>
+#include <weir/rows/window_aggregate.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+ColumnList input_columns_of(const BoundAggregate& call) {
+  ColumnList columns;
+  for (const Expression& value : call.inputs()) columns.push_back(value.index());
+  return columns;
+}
+
+/// A window's end tells it from all others, and mostly its start and its time do.
+void add_window_facts(const Relation& input, const Windowing& windowing, const ColumnList& key, Facts& facts) {
+  for (Attribute& bound : windowing.bounds(input, 0)) {
+    const WindowBound::Which which = bound.window->which;
+    if (which == WindowBound::Which::Start && windowing.given) continue;
+    const bool is_shared = which == WindowBound::Which::Start ? windowing.shape.kind == WindowShape::Kind::Cumulate
+                                                              : which == WindowBound::Which::Time && !windowing.zone.is_fixed();
+    if (!is_shared) facts.unique_keys.emplace_back(key).push_back(static_cast<std::uint32_t>(facts.columns.size()));
+    facts.columns.push_back(std::move(bound));
+  }
+  facts.punctual = windowing.shape.time == TimeKind::Event && !windowing.batch && windowing.zone.is_fixed();
+}
+
+Facts group_facts(const Relation& input, const GroupBy::Spec& spec, const Place& place) {
+  Facts facts{.columns = {}, .bounded = input.facts().bounded};
+  for (const std::uint32_t key : spec.keys) {
+    const Attribute& column = input.columns()[key];
+    const bool is_given_bound = spec.windowing && spec.windowing->given && column.window && column.window->shape == spec.windowing->shape;
+    facts.columns.push_back(column.without_time());
+    if (!is_given_bound) continue;
+    facts.columns.back().window = column.window;
+    facts.columns.back().time = column.time;
+    facts.columns.back().after_watermark_ms =
+        spec.windowing->bounds(input, 0)[static_cast<std::size_t>(column.window->which)].after_watermark_ms;
+  }
+  for (const BoundAggregate& call : spec.calls) {
+    facts.columns.push_back({.name = shortened(call.text(input), 60), .type = call.call.type, .origin = call.text(input)});
+  }
+  const ColumnList key = first_columns(spec.keys.size());
+  if (spec.windowing) {
+    add_window_facts(input, *spec.windowing, key, facts);
+    return facts;
+  }
+  facts.unique_keys = {key};
+  if (spec.calls.empty() && input.facts().appends() && !spec.upserts) {
+    if (spec.time_to_live) facts.unique_keys.clear();  // a key comes again when it was forgotten
+    return facts;
+  }
+  facts.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
+  const std::string cause = spec.keys.empty() ? "an aggregate of all rows" : "GROUP BY " + input.text_of(spec.keys);
+  facts.why_changes = spec.calls.empty() ? input.facts().why_changes : cause + ", " + place.where();
+  return facts;
+}
+
+/// Whether a call keeps values beside its result.
+bool keeps_values(const rows::AggregateCall& call, const Facts& input) {
+  return call.distinct || call.kind >= (input.appends() ? rows::AggregateKind::ListAgg : rows::AggregateKind::Min);
+}
+
+}  // namespace
+
+GroupBy::GroupBy(const RelationPtr& input, Spec spec, const Place& place)
+    : Relation({input}, group_facts(*input, spec, place), place), spec_(std::move(spec)) {}
+
+std::string GroupBy::identity() const {
+  std::string text = "group by " + identity_of(spec_.keys);
+  for (const BoundAggregate& call : spec_.calls) text += ";" + call.identity();
+  if (spec_.windowing) text += ";" + spec_.windowing->identity() + (spec_.newest_slice_first ? " backwards" : "");
+  if (spec_.time_to_live) text += ";for " + duration_text(spec_.time_to_live->count());
+  return text + (spec_.has_row_for_no_rows ? ";always" : "") + (spec_.upserts ? ";upserts" : "");
+}
+
+ColumnList GroupBy::calls_in(const ColumnList& columns) const {
+  const auto first = static_cast<std::uint32_t>(spec_.keys.size());
+  ColumnList calls;
+  for (const std::uint32_t column : columns) {
+    if (column >= first && column - first < spec_.calls.size()) calls.push_back(column - first);
+  }
+  return calls;
+}
+
+std::vector<ColumnList> GroupBy::needs(const ColumnList& wanted) const {
+  ColumnList needed = spec_.keys;
+  for (const std::uint32_t call : calls_in(wanted)) {
+    for (const std::uint32_t column : input_columns_of(spec_.calls[call])) needed.push_back(column);
+  }
+  if (spec_.windowing && spec_.windowing->time_column != kNoColumn) needed.push_back(spec_.windowing->time_column);
+  return {needed};
+}
+
+Rebuilt GroupBy::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
+  const auto& [source, moved] = inputs.front();
+  Spec spec = spec_;
+  spec.keys = renumbered(spec_.keys, moved);
+  if (spec.windowing) spec.windowing = spec.windowing->renumbered(moved);
+  spec.calls.clear();
+  ColumnList kept = first_columns(spec_.keys.size());
+  for (const std::uint32_t call : calls_in(wanted)) {
+    Expressions values;
+    for (const std::uint32_t column : input_columns_of(spec_.calls[call])) values.push_back(source->column(moved[column]));
+    spec.calls.push_back(spec_.calls[call].with_inputs(values));
+    kept.push_back(static_cast<std::uint32_t>(spec_.keys.size()) + call);
+  }
+  for (std::size_t bound = spec_.keys.size() + spec_.calls.size(); bound < width(); ++bound)
+    kept.push_back(static_cast<std::uint32_t>(bound));
+  return {std::make_shared<GroupBy>(source, std::move(spec), place()), places_among(kept, width())};
+}
+
+std::vector<InputFilter> GroupBy::filters_below(const Expression& conjunct) const {
+  if (spec_.keys.empty() || !std::ranges::includes(first_columns(spec_.keys.size()), rows::columns_of(conjunct))) return {};
+  return {{0, rows::renumber(conjunct, spec_.keys)}};
+}
+
+RelationPtr GroupBy::as_upserts(const ColumnList& /*key*/) const {
+  if (facts().appends()) return nullptr;
+  Spec spec = spec_;
+  spec.upserts = true;
+  return std::make_shared<GroupBy>(inputs().front(), std::move(spec), place());
+}
+
+std::string GroupBy::grouping_text() const {
+  return (spec_.keys.empty() ? "" : " by " + input().text_of(spec_.keys)) +
+         (spec_.windowing ? " in " + spec_.windowing->text(input()) : "");
+}
+
+Description GroupBy::describe() const {
+  std::string calls;
+  for (const BoundAggregate& call : spec_.calls) calls += (calls.empty() ? "" : ", ") + call.text(input());
+  Description description{(calls.empty() ? "distinct" : calls) + grouping_text()};
+
+  std::string per = input().text_of(spec_.keys);
+  std::string until = spec_.time_to_live ? "until " + duration_text(spec_.time_to_live->count()) + " after the group's last row" : "";
+  if (spec_.windowing) {
+    const rows::Windows::Kind kind = spec_.windowing->windows().kind;
+    const bool has_slices = kind == rows::Windows::Kind::Hop || kind == rows::Windows::Kind::Cumulate;
+    per += std::string(per.empty() ? "" : " and ") + (has_slices ? "slice" : "window");
+    until = spec_.windowing->batch ? "until the input ends" : has_slices ? "until its last window ends" : "until the window ends";
+  }
+  if (!per.empty()) description.states.push_back({"a row per " + per, until});
+  for (const BoundAggregate& call : spec_.calls) {
+    if (!keeps_values(call.call, input().facts())) continue;
+    const std::string values = "the values of " + input().text_of(call.arguments.front());
+    if (std::ranges::count(description.states, values, &StateNote::grows_by) == 0) description.states.push_back({values, until});
+  }
+  return description;
+}
+
+RowStream GroupBy::build(GraphBuilder& builder) const {
+  RowInput in = grouped_by(builder.stream_of(input()), spec_.keys);
+  rows::AggregateSpec aggregate{.input = in.stream.type, .key = {spec_.keys, in.dealt_by}};
+  for (const BoundAggregate& call : spec_.calls) aggregate.calls.push_back(call.in_columns(input_columns_of(call), input()));
+  merge_batches(builder, in, aggregate);
+  aggregate.output = row_type();
+  // State is found only where it is dealt as before.
+  const std::string dealt = in.dealt_by == spec_.keys ? "" : ", dealt by " + input().text_of(in.dealt_by);
+  return builder.add({.name = builder.state_name("group" + grouping_text() + dealt),
+                      .make = make_operator(aggregate),
+                      .inputs = {in},
+                      .type = aggregate.output,
+                      .dealt_by = surviving_keys({in.dealt_by}, places_among(spec_.keys, input().width()))});
+}
+
+/// Puts a batch_merge() before the exchange, if there is one and that changes no row.
+void GroupBy::merge_batches(GraphBuilder& builder, RowInput& in, rows::AggregateSpec& aggregate) const {
+  const bool stays = std::ranges::count(in.stream.dealt_by, in.dealt_by) > 0 || builder.node(in.stream).parallelism == 1;
+  const bool has_sessions = spec_.windowing && spec_.windowing->windows().kind == rows::Windows::Kind::Session;
+  if (stays || has_sessions || !rows::can_merge_batches(aggregate)) return;
+  aggregate.output = rows::merged_row_type(*aggregate.input);
+  const std::optional<rows::Windows> windows = spec_.windowing ? std::optional(spec_.windowing->windows()) : std::nullopt;
+  in.stream = builder.add(
+      {.name = "merge", .make = rows::batch_merge(aggregate, windows), .inputs = {forwarded(in.stream)}, .type = aggregate.output});
+  aggregate.merged = static_cast<std::uint32_t>(input().width());
+  aggregate.input = aggregate.output;
+}
+
+OperatorFactory GroupBy::make_operator(const rows::AggregateSpec& aggregate) const {
+  if (!spec_.windowing) {
+    return rows::group_aggregate({.aggregate = aggregate,
+                                  .upserts = spec_.upserts,
+                                  .time_to_live = spec_.time_to_live,
+                                  .has_row_for_no_rows = spec_.has_row_for_no_rows});
+  }
+  const rows::WindowAggregateSpec spec{aggregate, spec_.windowing->windows(), spec_.newest_slice_first};
+  return spec.windows.kind == rows::Windows::Kind::Session ? rows::session_aggregate(spec) : rows::slice_aggregate(spec);
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,48 @@
+// The relation that aggregates. Its columns are the keys, one for each call, and with windows their three columns, of which given windows
+// lack the start. Without windows its rows change, unless there are no calls and the input only appends.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include <weir/rows/group_aggregate.hpp>
+#include <weir/sql/bound_aggregate.hpp>
+#include <weir/sql/windowing.hpp>
+
+namespace weir::sql {
+
+struct RowInput;
+
+class GroupBy final : public Relation {
+ public:
+  struct Spec {
+    ColumnList keys = {};
+    std::vector<BoundAggregate> calls = {};  // of columns
+    std::optional<Windowing> windowing = {};
+    bool newest_slice_first = false;            // see WindowAggregateSpec
+    std::optional<Duration> time_to_live = {};  // this and the next two without windows: see GroupAggregateSpec
+    bool has_row_for_no_rows = false;
+    bool upserts = false;
+  };
+
+  GroupBy(const RelationPtr& input, Spec spec, const Place& place);
+
+  std::string identity() const override;
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override;
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override;
+  RelationPtr as_upserts(const ColumnList& key) const override;
+  Description describe() const override;
+  RowStream build(GraphBuilder& builder) const override;
+
+ private:
+  /// The numbers of the calls among these columns.
+  ColumnList calls_in(const ColumnList& columns) const;
+  std::string grouping_text() const;
+  void merge_batches(GraphBuilder& builder, RowInput& in, rows::AggregateSpec& aggregate) const;
+  OperatorFactory make_operator(const rows::AggregateSpec& aggregate) const;
+
+  Spec spec_;
+};
+
+}  // namespace weir::sql

@@ -1,0 +1,202 @@
+#include <weir/sql/group_planner.hpp>
+
+#include <algorithm>
+
+#include <weir/sql/calc.hpp>
+#include <weir/sql/group_by.hpp>
+#include <weir/sql/window_table.hpp>
+
+namespace weir::sql {
+namespace {
+
+class GroupPlanner {
+ public:
+  GroupPlanner(const QueryBinder& binder, RelationPtr input, GroupRequest request)
+      : binder_(binder),
+        input_(std::move(input)),
+        place_(request.spec.place),
+        calls_(std::move(request.spec.calls)),
+        sets_(std::move(request.sets)),
+        windowing_(std::move(request.windowing)),
+        values_(std::move(request.spec.keys)),
+        bounds_(values_.size()) {
+    for (const BoundAggregate& call : calls_) {
+      for (const Expression& value : call.inputs()) values_.push_back(value);
+    }
+  }
+
+  GroupPlan plan() {
+    GroupBy::Spec spec;
+    if (!windowing_) {
+      find_windows();
+      spec.newest_slice_first =
+          windowing_ && std::ranges::none_of(calls_, [](const BoundAggregate& one) {
+            return one.call.kind == rows::AggregateKind::FirstValue || one.call.kind == rows::AggregateKind::LastValue;
+          });
+    }
+    const Extended with_values = extended(input_, values_, place_);
+    input_ = with_values.relation;
+    columns_ = with_values.columns;
+    if (sets_.size() > 1) copy_for_sets();
+    spec.keys = key_columns();
+    spec.calls = calls_of_columns();
+    spec.windowing = windowing_;
+    if (!windowing_ && !binder_.settings().batch) spec.time_to_live = binder_.settings().state_ttl;
+    spec.has_row_for_no_rows = binder_.settings().batch && spec.keys.empty() && !windowing_;
+    return values_over(std::make_shared<GroupBy>(input_, spec, place_), spec.keys);
+  }
+
+ private:
+  std::size_t key_count() const { return bounds_.size(); }
+
+  bool is_in_all_sets(std::size_t key) const {
+    return sets_.size() < 2 || std::ranges::all_of(sets_, [&](const ColumnList& set) { return std::ranges::binary_search(set, key); });
+  }
+
+  /// What a key that all groups have is of a window.
+  std::optional<WindowBound> bound_of(std::size_t key) const {
+    return values_[key].is_column() && is_in_all_sets(key) ? input_->columns()[values_[key].index()].window : std::nullopt;
+  }
+
+  std::optional<std::size_t> find_key(const WindowBound& bound) const {
+    for (std::size_t key = 0; key < key_count(); ++key) {
+      if (bound_of(key) == bound) return key;
+    }
+    return std::nullopt;
+  }
+
+  void find_windows() {
+    for (std::size_t key = 0; key < key_count(); ++key) {
+      const std::optional<WindowBound> end = bound_of(key);
+      if (!end || end->which != WindowBound::Which::End || !find_key({WindowBound::Which::Start, end->shape})) continue;
+      if (replace_window_table() || end->shape.time != TimeKind::Event) return;
+      windowing_ = {.shape = end->shape,
+                    .time_column = values_[key].index(),
+                    .given = true,
+                    .batch = binder_.settings().batch,
+                    .zone = end->shape.local ? binder_.session().zone : rows::TimeZone()};
+      bounds_[key] = WindowBound::Which::End;
+      return;
+    }
+  }
+
+  /// False, with nothing changed, where the window table function must stay.
+  bool replace_window_table() {
+    Expressions values = values_;  // and behind them the conditions on the way down
+    const Relation* below = input_.get();
+    for (const Calc* calc = nullptr; (calc = dynamic_cast<const Calc*>(below)) != nullptr; below = &calc->input()) {
+      for (Expression& value : values) {
+        std::optional<Expression> moved = calc->below(value);
+        if (!moved) return false;
+        value = std::move(*moved);
+      }
+      if (!calc->condition().is_true()) values.push_back(calc->condition());
+    }
+    const auto* table = dynamic_cast<const WindowTable*>(below);
+    if (table == nullptr) return false;
+
+    std::vector<std::optional<WindowBound::Which>> bounds(key_count());
+    ColumnList partition;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+      const ColumnList columns = rows::columns_of(values[i]);
+      const bool names_window = !columns.empty() && columns.back() >= table->input().width();
+      if (names_window && (i >= key_count() || !bound_of(i))) return false;
+      if (names_window) bounds[i] = bound_of(i)->which;
+      else if (i < key_count()) partition.push_back(values[i].is_column() ? values[i].index() : kNoColumn);
+    }
+    if (table->has_sessions() && (sets_.size() > 1 || as_set(partition) != as_set(table->partition()))) return false;
+
+    RelationPtr rows = table->inputs().front();
+    for (; values.size() > values_.size(); values.pop_back()) rows = filtered(rows, values.back(), place_);
+    for (std::size_t key = 0; key < key_count(); ++key) {
+      if (bounds[key]) values[key] = Expression();  // is not computed
+    }
+    windowing_ = table->windowing();
+    input_ = std::move(rows);
+    values_ = std::move(values);
+    bounds_ = std::move(bounds);
+    return true;
+  }
+
+  void copy_for_sets() {
+    ColumnList varying;  // numbers of keys
+    for (std::uint32_t key = 0; key < key_count(); ++key) {
+      if (!is_in_all_sets(key)) varying.push_back(key);
+    }
+    GroupingSets sets;
+    for (const ColumnList& set : sets_) {
+      sets.push_back(renumbered(set, places_among(varying, key_count())));
+      std::erase(sets.back(), kNoColumn);
+    }
+    auto next = static_cast<std::uint32_t>(input_->width());
+    input_ = copied_for_sets(input_, renumbered(varying, columns_), std::move(sets), place_);
+    for (const std::uint32_t key : varying) columns_[key] = next++;
+    set_column_ = next;
+  }
+
+  /// In the order of what they mean, so that the order in GROUP BY is no part of the state.
+  ColumnList key_columns() const {
+    ColumnList keys;
+    for (std::size_t key = 0; key < key_count(); ++key) {
+      if (!bounds_[key]) keys.push_back(columns_[key]);
+    }
+    keys = as_set(std::move(keys));
+    std::ranges::stable_sort(keys, {}, [&](std::uint32_t column) { return input_->columns()[column].origin; });
+    if (set_column_ != kNoColumn) keys.push_back(set_column_);
+    return keys;
+  }
+
+  std::vector<BoundAggregate> calls_of_columns() const {
+    std::vector<BoundAggregate> calls;
+    std::size_t next = key_count();
+    for (const BoundAggregate& call : calls_) {
+      Expressions values = call.inputs();
+      for (Expression& value : values) value = input_->column(columns_[next++]);
+      calls.push_back(call.with_inputs(values));
+    }
+    return calls;
+  }
+
+  GroupPlan values_over(const RelationPtr& groups, const ColumnList& keys) const {
+    const Expressions all = groups->all_columns();
+    const auto first_call = all.begin() + static_cast<std::ptrdiff_t>(keys.size());
+    const auto first_bound = first_call + static_cast<std::ptrdiff_t>(calls_.size());
+    GroupPlan plan{.relation = groups, .calls = {first_call, first_bound}, .bounds = {first_bound, all.end()}};
+    const ColumnList places = places_among(keys, input_->width());
+    for (std::size_t key = 0; key < key_count(); ++key) {
+      plan.keys.push_back(
+          all[bounds_[key] ? all.size() - kWindowColumns + static_cast<std::size_t>(*bounds_[key]) : places[columns_[key]]]);
+    }
+    if (set_column_ != kNoColumn) plan.set = all[places[set_column_]];
+    return plan;
+  }
+
+  const QueryBinder& binder_;
+  RelationPtr input_;
+  Place place_;
+  std::vector<BoundAggregate> calls_;
+  GroupingSets sets_;
+  std::optional<Windowing> windowing_;
+
+  Expressions values_;                                     // the keys, then the inputs of each call
+  std::vector<std::optional<WindowBound::Which>> bounds_;  // for each key: the column of the windows that stands for it
+  ColumnList columns_;                                     // of input_, for each of values_
+  std::uint32_t set_column_ = kNoColumn;
+};
+
+}  // namespace
+
+GroupPlan plan_groups(const QueryBinder& binder, RelationPtr input, GroupRequest request) {
+  return GroupPlanner(binder, std::move(input), std::move(request)).plan();
+}
+
+RelationPtr grouped(QueryBinder& binder, RelationPtr input, GroupSpec spec) {
+  const Place place = spec.place;
+  std::vector<std::string> names;
+  for (const Expression& key : spec.keys) names.push_back(key.is_column() ? input->columns()[key.index()].name : "");
+  GroupPlan plan = plan_groups(binder, std::move(input), {std::move(spec)});
+  plan.keys.insert(plan.keys.end(), plan.calls.begin(), plan.calls.end());
+  return projected(std::move(plan.relation), std::move(plan.keys), std::move(names), place);
+}
+
+}  // namespace weir::sql

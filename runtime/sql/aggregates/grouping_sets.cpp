@@ -1,0 +1,124 @@
+#include <weir/sql/grouping_sets.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/row_copies.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kMostGroupingSets = 4096;  // a CUBE of 12 keys; each is a copy of every row
+
+using KeyNumberer = std::function<std::uint32_t(const syntax::Expr&)>;
+
+void check_set_count(std::size_t count, const Place& place) {
+  if (count > kMostGroupingSets) throw SqlError(place, "GROUP BY has more than " + std::to_string(kMostGroupingSets) + " grouping sets");
+}
+
+GroupingSets crossed(const GroupingSets& left, const GroupingSets& right, const Place& place) {
+  check_set_count(left.size() * right.size(), place);
+  GroupingSets sets;
+  for (const ColumnList& one : left) {
+    for (const ColumnList& other : right) {
+      sets.push_back(one);
+      sets.back().insert(sets.back().end(), other.begin(), other.end());
+    }
+  }
+  return sets;
+}
+
+GroupingSets sets_of_item(const syntax::Expr& item, const KeyNumberer& number_of) {
+  const bool is_list = item.is_call("GROUPING SETS");
+  if (!is_list && !item.is_call("ROW") && !item.is_call("ROLLUP") && !item.is_call("CUBE")) return {{number_of(item)}};
+  GroupingSets sets = is_list ? GroupingSets() : GroupingSets(1);
+  for (const syntax::Expr& part : item.arguments) {
+    GroupingSets of_part = sets_of_item(part, number_of);
+    if (is_list || item.is_call("ROLLUP")) {
+      if (!is_list) of_part = crossed({sets.back()}, of_part, item.place);
+      sets.insert(sets.end(), of_part.begin(), of_part.end());
+      check_set_count(sets.size(), item.place);
+      continue;
+    }
+    if (item.is_call("CUBE")) of_part.emplace_back();
+    sets = crossed(sets, of_part, item.place);
+  }
+  return sets;
+}
+
+class SetCopies final : public Relation {
+ public:
+  SetCopies(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Place& place)
+      : Relation({input}, facts_of(*input, keys, sets), place), keys_(std::move(keys)), sets_(std::move(sets)) {}
+
+  std::string identity() const override {
+    std::string text = "grouping sets of " + identity_of(keys_);
+    for (const ColumnList& set : sets_) text += ";" + identity_of(set);
+    return text;
+  }
+
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override {
+    ColumnList needed = keys_;
+    for (const std::uint32_t column : wanted) {
+      if (column < input().width()) needed.push_back(column);
+    }
+    return {needed};
+  }
+
+  Rebuilt rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const override {
+    const auto& [source, moved] = inputs.front();
+    ColumnList places = moved;
+    for (std::size_t added = 0; added <= keys_.size(); ++added) places.push_back(static_cast<std::uint32_t>(source->width() + added));
+    return {copied_for_sets(source, renumbered(keys_, moved), sets_, place()), std::move(places)};
+  }
+
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
+    if (!std::ranges::includes(first_columns(input().width()), rows::columns_of(conjunct))) return {};
+    return {{0, conjunct}};
+  }
+
+  Description describe() const override { return {"each row for " + std::to_string(sets_.size()) + " grouping sets"}; }
+
+  RowStream build(GraphBuilder& builder) const override {
+    rows::GroupingSetsSpec spec{keys_, {}, row_type()};
+    for (const ColumnList& set : sets_) {
+      std::vector<bool>& has = spec.sets.emplace_back(keys_.size());
+      for (const std::uint32_t key : set) has[key] = true;
+    }
+    const RowStream stream = builder.stream_of(input());
+    return builder.add({.name = "sets",
+                        .make = rows::grouping_sets(spec),
+                        .inputs = {forwarded(stream)},
+                        .type = spec.output,
+                        .dealt_by = stream.dealt_by});
+  }
+
+ private:
+  static Facts facts_of(const Relation& input, const ColumnList& keys, const GroupingSets& sets) {
+    Facts facts = input.facts();
+    for (const std::uint32_t key : keys) facts.columns.push_back(input.columns()[key].without_time().or_null());
+    std::string origin = "set of";
+    for (const ColumnList& set : sets) origin += " (" + input.text_of(renumbered(set, keys)) + ")";
+    for (ColumnList& key : facts.unique_keys) key.push_back(static_cast<std::uint32_t>(facts.columns.size()));
+    facts.columns.push_back({.name = "$set", .type = rows::DataType::of(rows::TypeId::Int).not_null(), .origin = std::move(origin)});
+    return facts;
+  }
+
+  ColumnList keys_;
+  GroupingSets sets_;
+};
+
+}  // namespace
+
+GroupingSets grouping_sets_of(const std::vector<const syntax::Expr*>& items, const KeyNumberer& number_of) {
+  GroupingSets sets(1);
+  for (const syntax::Expr* item : items) sets = crossed(sets, sets_of_item(*item, number_of), item->place);
+  for (ColumnList& set : sets) set = as_set(std::move(set));
+  return sets;
+}
+
+RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Place& place) {
+  return std::make_shared<SetCopies>(input, std::move(keys), std::move(sets), place);
+}
+
+}  // namespace weir::sql

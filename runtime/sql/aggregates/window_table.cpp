@@ -1,0 +1,130 @@
+#include <weir/sql/window_table.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/aggregator.hpp>
+#include <weir/rows/calls.hpp>
+#include <weir/rows/row_copies.hpp>
+#include <weir/rows/window_aggregate.hpp>
+#include <weir/sql/bound_aggregate.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/graph_builder.hpp>
+
+namespace weir::sql {
+namespace {
+
+Facts window_table_facts(const Relation& input, const Windowing& windowing) {
+  Facts facts = input.facts();
+  std::optional<std::int64_t> after_watermark_ms;
+  if (windowing.time_column != kNoColumn) after_watermark_ms = facts.columns[windowing.time_column].after_watermark_ms;
+  for (Attribute& column : facts.columns) column.window.reset();
+  if (windowing.shape.kind == WindowShape::Kind::Session) {
+    for (Attribute& column : facts.columns) column.after_watermark_ms.reset();
+    after_watermark_ms = 0;
+    facts = {.columns = std::move(facts.columns), .bounded = facts.bounded};
+  } else if (windowing.shape.kind != WindowShape::Kind::Tumble) {
+    for (ColumnList& key : facts.unique_keys) key.push_back(static_cast<std::uint32_t>(input.width()) + 1);
+  }
+  for (Attribute& bound : windowing.bounds(input, after_watermark_ms)) facts.columns.push_back(std::move(bound));
+  return facts;
+}
+
+}  // namespace
+
+WindowTable::WindowTable(const RelationPtr& input, Windowing windowing, ColumnList partition, const Place& place)
+    : Relation({input}, window_table_facts(*input, windowing), place), windowing_(std::move(windowing)), partition_(std::move(partition)) {}
+
+std::string WindowTable::identity() const { return "windows " + windowing_.identity() + " by " + identity_of(partition_); }
+
+std::vector<ColumnList> WindowTable::needs(const ColumnList& wanted) const {
+  ColumnList needed = partition_;
+  for (const std::uint32_t column : wanted) {
+    if (column < input().width()) needed.push_back(column);
+  }
+  if (windowing_.time_column != kNoColumn) needed.push_back(windowing_.time_column);
+  if (needed.empty() && has_sessions()) needed.push_back(0);  // a ROW has a field
+  return {needed};
+}
+
+Rebuilt WindowTable::rebuilt(const ColumnList& /*wanted*/, const std::vector<Rebuilt>& inputs) const {
+  const auto& [source, moved] = inputs.front();
+  ColumnList places = moved;
+  for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound) places.push_back(static_cast<std::uint32_t>(source->width()) + bound);
+  return {std::make_shared<WindowTable>(source, windowing_.renumbered(moved), renumbered(partition_, moved), place()), std::move(places)};
+}
+
+std::vector<InputFilter> WindowTable::filters_below(const Expression& conjunct) const {
+  const ColumnList allowed = has_sessions() ? as_set(partition_) : first_columns(input().width());
+  if (!std::ranges::includes(allowed, rows::columns_of(conjunct))) return {};
+  return {{0, conjunct}};
+}
+
+Description WindowTable::describe() const {
+  const std::string text = windowing_.text(input()) + (partition_.empty() ? "" : " by " + input().text_of(partition_));
+  if (!has_sessions()) return {text};
+  return {text, {{"each row", "until its session ends"}}};
+}
+
+RowStream WindowTable::build(GraphBuilder& builder) const {
+  if (has_sessions()) return build_sessions(builder);
+  const RowStream stream = builder.stream_of(input());
+  const rows::RowTypePtr type = row_type();
+  return builder.add({.name = "windows",
+                      .make = rows::window_rows(windowing_.windows(), type),
+                      .inputs = {forwarded(stream)},
+                      .type = type,
+                      .dealt_by = stream.dealt_by});
+}
+
+/// A session collects its rows as an array.
+RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
+  const RowStream stream = builder.stream_of(input());
+  const Expression whole = rows::make_call("ROW", input().all_columns(), {});
+  Expressions values;
+  for (const std::uint32_t column : partition_) values.push_back(input().column(column));
+  rows::Windows windows = windowing_.windows();
+  windows.time_column = static_cast<std::uint32_t>(values.size());
+  if (windowing_.time_column != kNoColumn) values.push_back(input().column(windowing_.time_column));
+  values.push_back(whole);
+  rows::Fields fields;
+  for (const Expression& value : values) fields.push_back({value.is_column() ? std::string(value.name()) : "$row", value.type()});
+  const auto collected = rows::make_row_type(fields, stream.type->has_signs() ? rows::RowType::Signs::Some : rows::RowType::Signs::None);
+
+  const ColumnList key = first_columns(partition_.size());
+  const RowInput in = dealt_by(builder.add_calc(stream, rows::boolean_of(true), values, collected), key);
+  const BoundAggregate rows_of_session = aggregate_of(rows::AggregateKind::ArrayAgg, {whole}, place());
+  const rows::RowTypePtr type = row_type();
+  const rows::AggregateSpec aggregate{.input = collected,
+                                      .key = {key, key},
+                                      .calls = {rows_of_session.in_columns({static_cast<std::uint32_t>(values.size() - 1)}, input())},
+                                      .output = type};
+  // Rows of other columns cannot be read, so they must be other state.
+  const std::string kept = input().text_of(first_columns(input().width())) + " as " + rows::packed_shape(whole.type());
+  return builder.add({.name = builder.state_name(describe().text + (stream.type->has_signs() ? " of changing " : " of ") + kept),
+                      .make = rows::session_aggregate({.aggregate = aggregate, .windows = windows, .spreads_rows = true}),
+                      .inputs = {in},
+                      .type = type,
+                      .dealt_by = {partition_}});
+}
+
+RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Block input) {
+  const auto width = static_cast<std::uint32_t>(input.relation->width());
+  const WindowShape shape = bind_window_shape(from.call.text, from.call.arguments, binder);
+  if (!from.partition_by.empty() && shape.kind != WindowShape::Kind::Session) {
+    throw SqlError(from.partition_by.front().place, "only SESSION takes PARTITION BY; name the column in GROUP BY");
+  }
+  Expressions keys;
+  for (const syntax::Expr& key : from.partition_by) keys.push_back(binder.bind(key, input, "PARTITION BY"));
+  const Extended keyed = extended(input.relation, keys, from.place);
+  input.relation = keyed.relation;
+  const syntax::Expr time{.kind = syntax::Expr::Kind::Name, .place = from.time_column.place, .path = {from.time_column}};
+  const Windowing windowing = bind_windowing(shape, binder.bind(time, input, "DESCRIPTOR"), input, binder, time.place);
+
+  ColumnList shown = first_columns(width);
+  for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound)
+    shown.push_back(static_cast<std::uint32_t>(input.relation->width()) + bound);
+  return with_columns(std::make_shared<WindowTable>(input.relation, windowing, keyed.columns, from.place), shown);
+}
+
+}  // namespace weir::sql
