@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include <weir/tables/table_options.hpp>
+
 namespace weir::sql {
 namespace {
 
@@ -294,12 +296,12 @@ class Lexer {
     if (index > 0 && tokens_[index - 1].kind == Token::Kind::Symbol && tokens_[index - 1].text == "=") --index;
     if (index == 0) return false;
     const Token& key = tokens_[index - 1];
-    return (key.kind == Token::Kind::Text || key.kind == Token::Kind::QuotedName) && holds_secret(key.text, "");
+    return (key.kind == Token::Kind::Text || key.kind == Token::Kind::QuotedName) && rows::is_secret_option(key.text, "");
   }
 
   void hide_if_secret(std::uint32_t quote_bytes) {
     const Token& value = tokens_.back();
-    if (!names_secret_before(tokens_.size() - 1) && !holds_secret("", value.text)) return;
+    if (!names_secret_before(tokens_.size() - 1) && !rows::is_secret_option("url", value.text)) return;
     script_.hide(value.place.begin + quote_bytes, value.place.end - quote_bytes);
   }
 
@@ -319,9 +321,6 @@ class Lexer {
 }  // namespace
 
 std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders) {
-  if (script.text().size() > kLongestScriptBytes) {
-    throw SqlError({}, script.name() + " is longer than the " + std::to_string(kLongestScriptBytes >> 20) + " MiB that a script may have");
-  }
   return Lexer(script, placeholders).run();
 }
 
@@ -330,20 +329,6 @@ std::size_t placeholder_size(std::string_view text) {
   std::size_t at = 3;
   while (at < text.size() && (is_letter(text[at]) || is_digit(text[at]) || text[at] == '-')) ++at;
   return text.substr(at).starts_with('}') ? at + 1 : 0;
-}
-
-bool holds_secret(std::string_view key, std::string_view value) {
-  constexpr std::array<std::string_view, 9> kSecretKeys = {"PASSWORD",  "PASSWD",    "SECRET",  "TOKEN",       "JAAS.CONFIG",
-                                                           "USER-INFO", "USER.INFO", "API-KEY", "KEYSTORE.KEY"};
-  const std::string name = in_capitals(key);
-  const auto in_name = [&](std::string_view word) { return name.find(word) != std::string::npos; };
-  if (!name.ends_with("-FILE") && !name.ends_with("-ENV") && std::ranges::any_of(kSecretKeys, in_name)) return true;
-
-  if (in_capitals(value).find("PASSWORD=") != std::string::npos) return true;
-  const std::size_t scheme = value.find("://");
-  if (scheme == std::string_view::npos) return false;
-  const std::string_view authority = value.substr(scheme + 3, value.find('/', scheme + 3) - scheme - 3);
-  return authority.find('@') != std::string_view::npos && authority.find(':') < authority.rfind('@');
 }
 
 }  // namespace weir::sql

@@ -42,13 +42,10 @@ struct Token {
 /// The value of `${name}`.
 using Placeholders = std::function<std::string(const std::string& name)>;
 
-/// The last token is End. Hides the values of options that hold passwords in `script`. Throws SqlError for a script that is too long.
+/// The last token is End. Hides the values of options that hold passwords in `script`.
 std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders);
 
 /// The bytes of the `${NAME}` at the beginning of a text, or 0.
 std::size_t placeholder_size(std::string_view text);
-
-/// Whether an option may hold a password, a token or a key, by its name or since its value is an address with one.
-bool holds_secret(std::string_view key, std::string_view value);
 
 }  // namespace weir::sql

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/sql/grammar.hpp>
+#include <weir/tables/table_options.hpp>
 
 namespace weir::sql {
 namespace syntax {
@@ -142,6 +143,16 @@ Statement parse_statement(TokenCursor& cursor) {
   return statement;
 }
 
+std::vector<Name> secrets_ahead(const TokenCursor& cursor) {
+  std::vector<Name> keys;
+  for (std::size_t i = 0; !cursor.at(Token::Kind::End, i); ++i) {
+    if (!cursor.at(Token::Kind::Text, i) || !cursor.at("=", i + 1) || !cursor.at(Token::Kind::Text, i + 2)) continue;
+    const Token& key = cursor.peek(i);
+    if (!cursor.peek(i + 2).text.empty() && rows::is_secret_option(key.text, cursor.peek(i + 2).text)) keys.push_back({key.text, key.place});
+  }
+  return keys;
+}
+
 /// Goes behind the semicolon of the statement that begins at `begin`, which for a set of statements is the one behind END.
 void skip_statement(TokenCursor& cursor, std::size_t begin) {
   const std::size_t failed_at = cursor.position();
@@ -157,7 +168,7 @@ void skip_statement(TokenCursor& cursor, std::size_t begin) {
 
 ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders) {
   TokenCursor cursor(tokens_of(script, placeholders));
-  ParsedScript parsed;
+  ParsedScript parsed{.statements = {}, .errors = {}, .secrets = syntax::secrets_ahead(cursor)};
   while (!cursor.at(Token::Kind::End) && parsed.errors.size() < kMostErrors) {
     if (cursor.skip(";")) continue;
     const std::size_t begin = cursor.position();

@@ -16,9 +16,10 @@ inline constexpr std::size_t kMostErrors = 10;
 struct ParsedScript {
   std::vector<syntax::Statement> statements;  // those without an error
   std::vector<SqlError> errors;
+  std::vector<syntax::Name> secrets;  // the keys of options that hold a password, wherever they stand
 };
 
-/// Throws SqlError for a script that is too long, and what `placeholders` throws.
+/// Throws what `placeholders` throws.
 ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders);
 
 }  // namespace weir::sql

@@ -1,0 +1,222 @@
+#include <weir/sql/catalog_editor.hpp>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <weir/sql/query_reach.hpp>
+#include <weir/sql/table_definition.hpp>
+#include <weir/sql/type_names.hpp>
+
+namespace weir::sql {
+namespace {
+
+using EntryKind = CatalogEntry::Kind;
+using DefinedObject = syntax::Statement::Object;
+
+EntryKind entry_kind_of(const syntax::Statement& statement) {
+  if (statement.object == DefinedObject::Table) return EntryKind::Table;
+  if (statement.object == DefinedObject::Function) return EntryKind::Function;
+  return statement.materialized ? EntryKind::MaterializedView : EntryKind::View;
+}
+
+std::string noun_of(EntryKind kind) { return kind == EntryKind::Table ? "table" : kind == EntryKind::Function ? "function" : "view"; }
+
+void require_kind(const CatalogEntry& entry, const syntax::Statement& statement) {
+  const std::string wanted = noun_of(entry_kind_of(statement));
+  if (noun_of(entry.kind) == wanted) return;
+  throw SqlError(statement.name.back().place, "'" + entry.name.text + "' is a " + noun_of(entry.kind) + ", not a " + wanted);
+}
+
+void check_function(const CatalogEntry& function) {
+  std::set<std::string> names;
+  for (const syntax::Column& parameter : function.table.columns) {
+    type_of(parameter.type);
+    if (!names.insert(parameter.name.text).second) throw SqlError(parameter.name.place, "the function has such a parameter already");
+  }
+}
+
+/// A query that has all expressions of a definition, to measure them as a whole.
+syntax::Query query_of_expressions(const CatalogEntry& entry) {
+  syntax::Query query{.place = entry.name.place};
+  for (const syntax::Column& column : entry.table.columns) query.items.push_back({column.value});
+  if (entry.table.watermark) query.items.push_back({entry.table.watermark->value});
+  if (entry.body) query.items.push_back({*entry.body});
+  return query;
+}
+
+}  // namespace
+
+CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings) {
+  using Kind = syntax::Statement::Kind;
+  const bool of_entry = statement.object != DefinedObject::Database && statement.object != DefinedObject::Catalog;
+  switch (statement.kind) {
+    case Kind::CreateTable:
+    case Kind::CreateView:
+    case Kind::CreateFunction: return create(statement, {planner, settings});
+    case Kind::CreateDatabase: create_database(statement); break;
+    case Kind::CreateCatalog: create_catalog(statement); break;
+    case Kind::Drop: of_entry ? drop(statement) : drop_databases(statement); break;
+    case Kind::Use: {
+      const Database database = database_named(statement);
+      const Place place = place_of(statement.name);
+      catalog_.use(catalog_.database_of({{database.catalog, place}, {database.name, place}, {}}, {}));
+      break;
+    }
+    default: alter(statement, {planner, settings});
+  }
+  return nullptr;
+}
+
+CatalogEntryPtr CatalogEditor::same_as(const CatalogEntry& entry) const {
+  const bool function = entry.kind == EntryKind::Function;
+  for (const CatalogEntryPtr& other : catalog_.entries_named(entry.database, entry.name.text)) {
+    if (other->temporary != entry.temporary || (other->kind == EntryKind::Function) != function) continue;
+    if (function || other->name.text == entry.name.text) return other;
+  }
+  return nullptr;
+}
+
+// The entry is in the catalog while it is checked, so that a view which would name itself is found out.
+CatalogEntryPtr CatalogEditor::put(CatalogEntry entry, const CatalogEntryPtr& replaced, const Checker& checker) {
+  if (entry.kind == EntryKind::Table) entry.table = checked_definition(std::move(entry.table));
+  if (entry.kind == EntryKind::Function) check_function(entry);
+  auto made = std::make_shared<const CatalogEntry>(std::move(entry));
+  if (replaced) catalog_.remove(*replaced);
+  catalog_.add(made);
+  try {
+    reach_of(made->query ? *made->query : query_of_expressions(*made), catalog_);
+    if (made->kind != EntryKind::Function) checker.planner.columns_of(made, catalog_, checker.settings);
+  } catch (const SqlError&) {
+    catalog_.remove(*made);
+    if (replaced) catalog_.add(replaced);
+    throw;
+  }
+  return made;
+}
+
+CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Checker& checker) {
+  CatalogEntry entry{.kind = entry_kind_of(create),
+                     .database = catalog_.database_of(create.name, catalog_.current()),
+                     .name = create.name.back(),
+                     .temporary = create.temporary,
+                     .table = create.table,
+                     .written_in = catalog_.current(),
+                     .body = create.body,
+                     .foreign_class = create.argument};
+  const CatalogEntryPtr existing = same_as(entry);
+  if (existing && create.if_exists) return nullptr;
+  if (existing && !create.or_replace) {
+    throw SqlError(entry.name.place, "there is a " + noun_of(existing->kind) + " '" + existing->name.text + "' already (" + existing->name.place.where() + ")");
+  }
+  if (existing) require_kind(*existing, create);
+  if (create.object == DefinedObject::View) {
+    entry.query = create.query;
+    entry.column_names = create.columns;
+  } else if (create.query) {
+    reach_of(*create.query, catalog_);
+    entry.table = definition_of_query(create, checker.planner.columns_of(*create.query, catalog_, checker.settings));
+  } else if (!create.like.empty()) {
+    const CatalogEntryPtr source = catalog_.table(create.like, catalog_.current());
+    if (source->kind != EntryKind::Table) throw SqlError(place_of(create.like), "LIKE takes a table, and '" + source->name.text + "' is a view");
+    entry.table = definition_like(create, source->table);
+  }
+  if (entry.kind == EntryKind::Table && entry.table.columns.empty()) throw SqlError(entry.name.place, "the table has no columns");
+  return put(std::move(entry), existing, checker);
+}
+
+void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker) {
+  if (alter.if_exists && !catalog_.find_table(alter.name, catalog_.current())) return;
+  const CatalogEntryPtr old = catalog_.table(alter.name, catalog_.current());
+  require_kind(*old, alter);
+  CatalogEntry entry = *old;
+  if (alter.kind == syntax::Statement::Kind::Rename) {
+    entry.name = alter.like.back();
+    if (alter.like.size() > 1) entry.database = catalog_.database_of(alter.like, catalog_.current());
+    if (same_as(entry)) throw SqlError(entry.name.place, "there is a table or view '" + entry.name.text + "' already");
+  } else if (alter.kind == syntax::Statement::Kind::AlterView) {
+    entry.query = alter.query;
+    entry.column_names.clear();
+    entry.written_in = catalog_.current();
+  } else {
+    entry.table = altered_definition(alter, old->table);
+  }
+  put(std::move(entry), old, checker);
+}
+
+// A name in another case is not taken here: DROP ... IF EXISTS would then drop what Flink keeps.
+void CatalogEditor::drop(const syntax::Statement& drop) {
+  const bool function = drop.object == DefinedObject::Function;
+  if (drop.if_exists && !function && !catalog_.find_table(drop.name, catalog_.current())) return;
+  CatalogEntry wanted{.kind = entry_kind_of(drop),
+                      .database = catalog_.database_of(drop.name, catalog_.current()),
+                      .name = drop.name.back(),
+                      .temporary = drop.temporary};
+  const CatalogEntryPtr entry = same_as(wanted);
+  wanted.temporary = !drop.temporary;
+  const CatalogEntryPtr other = same_as(wanted);
+  const std::string noun = noun_of(wanted.kind);
+  if (other && other->temporary && !function) {
+    throw SqlError(wanted.name.place, "'" + wanted.name.text + "' is temporary; write DROP TEMPORARY " + in_capitals(noun_of(other->kind)));
+  }
+  if (drop.if_exists && (!entry || noun_of(entry->kind) != noun)) return;
+  if (!entry) throw SqlError(wanted.name.place, "there is no " + std::string(drop.temporary ? "temporary " : "") + noun + " '" + wanted.name.text + "'");
+  require_kind(*entry, drop);
+  catalog_.remove(*entry);
+}
+
+Database CatalogEditor::database_named(const syntax::Statement& statement) const {
+  const syntax::Path& name = statement.name;
+  const bool of_catalog = statement.object == DefinedObject::Catalog;
+  if (name.size() > (of_catalog ? 1U : 2U)) throw SqlError(place_of(name), "this name has too many parts");
+  if (!of_catalog) return {name.size() == 2 ? name[0].text : catalog_.current().catalog, name.back().text};
+  const auto known = default_databases_.find(name[0].text);
+  return {name[0].text, known == default_databases_.end() ? "default" : known->second};
+}
+
+void CatalogEditor::create_database(const syntax::Statement& create) {
+  const Database database = database_named(create);
+  if (!default_databases_.contains(database.catalog)) throw SqlError(create.name[0].place, "there is no catalog '" + database.catalog + "'");
+  if (catalog_.has(database) && !create.if_exists) throw SqlError(place_of(create.name), "there is a database '" + database.name + "' already");
+  catalog_.add(database);
+}
+
+void CatalogEditor::create_catalog(const syntax::Statement& create) {
+  Database database = database_named(create);
+  if (default_databases_.contains(database.catalog)) {
+    if (create.if_exists) return;
+    throw SqlError(create.name[0].place, "there is a catalog '" + database.catalog + "' already");
+  }
+  const auto& options = create.table.options;
+  const auto type = std::ranges::find_if(options, [](const syntax::Option& option) { return option.key.text == "type"; });
+  if (type == options.end()) throw SqlError(create.name[0].place, "the catalog needs the option 'type' = 'generic_in_memory'");
+  if (type->value.text != "generic_in_memory") {
+    throw SqlError(type->value.place, "Weir does not support catalogs of the type '" + type->value.text + "'; define their tables with CREATE TABLE");
+  }
+  for (const auto& [key, value] : options) {
+    if (key.text == "default-database") database.name = value.text;
+    else if (key.text != "type") throw SqlError(key.place, "the catalog has no option '" + key.text + "'" + did_you_mean(key.text, {"default-database"}));
+  }
+  default_databases_[database.catalog] = database.name;
+  catalog_.add(database);
+}
+
+void CatalogEditor::drop_databases(const syntax::Statement& drop) {
+  const Database named = database_named(drop);
+  const bool whole_catalog = drop.object == DefinedObject::Catalog;
+  const std::string what = whole_catalog ? "catalog '" + named.catalog + "'" : "database '" + named.name + "'";
+  const Place place = place_of(drop.name);
+  const auto is_dropped = [&](const Database& database) { return whole_catalog ? database.catalog == named.catalog : database == named; };
+  if (whole_catalog ? !default_databases_.contains(named.catalog) : !catalog_.has(named)) {
+    if (drop.if_exists) return;
+    throw SqlError(place, "there is no " + what);
+  }
+  if (is_dropped(catalog_.current())) throw SqlError(place, "the " + what + " is in use; USE another one first");
+  if (!whole_catalog && !drop.cascade && !catalog_.entries(named).empty()) throw SqlError(place, "the " + what + " is not empty; write CASCADE");
+  for (const Database& database : catalog_.databases()) {
+    if (is_dropped(database)) catalog_.remove(database);
+  }
+  if (whole_catalog) default_databases_.erase(named.catalog);
+}
+
+}  // namespace weir::sql

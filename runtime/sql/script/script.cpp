@@ -1,0 +1,244 @@
+#include <weir/sql/script.hpp>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <weir/sql/catalog_editor.hpp>
+#include <weir/sql/deep_stack.hpp>
+#include <weir/sql/listings.hpp>
+#include <weir/sql/parser.hpp>
+#include <weir/sql/query_reach.hpp>
+
+namespace weir::sql {
+namespace {
+
+using StatementKind = syntax::Statement::Kind;
+
+std::string lines_of_errors(const std::vector<SqlError>& errors) {
+  std::string text;
+  for (const SqlError& error : errors) text += (text.empty() ? "" : "\n") + std::string(error.what());
+  return text;
+}
+
+/// Where a table keeps rows that a later statement finds when it begins; empty for a table that is followed, or keeps none.
+std::string store_of(const CatalogEntry& table) {
+  std::map<std::string, std::string> options;
+  for (const auto& [key, value] : table.table.options) options[key.text] = value.text;
+  if (options["connector"] == "jdbc") return options["url"] + " " + options["table-name"] + "/";
+  if (options["connector"] != "filesystem" || options.contains("source.monitor-interval")) return "";
+  std::string path = options["path"];
+  if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
+  return path.ends_with('/') ? path : path + "/";
+}
+
+/// The INSERT that fills the table of CREATE TABLE ... AS. The query's columns go by their names.
+syntax::Statement insert_of_create(const syntax::Statement& create, const std::vector<DescribedColumn>& results) {
+  syntax::Statement insert{.kind = StatementKind::Insert, .place = create.place, .name = create.name, .query = create.query};
+  for (const DescribedColumn& result : results) insert.columns.push_back({result.name, place_of(create.name)});
+  return insert;
+}
+
+/// Goes through the statements of a script, and keeps what they have defined and set.
+class ScriptPlanner {
+ public:
+  ScriptPlanner(const Script& script, const rows::TableConnectors& connectors, PlannedScript& planned)
+      : script_(script), connectors_(connectors), planned_(planned), job_(std::make_unique<JobPlanner>(connectors)) {
+    settings_.time_zone = script.time_zone;
+  }
+
+  /// Returns the errors.
+  std::vector<SqlError> run(const std::vector<syntax::Statement>& statements) && {
+    for (const syntax::Statement& statement : statements) {
+      if (errors_.size() < kMostErrors && !attempt([&] { carry_out(statement); }) && statement.kind != StatementKind::Insert && !statement.name.empty()) {
+        undefined_.insert(in_capitals(statement.name.back().text));
+      }
+    }
+    attempt([&] { end_job(); });
+    return std::move(errors_);
+  }
+
+ private:
+  /// An error at the name of something whose definition failed follows from that one, and is not told.
+  template <class Work>
+  bool attempt(const Work& work) {
+    try {
+      work();
+      take_notices(*job_);
+      return true;
+    } catch (const SqlError& error) {
+      std::string word = in_capitals(error.place().words());
+      std::erase_if(word, [](char c) { return c == '`' || c == '"'; });
+      const auto same = [&](const SqlError& told) { return std::string_view(told.what()) == error.what(); };
+      if (!undefined_.contains(word.substr(0, word.find('('))) && std::ranges::none_of(errors_, same)) errors_.push_back(error);
+      return false;
+    }
+  }
+
+  void carry_out(const syntax::Statement& statement) {
+    switch (statement.kind) {
+      case StatementKind::Select:
+      case StatementKind::Insert:
+      case StatementKind::StatementSet: return add_to_job(statement);
+      case StatementKind::Explain: return explain(statement.statements[0]);
+      case StatementKind::Set: return set(statement);
+      case StatementKind::Reset: return reset(statement.argument.text);
+      case StatementKind::Show:
+      case StatementKind::Describe: return show(statement);
+      case StatementKind::Ignored: return note({statement.argument.place, statement.argument.text + " is for a JVM, and is ignored"});
+      default: return define(statement);
+    }
+  }
+
+  void define(const syntax::Statement& statement) {
+    const bool fills = statement.kind == StatementKind::CreateTable && statement.query;
+    if (!editor_.apply(statement, *job_, settings_) || !fills) return;
+    add_to_job(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
+  }
+
+  void set(const syntax::Statement& statement) {
+    if (statement.table.options.empty()) return print(list_settings(settings_));
+    const syntax::Option& option = statement.table.options[0];
+    if (const auto notice = apply_setting(settings_, option)) note(*notice);
+    std::erase_if(applied_, [&](const syntax::Option& old) { return old.key.text == option.key.text; });
+    applied_.push_back(option);
+  }
+
+  void reset(const std::string& key) {
+    std::erase_if(applied_, [&](const syntax::Option& option) { return key.empty() || option.key.text == key; });
+    settings_ = {.time_zone = script_.time_zone};
+    for (const syntax::Option& option : applied_) apply_setting(settings_, option);
+  }
+
+  void show(const syntax::Statement& statement) {
+    if (statement.kind == StatementKind::Show && statement.argument.text != "COLUMNS") return print(show_catalog(catalog(), statement));
+    const CatalogEntryPtr entry = catalog().table(statement.name, catalog().current());
+    if (entry->query) reach_of(*entry->query, catalog());
+    print(describe_columns(*entry, job_->columns_of(entry, catalog(), settings_), statement));
+  }
+
+  void explain(const syntax::Statement& statement) {
+    JobPlanner planner(connectors_);
+    for (const syntax::Statement* part : parts_of(statement)) {
+      reach_of(*part->query, catalog());
+      add_part(planner, *part);
+    }
+    print(planner.plan().text);
+    take_notices(planner);
+  }
+
+  void add_to_job(const syntax::Statement& statement) {
+    const std::vector<const syntax::Statement*> parts = parts_of(statement);
+    bool reads_output = false;
+    for (const syntax::Statement* part : parts) {
+      for (const CatalogEntryPtr& table : reach_of(*part->query, catalog())) reads_output = reads_output || is_written(*table);
+    }
+    if (reads_output && job_->bounded()) end_job();
+    if (job_->empty()) job_place_ = statement.place;
+    for (const syntax::Statement* part : parts) {
+      add_part(*job_, *part);
+      if (part->kind == StatementKind::Insert) written_.insert(store_of(*catalog().table(part->name, catalog().current())));
+    }
+    job_settings_ = settings_;
+    if ((settings_.dml_sync || statement.kind == StatementKind::Select) && job_->bounded()) end_job();
+  }
+
+  static std::vector<const syntax::Statement*> parts_of(const syntax::Statement& statement) {
+    if (statement.kind != StatementKind::StatementSet) return {&statement};
+    std::vector<const syntax::Statement*> parts;
+    parts.reserve(statement.statements.size());
+    for (const syntax::Statement& insert : statement.statements) parts.push_back(&insert);
+    return parts;
+  }
+
+  void add_part(JobPlanner& planner, const syntax::Statement& part) {
+    if (part.kind == StatementKind::Insert) planner.add_insert(part, catalog(), settings_);
+    else planner.add_select(*part.query, catalog(), settings_);
+  }
+
+  bool is_written(const CatalogEntry& table) const {
+    const std::string store = store_of(table);
+    const auto overlaps = [&](const std::string& written) { return !written.empty() && (store.starts_with(written) || written.starts_with(store)); };
+    return !store.empty() && std::ranges::any_of(written_, overlaps);
+  }
+
+  void end_job() {
+    const std::unique_ptr<JobPlanner> ended = std::exchange(job_, std::make_unique<JobPlanner>(connectors_));
+    written_.clear();
+    if (!ended->empty() && errors_.empty()) planned_.steps.push_back({.job = ScriptJob{ended->plan(), job_settings_, job_place_}});
+    take_notices(*ended);
+  }
+
+  void print(std::string text) { planned_.steps.push_back({.printed = std::move(text)}); }
+
+  void note(const Notice& notice) {
+    if (noted_.emplace(notice.place.begin, notice.message).second) planned_.notices.push_back(notice);
+  }
+
+  void take_notices(JobPlanner& planner) {
+    for (const Notice& notice : planner.take_notices()) note(notice);
+  }
+
+  const Catalog& catalog() const { return editor_.catalog(); }
+
+  const Script& script_;
+  const rows::TableConnectors& connectors_;
+  PlannedScript& planned_;
+  CatalogEditor editor_;
+  ScriptSettings settings_;
+  std::vector<syntax::Option> applied_;  // the SETs that are in force, for RESET
+
+  std::unique_ptr<JobPlanner> job_;  // that statements are added to
+  ScriptSettings job_settings_;
+  Place job_place_;
+  std::set<std::string> written_;  // by that job, as store_of() has it
+
+  std::vector<SqlError> errors_;
+  std::set<std::string> undefined_;  // in capitals: names whose definitions failed
+  std::set<std::pair<std::uint32_t, std::string>> noted_;
+};
+
+void refuse_long_script(const Script& script) {
+  if (script.text.size() <= kLongestScriptBytes) return;
+  throw Failure(script.name + " is longer than the " + std::to_string(kLongestScriptBytes >> 20) + " MiB that a script may have");
+}
+
+}  // namespace
+
+ScriptErrors::ScriptErrors(const std::vector<SqlError>& errors) : PermanentFailure(lines_of_errors(errors)) {}
+
+std::vector<const ScriptJob*> PlannedScript::jobs() const {
+  std::vector<const ScriptJob*> all;
+  for (const ScriptStep& step : steps) {
+    if (step.job) all.push_back(&*step.job);
+  }
+  return all;
+}
+
+std::vector<std::string> placeholders_of(const Script& script) {
+  refuse_long_script(script);
+  std::vector<std::string> names;
+  if (script.text.find("${") == std::string::npos) return names;
+  std::set<std::string> seen;
+  ScriptText text(script.name, script.text);
+  tokens_of(text, [&](const std::string& name) {
+    if (seen.insert(name).second) names.push_back(name);
+    return name;
+  });
+  return names;
+}
+
+PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors) {
+  refuse_long_script(script);
+  const auto text = std::make_shared<ScriptText>(script.name, script.text);
+  PlannedScript planned{text};
+  run_on_deep_stack([&] {
+    const ParsedScript parsed = parse_script(*text, placeholders);
+    const std::vector<SqlError> errors = parsed.errors.empty() ? ScriptPlanner(script, connectors, planned).run(parsed.statements) : parsed.errors;
+    if (!errors.empty()) throw ScriptErrors(errors);
+    planned.secrets = parsed.secrets;
+  });
+  return planned;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,58 @@
+// From the text of a script to what is to be done: texts to print and jobs to run, in order. All of a script is checked and planned
+// before any of it runs, and planning looks at no file, clock or environment, so every node of a cluster comes to the same jobs.
+//
+// INSERTs and SELECTs join one job, and share what they read. That job ends, and the next statement begins another,
+//   - behind each INSERT or statement set under 'table.dml-sync', and behind each SELECT, if the job's input is bounded;
+//   - before a statement that reads a table which the job writes, if the job's input is bounded.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/sql/job_planner.hpp>
+#include <weir/sql/lexer.hpp>
+
+namespace weir::sql {
+
+/// A value.
+struct Script {
+  std::string name;  // in messages
+  std::string text;
+  std::string time_zone = "UTC";  // until SET says otherwise
+};
+
+struct ScriptJob {
+  PlannedJob planned;
+  ScriptSettings settings;  // at its last statement
+  Place place;              // of its first
+};
+
+struct ScriptStep {
+  std::string printed = {};
+  std::optional<ScriptJob> job = {};
+};
+
+struct PlannedScript {
+  std::shared_ptr<const ScriptText> text;  // for the places below
+  std::vector<ScriptStep> steps = {};
+  std::vector<Notice> notices = {};
+  std::vector<syntax::Name> secrets = {};  // the keys of options that hold a password
+
+  std::vector<const ScriptJob*> jobs() const;
+};
+
+/// Up to ten errors, each with its place and its marked line.
+class ScriptErrors final : public PermanentFailure {
+ public:
+  explicit ScriptErrors(const std::vector<SqlError>& errors);
+};
+
+/// The NAME of each `${NAME}`, once, in order. Throws Failure for a script that is too long.
+std::vector<std::string> placeholders_of(const Script& script);
+
+/// Throws ScriptErrors, and what `placeholders` throws. Any thread.
+PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors);
+
+}  // namespace weir::sql

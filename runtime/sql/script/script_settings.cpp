@@ -1,0 +1,172 @@
+#include <weir/sql/script_settings.hpp>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+
+#include <weir/rows/time_zone.hpp>
+#include <weir/state/key_group.hpp>
+#include <weir/tables/table_options.hpp>
+
+namespace weir::sql {
+namespace {
+
+/// The value of a setting, read as those of tables' options are. Throws TableError.
+class SettingValue {
+ public:
+  explicit SettingValue(const syntax::Option& option) : option_(option), read_({{option.key.text, option.value.text}}) {}
+
+  const std::string& text() const { return option_.value.text; }
+  const Place& place() const { return option_.value.place; }
+  bool flag() const { return *read_.flag(key()); }
+  std::int64_t integer(std::int64_t least, std::int64_t most) const { return *read_.integer(key(), least, most); }
+  std::size_t choice(const std::vector<std::string>& words) const { return *read_.choice(key(), words); }
+  /// Flink takes 0 for "never".
+  std::optional<Duration> duration() const {
+    const Duration duration = *read_.duration(key());
+    return duration.count() > 0 ? std::optional(duration) : std::nullopt;
+  }
+
+ private:
+  const std::string& key() const { return option_.key.text; }
+
+  const syntax::Option& option_;
+  rows::TableOptions read_;
+};
+
+void set_time_zone(ScriptSettings& settings, const SettingValue& value) {
+  if (value.text() == "default") return;
+  if (!rows::TimeZone::named(value.text())) {
+    throw SqlError(value.place(), "there is no time zone '" + value.text() + "'; write one such as 'Europe/Berlin', 'UTC' or 'GMT+08:00'");
+  }
+  settings.time_zone = value.text();
+  settings.time_zone_place = value.place();
+}
+
+void set_parallelism(ScriptSettings& settings, const SettingValue& value) {
+  if (value.text() != "-1") settings.parallelism = static_cast<std::uint32_t>(value.integer(1, kMaxKeyGroups));
+}
+
+void set_checkpoint_directory(ScriptSettings& settings, const SettingValue& value) { settings.checkpoint_directory = value.text(); }
+void set_savepoint(ScriptSettings& settings, const SettingValue& value) { settings.savepoint = value.text(); }
+
+struct Setting {
+  std::string_view key;
+  void (*apply)(ScriptSettings&, const SettingValue&);
+};
+
+using S = ScriptSettings;
+using V = SettingValue;
+
+constexpr std::array<Setting, 18> kSettings = {{
+    {"table.local-time-zone", set_time_zone},
+    {"table.exec.state.ttl", [](S& s, const V& v) { s.state_ttl = v.duration(); }},
+    {"table.exec.source.idle-timeout", [](S& s, const V& v) { s.idle_timeout = v.duration(); }},
+    {"table.exec.sink.not-null-enforcer", [](S& s, const V& v) { s.drop_nulls = v.choice({"ERROR", "DROP"}) == 1; }},
+    {"table.exec.sink.type-length-enforcer", [](S& s, const V& v) { s.trim_and_pad = v.choice({"IGNORE", "TRIM_PAD"}) == 1; }},
+    {"table.exec.resource.default-parallelism", set_parallelism},
+    {"table.dml-sync", [](S& s, const V& v) { s.dml_sync = v.flag(); }},
+    {"execution.runtime-mode", [](S& s, const V& v) { s.batch = v.choice({"STREAMING", "BATCH"}) == 1; }},
+    {"execution.checkpointing.interval", [](S& s, const V& v) { s.checkpoint_interval = v.duration(); }},
+    {"execution.checkpointing.dir", set_checkpoint_directory},
+    {"state.checkpoints.dir", set_checkpoint_directory},
+    {"execution.state-recovery.path", set_savepoint},
+    {"execution.savepoint.path", set_savepoint},
+    {"parallelism.default", set_parallelism},
+    {"pipeline.name", [](S& s, const V& v) { s.job_name = v.text(); }},
+    {"overflow", [](S& s, const V& v) { s.overflow_fails = v.choice({"wrap", "fail"}) == 1; }},
+    {"late-rows", [](S& s, const V& v) { s.no_late_rows = v.choice({"possible", "none"}) == 1; }},
+    {"weir.source.rows-per-second", [](S&, const V& v) { v.integer(1, std::numeric_limits<std::int32_t>::max()); }},
+}};
+
+/// A setting of Flink that changes rows, and the one value with which Weir's are the same.
+struct FixedSetting {
+  std::string_view key;
+  std::string_view value;
+};
+
+constexpr std::array<FixedSetting, 13> kFixedSettings = {{
+    {"table.sql-dialect", "default"},
+    {"table.builtin-catalog-name", "default_catalog"},
+    {"table.builtin-database-name", "default_database"},
+    {"table.column-expansion-strategy", ""},
+    {"table.legacy-nested-row-nullability", "false"},
+    {"table.exec.legacy-cast-behaviour", "disabled"},
+    {"table.exec.emit.early-fire.enabled", "false"},
+    {"table.exec.emit.late-fire.enabled", "false"},
+    {"table.exec.emit.allow-lateness", "0"},
+    {"table.exec.source.cdc-events-duplicate", "false"},
+    {"table.exec.sink.nested-constraint-enforcer", "ignore"},
+    {"table.exec.sort.default-limit", "-1"},
+    {"execution.type", "streaming"},
+}};
+
+// Settings that tune Flink, and change no row that remains in the end. One that ends in '*' stands for all that begin so.
+constexpr std::string_view kTuningSettings =
+    "table.optimizer.* table.exec.mini-batch.* table.exec.async-* table.exec.deduplicate.* table.exec.rank.* table.exec.resource.* "
+    "table.exec.sort.* table.exec.spill-* table.exec.uid.* table.exec.local-hash-agg.* table.exec.delta-join.* table.exec.window-agg.* "
+    "table.exec.sink.upsert-materialize* table.exec.sink.keyed-shuffle table.exec.sink.rowtime-inserter table.exec.sink.require-on-conflict "
+    "table.exec.disabled-operators table.exec.simplify-operator-name-enabled table.exec.operator-fusion-codegen.enabled "
+    "table.exec.interval-join.min-cleanup-interval table.exec.unbounded-over.version table.exec.emit.early-fire.delay "
+    "table.exec.emit.late-fire.delay table.exec.shuffle-mode table.exec.hive.* table.plan.* table.generated-code.* table.display.* "
+    "table.resources.* table.catalog-* table.rtas-ctas.* table.dynamic-table-options.enabled table.planner "
+    "execution.checkpointing.mode execution.checkpointing.timeout execution.checkpointing.min-pause execution.checkpointing.storage "
+    "execution.checkpointing.incremental execution.checkpointing.num-retained execution.checkpointing.savepoint-dir "
+    "execution.checkpointing.max-* execution.checkpointing.tolerable-* execution.checkpointing.externalized-* "
+    "execution.checkpointing.unaligned* execution.checkpointing.aligned-* execution.checkpointing.interval-during-backlog "
+    "execution.checkpointing.local-backup.* execution.checkpointing.file-merging.* execution.checkpointing.checkpoints-after-* "
+    "execution.checkpointing.snapshot-* execution.checkpointing.data-* execution.checkpointing.write-* execution.checkpointing.cleaner.* "
+    "execution.checkpointing.create-subdir execution.state-recovery.claim-mode execution.state-recovery.from-local "
+    "execution.state-recovery.ignore-unclaimed-state execution.savepoint.ignore-unclaimed-state execution.buffer-timeout* execution.batch* "
+    "execution.attached execution.target execution.result-mode pipeline.object-reuse pipeline.max-parallelism pipeline.operator-chaining* "
+    "pipeline.auto-* pipeline.jars pipeline.classpaths pipeline.generic-types pipeline.time-characteristic pipeline.watermark-alignment.* "
+    "pipeline.vertex-* pipeline.force-* state.backend* state.savepoints.dir state.checkpoint-storage state.checkpoints.num-retained "
+    "state.changelog.* state.storage.* restart-strategy* taskmanager.* jobmanager.* rest.* metrics.* sql-client.* sql-gateway.* python.* "
+    "high-availability* heartbeat.* env.* classloader.* cluster.* yarn.* kubernetes.* web.* pekko.* akka.* ";
+
+std::vector<std::string> tuning_settings() {
+  std::vector<std::string> keys;
+  for (std::size_t at = 0; at < kTuningSettings.size(); at = kTuningSettings.find(' ', at) + 1) {
+    keys.emplace_back(kTuningSettings.substr(at, kTuningSettings.find(' ', at) - at));
+  }
+  return keys;
+}
+
+Notice ignored_setting(const syntax::Name& key) {
+  std::vector<std::string> known = tuning_settings();
+  const auto covers = [&](std::string_view listed) {
+    return listed.ends_with('*') ? key.text.starts_with(listed.substr(0, listed.size() - 1)) : key.text == listed;
+  };
+  if (std::ranges::any_of(known, covers)) return {key.place, "'" + key.text + "' tunes Flink, and is ignored"};
+  std::erase_if(known, [](const std::string& listed) { return listed.ends_with('*'); });
+  for (const Setting& setting : kSettings) known.emplace_back(setting.key);
+  for (const FixedSetting& setting : kFixedSettings) known.emplace_back(setting.key);
+  const std::string guess = did_you_mean(key.text, known);
+  // Flink takes any key. One of its planner's may change rows.
+  if (!guess.empty() || key.text.starts_with("table.")) throw SqlError(key.place, "there is no setting '" + key.text + "'" + guess);
+  return {key.place, "'" + key.text + "' means nothing to Weir, and is ignored"};
+}
+
+}  // namespace
+
+std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Option& option) {
+  const std::string& key = option.key.text;
+  std::optional<Notice> notice;
+  if (const auto* setting = std::ranges::find(kSettings, key, &Setting::key); setting != kSettings.end()) {
+    try {
+      setting->apply(settings, SettingValue(option));
+    } catch (const rows::TableError& error) {
+      throw SqlError(option.value.place, error.what());
+    }
+  } else if (const auto* fixed = std::ranges::find(kFixedSettings, key, &FixedSetting::key); fixed != kFixedSettings.end()) {
+    if (!equal_but_for_case(option.value.text, fixed->value)) {
+      throw SqlError(option.value.place, "Weir supports '" + key + "' only as '" + std::string(fixed->value) + "'");
+    }
+  } else {
+    notice = ignored_setting(option.key);
+  }
+  settings.given[key] = option.value.text;
+  return notice;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,210 @@
+#include <weir/sql/table_definition.hpp>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include <weir/sql/type_names.hpp>
+
+namespace weir::sql {
+namespace {
+
+using syntax::TableDefinition;
+using ColumnKind = syntax::Column::Kind;
+
+/// Columns of one table; it keeps the time for a table's checks small.
+constexpr std::size_t kMostTableColumns = 4096;
+
+syntax::Column* find_defined_column(TableDefinition& table, const std::string& name) {
+  const auto found = std::ranges::find_if(table.columns, [&](const syntax::Column& column) { return column.name.text == name; });
+  return found == table.columns.end() ? nullptr : &*found;
+}
+
+/// A name that matches none may match a single one in another case.
+syntax::Column& defined_column(TableDefinition& table, const syntax::Name& name) {
+  if (syntax::Column* exact = find_defined_column(table, name.text)) return *exact;
+  const auto similar = [&](const syntax::Column& column) { return equal_but_for_case(column.name.text, name.text); };
+  if (std::ranges::count_if(table.columns, similar) == 1) return *std::ranges::find_if(table.columns, similar);
+  std::vector<std::string> names;
+  names.reserve(table.columns.size());
+  for (const syntax::Column& column : table.columns) names.push_back(column.name.text);
+  throw SqlError(name.place, "the table has no column '" + name.text + "'" + did_you_mean(name.text, names));
+}
+
+void resolve_physical_columns(TableDefinition& table, std::vector<syntax::Name>& names, const std::string& clause) {
+  std::set<std::string> seen;
+  for (syntax::Name& name : names) {
+    const syntax::Column& column = defined_column(table, name);
+    name.text = column.name.text;
+    if (column.kind != ColumnKind::Physical) throw SqlError(name.place, clause + " takes no computed or metadata column");
+    if (!seen.insert(name.text).second) throw SqlError(name.place, clause + " has the column '" + name.text + "' already");
+  }
+}
+
+/// Of options with one key the last counts.
+std::vector<syntax::Option> without_repeated_options(const std::vector<syntax::Option>& options) {
+  std::vector<syntax::Option> kept;
+  std::map<std::string, std::size_t> places;
+  for (const syntax::Option& option : options) {
+    const auto [place, is_new] = places.emplace(option.key.text, kept.size());
+    if (is_new) kept.push_back(option);
+    else kept[place->second] = option;
+  }
+  return kept;
+}
+
+void refuse_too_many_columns(const TableDefinition& table) {
+  if (table.columns.size() <= kMostTableColumns) return;
+  throw SqlError(table.columns[kMostTableColumns].name.place, "a table has at most " + std::to_string(kMostTableColumns) + " columns");
+}
+
+/// INCLUDING, EXCLUDING or OVERWRITING. A rule for the part itself counts before one for ALL.
+std::string like_rule_for(const syntax::Statement& create, std::string_view part) {
+  std::string how = part == "OPTIONS" ? "OVERWRITING" : "INCLUDING";
+  for (const std::string_view what : {std::string_view("ALL"), part}) {
+    for (const syntax::LikeRule& rule : create.like_rules) {
+      if (rule.what.text == what) how = rule.how.text;
+    }
+  }
+  return how;
+}
+
+[[noreturn]] void refuse_like_conflict(const Place& place, const std::string& what, const std::string& remedy) {
+  throw SqlError(place, "the table behind LIKE has " + what + " already" + (remedy.empty() ? "" : "; write (" + remedy + ") behind its name"));
+}
+
+std::string like_part_of(const syntax::Column& column) { return column.kind == ColumnKind::Computed ? "GENERATED" : "METADATA"; }
+
+void merge_like_columns(const syntax::Statement& create, TableDefinition& table) {
+  std::erase_if(table.columns, [&](const syntax::Column& column) {
+    return column.kind != ColumnKind::Physical && like_rule_for(create, like_part_of(column)) == "EXCLUDING";
+  });
+  std::vector<syntax::Column> added;
+  for (const syntax::Column& own : create.table.columns) {
+    syntax::Column* inherited = find_defined_column(table, own.name.text);
+    const bool replaceable = inherited != nullptr && own.kind != ColumnKind::Physical && own.kind == inherited->kind;
+    if (inherited == nullptr) added.push_back(own);
+    else if (replaceable && like_rule_for(create, like_part_of(own)) == "OVERWRITING") *inherited = own;
+    else refuse_like_conflict(own.name.place, "a column '" + own.name.text + "'", replaceable ? "OVERWRITING " + like_part_of(own) : "");
+  }
+  table.columns.insert(table.columns.end(), added.begin(), added.end());
+}
+
+void merge_like_options(const syntax::Statement& create, TableDefinition& table) {
+  const std::string how = like_rule_for(create, "OPTIONS");
+  if (how == "EXCLUDING") table.options.clear();
+  std::set<std::string> inherited;
+  for (const syntax::Option& option : table.options) inherited.insert(option.key.text);
+  for (const syntax::Option& own : create.table.options) {
+    if (how == "INCLUDING" && inherited.contains(own.key.text)) {
+      refuse_like_conflict(own.key.place, "the option '" + own.key.text + "'", "OVERWRITING OPTIONS");
+    }
+    table.options.push_back(own);
+  }
+}
+
+void drop_from_definition(const syntax::Statement& alter, TableDefinition& table) {
+  if (alter.argument.text == "WATERMARK" && !std::exchange(table.watermark, {})) throw SqlError(alter.argument.place, "the table has no watermark");
+  if (alter.argument.text == "PRIMARY KEY" && std::exchange(table.primary_key, {}).empty()) {
+    throw SqlError(alter.argument.place, "the table has no primary key");
+  }
+  for (const syntax::Name& name : alter.columns) table.columns.erase(table.columns.begin() + (&defined_column(table, name) - table.columns.data()));
+}
+
+void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
+  const bool adds = alter.kind == syntax::Statement::Kind::AddToTable;
+  const auto require = [&](bool has, const Place& place, const std::string& what) {
+    if (has == adds) throw SqlError(place, adds ? "the table has a " + what + " already; MODIFY changes it" : "the table has no " + what);
+  };
+  for (const syntax::Column& column : alter.table.columns) {
+    if (adds) table.columns.push_back(column);
+    else defined_column(table, column.name) = column;
+  }
+  if (alter.table.watermark) {
+    require(table.watermark.has_value(), alter.table.watermark->column.place, "watermark");
+    table.watermark = alter.table.watermark;
+  }
+  if (!alter.table.primary_key.empty()) {
+    require(!table.primary_key.empty(), alter.table.primary_key[0].place, "primary key");
+    table.primary_key = alter.table.primary_key;
+  }
+}
+
+}  // namespace
+
+TableDefinition checked_definition(TableDefinition table) {
+  refuse_too_many_columns(table);
+  std::set<std::string> names;
+  for (const syntax::Column& column : table.columns) {
+    if (!names.insert(column.name.text).second) throw SqlError(column.name.place, "the table has a column '" + column.name.text + "' already");
+  }
+  resolve_physical_columns(table, table.primary_key, "PRIMARY KEY");
+  resolve_physical_columns(table, table.partitioned_by, "PARTITIONED BY");
+  for (const syntax::Name& name : table.primary_key) defined_column(table, name).type.not_null = true;
+  if (table.watermark) table.watermark->column.text = defined_column(table, table.watermark->column).name.text;
+  table.options = without_repeated_options(table.options);
+  return table;
+}
+
+TableDefinition definition_like(const syntax::Statement& create, const TableDefinition& source) {
+  const TableDefinition& own = create.table;
+  refuse_too_many_columns(own);
+  TableDefinition table = source;
+  table.comment = own.comment;
+  merge_like_columns(create, table);
+  merge_like_options(create, table);
+
+  if (like_rule_for(create, "WATERMARKS") == "EXCLUDING") table.watermark.reset();
+  if (own.watermark && table.watermark && like_rule_for(create, "WATERMARKS") != "OVERWRITING") {
+    refuse_like_conflict(own.watermark->column.place, "a watermark", "OVERWRITING WATERMARKS");
+  }
+  if (own.watermark) table.watermark = own.watermark;
+
+  const auto merge_names = [&](std::vector<syntax::Name>& names, const std::vector<syntax::Name>& given, const char* part, const char* what) {
+    if (like_rule_for(create, part) == "EXCLUDING") names.clear();
+    if (!given.empty() && !names.empty()) refuse_like_conflict(given[0].place, what, "EXCLUDING " + std::string(part));
+    if (!given.empty()) names = given;
+  };
+  merge_names(table.primary_key, own.primary_key, "CONSTRAINTS", "a primary key");
+  merge_names(table.partitioned_by, own.partitioned_by, "PARTITIONS", "partitions");
+  return table;
+}
+
+// Columns that only the statement has come first; one that the query has too takes its place there.
+TableDefinition definition_of_query(const syntax::Statement& create, const std::vector<DescribedColumn>& results) {
+  refuse_too_many_columns(create.table);
+  TableDefinition of_query;
+  const Place place = place_of(create.name);
+  for (const DescribedColumn& result : results) {
+    if (result.type.id == rows::TypeId::Null) throw SqlError(place, "the column '" + result.name + "' has no type; write CAST(NULL AS type)");
+    of_query.columns.push_back({.name = {result.name, place}, .type = name_of_type(result.type, place)});
+  }
+  refuse_too_many_columns(of_query);
+  TableDefinition table = create.table;
+  table.columns.clear();
+  for (const syntax::Column& own : create.table.columns) {
+    if (syntax::Column* same = find_defined_column(of_query, own.name.text)) *same = own;
+    else table.columns.push_back(own);
+  }
+  if (!create.columns.empty() && create.columns.size() != results.size()) {
+    throw SqlError(create.columns[0].place, "this list must name all " + std::to_string(results.size()) + " columns of the query");
+  }
+  for (const syntax::Name& name : create.columns) table.columns.push_back(defined_column(of_query, name));
+  if (create.columns.empty()) table.columns.insert(table.columns.end(), of_query.columns.begin(), of_query.columns.end());
+  return table;
+}
+
+TableDefinition altered_definition(const syntax::Statement& alter, TableDefinition table) {
+  using Kind = syntax::Statement::Kind;
+  if (alter.kind == Kind::SetOptions) table.options.insert(table.options.end(), alter.table.options.begin(), alter.table.options.end());
+  if (alter.kind == Kind::DropFromTable) drop_from_definition(alter, table);
+  if (alter.kind == Kind::AddToTable || alter.kind == Kind::ModifyTable) add_or_modify(alter, table);
+  if (alter.kind != Kind::ResetOptions) return table;
+  for (const syntax::Name& key : alter.columns) {
+    std::erase_if(table.options, [&](const syntax::Option& option) { return option.key.text == key.text; });
+  }
+  return table;
+}
+
+}  // namespace weir::sql
