@@ -72,7 +72,7 @@ foreach(layer coordination coordination_cluster wire_cluster consensus actors_cl
 endforeach()
 weir_optimize_less(weir_actors -O1 GROUP runtime/actors/embedded)
 
-add_executable(weir runtime/cli/main.cpp)
+add_executable(weir runtime/shell/main.cpp)
 target_link_libraries(weir PRIVATE weir_shell Weir::weir)
 weir_hold_runtime(weir)
 

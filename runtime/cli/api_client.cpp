@@ -161,7 +161,11 @@ void ApiClient::remove(const std::string& path) { send({"DELETE", path, "", ""})
 std::string ApiClient::post_file(const std::string& path, const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   if (!in) throw Misuse("cannot read " + file.string());
-  return send({"POST", path, std::string(std::istreambuf_iterator<char>(in), {}), "application/octet-stream"});
+  return post_bytes(path, std::string(std::istreambuf_iterator<char>(in), {}));
+}
+
+std::string ApiClient::post_bytes(const std::string& path, std::string bytes) {
+  return send({"POST", path, std::move(bytes), "application/octet-stream"});
 }
 
 void ApiClient::try_next_node() { std::rotate(nodes_.begin(), nodes_.begin() + 1, nodes_.end()); }

@@ -45,6 +45,7 @@ class ApiClient {
   /// DELETE, which answers without a body.
   void remove(const std::string& path);
   std::string post_file(const std::string& path, const std::filesystem::path& file);
+  std::string post_bytes(const std::string& path, std::string bytes);
   /// The node that answered last is asked last from now on: it may be cut off from the others.
   void try_next_node();
 

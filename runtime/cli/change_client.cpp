@@ -73,19 +73,27 @@ void ChangeClient::stop_job(std::uint64_t job) {
 }
 
 std::string ChangeClient::upload(const std::filesystem::path& bundle) {
-  std::string name = persist([&] { return answer<api::BundleInfo>(client_.post_file("/bundles", bundle)).bundle; });
-  uploaded_[name] = bundle;
+  return upload_by([bundle](ApiClient& client) { return client.post_file("/bundles", bundle); });
+}
+
+std::string ChangeClient::upload_bytes(const std::string& bundle) {
+  return upload_by([bundle](ApiClient& client) { return client.post_bytes("/bundles", bundle); });
+}
+
+std::string ChangeClient::upload_by(const Upload& upload) {
+  std::string name = persist([&] { return answer<api::BundleInfo>(upload(client_)).bundle; });
+  uploaded_[name] = upload;
   return name;
 }
 
 /// A bundle lies at the node that it was uploaded to, and another node may be answering by now.
 void ChangeClient::supply_bundle(const std::string& name) {
-  const auto file = uploaded_.find(name);
-  if (file == uploaded_.end()) return;
+  const auto upload = uploaded_.find(name);
+  if (upload == uploaded_.end()) return;
   try {
     client_.get("/bundles/" + name);
   } catch (const NotFound&) {
-    client_.post_file("/bundles", file->second);
+    upload->second(client_);
   }
 }
 

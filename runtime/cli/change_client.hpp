@@ -8,6 +8,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <string>
@@ -34,6 +35,7 @@ class ChangeClient {
   void stop_job(std::uint64_t job);
   /// Returns the bundle's SHA-256. The file is sent again to a node that lacks it when it is asked for the change.
   std::string upload(const std::filesystem::path& bundle);
+  std::string upload_bytes(const std::string& bundle);
 
   /// Returns when the change is accepted. A request without a token is given one. After Unreachable or NoAnswer the change may have
   /// been made, and the message names the token.
@@ -48,6 +50,9 @@ class ChangeClient {
   void give_up();
 
  private:
+  using Upload = std::function<std::string(ApiClient&)>;
+
+  std::string upload_by(const Upload& upload);
   /// `if_lost` is added to the message when no answer came.
   template <class Ask>
   std::invoke_result_t<Ask&> persist(Ask ask, const std::string& if_lost = "");
@@ -56,8 +61,8 @@ class ChangeClient {
   ApiClient client_;
   Duration patience_;
   bool answered_ = false;
-  std::map<std::string, std::filesystem::path> uploaded_;  // by SHA-256
-  std::mutex mutex_;                                       // of given_up_
+  std::map<std::string, Upload> uploaded_;  // by SHA-256
+  std::mutex mutex_;                        // of given_up_
   std::condition_variable giving_up_;
   bool given_up_ = false;
 };

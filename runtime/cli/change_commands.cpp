@@ -31,6 +31,7 @@ struct ChangeLine {
   std::string job;
   std::vector<std::string> words;  // behind the job
   std::filesystem::path bundle;
+  const ScriptSupport* scripts = nullptr;
   std::vector<std::string> settings;
   std::vector<std::string> unset;
   std::vector<std::string> drop_state;
@@ -143,6 +144,16 @@ void tune(api::ChangeRequest& request, const std::vector<std::string>& words) {
   }
 }
 
+/// A script is planned here first, with the options that the job will have, so that errors come with their lines. Of several jobs in
+/// it, the last one is the one that runs on.
+std::string upload_script(const api::ChangeRequest& request, const ChangeLine& line, ChangeClient& client) {
+  const ScriptBundle script = line.scripts->read(line.bundle);
+  std::map<std::string, std::string> options = request.options;
+  options.merge(client.job_info(client.find_job(line.job)).options);
+  for (const std::string& name : line.unset) options.erase(name);
+  return client.upload_bytes(to_bytes(line.scripts->pack(script, options).back().bundle));
+}
+
 /// Without new code the job's own, which reads its options anew.
 void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
   if (line.bundle.empty() && line.settings.empty() && line.unset.empty())
@@ -154,6 +165,10 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   if (!line.drop_state.empty()) request.drop_state = line.drop_state;
   request.restart = line.bundle.empty();
   if (request.restart) return;
+  if (is_script(line.bundle)) {
+    request.bundle = upload_script(request, line, client);
+    return;
+  }
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
   request.bundle = client.upload(line.bundle);
 }
@@ -184,7 +199,7 @@ using Fill = std::function<void(api::ChangeRequest&, ChangeLine&, ChangeClient&)
 
 class Commands {
  public:
-  Commands(CLI::App& app, Invocation& invocation) : app_(app), invocation_(invocation) {}
+  Commands(CLI::App& app, Invocation& invocation) : app_(app), invocation_(invocation) { line_->scripts = &invocation.scripts; }
 
   /// A command that asks for a change; `fill` writes what it asks for.
   CLI::App* add(const std::string& name, const std::string& help, const Fill& fill) {
@@ -202,6 +217,8 @@ class Commands {
       } catch (const Misuse&) {
         throw;
       } catch (const Unreachable&) {
+        throw;
+      } catch (const ScriptRefused&) {
         throw;
       } catch (const Failure& failure) {
         throw Misuse(failure.what());
@@ -229,7 +246,7 @@ class Commands {
 void add_upgrade(Commands& commands) {
   const auto& line = commands.line();
   CLI::App* command = commands.add("upgrade", "Replace a running or failed job's code or options and keep its state", upgrade);
-  command->add_option("BUNDLE", line->bundle, "shared object with the new code; omit it to keep the current code");
+  command->add_option("BUNDLE", line->bundle, "shared object or .sql script with the new code; omit it to keep the current code");
   command->add_option("--set", line->settings, "set a job option; the others keep their values; may be repeated")
       ->option_text("NAME=VALUE")
       ->expected(1)

@@ -30,7 +30,7 @@ struct CommandGroup {
 /// The commands in the order of `weir --help`. The last group takes those that no other one names, except the hidden ones.
 std::vector<CommandGroup> command_groups(const CLI::App& app) {
   std::vector<CommandGroup> groups = {
-      {"Run jobs", {"submit", "stop", "cancel", "savepoint", "forget"}},
+      {"Run jobs", {"sql", "submit", "stop", "cancel", "savepoint", "forget"}},
       {"Inspect jobs", {"jobs", "job", "checkpoints", "logs", "tap"}},
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},
@@ -97,7 +97,7 @@ std::string as_setting(const std::string& option, const std::vector<std::string>
   const std::string setting = "--set " + option.substr(std::min(option.find_first_not_of('-'), option.size()));
   if (option.find('=') != std::string::npos) return setting;
   const auto at = std::find(words.begin(), words.end(), option);
-  const bool alone = at == words.end() || at + 1 == words.end() || (at + 1)->starts_with("-") || (at + 1)->ends_with(".so");
+  const bool alone = at == words.end() || at + 1 == words.end() || (at + 1)->starts_with("-") || (at + 1)->ends_with(".so") || is_script(*(at + 1));
   return setting + "=" + (alone ? "VALUE" : *(at + 1));
 }
 
@@ -151,8 +151,11 @@ void add_connection_options(CLI::App& command, Invocation& invocation) {
   command.add_flag("--json", invocation.json, "print the node's response as JSON")->group("Connection");
 }
 
-int run_weir(int argc, char** argv, const NodeProgram& node) {
+int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport& scripts) {
+  // A script has options of its own, so `weir sql` reads its command line itself.
+  if (argc > 1 && std::string_view(argv[1]) == "sql") return scripts.run(argc - 1, argv + 1);
   Invocation invocation;
+  invocation.scripts = scripts;
   read_variables(invocation.connection);
   CLI::App app("Run and manage stream processing jobs on a Weir cluster.", "weir");
   app.get_formatter()->column_width(44);
@@ -161,6 +164,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node) {
   app.fallthrough(false);
   app.set_version_flag("--version", own_version, "print the version of this program");
   add_node_command(app, invocation, node);
+  app.add_subcommand("sql", "Run a SQL script in this process");
   add_submit_command(app, invocation);
   add_job_commands(app, invocation);
   add_change_commands(app, invocation);
@@ -187,6 +191,9 @@ int run_weir(int argc, char** argv, const NodeProgram& node) {
     // What is missing is most likely what was mistyped.
     if (!unread.empty()) return ended(kMisused, unknown(app, unread.front(), words));
     return ended(kMisused, told(error) + "; '" + typed_name(command) + " --help' says more");
+  } catch (const ScriptRefused& refused) {
+    std::cerr << printable_lines(refused.what()) << '\n';
+    return kMisused;
   } catch (const Misuse& misuse) {
     return ended(kMisused, misuse.what());
   } catch (const Unreachable& unreachable) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/cli/script_support.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/node_options.hpp>
 
@@ -42,6 +43,7 @@ struct Invocation {
   Connection connection;
   bool json = false;
   int status = kDone;
+  ScriptSupport scripts = {};
 
   Output output() const { return json ? Output::Json : Output::Text; }
 };
@@ -66,6 +68,6 @@ void add_completion_command(CLI::App& app, Invocation& invocation);
 std::string own_version();
 
 /// Runs the binary `weir` and returns its exit status.
-int run_weir(int argc, char** argv, const NodeProgram& node);
+int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport& scripts);
 
 }  // namespace weir::cli

@@ -43,24 +43,30 @@ std::optional<std::uint32_t> milliseconds(const std::string& option, const std::
   return static_cast<std::uint32_t>(duration->count());
 }
 
-/// What --set takes; the bundle tells it here, without a node.
-void print_options(const SubmitLine& line) {
-  const auto bundle = LoadedBundle::load(line.bundle);
-  if (!bundle) throw Misuse(bundle.error().message);
-  std::cout << describe_options(bundle->job()) << '\n';
-}
-
-void submit(Invocation& invocation, SubmitLine& line) {
-  if (line.options) return print_options(line);
-  if (line.wait && line.detach) throw Misuse("--wait waits for the job's end and --detach does not; give one of them");
-  // What is no bundle is told before it is sent; whether it fits is the node's to say, which may be another Weir than this.
-  if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
-  api::SubmitRequest request = line.request;
+/// Whatever fails before a node is asked is the user's to mend.
+template <class Work>
+auto or_misuse(const Work& work) {
   try {
-    request.options = parse_settings(line.settings);
+    return work();
+  } catch (const ScriptRefused&) {
+    throw;
   } catch (const Failure& failure) {
     throw Misuse(failure.what());
   }
+}
+
+/// What --set takes; the bundle tells it here, without a node.
+void print_options(const Invocation& invocation, const SubmitLine& line) {
+  const ScriptSupport& scripts = invocation.scripts;
+  const JobDefinition job =
+      or_misuse([&] { return is_script(line.bundle) ? scripts.load(scripts.read(line.bundle)) : LoadedBundle::load(line.bundle).or_throw().job(); });
+  std::cout << describe_options(job) << '\n';
+}
+
+/// Without its bundle and its token.
+api::SubmitRequest request_of(const SubmitLine& line) {
+  api::SubmitRequest request = line.request;
+  request.options = or_misuse([&] { return parse_settings(line.settings); });
   request.checkpoint_interval_ms = milliseconds("--checkpoint-interval", line.interval);
   request.restart.first_delay_ms = milliseconds("--restart-delay", line.restart_delay);
   if (!line.drop_state.empty()) request.drop_state = line.drop_state;  // an older node does not know it
@@ -76,13 +82,17 @@ void submit(Invocation& invocation, SubmitLine& line) {
     }
     request.moved = std::move(*moved);
   }
-  request.token = new_token();
+  return request;
+}
 
-  ApiClient client(invocation.connection);
-  request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
+enum class Waiting : std::uint8_t { UntilSubmitted, UntilEnded };
+
+/// Returns the job's path in the API.
+std::string send_job(Invocation& invocation, ApiClient& client, api::SubmitRequest request, Waiting waiting) {
+  request.token = new_token();
   const std::string json = client.post("/jobs", api::to_json(request));
   const auto job = answer<api::JobInfo>(json);
-  if (line.wait) {
+  if (waiting == Waiting::UntilEnded) {
     std::cerr << printable("submitted job " + std::to_string(job.id) + " " + job.name) << '\n';
     invocation.status = watch_job(client, job_path(job.id), invocation.output());
   } else if (invocation.json) {
@@ -90,6 +100,42 @@ void submit(Invocation& invocation, SubmitLine& line) {
   } else {
     std::cout << printable("submitted job " + std::to_string(job.id) + " " + job.name) << '\n';
   }
+  return job_path(job.id);
+}
+
+/// The command line counts before the script's SETs. All jobs but the last are waited for; a savepoint is of the last, so with one
+/// the others have run already.
+void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiting) {
+  const api::SubmitRequest given = request_of(line);
+  std::vector<PackedJob> jobs = or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle), given.options); });
+  if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);
+  ApiClient client(invocation.connection);
+  for (const PackedJob& job : jobs) {
+    const bool last = &job == &jobs.back();
+    api::SubmitRequest request = given;
+    if (!request.parallelism) request.parallelism = job.parallelism;
+    if (!request.checkpoint_interval_ms) request.checkpoint_interval_ms = job.checkpoint_interval_ms;
+    if (!request.from_savepoint) request.from_savepoint = job.savepoint;
+    if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
+    request.bundle = answer<api::BundleInfo>(client.post_bytes("/bundles", to_bytes(job.bundle))).bundle;
+    const std::string path = send_job(invocation, client, request, last ? waiting : Waiting::UntilEnded);
+    if (!last && answer<api::JobInfo>(client.get(path)).status != "finished") {
+      throw Failure("the script's later statements were not submitted, since this job did not finish");
+    }
+  }
+}
+
+void submit(Invocation& invocation, const SubmitLine& line) {
+  if (line.options) return print_options(invocation, line);
+  if (line.wait && line.detach) throw Misuse("--wait waits for the job's end and --detach does not; give one of them");
+  const Waiting waiting = line.wait ? Waiting::UntilEnded : Waiting::UntilSubmitted;
+  if (is_script(line.bundle)) return submit_script(invocation, line, waiting);
+  // What is no bundle is told before it is sent; whether it fits is the node's to say, which may be another Weir than this.
+  if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
+  api::SubmitRequest request = request_of(line);
+  ApiClient client(invocation.connection);
+  request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
+  send_job(invocation, client, std::move(request), waiting);
 }
 
 }  // namespace
@@ -98,7 +144,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   const auto line = std::make_shared<SubmitLine>();  // owned by the command
   api::SubmitRequest& request = line->request;
   CLI::App* command = app.add_subcommand("submit", "Submit a job bundle to the cluster");
-  command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so")->required();
+  command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so, or a .sql script")->required();
   command->add_option("--set", line->settings, "set a job option (see --options), a flag by NAME=true; may be repeated")
       ->option_text("NAME=VALUE")
       ->expected(1)

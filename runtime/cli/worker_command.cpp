@@ -33,7 +33,7 @@ struct WorkerLine {
 /// All that can be wrong here is what was submitted.
 void describe(const WorkerLine& line) {
   try {
-    const auto bundle = LoadedBundle::load(line.describe).or_throw();
+    const auto bundle = LoadedBundle::load(line.describe, line.process.scripts).or_throw();
     const auto given = parse_settings(line.settings);
     const std::string json =
         line.state ? to_json(outline_of(plan_job(bundle.job(), given, line.plan))) : describe_job(bundle.job(), given, line.plan);
@@ -77,6 +77,7 @@ void add_worker_command(CLI::App& app, Invocation& invocation) {
   command->add_option("--tls-key", line->process.process.key, "the node's private key")->option_text("FILE");
   command->add_option("--tls-ca", line->process.process.ca, "the cluster's CA certificate")->option_text("FILE");
   command->callback([line, &invocation] {
+    line->process.scripts = invocation.scripts.load;
     if (line->describe.empty()) invocation.status = work(*line);
     else describe(*line);
   });

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::uintmax_t kMostBytes = 1ULL << 30;  // of a bundle; debug information makes them tens of megabytes
 constexpr const char* kEntry = "weir_bundle_job";
+constexpr const char* kScriptAbi = "script";  // in the mark of a bundle that has no code
 constexpr auto kOwnAbi = abi_text();
 
 #if defined(__x86_64__)
@@ -126,6 +127,11 @@ std::string named(const BundleMark& mark) { return "Weir " + mark.version + " ("
 }  // namespace
 
 Result<BundleMark> find_bundle_mark(std::string_view file) {
+  if (is_script_bundle(file)) {
+    const auto script = script_bundle_of(file);
+    if (!script) return script.error();
+    return BundleMark{"", kScriptAbi, script->job};
+  }
   if (auto shared = check_shared_object(file); !shared) return shared.error();
   std::optional<BundleMark> found;
   const std::string wanted = magic();
@@ -150,15 +156,22 @@ Result<BundleMark> read_bundle_mark(const std::filesystem::path& file) {
 BundleMark own_bundle_mark(std::string job) { return {kVersion, std::string(kOwnAbi.text()), std::move(job)}; }
 
 Result<void> check_bundle_mark(const BundleMark& bundle, const BundleMark& own) {
-  if (bundle.version == own.version && bundle.abi == own.abi) return {};
+  if (bundle.abi == kScriptAbi || (bundle.version == own.version && bundle.abi == own.abi)) return {};
   return Error{"bundle " + bundle.job + " was built for " + named(bundle) + ", this node is " + named(own) +
                "; build it against the node's Weir"};
 }
 
-Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file) {
+Result<LoadedBundle> LoadedBundle::load(const std::filesystem::path& file, const ScriptLoader& scripts) {
   auto mark = read_bundle_mark(file);
   if (!mark) return mark.error();
   if (auto fits = check_bundle_mark(*mark, own_bundle_mark(mark->job)); !fits) return fits.error();
+  if (mark->abi == kScriptAbi) {
+    if (!scripts) return Error{"bundle " + mark->job + " is a script, which only the binary weir runs"};
+    const auto bytes = content(file);
+    const auto script = bytes ? script_bundle_of(*bytes) : bytes.error();
+    if (!script) return script.error();
+    return LoadedBundle(std::move(*mark), scripts(*script));
+  }
   // A path with a slash: a bare name would be looked for among the system's libraries.
   void* code = dlopen(std::filesystem::absolute(file).c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
   if (code == nullptr) return Error{"bundle " + mark->job + " " + load_error(dlerror())};

@@ -2,6 +2,8 @@
 // A file from outside is not loaded to learn what it is: its mark (graph/bundle_mark.hpp) is found among its bytes, and what was
 // built for another Weir is refused. Whoever may submit bundles may run any code; this guards against accidents only.
 //
+// A bundle may also be the text of a script (script_bundle.hpp), whose mark fits every Weir.
+//
 // All of this may be called from any thread.
 #pragma once
 
@@ -11,6 +13,7 @@
 #include <weir/base/result.hpp>
 #include <weir/graph/bundle_mark.hpp>
 #include <weir/graph/program.hpp>
+#include <weir/node/script_bundle.hpp>
 
 namespace weir {
 
@@ -31,8 +34,8 @@ Result<void> check_bundle_mark(const BundleMark& bundle, const BundleMark& own);
 /// gone. A value.
 class LoadedBundle {
  public:
-  /// Reads and checks the mark, then loads the code, which runs what the job initialises before main.
-  static Result<LoadedBundle> load(const std::filesystem::path& file);
+  /// Reads and checks the mark, then loads the code, which runs what the job initialises before main. A script goes to `scripts`.
+  static Result<LoadedBundle> load(const std::filesystem::path& file, const ScriptLoader& scripts = {});
 
   const BundleMark& mark() const { return mark_; }
   const JobDefinition& job() const { return job_; }

@@ -65,11 +65,13 @@ void catch_crashes() {
 /// share its live options. Any thread.
 class Loader {
  public:
+  explicit Loader(ScriptLoader scripts) : scripts_(std::move(scripts)) {}
+
   Result<std::shared_ptr<const Plan>> load(const wire::Assign& assign) {
     try {
       const std::lock_guard lock(mutex_);
       const PlanOptions options{assign.parallelism, assign.key_groups, assign.drop_state, assign.operators, assign.cuts};
-      if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle).or_throw().job(), assign.options, options);
+      if (!first_) first_ = plan_job(LoadedBundle::load(assign.bundle, scripts_).or_throw().job(), assign.options, options);
       Plan plan = replanned(*first_, options, assign.branches);
       if (assign.shadow) make_shadow(plan.graph);
       return std::make_shared<const Plan>(std::move(plan));
@@ -79,6 +81,7 @@ class Loader {
   }
 
  private:
+  ScriptLoader scripts_;
   std::mutex mutex_;
   std::optional<Plan> first_;
 };
@@ -96,7 +99,7 @@ int run_worker_process(const WorkerProcessOptions& options) {
     print(line);
     ::pthread_kill(thread, SIGABRT);  // whose backtrace is the one to see
   };
-  Loader loader;
+  Loader loader(options.scripts);
   const auto load = [&](const wire::Assign& assign) { return loader.load(assign); };
   const auto ran =
       run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch});

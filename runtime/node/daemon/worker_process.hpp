@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include <weir/actors/actor_process_options.hpp>
+#include <weir/node/script_bundle.hpp>
 
 namespace weir {
 
@@ -16,6 +17,7 @@ struct WorkerProcessOptions {
   std::string node;             // the daemon's address
   ActorProcessOptions process;
   Duration hang_timeout{30'000};  // for a call of the job's code; 0: none
+  ScriptLoader scripts = {};
 };
 
 /// Begins the line in which a worker says of itself why it ends.

@@ -101,7 +101,7 @@ void require_savepoint(const std::string& job, const RunOptions& options) {
   if (options.from_savepoint.empty() || may_be_gone) return;
   const StoreOptions opening{.job = job, .weir_version = kVersion, .access = StoreAccess::ReadOnly};
   const auto store = CheckpointStore::open(options.from_savepoint, opening).or_throw();
-  if (store->job() == job) return;
+  if (store->job() == job || options.savepoint_of_any_job) return;
   const std::string savepoint = "the savepoint in " + options.from_savepoint.string();
   throw Failure(savepoint + " is of job '" + store->job() + "', not of '" + job + "'");
 }
@@ -127,16 +127,15 @@ bool nothing_to_do(const StateDirectory& state, const RunOptions& options, spdlo
 }
 
 /// One line that says what became of the job.
-int report(const JobOutcome& outcome, const std::string& summary, const RunOptions& options, spdlog::logger& log) {
+void report(const JobOutcome& outcome, const std::string& summary, const RunOptions& options, spdlog::logger& log) {
   const bool stored = !options.state_dir.empty();
   switch (outcome.state) {
-    case JobOutcome::State::Failed: log.error("error: {}; {}", without_escape_codes(outcome.message), summary); return kFailed;
+    case JobOutcome::State::Failed: log.error("error: {}; {}", without_escape_codes(outcome.message), summary); break;
     case JobOutcome::State::Stopped: log.info("{}{}", summary, stored ? "; --resume continues from there" : ""); break;
     case JobOutcome::State::Finished:
       if (stored) StateDirectory::mark_finished(options.state_dir, outcome.ended_with);
       log.info("{}", summary);
   }
-  return 0;
 }
 
 /// One while the job runs on goes beside the one that it ends with: DIR-1, DIR-2, and so on.
@@ -166,7 +165,7 @@ JobOutcome watch(EmbeddedJob& job, ProgressReport& progress, const RunOptions& o
 
 }  // namespace
 
-int run_embedded(Plan plan, RunOptions options) {
+JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const std::string name = plan.graph.name;
   const InterruptGuard guard(options);
   const IgnoredSignal too_large(SIGXFSZ);
@@ -179,7 +178,7 @@ int run_embedded(Plan plan, RunOptions options) {
   std::unique_ptr<CheckpointStore> store;
   if (!options.state_dir.empty()) {
     StateDirectory state(options.state_dir, {.job = name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes});
-    if (nothing_to_do(state, options, *log)) return 0;
+    if (nothing_to_do(state, options, *log)) return JobOutcome::State::Finished;
     state.begin(options.start);
     store = state.take_store();
   }
@@ -206,7 +205,12 @@ int run_embedded(Plan plan, RunOptions options) {
     write_savepoint(outcome.ended_with, name, options);
     log->info("savepoint written to {}", options.savepoint.string());
   }
-  return report(outcome, summary, options, *log);
+  report(outcome, summary, options, *log);
+  return outcome.state;
+}
+
+int run_embedded(Plan plan, RunOptions options) {
+  return run_to_end(std::move(plan), std::move(options)) == JobOutcome::State::Failed ? kFailed : kDone;
 }
 
 }  // namespace weir

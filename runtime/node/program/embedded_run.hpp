@@ -22,10 +22,13 @@ struct RunOptions {
   std::filesystem::path stats;           // where to write figures; empty: nowhere
   bool quiet = false;
   std::optional<Address> admin = {};  // where it takes commands
+  bool savepoint_of_any_job = false;  // an edited script may have another file's name
 };
 
-/// The exit status: 0 when the job finished, now or before, or was stopped; 1 when it failed. Throws Failure when state or output
-/// cannot be used, or no savepoint could be written.
+/// Finished also if it had finished before. Throws Failure when state or output cannot be used, or no savepoint could be written.
+JobOutcome::State run_to_end(Plan plan, RunOptions options);
+
+/// The same with the exit status: 0 when the job finished or was stopped, 1 when it failed.
 int run_embedded(Plan plan, RunOptions options);
 
 }  // namespace weir

@@ -107,7 +107,8 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
   const CatalogEntryPtr existing = same_as(entry);
   if (existing && create.if_exists) return nullptr;
   if (existing && !create.or_replace) {
-    throw SqlError(entry.name.place, "there is a " + noun_of(existing->kind) + " '" + existing->name.text + "' already (" + existing->name.place.where() + ")");
+    throw SqlError(entry.name.place, "there is a " + noun_of(existing->kind) + " '" + existing->name.text + "' already (" +
+                                         existing->name.place.where() + ")");
   }
   if (existing) require_kind(*existing, create);
   if (create.object == DefinedObject::View) {
@@ -118,7 +119,8 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
     entry.table = definition_of_query(create, checker.planner.columns_of(*create.query, catalog_, checker.settings));
   } else if (!create.like.empty()) {
     const CatalogEntryPtr source = catalog_.table(create.like, catalog_.current());
-    if (source->kind != EntryKind::Table) throw SqlError(place_of(create.like), "LIKE takes a table, and '" + source->name.text + "' is a view");
+    if (source->kind != EntryKind::Table)
+      throw SqlError(place_of(create.like), "LIKE takes a table, and '" + source->name.text + "' is a view");
     entry.table = definition_like(create, source->table);
   }
   if (entry.kind == EntryKind::Table && entry.table.columns.empty()) throw SqlError(entry.name.place, "the table has no columns");
@@ -160,7 +162,9 @@ void CatalogEditor::drop(const syntax::Statement& drop) {
     throw SqlError(wanted.name.place, "'" + wanted.name.text + "' is temporary; write DROP TEMPORARY " + in_capitals(noun_of(other->kind)));
   }
   if (drop.if_exists && (!entry || noun_of(entry->kind) != noun)) return;
-  if (!entry) throw SqlError(wanted.name.place, "there is no " + std::string(drop.temporary ? "temporary " : "") + noun + " '" + wanted.name.text + "'");
+  if (!entry)
+    throw SqlError(wanted.name.place,
+                   "there is no " + std::string(drop.temporary ? "temporary " : "") + noun + " '" + wanted.name.text + "'");
   require_kind(*entry, drop);
   catalog_.remove(*entry);
 }
@@ -176,8 +180,10 @@ Database CatalogEditor::database_named(const syntax::Statement& statement) const
 
 void CatalogEditor::create_database(const syntax::Statement& create) {
   const Database database = database_named(create);
-  if (!default_databases_.contains(database.catalog)) throw SqlError(create.name[0].place, "there is no catalog '" + database.catalog + "'");
-  if (catalog_.has(database) && !create.if_exists) throw SqlError(place_of(create.name), "there is a database '" + database.name + "' already");
+  if (!default_databases_.contains(database.catalog))
+    throw SqlError(create.name[0].place, "there is no catalog '" + database.catalog + "'");
+  if (catalog_.has(database) && !create.if_exists)
+    throw SqlError(place_of(create.name), "there is a database '" + database.name + "' already");
   catalog_.add(database);
 }
 
@@ -191,11 +197,13 @@ void CatalogEditor::create_catalog(const syntax::Statement& create) {
   const auto type = std::ranges::find_if(options, [](const syntax::Option& option) { return option.key.text == "type"; });
   if (type == options.end()) throw SqlError(create.name[0].place, "the catalog needs the option 'type' = 'generic_in_memory'");
   if (type->value.text != "generic_in_memory") {
-    throw SqlError(type->value.place, "Weir does not support catalogs of the type '" + type->value.text + "'; define their tables with CREATE TABLE");
+    throw SqlError(type->value.place,
+                   "Weir does not support catalogs of the type '" + type->value.text + "'; define their tables with CREATE TABLE");
   }
   for (const auto& [key, value] : options) {
     if (key.text == "default-database") database.name = value.text;
-    else if (key.text != "type") throw SqlError(key.place, "the catalog has no option '" + key.text + "'" + did_you_mean(key.text, {"default-database"}));
+    else if (key.text != "type")
+      throw SqlError(key.place, "the catalog has no option '" + key.text + "'" + did_you_mean(key.text, {"default-database"}));
   }
   default_databases_[database.catalog] = database.name;
   catalog_.add(database);
@@ -212,7 +220,8 @@ void CatalogEditor::drop_databases(const syntax::Statement& drop) {
     throw SqlError(place, "there is no " + what);
   }
   if (is_dropped(catalog_.current())) throw SqlError(place, "the " + what + " is in use; USE another one first");
-  if (!whole_catalog && !drop.cascade && !catalog_.entries(named).empty()) throw SqlError(place, "the " + what + " is not empty; write CASCADE");
+  if (!whole_catalog && !drop.cascade && !catalog_.entries(named).empty())
+    throw SqlError(place, "the " + what + " is not empty; write CASCADE");
   for (const Database& database : catalog_.databases()) {
     if (is_dropped(database)) catalog_.remove(database);
   }

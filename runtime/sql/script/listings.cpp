@@ -79,12 +79,15 @@ std::string column_extras(const syntax::Column& column) {
   return "METADATA" + (key == column.name.text ? "" : " FROM " + syntax::quoted_text(key)) + (column.is_virtual ? " VIRTUAL" : "");
 }
 
-std::string shown_value(const std::string& key, const std::string& value) { return rows::is_secret_option(key, value) ? kHiddenValue : value; }
+std::string shown_value(const std::string& key, const std::string& value) {
+  return rows::is_secret_option(key, value) ? kHiddenValue : value;
+}
 
 std::string create_statement_of(const CatalogEntry& entry) {
   using syntax::quoted_name;
   const syntax::TableDefinition& table = entry.table;
-  const std::string name = quoted_name(entry.database.catalog) + "." + quoted_name(entry.database.name) + "." + quoted_name(entry.name.text);
+  const std::string name =
+      quoted_name(entry.database.catalog) + "." + quoted_name(entry.database.name) + "." + quoted_name(entry.name.text);
   const std::string create = entry.temporary ? "CREATE TEMPORARY " : "CREATE ";
   const std::string comment = table.comment.empty() ? "" : "\nCOMMENT " + syntax::quoted_text(table.comment);
   if (entry.query) {
@@ -96,7 +99,8 @@ std::string create_statement_of(const CatalogEntry& entry) {
   if (table.watermark) elements.push_back("WATERMARK FOR " + text_of(table.watermark->column) + " AS " + text_of(table.watermark->value));
   if (!table.primary_key.empty()) elements.push_back(clause_of("PRIMARY KEY (", table.primary_key, ") NOT ENFORCED"));
   for (const auto& [key, value] : table.options) options.push_back(text_of(syntax::Option{key, {shown_value(key.text, value.text)}}));
-  return create + "TABLE " + name + " (\n  " + joined(elements, ",\n  ") + "\n)" + comment + clause_of("\nPARTITIONED BY (", table.partitioned_by, ")") +
+  return create + "TABLE " + name + " (\n  " + joined(elements, ",\n  ") + "\n)" + comment +
+         clause_of("\nPARTITIONED BY (", table.partitioned_by, ")") +
          (options.empty() ? "" : "\nWITH (\n  " + joined(options, ",\n  ") + "\n)") + "\n";
 }
 
@@ -120,16 +124,21 @@ std::string show_entries(const Catalog& catalog, const syntax::Statement& show) 
 std::string describe_columns(const CatalogEntry& entry, const std::vector<DescribedColumn>& columns, const syntax::Statement& statement) {
   const syntax::TableDefinition& table = entry.table;
   ListedRow heading = {"name", "type", "null", "key", "extras", "watermark"};
-  if (std::ranges::any_of(table.columns, [](const syntax::Column& column) { return !column.comment.empty(); })) heading.emplace_back("comment");
+  if (std::ranges::any_of(table.columns, [](const syntax::Column& column) { return !column.comment.empty(); }))
+    heading.emplace_back("comment");
   std::vector<ListedRow> listed;
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const DescribedColumn& column = columns[i];
     if (statement.body && !passes_listing_filter(column.name, *statement.body)) continue;
     const syntax::Column defined = i < table.columns.size() ? table.columns[i] : syntax::Column();
     const bool in_key = std::ranges::any_of(table.primary_key, [&](const syntax::Name& name) { return name.text == column.name; });
-    listed.push_back({column.name, to_text(column.type.or_null()) + (column.event_time ? " *ROWTIME*" : column.processing_time ? " *PROCTIME*" : ""),
-                      column.type.nullable ? "TRUE" : "FALSE", in_key ? clause_of("PRI(", table.primary_key, ")") : "", column_extras(defined),
-                      table.watermark && table.watermark->column.text == column.name ? text_of(table.watermark->value) : "", defined.comment});
+    listed.push_back(
+        {column.name,
+         to_text(column.type.or_null()) + (column.event_time        ? " *ROWTIME*"
+                                           : column.processing_time ? " *PROCTIME*"
+                                                                    : ""),
+         column.type.nullable ? "TRUE" : "FALSE", in_key ? clause_of("PRI(", table.primary_key, ")") : "", column_extras(defined),
+         table.watermark && table.watermark->column.text == column.name ? text_of(table.watermark->value) : "", defined.comment});
   }
   return boxed(heading, listed);
 }

@@ -72,8 +72,9 @@ class ReachWalk {
 
   void check_depth(int depth, const Place& place) const {
     if (depth <= syntax::kDeepestNesting) return;
-    throw SqlError(outermost_.script != nullptr ? outermost_ : place, "with the views, WITH queries and functions that it names, the statement is nested more than " +
-                              std::to_string(syntax::kDeepestNesting) + " levels deep here");
+    throw SqlError(outermost_.script != nullptr ? outermost_ : place,
+                   "with the views, WITH queries and functions that it names, the statement is nested more than " +
+                       std::to_string(syntax::kDeepestNesting) + " levels deep here");
   }
 
   Extent of(const syntax::Expr& expression) {
@@ -84,7 +85,8 @@ class ReachWalk {
     add(extent, expression.over);
     if (expression.kind != syntax::Expr::Kind::Call || expression.path.empty()) return extent;
     // A function's arguments may end up below all of its body.
-    if (const CatalogEntryPtr function = catalog_.find_function(expression.path, database_)) extent.depth += of(function, expression.place).depth;
+    if (const CatalogEntryPtr function = catalog_.find_function(expression.path, database_))
+      extent.depth += of(function, expression.place).depth;
     return extent;
   }
 

@@ -50,7 +50,8 @@ class ScriptPlanner {
   /// Returns the errors.
   std::vector<SqlError> run(const std::vector<syntax::Statement>& statements) && {
     for (const syntax::Statement& statement : statements) {
-      if (errors_.size() < kMostErrors && !attempt([&] { carry_out(statement); }) && statement.kind != StatementKind::Insert && !statement.name.empty()) {
+      if (errors_.size() < kMostErrors && !attempt([&] { carry_out(statement); }) && statement.kind != StatementKind::Insert &&
+          !statement.name.empty()) {
         undefined_.insert(in_capitals(statement.name.back().text));
       }
     }
@@ -140,7 +141,7 @@ class ScriptPlanner {
       if (part->kind == StatementKind::Insert) written_.insert(store_of(*catalog().table(part->name, catalog().current())));
     }
     job_settings_ = settings_;
-    if ((settings_.dml_sync || statement.kind == StatementKind::Select) && job_->bounded()) end_job();
+    if (settings_.dml_sync || (statement.kind == StatementKind::Select && job_->bounded())) end_job();
   }
 
   static std::vector<const syntax::Statement*> parts_of(const syntax::Statement& statement) {
@@ -158,7 +159,9 @@ class ScriptPlanner {
 
   bool is_written(const CatalogEntry& table) const {
     const std::string store = store_of(table);
-    const auto overlaps = [&](const std::string& written) { return !written.empty() && (store.starts_with(written) || written.starts_with(store)); };
+    const auto overlaps = [&](const std::string& written) {
+      return !written.empty() && (store.starts_with(written) || written.starts_with(store));
+    };
     return !store.empty() && std::ranges::any_of(written_, overlaps);
   }
 
@@ -205,7 +208,8 @@ void refuse_long_script(const Script& script) {
 
 }  // namespace
 
-ScriptErrors::ScriptErrors(const std::vector<SqlError>& errors) : PermanentFailure(lines_of_errors(errors)) {}
+ScriptErrors::ScriptErrors(const std::vector<SqlError>& errors)
+    : PermanentFailure(lines_of_errors(errors)), first_(errors[0].place().where() + ": " + errors[0].message()) {}
 
 std::vector<const ScriptJob*> PlannedScript::jobs() const {
   std::vector<const ScriptJob*> all;
@@ -234,7 +238,8 @@ PlannedScript plan_script(const Script& script, const Placeholders& placeholders
   PlannedScript planned{text};
   run_on_deep_stack([&] {
     const ParsedScript parsed = parse_script(*text, placeholders);
-    const std::vector<SqlError> errors = parsed.errors.empty() ? ScriptPlanner(script, connectors, planned).run(parsed.statements) : parsed.errors;
+    const std::vector<SqlError> errors =
+        parsed.errors.empty() ? ScriptPlanner(script, connectors, planned).run(parsed.statements) : parsed.errors;
     if (!errors.empty()) throw ScriptErrors(errors);
     planned.secrets = parsed.secrets;
   });

@@ -2,8 +2,8 @@
 // before any of it runs, and planning looks at no file, clock or environment, so every node of a cluster comes to the same jobs.
 //
 // INSERTs and SELECTs join one job, and share what they read. That job ends, and the next statement begins another,
-//   - behind each INSERT or statement set under 'table.dml-sync', and behind each SELECT, if the job's input is bounded;
-//   - before a statement that reads a table which the job writes, if the job's input is bounded.
+//   - behind each INSERT, statement set or SELECT under 'table.dml-sync';
+//   - if the job's input is bounded, also behind a SELECT, and before a statement that reads a table which the job writes.
 #pragma once
 
 #include <memory>
@@ -47,6 +47,11 @@ struct PlannedScript {
 class ScriptErrors final : public PermanentFailure {
  public:
   explicit ScriptErrors(const std::vector<SqlError>& errors);
+  /// The first, as `q.sql:3:1: what is wrong`.
+  const std::string& in_one_line() const { return first_; }
+
+ private:
+  std::string first_;
 };
 
 /// The NAME of each `${NAME}`, once, in order. Throws Failure for a script that is too long.

@@ -14,7 +14,8 @@ namespace {
 /// The value of a setting, read as those of tables' options are. Throws TableError.
 class SettingValue {
  public:
-  explicit SettingValue(const syntax::Option& option) : option_(option), read_({{option.key.text, option.value.text}}) {}
+  explicit SettingValue(const syntax::Option& option)
+      : option_(option), read_(rows::TableOptions::Values{{option.key.text, option.value.text}}) {}
 
   const std::string& text() const { return option_.value.text; }
   const Place& place() const { return option_.value.place; }
@@ -105,7 +106,8 @@ constexpr std::array<FixedSetting, 13> kFixedSettings = {{
 constexpr std::string_view kTuningSettings =
     "table.optimizer.* table.exec.mini-batch.* table.exec.async-* table.exec.deduplicate.* table.exec.rank.* table.exec.resource.* "
     "table.exec.sort.* table.exec.spill-* table.exec.uid.* table.exec.local-hash-agg.* table.exec.delta-join.* table.exec.window-agg.* "
-    "table.exec.sink.upsert-materialize* table.exec.sink.keyed-shuffle table.exec.sink.rowtime-inserter table.exec.sink.require-on-conflict "
+    "table.exec.sink.upsert-materialize* table.exec.sink.keyed-shuffle table.exec.sink.rowtime-inserter "
+    "table.exec.sink.require-on-conflict "
     "table.exec.disabled-operators table.exec.simplify-operator-name-enabled table.exec.operator-fusion-codegen.enabled "
     "table.exec.interval-join.min-cleanup-interval table.exec.unbounded-over.version table.exec.emit.early-fire.delay "
     "table.exec.emit.late-fire.delay table.exec.shuffle-mode table.exec.hive.* table.plan.* table.generated-code.* table.display.* "

@@ -71,7 +71,8 @@ std::string like_rule_for(const syntax::Statement& create, std::string_view part
 }
 
 [[noreturn]] void refuse_like_conflict(const Place& place, const std::string& what, const std::string& remedy) {
-  throw SqlError(place, "the table behind LIKE has " + what + " already" + (remedy.empty() ? "" : "; write (" + remedy + ") behind its name"));
+  throw SqlError(place,
+                 "the table behind LIKE has " + what + " already" + (remedy.empty() ? "" : "; write (" + remedy + ") behind its name"));
 }
 
 std::string like_part_of(const syntax::Column& column) { return column.kind == ColumnKind::Computed ? "GENERATED" : "METADATA"; }
@@ -105,11 +106,13 @@ void merge_like_options(const syntax::Statement& create, TableDefinition& table)
 }
 
 void drop_from_definition(const syntax::Statement& alter, TableDefinition& table) {
-  if (alter.argument.text == "WATERMARK" && !std::exchange(table.watermark, {})) throw SqlError(alter.argument.place, "the table has no watermark");
+  if (alter.argument.text == "WATERMARK" && !std::exchange(table.watermark, {}))
+    throw SqlError(alter.argument.place, "the table has no watermark");
   if (alter.argument.text == "PRIMARY KEY" && std::exchange(table.primary_key, {}).empty()) {
     throw SqlError(alter.argument.place, "the table has no primary key");
   }
-  for (const syntax::Name& name : alter.columns) table.columns.erase(table.columns.begin() + (&defined_column(table, name) - table.columns.data()));
+  for (const syntax::Name& name : alter.columns)
+    table.columns.erase(table.columns.begin() + (&defined_column(table, name) - table.columns.data()));
 }
 
 void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
@@ -137,7 +140,8 @@ TableDefinition checked_definition(TableDefinition table) {
   refuse_too_many_columns(table);
   std::set<std::string> names;
   for (const syntax::Column& column : table.columns) {
-    if (!names.insert(column.name.text).second) throw SqlError(column.name.place, "the table has a column '" + column.name.text + "' already");
+    if (!names.insert(column.name.text).second)
+      throw SqlError(column.name.place, "the table has a column '" + column.name.text + "' already");
   }
   resolve_physical_columns(table, table.primary_key, "PRIMARY KEY");
   resolve_physical_columns(table, table.partitioned_by, "PARTITIONED BY");
@@ -161,7 +165,8 @@ TableDefinition definition_like(const syntax::Statement& create, const TableDefi
   }
   if (own.watermark) table.watermark = own.watermark;
 
-  const auto merge_names = [&](std::vector<syntax::Name>& names, const std::vector<syntax::Name>& given, const char* part, const char* what) {
+  const auto merge_names = [&](std::vector<syntax::Name>& names, const std::vector<syntax::Name>& given, const char* part,
+                               const char* what) {
     if (like_rule_for(create, part) == "EXCLUDING") names.clear();
     if (!given.empty() && !names.empty()) refuse_like_conflict(given[0].place, what, "EXCLUDING " + std::string(part));
     if (!given.empty()) names = given;
@@ -177,7 +182,8 @@ TableDefinition definition_of_query(const syntax::Statement& create, const std::
   TableDefinition of_query;
   const Place place = place_of(create.name);
   for (const DescribedColumn& result : results) {
-    if (result.type.id == rows::TypeId::Null) throw SqlError(place, "the column '" + result.name + "' has no type; write CAST(NULL AS type)");
+    if (result.type.id == rows::TypeId::Null)
+      throw SqlError(place, "the column '" + result.name + "' has no type; write CAST(NULL AS type)");
     of_query.columns.push_back({.name = {result.name, place}, .type = name_of_type(result.type, place)});
   }
   refuse_too_many_columns(of_query);

@@ -320,9 +320,7 @@ class Lexer {
 
 }  // namespace
 
-std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders) {
-  return Lexer(script, placeholders).run();
-}
+std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders) { return Lexer(script, placeholders).run(); }
 
 std::size_t placeholder_size(std::string_view text) {
   if (!text.starts_with("${") || text.size() < 4 || !is_letter(text[2])) return 0;

@@ -148,7 +148,8 @@ std::vector<Name> secrets_ahead(const TokenCursor& cursor) {
   for (std::size_t i = 0; !cursor.at(Token::Kind::End, i); ++i) {
     if (!cursor.at(Token::Kind::Text, i) || !cursor.at("=", i + 1) || !cursor.at(Token::Kind::Text, i + 2)) continue;
     const Token& key = cursor.peek(i);
-    if (!cursor.peek(i + 2).text.empty() && rows::is_secret_option(key.text, cursor.peek(i + 2).text)) keys.push_back({key.text, key.place});
+    if (!cursor.peek(i + 2).text.empty() && rows::is_secret_option(key.text, cursor.peek(i + 2).text))
+      keys.push_back({key.text, key.place});
   }
   return keys;
 }

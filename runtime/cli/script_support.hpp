@@ -1,0 +1,43 @@
+// Users' programs link this layer, and must not pay for SQL. So the commands here know scripts only through these functions, which the
+// binary `weir` takes from runtime/shell.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/node/script_bundle.hpp>
+
+namespace weir::cli {
+
+/// One job of a script, and what its SETs say about how it is to run.
+struct PackedJob {
+  ScriptBundle bundle;
+  std::optional<std::uint32_t> parallelism = {};
+  std::optional<std::uint32_t> checkpoint_interval_ms = {};
+  std::optional<std::string> savepoint = {};
+};
+
+/// What is wrong with a script, as lines that begin with their places. They are printed as they are.
+class ScriptRefused final : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+struct ScriptSupport {
+  /// `weir sql`, whose word is argv[0]. Returns the exit status.
+  std::function<int(int argc, char** argv)> run;
+  /// Reads a script without planning it. Throws Failure.
+  std::function<ScriptBundle(const std::filesystem::path& file)> read;
+  /// Plans it with these options and prints its notices. Its jobs, at least one, run in this order. Throws ScriptRefused and Failure.
+  std::function<std::vector<PackedJob>(const ScriptBundle& script, const std::map<std::string, std::string>& options)> pack;
+  ScriptLoader load;
+};
+
+inline bool is_script(const std::filesystem::path& file) { return file.extension() == ".sql"; }
+
+}  // namespace weir::cli

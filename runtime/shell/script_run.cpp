@@ -1,0 +1,148 @@
+#include <weir/shell/script_run.hpp>
+
+#include <algorithm>
+#include <iostream>
+#include <ranges>
+#include <utility>
+
+#include <weir/base/version.hpp>
+#include <weir/cli/printable.hpp>
+#include <weir/node/exit_status.hpp>
+#include <weir/node/job_plan.hpp>
+#include <weir/shell/script_source.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr const char* kSqlSummary =
+    "Run a SQL script in this process. The script is a file, -e TEXT, or standard input; --NAME VALUE fills in its ${NAME}.";
+constexpr const char* kRowsTo = "rows-to";
+
+/// As main() gets them. They point into `words`.
+std::vector<char*> arguments_of(std::vector<std::string>& words) {
+  std::vector<char*> arguments;
+  arguments.reserve(words.size());
+  for (std::string& word : words) arguments.push_back(word.data());
+  return arguments;
+}
+
+StateDirectory state_directory_of(const Plan& plan, const RunOptions& options) {
+  return {options.state_dir, {.job = plan.graph.name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes}};
+}
+
+}  // namespace
+
+ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) : words_(std::move(words)) {
+  words_.insert(words_.begin(), "sql");
+  given_ = scan_command_line(static_cast<int>(words_.size()), arguments_of(words_).data());
+  described_ = Options(given_, Options::Mode::Describe);
+  declare_placeholders(script, described_);
+  described_.get(kRowsTo, {.help = "write what each sink would get into a folder below this one, and nothing to the sink", .fallback = ""});
+
+  // Options such as --resume need a state directory, which the script may yet name.
+  const auto line = parse(given_.contains("state-dir") ? std::vector<std::string>() : std::vector<std::string>{"--state-dir", "-"});
+  if (!line) return;
+  explains_ = line->wanted == CommandLine::Wanted::Explain;
+  const Options options(line->job_options, explains_ ? Options::Mode::Explain : Options::Mode::Run);
+  rows::TableConnectors connectors = table_connectors();
+  connectors.rows_to = options.get(kRowsTo, {.fallback = ""});
+  try {
+    planned_ = plan_with_options(script, options, connectors);
+  } catch (const MissingOption&) {
+    throw Failure(missing_options(described_, line->job_options));
+  }
+  prepare_jobs(std::filesystem::path(script.name).stem().string());
+}
+
+std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more) {
+  std::vector<std::string> words = words_;
+  words.insert(words.begin() + 1, more.begin(), more.end());
+  auto said = parse_command_line(static_cast<int>(words.size()), arguments_of(words).data(), {"weir sql SCRIPT", kSqlSummary, {}}, described_);
+  if (auto* line = std::get_if<CommandLine>(&said)) return std::move(*line);
+  help_ = std::get<std::string>(said);
+  return std::nullopt;
+}
+
+std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSettings& settings) const {
+  std::vector<std::string> words;
+  const auto unsaid = [&](const char* option) { return !given_.contains(option); };
+  if (settings.parallelism && unsaid("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
+  if (!settings.savepoint.empty() && unsaid("from-savepoint")) words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
+  if (unsaid("state-dir")) {
+    if (settings.checkpoint_directory.empty()) return words;
+    words.push_back("--state-dir=" + local_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
+  }
+  if (settings.checkpoint_interval && unsaid("checkpoint-interval")) {
+    words.push_back("--checkpoint-interval=" + std::to_string(settings.checkpoint_interval->count()) + "ms");
+  }
+  return words;
+}
+
+void ScriptRun::prepare_jobs(const std::string& name) {
+  const std::vector<const sql::ScriptJob*> planned = planned_.jobs();
+  if (planned.empty()) return;
+  directory_name_ = job_name(planned_, planned.size() - 1, name);
+  std::ranges::replace(directory_name_, '/', '_');
+  for (std::size_t i = 0; i < planned.size(); ++i) {
+    sql::ScriptSettings settings = planned[i]->settings;
+    // Without checkpoints of its own, a job that has finished would run again when a later one is resumed.
+    if (settings.checkpoint_directory.empty()) settings.checkpoint_directory = planned.back()->settings.checkpoint_directory;
+    RunOptions options = parse(options_of_settings(settings))->run;
+    options.savepoint_of_any_job = true;
+    if (i + 1 < planned.size()) {
+      if (!options.state_dir.empty()) options.state_dir /= "job-" + std::to_string(i + 1);
+      options.savepoint = options.from_savepoint = options.stats = "";
+      options.admin.reset();
+    } else if (settings.checkpoint_interval && options.state_dir.empty()) {
+      planned_.notices.push_back({planned[i]->place, "no checkpoints are taken without 'execution.checkpointing.dir' or --state-dir"});
+    }
+    JobGraph graph = planned[i]->planned.graph;
+    graph.name = job_name(planned_, i, name);
+    Plan plan = Plan::make(std::move(graph), options.plan);
+    jobs_.push_back({std::move(plan), std::move(options), !given_.contains("state-dir")});
+  }
+}
+
+// Flink begins anew with every run, so a script that names its own directory may run again once it has finished. All jobs' state goes
+// before the first one begins, the last one's first: what is left after a crash is then the beginning of a run.
+void ScriptRun::begin_anew_where_due() {
+  const Job& last = jobs_.back();
+  if (last.options.state_dir.empty()) return;
+  const bool again = last.options.start == StartMode::Start && last.own_directory && state_directory_of(last.plan, last.options).finished();
+  if (!again && (last.options.start != StartMode::StartOver || jobs_.size() == 1)) return;
+  for (Job& job : std::views::reverse(jobs_)) state_directory_of(job.plan, job.options).begin(StartMode::StartOver);
+}
+
+void ScriptRun::explain() const {
+  for (std::size_t i = 0; i < jobs_.size(); ++i) {
+    std::cout << cli::printable_lines(planned_.jobs()[i]->planned.text)
+              << "Chains of operators; each task runs one chain. => tells which chain gets the records, and how they are dealt out.\n"
+              << cli::printable_lines(jobs_[i].plan.to_text());
+  }
+}
+
+int ScriptRun::run() && {
+  std::cout << help_;
+  print_notices(planned_);
+  if (explains_) {
+    explain();
+    return kDone;
+  }
+  if (!jobs_.empty()) begin_anew_where_due();
+  const bool only_last = !jobs_.empty() && !jobs_.back().options.from_savepoint.empty();
+  std::size_t number = 0;
+  for (const sql::ScriptStep& step : planned_.steps) {
+    std::cout << cli::printable_lines(step.printed) << std::flush;
+    if (!step.job) continue;
+    Job& job = jobs_[number++];
+    if (only_last && number < jobs_.size()) continue;
+    if (!job.options.quiet) print_endless_state(*step.job, job.plan.graph.name);
+    const JobOutcome::State end = run_to_end(std::move(job.plan), job.options);
+    if (end == JobOutcome::State::Finished) continue;
+    if (number < jobs_.size()) std::cerr << planned_.jobs()[number]->place.where() << ": warning: the statements from here on were not run\n";
+    return end == JobOutcome::State::Failed ? kFailed : kDone;
+  }
+  return kDone;
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,49 @@
+// The steps of a script in this process, one after the other. Each job runs as a job's program would, with the command line's options;
+// where that says nothing, the script's SETs count.
+//
+// The last job keeps its checkpoints in the state directory itself and each earlier one in `job-N` below it, so --resume passes over
+// those that have finished. Savepoints, --stats and --admin concern the last job alone, and with --from-savepoint only that one runs.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/node/command_line.hpp>
+#include <weir/sql/script.hpp>
+
+namespace weir::shell {
+
+class ScriptRun {
+ public:
+  /// Checks and plans everything, and changes nothing. Throws ScriptErrors and Failure.
+  ScriptRun(const sql::Script& script, std::vector<std::string> words);
+
+  /// Returns the exit status. Throws Failure when state or output cannot be used.
+  int run() &&;
+
+ private:
+  struct Job {
+    Plan plan;
+    RunOptions options;
+    bool own_directory = false;  // the script named the state directory, not the command line
+  };
+
+  /// Nothing if help was asked for.
+  std::optional<CommandLine> parse(const std::vector<std::string>& more);
+  std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
+  void prepare_jobs(const std::string& name);
+  void begin_anew_where_due();
+  void explain() const;
+
+  std::vector<std::string> words_;
+  std::map<std::string, std::string> given_;  // the same as names and values
+  Options described_;
+  std::string help_;
+  bool explains_ = false;
+  std::string directory_name_;  // below the script's directory for checkpoints
+  sql::PlannedScript planned_;
+  std::vector<Job> jobs_;
+};
+
+}  // namespace weir::shell

@@ -1,0 +1,82 @@
+#include <weir/shell/script_source.hpp>
+
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+#include <iostream>
+
+#include <weir/cli/printable.hpp>
+
+namespace weir::shell {
+namespace {
+
+/// No more than is needed to tell that a script is too long.
+std::string script_text_from(std::istream& in) {
+  std::string text;
+  std::array<char, 1 << 14> block{};
+  while (in && text.size() <= sql::kLongestScriptBytes) {
+    in.read(block.data(), block.size());
+    text.append(block.data(), static_cast<std::size_t>(in.gcount()));
+  }
+  return text;
+}
+
+std::string placeholder_value(const Options& options, const std::string& name) {
+  return options.get(name, {.help = "stands for ${" + name + "} in the script"});
+}
+
+}  // namespace
+
+sql::Script read_script(const std::filesystem::path& file) {
+  if (file == "-") return {"stdin", script_text_from(std::cin), machine_time_zone()};
+  std::ifstream in(file, std::ios::binary);
+  std::string text = script_text_from(in);
+  if (!in.is_open() || in.bad()) throw Failure("cannot read the script " + file.string() + ": " + std::strerror(errno));
+  return {file.string(), std::move(text), machine_time_zone()};
+}
+
+std::string machine_time_zone() {
+  const char* variable = std::getenv("TZ");
+  std::string name = variable != nullptr ? variable : "/etc/localtime";
+  if (name.starts_with(':')) name.erase(0, 1);
+  std::error_code error;
+  if (name.starts_with('/') && std::filesystem::is_symlink(name, error)) name = std::filesystem::read_symlink(name, error).string();
+  constexpr std::string_view kFolder = "zoneinfo/";
+  if (const std::size_t at = name.rfind(kFolder); at != std::string::npos) name.erase(0, at + kFolder.size());
+  return name != "Etc/UTC" && rows::TimeZone::named(name) ? name : "UTC";
+}
+
+rows::TableConnectors table_connectors() { return rows::builtin_connectors(); }
+
+void declare_placeholders(const sql::Script& script, const Options& options) {
+  for (const std::string& name : sql::placeholders_of(script)) placeholder_value(options, name);
+}
+
+sql::PlannedScript plan_with_options(const sql::Script& script, const Options& options, const rows::TableConnectors& connectors) {
+  return sql::plan_script(script, [&](const std::string& name) { return placeholder_value(options, name); }, connectors);
+}
+
+std::string job_name(const sql::PlannedScript& planned, std::size_t number, const std::string& fallback) {
+  const std::vector<const sql::ScriptJob*> jobs = planned.jobs();
+  const std::string& given = jobs[number]->settings.job_name;
+  return (given.empty() ? fallback : given) + (number + 1 < jobs.size() ? "-" + std::to_string(number + 1) : "");
+}
+
+std::string local_path(const std::string& url, const std::string& option) {
+  if (url.starts_with("file:")) return url.substr(url.starts_with("file://") ? 7 : 5);
+  const std::size_t scheme = url.find("://");
+  if (scheme == std::string::npos) return url;
+  throw Failure("the script keeps state at " + url.substr(0, scheme) + "://, but Weir keeps it in directories; name one with " + option);
+}
+
+void print_notices(const sql::PlannedScript& planned) {
+  for (const sql::Notice& notice : planned.notices) std::cerr << cli::printable(notice.text()) << '\n';
+}
+
+void print_endless_state(const sql::ScriptJob& job, const std::string& name) {
+  if (!job.planned.endless_state.empty()) std::cerr << cli::printable(name + ": " + job.planned.endless_state) << '\n';
+}
+
+}  // namespace weir::shell

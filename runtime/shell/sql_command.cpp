@@ -1,0 +1,63 @@
+#include <weir/shell/sql_command.hpp>
+
+#include <algorithm>
+#include <iostream>
+
+#include <unistd.h>
+
+#include <weir/base/exception_text.hpp>
+#include <weir/cli/printable.hpp>
+#include <weir/node/exit_status.hpp>
+#include <weir/shell/script_run.hpp>
+#include <weir/shell/script_source.hpp>
+
+namespace weir::shell {
+namespace {
+
+/// Takes the script off the words: `-e TEXT`, the first word, or the one that ends in .sql. Without any it is standard input.
+sql::Script take_script(std::vector<std::string>& words) {
+  const auto take = [&](std::vector<std::string>::iterator word) {
+    std::string taken = std::move(*word);
+    words.erase(word);
+    return taken;
+  };
+  const auto flag = std::ranges::find_if(words, [](const std::string& word) { return word == "-e" || word == "-f"; });
+  if (flag != words.end()) {
+    if (flag + 1 == words.end()) throw Failure(*flag + " wants a value; --help lists the options");
+    std::string value = take(flag + 1);
+    return take(flag) == "-e" ? sql::Script{"sql", std::move(value), machine_time_zone()} : read_script(value);
+  }
+  if (!words.empty() && !words[0].starts_with("--") && words[0] != "-h") return read_script(take(words.begin()));
+  const auto file = std::ranges::find_if(words, [](const std::string& word) { return word.ends_with(".sql") && !word.starts_with("--"); });
+  if (file != words.end()) return read_script(take(file));
+  if (std::ranges::count(words, "--help") + std::ranges::count(words, "-h") > 0) return {"sql", ""};
+  if (::isatty(STDIN_FILENO) != 0) throw Failure("a script is wanted: a file, -e TEXT, or standard input; --help says more");
+  return read_script("-");
+}
+
+int sql_ended(int status, const std::string& message) {
+  std::cerr << "weir: error: " << cli::printable(message) << '\n';
+  return status;
+}
+
+}  // namespace
+
+int run_sql(int argc, char** argv) {
+  int status_of_failure = kMisused;
+  try {
+    std::vector<std::string> words(argv + 1, argv + argc);
+    const sql::Script script = take_script(words);
+    ScriptRun run(script, std::move(words));
+    status_of_failure = kFailed;
+    return std::move(run).run();
+  } catch (const sql::ScriptErrors& errors) {
+    std::cerr << cli::printable_lines(errors.what()) << '\n';
+    return kMisused;
+  } catch (const Failure& failure) {
+    return sql_ended(status_of_failure, failure.what());
+  } catch (const std::exception& exception) {
+    return sql_ended(kFailed, exception_text(exception));
+  }
+}
+
+}  // namespace weir::shell

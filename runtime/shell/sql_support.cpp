@@ -1,0 +1,85 @@
+#include <weir/shell/sql_support.hpp>
+
+#include <iostream>
+#include <utility>
+
+#include <weir/cli/printable.hpp>
+#include <weir/shell/script_source.hpp>
+#include <weir/shell/sql_command.hpp>
+
+namespace weir::shell {
+namespace {
+
+sql::Script script_in(const ScriptBundle& bundle) { return {bundle.file, bundle.text, bundle.time_zone}; }
+
+ScriptBundle read_for_cluster(const std::filesystem::path& file) {
+  sql::Script script = read_script(file);
+  return {.job = file.stem().string(), .file = std::move(script.name), .time_zone = script.time_zone, .text = std::move(script.text)};
+}
+
+/// Bundles and options are stored on every node, and options are listed.
+void refuse_secrets(const sql::PlannedScript& planned) {
+  if (planned.secrets.empty()) return;
+  const sql::syntax::Name& key = planned.secrets.front();
+  throw sql::ScriptErrors({sql::SqlError(key.place, "a cluster stores scripts and their options, so they may hold no password; say where each node finds it, with "
+                                                     "an option such as 'password.from-environment' = 'VARIABLE' or 'password.from-file' = '/path'")});
+}
+
+cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned, std::size_t number) {
+  const sql::ScriptSettings& settings = planned.jobs()[number]->settings;
+  bundle.job = job_name(planned, number, bundle.job);
+  bundle.number = static_cast<std::uint32_t>(number);
+  cli::PackedJob job{.bundle = std::move(bundle), .parallelism = settings.parallelism};
+  if (const auto interval = settings.checkpoint_interval) {
+    if (!std::in_range<std::uint32_t>(interval->count())) throw Failure("'execution.checkpointing.interval' must be shorter than 49 days");
+    job.checkpoint_interval_ms = static_cast<std::uint32_t>(interval->count());
+  }
+  if (!settings.savepoint.empty()) job.savepoint = std::filesystem::absolute(local_path(settings.savepoint, "--from-savepoint")).string();
+  return job;
+}
+
+std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const std::map<std::string, std::string>& options) {
+  try {
+    const sql::PlannedScript planned = plan_with_options(script_in(bundle), Options(options), table_connectors());
+    refuse_secrets(planned);
+    print_notices(planned);
+    std::vector<cli::PackedJob> jobs;
+    for (const sql::ScriptStep& step : planned.steps) {
+      std::cerr << cli::printable_lines(step.printed);
+      if (!step.job) continue;
+      jobs.push_back(packed_job(bundle, planned, jobs.size()));
+      print_endless_state(*step.job, jobs.back().bundle.job);
+    }
+    if (jobs.empty()) throw Failure(bundle.file + " has no INSERT and no SELECT, so there is no job");
+    if (!planned.jobs().back()->settings.checkpoint_directory.empty()) {
+      std::cerr << cli::printable(bundle.file) << ": notice: a cluster keeps checkpoints on its nodes; the script's directory is ignored\n";
+    }
+    return jobs;
+  } catch (const sql::ScriptErrors& errors) {
+    throw cli::ScriptRefused(errors.what());
+  } catch (const MissingOption& missing) {
+    throw Failure(std::string(missing.what()) + "; options are given by --set NAME=VALUE");
+  }
+}
+
+JobDefinition job_of_bundle(const ScriptBundle& bundle) {
+  const auto build = [bundle](const Options& options) {
+    try {
+      const sql::PlannedScript planned = plan_with_options(script_in(bundle), options, table_connectors());
+      refuse_secrets(planned);
+      if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));
+      JobGraph graph = planned.jobs()[bundle.number]->planned.graph;
+      graph.name = bundle.job;
+      return graph;
+    } catch (const sql::ScriptErrors& errors) {
+      throw PermanentFailure(errors.in_one_line());
+    }
+  };
+  return {bundle.job, "The SQL script " + bundle.file, build};
+}
+
+}  // namespace
+
+cli::ScriptSupport sql_support() { return {.run = run_sql, .read = read_for_cluster, .pack = pack_for_cluster, .load = job_of_bundle}; }
+
+}  // namespace weir::shell
