@@ -25,6 +25,6 @@ weir_optimize_less(steering -O1)
 
 # servers/ has the jobs that need connectors.
 if(TARGET Weir::kafka AND TARGET Weir::postgres)
-  weir_add_job(auction_bids servers/auction_bids.cpp nexmark/channels.cpp nexmark/generator.cpp nexmark/noise.cpp CONNECTORS kafka postgres)
+  weir_add_job(auction_bids servers/auction_bids.cpp CONNECTORS kafka postgres)
   weir_add_job(order_changes servers/order_changes.cpp CONNECTORS kafka postgres)
 endif()

@@ -7,13 +7,9 @@
 
 # Nexmark's events and what its queries must give, for tests and benchmarks alike.
 file(GLOB nexmark_sources CONFIGURE_DEPENDS "support/nexmark/*.cpp")
-list(APPEND nexmark_sources
-  "${PROJECT_SOURCE_DIR}/examples/nexmark/channels.cpp"
-  "${PROJECT_SOURCE_DIR}/examples/nexmark/generator.cpp"
-  "${PROJECT_SOURCE_DIR}/examples/nexmark/noise.cpp")
 add_library(weir_nexmark STATIC EXCLUDE_FROM_ALL ${nexmark_sources})
 weir_group_sources(weir_nexmark)
-target_link_libraries(weir_nexmark PUBLIC Weir::record)
+target_link_libraries(weir_nexmark PUBLIC Weir::connectors)
 target_include_directories(weir_nexmark PUBLIC "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tests")
 
 file(GLOB_RECURSE support_sources CONFIGURE_DEPENDS "support/*.cpp")

@@ -1,7 +1,7 @@
 // What most queries need of a bid.
 #pragma once
 
-#include "records.hpp"
+#include "events.hpp"
 #include "results.hpp"
 
 namespace nexmark {

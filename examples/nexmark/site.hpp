@@ -16,7 +16,7 @@
 
 #include <weir/weir.hpp>
 
-#include "generator.hpp"
+#include "events.hpp"
 
 namespace nexmark {
 

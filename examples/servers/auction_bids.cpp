@@ -7,7 +7,7 @@
 #include <weir/postgres/postgres.hpp>
 #include <weir/weir.hpp>
 
-#include "../nexmark/generator.hpp"
+#include "../nexmark/events.hpp"
 
 /// The part of a bid that this job needs.
 struct Bid {

@@ -1,6 +1,6 @@
 #include "records.hpp"
 
-#include "examples/nexmark/generator.hpp"
+#include "examples/nexmark/events.hpp"
 
 namespace bench {
 

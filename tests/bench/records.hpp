@@ -8,7 +8,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/record/record.hpp>
 
-#include "examples/nexmark/records.hpp"
+#include "examples/nexmark/events.hpp"
 
 namespace bench {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "examples/nexmark/generator.hpp"
+#include "examples/nexmark/events.hpp"
 
 namespace nexmark::testing {
 

@@ -15,7 +15,7 @@
 
 #include <weir/record/record.hpp>
 
-#include "examples/nexmark/records.hpp"
+#include "examples/nexmark/events.hpp"
 #include "examples/nexmark/results.hpp"
 
 namespace nexmark::reference {

@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include <weir/connectors/json_format.hpp>
+#include <weir/connectors/nexmark_noise.hpp>
 
 #include <algorithm>
 #include <array>
@@ -11,8 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "examples/nexmark/generator.hpp"
-#include "examples/nexmark/noise.hpp"
+#include "examples/nexmark/events.hpp"
 #include "support/nexmark/reference.hpp"
 
 using namespace nexmark;

@@ -1,5 +1,5 @@
 //! Letters that bring a record to its average size. A draw gives six: its digits to base 26, the lowest first, counted up from 'a', or down
-//! when the draw is negative. Eight draws at a time where the processor can, as in examples/nexmark/noise.cpp.
+//! when the draw is negative. Eight draws at a time where the processor can, as in connectors/nexmark/nexmark_noise.cpp.
 
 use crate::random::JavaRandom;
 

@@ -13,7 +13,7 @@
 
 #include <weir/record/text.hpp>
 
-namespace nexmark {
+namespace weir::nexmark_events {
 
 class Channel {
  public:
@@ -22,22 +22,22 @@ class Channel {
   /// One of the others. An empty id is left out of the url.
   Channel(std::int32_t number, std::string_view directories, std::string_view id);
 
-  weir::Text name() const {
+  Text name() const {
     const bool is_known = name_size_ <= prefix.size();
     std::array<char, 16> text{};
     std::memcpy(text.data(), is_known ? id_.data() : prefix.data(), prefix.size());
     std::memcpy(text.data() + prefix.size(), digits_.data(), digits_.size());
-    return weir::Text::inside(text.data(), name_size_);
+    return Text::inside(text.data(), name_size_);
   }
 
-  weir::Text url() const {
-    char* const text = weir::Text::room(host.size() + directories_.size() + page_and_id.size() + id_.size());
+  Text url() const {
+    char* const text = Text::room(host.size() + directories_.size() + page_and_id.size() + id_.size());
     std::memcpy(text, host.data(), host.size());
     std::memcpy(text + host.size(), directories_.data(), directories_.size());
     char* const rest = text + host.size() + directories_size_;
     std::memcpy(rest, page_and_id.data(), page_and_id.size());
     std::memcpy(rest + page_and_id.size(), id_.data(), id_.size());
-    return weir::Text::written(text, host.size() + directories_size_ + rest_size_);
+    return Text::written(text, host.size() + directories_size_ + rest_size_);
   }
 
  private:
@@ -61,4 +61,4 @@ constexpr std::int32_t numbered_channels = 10'000;
 /// The known ones, then the numbered ones. Built by the first caller; a constant from then on, for every thread.
 const std::vector<Channel>& channels();
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace nexmark {
+namespace weir::nexmark_events {
 
 /// So many draws of JavaRandom at once: the state becomes state * multiplier + increment.
 struct JavaRandomSteps {
@@ -86,4 +86,4 @@ class JavaRandom {
   std::uint64_t state_;
 };
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

@@ -1,12 +1,12 @@
-#include "channels.hpp"
+#include <weir/connectors/nexmark_channels.hpp>
 
 #include <algorithm>
 #include <string>
 
-#include "java_random.hpp"
-#include "random_text.hpp"
+#include <weir/connectors/java_random.hpp>
+#include <weir/connectors/nexmark_texts.hpp>
 
-namespace nexmark {
+namespace weir::nexmark_events {
 namespace {
 
 constexpr std::array<std::string_view, known_channels> known_names = {"Google", "Facebook", "Baidu", "Apple"};
@@ -64,4 +64,4 @@ const std::vector<Channel>& channels() {
   return all;
 }
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

@@ -4,9 +4,9 @@
 
 #include <cstddef>
 
-#include "java_random.hpp"
+#include <weir/connectors/java_random.hpp>
 
-namespace nexmark {
+namespace weir::nexmark_events {
 
 /// A draw gives six letters: its digits to base 26, the lowest first, counted up from 'a', or down when the draw is negative.
 constexpr std::size_t letters_per_draw = 6;
@@ -16,4 +16,4 @@ constexpr std::size_t noise_draws(std::size_t length) { return (length + letters
 void write_noise(JavaRandom& random, std::size_t length, char* to);
 constexpr std::size_t noise_room = 52;
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

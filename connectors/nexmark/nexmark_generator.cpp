@@ -1,4 +1,4 @@
-#include "generator.hpp"
+#include <weir/connectors/nexmark_generator.hpp>
 
 #include <algorithm>
 #include <array>
@@ -9,10 +9,9 @@
 #include <string_view>
 
 #include <weir/base/check.hpp>
+#include <weir/connectors/nexmark_texts.hpp>
 
-#include "random_text.hpp"
-
-namespace nexmark {
+namespace weir::nexmark_events {
 namespace {
 
 using namespace std::string_view_literals;
@@ -51,7 +50,7 @@ constexpr std::array last_names = {"Shultz"sv, "Abrams"sv, "Spencer"sv, "White"s
 constexpr std::array cities = {"Phoenix"sv,  "Los Angeles"sv, "San Francisco"sv, "Boise"sv,
                                "Portland"sv, "Bend"sv,        "Redmond"sv,       "Seattle"sv,
                                "Kent"sv,     "Cheyenne"sv};
-constexpr std::array states = {"AZ"sv, "CA"sv, "ID"sv, "OR"sv, "WA"sv, "WY"sv};
+constexpr std::array us_states = {"AZ"sv, "CA"sv, "ID"sv, "OR"sv, "WA"sv, "WY"sv};
 
 template <std::size_t N>
 std::string_view one_of(JavaRandom& random, const std::array<std::string_view, N>& choices) {
@@ -138,13 +137,13 @@ std::int64_t price_at(double place) {
   return static_cast<std::int64_t>(std::pow(10.0, place * 6.0) * 100.0 + 0.5);
 }
 
-weir::Text words(JavaRandom& random, std::int32_t max) {
+Text words(JavaRandom& random, std::int32_t max) {
   TextBuffer text;
   text.append_words(random, max);
   return text.text();
 }
 
-weir::Text email_address(JavaRandom& random) {
+Text email_address(JavaRandom& random) {
   TextBuffer text;
   text.append_words(random, 7);
   text.append("@");
@@ -153,7 +152,7 @@ weir::Text email_address(JavaRandom& random) {
   return text.text();
 }
 
-weir::Text credit_card(JavaRandom& random) {
+Text credit_card(JavaRandom& random) {
   std::string card = "0000 0000 0000 0000";
   for (std::size_t group = 0; group < 4; ++group) {
     std::int32_t number = random.next_int(10'000);
@@ -173,7 +172,7 @@ std::size_t padding_bytes(JavaRandom& random, std::size_t current_bytes, std::si
   return missing - delta + static_cast<std::size_t>(random.next_int(static_cast<std::int32_t>(2 * delta)));
 }
 
-weir::Text noise(JavaRandom& random, std::size_t length) {
+Text noise(JavaRandom& random, std::size_t length) {
   TextBuffer text;
   text.append_noise(random, length);
   return text.text();
@@ -181,16 +180,16 @@ weir::Text noise(JavaRandom& random, std::size_t length) {
 
 }  // namespace
 
-weir::Result<void> check(const GeneratorOptions& options) {
+Result<void> check(const GeneratorOptions& options) {
   const auto need_one = [](std::string_view what) {
-    return weir::Error{"the number of " + std::string(what) + " must be at least 1, not 0"};
+    return Error{"the number of " + std::string(what) + " must be at least 1, not 0"};
   };
   if (options.rate == 0) return need_one("events per second");
   if (options.out_of_order == 0) return need_one("events per out-of-order group");
   if (options.generators == 0) return need_one("generators");
   if (options.stripes == 0) return need_one("stripes");
   if (options.out_of_order % shuffle_step == 0) {
-    return weir::Error{"an out-of-order group must not be a multiple of 953 events, but is " +
+    return Error{"an out-of-order group must not be a multiple of 953 events, but is " +
                        std::to_string(options.out_of_order)};
   }
   return {};
@@ -208,7 +207,9 @@ Generator::Generator(const GeneratorOptions& options, std::uint64_t part)
   const std::uint64_t begin = generator * range;
   const std::uint64_t end = generator + 1 == options.generators ? options.events : begin + range;
 
-  delay_us_ = (1'000'000 + options.rate / 2) / options.rate * options.generators;
+  // Whole microseconds, as Beam has them, unless that would stop the clock.
+  const std::uint64_t delay_us = (1'000'000 + options.rate / 2) / options.rate;
+  delay_ns_ = (delay_us > 0 ? delay_us * 1000 : std::max<std::uint64_t>(1'000'000'000 / options.rate, 1)) * options.generators;
   first_id_ = options.first_event_id + begin;
   first_number_ = options.first_event_number + stripe;
   size_ = end - begin > stripe ? (end - begin - stripe + stride_ - 1) / stride_ : 0;
@@ -218,38 +219,41 @@ std::uint64_t Generator::number_at(std::uint64_t position) const {
   return first_number_ + position * stride_;
 }
 
-weir::EventTime Generator::time_of(std::uint64_t number) const {
-  return {base_.ms + static_cast<std::int64_t>(number * delay_us_ / 1000)};
+EventTime Generator::time_of(std::uint64_t number) const {
+  return {base_.ms + static_cast<std::int64_t>(number * delay_ns_ / 1'000'000)};
 }
 
-weir::EventTime Generator::watermark() const {
+EventTime Generator::watermark() const {
   return time_of(number_at(position_) / group_ * group_);
 }
 
-Event Generator::at(std::uint64_t position) const {
-  std::uint64_t number = number_at(position);
-  if (group_ > 1) number = number / group_ * group_ + number * shuffle_step % group_;
-  const std::uint64_t event_id = first_id_ + number;
-  const std::uint64_t place = event_id % events_per_round;
-  JavaRandom random(static_cast<std::int64_t>(event_id));
+std::uint64_t Generator::shuffled_number_at(std::uint64_t position) const {
+  const std::uint64_t number = number_at(position);
+  return group_ > 1 ? number / group_ * group_ + number * shuffle_step % group_ : number;
+}
+
+EventType Generator::type_at(std::uint64_t position) const {
+  const std::uint64_t place = (first_id_ + shuffled_number_at(position)) % events_per_round;
+  if (place < persons_per_round) return EventType::Person;
+  return place < persons_per_round + auctions_per_round ? EventType::Auction : EventType::Bid;
+}
+
+[[gnu::flatten]] Event Generator::at(std::uint64_t position) const {
   Event event;
-  if (place < persons_per_round) {
-    event.event_type = EventType::Person;
-    draw(event.person.emplace(), random, event_id);
-    event.person->date_time = time_of(number);
-  } else if (place < persons_per_round + auctions_per_round) {
-    event.event_type = EventType::Auction;
-    draw(event.auction.emplace(), random, event_id, number);
-  } else {
-    event.event_type = EventType::Bid;
-    draw(event.bid.emplace(), random, event_id);
-    event.bid->date_time = time_of(number);
-  }
+  event.event_type = type_at(position);
+  if (event.event_type == EventType::Person) draw(event.person.emplace(), position, {});
+  else if (event.event_type == EventType::Auction) draw(event.auction.emplace(), position, {});
+  else draw(event.bid.emplace(), position, {});
   return event;
 }
 
-void Generator::draw(Person& person, JavaRandom& random, std::uint64_t event_id) const {
+void Generator::draw(Person& person, std::uint64_t position, const WantedFields& wanted) const {
+  const std::uint64_t number = shuffled_number_at(position);
+  const std::uint64_t event_id = first_id_ + number;
+  JavaRandom random(static_cast<std::int64_t>(event_id));
+  person.date_time = time_of(number);
   person.id = last_person(event_id) + first_person_id;
+  if (!wanted.person_texts && !wanted.person_extra) return;
   TextBuffer name;
   name.append(one_of(random, first_names));
   name.append(" ");
@@ -258,49 +262,66 @@ void Generator::draw(Person& person, JavaRandom& random, std::uint64_t event_id)
   person.email_address = email_address(random);
   person.credit_card = credit_card(random);
   person.city = one_of(random, cities);
-  person.state = one_of(random, states);
+  person.state = one_of(random, us_states);
+  if (!wanted.person_extra) return;
   const std::size_t current_bytes = 8 + person.name.size() + person.email_address.size() +
                                     person.credit_card.size() + person.city.size() +
                                     person.state.size();
   person.extra = noise(random, padding_bytes(random, current_bytes, person_bytes));
 }
 
-void Generator::draw(Auction& auction, JavaRandom& random, std::uint64_t event_id, std::uint64_t number) const {
+void Generator::draw(Auction& auction, std::uint64_t position, const WantedFields& wanted) const {
+  const std::uint64_t number = shuffled_number_at(position);
+  const std::uint64_t event_id = first_id_ + number;
+  JavaRandom random(static_cast<std::int64_t>(event_id));
+  auction.date_time = time_of(number);
   auction.id = last_auction(event_id) + first_auction_id;
+  if (!wanted.auction_numbers && !wanted.auction_texts && !wanted.auction_extra) return;
   auction.seller = seller_of(random, event_id);
   auction.category = first_category + random.next_int(categories);
   auction.initial_bid = price_at(random.next_double());
 
   // An auction stays open until about as many others as are to be in flight have opened.
   constexpr std::uint64_t events_open = auctions_in_flight * events_per_round / auctions_per_round;
-  auction.date_time = time_of(number);
   const std::int64_t horizon_ms = time_of(number + events_open).ms - auction.date_time.ms;
   const std::int64_t open_ms = 1 + random.next_long(std::max(2 * horizon_ms, std::int64_t{1}));
-  auction.expires = auction.date_time + weir::Duration(open_ms);
+  auction.expires = auction.date_time + Duration(open_ms);
 
+  if (!wanted.auction_texts && !wanted.auction_extra) return;
   auction.item_name = words(random, 20);
   auction.description = words(random, 100);
   auction.reserve = auction.initial_bid + price_at(random.next_double());
+  if (!wanted.auction_extra) return;
   const std::size_t current_bytes = 8 + auction.item_name.size() + auction.description.size() + 40;
   auction.extra = noise(random, padding_bytes(random, current_bytes, auction_bytes));
 }
 
-void Generator::draw(Bid& bid, JavaRandom& random, std::uint64_t event_id) const {
+void Generator::draw(Bid& bid, std::uint64_t position, const WantedFields& wanted) const {
+  const std::uint64_t number = shuffled_number_at(position);
+  const std::uint64_t event_id = first_id_ + number;
+  JavaRandom random(static_cast<std::int64_t>(event_id));
+  bid.date_time = time_of(number);
+  const bool wants_texts = wanted.bid_extra || wanted.bid_channel || wanted.bid_url;
+  if (!wanted.bid_numbers && !wanted.bid_price && !wants_texts) return;
   bid.auction = auction_of(random, event_id);
   bid.bidder = bidder_of(random, event_id);
   const double price = random.next_double();
+  if (!wants_texts) {
+    if (wanted.bid_price) bid.price = price_at(price);
+    return;
+  }
   const std::size_t extra_bytes = padding_bytes(random, 32, bid_bytes);
   JavaRandom extra = random;
 
   // Drawn last, so that the draws before stay those of Beam, whose bids know no channels. But looked up first, since that takes long.
   random.skip(noise_draws(extra_bytes));
   const Channel& channel = channels_[channel_of(random)];
-  __builtin_prefetch(&channel);
+  if (wanted.bid_channel || wanted.bid_url) __builtin_prefetch(&channel);
 
-  bid.price = price_at(price);
-  bid.extra = noise(extra, extra_bytes);
-  bid.channel = channel.name();
-  bid.url = channel.url();
+  if (wanted.bid_price) bid.price = price_at(price);
+  if (wanted.bid_extra) bid.extra = noise(extra, extra_bytes);
+  if (wanted.bid_channel) bid.channel = channel.name();
+  if (wanted.bid_url) bid.url = channel.url();
 }
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

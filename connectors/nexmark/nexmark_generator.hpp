@@ -25,12 +25,11 @@
 
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
+#include <weir/connectors/java_random.hpp>
+#include <weir/connectors/nexmark_channels.hpp>
+#include <weir/connectors/nexmark_records.hpp>
 
-#include "channels.hpp"
-#include "java_random.hpp"
-#include "records.hpp"
-
-namespace nexmark {
+namespace weir::nexmark_events {
 
 struct GeneratorOptions {
   std::uint64_t events = 100'000;  // of all parts together
@@ -40,14 +39,29 @@ struct GeneratorOptions {
   std::uint64_t stripes = 1;  // per generator
   std::uint64_t first_event_id = 0;
   std::uint64_t first_event_number = 0;
-  weir::EventTime base{1'436'918'400'000};  // 2015-07-15T00:00:00Z
+  EventTime base{1'436'918'400'000};  // 2015-07-15T00:00:00Z
 
   std::uint64_t parts() const { return generators * stripes; }
 };
 
 /// Says what is wrong with options that people gave: counts below 1, or a group size that shuffles
 /// no group (a multiple of 953, the step of the shuffle).
-weir::Result<void> check(const GeneratorOptions& options);
+Result<void> check(const GeneratorOptions& options);
+
+/// Most of an event's cost is in fields that few queries need. Those that are not asked for may stay empty; ids of persons and auctions,
+/// and `date_time`, are always there.
+struct WantedFields {
+  bool person_texts = true;  // but `extra`
+  bool person_extra = true;
+  bool auction_numbers = true;  // seller, category, initial_bid, expires
+  bool auction_texts = true;    // item_name, description, and the reserve that is drawn after them
+  bool auction_extra = true;
+  bool bid_numbers = true;  // auction and bidder
+  bool bid_price = true;
+  bool bid_extra = true;
+  bool bid_channel = true;
+  bool bid_url = true;
+};
 
 /// The events of one part, in order of arrival. A value.
 class Generator {
@@ -60,6 +74,11 @@ class Generator {
 
   /// The event at a position of this part, 0 … size()-1.
   Event at(std::uint64_t position) const;
+  /// The same in two steps: its type, then its record.
+  EventType type_at(std::uint64_t position) const;
+  void draw(Person& person, std::uint64_t position, const WantedFields& wanted) const;
+  void draw(Auction& auction, std::uint64_t position, const WantedFields& wanted) const;
+  void draw(Bid& bid, std::uint64_t position, const WantedFields& wanted) const;
 
   bool done() const { return position_ >= size_; }
   Event next() { return at(position_++); }
@@ -69,18 +88,15 @@ class Generator {
   void seek(std::uint64_t position) { position_ = position; }
 
   /// No later event of this part has an earlier time than this; one may have the same.
-  weir::EventTime watermark() const;
+  EventTime watermark() const;
 
  private:
   std::uint64_t number_at(std::uint64_t position) const;
-  weir::EventTime time_of(std::uint64_t number) const;
+  std::uint64_t shuffled_number_at(std::uint64_t position) const;
+  EventTime time_of(std::uint64_t number) const;
 
-  void draw(Person& person, JavaRandom& random, std::uint64_t event_id) const;
-  void draw(Auction& auction, JavaRandom& random, std::uint64_t event_id, std::uint64_t number) const;
-  void draw(Bid& bid, JavaRandom& random, std::uint64_t event_id) const;
-
-  weir::EventTime base_;
-  std::uint64_t delay_us_;
+  EventTime base_;
+  std::uint64_t delay_ns_;
   std::uint64_t group_;
   std::uint64_t first_id_;
   std::uint64_t first_number_;  // of this stripe
@@ -90,4 +106,4 @@ class Generator {
   const Channel* channels_;  // constant, live as long as the program
 };
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

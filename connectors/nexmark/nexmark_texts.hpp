@@ -6,16 +6,15 @@
 #include <cstring>
 #include <string_view>
 
+#include <weir/connectors/java_random.hpp>
+#include <weir/connectors/nexmark_noise.hpp>
 #include <weir/record/text.hpp>
 
-#include "java_random.hpp"
-#include "noise.hpp"
-
-namespace nexmark {
+namespace weir::nexmark_events {
 
 /// Text of at most `capacity` characters. Not checked: the generator's definition bounds every
 /// length; the longest text is what pads an empty auction to its average size, 541 characters.
-/// Make one after the other: no other weir::Text may come into being before text() is called.
+/// Make one after the other: no other Text may come into being before text() is called.
 class TextBuffer {
  public:
   void append(std::string_view text) {
@@ -47,13 +46,13 @@ class TextBuffer {
   }
 
   std::string_view view() const { return {characters_, size_}; }
-  weir::Text text() const { return weir::Text::written(characters_, size_); }
+  Text text() const { return Text::written(characters_, size_); }
 
  private:
   static constexpr std::size_t capacity = 640;
 
-  char* const characters_ = weir::Text::room(capacity);
+  char* const characters_ = Text::room(capacity);
   std::size_t size_ = 0;
 };
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

@@ -13,17 +13,17 @@
 #include <weir/base/time.hpp>
 #include <weir/record/record.hpp>
 
-namespace nexmark {
+namespace weir::nexmark_events {
 
 struct Person {
   std::int64_t id = 0;
-  weir::Text name;
-  weir::Text email_address;
-  weir::Text credit_card;
-  weir::Text city;
-  weir::Text state;
-  weir::EventTime date_time;
-  weir::Text extra;
+  Text name;
+  Text email_address;
+  Text credit_card;
+  Text city;
+  Text state;
+  EventTime date_time;
+  Text extra;
 
   friend auto operator<=>(const Person&, const Person&) = default;
 };
@@ -31,15 +31,15 @@ WEIR_RECORD(Person, id, name, email_address, credit_card, city, state, date_time
 
 struct Auction {
   std::int64_t id = 0;
-  weir::Text item_name;
-  weir::Text description;
+  Text item_name;
+  Text description;
   std::int64_t initial_bid = 0;  // cents
   std::int64_t reserve = 0;      // cents
-  weir::EventTime date_time;
-  weir::EventTime expires;
+  EventTime date_time;
+  EventTime expires;
   std::int64_t seller = 0;  // a Person's id
   std::int64_t category = 0;
-  weir::Text extra;
+  Text extra;
 
   friend auto operator<=>(const Auction&, const Auction&) = default;
 };
@@ -50,10 +50,10 @@ struct Bid {
   std::int64_t auction = 0;  // an Auction's id
   std::int64_t bidder = 0;   // a Person's id
   std::int64_t price = 0;    // cents
-  weir::Text channel;
-  weir::Text url;
-  weir::EventTime date_time;
-  weir::Text extra;
+  Text channel;
+  Text url;
+  EventTime date_time;
+  Text extra;
 
   friend auto operator<=>(const Bid&, const Bid&) = default;
 };
@@ -70,14 +70,14 @@ struct Event {
 
   Event() {}  // NOLINT(modernize-use-equals-default): the compiler's own clears all of the 328 bytes, which is slow
 
-  weir::EventTime date_time() const {
+  EventTime date_time() const {
     if (bid) return bid->date_time;
     if (auction) return auction->date_time;
-    return person ? person->date_time : weir::EventTime::min();
+    return person ? person->date_time : EventTime::min();
   }
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };
 WEIR_RECORD(Event, event_type, person, auction, bid);
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events

@@ -1,4 +1,4 @@
-#include "noise.hpp"
+#include <weir/connectors/nexmark_noise.hpp>
 
 #include <array>
 
@@ -6,7 +6,7 @@
 #include <immintrin.h>
 #endif
 
-namespace nexmark {
+namespace weir::nexmark_events {
 namespace {
 
 void write_letters(std::uint32_t draw, char* to) {
@@ -115,4 +115,4 @@ void write_noise(JavaRandom& random, std::size_t length, char* to) {
   for (std::size_t i = 0; i < draws; ++i, to += letters_per_draw) write_letters(static_cast<std::uint32_t>(random.next_int()), to);
 }
 
-}  // namespace nexmark
+}  // namespace weir::nexmark_events
