@@ -6,6 +6,7 @@
 
 #include <weir/rows/characters.hpp>
 #include <weir/rows/evaluator.hpp>
+#include <weir/rows/json_writer.hpp>
 #include <weir/rows/operator_tables.hpp>
 
 namespace weir::rows {
@@ -43,7 +44,7 @@ Expression make_call(std::string_view name, Expressions arguments, const Session
   Call call(*function, std::move(arguments), session, returning);
   const Expression bound = function->bind(call);
   if (bound.is_call() && &bound.function() == function) function->kernel(bound);  // refuses bad constants now
-  return folded(bound);
+  return builds_json(bound) ? bound : folded(bound);  // as a constant, a call around it would take it for a string
 }
 
 Expression folded(const Expression& expression) {

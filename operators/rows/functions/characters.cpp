@@ -149,6 +149,15 @@ int compare_as_utf16(std::string_view a, std::string_view b) {
   return rank(*in_a) - rank(*in_b);
 }
 
+std::uint32_t java_hash(std::string_view text) {
+  const auto hash_of_units = [](const auto& units) {
+    std::uint32_t hash = 0;
+    for (const auto unit : units) hash = hash * 31 + static_cast<std::uint32_t>(unit);
+    return hash;
+  };
+  return is_ascii(text) ? hash_of_units(text) : hash_of_units(to_utf16(text));
+}
+
 std::u16string to_utf16(std::string_view text) {
   std::u16string units;
   while (!text.empty()) {

@@ -77,6 +77,9 @@ bool is_alphabetic(char32_t character);
 /// Below, at or above 0 in the order of Java's strings, which is that of UTF-16.
 int compare_as_utf16(std::string_view a, std::string_view b);
 
+/// String.hashCode.
+std::uint32_t java_hash(std::string_view text);
+
 /// As Java holds a text.
 std::u16string to_utf16(std::string_view text);
 /// A surrogate without its partner becomes `lone`.

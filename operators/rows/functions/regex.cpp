@@ -7,8 +7,8 @@
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include <pcre2.h>
 
-#include <weir/base/result.hpp>
 #include <weir/rows/characters.hpp>
+#include <weir/rows/kernel.hpp>
 #include <weir/rows/regex_translation.hpp>
 
 namespace weir::rows {
@@ -64,8 +64,7 @@ Regex::Regex(std::string_view pattern) {
   pcre2_code* const code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(translated->pattern.data()), translated->pattern.size(), options,
                                          &error, &place, context.get());
   if (code == nullptr && std::ranges::find(kRegexMistakes, error) != kRegexMistakes.end()) return;
-  if (code == nullptr)
-    throw PermanentFailure("Weir cannot run the regular expression '" + std::string(pattern) + "': " + pcre_message(error));
+  if (code == nullptr) throw ValueError("Weir cannot run the regular expression '" + std::string(pattern) + "': " + pcre_message(error));
   compiled_ = std::make_unique<Compiled>(Compiled{std::string(pattern), std::move(*translated), pcre_owned(code, pcre2_code_free)});
   pcre2_set_match_limit(compiled_->context.get(), kMostRegexSteps);
   pcre2_set_heap_limit(compiled_->context.get(), kMostRegexStackBytes >> 10);
@@ -99,8 +98,8 @@ bool Regex::find_from(std::string_view text, std::size_t from) {
   }
   if (found == PCRE2_ERROR_NOMATCH) return false;
   if (found < 0) {
-    throw PermanentFailure("the regular expression '" + compiled.pattern + "' backtracks too much in a text of " +
-                           std::to_string(text.size()) + " bytes (" + pcre_message(found) + "); avoid repetitions inside repetitions");
+    throw ValueError("the regular expression '" + compiled.pattern + "' backtracks too much in a text of " + std::to_string(text.size()) +
+                     " bytes (" + pcre_message(found) + "); avoid repetitions inside repetitions");
   }
   compiled.groups_set = static_cast<std::size_t>(found);
   return true;

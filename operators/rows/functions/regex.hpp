@@ -1,7 +1,7 @@
 // A regular expression in the syntax of java.util.regex, compiled to machine code by PCRE2. It holds its newest match, so it belongs to
 // one thread.
 //
-// Searching backtracks, as in Java. A search that takes more than kMostRegexSteps at one place throws PermanentFailure, where Java would
+// Searching backtracks, as in Java. A search that takes more than kMostRegexSteps at one place throws ValueError, where Java would
 // go on for years.
 #pragma once
 
@@ -18,7 +18,7 @@ inline constexpr std::uint32_t kMostRegexSteps = 100'000'000;  // some tenths of
 
 class Regex {
  public:
-  /// Throws PermanentFailure for a pattern that Java takes and PCRE2 does not.
+  /// Throws ValueError for a pattern that Java takes and PCRE2 does not.
   explicit Regex(std::string_view pattern);
   Regex(Regex&&) noexcept;
   Regex& operator=(Regex&&) noexcept;
