@@ -1,0 +1,103 @@
+#include <weir/rows/counted_rows.hpp>
+
+#include <algorithm>
+#include <cstring>
+
+namespace weir::rows {
+
+CountedRows::CountedRows(OperatorState& state, const std::string& name) {
+  constexpr std::size_t kUsualRowBytes = 40;  // with its key: some numbers and a short text
+  table_ = &RowTable::declare(state, name,
+                              {.usual_bytes = sizeof(Value) + kUsualRowBytes,
+                               .forgetting = [this](const RowTable& table, Slot slot) { unlink(slot, read(table, slot)); },
+                               .restored = [this](const RowTable& table, Slot slot) { link(slot, read(table, slot)); }});
+}
+
+CountedRows::Value CountedRows::read(const RowTable& table, Slot slot) {
+  const std::string_view bytes = table.value(slot);
+  if (bytes.size() != sizeof(Value)) throw Failure("a row in the state of a join is damaged");
+  Value value;
+  std::memcpy(&value, bytes.data(), sizeof value);
+  return value;
+}
+
+void CountedRows::write(Slot slot, const Value& value) { std::memcpy(table_->edit(slot).data(), &value, sizeof value); }
+
+void CountedRows::link(Slot slot, const Value& value) {
+  if (slot >= links_.size()) links_.resize(std::max<std::size_t>(slot + 1, links_.size() * 3 / 2));
+  const Slot oldest = oldest_.noted(value.key_hash, slot);
+  const Slot newest = oldest == slot ? slot : links_[oldest].earlier;
+  links_[slot] = {newest, oldest};
+  links_[newest].later = slot;
+  links_[oldest].earlier = slot;
+  if (value.until != kLatestTime) ends_.set(slot, value.until);
+}
+
+void CountedRows::unlink(Slot slot, const Value& value) {
+  if (value.until != kLatestTime) ends_.cancel(slot);
+  const Links links = links_[slot];
+  if (links.later == slot) return oldest_.erase(value.key_hash, slot);
+  links_[links.earlier].later = links.later;
+  links_[links.later].earlier = links.earlier;
+  if (Slot& oldest = oldest_.noted(value.key_hash, slot); oldest == slot) oldest = links.later;
+}
+
+bool CountedRows::change(const RowKey& key, std::string_view row, const Change& change) {
+  key_.assign(key.bytes).append(row);
+  const RowKey whole = key_in(key.hash, key_);
+  if (change.sign < 0) {
+    const Slot slot = table_->find(whole);
+    if (slot == kNoSlot) return false;
+    Value value = read(*table_, slot);
+    if (--value.count > 0) {
+      write(slot, value);
+      return false;
+    }
+    unlink(slot, value);
+    table_->erase(slot);
+    return true;
+  }
+  const auto [slot, is_new] = table_->find_or_add(whole, sizeof(Value));
+  const Value old = read(*table_, slot);
+  const Value value{old.count + 1, change.partners, change.until, static_cast<std::uint32_t>(key.hash)};
+  write(slot, value);
+  if (is_new) link(slot, value);
+  else if (value.until != old.until) ends_.set(slot, value.until);
+  return is_new;
+}
+
+void CountedRows::prepare(std::span<const RowKey> keys) const {
+  for (const RowKey& key : keys) oldest_.prefetch(key.hash);
+}
+
+void CountedRows::find(const RowKey& key, std::uint32_t probe, Partners& found) const {
+  const Slot oldest = oldest_.find(key.hash, [](Slot) { return true; });
+  if (oldest == kNoSlot) return;
+  Slot slot = oldest;
+  do {
+    // Packed values say where they end, so no key begins with another.
+    const std::string_view bytes = table_->key(slot).bytes;
+    if (bytes.starts_with(key.bytes)) found.push_back({bytes.substr(key.bytes.size()), nullptr, slot, probe});
+    slot = links_[slot].later;
+  } while (slot != oldest);
+}
+
+std::int64_t CountedRows::count_partner(const Partner& partner, Sign sign) {
+  Value value = read(*table_, partner.number);
+  const std::int64_t before = value.partners;
+  value.partners = std::max<std::int64_t>(0, before + sign);
+  write(partner.number, value);
+  return before;
+}
+
+std::optional<std::int64_t> CountedRows::expire(std::int64_t now, std::size_t most) {
+  for (; most > 0; --most) {
+    const Slot slot = ends_.take_due(now);
+    if (slot == kNoSlot) break;
+    unlink(slot, read(*table_, slot));
+    table_->erase(slot);
+  }
+  return ends_.earliest();
+}
+
+}  // namespace weir::rows

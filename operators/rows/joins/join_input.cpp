@@ -1,0 +1,65 @@
+#include <weir/rows/join_input.hpp>
+
+#include <algorithm>
+
+namespace weir::rows {
+
+JoinInput::JoinInput(const JoinSpec& spec, std::uint32_t side) : key_(spec.sides[side].key), kept_(spec.kept_columns(side)) {
+  for (std::size_t i = 0; i < key_.key.size(); ++i) {
+    if (!spec.null_matches[i]) strict_key_.push_back(key_.key[i]);
+  }
+}
+
+void JoinInput::assign(const RowBatch& batch) {
+  keys_.assign(batch, key_);
+  null_keys_.clear();
+  for (const std::uint32_t column : strict_key_) {
+    const auto nulls = batch.column(column).nulls();
+    if (!nulls.empty()) null_keys_.resize(nulls.size());
+    for (std::size_t row = 0; row < nulls.size(); ++row) null_keys_[row] |= nulls[row];
+  }
+  columns_ = batch.columns_at(kept_);
+  all_packed_ = false;
+  packed_singly_ = 0;
+}
+
+std::span<const RowKey> JoinInput::keys_ahead(std::size_t first) const {
+  constexpr std::size_t kKeysAhead = 256;  // what they fetch stays in the first cache
+  return keys_.all().subspan(first, std::min(kKeysAhead, keys_.size() - first));
+}
+
+/// Packing a whole batch is several times as fast for each row, so it pays once a good part of the rows is asked for.
+std::string_view JoinInput::pack(std::size_t row) {
+  constexpr std::size_t kRowsToJudgeBy = 8;
+  if (++packed_singly_ >= kRowsToJudgeBy && packed_singly_ * 3 > row) {
+    pack_all();
+    return packed_[row];
+  }
+  single_.clear();
+  pack_row(columns_, row, single_);
+  return single_;
+}
+
+void JoinInput::pack_all() {
+  if (!std::exchange(all_packed_, true)) packed_.assign(columns_, keys_.size());
+}
+
+bool JoinInput::is_undone_by_next(const RowBatch& batch, std::size_t row) {
+  if (batch.sign(row) > 0 || row + 1 == batch.size() || batch.sign(row + 1) < 0 || key(row).bytes != key(row + 1).bytes) return false;
+  pack_all();
+  return packed_[row] == packed_[row + 1];
+}
+
+std::int64_t milliseconds_at(const Vector& times, std::size_t row) {
+  if (times.storage() == Storage::Int64) return times.values<std::int64_t>()[row];
+  constexpr int kNanosPerMilli = 1'000'000;
+  const Int128 nanos = times.integer(row);
+  return static_cast<std::int64_t>(nanos / kNanosPerMilli - (nanos % kNanosPerMilli < 0 ? 1 : 0));
+}
+
+std::int64_t event_time_at(const Vector& times, std::size_t row) {
+  if (times.is_null(row)) throw PermanentFailure("a row's time is NULL; filter such rows out before the join");
+  return milliseconds_at(times, row);
+}
+
+}  // namespace weir::rows

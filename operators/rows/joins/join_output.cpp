@@ -1,0 +1,138 @@
+#include <weir/rows/join_output.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace weir::rows {
+
+JoinOutput::JoinOutput(const JoinSpec& spec)
+    : type_(spec.type),
+      results_(spec.results),
+      output_(spec.output),
+      has_condition_(!spec.condition.is_true()),
+      condition_(spec.condition, {}) {
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    const std::uint32_t first = spec.first_column(side);
+    const bool in_results = std::ranges::any_of(results_, [&](std::uint32_t column) { return column - first < spec.width(side); });
+    sides_[side] = {first, spec.sides[side].type->fields(), spec.kept_columns(side), spec.tested_columns(side).size(), in_results};
+  }
+}
+
+void JoinOutput::open(OperatorContext& context) {
+  context_ = &context;
+  condition_.open(context);
+}
+
+void JoinOutput::begin(std::uint32_t side, Vectors columns, std::size_t size) {
+  probe_side_ = side;
+  probe_columns_ = std::move(columns);
+  probe_rows_ = size;
+  most_ = std::max(size, context_->batch_records());
+}
+
+void JoinOutput::begin_with_stored(std::uint32_t side) { begin(1 - side, {}, 0); }
+
+void JoinOutput::test(Partners& partners) {
+  if (!has_condition_) return;
+  const Side& probe = sides_[probe_side_];
+  const Side& stored = sides_[1 - probe_side_];
+  std::size_t passed = 0;
+  for (std::size_t first = 0; first < partners.size(); first += kPartnersPerStep) {
+    const std::size_t count = std::min(kPartnersPerStep, partners.size() - first);
+    tested_probes_.resize(count);
+    tested_stored_.resize(count);
+    for (std::size_t i = 0; i < count; ++i) {
+      tested_probes_[i] = partners[first + i].probe;
+      tested_stored_[i] = partners[first + i].row;
+    }
+    Vectors columns(probe.fields.size() + stored.fields.size());
+    std::ranges::move(unpack(stored, stored.tested, tested_stored_), columns.begin() + stored.first);
+    for (std::size_t i = 0; i < probe.tested; ++i) columns[probe.first + probe.kept[i]] = probe_column(probe.kept[i], tested_probes_);
+    for (const std::uint32_t row : condition_.filter(columns, count)) partners[passed++] = partners[first + row];
+  }
+  partners.resize(passed);
+}
+
+void JoinOutput::add_left(std::uint32_t probe, std::string_view stored, Sign sign, Partnered partnered) {
+  if (type_ == JoinType::Mark) marks_.push_back(partnered == Partnered::Yes ? 1 : 0);
+  else if ((type_ == JoinType::Semi) != (partnered == Partnered::Yes)) return;
+  add(probe, stored, sign);
+}
+
+void JoinOutput::add_final(std::uint32_t probe, Sign sign, std::span<const Partner> partners) {
+  for (const Partner& partner : partners) add(probe, partner.row, sign);
+  if (partners.empty() && type_ == JoinType::Left) add(probe, {}, sign);
+}
+
+void JoinOutput::flush() {
+  if (probes_.empty()) return;
+  const Side& probe = sides_[probe_side_];
+  const Side& stored = sides_[1 - probe_side_];
+  Vectors all(probe.fields.size() + stored.fields.size() + 1);
+  if (stored.in_results) std::ranges::move(unpack(stored, stored.kept.size(), stored_), all.begin() + stored.first);
+  if (type_ == JoinType::Mark) {
+    Vector marks(Storage::Bool, marks_.size());
+    std::ranges::copy(marks_, marks.edit<std::uint8_t>().begin());
+    all.back() = share(std::move(marks));
+  }
+  Vectors columns;
+  for (const std::uint32_t column : results_) {
+    if (!all[column]) all[column] = probe_column(column - probe.first, probes_);
+    columns.push_back(all[column]);
+  }
+  RowBatchPtr batch = make_batch(output_, std::move(columns), probes_.size());
+  if (std::ranges::count(signs_, Sign{-1}) > 0) {
+    WEIR_CHECK(output_->has_signs(), "a join that was planned to append takes a row back");
+    batch->signs = signs_;
+  }
+  probes_.clear();
+  stored_.clear();
+  signs_.clear();
+  marks_.clear();
+  context_->emit(0, std::move(batch));
+  most_ = std::max(probe_rows_, context_->batch_records());
+}
+
+VectorPtr JoinOutput::probe_column(std::uint32_t column, const RowNumbers& rows) const {
+  if (probe_columns_.empty()) return share(Vector::nulls_of(sides_[probe_side_].fields[column].type, rows.size()));
+  if (rows.size() == probe_rows_) {
+    std::uint32_t moved = 0;
+    for (std::uint32_t i = 0; i < rows.size(); ++i) moved |= rows[i] ^ i;
+    if (moved == 0) return probe_columns_[column];
+  }
+  return gather(*probe_columns_[column], rows);
+}
+
+/// A hot row is the partner of many, and gathering a value costs far less than unpacking it.
+Vectors JoinOutput::unpack(const Side& side, std::size_t columns, std::span<std::string_view> rows) {
+  Vectors unpacked(side.fields.size());
+  if (columns == 0) return unpacked;
+  find_repeated(rows);
+  const bool repeat = different_.size() * 3 < rows.size() * 2;
+  std::vector<Vector> values;
+  values.reserve(columns);
+  for (std::size_t i = 0; i < columns; ++i) values.emplace_back(side.fields[side.kept[i]].type);
+  unpack_rows(repeat ? std::span(different_) : rows, values);
+  for (std::size_t i = 0; i < columns; ++i) unpacked[side.kept[i]] = repeat ? gather(values[i], among_different_) : share(std::move(values[i]));
+  return unpacked;
+}
+
+/// Tells rows by their addresses, and may miss a repetition.
+void JoinOutput::find_repeated(std::span<const std::string_view> rows) {
+  constexpr unsigned kBits = 9;
+  constexpr std::uint64_t kSpread = 0x9e3779b97f4a7c15;  // 2^64 divided by the golden ratio
+  std::array<std::uint32_t, 1U << kBits> recent;
+  recent.fill(kNoRow);
+  different_.clear();
+  among_different_.resize(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    std::uint32_t& number = recent[(reinterpret_cast<std::uintptr_t>(rows[i].data()) * kSpread) >> (64 - kBits)];
+    if (number == kNoRow || different_[number].data() != rows[i].data() || different_[number].size() != rows[i].size()) {
+      number = static_cast<std::uint32_t>(different_.size());
+      different_.push_back(rows[i]);
+    }
+    among_different_[i] = number;
+  }
+}
+
+}  // namespace weir::rows

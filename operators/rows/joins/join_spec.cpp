@@ -1,0 +1,63 @@
+#include <weir/rows/join_spec.hpp>
+
+#include <algorithm>
+
+#include <weir/base/hash.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// Equal for types whose packed values mean the same.
+std::string packing_of(const DataType& type) {
+  if (type.is_exact()) return type.scale == 0 ? "number" : "number." + std::to_string(type.scale);
+  if (type.is_real()) return "real";
+  if (type.is_text()) return "text";
+  if (type.is_timestamp()) return type.precision > kMillisPrecision ? "nanoseconds" : "milliseconds";
+  if (!type.is_nested()) return to_text(type.or_null());
+  std::string text = type.id == TypeId::Row ? "row( " : "list( ";
+  for (const Field& field : type.fields) text += packing_of(field.type) + " ";
+  return text + ")";
+}
+
+}  // namespace
+
+ColumnList JoinSpec::tested_columns(std::uint32_t side) const {
+  ColumnList tested;
+  for (const std::uint32_t column : columns_of(condition)) {
+    if (column - first_column(side) < width(side)) tested.push_back(column - first_column(side));
+  }
+  return tested;
+}
+
+ColumnList JoinSpec::kept_columns(std::uint32_t side) const {
+  ColumnList kept = tested_columns(side);
+  std::vector<bool> is_kept(width(side));
+  for (const std::uint32_t column : kept) is_kept[column] = true;
+  for (const std::uint32_t result : results) {
+    const std::uint32_t column = result - first_column(side);
+    if (column >= width(side) || is_kept[column]) continue;
+    is_kept[column] = true;
+    kept.push_back(column);
+  }
+  return kept;
+}
+
+Fields JoinSpec::kept_fields(std::uint32_t side) const {
+  Fields fields;
+  for (const std::uint32_t column : kept_columns(side)) fields.push_back(sides[side].type->fields()[column]);
+  return fields;
+}
+
+std::string JoinSpec::state_of(std::uint32_t side) const {
+  const JoinSide& of = sides[side];
+  Fields fields = kept_fields(side);
+  for (const std::uint32_t column : of.key.key) fields.push_back(of.type->fields()[column]);
+  std::uint64_t hash = layout_of(fields);
+  for (const std::uint32_t column : of.key.dealt_by)
+    hash = hash_join(hash, static_cast<std::uint64_t>(std::ranges::find(of.key.key, column) - of.key.key.begin()));
+  return of.state + " #" + std::to_string(static_cast<std::uint32_t>(hash));
+}
+
+std::uint32_t layout_of(const Fields& fields) { return static_cast<std::uint32_t>(hash_bytes(packing_of(DataType::row(fields)))); }
+
+}  // namespace weir::rows

@@ -1,0 +1,224 @@
+#include <weir/rows/regular_join.hpp>
+
+#include <memory>
+#include <utility>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/counted_rows.hpp>
+#include <weir/rows/join_input.hpp>
+#include <weir/rows/join_output.hpp>
+#include <weir/rows/row_log.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// The stored rows of a side: a log where they and their partners only come, counted rows otherwise.
+class KeptSide {
+ public:
+  void open(OperatorState& state, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
+    const bool loses_partners = counts_partners(spec.type, side) && spec.sides[1 - side].type->has_signs();
+    const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
+    const std::string name = spec.state_of(side);
+    if (spec.sides[side].type->has_signs() || loses_partners || each_once) counted_.emplace(state, name + ", counted");
+    else log_ = &RowLog::declare(state, name + (retention.until && !retention.time_to_live ? ", until the watermark" : ""));
+  }
+  RowLog* log() const { return log_; }
+  CountedRows& counted() { return *counted_; }
+
+  void prepare(std::span<const RowKey> keys) { log_ != nullptr ? log_->prepare(keys) : counted_->prepare(keys); }
+  void find(const RowKey& key, std::uint32_t probe, Partners& found) {
+    log_ != nullptr ? log_->find(key, {}, probe, found) : counted_->find(key, probe, found);
+  }
+  std::int64_t count_of(const Partner& partner) const { return log_ != nullptr ? 1 : counted_->count_of(partner); }
+  /// Returns how many partners the row had before; of a log, only whether it had one.
+  std::int64_t count_partner(const Partner& partner, Sign sign) {
+    return log_ != nullptr ? (log_->mark(partner) ? 0 : 1) : counted_->count_partner(partner, sign);
+  }
+
+ private:
+  RowLog* log_ = nullptr;
+  std::optional<CountedRows> counted_;
+};
+
+class RegularJoin final : public ContextOperator {
+ public:
+  explicit RegularJoin(const RegularJoinSpec& spec)
+      : spec_(spec.join), retention_(spec.retention), inputs_{JoinInput(spec_, kLeftSide), JoinInput(spec_, kRightSide)}, output_(spec_) {}
+
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    output_.open(context);
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) kept_[side].open(context.state(), spec_, side, retention_[side]);
+  }
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    for (const KeptSide& side : kept_) {
+      if (side.log() != nullptr) side.log()->catch_up();
+    }
+  }
+
+  void process(BatchPtr batch, std::uint32_t side) override {
+    const RowBatch& in = rows_of(*batch);
+    if (lives_end()) expire(context().now(), std::numeric_limits<std::size_t>::max());
+    inputs_[side].assign(in);
+    output_.begin(side, in.columns, in.size());
+    std::size_t row = 0;
+    for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == 0 || !context().output_full());) {
+      row = find_partners(in, side, row);
+      seen += partners_.size();
+      output_.test(partners_);
+      std::span<const Partner> rest = partners_;
+      for (const Probe& probe : probes_) join(in, side, probe, take_partners(rest, probe.row));
+    }
+    output_.flush();
+    if (row < in.size()) context().postpone(std::move(batch), row, side);
+  }
+
+  Progress on_watermark(EventTime time) override {
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      // A source that has ended may have more when the job is resumed.
+      if (goes_by_watermark(side) && time != EventTime::max()) kept_[side].log()->forget(time.ms);
+    }
+    return Progress::Done;
+  }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    constexpr std::size_t kExpiredPerStep = 16'384;  // rows: about a millisecond
+    expire(now, kExpiredPerStep);
+    return Progress::Done;
+  }
+
+ private:
+  struct Probe {
+    std::uint32_t row;
+    bool found_key;
+  };
+
+  bool lives_end() const { return retention_[kLeftSide].time_to_live || retention_[kRightSide].time_to_live; }
+  bool goes_by_watermark(std::uint32_t side) const {
+    return retention_[side].until && !retention_[side].time_to_live && kept_[side].log() != nullptr;
+  }
+
+  void expire(ProcessingTime now, std::size_t most) {
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      const std::optional<Duration>& life = retention_[side].time_to_live;
+      if (!life) continue;
+      end_of_life_[side] = std::max(end_of_life_[side], (now + *life).ms);
+      if (RowLog* log = kept_[side].log()) log->forget(now.ms);
+      else if (const auto next = kept_[side].counted().expire(now.ms, most)) context().wake_at({*next});
+      context().wake_at(now + std::max(*life, Duration(1s)));
+    }
+  }
+
+  /// Fills probes_ and partners_ with the rows from `first` on. Returns the row behind them.
+  std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
+    JoinInput& input = inputs_[side];
+    KeptSide& other = kept_[1 - side];
+    const bool only_first_counts = !makes_pairs(spec_.type) && side == kRightSide;
+    const auto keys = input.keys_ahead(first);
+    other.prepare(keys);
+    probes_.clear();
+    partners_.clear();
+    auto row = static_cast<std::uint32_t>(first);
+    for (; row < first + keys.size() && partners_.size() < kPartnersPerStep; ++row) {
+      if (!in.signs.empty() && input.is_undone_by_next(in, row) && !lives_end()) {
+        ++row;
+        continue;
+      }
+      const std::size_t before = partners_.size();
+      if (!input.matches_nothing(row)) {
+        if (only_first_counts && !kept_[side].counted().change(input.key(row), input.packed(row), {in.sign(row), 0, end_of_life(side)}))
+          continue;
+        other.find(input.key(row), row, partners_);
+      }
+      probes_.push_back({row, partners_.size() > before});
+    }
+    return row;
+  }
+
+  void join(const RowBatch& in, std::uint32_t side, const Probe& probe, std::span<const Partner> partners) {
+    const Sign sign = in.sign(probe.row);
+    if (makes_pairs(spec_.type)) return keep(in, side, probe, pair(side, probe.row, sign, partners));
+    if (side == kRightSide) return correct_left_rows(sign, partners);
+    output_.add_left(probe.row, {}, sign, partners.empty() ? JoinOutput::Partnered::No : JoinOutput::Partnered::Yes);
+    const bool is_settled = !partners.empty() && kept_[kLeftSide].log() != nullptr;
+    if (!is_settled) keep(in, side, probe, std::ssize(partners));
+  }
+
+  /// Returns how many partners the row has.
+  std::int64_t pair(std::uint32_t side, std::uint32_t row, Sign sign, std::span<const Partner> partners) {
+    KeptSide& other = kept_[1 - side];
+    const bool other_is_preserved = preserves(spec_.type, 1 - side);
+    std::int64_t matches = 0;
+    for (const Partner& partner : partners) {
+      const std::int64_t before = other_is_preserved ? other.count_partner(partner, sign) : -1;
+      if (side == kRightSide && before > 0 && sign > 0) refuse_second_partner();
+      for (std::int64_t copies = other.count_of(partner); copies > 0; --copies, ++matches) {
+        if (sign > 0 && before == 0) output_.add(kNoRow, partner.row, -1);
+        output_.add(row, partner.row, sign);
+        if (sign < 0 && before == 1) output_.add(kNoRow, partner.row, 1);
+      }
+    }
+    if (side == kLeftSide && matches > 1) refuse_second_partner();
+    if (matches == 0 && preserves(spec_.type, side)) output_.add(row, {}, sign);
+    return matches;
+  }
+
+  void refuse_second_partner() const {
+    if (!spec_.single_partner_at.empty()) throw PermanentFailure(spec_.single_partner_at + ": a scalar subquery has more than one row");
+  }
+
+  /// A right row of a join that makes no pairs has come for the first time, or has gone for the last.
+  void correct_left_rows(Sign sign, std::span<const Partner> partners) {
+    using enum JoinOutput::Partnered;
+    KeptSide& left = kept_[kLeftSide];
+    for (const Partner& partner : partners) {
+      if (left.count_partner(partner, sign) != (sign > 0 ? 0 : 1)) continue;
+      for (std::int64_t copies = left.count_of(partner); copies > 0; --copies) {
+        output_.add_left(kNoRow, partner.row, -1, sign > 0 ? No : Yes);
+        output_.add_left(kNoRow, partner.row, 1, sign > 0 ? Yes : No);
+      }
+    }
+  }
+
+  std::int64_t end_of_life(std::uint32_t side) const { return retention_[side].time_to_live ? end_of_life_[side] : kLatestTime; }
+
+  void keep(const RowBatch& in, std::uint32_t side, const Probe& probe, std::int64_t matches) {
+    JoinInput& input = inputs_[side];
+    const Retention& retention = retention_[side];
+    if (input.matches_nothing(probe.row) || (probe.found_key && retention.other_key_is_unique)) return;
+    if (!counts_partners(spec_.type, side)) matches = 0;
+    RowLog* const log = kept_[side].log();
+    if (log == nullptr) {
+      kept_[side].counted().change(input.key(probe.row), input.packed(probe.row), {in.sign(probe.row), matches, end_of_life(side)});
+      return;
+    }
+    std::int64_t until = end_of_life(side);
+    if (goes_by_watermark(side)) {
+      const Vector& times = in.column(retention.until->column);
+      if (times.is_null(probe.row)) return;
+      until = (EventTime{milliseconds_at(times, probe.row)} + Duration(retention.until->offset_ms)).ms;
+    }
+    if (until <= log->gone_until()) return;
+    const Partner kept = log->add(input.key(probe.row), until, input.packed(probe.row));
+    if (matches > 0) log->mark(kept);
+  }
+
+  JoinSpec spec_;
+  std::array<Retention, 2> retention_;
+  std::array<JoinInput, 2> inputs_;
+  std::array<KeptSide, 2> kept_;
+  JoinOutput output_;
+  std::array<std::int64_t, 2> end_of_life_ = {kEarliestTime, kEarliestTime};  // of a row that comes now
+
+  std::vector<Probe> probes_;
+  Partners partners_;
+};
+
+}  // namespace
+
+OperatorFactory regular_join(RegularJoinSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<RegularJoin>(spec); };
+}
+
+}  // namespace weir::rows

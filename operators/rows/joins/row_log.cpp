@@ -1,0 +1,264 @@
+#include <weir/rows/row_log.hpp>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace weir::rows {
+namespace {
+
+using LogEntries = ChunkWriter<std::uint64_t, std::uint64_t, std::int64_t, std::uint8_t, std::string, std::string>;
+enum LogColumn : std::uint8_t { LogHash, LogNumber, LogTime, LogState, LogKey, LogRow, LogColumns };
+enum LogEntryState : std::uint8_t { UnmarkedRow, MarkedRow, LaterMark };
+using GoneUntil = std::tuple<std::uint32_t, std::uint32_t, std::int64_t>;
+
+constexpr std::size_t kLogChunkBytes = 512 * 1024;  // as ChunkWriter's
+constexpr std::uint64_t kSmallestBucket = 256;      // rows: fewer are not worth another search
+
+}  // namespace
+
+struct RowLog::Bucket : RowBucket {
+  std::uint64_t first = 0;  // the arrival of its first row
+
+  // Rows from `listed` on are not in the heap of those without a mark.
+  std::uint32_t listed = 0;
+  std::int64_t unlisted_from = kLatestTime;
+
+  // The snapshot in progress needs the rows from `written` up to `frozen`, and `frozen_marks`.
+  std::uint32_t written = 0;
+  std::uint32_t frozen = 0;
+  std::vector<std::uint32_t> frozen_marks;
+  std::vector<std::uint32_t> new_marks;  // of rows before `frozen`
+
+  bool is_being_written() const { return written < frozen || !frozen_marks.empty(); }
+};
+
+struct RowLog::Stored {
+  std::string name;
+  KeyOwnership ownership;
+  ListState<GoneUntil> gone;
+
+  bool writing = false;
+  std::int64_t frozen_until = kEarliestTime;
+  Columns chunk{LogColumns};
+  std::size_t chunk_bytes = 0;
+
+  // Restored rows all lie in the first bucket.
+  std::vector<std::uint64_t> numbers = {};  // that they have in the checkpoint
+  SlotIndex by_number = {};                 // of as many of them as there were when a mark came last
+};
+
+RowLog& RowLog::declare(OperatorState& state, const std::string& name) {
+  RowLog& log = state.declare(name, std::make_unique<RowLog>(name, state.scope()));
+  log.catch_up();
+  return log;
+}
+
+RowLog::RowLog(std::string name, const StateScope& scope) {
+  ListState<GoneUntil> gone(name, ChunkKind::Union, scope.task, scope.parallelism);
+  stored_ = std::make_unique<Stored>(Stored{std::move(name), scope.ownership, std::move(gone)});
+}
+
+RowLog::~RowLog() = default;
+
+void RowLog::catch_up() {
+  if (buckets_.empty()) return;
+  const KeyOwnership& ownership = stored_->ownership;
+  std::vector<std::int64_t> until(ownership.groups, kEarliestTime);
+  for (const auto& [first, end, time] : stored_->gone.items) {
+    for (std::uint32_t group = first; group < std::min(end, ownership.groups); ++group) until[group] = time;
+  }
+  Bucket& bucket = *buckets_.front();
+  if (std::ranges::max(until) < bucket.times().from) return;
+  for (std::uint32_t number = 0; number < bucket.size(); ++number) {
+    if (bucket[number].time <= until[key_group_of(bucket.hash_of(number), ownership.groups)]) bucket[number].mark = RowBucket::kGone;
+  }
+}
+
+void RowLog::add_bucket() {
+  buckets_.emplace_back(std::make_unique<Bucket>())->first = added_;
+  last_is_closed_ = false;
+}
+
+Partner RowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
+  if (last_is_closed_) [[unlikely]]
+    add_bucket();
+  Bucket& bucket = *buckets_.back();
+  bucket.unlisted_from = std::min(bucket.unlisted_from, time);
+  ++added_;
+  const std::string_view kept = bucket.add(key, time, row).row();
+  return {kept, &bucket, bucket.size() - 1};
+}
+
+void RowLog::prepare(std::span<const RowKey> keys) {
+  for (const auto& bucket : buckets_) bucket->prepare(keys);
+}
+
+void RowLog::find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) {
+  if (range.to <= gone_until_) return;
+  range.from = std::max(range.from, gone_until_ + 1);
+  for (const auto& bucket : buckets_) bucket->find(key, range, probe, found);
+}
+
+bool RowLog::mark(const Partner& partner) {
+  auto& bucket = static_cast<Bucket&>(*partner.bucket);
+  if (bucket[partner.number].mark != 0) return false;
+  bucket[partner.number].mark = epoch_;
+  if (partner.number < bucket.frozen) bucket.new_marks.push_back(partner.number);
+  return true;
+}
+
+bool RowLog::is_later(const Unmarked& a, const Unmarked& b) { return a.time != b.time ? a.time > b.time : a.arrival > b.arrival; }
+
+void RowLog::list_unmarked(Bucket& bucket) {
+  for (; bucket.listed < bucket.size(); ++bucket.listed) {
+    if (bucket[bucket.listed].mark != 0) continue;
+    unmarked_.push_back({bucket[bucket.listed].time, bucket.first + bucket.listed, &bucket});
+    std::ranges::push_heap(unmarked_, is_later);
+  }
+  bucket.unlisted_from = kLatestTime;
+}
+
+std::optional<Partner> RowLog::first_unmarked(std::int64_t until) {
+  for (const auto& bucket : buckets_) {
+    if (bucket->unlisted_from <= until) list_unmarked(*bucket);
+  }
+  while (!unmarked_.empty() && unmarked_.front().time <= until) {
+    Bucket& bucket = *unmarked_.front().bucket;
+    const auto number = static_cast<std::uint32_t>(unmarked_.front().arrival - bucket.first);
+    if (bucket[number].mark == 0) return Partner{bucket[number].row(), &bucket, number};
+    std::ranges::pop_heap(unmarked_, is_later);
+    unmarked_.pop_back();
+  }
+  return std::nullopt;
+}
+
+std::int64_t RowLog::unmarked_from() const {
+  std::int64_t from = unmarked_.empty() ? kLatestTime : unmarked_.front().time;
+  for (const auto& bucket : buckets_) from = std::min(from, bucket->unlisted_from);
+  return from;
+}
+
+void RowLog::forget(std::int64_t until) {
+  gone_until_ = std::max(gone_until_, until);
+  if (buckets_.empty()) return;
+  for (; !unmarked_.empty() && unmarked_.front().time <= gone_until_; unmarked_.pop_back()) std::ranges::pop_heap(unmarked_, is_later);
+
+  // A bucket that is closed has a fifth of all rows, so there are few even where single rows keep old ones alive.
+  const Bucket& last = *buckets_.back();
+  std::uint64_t others = 0;
+  for (const auto& bucket : buckets_) others += bucket.get() == &last ? 0 : bucket->size();
+  if (last.times().from <= gone_until_ && last.size() >= std::max(kSmallestBucket, others / 4)) last_is_closed_ = true;
+
+  const auto is_gone = [&](const auto& bucket) { return bucket->times().to <= gone_until_ && !bucket->is_being_written(); };
+  last_is_closed_ = last_is_closed_ || is_gone(buckets_.back());
+  std::erase_if(buckets_, is_gone);
+}
+
+void RowLog::freeze(SnapshotMode mode) {
+  WEIR_CHECK(!stored_->writing, "a table was frozen before its last snapshot was written:", stored_->name);
+  for (const auto& bucket : buckets_) {
+    bucket->written = mode == SnapshotMode::Full ? 0 : bucket->frozen;
+    bucket->frozen = bucket->size();
+    if (mode == SnapshotMode::Delta) bucket->frozen_marks.swap(bucket->new_marks);
+    bucket->new_marks.clear();
+  }
+  ++epoch_;
+  stored_->writing = true;
+  stored_->frozen_until = gone_until_;
+  stored_->gone.items = {{stored_->ownership.range.first, stored_->ownership.range.end, gone_until_}};
+  stored_->gone.freeze(mode);
+  stored_->numbers = std::vector<std::uint64_t>();
+  stored_->by_number = SlotIndex();
+}
+
+void RowLog::write_next(Bucket& bucket) {
+  const bool only_mark = !bucket.frozen_marks.empty();
+  const std::uint32_t number = only_mark ? bucket.frozen_marks.back() : bucket.written++;
+  if (only_mark) bucket.frozen_marks.pop_back();
+  const RowBucket::Row& row = bucket[number];
+  if (row.time <= stored_->frozen_until || row.mark == RowBucket::kGone) return;
+
+  std::vector<Column>& columns = stored_->chunk.columns;
+  columns[LogHash].data.append(bucket.hash_of(number));
+  columns[LogNumber].data.append(bucket.first + number);
+  columns[LogTime].data.append(row.time);
+  columns[LogState].data.append<std::uint8_t>(only_mark ? LaterMark : row.mark != 0 && row.mark < epoch_ ? MarkedRow : UnmarkedRow);
+  columns[LogKey].append_text(only_mark ? std::string_view() : row.key());
+  columns[LogRow].append_text(only_mark ? std::string_view() : row.row());
+  ++stored_->chunk.rows;
+  stored_->chunk_bytes += sizeof row + (only_mark ? 0 : row.key_bytes + row.row_bytes);
+}
+
+bool RowLog::write_some(std::size_t budget, const ChunkSink& sink) {
+  if (!stored_->writing) return true;
+  stored_->gone.write_some(budget, sink);
+  bool done = true;
+  for (const auto& bucket : buckets_) {
+    for (; budget > 0 && stored_->chunk_bytes < kLogChunkBytes && bucket->is_being_written(); --budget) write_next(*bucket);
+    done = done && !bucket->is_being_written();
+  }
+  if (stored_->chunk_bytes >= kLogChunkBytes || (done && stored_->chunk.rows > 0)) {
+    stored_->chunk_bytes = 0;
+    sink({stored_->name, ChunkKind::Entries, row_schema(), std::exchange(stored_->chunk, Columns(LogColumns))});
+  }
+  stored_->writing = !done;
+  return done;
+}
+
+void RowLog::discard() {
+  for (const auto& bucket : buckets_) {
+    bucket->written = bucket->frozen;
+    bucket->frozen_marks.clear();
+  }
+  stored_->writing = false;
+  stored_->chunk = Columns(LogColumns);
+  stored_->chunk_bytes = 0;
+  stored_->gone.discard();
+}
+
+void RowLog::restore(const StateChunk& chunk) {
+  if (chunk.kind == ChunkKind::Union) return stored_->gone.restore(chunk);
+  auto bound = bind(LogEntries::schema(), parse_schema(chunk.schema).or_throw());
+  if (!bound) throw Failure("state '" + stored_->name + "' cannot be restored: " + bound.error().message);
+  Cursors in(chunk.block, std::move(bound).or_throw());
+  for (std::uint32_t entry = 0; entry < chunk.block.rows; ++entry) {
+    const RowKey key{in.next<std::uint64_t>(LogHash, Kind::UInt64), in.next_text(LogKey)};
+    const auto number = in.next<std::uint64_t>(LogNumber, Kind::UInt64);
+    const auto time = in.next<std::int64_t>(LogTime, Kind::Int64);
+    const auto state = in.next<std::uint8_t>(LogState, Kind::UInt8);
+    const std::string_view row = in.next_text(LogRow);
+    if (!stored_->ownership.owns(key.hash)) continue;
+    if (state == LaterMark) {
+      restore_mark(key.hash, number);
+      continue;
+    }
+    const Partner added = add(key, time, row);
+    stored_->numbers.push_back(number);
+    if (state == MarkedRow) mark(added);
+  }
+}
+
+void RowLog::restore_mark(std::uint64_t hash, std::uint64_t number) {
+  const std::vector<std::uint64_t>& numbers = stored_->numbers;
+  SlotIndex& index = stored_->by_number;
+  Bucket* const bucket = buckets_.empty() ? nullptr : buckets_.front().get();
+  for (auto row = static_cast<std::uint32_t>(index.size()); row < numbers.size(); ++row)
+    index.insert(hash_join(bucket->hash_of(row), numbers[row]), row);
+  const std::uint32_t row =
+      index.find(hash_join(hash, number), [&](std::uint32_t other) { return numbers[other] == number && bucket->hash_of(other) == hash; });
+  if (row == SlotIndex::kNone) throw Failure("state '" + stored_->name + "' cannot be restored: it marks a row that it does not have");
+  mark({{}, bucket, row});
+}
+
+void RowLog::forget_items() { stored_->gone.forget_items(); }
+
+std::string RowLog::row_schema() const { return to_text(LogEntries::schema()); }
+
+std::size_t RowLog::memory_bytes() const {
+  std::size_t bytes = unmarked_.capacity() * sizeof(Unmarked);
+  for (const auto& bucket : buckets_) bytes += bucket->memory_bytes();
+  return bytes;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,114 @@
+#include <weir/rows/set_operation.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <memory>
+#include <utility>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/slot_timers.hpp>
+
+namespace weir::rows {
+namespace {
+
+class SetOperator final : public ContextOperator {
+ public:
+  explicit SetOperator(SetOperationSpec spec) : spec_(std::move(spec)) {}
+
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    table_ = &RowTable::declare(context.state(), "counts",
+                                {.usual_bytes = 2 * sizeof(Counts),
+                                 .forgetting = [this](const RowTable&, Slot slot) { cancel_end(slot); },
+                                 .restored = [this](const RowTable& table, Slot slot) { set_end(slot, read(table, slot).until); }});
+  }
+  bool opens_ahead() const override { return true; }
+
+  void process(BatchPtr batch, std::uint32_t input) override {
+    const RowBatch& in = rows_of(*batch);
+    const ProcessingTime until = spec_.time_to_live ? context().now() + *spec_.time_to_live : ProcessingTime::max();
+    keys_.assign(in, spec_.key);
+    table_->prefetch(keys_.all());
+    RowNumbers changed;
+    std::vector<Sign> signs;
+    for (std::uint32_t row = 0; row < in.size(); ++row) {
+      const Sign sign = count(keys_[row], input, in.sign(row), until);
+      if (sign == 0) continue;
+      changed.push_back(row);
+      signs.push_back(sign);
+    }
+    RowBatchPtr out = make_batch(spec_.output, gather(in.columns, changed), changed.size());
+    if (spec_.output->has_signs()) out->signs = std::move(signs);
+    context().emit(0, std::move(out));
+  }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) table_->erase(slot);
+    if (const auto next = ends_.earliest()) context().wake_at({*next});
+    return Progress::Done;
+  }
+
+ private:
+  struct Counts {
+    std::array<std::int64_t, 2> of_input = {};
+    std::int64_t until = 0;
+  };
+
+  static Counts read(const RowTable& table, Slot slot) {
+    const std::string_view bytes = table.value(slot);
+    if (bytes.size() != sizeof(Counts)) throw Failure("a row in the state of INTERSECT or EXCEPT is damaged");
+    Counts counts;
+    std::memcpy(&counts, bytes.data(), sizeof counts);
+    return counts;
+  }
+
+  std::int64_t results_of(const Counts& counts) const {
+    const auto [left, right] = counts.of_input;
+    switch (spec_.operation) {
+      case SetOperation::Intersect: return left > 0 && right > 0 ? 1 : 0;
+      case SetOperation::IntersectAll: return std::min(left, right);
+      case SetOperation::Except: return left > 0 && right == 0 ? 1 : 0;
+      case SetOperation::ExceptAll: break;
+    }
+    return std::max<std::int64_t>(0, left - right);
+  }
+
+  /// Returns by how much the row is more often a result now.
+  Sign count(const RowKey& key, std::uint32_t input, Sign sign, ProcessingTime until) {
+    const Slot slot = table_->find_or_add(key, sizeof(Counts)).first;
+    const Counts before = read(*table_, slot);
+    Counts counts{before.of_input, until.ms};
+    counts.of_input[input] = std::max<std::int64_t>(0, counts.of_input[input] + sign);
+    if (counts.of_input[0] == 0 && counts.of_input[1] == 0) {
+      cancel_end(slot);
+      table_->erase(slot);
+    } else {
+      std::memcpy(table_->edit(slot).data(), &counts, sizeof counts);
+      set_end(slot, counts.until);
+    }
+    return static_cast<Sign>(results_of(counts) - results_of(before));
+  }
+
+  void set_end(Slot slot, std::int64_t until) {
+    if (!spec_.time_to_live || until == ProcessingTime::max().ms) return;
+    ends_.set(slot, until);
+    context().wake_at({until});
+  }
+  void cancel_end(Slot slot) {
+    if (spec_.time_to_live) ends_.cancel(slot);
+  }
+
+  SetOperationSpec spec_;
+  RowTable* table_ = nullptr;
+  SlotTimers ends_;
+  RowKeys keys_;
+};
+
+}  // namespace
+
+OperatorFactory set_operation(SetOperationSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<SetOperator>(spec); };
+}
+
+}  // namespace weir::rows

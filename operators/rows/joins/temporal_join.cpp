@@ -1,0 +1,164 @@
+#include <weir/rows/temporal_join.hpp>
+
+#include <cstring>
+#include <memory>
+#include <utility>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/join_input.hpp>
+#include <weir/rows/join_output.hpp>
+#include <weir/rows/row_log.hpp>
+#include <weir/rows/slot_timers.hpp>
+
+namespace weir::rows {
+namespace {
+
+class TemporalJoin final : public ContextOperator {
+ public:
+  explicit TemporalJoin(TemporalJoinSpec spec)
+      : spec_(std::move(spec)), inputs_{JoinInput(spec_.join, kLeftSide), JoinInput(spec_.join, kRightSide)}, output_(spec_.join) {}
+
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    output_.open(context);
+    for (const std::uint32_t side : {kLeftSide, kRightSide})
+      waiting_[side] = &RowLog::declare(context.state(), spec_.join.state_of(side) + ", waiting");
+    versions_ = &RowTable::declare(context.state(), spec_.join.state_of(kRightSide),
+                                   {.forgetting = [this](const RowTable&, Slot slot) { forget_end(slot); },
+                                    .restored = [this](const RowTable&, Slot slot) { prolong(slot); }});
+  }
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    for (RowLog* log : waiting_) log->catch_up();
+  }
+
+  void process(BatchPtr batch, std::uint32_t side) override {
+    const RowBatch& in = rows_of(*batch);
+    JoinInput& input = inputs_[side];
+    input.assign(in);
+    for (std::size_t row = 0; row < in.size(); ++row) {
+      if (side == kRightSide && input.matches_nothing(row)) continue;  // so such a left row finds no version
+      const std::int64_t time = event_time_at(in.column(spec_.times[side]), row);
+      signed_row_.assign(1, static_cast<char>(in.sign(row))).append(input.packed(row));
+      if (time > waiting_[side]->gone_until()) waiting_[side]->add(input.key(row), time, signed_row_);
+      else take(side, input.key(row), time, signed_row_);
+    }
+    emit_taken();
+  }
+
+  Progress on_watermark(EventTime watermark) override {
+    std::size_t room = context().batch_records();
+    for (; room > 0; --room) {
+      const std::optional<Partner> left = waiting_[kLeftSide]->first_unmarked(watermark.ms);
+      const std::optional<Partner> version = waiting_[kRightSide]->first_unmarked(left ? RowLog::row_of(*left).time : watermark.ms);
+      if (!left && !version) break;
+      const std::uint32_t side = version ? kRightSide : kLeftSide;
+      const Partner& next = version ? *version : *left;
+      waiting_[side]->mark(next);
+      take(side, {next.bucket->hash_of(next.number), RowLog::row_of(next).key()}, RowLog::row_of(next).time, next.row);
+    }
+    emit_taken();
+    if (room == 0) return Progress::More;
+    for (RowLog* log : waiting_) log->forget(watermark.ms);
+    return Progress::Done;
+  }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) versions_->erase(slot);
+    if (const auto next = ends_.earliest()) context().wake_at({*next});
+    return Progress::Done;
+  }
+
+ private:
+  /// A left row and its version, as lengths in taken_bytes_.
+  struct Taken {
+    Sign sign;
+    std::size_t left_bytes;
+    std::optional<std::size_t> version_bytes;
+  };
+
+  static constexpr std::size_t kTimeBytes = sizeof(std::int64_t);
+
+  std::int64_t time_of(Slot slot) const {
+    const std::string_view version = versions_->value(slot);
+    if (version.size() <= kTimeBytes) throw Failure("a version in the state of a temporal join is damaged");
+    std::int64_t time = 0;
+    std::memcpy(&time, version.data(), kTimeBytes);
+    return time;
+  }
+
+  void take(std::uint32_t side, const RowKey& key, std::int64_t time, std::string_view signed_row) {
+    if (side == kRightSide) return put_version(key, time, signed_row);
+    Taken& taken = taken_.emplace_back(Taken{static_cast<Sign>(signed_row.front()), signed_row.size() - 1, {}});
+    taken_bytes_.append(signed_row.substr(1));
+    const Slot slot = versions_->find(key);
+    if (slot == kNoSlot || time_of(slot) > time) return;
+    prolong(slot);
+    const std::string_view version = versions_->value(slot).substr(kTimeBytes);
+    if (static_cast<Sign>(version.front()) < 0) return;
+    taken.version_bytes = version.size() - 1;
+    taken_bytes_.append(version.substr(1));
+  }
+
+  void put_version(const RowKey& key, std::int64_t time, std::string_view signed_row) {
+    const auto [slot, is_new] = versions_->find_or_add(key);
+    if (!is_new && time_of(slot) > time) return;
+    const std::span<char> version = versions_->resize(slot, kTimeBytes + signed_row.size());
+    std::memcpy(version.data(), &time, kTimeBytes);
+    std::memcpy(version.data() + kTimeBytes, signed_row.data(), signed_row.size());
+    prolong(slot);
+  }
+
+  /// The ends of lives are not stored, so that joining changes no entry: after a restore each version lives anew.
+  void prolong(Slot slot) {
+    if (!spec_.time_to_live) return;
+    const ProcessingTime end = context().now() + *spec_.time_to_live;
+    ends_.set(slot, end.ms);
+    context().wake_at(end);
+  }
+  void forget_end(Slot slot) {
+    if (spec_.time_to_live) ends_.cancel(slot);
+  }
+
+  void emit_taken() {
+    if (taken_.empty()) return;
+    left_rows_.clear();
+    partners_.clear();
+    const char* next = taken_bytes_.data();
+    for (const Taken& taken : taken_) {
+      const auto probe = static_cast<std::uint32_t>(left_rows_.size());
+      left_rows_.emplace_back(next, taken.left_bytes);
+      if (taken.version_bytes) partners_.push_back({.row = {next + taken.left_bytes, *taken.version_bytes}, .probe = probe});
+      next += taken.left_bytes + taken.version_bytes.value_or(0);
+    }
+    output_.begin(kLeftSide, output_.unpack(kLeftSide, left_rows_), taken_.size());
+    output_.test(partners_);
+    std::span<const Partner> rest = partners_;
+    for (std::uint32_t probe = 0; probe < taken_.size(); ++probe) output_.add_final(probe, taken_[probe].sign, take_partners(rest, probe));
+    output_.flush();
+    taken_.clear();
+    taken_bytes_.clear();
+  }
+
+  TemporalJoinSpec spec_;
+  std::array<JoinInput, 2> inputs_;
+  JoinOutput output_;
+  std::array<RowLog*, 2> waiting_ = {};
+  RowTable* versions_ = nullptr;
+  SlotTimers ends_;
+
+  // Of one call.
+  std::string signed_row_;
+  std::vector<Taken> taken_;
+  std::string taken_bytes_;  // copies, since the next version may replace one before the results are made
+  std::vector<std::string_view> left_rows_;
+  Partners partners_;
+};
+
+}  // namespace
+
+OperatorFactory temporal_join(TemporalJoinSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<TemporalJoin>(spec); };
+}
+
+}  // namespace weir::rows

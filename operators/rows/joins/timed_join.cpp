@@ -1,0 +1,227 @@
+#include <weir/rows/timed_join.hpp>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/join_input.hpp>
+#include <weir/rows/join_output.hpp>
+#include <weir/rows/row_log.hpp>
+
+namespace weir::rows {
+namespace {
+
+std::int64_t moved_by(std::int64_t time, std::int64_t distance) { return (EventTime{time} + Duration(distance)).ms; }
+
+/// A window join is an interval join of length 0, in which a row's time is the last millisecond of its window.
+class TimedJoin final : public ContextOperator {
+ public:
+  /// With a zone, the times are the ends of windows.
+  TimedJoin(IntervalJoinSpec spec, std::optional<TimeZone> window_zone)
+      : spec_(std::move(spec)),
+        window_zone_(std::move(window_zone)),
+        inputs_{JoinInput(spec_.join, kLeftSide), JoinInput(spec_.join, kRightSide)},
+        output_(spec_.join) {}
+
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    output_.open(context);
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) logs_[side] = &RowLog::declare(context.state(), spec_.join.state_of(side));
+    if (window_zone_ && context.metrics() != nullptr) context.metrics()->mark_late(kLatePort);
+    if (!spec_.times) wake_for_next();
+  }
+  bool opens_ahead() const override { return true; }
+  void catch_up() override {
+    for (RowLog* log : logs_) log->catch_up();
+    if (!spec_.times) wake_for_next();
+  }
+
+  void process(BatchPtr batch, std::uint32_t side) override {
+    const RowBatch& in = rows_of(*batch);
+    if (!spec_.times) clock_ = std::max(clock_, context().now().ms);
+    inputs_[side].assign(in);
+    output_.begin(side, in.columns, in.size());
+    std::size_t row = 0;
+    for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == 0 || !context().output_full());) {
+      row = find_partners(in, side, row);
+      seen += partners_.size();
+      output_.test(partners_);
+      std::span<const Partner> rest = partners_;
+      for (const Probe& probe : probes_) join(side, probe, take_partners(rest, probe.row));
+    }
+    output_.flush();
+    if (!spec_.times) wake_for_next();
+    if (row < in.size()) context().postpone(std::move(batch), row, side);
+  }
+
+  bool makes_watermarks() const override { return delay_ms() > 0; }
+  void on_idle() override { context().emit_idle(); }
+
+  Progress on_watermark(EventTime time) override {
+    if (spec_.times && time != EventTime::min() && expire(time.ms) == Progress::More) return Progress::More;
+    if (makes_watermarks()) context().emit_watermark(time == EventTime::max() ? time : time - Duration(delay_ms()));
+    return Progress::Done;
+  }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    clock_ = std::max(clock_, now.ms);
+    if (expire(clock_) == Progress::More) return Progress::More;
+    wake_for_next();
+    return Progress::Done;
+  }
+
+ private:
+  struct Probe {
+    std::uint32_t row;
+    std::int64_t time;
+  };
+
+  static constexpr std::uint32_t kLatePort = 1;  // only for counting
+
+  JoinType type() const { return spec_.join.type; }
+  std::int64_t delay_ms() const { return spec_.times ? std::max(spec_.wait_ms(kLeftSide), spec_.wait_ms(kRightSide)) : 0; }
+  /// Whether a side's rows give a result when they go without having had a partner.
+  bool tells_of_lone_rows(std::uint32_t side) const { return counts_partners(type(), side) && type() != JoinType::Semi; }
+
+  /// Returns the row behind those that it has put into probes_ and partners_.
+  std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
+    const JoinInput& input = inputs_[side];
+    RowLog& other = *logs_[1 - side];
+    const auto keys = input.keys_ahead(first);
+    other.prepare(keys);
+    probes_.clear();
+    partners_.clear();
+    std::size_t late = 0;
+    auto row = static_cast<std::uint32_t>(first);
+    for (; row < first + keys.size() && partners_.size() < kPartnersPerStep; ++row) {
+      const std::int64_t time = time_of(in, side, row);
+      if (window_zone_ && time <= context().watermark().ms) {
+        ++late;
+        continue;
+      }
+      if (!input.matches_nothing(row)) {
+        if (side == kRightSide && !makes_pairs(type()) && !keep_unless_known(row, time)) continue;
+        other.find(input.key(row), {moved_by(time, -spec_.wait_ms(1 - side)), moved_by(time, spec_.wait_ms(side))}, row, partners_);
+      }
+      probes_.push_back({row, time});
+    }
+    if (late > 0 && context().metrics() != nullptr) context().metrics()->drop_late(kLatePort, late);
+    return row;
+  }
+
+  std::int64_t time_of(const RowBatch& in, std::uint32_t side, std::uint32_t row) {
+    if (!spec_.times) return clock_;
+    const std::int64_t time = event_time_at(in.column((*spec_.times)[side]), row);
+    if (!window_zone_) return time;
+    if (time != last_window_.first) last_window_ = {time, window_zone_->to_later_instant(time - 1)};
+    return last_window_.second;
+  }
+
+  /// Of a join that makes no pairs: where the key alone decides, a second right row of a key changes nothing.
+  bool keep_unless_known(std::uint32_t row, std::int64_t time) {
+    JoinInput& input = inputs_[kRightSide];
+    RowLog& log = *logs_[kRightSide];
+    if (spec_.join.condition.is_true()) {
+      known_.clear();
+      log.prepare({});
+      log.find(input.key(row), {}, row, known_);
+      if (!known_.empty()) return false;
+    }
+    log.add(input.key(row), time, input.packed(row));
+    return true;
+  }
+
+  void join(std::uint32_t side, const Probe& probe, std::span<const Partner> partners) {
+    using enum JoinOutput::Partnered;
+    RowLog& other = *logs_[1 - side];
+    if (makes_pairs(type())) {
+      for (const Partner& partner : partners) {
+        if (preserves(type(), 1 - side)) other.mark(partner);
+        output_.add(probe.row, partner.row, 1);
+      }
+    } else if (side == kRightSide) {
+      for (const Partner& partner : partners) {
+        if (other.mark(partner)) output_.add_left(kNoRow, partner.row, 1, Yes);
+      }
+      return;
+    } else if (!partners.empty()) {
+      return output_.add_left(probe.row, {}, 1, Yes);
+    }
+
+    JoinInput& input = inputs_[side];
+    RowLog& log = *logs_[side];
+    if (!input.matches_nothing(probe.row) && probe.time > log.gone_until()) {
+      const Partner kept = log.add(input.key(probe.row), probe.time, input.packed(probe.row));
+      if (!partners.empty() && preserves(type(), side)) log.mark(kept);
+    } else if (partners.empty() && tells_of_lone_rows(side)) {
+      add_lone(probe.row, {});
+    }
+  }
+
+  void add_lone(std::uint32_t probe, std::string_view stored) {
+    if (makes_pairs(type())) output_.add(probe, stored, 1);
+    else output_.add_left(probe, stored, 1, JoinOutput::Partnered::No);
+  }
+
+  /// The time of the last rows that get no partner once time is at `now`. Like Flink's, an interval join waits a millisecond longer.
+  std::int64_t last_passed(std::uint32_t side, std::int64_t now) const {
+    return now == kLatestTime || window_zone_ ? now : moved_by(now, -spec_.wait_ms(side) - 1);
+  }
+
+  Progress expire(std::int64_t now) {
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      const std::int64_t until = last_passed(side, now);
+      if (tells_of_lone_rows(side) && emit_lone_rows(side, until) == Progress::More) return Progress::More;
+      logs_[side]->forget(until);
+    }
+    return Progress::Done;
+  }
+
+  Progress emit_lone_rows(std::uint32_t side, std::int64_t until) {
+    output_.begin_with_stored(side);
+    std::size_t room = context().batch_records();
+    for (; room > 0; --room) {
+      const std::optional<Partner> lone = logs_[side]->first_unmarked(until);
+      if (!lone) break;
+      logs_[side]->mark(*lone);
+      add_lone(kNoRow, lone->row);
+    }
+    output_.flush();
+    return room == 0 ? Progress::More : Progress::Done;
+  }
+
+  /// By the clock: when a lone row may be due, and now and then while memory is held.
+  void wake_for_next() {
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      if (logs_[side]->empty()) continue;
+      context().wake_at(context().now() + 1s);
+      const std::int64_t first = std::max(logs_[side]->unmarked_from(), logs_[side]->gone_until() + 1);
+      if (tells_of_lone_rows(side) && first != kLatestTime) context().wake_at({moved_by(first, spec_.wait_ms(side) + 1)});
+    }
+  }
+
+  IntervalJoinSpec spec_;
+  std::optional<TimeZone> window_zone_;
+  std::array<JoinInput, 2> inputs_;
+  std::array<RowLog*, 2> logs_ = {};
+  JoinOutput output_;
+  std::int64_t clock_ = kEarliestTime;                                   // never goes back
+  std::pair<std::int64_t, std::int64_t> last_window_ = {kEarliestTime, 0};  // its end, and its last instant
+
+  std::vector<Probe> probes_;
+  Partners partners_;
+  Partners known_;
+};
+
+}  // namespace
+
+OperatorFactory interval_join(IntervalJoinSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<TimedJoin>(spec, std::nullopt); };
+}
+
+OperatorFactory window_join(WindowJoinSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<TimedJoin>(IntervalJoinSpec{spec.join, spec.ends}, spec.zone); };
+}
+
+}  // namespace weir::rows
