@@ -113,7 +113,8 @@ Vectors JoinOutput::unpack(const Side& side, std::size_t columns, std::span<std:
   values.reserve(columns);
   for (std::size_t i = 0; i < columns; ++i) values.emplace_back(side.fields[side.kept[i]].type);
   unpack_rows(repeat ? std::span(different_) : rows, values);
-  for (std::size_t i = 0; i < columns; ++i) unpacked[side.kept[i]] = repeat ? gather(values[i], among_different_) : share(std::move(values[i]));
+  for (std::size_t i = 0; i < columns; ++i)
+    unpacked[side.kept[i]] = repeat ? gather(values[i], among_different_) : share(std::move(values[i]));
   return unpacked;
 }
 

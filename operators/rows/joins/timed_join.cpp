@@ -206,7 +206,7 @@ class TimedJoin final : public ContextOperator {
   std::array<JoinInput, 2> inputs_;
   std::array<RowLog*, 2> logs_ = {};
   JoinOutput output_;
-  std::int64_t clock_ = kEarliestTime;                                   // never goes back
+  std::int64_t clock_ = kEarliestTime;                                      // never goes back
   std::pair<std::int64_t, std::int64_t> last_window_ = {kEarliestTime, 0};  // its end, and its last instant
 
   std::vector<Probe> probes_;

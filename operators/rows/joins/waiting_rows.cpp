@@ -20,7 +20,8 @@ void WaitingRows::catch_up() {
   std::vector<Sign> signs;
   for (const auto& [group, stored_layout, sign, row] : *items_) {
     if (!ownership_.range.contains(group)) continue;
-    if (stored_layout != layout) throw PermanentFailure("rows wait for a lookup whose columns have changed; let the old job join them first");
+    if (stored_layout != layout)
+      throw PermanentFailure("rows wait for a lookup whose columns have changed; let the old job join them first");
     rows.emplace_back(row);
     signs.push_back(sign);
   }

@@ -1,0 +1,180 @@
+#include <weir/sql/join.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/simplify.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/join_operators.hpp>
+#include <weir/sql/join_text.hpp>
+
+namespace weir::sql {
+namespace {
+
+using Reading = JoinClause::Reading;
+
+Relations inputs_of_join(const JoinClause& clause) {
+  if (clause.reading == Reading::Lookup) return {clause.sides[kLeftSide]};
+  return {clause.sides[kLeftSide], clause.sides[kRightSide]};
+}
+
+Facts facts_of_results(Facts all, const ColumnList& results) {
+  Attributes columns;
+  for (const std::uint32_t column : results) columns.push_back(all.columns[column]);
+  all.unique_keys = surviving_keys(all.unique_keys, places_among(results, all.columns.size()));
+  all.columns = std::move(columns);
+  return all;
+}
+
+RelationPtr make_join(JoinClause clause, ColumnList results) {
+  JoinPlan plan = plan_join(clause);
+  return std::make_shared<Join>(std::move(clause), std::move(plan), std::move(results));
+}
+
+/// Whether the rows of a side that fail a conjunct of the condition can be left out before the join.
+bool may_filter_first(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
+  if (rows::counts_partners(clause.type, side) && clause.type != JoinType::Semi) return false;
+  if (side == kRightSide && clause.reading == Reading::Versions) return false;  // an older version would hold in its place
+  // The other side's rows go when they find their key here. Without the row that has it they would wait for ever.
+  return !plan.retention[1 - side].other_key_is_unique || plan.retention[side].other_key_is_unique || plan.keys.empty();
+}
+
+/// Moves the conjuncts that look at one side to that side.
+JoinClause with_filters_first(JoinClause clause) {
+  clause.condition = rows::simplify_condition(clause.condition);
+  const JoinPlan plan = plan_join(clause);
+  std::array<Expressions, 2> filters;
+  Expressions staying;
+  for (const Expression& conjunct : rows::conjuncts_of(clause.condition)) {
+    const std::optional<std::uint32_t> side = clause.side_of(conjunct);
+    if (side && conjunct.is_deterministic() && may_filter_first(clause, plan, *side))
+      filters[*side].push_back(clause.within(*side, conjunct));
+    else staying.push_back(conjunct);
+  }
+  clause.condition = rows::all_of(std::move(staying));
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (!filters[side].empty()) clause.sides[side] = filtered(clause.sides[side], rows::all_of(std::move(filters[side])), clause.place);
+  }
+  return clause;
+}
+
+/// The type that gives the same rows below a filter.
+JoinType type_below(const JoinClause& clause, const Expression& filter) {
+  if (!rows::makes_pairs(clause.type) || clause.single_partner) return clause.type;
+  const std::uint32_t first_right = clause.first_column(kRightSide);
+  const bool left = rows::preserves(clause.type, kLeftSide) && !rows::rejects_nulls(filter, first_right, clause.width());
+  const bool right = rows::preserves(clause.type, kRightSide) && !rows::rejects_nulls(filter, 0, first_right);
+  if (left) return right ? JoinType::Full : JoinType::Left;
+  return right ? JoinType::Right : JoinType::Inner;
+}
+
+/// A copy of a lookup's table that gives the wanted columns.
+Rebuilt pruned_table(const Relation& table, const ColumnList& wanted) {
+  std::vector<Rebuilt> inputs;
+  if (!table.inputs().empty()) inputs.push_back(pruned_table(table.input(), as_set(table.needs(wanted).front())));
+  return table.rebuilt(wanted, inputs);
+}
+
+std::string identity_of_table(const Relation& table) {
+  return table.identity() + (table.inputs().empty() ? "" : " of " + identity_of_table(table.input()));
+}
+
+}  // namespace
+
+RelationPtr joined(JoinClause clause) {
+  const std::size_t left = clause.side(kLeftSide).width();
+  const std::size_t width = rows::makes_pairs(clause.type) ? clause.width() : left + (clause.type == JoinType::Mark ? 1 : 0);
+  return make_join(with_filters_first(std::move(clause)), first_columns(width));
+}
+
+Join::Join(JoinClause clause, JoinPlan plan, ColumnList results)
+    : Relation(inputs_of_join(clause), facts_of_results(join_facts(clause, plan), results), clause.place),
+      clause_(std::move(clause)),
+      plan_(std::move(plan)),
+      results_(std::move(results)) {}
+
+std::string Join::identity() const {
+  std::string text = "join " + std::to_string(static_cast<int>(clause_.type)) + " " + rows::identity_of(clause_.condition) + " " +
+                     identity_of(results_) + " " + clause_.zone.name() + (clause_.single_partner ? " single" : "");
+  for (const auto& life : clause_.time_to_live) text += " " + std::to_string(life.value_or(Duration(0)).count());
+  if (clause_.reading == Reading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
+  if (clause_.reading == Reading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
+  return text;
+}
+
+std::array<ColumnList, 2> Join::needs_of_sides(const ColumnList& wanted) const {
+  const std::uint32_t first_right = clause_.first_column(kRightSide);
+  ColumnList needed = renumbered(wanted, results_);
+  if (clause_.type == JoinType::Mark) std::erase(needed, first_right);
+  add_columns(needed, clause_.condition);
+  std::array<ColumnList, 2> sides;
+  for (const std::uint32_t column : needed) {
+    if (column < first_right) sides[kLeftSide].push_back(column);
+    else sides[kRightSide].push_back(column - first_right);
+  }
+  if (clause_.reading == Reading::Versions) {
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) sides[side].push_back(clause_.times[side]);
+    sides[kRightSide].insert(sides[kRightSide].end(), clause_.version_key.begin(), clause_.version_key.end());
+  }
+  return sides;
+}
+
+std::vector<ColumnList> Join::needs(const ColumnList& wanted) const {
+  const std::array<ColumnList, 2> sides = needs_of_sides(wanted);
+  return {sides.begin(), sides.begin() + std::ssize(inputs())};
+}
+
+Rebuilt Join::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
+  const Rebuilt& left = inputs.front();
+  const bool looks_up = clause_.reading == Reading::Lookup;
+  const Rebuilt right = looks_up ? pruned_table(clause_.side(kRightSide), as_set(needs_of_sides(wanted)[kRightSide])) : inputs.back();
+  JoinClause clause = clause_;
+  clause.sides = {left.relation, right.relation};
+  ColumnList places = left.places;
+  for (const std::uint32_t place : right.places) places.push_back(place == kNoColumn ? place : place + clause.first_column(kRightSide));
+  clause.condition = rows::renumber(clause.condition, places);
+  if (clause.reading == Reading::Versions) {
+    clause.times = {left.places[clause.times[kLeftSide]], right.places[clause.times[kRightSide]]};
+    clause.version_key = renumbered(clause.version_key, right.places);
+  }
+  if (clause.type == JoinType::Mark) {
+    places = left.places;
+    places.push_back(clause.first_column(kRightSide));
+  }
+  ColumnList results = renumbered(renumbered(wanted, results_), places);
+  return {make_join(std::move(clause), std::move(results)), places_among(wanted, width())};
+}
+
+std::optional<Absorbed> Join::absorb(const Expressions& conjuncts) const {
+  Expressions over_sides;
+  for (const Expression& conjunct : conjuncts) over_sides.push_back(rows::renumber(conjunct, results_));
+  JoinClause clause = clause_;
+  clause.type = type_below(clause_, rows::all_of(over_sides));
+
+  Expressions condition = rows::conjuncts_of(clause.condition);
+  std::array<Expressions, 2> filters;
+  Expressions rest;
+  for (std::size_t i = 0; i < conjuncts.size(); ++i) {
+    const std::optional<std::uint32_t> side = clause.side_of(over_sides[i]);
+    const bool is_mark = clause.type == JoinType::Mark && side != kLeftSide;
+    if (clause.type == JoinType::Inner) condition.push_back(over_sides[i]);
+    else if (side && !is_mark && !rows::preserves(clause.type, 1 - *side)) filters[*side].push_back(clause.within(*side, over_sides[i]));
+    else rest.push_back(conjuncts[i]);
+  }
+  if (rest.size() == conjuncts.size() && clause.type == clause_.type) return std::nullopt;
+  clause.condition = rows::all_of(std::move(condition));
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (!filters[side].empty()) clause.sides[side] = filtered(clause.sides[side], rows::all_of(std::move(filters[side])), place());
+  }
+  return Absorbed{make_join(with_filters_first(std::move(clause)), results_), std::move(rest)};
+}
+
+Description Join::describe() const { return describe_join(clause_, plan_); }
+
+RowStream Join::build(GraphBuilder& builder) const {
+  ColumnList results = results_;
+  if (clause_.type == JoinType::Mark) std::ranges::replace(results, clause_.first_column(kRightSide), clause_.width());
+  return add_join(builder, {clause_, plan_, std::move(results), row_type()});
+}
+
+}  // namespace weir::sql

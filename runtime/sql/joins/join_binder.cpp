@@ -1,0 +1,216 @@
+#include <algorithm>
+
+#include <weir/rows/calls.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/join.hpp>
+#include <weir/sql/join_operators.hpp>
+#include <weir/sql/subquery_join.hpp>
+
+namespace weir::sql {
+namespace {
+
+JoinType type_of_join(syntax::JoinKind kind) {
+  switch (kind) {
+    case syntax::JoinKind::Left: return JoinType::Left;
+    case syntax::JoinKind::Right: return JoinType::Right;
+    case syntax::JoinKind::Full: return JoinType::Full;
+    default: return JoinType::Inner;
+  }
+}
+
+/// By which a hint calls a side.
+std::string hinted_name_of(const syntax::From& side) {
+  return side.alias.text.empty() && side.kind == syntax::From::Kind::Table ? side.path.back().text : side.alias.text;
+}
+
+/// Binds a From of the kind Join.
+class JoinBinder {
+ public:
+  JoinBinder(QueryBinder& binder, const syntax::From& from, const Block* outer)
+      : binder_(binder), from_(from), right_from_(from.inputs[1]), outer_(outer), left_(binder.bind_from(from.inputs[0], outer)) {}
+
+  Block bind() {
+    if (right_from_.kind == syntax::From::Kind::Subquery && right_from_.lateral) return bind_lateral();
+    const Block right = right_from_.as_of ? binder_.bind_table(right_from_, outer_) : binder_.bind_from(right_from_, outer_);
+    JoinClause clause = all_pairs_with(right.relation);
+    if (right_from_.as_of) bind_as_of(clause);
+
+    Block block = block_of(joined(clause), right.scope);
+    const RelationPtr all_pairs = block.relation;
+    clause.condition = bind_join_condition(block, right.scope);
+    clause.type = type_of_join(from_.join);
+    if (block.relation == all_pairs) {
+      block = block_of(joined(std::move(clause)), right.scope);
+    } else {
+      refuse_subquery_in_outer_join();
+      block.relation = filtered(block.relation, clause.condition, from_.place);
+    }
+    merge_common_columns(block.scope, right.scope);
+    return block;
+  }
+
+ private:
+  /// A column that both sides have: its numbers in their scopes.
+  using Common = std::array<std::size_t, 2>;
+
+  JoinClause all_pairs_with(RelationPtr right) const {
+    JoinClause clause = cross_join_of(binder_, left_.relation, std::move(right), from_.place);
+    for (const std::uint32_t side : {kLeftSide, kRightSide})
+      clause.time_to_live[side] = binder_.state_ttl_of(hinted_name_of(from_.inputs[side]));
+    return clause;
+  }
+
+  Block block_of(RelationPtr relation, const Scope& right) const {
+    Scope scope = Scope::joined(left_.scope, right, left_.relation->width(), relation->columns(), from_.place);
+    return {std::move(relation), std::move(scope), outer_};
+  }
+
+  void refuse_subquery_in_outer_join() const {
+    if (type_of_join(from_.join) != JoinType::Inner)
+      throw SqlError(from_.on->place,
+                     "Weir has no subqueries in the ON of an outer join; filter or extend that side in a subquery of its own");
+  }
+  void require_inner_or_left(const std::string& what) const {
+    if (rows::preserves(type_of_join(from_.join), kRightSide)) throw SqlError(from_.place, what + " needs an inner or a left join");
+  }
+
+  std::vector<Common> common_columns(const Scope& right) const {
+    std::vector<syntax::Name> names = from_.using_columns;
+    for (const NamedColumn* column : from_.natural ? left_.scope.star({}) : std::vector<const NamedColumn*>()) {
+      const auto is_namesake = [&](const NamedColumn& other) { return !other.needs_table && other.name == column->name; };
+      if (std::ranges::any_of(right.columns, is_namesake)) names.push_back({column->name, from_.place});
+    }
+    std::vector<Common> common;
+    for (const syntax::Name& name : names) {
+      const auto number_in = [&](const Scope& scope) {
+        const std::optional<Scope::Found> found = scope.find({name});
+        if (!found) scope.fail_unknown({name});
+        return static_cast<std::size_t>(found->column - scope.columns.data());
+      };
+      const Common column{number_in(left_.scope), left_.scope.columns.size() + number_in(right)};
+      if (std::ranges::count(common, column) > 0) throw SqlError(name.place, "USING names '" + name.text + "' twice");
+      common.push_back(column);
+    }
+    return common;
+  }
+
+  Expression bind_join_condition(Block& block, const Scope& right) {
+    if (from_.on) return binder_.bind_condition(*from_.on, block, "ON");
+    Expressions equalities;
+    for (const auto& [a, b] : common_columns(right))
+      equalities.push_back(bind_call("=", {block.scope.columns[a].value, block.scope.columns[b].value}, from_.place, binder_.context()));
+    return rows::all_of(std::move(equalities));
+  }
+
+  /// The columns of USING come first and once, with the value of the side that has one.
+  void merge_common_columns(Scope& scope, const Scope& right) const {
+    std::vector<NamedColumn> merged;
+    for (const auto& [a, b] : common_columns(right)) {
+      NamedColumn& of_left = scope.columns[a];
+      NamedColumn& of_right = scope.columns[b];
+      Expression value = bind_call("COALESCE", {of_left.value, of_right.value}, from_.place, binder_.context());
+      if (from_.join != syntax::JoinKind::Full)
+        value = rows::cast_to(from_.join == syntax::JoinKind::Right ? of_right.value : of_left.value, value.type(), binder_.session());
+      merged.push_back({{}, of_left.name, std::move(value)});
+      of_left.needs_table = of_right.needs_table = true;
+    }
+    scope.columns.insert(scope.columns.begin(), merged.begin(), merged.end());
+  }
+
+  void bind_as_of(JoinClause& clause) {
+    require_inner_or_left("FOR SYSTEM_TIME AS OF");
+    Block stream = left_;
+    const Expression time = binder_.bind(*right_from_.as_of, stream, "FOR SYSTEM_TIME AS OF");
+    const bool is_column = time.is_column() && stream.relation == left_.relation;
+    const TimeKind kind = is_column ? left_.relation->columns()[time.index()].time : TimeKind::None;
+    if (kind == TimeKind::Processing || time.is_call("PROCTIME")) return bind_lookup(clause);
+    if (kind == TimeKind::None) {
+      throw SqlError(
+          right_from_.as_of->place,
+          "FOR SYSTEM_TIME AS OF needs a time attribute of the left side: a column that has a WATERMARK, or one that is PROCTIME()");
+    }
+    bind_versions(clause, time);
+  }
+
+  void bind_lookup(JoinClause& clause) const {
+    const Scan* scan = scan_of_table(clause.side(kRightSide));
+    const rows::ReadFacts* reading = scan == nullptr ? nullptr : &scan->table().reading;
+    if (reading == nullptr || (!reading->has_lookup && (!reading->bounded || reading->changes != rows::RowChanges::Appends))) {
+      throw SqlError(right_from_.place, "a lookup needs a table that a server answers for, or a bounded one that only appends, and '" +
+                                            syntax::text_of(right_from_.path) +
+                                            "' is neither; join it as of an event time, or without FOR SYSTEM_TIME");
+    }
+    clause.reading = JoinClause::Reading::Lookup;
+  }
+
+  void bind_versions(JoinClause& clause, const Expression& time) const {
+    RelationPtr& table = clause.sides[kRightSide];
+    const std::string name = "'" + syntax::text_of(right_from_.path) + "'";
+    const auto version_time = std::ranges::find(table->columns(), TimeKind::Event, &Attribute::time);
+    if (version_time == table->columns().end())
+      throw SqlError(right_from_.place, name + " has no versions, since it has no event time: give it a WATERMARK");
+    if (table->facts().unique_keys.empty()) {
+      throw SqlError(right_from_.place, name +
+                                            " has no versions, since it has no primary key: declare one, or keep the last row of each key "
+                                            "in a view, by ROW_NUMBER() OVER (PARTITION BY key ORDER BY time DESC) = 1");
+    }
+    if (version_time->type.id != time.type().id) {
+      throw SqlError(right_from_.as_of->place, "this time is a " + rows::to_text(time.type().or_null()) + " and that of " + name + " a " +
+                                                   rows::to_text(version_time->type.or_null()) + "; a temporal join needs the same type");
+    }
+    clause.reading = JoinClause::Reading::Versions;
+    clause.times = {time.index(), static_cast<std::uint32_t>(version_time - table->columns().begin())};
+    clause.version_key = table->facts().unique_keys.front();
+    if (RelationPtr upserts = table->as_upserts(clause.version_key)) table = std::move(upserts);
+  }
+
+  Block bind_lateral() {
+    require_inner_or_left("LATERAL");
+    if (from_.natural || !from_.using_columns.empty()) throw SqlError(from_.place, "Weir has no USING or NATURAL with LATERAL; write ON");
+    const Subquery subquery = binder_.bind_subquery(*right_from_.query, left_);
+    JoinClause clause = all_pairs_with(subquery.relation);
+    clause.condition = subquery.condition;
+    // As in Flink, an aggregate of no rows has a row only in a left join.
+    const bool has_one_row = from_.join == syntax::JoinKind::Left && !subquery.values_of_no_rows.empty() && !subquery.condition.is_true();
+    Expressions values = subquery.values;
+    if (has_one_row) {
+      clause.type = JoinType::Left;
+      values = values_of_left_join(clause, values, subquery.values_of_no_rows);
+    }
+    Block block = lateral_block(joined(clause), values, subquery.names);
+    const RelationPtr all_pairs = block.relation;
+    const Expression on = from_.on ? binder_.bind_condition(*from_.on, block, "ON") : rows::boolean_of(true);
+    if (block.relation != all_pairs) refuse_subquery_in_outer_join();
+    if (from_.join != syntax::JoinKind::Left) {
+      block.relation = filtered(block.relation, on, from_.place);
+      return block;
+    }
+    if (has_one_row) {
+      for (Expression& value : values) value = rows::if_else(on, value, rows::null_of(value.type()), binder_.session());
+      return lateral_block(all_pairs, values, subquery.names);
+    }
+    clause.type = JoinType::Left;
+    clause.condition = rows::all_of({clause.condition, on});
+    values = values_of_left_join(clause, values, {});
+    return lateral_block(joined(std::move(clause)), values, subquery.names);
+  }
+
+  /// The values are over the joined relation already.
+  Block lateral_block(RelationPtr relation, const Expressions& values, const std::vector<std::string>& names) const {
+    Scope scope = Scope::joined(left_.scope, QueryBinder::scope_of(right_from_, values, names), 0, relation->columns(), from_.place);
+    return {std::move(relation), std::move(scope), outer_};
+  }
+
+  QueryBinder& binder_;
+  const syntax::From& from_;
+  const syntax::From& right_from_;
+  const Block* outer_;
+  Block left_;
+};
+
+}  // namespace
+
+Block bind_join(QueryBinder& binder, const syntax::From& from, const Block* outer) { return JoinBinder(binder, from, outer).bind(); }
+
+}  // namespace weir::sql

@@ -1,0 +1,236 @@
+#include <weir/sql/join_operators.hpp>
+
+#include <algorithm>
+
+#include <weir/rows/bounded_lookup.hpp>
+#include <weir/rows/calls.hpp>
+#include <weir/rows/temporal_join.hpp>
+#include <weir/rows/timed_join.hpp>
+#include <weir/rows/type_rules.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/join_text.hpp>
+#include <weir/sql/server_lookup.hpp>
+
+namespace weir::sql {
+namespace {
+
+/// A side as the operator gets it.
+struct BuiltSide {
+  RowStream stream;
+  ColumnList places;  // of the relation's columns
+  rows::KeyColumns key;
+};
+
+/// The columns of a side that the operator reads beside its keys.
+ColumnList read_by_join(const JoinToBuild& join, std::uint32_t side) {
+  ColumnList all = join.results;
+  for (const Expression& conjunct : join.plan.rest) add_columns(all, conjunct);
+  ColumnList columns;
+  for (const std::uint32_t column : all) {
+    if (column - join.clause.first_column(side) < join.clause.side(side).width())
+      columns.push_back(column - join.clause.first_column(side));
+  }
+  const bool has_time = join.plan.way != JoinPlan::Way::Regular && join.plan.way != JoinPlan::Way::Lookup;
+  if (has_time) columns.push_back(join.plan.times[side]);
+  if (const auto& until = join.plan.retention[side].until) columns.push_back(until->column);
+  return columns;
+}
+
+/// Changing rows go by the first unique key, so that its old and new row stay in order.
+ColumnList dealing_of_stream(const Relation& stream) {
+  if (stream.facts().appends()) return {};
+  const std::vector<ColumnList>& keys = stream.facts().unique_keys;
+  return keys.empty() ? first_columns(stream.width()) : keys.front();
+}
+
+BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32_t side) {
+  const Relation& relation = join.clause.side(side);
+  ColumnList columns = read_by_join(join, side);
+  for (const std::uint32_t column : join.plan.key_columns(side)) columns.push_back(column);
+  if (join.plan.way == JoinPlan::Way::Lookup) {
+    for (const std::uint32_t column : dealing_of_stream(relation)) columns.push_back(column);
+  }
+  columns = as_set(std::move(columns));
+
+  BuiltSide built{builder.stream_of(relation), places_among(columns, relation.width()), {}};
+  Expressions values;
+  rows::Fields fields;
+  for (const std::uint32_t column : columns) {
+    values.push_back(relation.column(column));
+    fields.push_back({relation.columns()[column].name, relation.columns()[column].type});
+  }
+  for (const JoinKey& key : join.plan.keys) {
+    const Expression& value = key.values[side];
+    built.key.key.push_back(value.is_column() ? built.places[value.index()] : static_cast<std::uint32_t>(values.size()));
+    if (!key.is_window_bound) built.key.dealt_by.push_back(built.key.key.back());
+    if (value.is_column()) continue;
+    values.push_back(value);
+    fields.push_back({shortened(relation.text_of(value), 60), value.type()});
+  }
+  if (join.plan.way == JoinPlan::Way::Lookup) built.key.dealt_by.clear();
+  else if (built.key.dealt_by.empty()) built.key.dealt_by = built.key.key;
+  if (values.size() != relation.width() || columns.size() != relation.width()) {
+    const auto signs = built.stream.type->has_signs() ? rows::RowType::Signs::Some : rows::RowType::Signs::None;
+    built.stream = builder.add_calc(built.stream, rows::boolean_of(true), values, rows::make_row_type(std::move(fields), signs));
+  }
+  return built;
+}
+
+rows::JoinSpec spec_of_join(const JoinToBuild& join, const std::array<BuiltSide, 2>& sides) {
+  rows::JoinSpec spec{.type = join.clause.type, .sides = {}, .null_matches = {}, .condition = {}, .results = {}, .output = join.output};
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) spec.sides[side] = {sides[side].stream.type, sides[side].key};
+  for (const JoinKey& key : join.plan.keys) spec.null_matches.push_back(key.null_matches);
+  ColumnList places = sides[kLeftSide].places;
+  for (const std::uint32_t place : sides[kRightSide].places) places.push_back(place == kNoColumn ? place : place + spec.width(kLeftSide));
+  places.push_back(spec.width(kLeftSide) + spec.width(kRightSide));
+  spec.condition = rows::renumber(rows::all_of(join.plan.rest), places);
+  spec.results = renumbered(join.results, places);
+  if (join.clause.single_partner) spec.single_partner_at = join.clause.place.where();
+
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    const ColumnList kept = renumbered(spec.kept_columns(side), places_among(sides[side].places, spec.width(side)));
+    spec.sides[side].state = shortened((side == kLeftSide ? "left (" : "right (") + join.clause.side(side).text_of(kept) + ")", 100);
+  }
+  return spec;
+}
+
+/// The results that hold what the sides were dealt by.
+std::vector<ColumnList> dealing_of_results(const rows::JoinSpec& spec) {
+  std::vector<ColumnList> dealt;
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+    if (rows::preserves(spec.type, 1 - side)) continue;
+    ColumnList columns = spec.sides[side].key.dealt_by;
+    for (std::uint32_t& column : columns) column += spec.first_column(side);
+    dealt.push_back(std::move(columns));
+  }
+  return surviving_keys(dealt, places_among(spec.results, spec.width(kLeftSide) + spec.width(kRightSide)));
+}
+
+OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpec& spec, const std::array<BuiltSide, 2>& sides) {
+  const JoinPlan& plan = join.plan;
+  if (plan.way == JoinPlan::Way::Regular) {
+    std::array<rows::Retention, 2> retention = plan.retention;
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      if (auto& until = retention[side].until) until->column = sides[side].places[until->column];
+    }
+    return rows::regular_join({spec, retention});
+  }
+  const std::array times{sides[kLeftSide].places[plan.times[kLeftSide]], sides[kRightSide].places[plan.times[kRightSide]]};
+  const Attribute& left_time = join.clause.side(kLeftSide).columns()[plan.times[kLeftSide]];
+  if (plan.way == JoinPlan::Way::Temporal) return rows::temporal_join({spec, times, join.clause.time_to_live[kRightSide]});
+  if (plan.way == JoinPlan::Way::Window)
+    return rows::window_join({spec, times, left_time.window->shape.local ? join.clause.zone : rows::TimeZone()});
+  return rows::interval_join({spec, left_time.time == TimeKind::Event ? std::optional(times) : std::nullopt, plan.lower_ms, plan.upper_ms});
+}
+
+void check_join(const JoinClause& clause, const JoinPlan& plan) {
+  const bool changes =
+      !clause.side(kLeftSide).facts().appends() || (plan.way == JoinPlan::Way::Regular && !clause.side(kRightSide).facts().appends());
+  if (changes && !clause.condition.is_deterministic()) {
+    throw SqlError(clause.place,
+                   "the condition of this join would have another value when a row is taken back: it has RAND, NOW or the like, "
+                   "and its rows change");
+  }
+  if (plan.way != JoinPlan::Way::Temporal || std::ranges::includes(as_set(plan.key_columns(kRightSide)), as_set(clause.version_key)))
+    return;
+  throw SqlError(clause.place, "the condition of a temporal join needs an equality for each column of the versioned table's primary key (" +
+                                   clause.side(kRightSide).text_of(clause.version_key) + ")");
+}
+
+RowInput stream_of_lookup(const JoinClause& clause, const BuiltSide& left) {
+  const Relation& stream = clause.side(kLeftSide);
+  return stream.facts().appends() ? forwarded(left.stream) : dealt_by(left.stream, renumbered(dealing_of_stream(stream), left.places));
+}
+
+/// The rows of a lookup's table as a filter and results over its Scan.
+rows::CalcSpec calc_of_table(const Relation& table) {
+  const auto* calc = dynamic_cast<const Calc*>(&table);
+  if (calc == nullptr) return {rows::boolean_of(true), table.all_columns(), table.row_type()};
+  const rows::CalcSpec below = calc_of_table(calc->input());
+  rows::CalcSpec spec{rows::all_of({below.condition, rows::substitute(calc->condition(), below.results)}), {}, table.row_type()};
+  for (const Expression& result : calc->results()) spec.results.push_back(rows::substitute(result, below.results));
+  return spec;
+}
+
+/// Asks for each stored column that must equal a value of the stream's row, or a constant. The whole condition is tested afterwards.
+void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookupSpec& spec, rows::LookupPlan& lookup) {
+  const Scan& scan = *scan_of_table(clause.side(kRightSide));
+  const auto ask = [&](const Expression& of_table, const Expression& value) {
+    const bool widened = of_table.is_call("CAST") && of_table.type().is_exact() && of_table.argument(0).type().is_exact() &&
+                         of_table.type().scale >= of_table.argument(0).type().scale;
+    const Expression& column = widened ? of_table.argument(0) : of_table;
+    const rows::FieldPath* path = column.is_column() ? scan.path_of(column.index()) : nullptr;
+    if (path == nullptr || path->size() != 1 || std::ranges::count(lookup.key, path->front()) > 0) return;
+    lookup.key.push_back(path->front());
+    const rows::DataType& type = scan.table().fields[scan.spec().columns[column.index()]].type;
+    spec.questions.push_back(type.is_text() ? value : rows::cast_to(value, type, {clause.zone}));
+  };
+  for (const JoinKey& key : plan.keys) {
+    if (!key.null_matches) ask(rows::substitute(key.values[kRightSide], spec.table.results), key.values[kLeftSide]);
+  }
+  for (const Expression& conjunct : rows::conjuncts_of(spec.table.condition)) {
+    if (!conjunct.is_call("=")) continue;
+    if (conjunct.argument(1).is_constant()) ask(conjunct.argument(0), conjunct.argument(1));
+    else if (conjunct.argument(0).is_constant()) ask(conjunct.argument(1), conjunct.argument(0));
+  }
+}
+
+RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
+  const JoinClause& clause = join.clause;
+  const Relation& stream = clause.side(kLeftSide);
+  const Scan& scan = *scan_of_table(clause.side(kRightSide));
+  const RowInput in = stream_of_lookup(clause, {builder.stream_of(stream), first_columns(stream.width()), {}});
+  ServerLookupSpec spec{.table = calc_of_table(clause.side(kRightSide)), .stream_dealt_by = in.dealt_by};
+  spec.join = {clause.type, {{{in.stream.type, {}}, {spec.table.output, {}}}}, {}, clause.condition, join.results, join.output};
+  rows::LookupPlan lookup;
+  plan_questions(clause, join.plan, spec, lookup);
+  if (lookup.key.empty())
+    throw SqlError(clause.place, "a lookup needs an equality between a column of its table and a value of the stream");
+  for (std::uint32_t column = 0; column < scan.width(); ++column) {
+    if (scan.path_of(column) == nullptr) throw SqlError(clause.place, "a lookup cannot read the computed event time of its table");
+    lookup.columns.push_back(*scan.path_of(column));
+  }
+  try {
+    spec.server = scan.table().table.connected.lookup(lookup);
+  } catch (const rows::TableError& error) {
+    scan.table().table.fail(error, clause.place);
+  }
+  return builder.add({.name = builder.state_name(name_of_join(clause, join.plan)),
+                      .make = server_lookup(std::move(spec)),
+                      .inputs = {in},
+                      .type = join.output,
+                      .starts_task = true});
+}
+
+}  // namespace
+
+const Scan* scan_of_table(const Relation& table) {
+  const Relation* below = &table;
+  while (dynamic_cast<const Calc*>(below) != nullptr) below = &below->input();
+  return dynamic_cast<const Scan*>(below);
+}
+
+bool asks_server(const JoinClause& lookup) { return scan_of_table(lookup.side(kRightSide))->table().reading.has_lookup; }
+
+RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
+  const JoinClause& clause = join.clause;
+  const bool looks_up = join.plan.way == JoinPlan::Way::Lookup;
+  check_join(clause, join.plan);
+  if (looks_up && asks_server(clause)) return add_server_lookup(builder, join);
+
+  const std::array sides{build_side(builder, join, kLeftSide), build_side(builder, join, kRightSide)};
+  const rows::JoinSpec spec = spec_of_join(join, sides);
+  NewOperator made{.name = builder.state_name(name_of_join(clause, join.plan)), .make = {}, .inputs = {}, .type = join.output};
+  if (looks_up) {
+    made.inputs = {stream_of_lookup(clause, sides[kLeftSide]), broadcast(sides[kRightSide].stream)};
+    made.make = rows::bounded_lookup({spec, made.inputs.front().dealt_by});
+    made.starts_task = true;
+  } else {
+    for (const BuiltSide& side : sides) made.inputs.push_back(dealt_by(side.stream, side.key.dealt_by));
+    made.make = operator_of_streams(join, spec, sides);
+    made.dealt_by = dealing_of_results(spec);
+  }
+  return builder.add(std::move(made));
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,91 @@
+#include <weir/sql/join_text.hpp>
+
+#include <array>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/sql/join_operators.hpp>
+
+namespace weir::sql {
+namespace {
+
+std::string text_of_span(std::int64_t ms) {
+  constexpr std::array<std::pair<std::int64_t, const char*>, 4> kUnits{
+      {{86'400'000, " d"}, {3'600'000, " h"}, {60'000, " min"}, {1000, " s"}}};
+  for (const auto& [length, unit] : kUnits) {
+    if (ms % length == 0) return std::to_string(ms / length) + unit;
+  }
+  return std::to_string(ms) + " ms";
+}
+
+std::string text_of_time(const Relation& side, std::uint32_t column, std::int64_t offset_ms) {
+  const std::string& time = side.columns()[column].origin;
+  return offset_ms == 0 ? time : time + (offset_ms > 0 ? " + " + text_of_span(offset_ms) : " - " + text_of_span(-offset_ms));
+}
+
+std::string verb_of_join(const JoinClause& clause, const JoinPlan& plan) {
+  constexpr std::array kTypes{"", "left ", "right ", "full ", "semi ", "anti ", "mark "};
+  constexpr std::array kWays{"", "interval ", "window ", "temporal ", "lookup "};
+  return std::string(kTypes[static_cast<std::size_t>(clause.type)]) + kWays[static_cast<std::size_t>(plan.way)] + "join";
+}
+
+StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
+  const Relation& relation = clause.side(side);
+  const bool each_once = side == kRightSide && !rows::makes_pairs(clause.type);
+  const std::string rows = side == kLeftSide ? "each left row" : each_once ? "each different right row" : "each right row";
+  const std::string until = "until the watermark is at ";
+  if (plan.way == JoinPlan::Way::Interval) {
+    const bool by_clock = relation.columns()[plan.times[side]].time == TimeKind::Processing;
+    const std::int64_t wait_ms = side == kLeftSide ? plan.upper_ms : -plan.lower_ms;
+    return {rows, by_clock ? text_of_life(Duration(std::max<std::int64_t>(wait_ms, 0)))
+                           : "until the watermark is past " + text_of_time(relation, plan.times[side], wait_ms)};
+  }
+  if (plan.way != JoinPlan::Way::Regular) return {rows, until + text_of_time(relation, plan.times[side], 0)};
+  const rows::Retention& retention = plan.retention[side];
+  return {retention.other_key_is_unique ? rows + " that comes before its partner" : rows,
+          retention.until ? until + text_of_time(relation, retention.until->column, retention.until->offset_ms)
+                          : text_of_life(retention.time_to_live)};
+}
+
+}  // namespace
+
+std::string text_of_life(const std::optional<Duration>& time_to_live) {
+  return time_to_live ? "until " + text_of_span(time_to_live->count()) + " after it came" : "";
+}
+
+Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
+  Description description{verb_of_join(clause, plan)};
+  if (plan.way == JoinPlan::Way::Lookup)
+    description.text += " in " + scan_of_table(clause.side(kRightSide))->table().table.connected.spec().name;
+  if (plan.way == JoinPlan::Way::Temporal) description.text += " as of " + clause.side(kLeftSide).columns()[plan.times[kLeftSide]].origin;
+  description.text += clause.condition.is_true() ? " of all rows" : " on " + clause.text_of(clause.condition);
+  if (plan.way == JoinPlan::Way::Lookup) {
+    if (!asks_server(clause)) description.states.push_back({"the whole table", "which is read once"});
+    return description;
+  }
+  for (const std::uint32_t side : {kLeftSide, kRightSide}) description.states.push_back(note_on_side(clause, plan, side));
+  if (plan.way == JoinPlan::Way::Temporal) {
+    const std::string key = clause.side(kRightSide).text_of(plan.key_columns(kRightSide));
+    description.states.push_back({"a version per " + key, text_of_life(clause.time_to_live[kRightSide])});
+  }
+  return description;
+}
+
+std::string name_of_join(const JoinClause& clause, const JoinPlan& plan) {
+  std::string name = verb_of_join(clause, plan);
+  const char* separator = " ";
+  for (const JoinKey& key : plan.keys) {
+    name += std::exchange(separator, ", ") + clause.side(kLeftSide).text_of(key.values[kLeftSide]) + (key.null_matches ? " is " : " = ") +
+            clause.side(kRightSide).text_of(key.values[kRightSide]);
+  }
+  if (plan.way == JoinPlan::Way::Lookup) return name;
+  if (plan.way != JoinPlan::Way::Regular) {
+    name += " by " + clause.side(kLeftSide).text_of(ColumnList{plan.times[kLeftSide]}) + ", " +
+            clause.side(kRightSide).text_of(ColumnList{plan.times[kRightSide]});
+  }
+  // What is stored about a row's partners holds only for the same condition.
+  const bool counts = clause.type != JoinType::Inner && plan.way != JoinPlan::Way::Temporal;
+  return counts && !plan.rest.empty() ? name + " where " + clause.text_of(rows::all_of(plan.rest)) : name;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,84 @@
+// INTERSECT and EXCEPT, with and without ALL. Both inputs are dealt by all their columns.
+#include <array>
+
+#include <weir/rows/set_operation.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/graph_builder.hpp>
+#include <weir/sql/join_text.hpp>
+
+namespace weir::sql {
+namespace {
+
+using rows::SetOperation;
+
+Facts set_facts(const Relations& inputs, SetOperation operation, const Place& place) {
+  const Facts& left = inputs[0]->facts();
+  const Facts& right = inputs[1]->facts();
+  Facts facts{
+      .columns = {}, .why_changes = left.appends() ? right.why_changes : left.why_changes, .bounded = left.bounded && right.bounded};
+  for (const Attribute& column : left.columns) facts.columns.push_back(column.without_time());
+  const bool subtracts = operation == SetOperation::Except || operation == SetOperation::ExceptAll;
+  if (subtracts || !left.appends() || !right.appends()) facts.changes = Changes::Retracts;
+  if (subtracts && facts.why_changes.empty()) facts.why_changes = "EXCEPT, " + place.where();
+  if (operation == SetOperation::Except || operation == SetOperation::Intersect) facts.unique_keys = {first_columns(left.columns.size())};
+  return facts;
+}
+
+class SetRelation final : public Relation {
+ public:
+  struct Spec {
+    SetOperation operation;
+    std::optional<Duration> time_to_live;
+  };
+
+  SetRelation(const Relations& inputs, const Spec& spec, const Place& place)
+      : Relation(inputs, set_facts(inputs, spec.operation, place), place), spec_(spec) {}
+
+  std::string identity() const override { return verb() + " " + text_of_life(spec_.time_to_live); }
+  std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(width()), first_columns(width())}; }
+
+  Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
+    const Relations relations{with_columns(inputs[0].relation, inputs[0].places), with_columns(inputs[1].relation, inputs[1].places)};
+    return {std::make_shared<SetRelation>(relations, spec_, place()), first_columns(width())};
+  }
+
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
+    // What was simplified for columns without NULL may not hold for the right input, and filtering the left one is enough.
+    return {{0, conjunct}};
+  }
+
+  Description describe() const override { return {verb(), {{"each different row", text_of_life(spec_.time_to_live)}}}; }
+
+  RowStream build(GraphBuilder& builder) const override {
+    const ColumnList all = first_columns(width());
+    const rows::RowTypePtr type = row_type();
+    return builder.add({.name = builder.state_name(verb() + " of " + text_of(all)),
+                        .make = rows::set_operation({spec_.operation, {all, all}, type, spec_.time_to_live}),
+                        .inputs = {dealt_by(builder.stream_of(input(0)), all), dealt_by(builder.stream_of(input(1)), all)},
+                        .type = type,
+                        .dealt_by = {all}});
+  }
+
+ private:
+  std::string verb() const {
+    constexpr std::array kVerbs{"intersect", "intersect all", "except", "except all"};
+    return kVerbs[static_cast<std::size_t>(spec_.operation)];
+  }
+
+  Spec spec_;
+};
+
+}  // namespace
+
+RelationPtr bind_except_or_intersect(QueryBinder& binder, const syntax::Query& query, Relations inputs) {
+  const SetOperation distinct = query.kind == syntax::Query::Kind::Except ? SetOperation::Except : SetOperation::Intersect;
+  const SetOperation all = query.kind == syntax::Query::Kind::Except ? SetOperation::ExceptAll : SetOperation::IntersectAll;
+  const SetRelation::Spec spec{query.all ? all : distinct, binder.settings().state_ttl};
+  RelationPtr result = inputs.front();
+  for (std::size_t i = 1; i < inputs.size(); ++i)
+    result = std::make_shared<SetRelation>(Relations{result, std::move(inputs[i])}, spec, query.place);
+  return result;
+}
+
+}  // namespace weir::sql

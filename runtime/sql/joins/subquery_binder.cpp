@@ -1,0 +1,168 @@
+// A subquery in an expression becomes a join with its block. `x IN (q)` and `x < SOME (q)` are TRUE if a row of q makes the comparison
+// TRUE, else NULL if a row makes it NULL, else FALSE: that is two joins, of which the first has the keys and the second few different rows.
+#include <weir/rows/calls.hpp>
+#include <weir/rows/simplify.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/grouped.hpp>
+#include <weir/sql/join.hpp>
+#include <weir/sql/subquery_join.hpp>
+
+namespace weir::sql {
+namespace {
+
+class SubqueryBinder {
+ public:
+  SubqueryBinder(QueryBinder& binder, const syntax::Expr& words, Block& block)
+      : binder_(binder),
+        words_(words),
+        block_(block),
+        operands_(bind_operands()),
+        subquery_(binder.bind_subquery(*words.query, block)),
+        first_inner_(static_cast<std::uint32_t>(block.relation->width())) {
+    if (words.kind == syntax::Expr::Kind::Exists) return;
+    const std::size_t wanted = words.kind == syntax::Expr::Kind::Subquery ? 1 : operands_.size();
+    if (subquery_.values.size() == wanted) return;
+    if (wanted > 1 && subquery_.values.size() == 1 && subquery_.values.front().type().id == rows::TypeId::Row) {
+      operands_ = {bind_call("ROW", operands_, words.place, binder.context())};
+      return;
+    }
+    throw SqlError(words.place, "this subquery must have " + (wanted == 1 ? "one column" : std::to_string(wanted) + " columns") +
+                                    ", and has " + std::to_string(subquery_.values.size()));
+  }
+
+  Expression value() {
+    if (words_.kind == syntax::Expr::Kind::Subquery) return scalar();
+    if (always_exists()) return rows::boolean_of(true);
+    const Expression found = mark(matching());
+    const Test doubt = doubting();
+    if (doubt.condition.is_false()) return found;
+    return rows::any_of({found, rows::all_of({mark(doubt), rows::null_of(found.type())})});
+  }
+
+  void keep_where_true() {
+    if (!always_exists()) join(JoinType::Semi, matching());
+  }
+
+  void keep_where_false() {
+    if (always_exists()) {
+      block_.relation = filtered(block_.relation, rows::boolean_of(false), words_.place);
+      return;
+    }
+    join(JoinType::Anti, matching());
+    if (const Test doubt = doubting(); !doubt.condition.is_false()) join(JoinType::Anti, doubt);
+  }
+
+ private:
+  /// Rows, and a condition that is numbered as the subquery's.
+  struct Test {
+    RelationPtr relation;
+    Expression condition;
+  };
+
+  Expressions bind_operands() {
+    if (words_.arguments.empty()) return {};
+    const syntax::Expr& operand = words_.arguments.front();
+    Expressions operands;
+    for (const syntax::Expr& part : operand.is_call("ROW") ? std::span(operand.arguments) : std::span(&operand, 1))
+      operands.push_back(binder_.bind(part, block_, "the operand of a subquery"));
+    return operands;
+  }
+
+  /// As in Flink, an aggregate of no rows has a row for EXISTS and as a correlated value, but not for IN, and not as any other value.
+  bool always_exists() const { return words_.kind == syntax::Expr::Kind::Exists && !subquery_.values_of_no_rows.empty(); }
+  std::string comparison() const { return words_.kind == syntax::Expr::Kind::SomeQuery ? words_.text : "="; }
+  bool is_inner(const Expression& value) const { return value.has_columns() && rows::columns_of(value).front() >= first_inner_; }
+
+  Expression compared_with(const Expressions& values) const {
+    Expressions comparisons;
+    for (std::size_t i = 0; i < operands_.size(); ++i)
+      comparisons.push_back(bind_call(comparison(), {operands_[i], values[i]}, words_.place, binder_.context()));
+    if (operands_.size() > 1 && comparison() != "=")
+      throw SqlError(words_.place, "Weir has SOME and ALL of several columns only with = and <>");
+    return rows::all_of(std::move(comparisons));
+  }
+
+  Test matching() {
+    const bool ordered = comparison().starts_with('>') || comparison() == "<" || comparison() == "<=";
+    const Expression& value = subquery_.values.front();
+    const Expression compared = compared_with(subquery_.values);
+    if (!ordered || !subquery_.condition.is_true() || !is_inner(value) || value.type().is_nested())
+      return {subquery_.relation, rows::all_of({subquery_.condition, compared})};
+    // The least or the greatest value stands for all, so that not every pair is compared.
+    const auto kind = comparison().starts_with('>') ? rows::AggregateKind::Min : rows::AggregateKind::Max;
+    const BoundAggregate extreme = aggregate_of(kind, {rows::shift_columns(value, -std::int64_t{first_inner_})}, words_.place);
+    const RelationPtr relation = grouped(binder_, subquery_.relation, {{}, {extreme}, words_.place});
+    return {relation, compared_with({rows::shift_columns(relation->column(0), first_inner_)})};
+  }
+
+  /// The rows that make the comparison NULL.
+  Test doubting() const {
+    const Expression compared = compared_with(subquery_.values);
+    if (!compared.type().nullable) return {subquery_.relation, rows::boolean_of(false)};
+    const Expression& value = subquery_.values.front();
+    if (operands_.size() > 1 || !is_inner(value) || value.type().is_nested())
+      return {subquery_.relation, rows::all_of({subquery_.condition, rows::is_null(compared)})};
+    const Expression operand_is_null = rows::is_null(operands_.front());
+    if (!value.type().nullable) return {subquery_.relation, rows::all_of({subquery_.condition, operand_is_null})};
+    // As a column of its own, so that the join keeps two different rows for a key, and not each value.
+    const Extended nulls =
+        extended(subquery_.relation, {rows::is_null(rows::shift_columns(value, -std::int64_t{first_inner_}))}, words_.place);
+    const Expression value_is_null = rows::shift_columns(nulls.relation->column(nulls.columns.front()), first_inner_);
+    return {nulls.relation, rows::all_of({subquery_.condition, rows::any_of({operand_is_null, value_is_null})})};
+  }
+
+  void join(JoinType type, const Test& test) {
+    JoinClause clause = cross_join_of(binder_, block_.relation, test.relation, words_.place);
+    clause.type = type;
+    const std::uint32_t added = clause.first_column(kRightSide) - first_inner_;
+    clause.condition = rows::rewrite(test.condition, [&](const Expression& part) -> std::optional<Expression> {
+      if (!part.is_column() || part.index() < first_inner_) return std::nullopt;
+      return rows::shift_columns(part, added);
+    });
+    block_.relation = joined(std::move(clause));
+  }
+
+  Expression mark(const Test& test) {
+    join(JoinType::Mark, test);
+    return block_.relation->column(static_cast<std::uint32_t>(block_.relation->width() - 1));
+  }
+
+  Expression scalar() {
+    JoinClause clause = cross_join_of(binder_, block_.relation, subquery_.relation, words_.place);
+    clause.type = JoinType::Left;
+    clause.condition = subquery_.condition;
+    const bool is_single =
+        !subquery_.values_of_no_rows.empty() || subquery_.relation->facts().is_unique(plan_join(clause).key_columns(kRightSide));
+    clause.single_partner = !is_single;
+    const bool has_row_for_no_rows = !clause.condition.is_true() || binder_.settings().batch;
+    const Expressions values =
+        values_of_left_join(clause, subquery_.values, has_row_for_no_rows ? subquery_.values_of_no_rows : Expressions());
+    block_.relation = joined(std::move(clause));
+    return values.front();
+  }
+
+  QueryBinder& binder_;
+  const syntax::Expr& words_;
+  Block& block_;
+  Expressions operands_;  // of IN and SOME
+  Subquery subquery_;
+  std::uint32_t first_inner_;  // the number of the subquery's first column in its expressions
+};
+
+}  // namespace
+
+Expression bind_subquery_value(QueryBinder& binder, const syntax::Expr& subquery, Block& block) {
+  return SubqueryBinder(binder, subquery, block).value();
+}
+
+void filter_by_subquery(QueryBinder& binder, const syntax::Expr& conjunct, Block& block) {
+  const syntax::Expr* words = &conjunct;
+  bool negated = false;
+  for (; words->is_call("NOT"); words = &words->arguments.front()) negated = !negated;
+  SubqueryBinder subquery(binder, *words, block);
+  if (negated) subquery.keep_where_false();
+  else subquery.keep_where_true();
+}
+
+}  // namespace weir::sql

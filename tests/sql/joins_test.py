@@ -1,0 +1,140 @@
+"""Joins of more rows than a case has, against loops in Python: with a hot key, rows out of order, buckets that go, and kills in between."""
+
+import bisect
+import os
+import random
+import tempfile
+import unittest
+from collections import Counter, defaultdict, namedtuple
+from datetime import datetime, timedelta
+from pathlib import Path
+
+import written_rows
+from run import Run
+
+Row = namedtuple("Row", "id k v second")
+ROWS = 5000  # of each side, five a second of event time
+WINDOWS = "a.window_start = b.window_start AND a.window_end = b.window_end"
+
+
+def random_rows(chance):
+    """Key 0 is hot. No row is late."""
+    def key():
+        return chance.choices([0, None, chance.randint(1, 400)], [2, 1, 17])[0]
+    return [Row(i, key(), chance.randint(1, 9), i // 5 + chance.randint(0, 20)) for i in range(ROWS)]
+
+
+def pairs(left, right, matches, kind):
+    """The ids of a join's rows, where kind is inner, left, full, semi or anti."""
+    by_key, found, partnered = defaultdict(list), [], set()
+    for b in right:
+        by_key[b.k].append(b)
+    for a in left:
+        partners = [b.id for b in by_key[a.k] if a.k is not None and matches(a, b)]
+        partnered.update(partners)
+        if kind not in ("semi", "anti"):
+            found += [(a.id, b) for b in partners]
+        if kind == "semi" if partners else kind in ("left", "full", "anti"):
+            found.append((a.id, None))
+    return found + [(None, b.id) for b in right if kind == "full" and b.id not in partnered]
+
+
+def versions(left, right):
+    history = defaultdict(list)
+    for b in sorted(right, key=lambda b: b.second):
+        history[b.k].append(b)
+    for a in left:
+        older = bisect.bisect_right([b.second for b in history[a.k]], a.second) if a.k is not None else 0
+        yield a.id, history[a.k][older - 1].id if older else None
+
+
+class Joins(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+        self.chance = random.Random(os.environ.get("WEIR_SEED", "1"))
+        self.left, self.right = random_rows(self.chance), random_rows(self.chance)
+
+    def table(self, name, rows, more=""):
+        start = datetime(2025, 5, 6)
+        lines = (f"{row.id},{'' if row.k is None else row.k},{row.v},{start + timedelta(seconds=row.second)}\n" for row in rows)
+        (self.folder / name).write_text("".join(lines))
+        return (f"CREATE TABLE {name} (id INT, k INT, v INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - INTERVAL '30' SECOND{more}) WITH ("
+                f"'connector' = 'filesystem', 'path' = '{self.folder / name}', 'format' = 'csv', 'csv.null-literal' = '');\n")
+
+    def check(self, queries, form="json", prelude="", right_has=""):
+        """Each query gives two ids, and comes with those that it must give."""
+        text = prelude + self.table("l", self.left) + self.table("r", self.right, right_has)
+        for view, table in ("a", "l"), ("b", "r"):
+            text += f"CREATE VIEW {view} AS SELECT * FROM TUMBLE(TABLE {table}, DESCRIPTOR(ts), INTERVAL '1' MINUTE);\n"
+        wanted = Counter()
+        for number, (query, rows) in enumerate(queries):
+            text += (f"CREATE TABLE q{number} (x INT, y INT) WITH ('connector' = 'filesystem', 'path' = '${{OUT}}/q{number}', "
+                     f"'format' = '{form}');\nINSERT INTO q{number} SELECT {query};\n")
+            wanted.update((f"q{number} ({form})", f'{{"x":{x},"y":{y}}}'.replace("None", "null")) for x, y in rows)
+        (self.folder / "joins.sql").write_text(text)
+        for mode in "straight", "killed":
+            run = Run(self.folder / "joins.sql", self.folder / mode)
+            status, said = run.weir(os.environ["WEIR"], 3) if mode == "straight" else self.killed_and_resumed(run)
+            self.assertEqual(status, 0, said)
+            self.assertFalse(written_rows.difference(wanted, written_rows.rows_in(run.out)), mode)
+
+    def killed_and_resumed(self, run):
+        resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
+        run.script.write_text("SET 'weir.source.rows-per-second' = '2500'; " + run.text)
+        for parallelism in 2, 3, 1, 2:
+            status, said = run.weir(os.environ["WEIR"], parallelism, *resume, seconds=self.chance.uniform(0.3, 0.6))
+            if status is not None:
+                return status, said
+        return run.weir(os.environ["WEIR"], 3, *resume)
+
+    def joined(self, matches, kind):
+        return pairs(self.left, self.right, matches, kind)
+
+    def test_interval_joins_tell_of_each_lone_row_once(self):
+        near = "l.k = r.k AND r.ts BETWEEN l.ts - INTERVAL '5' SECOND AND l.ts + INTERVAL '40' SECOND"
+        self.check([(f"l.id, r.id FROM l FULL JOIN r ON {near} AND l.v > r.v",
+                     self.joined(lambda a, b: -5 <= b.second - a.second <= 40 and a.v > b.v, "full"))])
+
+    def test_window_joins_of_every_kind(self):
+        def together(a, b):
+            return a.second // 60 == b.second // 60
+        self.check([
+            (f"a.id, b.id FROM a FULL JOIN b ON a.k = b.k AND a.v = b.v AND {WINDOWS}",
+             self.joined(lambda a, b: together(a, b) and a.v == b.v, "full")),
+            (f"id, CAST(NULL AS INT) FROM a WHERE k IN (SELECT k FROM b WHERE {WINDOWS})", self.joined(together, "semi")),
+            (f"id, CAST(NULL AS INT) FROM a WHERE NOT EXISTS (SELECT * FROM b WHERE a.k = b.k AND a.v < b.v AND {WINDOWS})",
+             self.joined(lambda a, b: together(a, b) and a.v < b.v, "anti"))])
+
+    def test_regular_joins_take_lone_rows_back(self):
+        self.check([
+            ("l.id, r.id FROM l FULL JOIN r ON l.k = r.k AND l.id BETWEEN r.id - 50 AND r.id + 50",
+             self.joined(lambda a, b: abs(a.id - b.id) <= 50, "full")),
+            ("id, CAST(NULL AS INT) FROM l WHERE NOT EXISTS (SELECT * FROM r WHERE l.k = r.k AND l.v > r.v + 4)",
+             self.joined(lambda a, b: a.v > b.v + 4, "anti"))], "debezium-json")
+
+    def test_a_temporal_join_takes_the_version_of_the_time(self):
+        self.right = [row for row in self.right if row.k is not None]
+        self.check([("l.id, r.id FROM l LEFT JOIN r FOR SYSTEM_TIME AS OF l.ts ON l.k = r.k", versions(self.left, self.right))],
+                   right_has=", PRIMARY KEY (k) NOT ENFORCED")
+
+    def test_a_lookup_sees_the_whole_table_even_if_the_stream_reads_it_too(self):
+        self.right = self.right[:1500]
+        lookup = "s.id, r.id FROM (SELECT *, PROCTIME() AS seen FROM {}) s {} JOIN r FOR SYSTEM_TIME AS OF s.seen ON s.k = r.k AND {}"
+        self.check([
+            (lookup.format("l", "LEFT", "r.v = 1 AND s.id > r.id"), self.joined(lambda a, b: b.v == 1 and a.id > b.id, "left")),
+            (lookup.format("r", "", "s.v = r.v"), pairs(self.right, self.right, lambda a, b: a.v == b.v, "inner"))])
+
+    def test_rules_that_save_state_change_no_row(self):
+        self.right = list({row.k: row for row in self.right[::-1] if row.k is not None}.values())[::-1]
+        self.right.sort(key=lambda row: row.id)
+        self.check([
+            ("l.id, r.id FROM l JOIN r ON l.k = r.k WHERE r.v < 5", self.joined(lambda a, b: b.v < 5, "inner")),
+            ("l.id, r.id FROM l JOIN r ON l.k = r.k AND l.ts <= r.ts + INTERVAL '1' MINUTE",
+             self.joined(lambda a, b: a.second <= b.second + 60, "inner"))],
+            prelude="SET 'late-rows' = 'none';\n", right_has=", PRIMARY KEY (k) NOT ENFORCED")
+
+
+if __name__ == "__main__":
+    unittest.main()
