@@ -105,7 +105,10 @@ Expression QueryBinder::bind_condition(const syntax::Expr& expression, Block& bl
   return sql::bind_condition(expression, scope, context_, clause);
 }
 
-RelationPtr QueryBinder::bind_query(const syntax::Query& query) { return as_relation(bind_any(query, nullptr), {}, query.place); }
+RelationPtr QueryBinder::bind_query(const syntax::Query& query) {
+  const Meanwhile outermost(outermost_, &query);
+  return as_relation(bind_any(query, nullptr), {}, query.place);
+}
 
 Subquery QueryBinder::bind_subquery(const syntax::Query& query, const Block& outer) {
   const auto width = static_cast<std::uint32_t>(outer.relation->width());

@@ -100,6 +100,7 @@ class QueryBinder {
   std::map<std::string, StateTtl> hinted_ttls_;  // by table
   NamedRelations& named_;
   ExpressionContext context_;
+  const syntax::Query* outermost_ = nullptr;
   With* with_ = nullptr;  // the innermost
 };
 

@@ -44,7 +44,8 @@ class SelectBinder {
   void apply(const Expression& condition, const Place& place);
   /// Turns the waiting conjuncts into the block's correlation.
   void settle(const std::string& clause, const Place& place);
-  bool has_order() const { return !query_.order_by.empty() || query_.limit || query_.offset; }
+  /// As in Flink, an ORDER BY without a limit counts only in the outermost query.
+  bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
   /// The list, QUALIFY and ORDER BY.
   std::vector<const syntax::Expr*> late_expressions() const;
   std::vector<syntax::Expr> group_keys() const;

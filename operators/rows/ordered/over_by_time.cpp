@@ -1,0 +1,290 @@
+// "frames":  partition -> OverByTime::Frame
+//
+// Recent rows have only the columns that calls look at. A batch is done in two passes, so that old rows are unpacked a column at a time:
+// the first moves the frames and collects the rows that leave them, and the second computes.
+#include <weir/rows/over_operators.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/rows/frame_sums.hpp>
+#include <weir/rows/packed_emitter.hpp>
+#include <weir/rows/recent_rows.hpp>
+#include <weir/rows/time_ordered_operator.hpp>
+
+namespace weir::rows {
+namespace {
+
+ColumnList columns_looked_back_at(const std::vector<OverCall>& calls) {
+  ColumnList columns;
+  for (const OverCall& call : calls) {
+    if (call.kind == OverCall::Kind::Shift) columns.push_back(call.value);
+    columns.insert(columns.end(), call.aggregate.arguments.begin(), call.aggregate.arguments.end());
+    if (call.aggregate.filter) columns.push_back(*call.aggregate.filter);
+  }
+  std::ranges::sort(columns);
+  columns.erase(std::unique(columns.begin(), columns.end()), columns.end());
+  return columns;
+}
+
+class OverByTime final : public TimeOrderedOperator {
+ public:
+  OverByTime(const OverSpec& spec, std::optional<std::uint32_t> time_column)
+      : TimeOrderedOperator(spec.partitioning, {.column = time_column}),
+        calls_(spec.calls),
+        by_range_(spec.frame.unit == OverFrame::Unit::Range),
+        kept_(columns_looked_back_at(calls_)),
+        sums_(aggregates_among(calls_), partitioning().input->fields(), spec.frame.from ? RowType::Signs::Some : RowType::Signs::None),
+        small_sums_(keeps_no_values(aggregates_among(calls_), RowType::Signs::Some)) {
+    if (spec.frame.from) preceding_ = -*spec.frame.from;
+    for (const std::uint32_t column : kept_) kept_fields_.push_back(partitioning().input->fields()[column]);
+    for (const OverCall& call : calls_) {
+      if (call.kind == OverCall::Kind::Shift) longest_lag_ = std::max(longest_lag_, -call.number);
+      has_aggregates_ = has_aggregates_ || call.kind == OverCall::Kind::Aggregate;
+      has_lag_ = has_lag_ || call.kind == OverCall::Kind::Shift;
+    }
+  }
+
+  void open(OperatorContext& context) override {
+    TimeOrderedOperator::open(context);
+    recent_.open(context.state(), kept_fields_);
+    sums_.open(context.state());
+    const auto forgetting = [this](const RowTable&, Slot slot) {
+      cancel_deadline(slot);
+      sums_.unload(slot);
+    };
+    const auto restored = [this](const RowTable& table, Slot slot) { set_end(slot, head_in<Frame>(table.value(slot))); };
+    frames_ =
+        &RowTable::declare(context.state(), "frames", {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored});
+  }
+
+  void before_snapshot(CheckpointId checkpoint) override {
+    TimeOrderedOperator::before_snapshot(checkpoint);
+    for (const Slot slot : unstored_) {
+      is_unstored_[slot] = false;
+      if (frames_->is_live(slot) && sums_.is_loaded(slot)) store_sums(slot);
+    }
+    unstored_.clear();
+  }
+
+ private:
+  /// Rows are numbered from 0.
+  struct Frame {
+    std::int64_t end = 0;         // of a bounded RANGE: when the partition is forgotten; else when it was written
+    std::int64_t last_time = 0;   // of a row that was sent
+    std::int64_t oldest = 0;      // of the recent rows
+    std::int64_t first = 0;       // of a bounded frame; else of the recent rows that the stored aggregates need
+    std::int64_t next = 0;        // to come
+    std::int64_t large_sums = 0;  // of an unbounded frame: the bytes that are stored, if they are too many to be stored each time
+  };
+
+  bool ends_by_time() const { return by_range_ && preceding_; }
+  Frame& edit_frame(Slot slot) { return head_in<Frame>(frames_->edit(slot)); }
+
+  void set_end(Slot slot, const Frame& frame) {
+    if (ends_by_time()) set_deadline(slot, frame.end);
+    else written(slot, frame.end);
+  }
+
+  /// A partition of a bounded RANGE is kept half a range longer than needed, so that its deadline seldom moves.
+  void keep_for_row_at(Slot slot, std::int64_t time) {
+    Frame& frame = edit_frame(slot);
+    const EventTime needed = EventTime{time} + Duration(preceding_.value_or(0)) + Duration(1);
+    if (ends_by_time() && frame.end >= needed.ms) return;
+    frame.end = ends_by_time() ? (needed + Duration(*preceding_ / 2)).ms : now();
+    set_end(slot, frame);
+  }
+
+  Arrival arrive(const RowKey& partition, std::int64_t time) override {
+    if (!preceding_) return TimeOrderedOperator::arrive(partition, time);
+    if (time <= 0) return Arrival::Late;
+    const Slot slot = frames_->find_or_add(partition, sizeof(Frame)).first;
+    if (time <= head_in<Frame>(frames_->value(slot)).last_time) return Arrival::Late;
+    keep_for_row_at(slot, time);
+    return Arrival::Waits;
+  }
+
+  /// Behind the last of the rows from `first` on that get their results together.
+  std::size_t end_of_peers(const Ordered& rows, std::size_t first) const {
+    std::size_t end = first + 1;
+    while (by_range_ && by_event_time() && end < rows.times.size() && rows.times[end] == rows.times[first]) ++end;
+    return end;
+  }
+
+  void consume(const Ordered& rows) override {
+    const std::size_t size = rows.batch.size();
+    frames_->find_or_add(rows.keys.all(), sizeof(Frame), slots_);
+    packed_.assign(rows.batch.columns_at(kept_), size);
+    leaving_.assign(size, 0);
+    counts_.resize(size);
+    for (std::size_t first = 0, end = 0; first < size; first = end) {
+      end = end_of_peers(rows, first);
+      for (std::size_t row = first; row < end; ++row) move_frame(rows, row);
+      for (std::size_t row = first; row < end; ++row) counts_[row] = head_in<Frame>(frames_->value(slots_[row])).next;
+    }
+    std::vector<Vector> sums = aggregate(rows);
+    Vectors columns = rows.batch.columns;
+    auto sum = sums.begin();
+    for (const OverCall& call : calls_) {
+      if (call.kind == OverCall::Kind::Aggregate) columns.push_back(share(std::move(*sum++)));
+      else columns.push_back(call.kind == OverCall::Kind::Shift ? lagged(rows, call) : counts());
+    }
+    for (const Slot slot : slots_) drop_old_rows(slot);
+    send(std::move(columns), size);
+  }
+
+  void move_frame(const Ordered& rows, std::size_t row) {
+    const Slot slot = slots_[row];
+    const RowKey& partition = rows.keys[row];
+    const std::int64_t time = rows.times[row];
+    if (has_aggregates_) touch_sums(slot);
+    keep_for_row_at(slot, time);
+    Frame& frame = edit_frame(slot);
+    frame.last_time = time;
+    for (; preceding_ && frame.first < frame.next && (by_range_ || frame.next - frame.first > *preceding_); ++frame.first) {
+      const RecentRows::Row old = recent_.at(partition, frame.first);
+      if (by_range_ && time - old.time <= *preceding_) break;
+      old_rows_.push_back(old.bytes);
+      ++leaving_[row];
+    }
+    const bool needed_later = preceding_ || frame.large_sums > 0;
+    if (needed_later || has_lag_) recent_.add(partition, frame.next, {time, packed_[row]});
+    else frame.oldest = frame.next + 1;
+    if (!needed_later) frame.first = frame.next + 1;
+    ++frame.next;
+  }
+
+  /// In the places that the columns have in the input.
+  Vectors unpack_old_rows(std::vector<std::string_view>& rows) const {
+    Vectors kept = unpacked_columns(kept_fields_, rows);
+    Vectors columns(partitioning().input->fields().size());
+    for (std::size_t index = 0; index < kept_.size(); ++index) columns[kept_[index]] = std::move(kept[index]);
+    return columns;
+  }
+
+  std::vector<Vector> aggregate(const Ordered& rows) {
+    std::vector<Vector> results;
+    for (const OverCall& call : calls_) {
+      if (call.kind == OverCall::Kind::Aggregate) results.emplace_back(call.aggregate.type);
+    }
+    const Vectors old = unpack_old_rows(old_rows_);
+    if (results.empty()) return results;
+    Accumulators& functions = sums_.functions();
+    std::size_t left = 0;
+    for (std::size_t first = 0, end = 0; first < slots_.size(); first = end) {
+      end = end_of_peers(rows, first);
+      for (std::size_t row = first; row < end; ++row) {
+        if (leaving_[row] > 0) functions.take_back(sums_.of(slots_[row]), old, left, leaving_[row]);
+        left += leaving_[row];
+        functions.add(sums_.of(slots_[row]), rows.batch.columns, row);
+      }
+      for (std::size_t row = first; row < end; ++row) functions.append_results(sums_.of(slots_[row]), results);
+    }
+    return results;
+  }
+
+  VectorPtr lagged(const Ordered& rows, const OverCall& call) {
+    RowNumbers sources;  // among the fallbacks, and behind those among the earlier rows
+    const auto fallbacks = static_cast<std::uint32_t>(call.fallback ? slots_.size() : 0);
+    for (std::uint32_t row = 0; row < slots_.size(); ++row) {
+      const std::int64_t number = counts_[row] - 1 + call.number;
+      if (number < 0) {
+        sources.push_back(call.fallback ? row : kNoRow);
+        continue;
+      }
+      sources.push_back(fallbacks + static_cast<std::uint32_t>(old_rows_.size()));
+      old_rows_.push_back(recent_.at(rows.keys[row], number).bytes);
+    }
+    const VectorPtr earlier = unpack_old_rows(old_rows_)[call.value];
+    if (!call.fallback) return gather(*earlier, sources);
+    Vector both = rows.batch.column(*call.fallback).copy();
+    both.append(*earlier);
+    return gather(both, sources);
+  }
+
+  VectorPtr counts() const {
+    Vector counts(Storage::Int64, counts_.size());
+    std::ranges::copy(counts_, counts.edit<std::int64_t>().begin());
+    return share(std::move(counts));
+  }
+
+  void drop_old_rows(Slot slot) {
+    Frame& frame = edit_frame(slot);
+    const std::int64_t needed = std::min(frame.first, frame.next - longest_lag_);
+    if (needed > frame.oldest) recent_.erase(frames_->key(slot), std::exchange(frame.oldest, needed), needed);
+  }
+
+  void load_sums(Slot slot) {
+    const RowKey partition = frames_->key(slot);
+    const Frame& frame = head_in<Frame>(frames_->value(slot));
+    const std::int64_t unseen = sums_.load(slot, partition).value_or(frame.first);
+    if (unseen == frame.next) return;
+    std::vector<std::string_view> rows;
+    for (std::int64_t number = unseen; number < frame.next; ++number) rows.push_back(recent_.at(partition, number).bytes);
+    sums_.functions().add(sums_.of(slot), unpack_old_rows(rows), 0, static_cast<std::size_t>(frame.next - unseen));
+  }
+
+  void touch_sums(Slot slot) {
+    if (!sums_.is_loaded(slot)) load_sums(slot);
+    if (slot >= is_unstored_.size()) is_unstored_.resize(slot + 1);
+    if (is_unstored_[slot]) return;
+    is_unstored_[slot] = true;
+    unstored_.push_back(slot);
+  }
+
+  void store_sums(Slot slot) {
+    constexpr std::int64_t kFewRows = 64;      // of a bounded frame, whose values are stored each time
+    constexpr std::int64_t kFewBytes = 1024;   // the same of an unbounded one
+    constexpr std::int64_t kBytesPerRow = 32;  // that storing may cost for each row that has come since the last time
+    const RowKey partition = frames_->key(slot);
+    Frame& frame = edit_frame(slot);
+    if (preceding_) {
+      if (small_sums_ || frame.next - frame.first <= kFewRows) sums_.store(slot, partition, frame.next);
+      else sums_.erase_stored(partition);
+    } else if ((frame.next - frame.first) * kBytesPerRow >= frame.large_sums) {
+      const auto bytes = static_cast<std::int64_t>(sums_.store(slot, partition, frame.next));
+      frame.large_sums = bytes > kFewBytes ? bytes : 0;
+      frame.first = frame.next;
+      drop_old_rows(slot);
+    }
+  }
+
+  void expire(Slot slot, std::int64_t) override {
+    const Frame& frame = head_in<Frame>(frames_->value(slot));
+    recent_.erase(frames_->key(slot), frame.oldest, frame.next);
+    sums_.erase_stored(frames_->key(slot));
+    sums_.unload(slot);
+    frames_->erase(slot);
+  }
+
+  std::vector<OverCall> calls_;
+  bool by_range_;
+  std::optional<std::int64_t> preceding_;  // empty: unbounded
+  bool has_aggregates_ = false;
+  bool has_lag_ = false;
+  std::int64_t longest_lag_ = 0;
+  ColumnList kept_;
+  Fields kept_fields_;
+
+  RowTable* frames_ = nullptr;
+  RecentRows recent_;
+  FrameSums sums_;
+  bool small_sums_;
+  std::vector<Slot> unstored_;  // partitions whose aggregates have changed since the last checkpoint
+  std::vector<bool> is_unstored_;
+
+  // For each row of the batch.
+  std::vector<Slot> slots_;
+  PackedRows packed_;
+  std::vector<std::size_t> leaving_;  // how many rows leave the frame before it
+  std::vector<std::int64_t> counts_;  // of the rows of its partition so far, with its peers
+  std::vector<std::string_view> old_rows_;
+};
+
+}  // namespace
+
+OperatorFactory over_by_time(OverSpec spec, std::optional<std::uint32_t> time_column) {
+  return [spec = std::move(spec), time_column] { return std::make_unique<OverByTime>(spec, time_column); };
+}
+
+}  // namespace weir::rows

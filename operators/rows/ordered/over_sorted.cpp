@@ -1,0 +1,313 @@
+// Of a row's head, `time` is when it was written and `number` its measure for a RANGE. Its note is the results that were sent for it, packed.
+//
+// After a batch, the stretches of rows that its changes can reach are computed again, and the results that differ are sent.
+#include <weir/rows/over_operators.hpp>
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <utility>
+
+#include <weir/rows/accumulator.hpp>
+#include <weir/rows/over_frames.hpp>
+#include <weir/rows/packed_emitter.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// Of rows from 0, the tile from 1; the first tiles have one row more than the others.
+std::int64_t tile_of(std::int64_t position, std::int64_t rows, std::int64_t tiles) {
+  const std::int64_t small = rows / tiles;
+  const std::int64_t in_large = rows % tiles * (small + 1);
+  return 1 + (position < in_large ? position / (small + 1) : rows % tiles + (position - in_large) / small);
+}
+
+class OverSorted final : public PartitionedOperator {
+ public:
+  OverSorted(const OverSpec& spec, const RowOrder& order)
+      : PartitionedOperator(spec.partitioning),
+        frame_(spec.frame),
+        calls_(spec.calls),
+        aggregates_(aggregates_among(calls_)),
+        functions_(aggregates_, partitioning().input->fields(), frame_.from ? RowType::Signs::Some : RowType::Signs::None),
+        small_sums_(keeps_no_values(aggregates_, RowType::Signs::None)),
+        sliding_(functions_.make()),
+        sorted_(order) {
+    if (frame_.unit == OverFrame::Unit::Range && (frame_.from.value_or(0) != 0 || frame_.to.value_or(0) != 0))
+      measured_ = order.columns.at(0);
+    const Fields& output = partitioning().output->fields();
+    result_fields_.assign(output.end() - static_cast<std::ptrdiff_t>(calls_.size()), output.end());
+  }
+
+  void open(OperatorContext& context) override {
+    PartitionedOperator::open(context);
+    out_.open(context, partitioning().output);
+    sorted_.open(context.state(), partitioning().input->fields(),
+                 {.restored = [this](Slot partition, const SortedPartitions::Head& head) { written(partition, head.time); },
+                  .gone =
+                      [this](Slot partition) {
+                        cancel_expiry(partition);
+                        prefixes_.erase(partition);
+                      }});
+  }
+
+  void process(BatchPtr batch, std::uint32_t input) override {
+    constexpr std::size_t kRowsPerStep = 1 << 20;  // that may have changed, before downstream is asked whether it has room
+    const RowBatch& in = rows_of(*batch);
+    const std::int64_t now = begin_batch();
+    keys_.assign(in, partitioning().key);
+    sorted_.prefetch(keys_.all());
+    std::size_t row = 0;
+    do {
+      for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
+      correct();
+    } while (row < in.size() && !context().output_full());
+    end_batch();
+    if (row < in.size()) context().postpone(std::move(batch), row, input);
+  }
+
+ private:
+  /// Rows of a partition to compute, and those that are unpacked for it.
+  struct Stretch {
+    Slot partition = kNoSlot;
+    Positions computed = {};
+    Positions loaded = {};
+    std::size_t loaded_at = 0;  // where they begin among all that are unpacked
+
+    std::size_t row_of(std::size_t position) const { return loaded_at + position - loaded.first; }
+  };
+  /// The aggregates of a partition's first rows.
+  struct Prefix {
+    std::size_t end = 0;
+    Accumulator sums;
+  };
+
+  void apply(const RowBatch& in, std::size_t row, std::int64_t now) {
+    const Slot partition = sorted_.partition_of(keys_[row]);
+    count_reachable(partition);
+    if (in.sign(row) > 0) {
+      const std::size_t position = sorted_.place_for(partition, in, row, std::numeric_limits<std::size_t>::max());
+      const std::int64_t measure = measured_ ? measure_of(in.column(measured_->column), row, *measured_) : 0;
+      changed_.emplace_back(partition, sorted_.insert(partition, position, in, row, {.time = now, .number = measure}));
+    } else if (const auto position = sorted_.find(partition, in, row)) {
+      const Slot taken = sorted_.take(partition, *position);
+      if (!sorted_.note(taken).empty()) out_.add(-1, sorted_.row_and_note(taken));
+      changed_.emplace_back(partition, taken);
+    }
+    written(partition, now);
+  }
+
+  /// The first partition does not count: a step for each of its changes would send its rows again and again.
+  void count_reachable(Slot partition) {
+    if (partition >= step_of_.size()) step_of_.resize(partition + 1);
+    if (std::exchange(step_of_[partition], step_) != step_ && !changed_.empty()) reachable_ += sorted_.rows(partition).size();
+  }
+
+  void correct() {
+    constexpr std::size_t kRowsAtOnce = 1 << 14;  // that are unpacked, unless one stretch has more
+    std::vector<Stretch> stretches = reached_stretches();
+    for (std::size_t first = 0, end = 0; first < stretches.size(); first = end) {
+      for (; end < stretches.size() && loaded_.size() < kRowsAtOnce; ++end) load(stretches[end]);
+      compute(std::span(stretches).subspan(first, end - first));
+      loaded_.clear();
+    }
+    sorted_.release();
+    out_.flush();
+    ++step_;
+    reachable_ = 0;
+  }
+
+  /// In order within each partition, and apart from each other.
+  std::vector<Stretch> reached_stretches() {
+    std::vector<Stretch> reached;
+    reached.reserve(changed_.size());
+    for (const auto& [partition, row] : changed_) {
+      reached.push_back({partition, OverFrames(sorted_, partition, frame_).reach_of(row, calls_)});
+      if (!frame_.from && !aggregates_.empty()) drop_prefixes_beyond(partition, sorted_.position_of(partition, row));
+    }
+    changed_.clear();
+    std::sort(reached.begin(), reached.end(), [](const Stretch& a, const Stretch& b) {
+      return std::pair(a.partition, a.computed.first) < std::pair(b.partition, b.computed.first);
+    });
+    std::vector<Stretch> merged;
+    for (const Stretch& stretch : reached) {
+      if (!merged.empty() && merged.back().partition == stretch.partition && stretch.computed.first <= merged.back().computed.end) {
+        merged.back().computed.end = std::max(merged.back().computed.end, stretch.computed.end);
+      } else if (stretch.computed.first < stretch.computed.end) {
+        merged.push_back(stretch);
+      }
+    }
+    return merged;
+  }
+
+  void drop_prefixes_beyond(Slot partition, std::size_t end) {
+    const auto found = prefixes_.find(partition);
+    while (found != prefixes_.end() && !found->second.empty() && found->second.back().end > end) found->second.pop_back();
+  }
+
+  void load(Stretch& stretch) {
+    const SlotSequence& rows = sorted_.rows(stretch.partition);
+    const OverFrames frames(sorted_, stretch.partition, frame_);
+    const auto [first, end] = stretch.computed;
+    const auto extend = [&](std::size_t from, std::size_t to) {
+      stretch.loaded = {std::min(stretch.loaded.first, from), std::max(stretch.loaded.end, to)};
+    };
+    stretch.loaded = stretch.computed;
+    for (const OverCall& call : calls_) {
+      if (call.kind == OverCall::Kind::Shift) extend(frames.moved(first, call.number), frames.moved(end, call.number));
+    }
+    if (!aggregates_.empty()) {
+      Positions frame = frames.frame_of(first, rows.at(first));
+      if (!frame_.from) {
+        drop_prefixes_beyond(stretch.partition, frame.end);
+        std::vector<Prefix>& prefixes = prefixes_[stretch.partition];
+        if (prefixes.empty()) prefixes.push_back({0, functions_.make()});
+        frame.first = prefixes.back().end;
+      }
+      extend(frame.first, frames.frame_of(end - 1, rows.at(end - 1)).end);
+    }
+    stretch.loaded_at = loaded_.size();
+    rows.copy(stretch.loaded.first, stretch.loaded.end, loaded_);
+  }
+
+  void compute(std::span<const Stretch> stretches) {
+    for (const Slot row : loaded_) rows_.push_back(sorted_.row(row));
+    const Vectors columns = unpacked_columns(partitioning().input->fields(), rows_);
+    std::vector<Vector> sums;
+    sums.reserve(aggregates_.size());
+    for (const AggregateCall& call : aggregates_) sums.emplace_back(call.type);
+    std::vector<Vector> results = vectors_for(result_fields_);
+    for (const Stretch& stretch : stretches) {
+      if (!sums.empty()) aggregate(stretch, columns, sums);
+      for (std::size_t index = 0; index < calls_.size(); ++index) {
+        if (calls_[index].kind == OverCall::Kind::Shift) shift(stretch, calls_[index], columns, results[index]);
+        else if (calls_[index].kind != OverCall::Kind::Aggregate) rank(stretch, index, results[index]);
+      }
+    }
+    auto sum = sums.begin();
+    for (std::size_t index = 0; index < calls_.size(); ++index) {
+      if (calls_[index].kind == OverCall::Kind::Aggregate) results[index] = std::move(*sum++);
+    }
+    const std::size_t count = results.front().size();
+    packed_.assign(share(std::move(results)), count);
+    send_differences(stretches);
+  }
+
+  void aggregate(const Stretch& stretch, const Vectors& columns, std::vector<Vector>& out) {
+    const OverFrames frames(sorted_, stretch.partition, frame_);
+    std::vector<Prefix>* const prefixes = frame_.from ? nullptr : &prefixes_[stretch.partition];
+    Positions held;
+    functions_.clear(sliding_);
+    for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
+      const Positions frame = frames.frame_of(position, loaded_[stretch.row_of(position)]);
+      if (prefixes != nullptr) {
+        functions_.append_results(extended_prefix(*prefixes, frame.end, stretch, columns), out);
+        continue;
+      }
+      const std::size_t leaving = std::min(frame.first, held.end) - held.first;
+      if (leaving > 0) functions_.take_back(sliding_, columns, stretch.row_of(held.first), leaving);
+      held = {frame.first, std::max(frame.first, held.end)};
+      if (frame.end > held.end) functions_.add(sliding_, columns, stretch.row_of(held.end), frame.end - held.end);
+      held.end = std::max(held.end, frame.end);
+      functions_.append_results(sliding_, out);
+    }
+  }
+
+  /// Leaves copies behind, so that a change near the end of a long partition need not start from its first row.
+  const Accumulator& extended_prefix(std::vector<Prefix>& prefixes, std::size_t end, const Stretch& stretch, const Vectors& columns) {
+    constexpr std::size_t kRowsBetweenCopies = 64;
+    const std::size_t copied = prefixes.size() > 1 ? prefixes[prefixes.size() - 2].end : 0;
+    if (small_sums_ && prefixes.back().end >= copied + kRowsBetweenCopies) {
+      Prefix copy{prefixes.back().end, functions_.make()};
+      functions_.merge(copy.sums, prefixes.back().sums);
+      prefixes.push_back(std::move(copy));
+    }
+    Prefix& last = prefixes.back();
+    if (end > last.end) functions_.add(last.sums, columns, stretch.row_of(last.end), end - last.end);
+    last.end = end;
+    return last.sums;
+  }
+
+  void shift(const Stretch& stretch, const OverCall& call, const Vectors& columns, Vector& out) const {
+    const std::size_t size = sorted_.rows(stretch.partition).size();
+    for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
+      const std::size_t other = position + static_cast<std::size_t>(call.number);  // wraps around before the first
+      if (other < size) out.append(*columns[call.value], stretch.row_of(other), 1);
+      else if (call.fallback) out.append(*columns[*call.fallback], stretch.row_of(position), 1);
+      else out.push_null();
+    }
+  }
+
+  void rank(const Stretch& stretch, std::size_t index, Vector& out) const {
+    const OverCall& call = calls_[index];
+    const OverFrames frames(sorted_, stretch.partition, frame_);
+    const std::size_t size = sorted_.rows(stretch.partition).size();
+    Int128 dense = call.kind == OverCall::Kind::DenseRank ? dense_rank_before(stretch, index) : 0;
+    Positions peers;
+    for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
+      if (position >= peers.end) peers = frames.peers_of(position, loaded_[stretch.row_of(position)]);
+      switch (call.kind) {
+        case OverCall::Kind::RowNumber: out.push_integer(position + 1); break;
+        case OverCall::Kind::Rank: out.push_integer(peers.first + 1); break;
+        case OverCall::Kind::DenseRank: out.push_integer(position == peers.first ? ++dense : dense); break;
+        case OverCall::Kind::PercentRank:
+          out.push(size > 1 ? static_cast<double>(peers.first) / static_cast<double>(size - 1) : 0.0);
+          break;
+        case OverCall::Kind::CumeDist: out.push(static_cast<double>(peers.end) / static_cast<double>(size)); break;
+        default: out.push_integer(tile_of(static_cast<std::int64_t>(position), static_cast<std::int64_t>(size), call.number));
+      }
+    }
+  }
+
+  Int128 dense_rank_before(const Stretch& stretch, std::size_t index) const {
+    if (stretch.computed.first == 0) return 0;
+    std::string_view results = sorted_.note(sorted_.rows(stretch.partition).at(stretch.computed.first - 1));
+    for (std::size_t before = 0; before < index; ++before) take_value(results, result_fields_[before].type);
+    return unpack_integer(results);
+  }
+
+  void send_differences(std::span<const Stretch> stretches) {
+    std::size_t result = 0;
+    for (const Stretch& stretch : stretches) {
+      for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position, ++result) {
+        const Slot row = loaded_[stretch.row_of(position)];
+        if (sorted_.note(row) == packed_[result]) continue;
+        if (!sorted_.note(row).empty()) out_.add(-1, sorted_.row_and_note(row));
+        sorted_.set_note(row, packed_[result]);
+        out_.add(1, sorted_.row_and_note(row));
+      }
+    }
+  }
+
+  void expire(Slot partition, std::int64_t) override { sorted_.take_all(partition); }
+  void expired() override { sorted_.release(); }
+
+  OverFrame frame_;
+  std::optional<SortColumn> measured_;
+  std::vector<OverCall> calls_;
+  Fields result_fields_;
+  std::vector<AggregateCall> aggregates_;
+  Accumulators functions_;
+  bool small_sums_;
+  Accumulator sliding_;
+  std::map<Slot, std::vector<Prefix>> prefixes_;  // by partition, ascending; in memory only
+
+  SortedPartitions sorted_;
+  PackedEmitter out_;
+  RowKeys keys_;
+  std::vector<std::pair<Slot, Slot>> changed_;  // partitions, and their rows that came or went
+  std::uint32_t step_ = 1;
+  std::vector<std::uint32_t> step_of_;  // by partition: the last that changed it
+  std::size_t reachable_ = 0;           // rows of the partitions of this step
+  std::vector<Slot> loaded_;
+  std::vector<std::string_view> rows_;
+  PackedRows packed_;
+};
+
+}  // namespace
+
+OperatorFactory over_sorted(OverSpec spec, RowOrder order) {
+  return [spec = std::move(spec), order = std::move(order)] { return std::make_unique<OverSorted>(spec, order); };
+}
+
+}  // namespace weir::rows

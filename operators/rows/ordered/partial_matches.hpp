@@ -1,0 +1,56 @@
+// The matches under way in one partition, whose rows are numbered from 0. A complete match waits while one that began earlier may still
+// succeed. Values.
+//
+//   stored := oldest next open-count complete-count match*      numbers, packed as integers are
+//   match  := state start-time bound*                           one bound more than there are variables
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <weir/rows/accumulator.hpp>
+#include <weir/rows/pattern_automaton.hpp>
+
+namespace weir::rows {
+
+/// An aggregate of the rows from `first` up to `end`, which a condition has asked for and will probably ask for again with more rows.
+struct RunningAggregate {
+  std::int64_t first = 0;
+  std::int64_t end = 0;
+  Accumulator sums;
+};
+
+struct PartialMatch {
+  PatternAutomaton::State state = PatternAutomaton::kComplete;
+  std::int64_t start_time = 0;
+  std::vector<std::int64_t> bounds;  // the rows of variable i are those from bounds[i] up to bounds[i + 1]
+
+  // Not stored.
+  PatternAutomaton::Variables holding = 0;                 // for the row that is being tried
+  std::vector<std::shared_ptr<RunningAggregate>> running;  // shared with the matches that branched off this one
+
+  std::int64_t start() const { return bounds.front(); }
+};
+
+struct PartialMatches {
+  std::int64_t oldest = 0;  // of the rows that are kept
+  std::int64_t next = 0;
+  std::vector<PartialMatch> open;      // by their starts
+  std::vector<PartialMatch> complete;  // a binary heap by their starts; its order decides among those of one start, as it does in Flink
+
+  void add_complete(PartialMatch match);
+  /// Whether the first of `complete` began no later than any open one.
+  bool has_winner() const { return !complete.empty() && (open.empty() || complete.front().start() <= open.front().start()); }
+  PartialMatch take_winner();
+  void drop_before(std::int64_t start);
+  /// Of the first row that a match has, or else `next`.
+  std::int64_t earliest_start() const;
+
+  void save(std::string& out) const;
+  static PartialMatches load(std::string_view bytes, std::size_t variables);
+};
+
+}  // namespace weir::rows

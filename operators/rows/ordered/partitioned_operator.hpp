@@ -1,0 +1,74 @@
+// What the operators that go by the order of rows have in common: each looks at the rows of a partition, keeps them packed, and forgets a
+// partition when its time to live is over. One thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/row_keys.hpp>
+#include <weir/rows/slot_timers.hpp>
+
+namespace weir::rows {
+
+struct Partitioning {
+  RowTypePtr input;
+  RowTypePtr output;
+  KeyColumns key;
+  std::optional<Duration> time_to_live = {};  // of a partition, from when it was last written
+  std::string stored = {};                    // what the state holds, in words: a checkpoint that says something else is refused
+};
+
+class PartitionedOperator : public ContextOperator {
+ public:
+  bool opens_ahead() const override { return true; }
+  void open(OperatorContext& context) override;
+  Progress on_processing_time(ProcessingTime time) override;
+
+ protected:
+  explicit PartitionedOperator(Partitioning partitioning) : partitioning_(std::move(partitioning)) {}
+
+  const Partitioning& partitioning() const { return partitioning_; }
+
+  /// Call these around the work on a batch. The first expires what is due, and returns the time of the clock.
+  std::int64_t begin_batch();
+  void end_batch();
+
+  /// Starts the time to live anew, if there is one.
+  void written(Slot partition, std::int64_t time) {
+    if (partitioning_.time_to_live) keep_until(partition, (ProcessingTime{time} + *partitioning_.time_to_live).ms);
+  }
+  /// expire() comes at this time of the clock, unless a later one is set.
+  void keep_until(Slot partition, std::int64_t time);
+  void cancel_expiry(Slot partition) { expiry_.cancel(partition); }
+  virtual void expire(Slot partition, std::int64_t time) = 0;
+  /// After any number of calls of expire().
+  virtual void expired() {}
+
+ private:
+  void expire_until(std::int64_t time);
+
+  Partitioning partitioning_;
+  SlotTimers expiry_;
+};
+
+/// The numbers that a value of a RowTable begins with. They are stored as they lie in memory: the least byte first.
+template <class Head>
+const Head& head_in(std::string_view value) {
+  return *reinterpret_cast<const Head*>(value.data());
+}
+template <class Head>
+Head& head_in(std::span<char> value) {
+  return *reinterpret_cast<Head*>(value.data());
+}
+template <class Head>
+std::string_view bytes_of_head(const Head& head) {
+  return {reinterpret_cast<const char*>(&head), sizeof head};
+}
+
+/// RowTable::Options::usual_bytes for entries that have rows of these fields and `more` bytes.
+std::size_t usual_entry_bytes(const Fields& fields, std::size_t more);
+
+}  // namespace weir::rows

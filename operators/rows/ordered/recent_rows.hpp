@@ -1,0 +1,40 @@
+// The last rows of each partition, by their numbers in it: those of a frame, or of the matches under way. Which numbers a partition has is
+// the operator's to know.
+//
+//   "recent":  partition number -> time row      both numbers of 8 bytes
+//
+// One thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include <weir/rows/row_table.hpp>
+
+namespace weir::rows {
+
+class RecentRows {
+ public:
+  struct Row {
+    std::int64_t time = 0;
+    std::string_view bytes;  // valid until the row is erased
+  };
+
+  void open(OperatorState& state, const Fields& fields);
+
+  void add(const RowKey& partition, std::int64_t number, const Row& row);
+  /// A row that is not there is a Bug.
+  Row at(const RowKey& partition, std::int64_t number);
+  /// Those from `first` up to `end`.
+  void erase(const RowKey& partition, std::int64_t first, std::int64_t end);
+
+ private:
+  RowKey key_of(const RowKey& partition, std::int64_t number);
+  Slot slot_of(const RowKey& partition, std::int64_t number);
+
+  RowTable* table_ = nullptr;
+  std::string key_;
+};
+
+}  // namespace weir::rows

@@ -1,0 +1,162 @@
+#include <weir/rows/sorted_partitions.hpp>
+
+#include <algorithm>
+#include <cstring>
+#include <tuple>
+#include <utility>
+
+namespace weir::rows {
+
+void SortedPartitions::open(OperatorState& state, const Fields& fields, Listener listener) {
+  constexpr std::size_t kOfPartition = 16;  // bytes, as of two numbers
+  constexpr std::size_t kOfKey = 32;
+  listener_ = std::move(listener);
+  partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.usual_bytes = kOfPartition});
+  auto table = std::make_unique<RowTable>("rows", state.scope(),
+                                          RowTable::Options{.usual_bytes = usual_entry_bytes(fields, kOfKey + sizeof(Head)),
+                                                            .forgetting = [this](const RowTable&, Slot row) { forgetting(row); },
+                                                            .restored = [this](const RowTable&, Slot row) { restored(row); }});
+  table_ = table.get();
+  state.declare("rows", std::move(table));
+}
+
+Slot SortedPartitions::partition_of(const RowKey& key) {
+  const auto [partition, made] = partitions_->find_or_add(key);
+  if (made) {
+    if (partition >= sequences_.size()) sequences_.resize(partition + 1);
+    maybe_empty_.push_back(partition);
+  }
+  return partition;
+}
+
+void SortedPartitions::begin_key(Slot partition, const RowBatch& batch, std::size_t row) {
+  key_ = partitions_->key(partition).bytes;
+  append_sort_key(batch.columns, order_.columns, row, key_);
+}
+
+std::size_t SortedPartitions::count_before(Slot partition, std::string_view key) const {
+  return sequences_[partition].count_while([&](Slot row) { return table_->key(row).bytes < key; });
+}
+
+std::size_t SortedPartitions::place_for(Slot partition, const RowBatch& batch, std::size_t row, std::size_t limit) {
+  begin_key(partition, batch, row);
+  const std::uint64_t arrival = __builtin_bswap64(order_.ties == RowOrder::Ties::LaterFirst ? ~arrivals_ : arrivals_);
+  key_ += bytes_of_head(arrival);
+  // Most rows of a top-n are worse than the last, and most of an OVER are later.
+  const std::size_t end = std::min(limit, sequences_[partition].size());
+  if (end == 0 || table_->key(sequences_[partition].at(end - 1)).bytes < key_) return end;
+  return count_before(partition, key_);
+}
+
+Slot SortedPartitions::insert(Slot partition, std::size_t position, const RowBatch& batch, std::size_t row, Head head) {
+  ++arrivals_;
+  value_.clear();
+  pack_row(batch.columns, row, value_);
+  const RowKey of_partition = partitions_->key(partition);
+  head.partition_bytes = static_cast<std::uint32_t>(of_partition.bytes.size());
+  head.row_bytes = static_cast<std::uint32_t>(value_.size());
+  const Slot slot = table_->find_or_add(key_in(of_partition.hash, key_), sizeof head + value_.size()).first;
+  const std::span<char> value = table_->edit(slot);
+  head_in<Head>(value) = head;
+  value_.copy(value.data() + sizeof head, value_.size());
+  link(partition, position, slot);
+  return slot;
+}
+
+std::optional<std::size_t> SortedPartitions::find(Slot partition, const RowBatch& batch, std::size_t row) {
+  constexpr std::size_t kFewTies = 16;  // are searched one by one
+  begin_key(partition, batch, row);
+  value_.clear();
+  pack_row(batch.columns, row, value_);
+  const SlotSequence& sequence = sequences_[partition];
+  const std::size_t first = count_before(partition, key_);
+  for (std::size_t position = first; position < first + kFewTies; ++position) {
+    if (position == sequence.size() || sort_key(sequence.at(position)) != key_) return std::nullopt;
+    if (this->row(sequence.at(position)) == value_) return position;
+  }
+  return find_by_index(partition);
+}
+
+bool SortedPartitions::ByContent::is_less(const Content& a, const Content& b) {
+  return std::tie(a.sort_key, a.row, a.key) < std::tie(b.sort_key, b.row, b.key);
+}
+
+std::optional<std::size_t> SortedPartitions::find_by_index(Slot partition) {
+  const auto [entry, made] = indexes_.try_emplace(partition, ByContent{this});
+  ContentIndex& index = entry->second;
+  if (made) {
+    std::vector<Slot> all;
+    sequences_[partition].copy(0, sequences_[partition].size(), all);
+    index.insert(all.begin(), all.end());
+  }
+  const auto found = index.lower_bound(ByContent::Content{key_, value_, {}});
+  if (found == index.end() || sort_key(*found) != key_ || row(*found) != value_) return std::nullopt;
+  return position_of(partition, *found);
+}
+
+std::size_t SortedPartitions::position_of(Slot partition, Slot row) const { return count_before(partition, table_->key(row).bytes); }
+
+void SortedPartitions::link(Slot partition, std::size_t position, Slot row) {
+  sequences_[partition].insert(position, row);
+  if (const auto index = indexes_.find(partition); index != indexes_.end()) index->second.insert(row);
+}
+
+Slot SortedPartitions::unlink(Slot partition, std::size_t position) {
+  const Slot row = sequences_[partition].erase(position);
+  if (const auto index = indexes_.find(partition); index != indexes_.end()) index->second.erase(row);
+  if (sequences_[partition].empty()) maybe_empty_.push_back(partition);
+  return row;
+}
+
+Slot SortedPartitions::take(Slot partition, std::size_t position) { return taken_.emplace_back(unlink(partition, position)); }
+
+void SortedPartitions::take_all(Slot partition) {
+  sequences_[partition].copy(0, sequences_[partition].size(), taken_);
+  sequences_[partition] = {};
+  indexes_.erase(partition);
+  maybe_empty_.push_back(partition);
+}
+
+void SortedPartitions::release() {
+  for (const Slot row : taken_) table_->erase(row);
+  taken_.clear();
+  for (const Slot partition : maybe_empty_) drop_if_empty(partition);
+  maybe_empty_.clear();
+}
+
+void SortedPartitions::drop_if_empty(Slot partition) {
+  if (!sequences_[partition].empty() || !partitions_->is_live(partition)) return;
+  listener_.gone(partition);
+  sequences_[partition] = {};
+  indexes_.erase(partition);
+  partitions_->erase(partition);
+}
+
+void SortedPartitions::set_note(Slot row, std::string_view note) {
+  const std::size_t begin = sizeof(Head) + head(row).row_bytes;
+  note.copy(table_->resize(row, begin + note.size()).data() + begin, note.size());
+}
+
+Slot SortedPartitions::partition_of_stored(Slot row) {
+  const RowKey key = table_->key(row);
+  return partition_of(key_in(key.hash, key.bytes.substr(0, head(row).partition_bytes)));
+}
+
+void SortedPartitions::restored(Slot row) {
+  std::uint64_t arrival = 0;
+  std::memcpy(&arrival, table_->key(row).bytes.data() + sort_key(row).size(), sizeof arrival);
+  arrival = __builtin_bswap64(order_.ties == RowOrder::Ties::LaterFirst ? ~arrival : arrival);
+  arrivals_ = std::max(arrivals_, arrival + 1);
+  const Slot partition = partition_of_stored(row);
+  link(partition, position_of(partition, row), row);
+  maybe_empty_.clear();
+  listener_.restored(partition, head(row));
+}
+
+void SortedPartitions::forgetting(Slot row) {
+  const Slot partition = partition_of_stored(row);
+  unlink(partition, position_of(partition, row));
+  release();
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,151 @@
+#include <weir/rows/time_ordered_operator.hpp>
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+namespace weir::rows {
+namespace {
+
+/// "sent":  partition -> the time of its last row that was sent, 8 bytes
+class SortRowsByTime final : public TimeOrderedOperator {
+ public:
+  SortRowsByTime(Partitioning partitioning, TimeOrder order) : TimeOrderedOperator(std::move(partitioning), std::move(order)) {}
+
+  void open(OperatorContext& context) override {
+    TimeOrderedOperator::open(context);
+    sent_ = &RowTable::declare(context.state(), "sent", {});
+  }
+
+ private:
+  Arrival arrive(const RowKey& partition, std::int64_t time) override {
+    const Slot slot = sent_->find(partition);
+    return slot != kNoSlot && time <= head_in<std::int64_t>(sent_->value(slot)) ? Arrival::Late : Arrival::Waits;
+  }
+
+  void consume(const Ordered& rows) override {
+    sent_->find_or_add(rows.keys.all(), sizeof(std::int64_t), slots_);
+    for (std::size_t row = 0; row < slots_.size(); ++row) head_in<std::int64_t>(sent_->edit(slots_[row])) = rows.times[row];
+    send(rows.batch.columns, rows.batch.size());
+  }
+
+  void expire(Slot, std::int64_t) override {}
+
+  RowTable* sent_ = nullptr;
+  std::vector<Slot> slots_;
+};
+
+}  // namespace
+
+void TimeOrderedOperator::open(OperatorContext& context) {
+  PartitionedOperator::open(context);
+  if (!by_event_time()) return;
+  passed_.open(context);
+  waiting_.open(context.state(), partitioning().input->fields());
+}
+
+void TimeOrderedOperator::catch_up() {
+  if (by_event_time()) passed_.read();
+}
+
+void TimeOrderedOperator::before_snapshot(CheckpointId) {
+  if (by_event_time()) passed_.save();
+}
+
+void TimeOrderedOperator::process(BatchPtr batch, std::uint32_t) {
+  const RowBatch& in = rows_of(*batch);
+  now_ = begin_batch();
+  if (by_event_time()) wait(in);
+  else consume_in_order(in, std::vector<std::int64_t>(in.size(), now_));
+  end_batch();
+}
+
+void TimeOrderedOperator::wait(const RowBatch& in) {
+  const Vector& column = in.column(*order_.column);
+  const std::span<const std::int64_t> times = column.values<std::int64_t>();
+  keys_.assign(in, partitioning().key);
+  packed_.assign(in.columns, in.size());
+  std::size_t late = 0;
+  for (std::size_t row = 0; row < in.size(); ++row) {
+    if (column.is_null(row)) {
+      throw PermanentFailure("rows cannot be put in order of a time that is NULL; filter them out before. The column is " +
+                             partitioning().input->fields()[*order_.column].name);
+    }
+    const Arrival arrival = arrive(keys_[row], times[row]);
+    if (arrival == Arrival::Waits) waiting_.add(times[row], keys_[row].hash, packed_[row]);
+    late += arrival == Arrival::Late ? 1 : 0;
+  }
+  passed_.count_late(late);
+}
+
+TimeOrderedOperator::Arrival TimeOrderedOperator::arrive(const RowKey& partition, std::int64_t time) {
+  return has_passed(partition, time) ? Arrival::Late : Arrival::Waits;
+}
+
+Progress TimeOrderedOperator::on_watermark(EventTime time) {
+  if (!by_event_time() || (order_.at_end && time != EventTime::max())) return Progress::Done;
+  passed_.advance(time);
+  if (waiting_.any_due(time.ms)) {
+    now_ = begin_batch();
+    WaitingRows::Due due = waiting_.take(time.ms, context().batch_records());
+    passed_.sent(due.times.back());
+    consume_in_order(*make_batch(partitioning().input, std::move(due.columns), due.times.size()), due.times);
+    end_batch();
+    if (waiting_.any_due(time.ms)) return Progress::More;
+  }
+  constexpr std::size_t kDeadlinesPerStep = 1024;
+  std::size_t reached = 0;
+  for (auto due = deadlines_.earliest(); due && *due <= time.ms && reached < kDeadlinesPerStep; due = deadlines_.earliest(), ++reached) {
+    expire(deadlines_.take_due(*due), *due);
+  }
+  if (reached > 0) expired();
+  return reached == kDeadlinesPerStep ? Progress::More : Progress::Done;
+}
+
+void TimeOrderedOperator::consume_in_order(const RowBatch& batch, std::span<const std::int64_t> times) {
+  const RowBatchPtr sorted = order_.then_by.empty() ? nullptr : batch.gather(order_of(batch, times));
+  const RowBatch& in_order = sorted ? *sorted : batch;
+  keys_.assign(in_order, partitioning().key);
+  consume({in_order, keys_, times});
+}
+
+RowNumbers TimeOrderedOperator::order_of(const RowBatch& batch, std::span<const std::int64_t> times) const {
+  std::string bytes;
+  std::vector<std::size_t> begins = {0};
+  for (std::size_t row = 0; row < batch.size(); ++row) {
+    append_sort_key(batch.columns, order_.then_by, row, bytes);
+    begins.push_back(bytes.size());
+  }
+  const auto key = [&](std::uint32_t row) {
+    return std::pair(times[row], std::string_view(bytes).substr(begins[row], begins[row + 1] - begins[row]));
+  };
+  RowNumbers order(batch.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::stable_sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) { return key(a) < key(b); });
+  return order;
+}
+
+void TimeOrderedOperator::set_deadline(Slot partition, std::int64_t time) {
+  if (by_event_time()) return deadlines_.set(partition, time);
+  cancel_expiry(partition);
+  keep_until(partition, time);
+}
+
+void TimeOrderedOperator::cancel_deadline(Slot partition) {
+  deadlines_.cancel(partition);
+  cancel_expiry(partition);
+}
+
+void TimeOrderedOperator::send(Vectors columns, std::size_t size) {
+  RowBatchPtr all = make_batch(partitioning().output, std::move(columns), size);
+  const std::size_t usual = context().batch_records();
+  if (size <= 2 * usual) return context().emit(0, std::move(all));
+  for (std::size_t first = 0; first < size; first += usual) context().emit(0, all->slice(first, std::min(usual, size - first)));
+}
+
+OperatorFactory sort_by_time(Partitioning partitioning, TimeOrder order) {
+  return
+      [partitioning = std::move(partitioning), order = std::move(order)] { return std::make_unique<SortRowsByTime>(partitioning, order); };
+}
+
+}  // namespace weir::rows

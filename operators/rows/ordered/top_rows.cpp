@@ -1,0 +1,180 @@
+#include <weir/rows/rank_operators.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/rows/packed_emitter.hpp>
+#include <weir/rows/sorted_partitions.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// Applies rows to their partitions, and then sends the difference between the ranks before and after.
+class TopRows final : public PartitionedOperator {
+ public:
+  explicit TopRows(const RankSpec& spec)
+      : PartitionedOperator(spec.partitioning), ranks_(spec.ranks), numbered_(spec.numbered), upserts_(spec.upserts), sorted_(spec.order) {}
+
+  void open(OperatorContext& context) override {
+    PartitionedOperator::open(context);
+    out_.open(context, partitioning().output);
+    sorted_.open(context.state(), partitioning().input->fields(),
+                 {.restored = [this](Slot partition, const SortedPartitions::Head& head) { written(partition, head.time); },
+                  .gone = [this](Slot partition) { cancel_expiry(partition); }});
+  }
+
+  void process(BatchPtr batch, std::uint32_t input) override {
+    constexpr std::size_t kRowsPerStep = 1 << 16;  // that may have changed, before downstream is asked whether it has room
+    const RowBatch& in = rows_of(*batch);
+    now_ = begin_batch();
+    keys_.assign(in, partitioning().key);
+    sorted_.prefetch(keys_.all());
+    std::size_t row = 0;
+    do {
+      while (row < in.size() && unsent_ < kRowsPerStep) {
+        const Slot partition = sorted_.partition_of(keys_[row]);
+        if (in.sign(row) > 0) add(partition, in, row);
+        else take_back(partition, in, row);
+        ++row;
+      }
+      send_changes();
+    } while (row < in.size() && !context().output_full());
+    end_batch();
+    if (row < in.size()) context().postpone(std::move(batch), row, input);
+  }
+
+ private:
+  static constexpr std::uint32_t kUnchanged = 0xffffffff;
+
+  struct Changed {
+    Slot partition = kNoSlot;
+    std::size_t first = 0;   // if numbered: the first position that has changed
+    std::vector<Slot> rows;  // if numbered: those that were sent from there on, the last first; else those that came or went
+  };
+
+  void add(Slot partition, const RowBatch& in, std::size_t row) {
+    const std::size_t kept = partitioning().input->has_signs() ? RankRange::kAll : ranks_.last;
+    const std::size_t position = sorted_.place_for(partition, in, row, kept);
+    if (position == kept) return;
+    if (numbered_) remember_from(partition, position);
+    sorted_.insert(partition, position, in, row, {.time = now_});
+    if (!numbered_) count_crossings(partition, position, 1);
+    if (sorted_.rows(partition).size() > kept) sorted_.take(partition, kept);
+    written(partition, now_);
+  }
+
+  /// A row that is not there has expired.
+  void take_back(Slot partition, const RowBatch& in, std::size_t row) {
+    const auto position = sorted_.find(partition, in, row);
+    if (!position) return;
+    if (numbered_) remember_from(partition, *position);
+    else count_crossings(partition, *position, -1);
+    sorted_.take(partition, *position);
+    written(partition, now_);
+  }
+
+  std::size_t end_of_ranks(Slot partition) const { return std::max(ranks_.skipped, std::min(sorted_.rows(partition).size(), ranks_.last)); }
+
+  Changed& changed(Slot partition) {
+    if (partition >= changed_at_.size()) changed_at_.resize(partition + 1, kUnchanged);
+    if (changed_at_[partition] == kUnchanged) {
+      if (changed_count_ == changed_.size()) changed_.emplace_back();
+      changed_at_[partition] = changed_count_++;
+      Changed& fresh = changed_[changed_at_[partition]];
+      fresh.partition = partition;
+      fresh.first = end_of_ranks(partition);
+      fresh.rows.clear();
+    }
+    return changed_[changed_at_[partition]];
+  }
+
+  /// Before a row comes to a position or leaves it.
+  void remember_from(Slot partition, std::size_t position) {
+    if (position >= ranks_.last) return;
+    Changed& change = changed(partition);
+    position = std::max(position, ranks_.skipped);
+    if (position >= change.first) return;
+    const auto before = static_cast<std::ptrdiff_t>(change.rows.size());
+    sorted_.rows(partition).copy(position, change.first, change.rows);
+    std::reverse(change.rows.begin() + before, change.rows.end());
+    // A single partition does not end a step: its rows would be sent again and again.
+    if (changed_count_ > 1) unsent_ += change.first - position;
+    change.first = position;
+  }
+
+  /// While the row that comes or goes is at its position: one row crosses each end of the range.
+  void count_crossings(Slot partition, std::size_t position, Sign sign) {
+    if (position >= ranks_.last) return;
+    const SlotSequence& rows = sorted_.rows(partition);
+    const auto cross = [&](std::size_t at, int direction) {
+      if (at >= rows.size()) return;
+      const Slot row = rows.at(at);
+      if (row >= balance_.size()) balance_.resize(row + 1);
+      balance_[row] = static_cast<Sign>(balance_[row] + direction);
+      changed(partition).rows.push_back(row);
+    };
+    cross(std::max(position, ranks_.skipped), sign);
+    cross(ranks_.last, -sign);
+  }
+
+  void send_changes() {
+    for (const Changed& change : std::span(changed_).first(changed_count_)) {
+      if (numbered_) send_numbered(change);
+      else send_crossings(change);
+      changed_at_[change.partition] = kUnchanged;
+    }
+    changed_count_ = 0;
+    unsent_ = 0;
+    sorted_.release();
+    out_.flush();
+  }
+
+  void send_numbered(const Changed& change) {
+    current_.clear();
+    sorted_.rows(change.partition).copy(change.first, end_of_ranks(change.partition), current_);
+    for (std::size_t i = 0; i < std::max(current_.size(), change.rows.size()); ++i) {
+      const Slot old = i < change.rows.size() ? change.rows[change.rows.size() - 1 - i] : kNoSlot;
+      const Slot now = i < current_.size() ? current_[i] : kNoSlot;
+      if (old == now) continue;
+      const auto number = static_cast<std::int64_t>(change.first + i + 1);
+      if (old != kNoSlot && (!upserts_ || now == kNoSlot)) out_.add(-1, sorted_.row(old), number);
+      if (now != kNoSlot) out_.add(1, sorted_.row(now), number);
+    }
+  }
+
+  void send_crossings(const Changed& change) {
+    const bool replaced = upserts_ && sorted_.rows(change.partition).size() > ranks_.skipped;
+    for (const Sign sign : {Sign{-1}, Sign{1}}) {
+      for (const Slot row : change.rows) {
+        if (balance_[row] != sign) continue;
+        balance_[row] = 0;
+        if (sign > 0 || !replaced) out_.add(sign, sorted_.row(row));
+      }
+    }
+  }
+
+  void expire(Slot partition, std::int64_t) override { sorted_.take_all(partition); }
+  void expired() override { sorted_.release(); }
+
+  RankRange ranks_;
+  bool numbered_;
+  bool upserts_;
+  SortedPartitions sorted_;
+  PackedEmitter out_;
+  std::int64_t now_ = 0;
+  RowKeys keys_;
+  std::vector<Changed> changed_;  // those behind changed_count_ only keep their memory
+  std::uint32_t changed_count_ = 0;
+  std::vector<std::uint32_t> changed_at_;  // by partition
+  std::vector<Sign> balance_;              // by row: whether it has come into the range or left it since the last rows were sent
+  std::size_t unsent_ = 0;
+  std::vector<Slot> current_;
+};
+
+}  // namespace
+
+OperatorFactory top_rows(RankSpec spec) {
+  return [spec = std::move(spec)] { return std::make_unique<TopRows>(spec); };
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,56 @@
+// Rows that wait for the watermark, and come out in order of their times, and at one time of their arrival. They are stored in the key groups
+// of their partitions.
+//
+//   "waiting":  group arrival -> time row      group: the upper half of the partition's hash; all three numbers of 8 bytes
+//
+// One thread.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <weir/rows/row_table.hpp>
+
+namespace weir::rows {
+
+class WaitingRows {
+ public:
+  void open(OperatorState& state, const Fields& fields);
+
+  void add(std::int64_t time, std::uint64_t partition_hash, std::string_view row);
+
+  struct Due {
+    Vectors columns;
+    std::vector<std::int64_t> times;
+  };
+  bool any_due(std::int64_t time);
+  /// Takes rows at or before a time: `enough` of them if there are so many, and then the others that have the last one's time.
+  Due take(std::int64_t time, std::size_t enough);
+
+ private:
+  struct Key {
+    std::uint64_t group = 0;
+    std::uint64_t arrival = 0;
+  };
+  struct Place {
+    std::int64_t time = 0;
+    std::uint64_t arrival = 0;
+    Slot slot = kNoSlot;
+
+    friend bool operator>(const Place& a, const Place& b) { return a.time != b.time ? a.time > b.time : a.arrival > b.arrival; }
+  };
+
+  void read_restored();
+
+  Fields fields_;
+  RowTable* table_ = nullptr;
+  std::vector<Place> heap_;  // the earliest first
+  bool restored_ = false;    // the heap is outdated
+  std::uint64_t arrivals_ = 0;
+  std::vector<Slot> taken_;
+  std::vector<std::string_view> rows_;
+};
+
+}  // namespace weir::rows

@@ -1,0 +1,233 @@
+// Calls with OVER. Those with one window become one OverWindow.
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/type_rules.hpp>
+#include <weir/sql/bound_aggregate.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/clauses.hpp>
+#include <weir/sql/over_window.hpp>
+#include <weir/sql/row_counts.hpp>
+
+namespace weir::sql {
+namespace {
+
+class OverBinder {
+ public:
+  OverBinder(QueryBinder& binder, Block& block) : binder_(binder), block_(block) {}
+
+  Expressions bind(const std::vector<const syntax::Expr*>& calls) {
+    for (const syntax::Expr* call : calls) bound_.push_back(bind_call(*call));
+    const Extended input = extended(block_.relation, values_, calls.front()->place);
+    block_.relation = input.relation;
+    columns_ = input.columns;
+    std::vector<std::pair<std::size_t, std::size_t>> places;  // of each call: its window, and its place in that
+    places.reserve(bound_.size());
+    for (const Bound& call : bound_) places.push_back(add_to_window(call));
+    // A filter can limit only the ROW_NUMBER that is on top.
+    std::vector<std::size_t> first_column(windows_.size());
+    for (const bool numbers : {false, true}) {
+      for (std::size_t index = 0; index < windows_.size(); ++index) {
+        if (is_number(windows_[index].spec.calls.front()) != numbers) continue;
+        first_column[index] = block_.relation->width();
+        block_.relation = std::make_shared<OverWindow>(block_.relation, windows_[index].spec, windows_[index].place);
+      }
+    }
+    Expressions results;
+    for (const auto& [window, call] : places)
+      results.push_back(block_.relation->column(static_cast<std::uint32_t>(first_column[window] + call)));
+    return results;
+  }
+
+ private:
+  using Kind = rows::OverCall::Kind;
+
+  /// Its lists have indexes into values_.
+  struct Bound {
+    const syntax::Expr* syntax = nullptr;
+    ColumnList keys = {};
+    ColumnList order = {};
+    ColumnList arguments = {};
+    OverWindow::Call call = {};
+    BoundAggregate aggregate = {};
+  };
+  struct Window {
+    OverWindow::Spec spec;
+    Place place;
+  };
+
+  static bool is_number(const OverWindow::Call& call) { return call.call.kind == Kind::RowNumber; }
+
+  Expression value_of(const syntax::Expr& expression) { return binder_.bind(expression, block_, "a function with OVER"); }
+  std::uint32_t add_value(Expression value) {
+    values_.push_back(std::move(value));
+    return static_cast<std::uint32_t>(values_.size() - 1);
+  }
+
+  Bound bind_call(const syntax::Expr& call) {
+    Bound bound{.syntax = &call};
+    for (const syntax::Expr& key : call.over->partition_by) bound.keys.push_back(add_value(value_of(key)));
+    for (const syntax::SortKey& key : call.over->order_by) bound.order.push_back(add_value(value_of(key.value)));
+    if (is_aggregate_function(call.text)) {
+      bind_aggregate_call(bound);
+    } else {
+      if (call.distinct || call.filter != nullptr) throw SqlError(call.place, call.text + " takes neither DISTINCT nor FILTER");
+      if (call.text == "LAG" || call.text == "LEAD") bind_shift(bound);
+      else bind_rank(bound);
+      if (call.over->frame != syntax::Over::Frame::Unsaid && bound.call.call.kind != Kind::RowNumber) {
+        throw SqlError(call.over->place, call.text + " looks at the whole partition, so its OVER can have no ROWS or RANGE");
+      }
+    }
+    bound.call.result.name = shortened(bound.call.result.origin, 60);
+    return bound;
+  }
+
+  void bind_aggregate_call(Bound& bound) {
+    bound.aggregate = bind_aggregate(*bound.syntax, [&](const syntax::Expr& argument) { return value_of(argument); }, binder_.context());
+    for (const Expression& value : bound.aggregate.inputs()) bound.arguments.push_back(add_value(value));
+    const rows::DataType& type = bound.aggregate.call.type;
+    bound.call.result.type = bound.aggregate.of_no_rows().is_null() ? type.or_null() : type;
+    bound.call.result.origin = bound.aggregate.text(*block_.relation);
+  }
+
+  void bind_shift(Bound& bound) {
+    const syntax::Expr& call = *bound.syntax;
+    if (call.arguments.empty() || call.arguments.size() > 3)
+      throw SqlError(call.place, call.text + " takes a value, and perhaps an offset and a default");
+    if (call.ignore_nulls) {
+      if (call.text == "LEAD" || binder_.settings().batch) throw SqlError(call.place, "Weir has no IGNORE NULLS for " + call.text);
+      binder_.notice(call.place, "LAG does not pass over NULLs, as in Flink; LAST_VALUE does");
+    }
+    const Expression value = value_of(call.arguments[0]);
+    const std::int64_t rows =
+        call.arguments.size() > 1 ? bind_row_count(call.arguments[1], binder_.context(), "the offset of " + call.text) : 1;
+    bound.arguments.push_back(add_value(value));
+    bound.call.call = {.kind = Kind::Shift, .number = call.text == "LAG" ? -rows : rows};
+    bound.call.result.type = value.type().or_null();
+    bound.call.result.origin = call.text + "(" + block_.relation->text_of(value) + ", " + std::to_string(rows);
+    if (call.arguments.size() == 3) {
+      const Expression fallback = value_of(call.arguments[2]);
+      if (!rows::common_type(value.type(), fallback.type())) {
+        throw SqlError(call.arguments[2].place, "the default must be a " + rows::to_text(value.type().or_null()) + " like the value, not " +
+                                                    rows::to_text(fallback.type()));
+      }
+      bound.arguments.push_back(add_value(bind_cast(fallback, value.type(), call.arguments[2].place, binder_.context())));
+      bound.call.result.origin += ", " + block_.relation->text_of(fallback);
+    }
+    bound.call.result.origin += ")";
+  }
+
+  void bind_rank(Bound& bound) const {
+    static constexpr std::array<std::pair<std::string_view, Kind>, 6> kRanks = {{{"ROW_NUMBER", Kind::RowNumber},
+                                                                                 {"RANK", Kind::Rank},
+                                                                                 {"DENSE_RANK", Kind::DenseRank},
+                                                                                 {"PERCENT_RANK", Kind::PercentRank},
+                                                                                 {"CUME_DIST", Kind::CumeDist},
+                                                                                 {"NTILE", Kind::Ntile}}};
+    const syntax::Expr& call = *bound.syntax;
+    const auto* const found = std::ranges::find(kRanks, call.text, &std::pair<std::string_view, Kind>::first);
+    if (found == kRanks.end()) {
+      throw SqlError(call.place, "Weir has no function " + call.text + " with OVER; it has the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
+                                     "DENSE_RANK, PERCENT_RANK, CUME_DIST and NTILE");
+    }
+    rows::OverCall& made = bound.call.call;
+    made.kind = found->second;
+    const bool tiles = made.kind == Kind::Ntile;
+    if (call.arguments.size() != (tiles ? 1U : 0U))
+      throw SqlError(call.place, call.text + (tiles ? " takes one argument" : " takes no arguments"));
+    if (tiles) made.number = bind_row_count(call.arguments[0], binder_.context(), "the number of tiles");
+    if (tiles && made.number == 0) throw SqlError(call.arguments[0].place, "NTILE needs at least one tile");
+    const bool is_share = made.kind == Kind::PercentRank || made.kind == Kind::CumeDist;
+    bound.call.result.type = rows::DataType::of(is_share ? rows::TypeId::Double : rows::TypeId::BigInt).not_null();
+    bound.call.result.origin = call.text + "(" + (tiles ? std::to_string(made.number) : "") + ")";
+  }
+
+  /// In the units of the column that a RANGE goes by.
+  std::int64_t range_distance(const syntax::Expr& distance, const Bound& bound) const {
+    if (bound.order.size() != 1) throw SqlError(distance.place, "a RANGE with a distance needs ORDER BY one value");
+    const rows::DataType& sorted = values_[bound.order.front()].type();
+    const bool is_time = sorted.is_timestamp() || sorted.id == rows::TypeId::Date || sorted.id == rows::TypeId::Time;
+    if ((!is_time && !sorted.is_exact()) || sorted.storage() == rows::Storage::Int128) {
+      throw SqlError(distance.place, "Weir has no RANGE with a distance over a " + rows::to_text(sorted.or_null()) +
+                                         "; it has one over integers, decimals of up to 18 digits, dates, and times to the millisecond");
+    }
+    const Expression given = bind_constant(distance, binder_.context(), "the distance of a RANGE");
+    if (given.is_null() || (is_time ? given.type().id != rows::TypeId::IntervalMillis : !given.type().is_exact())) {
+      throw SqlError(distance.place,
+                     std::string("the distance of this RANGE must be ") + (is_time ? "an interval of days or less" : "an exact number"));
+    }
+    Int128 units = given.value().integer();
+    if (units < 0) throw SqlError(distance.place, "the distance of a RANGE cannot be negative");
+    constexpr std::int64_t kMsOfDay = 86'400'000;
+    if (sorted.id == rows::TypeId::Date) return static_cast<std::int64_t>(units / kMsOfDay);
+    for (int scale = given.type().scale; scale > sorted.scale; --scale) units /= 10;
+    for (int scale = given.type().scale; scale < sorted.scale && units < kMostRowsCounted; ++scale) units *= 10;
+    return static_cast<std::int64_t>(std::min<Int128>(units, kMostRowsCounted));
+  }
+
+  std::optional<std::int64_t> bind_bound(const syntax::FrameBound& edge, const Bound& bound) const {
+    using Edge = syntax::FrameBound::Kind;
+    if (edge.kind == Edge::UnboundedPreceding || edge.kind == Edge::UnboundedFollowing) return std::nullopt;
+    if (edge.kind == Edge::CurrentRow) return 0;
+    const bool in_rows = bound.syntax->over->frame == syntax::Over::Frame::Rows;
+    const std::int64_t distance =
+        in_rows ? bind_row_count(edge.distance, binder_.context(), "the distance of ROWS") : range_distance(edge.distance, bound);
+    return edge.kind == Edge::Preceding ? -distance : distance;
+  }
+
+  rows::OverFrame bind_frame(const Bound& bound) const {
+    const syntax::Over& over = *bound.syntax->over;
+    if (is_number(bound.call)) return {.unit = rows::OverFrame::Unit::Rows};
+    const rows::OverFrame frame{over.frame == syntax::Over::Frame::Rows ? rows::OverFrame::Unit::Rows : rows::OverFrame::Unit::Range,
+                                bind_bound(over.from, bound), bind_bound(over.to, bound)};
+    if (over.from.kind == syntax::FrameBound::Kind::UnboundedFollowing || over.to.kind == syntax::FrameBound::Kind::UnboundedPreceding ||
+        (frame.from && frame.to && *frame.from > *frame.to)) {
+      throw SqlError(over.place, "the frame ends before it begins");
+    }
+    return frame;
+  }
+
+  std::pair<std::size_t, std::size_t> add_to_window(const Bound& bound) {
+    const Relation& input = *block_.relation;
+    OverWindow::Call call = bound.call;
+    const ColumnList arguments = renumbered(bound.arguments, columns_);
+    if (call.call.kind == Kind::Aggregate) call.call.aggregate = bound.aggregate.in_columns(arguments, input);
+    if (call.call.kind == Kind::Shift) call.call.value = arguments.front();
+    if (call.call.kind == Kind::Shift && arguments.size() == 2) call.call.fallback = arguments.back();
+    ColumnList keys = block_.correlation;
+    std::ranges::copy(renumbered(bound.keys, columns_), std::back_inserter(keys));
+    const Partitions partitions = Partitions::of(input, keys, bound.syntax->over->order_by, renumbered(bound.order, columns_));
+    const rows::OverFrame frame = bind_frame(bound);
+    auto window = std::ranges::find_if(windows_, [&](const Window& one) {
+      return one.spec.partitions == partitions && one.spec.frame == frame && is_number(one.spec.calls.front()) == is_number(call);
+    });
+    if (window == windows_.end()) {
+      const RankSettings settings = RankSettings::of(binder_.settings(), binder_.session());
+      window = windows_.insert(window, {{partitions, frame, settings}, bound.syntax->place});
+    }
+    std::vector<OverWindow::Call>& calls = window->spec.calls;
+    auto equal = std::ranges::find_if(calls, [&](OverWindow::Call other) {
+      other.call.aggregate.where = call.call.aggregate.where;
+      return other.call == call.call;
+    });
+    if (equal == calls.end()) equal = calls.insert(equal, std::move(call));
+    return {window - windows_.begin(), equal - calls.begin()};
+  }
+
+  QueryBinder& binder_;
+  Block& block_;
+  Expressions values_;  // that the calls need as columns
+  ColumnList columns_;  // for each of those
+  std::vector<Bound> bound_;
+  std::vector<Window> windows_;
+};
+
+}  // namespace
+
+Expressions bind_over(QueryBinder& binder, const std::vector<const syntax::Expr*>& calls, Block& block) {
+  return OverBinder(binder, block).bind(calls);
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,219 @@
+#include <weir/sql/over_window.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace weir::sql {
+namespace {
+
+using OverKind = rows::OverCall::Kind;
+
+/// Whether a row's results are known when the rows up to its time are.
+bool goes_by_time(const Relation& input, const OverWindow::Spec& spec) {
+  const Partitions& partitions = spec.partitions;
+  const bool by_time_alone = partitions.ascends_in_time(input) && partitions.order.columns.size() == (partitions.by_arrival ? 0U : 1U);
+  const auto looks_back_only = [](const OverWindow::Call& one) {
+    return one.call.kind == OverKind::Shift ? one.call.number <= 0 : one.call.kind <= OverKind::DenseRank;
+  };
+  return by_time_alone && input.facts().appends() && !spec.settings.batch && spec.frame.to == 0 && spec.frame.from.value_or(0) <= 0 &&
+         std::ranges::all_of(spec.calls, looks_back_only);
+}
+
+Facts facts_of_over(const Relation& input, const OverWindow::Spec& spec, const Place& place) {
+  Facts facts = input.facts();
+  if (goes_by_time(input, spec)) {
+    const std::optional<std::uint32_t> time = spec.partitions.time_column(input);
+    for (std::uint32_t column = 0; time && column < input.width(); ++column) {
+      if (column != time) facts.columns[column].after_watermark_ms.reset();
+    }
+  } else {
+    for (Attribute& column : facts.columns) column = column.without_time();
+    const ColumnList partition = as_set(spec.partitions.keys);
+    const auto stays = [&](const ColumnList& key) { return std::ranges::includes(key, partition); };
+    facts.keys_in_order = facts.appends() || (facts.keys_in_order && std::ranges::all_of(facts.unique_keys, stays));
+    if (facts.appends()) facts.why_changes = "OVER" + spec.partitions.text(input) + ", " + place.where();
+    facts.changes = Changes::Retracts;
+    facts.punctual = false;
+  }
+  for (const OverWindow::Call& call : spec.calls) facts.columns.push_back(call.result);
+  return facts;
+}
+
+ColumnList columns_of_call(const rows::OverCall& call) {
+  ColumnList columns = columns_of(call.aggregate);
+  if (call.kind == OverKind::Shift) columns.push_back(call.value);
+  if (call.fallback) columns.push_back(*call.fallback);
+  return columns;
+}
+
+/// Narrows the ranks if a conjunct compares the number with a constant.
+bool narrow_ranks(rows::RankRange& ranks, const Expression& conjunct, std::uint32_t number) {
+  if (!conjunct.is_call() || conjunct.arguments().size() != 2) return false;
+  const bool mirrored = conjunct.argument(0).is_constant();
+  const Expression& column = conjunct.argument(mirrored ? 1 : 0);
+  const Expression& limit = conjunct.argument(mirrored ? 0 : 1);
+  if (!column.is_column() || column.index() != number || !limit.is_constant() || limit.is_null() || !limit.type().is_integer())
+    return false;
+  const std::string_view name = conjunct.name();
+  const bool less = name == "<" || name == "<=";
+  if (!less && name != ">" && name != ">=" && name != "=") return false;
+  const auto rank = [&](int more) {
+    return static_cast<std::size_t>(std::clamp<Int128>(limit.value().integer() + more, 0, rows::RankRange::kAll));
+  };
+  const bool strict = name == "<" || name == ">";
+  if (name == "=" || less != mirrored) ranks.last = std::min(ranks.last, rank(strict ? -1 : 0));
+  if (name == "=" || less == mirrored) ranks.skipped = std::max(ranks.skipped, rank(strict ? 0 : -1));
+  return true;
+}
+
+std::string text_of_bound(const std::optional<std::int64_t>& bound, const std::string& unbounded) {
+  if (!bound) return unbounded;
+  if (*bound == 0) return "current";
+  return *bound < 0 ? std::to_string(-*bound) + " preceding" : std::to_string(*bound) + " following";
+}
+
+}  // namespace
+
+ColumnList columns_of(const rows::AggregateCall& call) {
+  ColumnList columns = call.arguments;
+  if (call.filter) columns.push_back(*call.filter);
+  return columns;
+}
+
+rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& places) {
+  call.arguments = renumbered(call.arguments, places);
+  if (call.filter) call.filter = places[*call.filter];
+  return call;
+}
+
+std::string identity_of(const rows::AggregateCall& call) {
+  return call.identity + "(" + identity_of(columns_of(call)) + ")" + (call.overflow_fails ? " fails" : "");
+}
+
+OverWindow::OverWindow(const RelationPtr& input, Spec spec, const Place& place)
+    : Relation({input}, facts_of_over(*input, spec, place), place), spec_(std::move(spec)) {}
+
+std::string OverWindow::identity() const {
+  std::string text = "over " + spec_.partitions.identity() + " " + spec_.settings.identity() + text_of_window();
+  for (const Call& one : spec_.calls) {
+    text += ";" + std::to_string(static_cast<int>(one.call.kind)) + " " + identity_of(one.call.aggregate) + " " +
+            identity_of(columns_of_call(one.call)) + " " + std::to_string(one.call.number);
+  }
+  return text;
+}
+
+std::vector<ColumnList> OverWindow::needs(const ColumnList& wanted) const {
+  ColumnList needed;
+  for (const std::uint32_t column : wanted) {
+    const ColumnList more = column < input().width() ? ColumnList{column} : columns_of_call(spec_.calls[column - input().width()].call);
+    needed.insert(needed.end(), more.begin(), more.end());
+  }
+  if (wanted.empty() || wanted.back() < input().width()) return {needed};
+  std::ranges::copy(spec_.partitions.columns(), std::back_inserter(needed));
+  return {needed};
+}
+
+Rebuilt OverWindow::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
+  const Rebuilt& source = inputs.front();
+  ColumnList places = source.places;
+  places.resize(width(), kNoColumn);
+  std::vector<Call> calls;
+  for (const std::uint32_t column : wanted) {
+    if (column < input().width()) continue;
+    places[column] = static_cast<std::uint32_t>(source.relation->width() + calls.size());
+    rows::OverCall& call = calls.emplace_back(spec_.calls[column - input().width()]).call;
+    call.aggregate = renumbered(call.aggregate, source.places);
+    if (call.kind == OverKind::Shift) call.value = source.places[call.value];
+    if (call.fallback) call.fallback = source.places[*call.fallback];
+  }
+  if (calls.empty()) return {source.relation, std::move(places)};
+  Spec spec{spec_.partitions.renumbered(source.places), spec_.frame, spec_.settings, std::move(calls)};
+  return {std::make_shared<OverWindow>(source.relation, std::move(spec), place()), std::move(places)};
+}
+
+std::optional<Absorbed> OverWindow::absorb(const Expressions& conjuncts) const {
+  if (spec_.calls.size() != 1 || spec_.calls.front().call.kind != OverKind::RowNumber) return std::nullopt;
+  rows::RankRange ranks;
+  Expressions rest;
+  for (const Expression& conjunct : conjuncts) {
+    if (!narrow_ranks(ranks, conjunct, static_cast<std::uint32_t>(input().width()))) rest.push_back(conjunct);
+  }
+  if (ranks.last == rows::RankRange::kAll) return std::nullopt;
+  if (ranks.skipped >= ranks.last) ranks = {0, 0};
+  RankedRows::Spec spec{.partitions = spec_.partitions, .ranks = ranks, .settings = spec_.settings, .number = spec_.calls.front().result};
+  return Absorbed{RankedRows::of_numbered(inputs().front(), std::move(spec), place()), std::move(rest)};
+}
+
+std::vector<InputFilter> OverWindow::filters_below(const Expression& conjunct) const {
+  if (!spec_.partitions.decides(conjunct)) return {};
+  return {{0, conjunct}};
+}
+
+std::string OverWindow::text_of_calls() const {
+  std::string text;
+  for (const Call& call : spec_.calls) text += (text.empty() ? "" : ", ") + call.result.origin;
+  return text;
+}
+
+std::string OverWindow::text_of_window() const {
+  return std::string(spec_.frame.unit == rows::OverFrame::Unit::Rows ? "over rows " : "over range ") +
+         text_of_bound(spec_.frame.from, "first") + " to " + text_of_bound(spec_.frame.to, "last") + spec_.partitions.text(input());
+}
+
+StateNote OverWindow::state_by_time() const {
+  const std::string per_key = spec_.partitions.per_key(input());
+  const std::string unused = until_unused_for(spec_.settings.time_to_live);
+  if (spec_.frame.from && spec_.frame.unit == rows::OverFrame::Unit::Range)
+    return {"the rows of the frame" + per_key, "until they have left it"};
+  if (spec_.frame.from) return {std::to_string(1 - *spec_.frame.from) + " rows" + per_key, unused};
+  const bool values = !rows::keeps_no_values(rows::aggregates_among(calls()), rows::RowType::Signs::None);
+  if (values) return {"the values of the aggregates" + per_key, unused};
+  return {per_key.empty() ? "one row" : "a row" + per_key, unused};
+}
+
+Description OverWindow::describe() const {
+  Description description{text_of_calls() + " " + text_of_window()};
+  if (!goes_by_time(input(), spec_)) {
+    description.states = {{"all rows", until_unused_for(spec_.settings.time_to_live)}};
+    return description;
+  }
+  description.states = {state_by_time()};
+  if (!spec_.partitions.by_arrival) description.states.push_back({"all rows", "until the watermark has reached them"});
+  return description;
+}
+
+RowStream OverWindow::build(GraphBuilder& builder) const {
+  PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
+  step.partitioning.time_to_live = spec_.settings.time_to_live;
+  ColumnList results = first_columns(width());
+  results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(spec_.calls.size()));
+  step.partitioning.stored += " with " + stored_columns(*this, results);
+  rows::OverSpec spec{step.partitioning, spec_.frame, calls()};
+  if (!goes_by_time(input(), spec_)) return build_sorted(builder, step, std::move(spec));
+  return step.add(builder, text_of_window(), rows::over_by_time(std::move(spec), spec_.partitions.time_column(input())));
+}
+
+RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep& step, rows::OverSpec spec) const {
+  if (spec_.partitions.by_arrival) {  // no two rows are peers
+    if (spec.frame.unit == rows::OverFrame::Unit::Range && (spec.frame.from.value_or(0) != 0 || spec.frame.to.value_or(0) != 0)) {
+      throw SqlError(place(), "a RANGE of processing time must ascend, end at CURRENT ROW, and be over rows that only append");
+    }
+    spec.frame.unit = rows::OverFrame::Unit::Rows;
+    for (rows::OverCall& call : spec.calls) {
+      if (call.kind == OverKind::Rank || call.kind == OverKind::DenseRank) call.kind = OverKind::RowNumber;
+      if (call.kind == OverKind::PercentRank || call.kind == OverKind::CumeDist) {
+        throw SqlError(place(), "Weir has no PERCENT_RANK or CUME_DIST in order of processing time");
+      }
+    }
+  }
+  return step.add(builder, "sorted " + text_of_window(), rows::over_sorted(std::move(spec), spec_.partitions.order));
+}
+
+std::vector<rows::OverCall> OverWindow::calls() const {
+  std::vector<rows::OverCall> calls;
+  calls.reserve(spec_.calls.size());
+  for (const Call& call : spec_.calls) calls.push_back(call.call);
+  return calls;
+}
+
+}  // namespace weir::sql

@@ -1,0 +1,51 @@
+// Functions with one OVER. It has the columns of its input, and then one for each call. A ROW_NUMBER whose value a filter limits becomes
+// RankedRows.
+#pragma once
+
+#include <vector>
+
+#include <weir/rows/over_operators.hpp>
+#include <weir/sql/ranked_rows.hpp>
+
+namespace weir::sql {
+
+class OverWindow final : public Relation {
+ public:
+  struct Call {
+    rows::OverCall call;
+    Attribute result;
+  };
+  struct Spec {
+    Partitions partitions;
+    rows::OverFrame frame;
+    RankSettings settings;
+    std::vector<Call> calls = {};
+  };
+
+  OverWindow(const RelationPtr& input, Spec spec, const Place& place);
+
+  std::string identity() const override;
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override;
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
+  std::optional<Absorbed> absorb(const Expressions& conjuncts) const override;
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override;
+  Description describe() const override;
+  RowStream build(GraphBuilder& builder) const override;
+
+ private:
+  std::vector<rows::OverCall> calls() const;
+  std::string text_of_calls() const;
+  std::string text_of_window() const;
+  StateNote state_by_time() const;
+  RowStream build_sorted(GraphBuilder& builder, const PartitionedStep& step, rows::OverSpec spec) const;
+
+  Spec spec_;
+};
+
+/// The columns that an aggregate names, and the same with places[c] for each column c.
+ColumnList columns_of(const rows::AggregateCall& call);
+rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& places);
+/// For Relation::identity().
+std::string identity_of(const rows::AggregateCall& call);
+
+}  // namespace weir::sql

@@ -1,0 +1,44 @@
+// MATCH_RECOGNIZE: a row for each match, with the columns of the partition and then the measures.
+#pragma once
+
+#include <vector>
+
+#include <weir/rows/match_operator.hpp>
+#include <weir/sql/partitions.hpp>
+
+namespace weir::sql {
+
+class PatternMatch final : public Relation {
+ public:
+  struct Spec {
+    Partitions partitions;  // without the time
+    rows::TimeOrder order;
+    rows::RowPattern pattern;
+    Attributes measures;
+  };
+
+  PatternMatch(const RelationPtr& input, Spec spec, const Place& place);
+
+  std::string identity() const override;
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override;
+  Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;
+  std::vector<InputFilter> filters_below(const Expression& conjunct) const override;
+  Description describe() const override;
+  RowStream build(GraphBuilder& builder) const override;
+
+ private:
+  std::string text() const;
+
+  Spec spec_;
+};
+
+/// Calls visit(value) for those of all conditions and of the measures.
+template <class Pattern, class Visit>
+void for_each_match_value(Pattern& pattern, const Visit& visit) {
+  for (auto& variable : pattern.variables) {
+    for (auto& value : variable.condition.values) visit(value);
+  }
+  for (auto& value : pattern.measures.values) visit(value);
+}
+
+}  // namespace weir::sql

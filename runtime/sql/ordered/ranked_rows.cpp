@@ -1,0 +1,193 @@
+#include <weir/sql/ranked_rows.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/sql/calc.hpp>
+
+namespace weir::sql {
+namespace {
+
+std::string text_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
+  const std::string first = std::to_string(spec.ranks.skipped + 1);
+  std::string text = "rows " + first + " to " + std::to_string(spec.ranks.last);
+  if (spec.ranks.is_single()) text = "row " + first;
+  else if (spec.ranks.last == rows::RankRange::kAll) text = spec.ranks.skipped == 0 ? "all rows" : "rows from " + first + " on";
+  return text + spec.partitions.text(input);
+}
+
+/// The key by which a row takes the place of another one.
+std::optional<ColumnList> key_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
+  ColumnList key = spec.partitions.keys;
+  if (spec.number) key.push_back(static_cast<std::uint32_t>(input.width()));
+  return spec.number || spec.ranks.is_single() ? std::optional(key) : std::nullopt;
+}
+
+Facts facts_of_ranks(const Relation& input, const RankedRows::Spec& spec, const Place& place) {
+  using Way = RankedRows::Way;
+  Facts facts = input.facts();
+  const ColumnList partition = as_set(spec.partitions.keys);
+  for (Attribute& column : facts.columns) {
+    if (spec.way == Way::First || (spec.way == Way::Window && column.window)) continue;
+    // Flink's windows and temporal joins go by the time of a row that has won its rank.
+    const TimeKind time = spec.way == Way::Changing || spec.way == Way::Earliest ? column.time : TimeKind::None;
+    column = column.without_time();
+    column.time = time;
+  }
+  if (spec.number) facts.columns.push_back(*spec.number);
+  if (spec.way == Way::Changing) {
+    // A row whose number changes comes anew before it is taken back, and so may one that moves to another partition.
+    if (spec.number || !facts.keys_in_order) facts.unique_keys.clear();
+    for (ColumnList& key : facts.unique_keys) key.insert(key.end(), partition.begin(), partition.end());
+    if (facts.appends()) facts.why_changes = text_of_ranks(spec, input) + ", " + place.where();
+    facts.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
+    facts.punctual = false;
+  } else {
+    facts.changes = Changes::Appends;
+    facts.why_changes.clear();
+  }
+  facts.keys_in_order = true;
+  const bool comes_again = spec.settings.time_to_live && (spec.way == Way::First || spec.way == Way::Earliest);
+  if (const auto key = key_of_ranks(spec, input); key && !comes_again) facts.unique_keys.insert(facts.unique_keys.begin(), *key);
+  return facts;
+}
+
+/// Among the keys, if the window's start is one too.
+std::optional<std::uint32_t> window_end_among(const Relation& input, const ColumnList& keys) {
+  for (const std::uint32_t end : keys) {
+    const std::optional<WindowBound>& bound = input.columns()[end].window;
+    if (!bound || bound->which != WindowBound::Which::End || bound->shape.time != TimeKind::Event) continue;
+    const WindowBound start{WindowBound::Which::Start, bound->shape};
+    if (std::ranges::any_of(keys, [&](std::uint32_t key) { return input.columns()[key].window == start; })) return end;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+RankSettings RankSettings::of(const ScriptSettings& settings, const rows::Session& session) {
+  const auto mini_batch = settings.given.find("table.exec.mini-batch.enabled");
+  return {settings.state_ttl, session.zone, settings.batch,
+          mini_batch != settings.given.end() && equal_but_for_case(mini_batch->second, "true")};
+}
+
+std::string RankSettings::identity() const {
+  return std::to_string(time_to_live.value_or(Duration(0)).count()) + zone.name() + (batch ? " batch" : "") + (mini_batch ? " mini" : "");
+}
+
+RankedRows::RankedRows(const RelationPtr& input, Spec spec, const Place& place)
+    : Relation({input}, facts_of_ranks(*input, spec, place), place), spec_(std::move(spec)) {}
+
+RelationPtr RankedRows::of_numbered(const RelationPtr& input, Spec spec, const Place& place) {
+  rows::RowOrder& order = spec.partitions.order;
+  const bool appends = input->facts().appends();
+  const bool deduplicates =
+      appends && spec.ranks.last == 1 && order.columns.size() == 1 && !spec.partitions.by_arrival && spec.partitions.time_column(*input);
+  if (deduplicates && order.columns.front().descending) order.ties = rows::RowOrder::Ties::LaterFirst;
+  const std::optional<std::uint32_t> window_end = window_end_among(*input, spec.partitions.keys);
+  spec.window_end = window_end.value_or(0);
+  if (spec.settings.batch) spec.way = Way::AtEnd;
+  else if (appends && window_end) spec.way = Way::Window;
+  else if (appends && order == rows::RowOrder{}) spec.way = Way::First;
+  else if (deduplicates && !order.columns.front().descending && !spec.settings.mini_batch) spec.way = Way::Earliest;
+  if (!spec.ranks.is_single()) return std::make_shared<RankedRows>(input, std::move(spec), place);
+  Expressions results = input->all_columns();
+  results.push_back(rows::integer_of(static_cast<std::int64_t>(spec.ranks.last), rows::TypeId::BigInt));
+  std::vector<std::string> names(input->width());
+  names.push_back(std::exchange(spec.number, std::nullopt)->name);
+  return projected(std::make_shared<RankedRows>(input, std::move(spec), place), std::move(results), std::move(names), place);
+}
+
+std::string RankedRows::identity() const {
+  return "ranks " + std::to_string(spec_.ranks.skipped) + " " + std::to_string(spec_.ranks.last) + " " + spec_.partitions.identity() + " " +
+         std::to_string(static_cast<int>(spec_.way)) + (spec_.number ? " numbered " : " ") + (spec_.upserts ? "upserts " : "") +
+         spec_.settings.identity();
+}
+
+std::vector<ColumnList> RankedRows::needs(const ColumnList& wanted) const {
+  ColumnList needed = spec_.partitions.columns();
+  std::ranges::copy_if(wanted, std::back_inserter(needed), [&](std::uint32_t column) { return column < input().width(); });
+  // Of rows that ORDER BY does not tell apart, the right one must be taken back.
+  const Facts& known = input().facts();
+  if (!known.appends() && !known.unique_keys.empty()) needed.insert(needed.end(), known.unique_keys[0].begin(), known.unique_keys[0].end());
+  return {needed};
+}
+
+Rebuilt RankedRows::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const {
+  const Rebuilt& source = inputs.front();
+  Spec spec = spec_;
+  spec.partitions = spec.partitions.renumbered(source.places);
+  if (spec.way == Way::Window) spec.window_end = source.places[spec.window_end];
+  // A filter that has come down may have turned rows that appended into a top-n.
+  const bool needs_appends = spec.way != Way::Changing && spec.way != Way::AtEnd;
+  if (needs_appends && !source.relation->facts().appends()) spec.way = Way::Changing;
+  if (!spec.upserts && (wanted.empty() || wanted.back() < input().width())) spec.number.reset();
+  ColumnList places = places_with_added(source, spec.number ? 1 : 0);
+  places.resize(width(), kNoColumn);
+  return {std::make_shared<RankedRows>(source.relation, std::move(spec), place()), std::move(places)};
+}
+
+std::vector<InputFilter> RankedRows::filters_below(const Expression& conjunct) const {
+  if (!spec_.partitions.decides(conjunct)) return {};
+  return {{0, conjunct}};
+}
+
+RelationPtr RankedRows::as_upserts(const ColumnList& key) const {
+  const std::optional<ColumnList> own = key_of_ranks(spec_, input());
+  if (spec_.way != Way::Changing || !own) return nullptr;
+  const auto varying = [&](ColumnList list) {
+    std::erase_if(list, [&](std::uint32_t column) { return columns()[column].constant.has_value(); });
+    return as_set(std::move(list));
+  };
+  if (varying(*own) != varying(key)) return nullptr;
+  Spec spec = spec_;
+  spec.upserts = true;
+  return std::make_shared<RankedRows>(inputs().front(), std::move(spec), place());
+}
+
+bool RankedRows::keeps_best_row() const {
+  return spec_.way == Way::Changing && spec_.ranks == rows::RankRange{0, 1} && !spec_.number && input().facts().appends();
+}
+
+StateNote RankedRows::state_note() const {
+  const std::string per_key = spec_.partitions.per_key(input());
+  const std::string unused = until_unused_for(spec_.settings.time_to_live);
+  if (spec_.way == Way::First || spec_.way == Way::Earliest) return {per_key.empty() ? "one row" : "a count" + per_key, unused};
+  std::string rows = std::to_string(spec_.ranks.last) + " rows" + per_key;
+  if (!input().facts().appends() || spec_.ranks.last == rows::RankRange::kAll) rows = "all rows";
+  else if (spec_.ranks.last == 1) rows = per_key.empty() ? "one row" : (spec_.upserts ? "a sort key" : "a row") + per_key;
+  if (spec_.way == Way::Changing) return {rows, unused};
+  return {rows, spec_.way == Way::Window ? "until the watermark is at the window's end" : "until the input ends"};
+}
+
+Description RankedRows::describe() const {
+  Description description{text_of_ranks(spec_, input()) + (spec_.number ? ", numbered" : ""), {state_note()}};
+  if (spec_.way == Way::Earliest) description.states.push_back({"rows of new keys", "until the watermark has reached them"});
+  return description;
+}
+
+RowStream RankedRows::build(GraphBuilder& builder) const {
+  if (const Facts& known = input().facts(); spec_.way == Way::AtEnd && !known.bounded) {
+    throw SqlError(place(), known.appends() ? "a stream without end can be sorted only by a time attribute, ascending; or add a LIMIT"
+                                            : "these rows change without end (" + known.why_changes + "), so ORDER BY needs a LIMIT");
+  }
+  PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
+  if (spec_.way != Way::Window && spec_.way != Way::AtEnd) step.partitioning.time_to_live = spec_.settings.time_to_live;
+  if (spec_.way == Way::First) step.partitioning.stored = "counts of " + stored_columns(input(), spec_.partitions.keys);
+  if (keeps_best_row() && spec_.upserts) step.partitioning.stored = "sort keys of " + stored_columns(input(), spec_.partitions.columns());
+  const rows::RankSpec spec{step.partitioning, spec_.partitions.order, spec_.ranks, spec_.number.has_value(), spec_.upserts};
+  const std::string name = text_of_ranks(spec_, input());
+  switch (spec_.way) {
+    case Way::Changing: return step.add(builder, name, keeps_best_row() ? rows::best_row(spec) : rows::top_rows(spec));
+    case Way::First: return step.add(builder, name, rows::first_rows(spec, std::nullopt));
+    case Way::Earliest: return step.add(builder, name, rows::first_rows(spec, spec.order.columns.front().column));
+    case Way::AtEnd: return step.add(builder, name, rows::final_ranks(spec, std::nullopt));
+    case Way::Window: break;
+  }
+  const std::optional<WindowBound>& end = input().columns()[spec_.window_end].window;
+  const rows::WindowEnd window{spec_.window_end, end && end->shape.local ? spec_.settings.zone : rows::TimeZone()};
+  return step.add(builder, name, rows::final_ranks(spec, window));
+}
+
+}  // namespace weir::sql
