@@ -87,7 +87,7 @@ Progress TimeOrderedOperator::on_watermark(EventTime time) {
   passed_.advance(time);
   if (waiting_.any_due(time.ms)) {
     now_ = begin_batch();
-    WaitingRows::Due due = waiting_.take(time.ms, context().batch_records());
+    RowsByTime::Due due = waiting_.take(time.ms, context().batch_records());
     passed_.sent(due.times.back());
     consume_in_order(*make_batch(partitioning().input, std::move(due.columns), due.times.size()), due.times);
     end_batch();

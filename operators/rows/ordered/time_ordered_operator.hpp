@@ -9,8 +9,8 @@
 
 #include <weir/rows/partitioned_operator.hpp>
 #include <weir/rows/passed_time.hpp>
+#include <weir/rows/rows_by_time.hpp>
 #include <weir/rows/sort_key.hpp>
-#include <weir/rows/waiting_rows.hpp>
 
 namespace weir::rows {
 
@@ -63,7 +63,7 @@ class TimeOrderedOperator : public PartitionedOperator {
 
   TimeOrder order_;
   PassedTime passed_;
-  WaitingRows waiting_;
+  RowsByTime waiting_;
   SlotTimers deadlines_;  // in event time
   std::int64_t now_ = 0;
   RowKeys keys_;

@@ -1,4 +1,4 @@
-#include <weir/rows/waiting_rows.hpp>
+#include <weir/rows/rows_by_time.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -8,7 +8,7 @@
 
 namespace weir::rows {
 
-void WaitingRows::open(OperatorState& state, const Fields& fields) {
+void RowsByTime::open(OperatorState& state, const Fields& fields) {
   fields_ = fields;
   const auto outdate = [this](const RowTable&, Slot) { restored_ = true; };
   table_ = &RowTable::declare(
@@ -16,7 +16,7 @@ void WaitingRows::open(OperatorState& state, const Fields& fields) {
       {.usual_bytes = usual_entry_bytes(fields, sizeof(Key) + sizeof(std::int64_t)), .forgetting = outdate, .restored = outdate});
 }
 
-void WaitingRows::read_restored() {
+void RowsByTime::read_restored() {
   restored_ = false;
   heap_.clear();
   for (Slot slot = 0; slot < table_->slots(); ++slot) {
@@ -27,7 +27,7 @@ void WaitingRows::read_restored() {
   std::make_heap(heap_.begin(), heap_.end(), std::greater<>());
 }
 
-void WaitingRows::add(std::int64_t time, std::uint64_t partition_hash, std::string_view row) {
+void RowsByTime::add(std::int64_t time, std::uint64_t partition_hash, std::string_view row) {
   if (restored_) read_restored();
   const Key key{partition_hash >> 32U, arrivals_++};
   const Slot slot = table_->find_or_add(key_in(partition_hash, bytes_of_head(key)), sizeof time + row.size()).first;
@@ -38,12 +38,12 @@ void WaitingRows::add(std::int64_t time, std::uint64_t partition_hash, std::stri
   std::push_heap(heap_.begin(), heap_.end(), std::greater<>());
 }
 
-bool WaitingRows::any_due(std::int64_t time) {
+bool RowsByTime::any_due(std::int64_t time) {
   if (restored_) read_restored();
   return !heap_.empty() && heap_.front().time <= time;
 }
 
-WaitingRows::Due WaitingRows::take(std::int64_t time, std::size_t enough) {
+RowsByTime::Due RowsByTime::take(std::int64_t time, std::size_t enough) {
   Due due;
   while (any_due(due.times.size() < enough ? time : due.times.back())) {
     std::pop_heap(heap_.begin(), heap_.end(), std::greater<>());

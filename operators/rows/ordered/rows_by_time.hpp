@@ -15,7 +15,7 @@
 
 namespace weir::rows {
 
-class WaitingRows {
+class RowsByTime {
  public:
   void open(OperatorState& state, const Fields& fields);
 
