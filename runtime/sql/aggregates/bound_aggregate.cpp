@@ -4,6 +4,7 @@
 #include <array>
 
 #include <weir/rows/calls.hpp>
+#include <weir/rows/json_writer.hpp>
 #include <weir/rows/value_text.hpp>
 
 namespace weir::sql {
@@ -127,7 +128,7 @@ class AggregateBinder {
 
   /// NULL where the value is to be absent.
   Expression as_json(const Expression& value) const {
-    const Expression json = called("JSON_STRING", {value});
+    const Expression json = rows::builds_json(value) ? value : called("JSON_STRING", {value});
     return call_.arguments.front().text == "NULL" ? called("COALESCE", {json, rows::text_of("null")}) : json;
   }
 
