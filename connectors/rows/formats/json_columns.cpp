@@ -175,7 +175,8 @@ class JsonColumns::Reading : public JsonScan {
     if (!plain_value(found)) return false;
     if (first != '"' && first <= '9' && rewrite_number(found, place, rewritten)) found = rewritten;
     const bool is_bare_bytes = place.id == TypeId::Bytes && first != '"';
-    return (!is_bare_bytes && reader.read(found, row)) || refuse(begin, place, reader.complaint(found));
+    const bool is_padded_decimal = place.id == TypeId::Decimal && owner_.rules_.as_tree && trimmed(found) != found;
+    return (!is_bare_bytes && !is_padded_decimal && reader.read(found, row)) || refuse(begin, place, reader.complaint(found));
   }
 
   /// An INT or a BIGINT takes a number with a fraction, and cuts that off.
