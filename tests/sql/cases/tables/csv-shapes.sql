@@ -26,7 +26,7 @@ LIKE unquoted (EXCLUDING OPTIONS);
 
 CREATE TABLE written (n INT, s STRING, i INT, a ARRAY<INT>, r ROW<x STRING, y INT>)
 WITH ('connector' = 'filesystem', 'path' = '${HERE}/in/shapes.csv', 'format' = 'csv', 'csv.ignore-parse-errors' = 'true', 'csv.null-literal' = 'n/a');
-CREATE TABLE written_out WITH ('connector' = 'filesystem', 'path' = '${OUT}/written', 'format' = 'csv', 'csv.null-literal' = 'none', 'csv.escape-character' = '\', 'csv.array-element-delimiter' = '::')
+CREATE TABLE written_out WITH ('connector' = 'filesystem', 'path' = '${OUT}/written', 'format' = 'csv', 'csv.null-literal' = 'none', 'csv.escape-character' = '\', 'csv.array-element-delimiter' = '|')
 LIKE written (EXCLUDING OPTIONS);
 
 EXECUTE STATEMENT SET BEGIN

@@ -11,5 +11,5 @@ WITH ('connector' = 'filesystem', 'path' = '${OUT}/by_kinds', 'format' = 'json',
 EXECUTE STATEMENT SET BEGIN
 INSERT INTO as_read SELECT * FROM parted;
 INSERT INTO by_kinds SELECT id, shop, price, price < 2, CAST(`day` AS TIMESTAMP(3)) + INTERVAL '12' HOUR FROM parted WHERE `day` = DATE '2025-05-06';
-INSERT INTO by_kinds SELECT id, '', price, CAST(NULL AS BOOLEAN), TIMESTAMP '2025-05-06 08:00:26.5' FROM parted WHERE shop IS NULL;
+INSERT INTO by_kinds SELECT id, '', price, CAST(NULL AS BOOLEAN), TIMESTAMP '2025-05-06 08:00:26.5' FROM parted WHERE id = 4;
 END;
