@@ -4,6 +4,7 @@
 #include <random>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/outbox.hpp>
@@ -24,7 +25,7 @@ constexpr const char* kRowsTable = "staged rows";
 std::string random_lane() {
   std::random_device random;
   std::string name(32, '0');
-  for (char& digit : name) digit = "0123456789abcdef"[random() % 16];
+  for (char& digit : name) digit = kHexDigits[random() % kHexDigits.size()];
   return name;
 }
 

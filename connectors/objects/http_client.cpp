@@ -6,6 +6,8 @@
 
 #include <curl/curl.h>
 
+#include <weir/base/hex.hpp>
+
 namespace weir {
 namespace {
 
@@ -127,12 +129,10 @@ StoreAnswer StoreHttpClient::send(const StoreRequest& request) {
 }
 
 std::string percent_encoded(std::string_view text, std::string_view kept) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string encoded;
   for (const char byte : text) {
-    const auto value = static_cast<unsigned char>(byte);
     if (is_unreserved(byte) || kept.find(byte) != std::string_view::npos) encoded += byte;
-    else encoded += {'%', kDigits[value / 16], kDigits[value % 16]};
+    else append_hex(encoded += '%', byte, kUpperHexDigits);
   }
   return encoded;
 }

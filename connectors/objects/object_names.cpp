@@ -2,6 +2,8 @@
 
 #include <random>
 
+#include <weir/base/hex.hpp>
+
 namespace weir {
 
 bool is_hidden_name(std::string_view name) { return name.starts_with('.') || name.starts_with('_') || name.ends_with("._COPYING_"); }
@@ -16,10 +18,9 @@ bool is_visible_path(std::string_view path) {
 }
 
 std::string random_name() {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   std::random_device random;
   std::string name(16, '0');
-  for (char& digit : name) digit = kDigits[random() % kDigits.size()];
+  for (char& digit : name) digit = kHexDigits[random() % kHexDigits.size()];
   return name;
 }
 

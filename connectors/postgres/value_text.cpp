@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include <weir/base/hex.hpp>
+
 namespace weir::postgres {
 namespace {
 
@@ -128,15 +130,7 @@ std::optional<std::string> bytes_in(std::string_view text) {
   return bytes;
 }
 
-std::string bytea_text(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text = "\\x";
-  for (const char byte : bytes) {
-    text += kDigits[static_cast<std::uint8_t>(byte) / 16];
-    text += kDigits[static_cast<std::uint8_t>(byte) % 16];
-  }
-  return text;
-}
+std::string bytea_text(std::string_view bytes) { return "\\x" + hex_text(bytes); }
 
 std::optional<Duration> interval_in(std::string_view text) {
   Duration days{0};

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/text_scan.hpp>
@@ -348,12 +349,10 @@ const void* present_in(const ValueType& optional, const void* value) {
 }
 
 std::string uuid_text(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text;
   for (std::size_t i = 0; i < bytes.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(bytes[i]);
     if (i == 4 || i == 6 || i == 8 || i == 10) text += '-';
-    text += {kDigits[byte / 16], kDigits[byte % 16]};
+    append_hex(text, bytes[i]);
   }
   return text;
 }

@@ -8,17 +8,12 @@
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
+#include <weir/base/hex.hpp>
+
 namespace weir {
 namespace {
 
 using Digest = std::array<unsigned char, SHA256_DIGEST_LENGTH>;
-
-std::string hexadecimal(const Digest& digest) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  for (const unsigned char byte : digest) text += {kDigits[byte / 16], kDigits[byte % 16]};
-  return text;
-}
 
 Digest keyed_hash(const auto& key, std::string_view text) {
   Digest digest{};
@@ -32,7 +27,7 @@ Digest keyed_hash(const auto& key, std::string_view text) {
 std::string s3_content_hash(std::string_view bytes) {
   Digest digest{};
   SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), digest.data());
-  return hexadecimal(digest);
+  return hex_text(digest);
 }
 
 std::string s3_content_md5(std::string_view bytes) {
@@ -69,7 +64,7 @@ std::string s3_authorization(const S3Signer& signer, const S3SignedParts& reques
   for (const char* part : {signer.region.c_str(), signer.service.c_str(), "aws4_request"}) key = keyed_hash(key, part);
   const Digest signature = keyed_hash(key, "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + s3_content_hash(canonical));
   return "AWS4-HMAC-SHA256 Credential=" + signer.access_key + "/" + scope + ",SignedHeaders=" + names +
-         ",Signature=" + hexadecimal(signature);
+         ",Signature=" + hex_text(signature);
 }
 
 }  // namespace weir
