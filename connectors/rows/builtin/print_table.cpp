@@ -83,7 +83,7 @@ class PrintWriter final : public RowWriter {
 class PrintConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& /*table*/) const override { return {{"print-identifier"}, {"standard-error"}}; }
-  WriteFacts writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes}; }
+  WriteFacts writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .by_key = true}; }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
     const PrintOptions options{table.options.flag("standard-error").value_or(false) ? error_ : output_,
                                table.options.text("print-identifier").value_or(""), plan.key};

@@ -124,6 +124,7 @@ WriteFacts ConnectedTable::writing() const {
   }
   facts.only_final = table_.options.choice("changes", {"all", "final"}) == 1U;
   if (!rows_to_.empty() && facts.takes != RowChanges::Appends) {  // files of changes can be folded without knowing a key
+    facts.by_key = facts.by_key || facts.takes == RowChanges::Upserts;
     facts.takes = RowChanges::Changes;
     facts.takes_any = false;
   }

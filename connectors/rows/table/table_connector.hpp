@@ -88,6 +88,7 @@ struct WriteFacts {
   /// Every sink takes rows that append. Where it takes Upserts, or has a primary key, changing rows must be dealt by that key.
   RowChanges takes = RowChanges::Appends;
   bool takes_any = false;   // upserts will do for changes, by whatever key
+  bool by_key = false;      // it takes Changes, but has one row for each primary key, as a sink of Upserts has
   bool only_final = false;  // 'changes' = 'final': the planner gives it the rows that remain when the input has ended
   /// The planner casts a METADATA column to the type that is given here.
   std::vector<MetadataKey> metadata = {};

@@ -8,6 +8,8 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/join.hpp>
+#include <weir/sql/subquery_join.hpp>
 #include <weir/sql/values.hpp>
 
 namespace weir::sql {
@@ -159,24 +161,47 @@ void SelectBinder::apply(const Expression& condition, const Place& place) {
   block_.relation = filtered(block_.relation, rows::all_of(std::move(own)), place);
 }
 
-void SelectBinder::settle(const std::string& clause, const Place& place) {
+void SelectBinder::settle(const Place& place) {
   Expressions inner_values;
+  Expressions unequal;
   for (const Expression& conjunct : std::exchange(result_.correlated, {})) {
+    const std::size_t inner = conjunct.is_call("=") && has_outer_columns(conjunct.argument(0)) ? 1 : 0;
     if (is_outer_only(conjunct)) {
       outer_filters_.push_back(conjunct);
-      continue;
+    } else if (conjunct.is_call("=") && !has_outer_columns(conjunct.argument(inner)) && is_outer_only(conjunct.argument(1 - inner))) {
+      inner_values.push_back(conjunct.argument(inner));
+      ties_.push_back({conjunct.argument(1 - inner)});
+    } else {
+      unequal.push_back(conjunct);
     }
-    const std::size_t inner = conjunct.is_call("=") && has_outer_columns(conjunct.argument(0)) ? 1 : 0;
-    if (!conjunct.is_call("=") || has_outer_columns(conjunct.argument(inner)) || !is_outer_only(conjunct.argument(1 - inner))) {
-      throw SqlError(place, "a subquery with " + clause + " can be tied to the enclosing query only by '='; Weir cannot yet do so by " +
-                                rows::to_text(conjunct));
+  }
+  if (!unequal.empty()) {
+    // The equalities give that join its keys.
+    for (std::size_t i = inner_values.size(); i-- > 0; ties_.pop_back()) {
+      unequal.push_back(rows::equals(inner_values[i], ties_.back().outer_value, binder_.session()));
     }
-    inner_values.push_back(conjunct.argument(inner));
-    outer_values_.push_back(conjunct.argument(1 - inner));
+    return join_outer_values(rows::all_of(std::move(unequal)), place);
   }
   Extended keyed = extended(block_.relation, inner_values, place);
   block_.relation = std::move(keyed.relation);
   block_.correlation.insert(block_.correlation.end(), keyed.columns.begin(), keyed.columns.end());
+}
+
+void SelectBinder::join_outer_values(const Expression& condition, const Place& place) {
+  const auto width = static_cast<std::uint32_t>(block_.relation->width());
+  ColumnList named;
+  for (const std::uint32_t column : rows::columns_of(condition)) {
+    if (column < kOuterColumns) continue;
+    block_.correlation.push_back(width + static_cast<std::uint32_t>(named.size()));
+    ties_.push_back({rows::shift_columns(outer_->relation->column(named.emplace_back(column - kOuterColumns)), kOuterColumns), true});
+  }
+  const ColumnList places = places_among(named, outer_->relation->width());
+  JoinClause clause = cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(outer_->relation, named), place), place);
+  clause.condition = rows::rewrite(condition, [&](const Expression& part) -> std::optional<Expression> {
+    if (!part.is_column() || part.index() < kOuterColumns) return std::nullopt;
+    return Expression::column(width + places[part.index() - kOuterColumns], part.type(), std::string(part.name()));
+  });
+  block_.relation = joined(std::move(clause));
 }
 
 std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
@@ -217,7 +242,7 @@ void SelectBinder::bind_groups() {
   if (query_.having) add_group_calls(*query_.having, clause.calls);
   if (clause.keys.empty() && clause.calls.empty() && !query_.having) return;
   if (clause.keys.empty()) clause.place = clause.calls.empty() ? query_.having->place : clause.calls.front()->place;
-  settle("an aggregate", clause.place);
+  settle(clause.place);
   Groups groups = bind_group_by(binder_, clause, block_);
   Grouping grouping;
   for (const Groups::Key& key : groups.keys) grouping.keys.emplace(key.of_rows, key.of_groups);
@@ -240,7 +265,7 @@ void SelectBinder::bind_windows() {
   std::vector<const syntax::Expr*> calls;
   for (const syntax::Expr* expression : late_expressions()) add_window_calls(*expression, calls);
   if (!calls.empty()) {
-    settle("OVER", calls.front()->place);
+    settle(calls.front()->place);
     const Expressions values = bind_over(binder_, calls, block_);
     for (std::size_t i = 0; i < calls.size(); ++i) windows_.emplace(calls[i], values[i]);
   }
@@ -355,12 +380,14 @@ BoundQuery SelectBinder::finish() {
   if ((query_.distinct && listed_outer) || std::ranges::any_of(sort_keys, has_outer_columns)) {
     throw SqlError(query_.place, "Weir cannot yet use a column of an enclosing query with DISTINCT or ORDER BY");
   }
-  if (query_.distinct || has_order()) settle(query_.distinct ? "DISTINCT" : "ORDER BY or LIMIT", query_.place);
+  if (query_.distinct || has_order()) settle(query_.place);
   const ColumnList keys = project(sort_keys);
   if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.place);
   if (has_order()) block_.relation = bind_order(binder_, query_, {block_.relation, keys, block_.correlation});
-  for (std::size_t i = 0; i < outer_values_.size(); ++i) {
-    result_.correlated.push_back(rows::equals(block_.relation->column(block_.correlation[i]), outer_values_[i], binder_.session()));
+  for (std::size_t i = 0; i < ties_.size(); ++i) {
+    const Expressions sides = {block_.relation->column(block_.correlation[i]), ties_[i].outer_value};
+    result_.correlated.push_back(ties_[i].null_matches ? rows::negation_of(rows::make_call("IS DISTINCT FROM", sides, binder_.session()))
+                                                       : rows::equals(sides[0], sides[1], binder_.session()));
   }
   result_.correlated.insert(result_.correlated.end(), outer_filters_.begin(), outer_filters_.end());
   result_.relation = std::move(block_.relation);

@@ -1,8 +1,8 @@
 // Binds one SELECT, clause by clause, as query_binder.hpp has them.
 //
 // The conjuncts of a subquery that name columns of the enclosing query are not applied: they wait, and become the condition of a join. A
-// clause that looks at several rows cannot wait for that. Before it, each such conjunct must be `inner value = outer value`, and the
-// clause then works for each inner value by itself.
+// clause that looks at several rows cannot wait for that. It works for each inner value of a conjunct `inner = outer` by itself; for
+// any other conjunct the enclosing rows' values are joined in, and it works for each of those.
 #pragma once
 
 #include <string>
@@ -37,13 +37,20 @@ class SelectBinder {
 
  private:
   using Conjuncts = std::vector<const syntax::Expr*>;
+  /// What a column of the correlation must equal.
+  struct Tie {
+    Expression outer_value;
+    bool null_matches = false;
+  };
 
   void bind_source();
   void bind_where();
   void filter(const Conjuncts& conjuncts, const ClauseRules& rules);
   void apply(const Expression& condition, const Place& place);
   /// Turns the waiting conjuncts into the block's correlation.
-  void settle(const std::string& clause, const Place& place);
+  void settle(const Place& place);
+  /// Applies conjuncts that are no equalities, by a join with all values that the enclosing rows have for them.
+  void join_outer_values(const Expression& condition, const Place& place);
   /// As in Flink, an ORDER BY without a limit counts only in the outermost query.
   bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
   /// The list, QUALIFY and ORDER BY.
@@ -66,7 +73,7 @@ class SelectBinder {
   BoundQuery result_;
   Conjuncts qualifying_;  // of QUALIFY, and those of WHERE that name a window function's alias
   BoundCalls windows_;
-  Expressions outer_values_;                 // what the columns of the block's correlation must equal
+  std::vector<Tie> ties_;                    // for each column of the block's correlation
   Expressions outer_filters_;                // conjuncts about the enclosing row alone
   std::shared_ptr<const Grouping> no_rows_;  // of an aggregate without keys: its calls' values for no rows
 };

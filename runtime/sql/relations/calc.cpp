@@ -286,7 +286,7 @@ RowStream Calc::build_remembering(GraphBuilder& builder) const {
     values.push_back(input().column(column));
   }
   rows::Fields kept;
-  for (const Expression& value : values) kept.push_back({"value" + std::to_string(kept.size()), value.type()});
+  for (const Expression& value : values) kept.push_back({value.is_column() ? std::string(value.name()) : "value", value.type()});
   const rows::RowTypePtr type = rows::make_row_type(kept, rows::RowType::Signs::Some);
   const RowInput in = grouped_by(builder.add_calc(builder.stream_of(input()), rows::boolean_of(true), values, type), key_places);
   const RowStream remembered = builder.add({.name = builder.state_name("computed values", input(), key),

@@ -36,8 +36,9 @@ RowInput grouped_by(RowStream stream, const ColumnList& keys) {
   const ColumnList wanted = as_set(keys);
   const auto part = std::ranges::find_if(
       stream.dealt_by, [&](const ColumnList& dealt) { return !dealt.empty() && std::ranges::includes(wanted, as_set(dealt)); });
-  ColumnList columns = part == stream.dealt_by.end() ? keys : *part;
-  return dealt_by(std::move(stream), std::move(columns));
+  if (part == stream.dealt_by.end() || *part == keys) return dealt_by(std::move(stream), keys);
+  const ColumnList columns = *part;
+  return {std::move(stream), RowInput::Kind::Dealt, columns, renumbered(columns, places_among(keys, wanted.back() + 1))};
 }
 
 RowStream GraphBuilder::stream_of(const Relation& relation) {
@@ -54,6 +55,9 @@ RowStream GraphBuilder::stream_of(const Relation& relation) {
 RowStream GraphBuilder::add(NewOperator spec) {
   GraphNode node;
   node.name = spec.name.find('/') == std::string::npos ? state_name(spec.name) : spec.name;
+  for (const RowInput& input : spec.inputs) {
+    if (!input.part_of_keys.empty()) node.name += ", dealt by key " + identity_of(input.part_of_keys);
+  }
   node.make = std::move(spec.make);
   node.starts_task = spec.starts_task;
   RowStream stream = add(std::move(node), spec.inputs, std::move(spec.type));
@@ -118,11 +122,12 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
   switch (input.kind) {
     case RowInput::Kind::Broadcast: notes.emplace_back("broadcast"); return broadcast_routing();
     case RowInput::Kind::OneTask:
-      notes.emplace_back("in one task");
+      if (notes.empty()) notes.emplace_back("in one task");
       return as_parallel && sender.most_parallelism == 1 ? forward_routing() : global_routing();
     case RowInput::Kind::Dealt: {
       const bool stays = fusable && as_parallel && std::ranges::count(input.stream.dealt_by, input.dealt_by) > 0;
-      notes.push_back("dealt by " + names_of_columns(input.stream, input.dealt_by) + (stays ? " already" : ""));
+      if (!stays || notes.empty())
+        notes.push_back("dealt by " + names_of_columns(input.stream, input.dealt_by) + (stays ? " already" : ""));
       return stays ? forward_routing() : rows::key_routing(input.dealt_by);
     }
     case RowInput::Kind::Forward: break;

@@ -33,6 +33,9 @@ struct RowInput {
   RowStream stream;
   Kind kind = Kind::Forward;
   ColumnList dealt_by = {};  // for rows::KeyColumns; empty unless Dealt
+  /// Where `dealt_by` is not just the keys that were asked for, its places among them. State that was dealt otherwise cannot be restored,
+  /// so they become a part of its name.
+  ColumnList part_of_keys = {};
 };
 
 /// Rows stay in their task. The operator is as parallel as its input.

@@ -17,6 +17,7 @@ bool Sink::keeps_final_rows() const { return table_->writing.only_final && !inpu
 bool Sink::keeps_rows_by_key() const {
   const Facts& known = input().facts();
   if (known.changes != Changes::Retracts || table_->key.empty() || keeps_final_rows() || table_->writing.takes_any) return false;
+  if (table_->writing.takes != rows::RowChanges::Upserts && !table_->writing.by_key) return false;
   return !known.is_unique(table_->key) || !known.keys_in_order;
 }
 

@@ -5,7 +5,7 @@
 //   change          wants only the final rows      final_rows()
 //   change          only appends                   refused
 //   change          has a key that is theirs       dealt by that key
-//   change          has another key                upserts_of_changes()
+//   change          upserts by another key         upserts_of_changes()
 #pragma once
 
 #include <memory>

@@ -29,7 +29,8 @@ Statement parse_insert(TokenCursor& cursor) {
   if (cursor.skip("PARTITION (")) parse_static_partition(cursor, insert);
   if (cursor.at("(") && !cursor.at("(", 1) && !cursor.at_query(1)) insert.columns = cursor.names("a column's name");
   insert.query = parse_query(cursor);
-  if (cursor.at("ON CONFLICT")) cursor.refuse("ON CONFLICT");
+  cursor.skip("ON CONFLICT DO DEDUPLICATE");  // what Weir does anyway
+  if (cursor.at("ON CONFLICT")) cursor.refuse("ON CONFLICT DO NOTHING or DO ERROR");
   return insert;
 }
 
