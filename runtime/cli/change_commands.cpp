@@ -35,6 +35,7 @@ struct ChangeLine {
   std::vector<std::string> settings;
   std::vector<std::string> unset;
   std::vector<std::string> drop_state;
+  std::vector<std::string> accepted;
   bool detach = false;
   api::ChangeRequest request;
   std::string shadow;
@@ -154,6 +155,13 @@ std::string upload_script(const api::ChangeRequest& request, const ChangeLine& l
   return client.upload_bytes(to_bytes(line.scripts->pack(script, options).back().bundle));
 }
 
+/// Only the cluster has the old script, so a dry run there tells what the new one does to state.
+void check_script_state(api::ChangeRequest request, const ChangeLine& line, ChangeClient& client) {
+  request.dry_run = true;
+  request.token.reset();
+  line.scripts->check_upgrade(client.change(client.find_job(line.job), request).notes, line.accepted);
+}
+
 /// Without new code the job's own, which reads its options anew.
 void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client) {
   if (line.bundle.empty() && line.settings.empty() && line.unset.empty())
@@ -167,6 +175,7 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   if (request.restart) return;
   if (is_script(line.bundle)) {
     request.bundle = upload_script(request, line, client);
+    if (!request.dry_run) check_script_state(request, line, client);
     return;
   }
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
@@ -256,6 +265,10 @@ void add_upgrade(Commands& commands) {
   command->add_option("--probation", line->probation, "go back to the old code if the job fails within this time; 0s: never")
       ->option_text("TIME [5min]");
   command->add_option("--unset", line->unset, "remove a job option; may be repeated")->option_text("NAME")->expected(1)->take_all();
+  command->add_option("--accept", line->accepted, "let a script's state go on under another filter or aggregate; may be repeated")
+      ->option_text("NAME")
+      ->expected(1)
+      ->take_all();
   command
       ->add_option("--drop-state", line->drop_state, "discard state that the new code lacks: OPERATOR or OPERATOR/STATE; may be repeated")
       ->option_text("NAME")

@@ -12,6 +12,10 @@
 
 #include <weir/node/script_bundle.hpp>
 
+namespace weir::api {
+struct SubmitRequest;
+}
+
 namespace weir::cli {
 
 /// One job of a script, and what its SETs say about how it is to run.
@@ -36,6 +40,10 @@ struct ScriptSupport {
   /// Plans it with these options and prints its notices. Its jobs, at least one, run in this order. Throws ScriptRefused and Failure.
   std::function<std::vector<PackedJob>(const ScriptBundle& script, const std::map<std::string, std::string>& options)> pack;
   ScriptLoader load;
+  /// Prints what becomes of the state in the request's savepoint. Throws ScriptRefused if that wants more than is `accepted`.
+  std::function<void(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted)> check_savepoint;
+  /// The same for the notes of an upgrade's dry run, without printing them.
+  std::function<void(const std::vector<std::string>& notes, const std::vector<std::string>& accepted)> check_upgrade;
 };
 
 inline bool is_script(const std::filesystem::path& file) { return file.extension() == ".sql"; }

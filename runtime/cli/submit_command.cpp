@@ -26,6 +26,7 @@ struct SubmitLine {
   std::vector<std::string> settings;
   api::SubmitRequest request;
   std::vector<std::string> drop_state;
+  std::vector<std::string> accepted;
   std::vector<std::string> moved;
   std::string interval;
   std::string restart_delay;
@@ -116,6 +117,7 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
     if (!request.parallelism) request.parallelism = job.parallelism;
     if (!request.checkpoint_interval_ms) request.checkpoint_interval_ms = job.checkpoint_interval_ms;
     if (!request.from_savepoint) request.from_savepoint = job.savepoint;
+    if (request.from_savepoint) or_misuse([&] { invocation.scripts.check_savepoint(job.bundle, request, line.accepted); });
     if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
     request.bundle = answer<api::BundleInfo>(client.post_bytes("/bundles", to_bytes(job.bundle))).bundle;
     const std::string path = send_job(invocation, client, request, last ? waiting : Waiting::UntilEnded);
@@ -167,6 +169,10 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->check(absolute_path);
   command
       ->add_option("--drop-state", line->drop_state, "discard saved state that the job lacks: OPERATOR or OPERATOR/STATE; may be repeated")
+      ->option_text("NAME")
+      ->expected(1)
+      ->take_all();
+  command->add_option("--accept", line->accepted, "let a script's saved state go on under another filter or aggregate; may be repeated")
       ->option_text("NAME")
       ->expected(1)
       ->take_all();

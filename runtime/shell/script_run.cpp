@@ -10,6 +10,7 @@
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
 #include <weir/shell/script_source.hpp>
+#include <weir/shell/state_changes.hpp>
 
 namespace weir::shell {
 namespace {
@@ -26,6 +27,20 @@ std::vector<char*> arguments_of(std::vector<std::string>& words) {
   return arguments;
 }
 
+/// Takes each `--accept NAME` off the words; a job's own options cannot be repeated.
+std::vector<std::string> take_accepted(std::vector<std::string>& words) {
+  constexpr std::string_view kJoined = "--accept=";
+  std::vector<std::string> accepted;
+  std::vector<std::string> others;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (words[i].starts_with(kJoined)) accepted.push_back(words[i].substr(kJoined.size()));
+    else if (words[i] == "--accept" && i + 1 < words.size()) accepted.push_back(words[++i]);
+    else others.push_back(words[i]);
+  }
+  words = std::move(others);
+  return accepted;
+}
+
 StateDirectory state_directory_of(const Plan& plan, const RunOptions& options) {
   return {options.state_dir, {.job = plan.graph.name, .weir_version = kVersion, .limit_bytes = options.state_limit_bytes}};
 }
@@ -33,10 +48,12 @@ StateDirectory state_directory_of(const Plan& plan, const RunOptions& options) {
 }  // namespace
 
 ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) : words_(std::move(words)) {
+  accepted_ = take_accepted(words_);
   words_.insert(words_.begin(), "sql");
   given_ = scan_command_line(static_cast<int>(words_.size()), arguments_of(words_).data());
   described_ = Options(given_, Options::Mode::Describe);
   declare_placeholders(script, described_);
+  described_.get("accept", {.help = "let restored state go on under another filter or aggregate; may be repeated", .fallback = ""});
   described_.get(kRowsTo, {.help = "write what each sink would get into a folder below this one, and nothing to the sink", .fallback = ""});
 
   // Options such as --resume need a state directory, which the script may yet name.
@@ -103,6 +120,14 @@ void ScriptRun::prepare_jobs(const std::string& name) {
   }
 }
 
+// The job goes on from its state directory if that has a checkpoint, and else from the savepoint.
+void ScriptRun::check_stored_state(const Job& job) const {
+  const RunOptions& options = job.options;
+  const bool resumes = options.start == StartMode::Resume && !state_directory_of(job.plan, options).newest().empty();
+  if (!resumes && options.from_savepoint.empty()) return;
+  tell_state_changes(changes_of_stored_state(resumes ? options.state_dir : options.from_savepoint, job.plan), accepted_);
+}
+
 // Flink begins anew with every run, so a script that names its own directory may run again once it has finished. All jobs' state goes
 // before the first one begins, the last one's first: what is left after a crash is then the beginning of a run.
 void ScriptRun::begin_anew_where_due() {
@@ -124,18 +149,19 @@ void ScriptRun::explain() const {
 int ScriptRun::run() && {
   std::cout << help_;
   print_notices(planned_);
+  const std::size_t first_job = jobs_.empty() || jobs_.back().options.from_savepoint.empty() ? 0 : jobs_.size() - 1;
+  for (std::size_t i = first_job; i < jobs_.size(); ++i) check_stored_state(jobs_[i]);
   if (explains_) {
     explain();
     return kDone;
   }
   if (!jobs_.empty()) begin_anew_where_due();
-  const bool only_last = !jobs_.empty() && !jobs_.back().options.from_savepoint.empty();
   std::size_t number = 0;
   for (const sql::ScriptStep& step : planned_.steps) {
     std::cout << cli::printable_lines(step.printed) << std::flush;
     if (!step.job) continue;
     Job& job = jobs_[number++];
-    if (only_last && number < jobs_.size()) continue;
+    if (number <= first_job) continue;
     if (!job.options.quiet) print_endless_state(*step.job, job.plan.graph.name);
     const JobOutcome::State end = run_to_end(std::move(job.plan), job.options);
     if (end == JobOutcome::State::Finished) continue;

@@ -19,7 +19,7 @@ class ScriptRun {
   /// Checks and plans everything, and changes nothing. Throws ScriptErrors and Failure.
   ScriptRun(const sql::Script& script, std::vector<std::string> words);
 
-  /// Returns the exit status. Throws Failure when state or output cannot be used.
+  /// Returns the exit status. Throws ScriptRefused for state that wants --accept, and Failure when state or output cannot be used.
   int run() &&;
 
  private:
@@ -33,11 +33,13 @@ class ScriptRun {
   std::optional<CommandLine> parse(const std::vector<std::string>& more);
   std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
   void prepare_jobs(const std::string& name);
+  void check_stored_state(const Job& job) const;
   void begin_anew_where_due();
   void explain() const;
 
   std::vector<std::string> words_;
   std::map<std::string, std::string> given_;  // the same as names and values
+  std::vector<std::string> accepted_;
   Options described_;
   std::string help_;
   bool explains_ = false;

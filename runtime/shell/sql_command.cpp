@@ -7,6 +7,7 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/cli/printable.hpp>
+#include <weir/cli/script_support.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/shell/script_run.hpp>
 #include <weir/shell/script_source.hpp>
@@ -52,6 +53,9 @@ int run_sql(int argc, char** argv) {
     return std::move(run).run();
   } catch (const sql::ScriptErrors& errors) {
     std::cerr << cli::printable_lines(errors.what()) << '\n';
+    return kMisused;
+  } catch (const cli::ScriptRefused& refused) {
+    std::cerr << refused.what() << '\n';
     return kMisused;
   } catch (const Failure& failure) {
     return sql_ended(status_of_failure, failure.what());

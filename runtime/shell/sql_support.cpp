@@ -4,8 +4,10 @@
 #include <utility>
 
 #include <weir/cli/printable.hpp>
+#include <weir/node/api_types.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
+#include <weir/shell/state_changes.hpp>
 
 namespace weir::shell {
 namespace {
@@ -78,8 +80,21 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
   return {bundle.job, "The SQL script " + bundle.file, build};
 }
 
+void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(*request.from_savepoint, error)) {
+    std::cerr << "weir: warning: this machine cannot read the savepoint, so other filters or aggregates than it had go unnoticed\n";
+    return;
+  }
+  const PlanOptions options{.drop_state = request.drop_state.value_or(std::vector<std::string>())};
+  const Plan plan = Plan::make(job_of_bundle(job).build(Options(request.options)), options);
+  tell_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);
+}
+
 }  // namespace
 
-cli::ScriptSupport sql_support() { return {.run = run_sql, .read = read_for_cluster, .pack = pack_for_cluster, .load = job_of_bundle}; }
+cli::ScriptSupport sql_support() {
+  return {.run = run_sql, .read = read_for_cluster, .pack = pack_for_cluster, .load = job_of_bundle, .check_savepoint = check_savepoint, .check_upgrade = require_accepted};
+}
 
 }  // namespace weir::shell

@@ -5,6 +5,7 @@
 
 #include <weir/sql/explain.hpp>
 #include <weir/sql/insert_binder.hpp>
+#include <weir/sql/state_premises.hpp>
 
 namespace weir::sql {
 namespace {
@@ -96,7 +97,8 @@ PlannedJob JobPlanner::plan() {
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
     std::string text = explain(plan.sinks, builder);
-    return PlannedJob{std::move(builder).finish(), std::move(text), endless_state(plan.sinks)};
+    const Premises premises = premises_of(builder);
+    return PlannedJob{with_premises(std::move(builder).finish(), premises), std::move(text), endless_state(plan.sinks)};
   });
 }
 

@@ -61,6 +61,7 @@ RowStream GraphBuilder::add(NewOperator spec) {
   node.make = std::move(spec.make);
   node.starts_task = spec.starts_task;
   RowStream stream = add(std::move(node), spec.inputs, std::move(spec.type));
+  if (spec.name.find('/') != std::string::npos) states_[building_].push_back(stream.node);
   // Each chain of fused operators has key ranges of its own, which only an exchange by key follows.
   const bool fused = spec.inputs.size() == 1 && !spec.starts_task;
   const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Dealt, &RowInput::kind) > 0;

@@ -85,6 +85,8 @@ class GraphBuilder {
   void set_owner(const Relation& relation, std::string owner) { owners_[&relation] = std::move(owner); }
   /// Of a relation that was built: how rows reach its operators, for EXPLAIN.
   std::vector<std::string> exchanges_of(const Relation& relation) const;
+  /// The operators that were named by state_name(), by the relations that added them.
+  const std::map<const Relation*, std::vector<NodeId>>& states() const { return states_; }
   /// The graph owns the types of its rows.
   JobGraph finish() &&;
 
@@ -97,6 +99,7 @@ class GraphBuilder {
   std::map<const Relation*, RowStream> streams_;
   std::map<const Relation*, std::string> owners_;
   std::map<const Relation*, std::vector<std::string>> exchanges_;
+  std::map<const Relation*, std::vector<NodeId>> states_;
   std::map<std::string, int> names_;  // how often each was asked for
   const Relation* building_ = nullptr;
 };
