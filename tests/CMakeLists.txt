@@ -153,7 +153,7 @@ if(WEIR_BUILD_TESTS)
     get_property(programs DIRECTORY "${PROJECT_SOURCE_DIR}/examples" PROPERTY BUILDSYSTEM_TARGETS)
     add_dependencies(e2e ${programs})
   endif()
-  weir_add_tests(fuzz TIMEOUT 300)
+  weir_add_tests(fuzz TIMEOUT 300 LINK weir_sql)
 
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME layering COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py")

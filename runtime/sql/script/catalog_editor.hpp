@@ -13,7 +13,7 @@ class CatalogEditor {
  public:
   const Catalog& catalog() const { return catalog_; }
 
-  /// Returns the table that CREATE TABLE has made, else null. Throws SqlError.
+  /// Returns the table, view or function that CREATE has made, else null. Throws SqlError.
   CatalogEntryPtr apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings);
 
  private:

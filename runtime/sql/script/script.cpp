@@ -21,15 +21,25 @@ std::string lines_of_errors(const std::vector<SqlError>& errors) {
   return text;
 }
 
-/// Where a table keeps rows that a later statement finds when it begins; empty for a table that is followed, or keeps none.
-std::string store_of(const CatalogEntry& table) {
+/// Where tables keep rows that a statement finds when it begins, as paths that end in a slash.
+using Stores = std::set<std::string>;
+
+/// Not of a table that is followed as it grows, or keeps nothing.
+void add_store(Stores& stores, const CatalogEntry& table) {
   std::map<std::string, std::string> options;
   for (const auto& [key, value] : table.table.options) options[key.text] = value.text;
-  if (options["connector"] == "jdbc") return options["url"] + " " + options["table-name"] + "/";
-  if (options["connector"] != "filesystem" || options.contains("source.monitor-interval")) return "";
+  if (options["connector"] == "jdbc") stores.insert(options["url"] + " " + options["table-name"] + "/");
+  if (options["connector"] != "filesystem" || options.contains("source.monitor-interval")) return;
   std::string path = options["path"];
   if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);
-  return path.ends_with('/') ? path : path + "/";
+  stores.insert(path.ends_with('/') ? path : path + "/");
+}
+
+/// Whether one of them is one of the others, or lies within it or around it.
+bool overlap(const Stores& some, const Stores& others) {
+  return std::ranges::any_of(some, [&](const std::string& one) {
+    return std::ranges::any_of(others, [&](const std::string& other) { return one.starts_with(other) || other.starts_with(one); });
+  });
 }
 
 /// The INSERT that fills the table of CREATE TABLE ... AS. The query's columns go by their names.
@@ -50,8 +60,9 @@ class ScriptPlanner {
   /// Returns the errors.
   std::vector<SqlError> run(const std::vector<syntax::Statement>& statements) && {
     for (const syntax::Statement& statement : statements) {
-      if (errors_.size() < kMostErrors && !attempt([&] { carry_out(statement); }) && statement.kind != StatementKind::Insert &&
-          !statement.name.empty()) {
+      if (errors_.size() == kMostErrors) break;
+      const bool creates = statement.kind >= StatementKind::CreateTable && statement.kind <= StatementKind::CreateCatalog;
+      if (!attempt([&] { carry_out(statement); }) && creates && !catalog().find_table(statement.name, catalog().current())) {
         undefined_.insert(in_capitals(statement.name.back().text));
       }
     }
@@ -93,7 +104,11 @@ class ScriptPlanner {
 
   void define(const syntax::Statement& statement) {
     const bool fills = statement.kind == StatementKind::CreateTable && statement.query;
-    if (!editor_.apply(statement, *job_, settings_) || !fills) return;
+    const CatalogEntryPtr made = editor_.apply(statement, *job_, settings_);
+    if (made && made->kind == CatalogEntry::Kind::MaterializedView) {
+      note({statement.place, "the view's rows are not kept; it is computed where a statement reads it, as any view is"});
+    }
+    if (!made || !fills) return;
     add_to_job(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
   }
 
@@ -130,16 +145,17 @@ class ScriptPlanner {
 
   void add_to_job(const syntax::Statement& statement) {
     const std::vector<const syntax::Statement*> parts = parts_of(statement);
-    bool reads_output = false;
+    Stores read;
+    Stores written;
     for (const syntax::Statement* part : parts) {
-      for (const CatalogEntryPtr& table : reach_of(*part->query, catalog())) reads_output = reads_output || is_written(*table);
+      for (const CatalogEntryPtr& table : reach_of(*part->query, catalog())) add_store(read, *table);
+      if (part->kind == StatementKind::Insert) add_store(written, *catalog().table(part->name, catalog().current()));
     }
-    if (reads_output && job_->bounded()) end_job();
+    if ((overlap(read, written_) || overlap(written, read_)) && job_->bounded()) end_job();
     if (job_->empty()) job_place_ = statement.place;
-    for (const syntax::Statement* part : parts) {
-      add_part(*job_, *part);
-      if (part->kind == StatementKind::Insert) written_.insert(store_of(*catalog().table(part->name, catalog().current())));
-    }
+    for (const syntax::Statement* part : parts) add_part(*job_, *part);
+    read_.merge(read);
+    written_.merge(written);
     job_settings_ = settings_;
     if (settings_.dml_sync || (statement.kind == StatementKind::Select && job_->bounded())) end_job();
   }
@@ -157,16 +173,9 @@ class ScriptPlanner {
     else planner.add_select(*part.query, catalog(), settings_);
   }
 
-  bool is_written(const CatalogEntry& table) const {
-    const std::string store = store_of(table);
-    const auto overlaps = [&](const std::string& written) {
-      return !written.empty() && (store.starts_with(written) || written.starts_with(store));
-    };
-    return !store.empty() && std::ranges::any_of(written_, overlaps);
-  }
-
   void end_job() {
     const std::unique_ptr<JobPlanner> ended = std::exchange(job_, std::make_unique<JobPlanner>(connectors_));
+    read_.clear();
     written_.clear();
     if (!ended->empty() && errors_.empty()) planned_.steps.push_back({.job = ScriptJob{ended->plan(), job_settings_, job_place_}});
     take_notices(*ended);
@@ -194,7 +203,8 @@ class ScriptPlanner {
   std::unique_ptr<JobPlanner> job_;  // that statements are added to
   ScriptSettings job_settings_;
   Place job_place_;
-  std::set<std::string> written_;  // by that job, as store_of() has it
+  Stores read_;  // by that job
+  Stores written_;
 
   std::vector<SqlError> errors_;
   std::set<std::string> undefined_;  // in capitals: names whose definitions failed

@@ -3,7 +3,7 @@
 //
 // INSERTs and SELECTs join one job, and share what they read. That job ends, and the next statement begins another,
 //   - behind each INSERT, statement set or SELECT under 'table.dml-sync';
-//   - if the job's input is bounded, also behind a SELECT, and before a statement that reads a table which the job writes.
+//   - if the job's input is bounded, also behind a SELECT, and before a statement that reads what the job writes or writes what it reads.
 #pragma once
 
 #include <memory>

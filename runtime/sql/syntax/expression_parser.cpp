@@ -87,10 +87,22 @@ std::string_view opposite_comparison(std::string_view comparison) {
   return kPairs[static_cast<std::size_t>(std::ranges::find(kPairs, comparison) - kPairs.begin()) ^ 1];
 }
 
+/// `x > ALL (a, b)` is `x > a AND x > b`.
+Expr parse_compared_list(TokenCursor& cursor, const Expr& left, std::string_view comparison, std::string_view connective) {
+  cursor.expect("(");
+  cursor.add_link();
+  std::vector<Expr> values = parse_expressions(cursor);
+  cursor.expect(")");
+  cursor.count_copies(left, values.size() - 1);
+  Expr list = operation(connective, cursor.since(left.place));
+  for (Expr& value : values) list.arguments.push_back(operation(comparison, list.place, left, std::move(value)));
+  return std::move(values.size() == 1 ? list.arguments[0] : list);
+}
+
 /// `x > ALL (query)`
 Expr parse_quantified(TokenCursor& cursor, Expr left, std::string_view comparison) {
   const bool all = equal_but_for_case(cursor.take().text, "ALL");
-  if (!cursor.at_subquery()) cursor.refuse("ANY, SOME and ALL with a list of values; write IN, or compare with LEAST or GREATEST");
+  if (!cursor.at_subquery()) return parse_compared_list(cursor, left, comparison, all ? "AND" : "OR");
   if (all) comparison = opposite_comparison(comparison);
   Expr test{.kind = comparison == "=" ? Expr::Kind::InQuery : Expr::Kind::SomeQuery, .query = parse_subquery(cursor)};
   if (comparison != "=") test.text = comparison;

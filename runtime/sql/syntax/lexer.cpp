@@ -153,6 +153,7 @@ class Lexer {
   void read_token() {
     begin_ = at_;
     const char c = text_[at_];
+    if (continues_word(c)) hide_unquoted_secret();
     const bool behind_name = !tokens_.empty() && tokens_.back().place.end == at_ && tokens_.back().kind == Token::Kind::QuotedName;
     if (c == '\'') return read_text("");
     if (c == '`' || c == '"') return read_quoted_name();
@@ -303,6 +304,13 @@ class Lexer {
     const Token& value = tokens_.back();
     if (!names_secret_before(tokens_.size() - 1) && !rows::is_secret_option("url", value.text)) return;
     script_.hide(value.place.begin + quote_bytes, value.place.end - quote_bytes);
+  }
+
+  /// A password whose quotes were forgotten.
+  void hide_unquoted_secret() {
+    const std::size_t count = tokens_.size();
+    if (count < 2 || tokens_[count - 2].kind != Token::Kind::Text || tokens_.back().text != "=" || !names_secret_before(count)) return;
+    script_.hide(static_cast<std::uint32_t>(at_), static_cast<std::uint32_t>(std::min(text_.find_first_of(",); \n", at_), text_.size())));
   }
 
   void hide_line_from(std::size_t begin) {

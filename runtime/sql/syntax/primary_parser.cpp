@@ -24,16 +24,6 @@ std::string_view unit_named(const Token& token) {
   return unit == kTimeUnits.end() ? std::string_view() : *unit;
 }
 
-/// Texts on successive lines are one.
-Expr parse_text(TokenCursor& cursor) {
-  Expr text{.kind = Expr::Kind::Text, .text = cursor.peek().text};
-  for (Place last = cursor.take().place; cursor.at(Token::Kind::Text); last = cursor.take().place) {
-    if (last.script->line_of(last.end) == last.script->line_of(cursor.place().begin)) break;
-    text.text += cursor.peek().text;
-  }
-  return text;
-}
-
 Expr parse_interval_unit(TokenCursor& cursor) {
   Expr unit = parse_unit(cursor);
   if (!cursor.skip("(")) return unit;
@@ -72,12 +62,6 @@ bool at_typed_text(const TokenCursor& cursor) {
   return cursor.at(Token::Kind::Text, 1) || (cursor.at("WITH LOCAL TIME ZONE", 1) && cursor.at(Token::Kind::Text, 5));
 }
 
-std::size_t nodes_in(const Expr& tree) {
-  std::size_t nodes = 1 + tree.text.size() / sizeof(Expr) + tree.path.size();
-  for (const Expr& argument : tree.arguments) nodes += nodes_in(argument);
-  return nodes;
-}
-
 Expr parse_case(TokenCursor& cursor) {
   Expr choice = operation(cursor.at("WHEN") ? "CASE" : "CASE OF", {});
   const bool has_operand = choice.text == "CASE OF";
@@ -89,7 +73,7 @@ Expr parse_case(TokenCursor& cursor) {
     while (has_operand && cursor.skip(","));
     cursor.expect("THEN");
     Expr result = parse_expression(cursor);
-    if (values.size() > 1) cursor.count_copies(result.place, nodes_in(result) * (values.size() - 1));  // WHEN 1, 2 THEN result
+    cursor.count_copies(result, values.size() - 1);  // of WHEN 1, 2 THEN result
     for (std::size_t i = 0; i + 1 < values.size(); ++i) choice.arguments.insert(choice.arguments.end(), {values[i], result});
     choice.arguments.push_back(std::move(values.back()));
     choice.arguments.push_back(std::move(result));
@@ -105,7 +89,31 @@ Expr parse_parenthesized(TokenCursor& cursor) {
   Expr row = operation("ROW", {});
   row.arguments = parse_expressions(cursor);
   cursor.expect(")");
+  const bool qualified = at_unit(cursor, 0) && cursor.at(unit_named(cursor.peek()));
+  if (qualified && row.arguments[0].is_call("-")) cursor.refuse("(a - b) with a unit of time; write TIMESTAMPDIFF, or AS before an alias");
   return std::move(row.arguments.size() == 1 ? row.arguments.front() : row);
+}
+
+/// `{d '2025-05-06'}`, `{fn ABS(x)}`
+Expr parse_jdbc_escape(TokenCursor& cursor) {
+  const Place place = cursor.place();
+  const std::string_view word = cursor.one_of({"D", "T", "TS", "FN"});
+  Expr inner = word == "FN" ? parse_expression(cursor) : Expr{.kind = Expr::Kind::Typed, .text = cursor.text("a time").text};
+  if (word != "FN") inner.type = std::make_shared<const TypeName>(TypeName{place, word == "D" ? "DATE" : word == "T" ? "TIME" : "TIMESTAMP"});
+  cursor.expect("}");
+  return inner;
+}
+
+Expr parse_decimal_text(TokenCursor& cursor) {
+  cursor.take();
+  Name digits = cursor.text("a number");
+  if (digits.text.starts_with('+')) digits.text.erase(0, 1);
+  if (digits.text.find('.') == std::string::npos) digits.text += '.';
+  const std::string_view number = std::string_view(digits.text).substr(digits.text.starts_with('-') ? 1 : 0);
+  if (number.size() < 2 || number.find_first_not_of("0123456789.") != std::string::npos || number.find('.') != number.rfind('.')) {
+    throw SqlError(digits.place, "this is no decimal number");
+  }
+  return {.kind = Expr::Kind::Number, .text = std::move(digits.text)};
 }
 
 Expr parse_collection(TokenCursor& cursor) {
@@ -130,7 +138,9 @@ Expr parse_primary_words(TokenCursor& cursor) {
   using Kind = Expr::Kind;
   if (cursor.at(Token::Kind::Number)) return {.kind = Kind::Number, .text = cursor.take().text};
   if (cursor.at(Token::Kind::Bytes)) return {.kind = Kind::Bytes, .text = cursor.take().text};
-  if (cursor.at(Token::Kind::Text)) return parse_text(cursor);
+  if (cursor.at(Token::Kind::Text)) return {.kind = Kind::Text, .text = cursor.text("a text").text};
+  if (cursor.skip("{")) return parse_jdbc_escape(cursor);
+  if (cursor.at("DECIMAL") && cursor.at(Token::Kind::Text, 1)) return parse_decimal_text(cursor);
   if (cursor.at("(")) return parse_parenthesized(cursor);
   if (cursor.skip("NULL")) return {};
   if (cursor.skip("UNKNOWN")) {

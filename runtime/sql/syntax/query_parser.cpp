@@ -75,6 +75,7 @@ void parse_select(TokenCursor& cursor, Query& select) {
   if (cursor.accept("WHERE")) select.where = parse_expression(cursor);
   if (const Place first = cursor.place(); cursor.begin("GROUP BY")) {
     select.group_by_place = cursor.since(first);
+    if (cursor.at("DISTINCT") || cursor.at("ALL")) cursor.refuse("GROUP BY " + in_capitals(cursor.peek().text));
     do select.group_by.push_back(parse_grouping(cursor));
     while (cursor.accept(","));
   }

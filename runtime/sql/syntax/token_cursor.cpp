@@ -23,6 +23,12 @@ std::string_view first_word(std::string_view phrase) { return phrase.substr(0, p
 std::string_view other_words(std::string_view phrase) { return phrase.substr(std::min(first_word(phrase).size() + 1, phrase.size())); }
 bool is_keyword_phrase(std::string_view phrase) { return phrase[0] >= 'A' && phrase[0] <= 'Z'; }
 
+std::size_t nodes_in(const syntax::Expr& tree) {
+  std::size_t nodes = 1 + tree.text.size() / sizeof(syntax::Expr) + tree.path.size();
+  for (const syntax::Expr& argument : tree.arguments) nodes += nodes_in(argument);
+  return nodes;
+}
+
 std::string found_text(const Token& token) {
   if (token.kind == Token::Kind::End) return "the end of the script";
   if (token.kind == Token::Kind::Text) return "a text";
@@ -167,8 +173,13 @@ std::vector<syntax::Name> TokenCursor::names(std::string_view what) {
 
 syntax::Name TokenCursor::text(std::string_view what) {
   if (!at(Token::Kind::Text)) fail(std::string(what) + " in single quotes");
-  const Token& token = take();
-  return {token.text, token.place};
+  syntax::Name text{.text = peek().text, .place = take().place};
+  const ScriptText& script = *text.place.script;
+  while (at(Token::Kind::Text) && script.line_of(text.place.end) < script.line_of(place().begin)) {
+    text.text += peek().text;
+    text.place.end = take().place.end;
+  }
+  return text;
 }
 
 std::int64_t TokenCursor::whole_number(std::string_view what) {
@@ -229,9 +240,10 @@ TokenCursor::Level::~Level() {
 
 void TokenCursor::add_link() { check_depth(++deepest_); }
 
-void TokenCursor::count_copies(const Place& place, std::size_t nodes) {
-  copied_nodes_ += nodes;
-  if (copied_nodes_ > kMostCopiedNodes) throw SqlError(place, "this result is repeated for too many values; write CASE WHEN x IN (...)");
+void TokenCursor::count_copies(const syntax::Expr& tree, std::size_t copies) {
+  if (copies == 0) return;
+  copied_nodes_ += nodes_in(tree) * copies;
+  if (copied_nodes_ > kMostCopiedNodes) throw SqlError(tree.place, "this is repeated for too many values of a list; write IN (...)");
 }
 
 }  // namespace weir::sql

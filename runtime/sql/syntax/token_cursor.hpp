@@ -53,6 +53,7 @@ class TokenCursor {
   syntax::Name alias();
   /// `(a, b)`
   std::vector<syntax::Name> names(std::string_view what);
+  /// Texts on successive lines are one.
   syntax::Name text(std::string_view what);
   std::int64_t whole_number(std::string_view what);
 
@@ -82,7 +83,7 @@ class TokenCursor {
   /// What the innermost Level has parsed so far becomes the child of a new node, as `a + b` does when `+ c` follows.
   void add_link();
   /// Copies within copies would double a tree at each level, so a script may have only so many nodes copied.
-  void count_copies(const Place& place, std::size_t nodes);
+  void count_copies(const syntax::Expr& tree, std::size_t copies);
 
   /// The WINDOW clause of the SELECT that is being parsed. The calls that name a window share it.
   using Windows = std::map<std::string, std::shared_ptr<const syntax::Over>>;

@@ -1,0 +1,9 @@
+SET 'table.exec.state.tll' = '1 h';
+SET 'execution.checkpointing.intervall' = '1 s';
+SET 'table.exec.state.ttl' = 'an hour';
+SET 'table.local-time-zone' = 'Europe/Bonn';
+SET 'parallelism.default' = '0';
+SET 'table.exec.emit.early-fire.enabled' = 'true';
+SET 'table.sql-dialect' = 'hive';
+SET 'table.dml-sync' = 'yes';
+SET 'table.something.new' = 'true';

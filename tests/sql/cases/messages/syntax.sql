@@ -1,0 +1,15 @@
+-- Each statement has one fault, and the eleventh is not told.
+SELECT a FORM t;
+SELECT a, FROM t;
+SELEKT 1;
+CREATE TABLE t (a INT b INT);
+CREATE TABLE t (a STRNG);
+CREATE TABLE order (a INT);
+SELECT * FROM a LEFT JOIN b WHERE a.x = b.x;
+SELECT CASE WHEN a THEN 'größer' ELSE b FROM t GROUP a;
+EXECUTE STATEMENT SET BEGIN
+  INSERT INTO a SELECT (1 + 2 FROM t;
+  INSERT INTO b SELECT 1;
+END;
+	SELECT SUM(x) OVER (ORDER BY t ROWS 3) FROM t;
+SELECT;

@@ -1,0 +1,11 @@
+SET 'table.exec.mini-batch.enabled' = 'true';
+SET 'sql-client.execution.result-mode' = 'tableau';
+SET 'my.own.token' = 'hunter2';
+ADD JAR '/opt/flink/lib/connector.jar';
+SET table.local-time-zone=Asia/Tokyo;
+SET;
+SELECT CAST(TO_TIMESTAMP_LTZ(0, 3) AS STRING);
+RESET 'table.local-time-zone';
+SELECT CAST(TO_TIMESTAMP_LTZ(0, 3) AS STRING);
+RESET;
+SET;
