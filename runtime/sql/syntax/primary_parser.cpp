@@ -99,7 +99,8 @@ Expr parse_jdbc_escape(TokenCursor& cursor) {
   const Place place = cursor.place();
   const std::string_view word = cursor.one_of({"D", "T", "TS", "FN"});
   Expr inner = word == "FN" ? parse_expression(cursor) : Expr{.kind = Expr::Kind::Typed, .text = cursor.text("a time").text};
-  if (word != "FN") inner.type = std::make_shared<const TypeName>(TypeName{place, word == "D" ? "DATE" : word == "T" ? "TIME" : "TIMESTAMP"});
+  if (word != "FN")
+    inner.type = std::make_shared<const TypeName>(TypeName{place, word == "D" ? "DATE" : word == "T" ? "TIME" : "TIMESTAMP"});
   cursor.expect("}");
   return inner;
 }

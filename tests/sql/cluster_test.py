@@ -1,0 +1,107 @@
+#!/usr/bin/env python3
+"""Scripts on three real nodes: submitted, killed, rescaled, edited, saved and restored, with exact totals after each step."""
+
+import contextlib
+import json
+import socket
+import unittest
+
+from shop import FILTERED, RENAMED, STATE, TOTALS, ShopTest
+
+
+def free_ports(count):
+    with contextlib.ExitStack() as stack:
+        sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
+        return [f"127.0.0.1:{one.getsockname()[1]}" for one in sockets]
+
+
+class ClusterTest(ShopTest):
+    def start_nodes(self, count):
+        addresses = free_ports(2 * count)
+        self.environment["WEIR_NODE"] = ",".join(addresses[count:])
+        self.nodes = []
+        for i in range(count):
+            self.nodes.append(self.start("node", "--name", f"n{i}", "--data", f"n{i}", "--listen", addresses[i], "--http", addresses[count + i],
+                                         "--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms",
+                                         *(["--join", addresses[0]] if i > 0 else [])))
+            self.wait_until(lambda: self.voters() == len(self.nodes) or (len(self.nodes) == 2 and len(self.listed_nodes()) == 2), "the node")
+
+    def listed_nodes(self):
+        said = self.weir("nodes", "--json", status=None)
+        return json.loads(said)["nodes"] if said.startswith("{") else []
+
+    def voters(self):
+        return sum(node["voter"] for node in self.listed_nodes())
+
+    def job(self, name):
+        return json.loads(self.weir("job", name, "--json"))
+
+
+class RunningScript(ClusterTest):
+    def step(self, above=0):
+        self.sell(above)
+        self.wait_for_totals()
+
+    def test_totals_stay_exact_through_every_change(self):
+        self.start_nodes(3)
+        self.weir("submit", self.script("totals.sql", "SET 'parallelism.default' = '3';" + TOTALS))
+        self.step()
+        self.assertEqual(self.job("totals")["parallelism"], 3)
+
+        self.sell()
+        self.assertIn("done", self.weir("rescale", "totals", "4"))
+        self.step()
+
+        said = self.weir("upgrade", "totals", self.script("renamed.sql", RENAMED))
+        self.assertNotIn(STATE, said)
+        self.step()
+
+        self.sell()
+        self.nodes[1].kill()
+        self.step()
+
+        edited = self.script("edited.sql", FILTERED)
+        self.assertIn(f"wants --accept '{STATE}'", self.weir("upgrade", "totals", edited, "--dry-run"))
+        self.assertIn("nothing was changed", self.weir("upgrade", "totals", edited, status=2))
+        self.step()
+        self.weir("upgrade", "totals", edited, "--accept", STATE)
+        self.step(above=5)
+
+        saved = str(self.folder / "saved")
+        self.weir("savepoint", "totals", saved)
+        self.assertIn(f"wants --accept '{STATE}'", self.weir("submit", "totals.sql", "--from-savepoint", saved, status=2))
+        self.weir("submit", "edited.sql", "--from-savepoint", saved, "--parallelism", "2")
+        self.step(above=5)
+        self.weir("cancel", "edited")
+
+
+class Submitting(ClusterTest):
+    def test_the_jobs_of_a_script_run_in_turn_with_its_options_and_its_time_zone(self):
+        self.start_nodes(1)
+        self.environment["TZ"] = "Asia/Tokyo"
+        (self.folder / "two.sql").write_text("""
+            SET 'table.dml-sync' = 'true';
+            SET 'pipeline.name' = 'zwei größere';
+            CREATE TABLE a WITH ('connector' = 'filesystem', 'path' = '${OUT}/a', 'format' = 'csv') AS SELECT 0 AS n;
+            CREATE TABLE b WITH ('connector' = 'filesystem', 'path' = '${OUT}/b', 'format' = 'csv')
+            AS SELECT HOUR(TO_TIMESTAMP_LTZ(n, 3)) AS h FROM a;""")
+        self.assertIn("--set NAME=VALUE", self.weir("submit", "two.sql", status=2))
+        self.assertEqual([option["name"] for option in json.loads(self.weir("submit", "two.sql", "--options"))["options"]], ["OUT"])
+        self.weir("submit", "two.sql", "--set", f"OUT={self.folder}", "--wait")
+        self.assertEqual([file.read_text() for file in (self.folder / "b").glob("part*")], ["9\n"])
+        self.assertEqual(self.job("zwei größere-1")["status"], "finished")
+
+    def test_faults_and_passwords_are_refused_before_a_node_is_asked(self):
+        self.environment["WEIR_NODE"] = free_ports(1)[0]
+        said = self.weir("submit", self.script("wrong.sql", "SELECT shops FROM sales;"), status=2)
+        self.assertRegex(said, r"wrong.sql:6:8: error: .*did you mean 'shop'\?\n    SELECT shops FROM sales;\n           \^{5}\n")
+        self.assertIn("there is no job", self.weir("submit", self.script("idle.sql", ""), status=2))
+        stock = "CREATE TABLE stock (n INT) WITH ('connector' = 'jdbc', 'password' = '{}');" + TOTALS
+        for value, options in [("hunter2", []), ("${WORD}", ["--set", "WORD=hunter2"])]:
+            said = self.weir("submit", self.script("secret.sql", stock.format(value)), *options, status=2)
+            self.assertIn("password.from-environment", said)
+            self.assertNotIn("hunter2", said)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,84 @@
+"""A folder of sales that grows, a script that sums them by shop, and what that must write: for tests of jobs that run on."""
+
+import json
+import os
+import subprocess
+import tempfile
+import time
+import unittest
+from collections import Counter
+from pathlib import Path
+
+import written_rows
+
+WEIR = os.environ.get("WEIR", str(Path(__file__).resolve().parents[2] / "build/bin/weir"))
+SECONDS = 120  # for what should take one
+
+TABLES = """
+CREATE TABLE sales (shop STRING, qty INT)
+WITH ('connector' = 'filesystem', 'path' = '{folder}/sales', 'format' = 'json', 'source.monitor-interval' = '50 ms');
+CREATE TABLE totals (shop STRING, qty INT, sales BIGINT)
+WITH ('connector' = 'filesystem', 'path' = '{folder}/totals', 'format' = 'debezium-json', 'sink.rolling-policy.rollover-interval' = '50 ms');
+"""
+TOTALS = "INSERT INTO totals SELECT shop, SUM(qty), COUNT(*) FROM sales WHERE qty > 0 AND shop <> 'none' GROUP BY shop;"
+RENAMED = "INSERT INTO totals SELECT s.shop AS place, SUM(s.qty), COUNT(*) AS n FROM sales s WHERE shop <> 'none' AND qty > 0 GROUP BY s.shop;"
+FILTERED = TOTALS.replace("qty > 0", "qty > 5")
+STATE = "totals/group by sales.shop"
+
+
+class ShopTest(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+        (self.folder / "sales").mkdir()
+        self.qty, self.sales, self.files = Counter(), Counter(), 0
+        self.environment = {**os.environ, "TZ": "UTC"}
+
+    def script(self, name, statements):
+        (self.folder / name).write_text(TABLES.format(folder=self.folder) + statements)
+        return name
+
+    def weir(self, *words, status=0, stdin=""):
+        """Returns all that was printed."""
+        done = subprocess.run([WEIR, *words], cwd=self.folder, env=self.environment, input=stdin, timeout=SECONDS, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
+        if status is not None:
+            self.assertEqual(done.returncode, status, done.stdout)
+        return done.stdout
+
+    def start(self, *words):
+        """What it prints is in the file `log` of the process."""
+        log = tempfile.TemporaryFile("w+")
+        process = subprocess.Popen([WEIR, *words], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        process.log = log
+        self.addCleanup(log.close)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def wait_until(self, condition, what):
+        deadline = time.monotonic() + SECONDS
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, f"{what} did not come")
+            time.sleep(0.05)
+
+    def sell(self, above=0):
+        """Adds a file of sales, of which the job is to count those above that quantity."""
+        self.files += 1
+        rows = [{"shop": f"shop {i % 23}", "qty": (i * self.files) % 11} for i in range(200)]
+        hidden = self.folder / "sales/.next"
+        hidden.write_text("".join(json.dumps(row) + "\n" for row in rows))
+        hidden.rename(self.folder / f"sales/{self.files}.json")
+        for row in rows:
+            if row["qty"] > above:
+                self.qty[row["shop"]] += row["qty"]
+                self.sales[row["shop"]] += 1
+
+    def written(self):
+        rows = written_rows.rows_in(self.folder / "totals")
+        return {row: count for (_, row), count in rows.items() if count != 0}
+
+    def wait_for_totals(self):
+        wanted = {f'{{"qty":{self.qty[shop]},"sales":{count},"shop":"{shop}"}}': 1 for shop, count in self.sales.items()}
+        self.wait_until(lambda: self.written() == wanted, "the totals")
