@@ -3,7 +3,11 @@
 namespace weir::rows {
 
 TableConnectors builtin_connectors() {
-  return {.by_name = {{"filesystem", filesystem_connector()}, {"print", print_connector()}, {"blackhole", blackhole_connector()}}};
+  return {.by_name = {{"filesystem", filesystem_connector()},
+                      {"datagen", datagen_connector()},
+                      {"nexmark", nexmark_connector()},
+                      {"print", print_connector()},
+                      {"blackhole", blackhole_connector()}}};
 }
 
 }  // namespace weir::rows
