@@ -128,7 +128,10 @@ std::optional<std::string> printf_value(const PrintfPiece& piece, const Operand&
   } else {
     return type.is_integer() ? std::optional(printf_integer(static_cast<std::int64_t>(vector.integer(at)), type.id, piece)) : std::nullopt;
   }
-  return std::string(characters::first(text, piece.precision.value_or(text.size())));
+  if (!piece.precision) return text;
+  std::string cut;
+  characters::append_utf16(cut, characters::to_utf16(text).substr(0, *piece.precision));
+  return cut;
 }
 
 class PrintfKernel final : public Kernel {

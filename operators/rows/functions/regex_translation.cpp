@@ -78,6 +78,7 @@ class RegexTranslator {
 
   void translate_next() {
     const char c = rest_[0];
+    const bool follows_atom = std::exchange(after_atom_, std::string_view("(|*+?{").find(c) == std::string_view::npos);
     if (std::string_view("\\[(){|*+?.^$").find(c) == std::string_view::npos) return add_literal();
     end_run();
     rest_.remove_prefix(1);
@@ -86,7 +87,10 @@ class RegexTranslator {
       out += escape();
     } else if (c == '[') {
       out += class_of(1);
+    } else if ((c == '^' || c == '$') && !rest_.empty() && std::string_view("*+?{").find(rest_[0]) != std::string_view::npos) {
+      out += {'(', '?', ':', c, ')'};
     } else {
+      if (c == '{' && !follows_atom) out += "(?:)";  // Java repeats nothing there
       out += c;
       if (c == '(') open_group();
       if (c == ')') --depth_;
@@ -239,6 +243,7 @@ class RegexTranslator {
   TranslatedRegex result_;
   bool valid_ = true;
   int depth_ = 0;  // of parentheses
+  bool after_atom_ = false;
   bool has_landmarks_ = true;
   bool is_bounded_ = true;  // nothing so far may repeat
   std::string run_;         // the newest characters that a match must have side by side

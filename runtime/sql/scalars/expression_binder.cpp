@@ -100,12 +100,23 @@ class ExpressionBinder {
   }
 
   rows::Expression bind_name(const syntax::Path& path) {
+    try {
+      return bind_column(path);
+    } catch (const SqlError&) {
+      if (path.size() > 1 || in_capitals(path[0].text) != "PI") throw;
+      return rows::make_call("PI", {}, context_.session);
+    }
+  }
+
+  rows::Expression bind_column(const syntax::Path& path) {
     auto [value, names] = scope_.resolve(path);
     for (const syntax::Name& field : std::span(path).subspan(names)) value = bind_field(value, field);
     return value;
   }
 
   rows::Expression bind_function(const syntax::Expr& call) {
+    if (call.text == "CURRENT_DATABASE" && call.path.size() == 1 && call.arguments.empty())
+      return rows::cast_to(rows::text_of(context_.database.name), rows::DataType::of(rows::TypeId::VarChar), context_.session);
     const bool named = !call.path.empty();
     const CatalogEntryPtr own =
         named && context_.catalog != nullptr ? context_.catalog->find_function(call.path, context_.database) : nullptr;

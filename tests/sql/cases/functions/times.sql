@@ -1,0 +1,47 @@
+-- Parts of times, rounding and arithmetic, with Flink's oddities before 1970 and in CEIL.
+-- modes: 1
+CREATE TABLE times (id INT, t TIMESTAMP(3), f TIMESTAMP(9), d DATE, c TIME, n INT)
+WITH ('connector' = 'filesystem', 'path' = '${HERE}/times.jsonl', 'format' = 'json');
+
+CREATE TABLE results WITH ('connector' = 'filesystem', 'path' = '${OUT}/results', 'format' = 'json') AS
+SELECT id,
+  EXTRACT(YEAR FROM t) AS extract_1, EXTRACT(QUARTER FROM t) AS extract_2, EXTRACT(MONTH FROM t) AS extract_3,
+  EXTRACT(WEEK FROM t) AS extract_4, EXTRACT(DAY FROM t) AS extract_5, EXTRACT(DOY FROM t) AS extract_6,
+  EXTRACT(DOW FROM t) AS extract_7, EXTRACT(ISODOW FROM t) AS extract_8, EXTRACT(ISOYEAR FROM t) AS extract_9,
+  EXTRACT(DECADE FROM t) AS extract_10, EXTRACT(CENTURY FROM t) AS extract_11, EXTRACT(MILLENNIUM FROM t) AS extract_12,
+  EXTRACT(HOUR FROM t) AS extract_13, EXTRACT(MINUTE FROM t) AS extract_14, EXTRACT(SECOND FROM t) AS extract_15,
+  EXTRACT(MILLISECOND FROM t) AS extract_16, EXTRACT(EPOCH FROM t) AS extract_17,
+  EXTRACT(MICROSECOND FROM f) AS extract_18, EXTRACT(NANOSECOND FROM f) AS extract_19, YEAR(f) AS year_1, SECOND(f) AS second_1,
+  QUARTER(d) AS quarter_1, MONTH(d) AS month_1, WEEK(d) AS week_1, DAYOFYEAR(d) AS dayofyear_1, DAYOFMONTH(d) AS dayofmonth_1,
+  DAYOFWEEK(d) AS dayofweek_1, HOUR(c) AS hour_1, MINUTE(c) AS minute_1, EXTRACT(DAY FROM n * INTERVAL '5' HOUR) AS extract_20,
+  EXTRACT(HOUR FROM n * INTERVAL '5' HOUR) AS extract_21, EXTRACT(YEAR FROM n * INTERVAL '1' MONTH) AS extract_22,
+  FLOOR(t TO YEAR) AS floor_1, FLOOR(t TO QUARTER) AS floor_2, FLOOR(t TO MONTH) AS floor_3, FLOOR(t TO WEEK) AS floor_4,
+  FLOOR(t TO DAY) AS floor_5, FLOOR(t TO HOUR) AS floor_6, FLOOR(t TO MINUTE) AS floor_7, FLOOR(t TO SECOND) AS floor_8,
+  FLOOR(t TO DECADE) AS floor_9, FLOOR(t TO CENTURY) AS floor_10,
+  CEIL(t TO YEAR) AS ceil_1, CEIL(t TO QUARTER) AS ceil_2, CEIL(t TO MONTH) AS ceil_3, CEIL(t TO WEEK) AS ceil_4,
+  CEIL(t TO DAY) AS ceil_5, CEIL(t TO HOUR) AS ceil_6, CEIL(t TO MINUTE) AS ceil_7, CEIL(t TO SECOND) AS ceil_8,
+  CEIL(t TO DECADE) AS ceil_9, CEIL(t TO CENTURY) AS ceil_10,
+  FLOOR(d TO MONTH) AS floor_11, FLOOR(d TO WEEK) AS floor_12, CEIL(d TO YEAR) AS ceil_11, CEIL(d TO DAY) AS ceil_12,
+  FLOOR(f TO SECOND) AS floor_13, CEIL(f TO MILLISECOND) AS ceil_13, CEIL(f TO DAY) AS ceil_14, FLOOR(c TO HOUR) AS floor_14,
+  CEIL(c TO MINUTE) AS ceil_15,
+  TIMESTAMPADD(YEAR, n, t) AS timestampadd_1, TIMESTAMPADD(QUARTER, n, t) AS timestampadd_2, TIMESTAMPADD(MONTH, n, t) AS timestampadd_3,
+  TIMESTAMPADD(WEEK, n, t) AS timestampadd_4, TIMESTAMPADD(DAY, n, t) AS timestampadd_5, TIMESTAMPADD(HOUR, n, t) AS timestampadd_6,
+  TIMESTAMPADD(MINUTE, n, t) AS timestampadd_7, TIMESTAMPADD(SECOND, n, t) AS timestampadd_8,
+  TIMESTAMPADD(MONTH, n, d) AS timestampadd_9, TIMESTAMPADD(DAY, n, d) AS timestampadd_10, TIMESTAMPADD(HOUR, 25, d) AS timestampadd_11,
+  TIMESTAMPADD(DAY, 1, f) AS timestampadd_12, TIMESTAMPADD(MINUTE, 5, c) AS timestampadd_13,
+  TIMESTAMPDIFF(YEAR, t, f) AS timestampdiff_1, TIMESTAMPDIFF(QUARTER, t, f) AS timestampdiff_2,
+  TIMESTAMPDIFF(MONTH, t, f) AS timestampdiff_3, TIMESTAMPDIFF(WEEK, t, f) AS timestampdiff_4,
+  TIMESTAMPDIFF(DAY, t, f) AS timestampdiff_5, TIMESTAMPDIFF(HOUR, t, f) AS timestampdiff_6,
+  TIMESTAMPDIFF(MINUTE, t, f) AS timestampdiff_7, TIMESTAMPDIFF(SECOND, t, f) AS timestampdiff_8,
+  TIMESTAMPDIFF(MONTH, f, t) AS timestampdiff_9, TIMESTAMPDIFF(DAY, d, t) AS timestampdiff_10,
+  TIMESTAMPDIFF(MONTH, d, DATE '2025-01-01') AS timestampdiff_11, TIMESTAMPDIFF(SECOND, t, t + INTERVAL '1' MINUTE) AS timestampdiff_12,
+  (d, INTERVAL '2' DAY) OVERLAPS (DATE '2025-04-01', DATE '2025-01-01') AS interval_1,
+  (t, t + INTERVAL '1' HOUR) OVERLAPS (TIMESTAMP '2025-01-01 01:00:00', INTERVAL '1' DAY) AS interval_2,
+  DATE_FORMAT(t, 'yy-M-d H:m:s.S') AS date_format_1, DATE_FORMAT(t, 'EEE EEEE MMM MMMM MMMMM G') AS date_format_2,
+  DATE_FORMAT(t, 'hh K k a ''o''''clock''') AS date_format_3, DATE_FORMAT(t, 'YYYY-ww W e D Q QQQ QQQQ') AS date_format_4,
+  DATE_FORMAT(t, 'yyyyMMdd[ XXX]') AS date_format_5, DATE_FORMAT(f, 'ss.SSSSSS n') AS date_format_6,
+  DATE_FORMAT(f, 'uuuu-MM-dd HH') AS date_format_7, DATE_FORMAT(t, IF(n > 0, 'yyyy', 'HH:mm')) AS date_format_8,
+  NOW() > t AS now_1, CURRENT_TIMESTAMP = NOW() OR TRUE AS current_timestamp_1, LOCALTIMESTAMP > t AS localtimestamp_1,
+  CURRENT_DATE > d AS current_date_1, UNIX_TIMESTAMP() > 1700000000 AS unix_timestamp_1, TYPEOF(LOCALTIME) AS typeof_1,
+  TYPEOF(CURRENT_TIME) AS typeof_2, TYPEOF(CURRENT_ROW_TIMESTAMP()) AS typeof_3
+FROM times;
