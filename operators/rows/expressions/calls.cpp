@@ -44,10 +44,11 @@ Expression make_call(std::string_view name, Expressions arguments, const Session
   Call call(*function, std::move(arguments), session, returning);
   const Expression bound = function->bind(call);
   if (bound.is_call() && &bound.function() == function) function->kernel(bound);  // refuses bad constants now
-  return builds_json(bound) ? bound : folded(bound);  // as a constant, a call around it would take it for a string
+  return folded(bound);
 }
 
 Expression folded(const Expression& expression) {
+  if (builds_json(expression)) return expression;  // as a constant, a call around it would take it for a string
   if (!expression.is_call() || expression.has_columns() || !expression.is_deterministic()) return expression;
   try {
     return Expression::constant(value_of(expression), expression.type().not_null());

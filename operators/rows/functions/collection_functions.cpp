@@ -221,9 +221,10 @@ Vector sliced(const Operands& in) {
   const ListPicker picker(in, 1);
   return picker.lists_of(picker.pool(), [&](RowNumbers& list, std::size_t row) {
     const std::int64_t size = std::ssize(list);
-    const auto from_front = [&](std::int64_t place) { 
- const std::int64_t counted = place < 0 ? place + size + 1 : place;
- return counted == 0 ? 1 : counted; };
+    const auto from_front = [&](std::int64_t place) {
+      const std::int64_t counted = place < 0 ? place + size + 1 : place;
+      return counted == 0 ? 1 : counted;
+    };
     const std::int64_t end = std::clamp<std::int64_t>(from_front(in.entries<std::int64_t>(2)[row]), 0, size);
     list.resize(static_cast<std::size_t>(end));
     list.erase(list.begin(), list.begin() + std::clamp<std::int64_t>(from_front(in.entries<std::int64_t>(1)[row]) - 1, 0, end));

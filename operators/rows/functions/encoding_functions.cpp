@@ -39,17 +39,15 @@ class Digest {
     if (EVP_DigestInit_ex2(context_.get(), algorithm_.get(), nullptr) != 1 ||
         EVP_DigestUpdate(context_.get(), text.data(), text.size()) != 1 || EVP_DigestFinal_ex(context_.get(), hash.data(), &size) != 1)
       throw ValueError("OpenSSL could not hash the text");
-    return filled_text(2 * std::size_t{size}, [&](char* to) {
-      for (const unsigned char byte : std::span(hash).first(size)) {
-        *to++ = kHexDigits[byte / 16];
-        *to++ = kHexDigits[byte % 16];
-      }
-    });
+    digits_.clear();
+    for (const unsigned char byte : std::span(hash).first(size)) append_hex(digits_, static_cast<char>(byte));
+    return digits_;
   }
 
  private:
   std::unique_ptr<EVP_MD, void (*)(EVP_MD*)> algorithm_;
   std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context_{EVP_MD_CTX_new(), &EVP_MD_CTX_free};
+  std::string digits_;
 };
 
 template <int Bits>

@@ -130,7 +130,12 @@ class RegexTranslator {
       if (flag == 'U') result_.unicode_classes = true;
       else if (flag != 'u' && flag != 'd') result_.pattern += flag;
     }
-    if (!rest_.starts_with(':') && !rest_.starts_with(')')) valid_ = false;
+    if (take(")")) {
+      result_.pattern += ')';
+      --depth_;
+    } else if (!rest_.starts_with(':')) {
+      valid_ = false;
+    }
   }
 
   /// What follows a backslash outside of classes.

@@ -35,6 +35,23 @@ constexpr std::array<std::pair<std::string_view, int>, 16> kZoneLetters{{{"UTC",
                                                                          {"EEST", 3},
                                                                          {"JST", 9}}};
 
+std::int64_t nanos_of_fraction(std::int64_t fraction, std::size_t digits) {
+  for (; digits < 9; ++digits) fraction *= 10;
+  return fraction;
+}
+
+Moment moment_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
+  return {days * kMsPerDay + seconds * kMsPerSecond + floor_div(nanos, 1'000'000), static_cast<std::int32_t>(floor_mod(nanos, 1'000'000))};
+}
+
+/// The year with these two last digits that is at most 80 years ago.
+std::int64_t year_near_today(std::int64_t two_digits) {
+  const std::int64_t first = date_of(SystemClock().now().ms / kMsPerDay).year - 80;
+  return first + floor_mod(two_digits - first, 100);
+}
+
+}  // namespace
+
 /// A text from which pieces are taken off the front.
 struct DateText {
   std::string_view rest;
@@ -60,23 +77,6 @@ struct DateText {
     return count < least ? -1 : number;
   }
 };
-
-std::int64_t nanos_of_fraction(std::int64_t fraction, std::size_t digits) {
-  for (; digits < 9; ++digits) fraction *= 10;
-  return fraction;
-}
-
-Moment moment_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
-  return {days * kMsPerDay + seconds * kMsPerSecond + floor_div(nanos, 1'000'000), static_cast<std::int32_t>(floor_mod(nanos, 1'000'000))};
-}
-
-/// The year with these two last digits that is at most 80 years ago.
-std::int64_t year_near_today(std::int64_t two_digits) {
-  const std::int64_t first = date_of(SystemClock().now().ms / kMsPerDay).year - 80;
-  return first + floor_mod(two_digits - first, 100);
-}
-
-}  // namespace
 
 /// The fields of one text so far.
 class DateParser::Reading {
