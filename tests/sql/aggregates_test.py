@@ -156,7 +156,8 @@ class Aggregates(unittest.TestCase):
 
     def test_windows_of_merged_batches(self):
         self.write_rows(self.rows)
-        self.check_windows(CELLS)
+        self.check_windows(CELLS, ("HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '10' SECOND, INTERVAL '4' MINUTE)",
+                                   lambda row: [(start, start + 240) for start in range(row.second // 10 * 10, row.second - 240, -10)]))
 
     def test_windows_that_keep_values(self):
         self.write_rows(self.rows)

@@ -62,7 +62,7 @@ void Accumulators::change(Accumulator& group, const Vectors& columns, std::size_
   weights.fill(sign);
   groups.fill(one);
   for (std::size_t done = 0; done < count; done += kRowsAtOnce) {
-    aggregates_->add({columns, row + done, {weights.data(), std::min(kRowsAtOnce, count - done)}, groups.data()});
+    aggregates_->add({columns, row + done, {weights.data(), std::min(kRowsAtOnce, count - done)}, groups.data(), true});
   }
 }
 

@@ -14,6 +14,11 @@ void clear_weights(std::span<Sign> weights, const std::uint8_t* bytes, std::uint
   for (Sign& weight : weights) weight = *bytes++ == unwanted ? Sign{0} : weight;
 }
 
+WeightedRows with_weights(WeightedRows rows, std::span<const Sign> weights) {
+  rows.weights = weights;
+  return rows;
+}
+
 }  // namespace
 
 Aggregates::Aggregates(const std::vector<AggregateCall>& calls, Fields input, RowType::Signs signs)
@@ -76,7 +81,7 @@ bool Aggregates::commutes() const {
 
 void Aggregates::add(const WeightedRows& rows) {
   for (const auto& aggregator : aggregators_) {
-    if (!aggregator->call.distinct) aggregator->add({rows.columns, rows.first, weigh(aggregator->call, rows), rows.groups});
+    if (!aggregator->call.distinct) aggregator->add(with_weights(rows, weigh(aggregator->call, rows)));
   }
   for (const Gate& gate : gates_) {
     hash_values(gate, rows);
@@ -143,7 +148,7 @@ void Aggregates::add_marked(const Gate& gate, const WeightedRows& rows) {
     if (const std::size_t ahead = i + kValuesAhead; ahead < count) rows.groups[ahead].bags->at<MarkedValues>(lane).prefetch(values_[ahead]);
     if (bits_[i] != 0) bits_[i] = mark(gate, *rows.groups[i].bags, values_[i], bits_[i]);
   }
-  add_fresh(gate, rows.columns, rows.first, rows.groups);
+  add_fresh(gate, rows);
 }
 
 void Aggregates::add_counted(const Gate& gate, const WeightedRows& rows) {
@@ -153,16 +158,16 @@ void Aggregates::add_counted(const Gate& gate, const WeightedRows& rows) {
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     weights_[i] = static_cast<Sign>(wanted[i] == 0 ? 0 : count(gate, *rows.groups[i].bags, values_[i], wanted[i]));
   }
-  aggregator.add({rows.columns, rows.first, weights_, rows.groups});
+  aggregator.add(with_weights(rows, weights_));
 }
 
-/// Adds each row to the calls that bits_ has for it.
-void Aggregates::add_fresh(const Gate& gate, const Vectors& columns, std::size_t first, const Group* groups) {
+/// Adds each row to the calls that bits_ has for it, whatever its weight is.
+void Aggregates::add_fresh(const Gate& gate, const WeightedRows& rows) {
   weights_.resize(bits_.size());
   for (std::size_t bit = 0; bit < gate.calls.size(); ++bit) {
     Sign* weight = weights_.data();
     for (const std::uint64_t bits : bits_) *weight++ = static_cast<Sign>((bits >> bit) & 1U);
-    aggregators_[gate.calls[bit]]->add({columns, first, weights_, groups});
+    aggregators_[gate.calls[bit]]->add(with_weights(rows, weights_));
   }
 }
 
@@ -197,7 +202,7 @@ void Aggregates::merge_gate(const Gate& gate, Group to, Group from) {
     for (std::size_t i = 0; i < arguments.size(); ++i) columns[gate.arguments[i]] = share(std::move(arguments[i]));
   }
   const std::vector<Group> groups(fresh.size(), to);
-  add_fresh(gate, columns, 0, groups.data());
+  add_fresh(gate, {columns, 0, {}, groups.data(), true});
 }
 
 void Aggregates::append_results(std::span<const Group> groups, std::span<Vector> out) {

@@ -63,7 +63,7 @@ class Aggregates {
   void add_counted(const Gate& gate, const WeightedRows& rows);
   std::uint64_t mark(const Gate& gate, Bags& bags, const HashedValue& value, std::uint64_t bits);
   int count(const Gate& gate, Bags& bags, const HashedValue& value, std::int64_t more);
-  void add_fresh(const Gate& gate, const Vectors& columns, std::size_t first, const Group* groups);
+  void add_fresh(const Gate& gate, const WeightedRows& rows);
   void merge_gate(const Gate& gate, Group to, Group from);
 
   Fields input_;

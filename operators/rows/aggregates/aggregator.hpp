@@ -27,6 +27,7 @@ struct WeightedRows {
   std::size_t first = 0;
   std::span<const Sign> weights;
   const Group* groups = nullptr;
+  bool of_one_group = false;  // a loop may then keep its cell in a register
 };
 
 class Aggregator {

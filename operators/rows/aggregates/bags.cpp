@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstring>
 
 #include <weir/base/hash.hpp>
 #include <weir/base/result.hpp>
@@ -19,6 +20,13 @@ void write_change(std::uint32_t lane, std::string_view value, std::int64_t count
   pack_integer(count, out);
   pack_integer(value.size(), out);
   out += value;
+}
+
+template <class Part>
+std::uint64_t part_of_word(std::string_view bytes, std::size_t at) {
+  Part part = 0;
+  std::memcpy(&part, bytes.data() + at, sizeof part);
+  return std::uint64_t{part} << (8 * at);
 }
 
 std::unique_ptr<Bag> make_bag(BagKind kind) {
@@ -41,7 +49,11 @@ HashedValue::HashedValue(std::string_view value) : bytes(value) {
     hash = hash_bytes(value);
     return;
   }
-  for (std::size_t i = 0; i < value.size(); ++i) word |= std::uint64_t{static_cast<std::uint8_t>(value[i])} << (8 * i);
+  // Parts that may overlap, which is faster than a loop or a memcpy of any length.
+  const std::size_t size = value.size();
+  if (size >= 4) word = part_of_word<std::uint32_t>(value, 0) | part_of_word<std::uint32_t>(value, size - 4);
+  else if (size >= 2) word = part_of_word<std::uint16_t>(value, 0) | part_of_word<std::uint16_t>(value, size - 2);
+  else if (size == 1) word = part_of_word<std::uint8_t>(value, 0);
   hash = hash_integer(word);
 }
 

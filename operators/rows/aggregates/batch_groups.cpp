@@ -109,13 +109,28 @@ RowAdder::RowAdder(Aggregates& aggregates, std::optional<std::uint32_t> merged)
 
 std::size_t RowAdder::add(const RowBatch& batch, std::size_t first, std::span<const std::uint32_t> numbers, std::span<const Group> groups) {
   const std::size_t count = numbers.size();
+  if (count == 0) return 0;
   if (batch.signs.empty()) weights_.assign(count, 1);
   else weights_.assign(batch.signs.data() + first, batch.signs.data() + first + count);
-  groups_.resize(count);
+  const bool of_one_group = groups.size() == 1 && groups.front().cells != nullptr && batch.signs.empty();
+  std::size_t dropped = 0;
+  if (of_one_group) {
+    groups_.assign(count, groups.front());
+    head_of(groups.front()).rows += static_cast<std::int64_t>(count);
+  } else {
+    dropped = count_rows(numbers, groups);
+  }
+  if (merged_ && batch.column(*merged_).child().size() > 0) dropped += add_merged(batch.column(*merged_), first);
+  aggregates_.add({batch.columns, first, weights_, groups_.data(), of_one_group});
+  return dropped;
+}
+
+std::size_t RowAdder::count_rows(std::span<const std::uint32_t> numbers, std::span<const Group> groups) {
+  groups_.resize(numbers.size());
   std::size_t dropped = 0;
   Group* const of_rows = groups_.data();
   Sign* const weights = weights_.data();
-  for (std::size_t i = 0; i < count; ++i) {
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
     const Group group = of_rows[i] = groups[numbers[i]];
     if (group.cells == nullptr) [[unlikely]] {
       of_rows[i] = nowhere_;
@@ -127,8 +142,6 @@ std::size_t RowAdder::add(const RowBatch& batch, std::size_t first, std::span<co
     if (rows < 0) weights[i] = 0;
     else head_of(group).rows = rows;
   }
-  if (merged_ && batch.column(*merged_).child().size() > 0) dropped += add_merged(batch.column(*merged_), first);
-  aggregates_.add({batch.columns, first, weights_, of_rows});
   return dropped;
 }
 

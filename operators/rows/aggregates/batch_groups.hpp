@@ -48,6 +48,8 @@ class RowAdder {
   std::size_t add(const RowBatch& batch, std::size_t first, std::span<const std::uint32_t> numbers, std::span<const Group> groups);
 
  private:
+  /// Gives each row its group, and counts it there. Returns how many are dropped.
+  std::size_t count_rows(std::span<const std::uint32_t> numbers, std::span<const Group> groups);
   std::size_t add_merged(const Vector& merged, std::size_t first);
 
   Aggregates& aggregates_;

@@ -6,6 +6,7 @@
 //   MIN, MAX, FIRST_VALUE…  count value          an int64, an Int128 or a double; count is 0, 1, or -1 for a NULL that is kept
 #include <cmath>
 #include <limits>
+#include <numeric>
 #include <type_traits>
 
 #include <weir/rows/aggregator.hpp>
@@ -23,6 +24,13 @@ void add_to_word(char* at, std::int64_t more) { store_cell(at, load_cell<std::ui
 template <class T>
 const T* argument_of(const AggregateCall& call, const WeightedRows& rows) {
   return rows.columns[call.arguments.front()]->values<T>().data() + rows.first;
+}
+
+std::int64_t total_weight(const WeightedRows& rows) { return std::accumulate(rows.weights.begin(), rows.weights.end(), std::int64_t{0}); }
+
+/// Wraps around.
+std::uint64_t weighted(std::int64_t value, Sign weight) {
+  return static_cast<std::uint64_t>(value) * static_cast<std::uint64_t>(std::int64_t{weight});
 }
 
 /// Cuts a number to the width of an integer type.
@@ -52,6 +60,7 @@ class CountCell final : public Aggregator {
   void add(const WeightedRows& rows) override {
     const std::size_t at = offset;
     const Group* group = rows.groups;
+    if (rows.of_one_group) return add_to_word(group->cells + at, total_weight(rows));
     for (const Sign weight : rows.weights) add_to_word((group++)->cells + at, weight);
   }
   void merge(Group to, Group from) override { add_to_word(to.cells + offset, count_in(from.cells + offset)); }
@@ -69,10 +78,16 @@ class IntegerSumCell final : public Aggregator {
     const std::size_t at = offset;
     const T* value = argument_of<T>(call, rows);
     const Group* group = rows.groups;
+    if (rows.of_one_group) {
+      std::uint64_t sum = 0;
+      for (const Sign weight : rows.weights) sum += weighted(*value++, weight);
+      add_to_word(group->cells + at, total_weight(rows));
+      return add_to_word(group->cells + at + kWordBytes, static_cast<std::int64_t>(sum));
+    }
     for (const Sign weight : rows.weights) {
       char* const cell = (group++)->cells + at;
       add_to_word(cell, weight);
-      add_to_word(cell + kWordBytes, static_cast<std::int64_t>(static_cast<std::uint64_t>(*value++) * static_cast<std::uint64_t>(weight)));
+      add_to_word(cell + kWordBytes, static_cast<std::int64_t>(weighted(*value++, weight)));
     }
   }
   void merge(Group to, Group from) override {
@@ -298,9 +313,8 @@ class KeptValueCell final : public Aggregator {
     for (const Sign weight : rows.weights) {
       char* const cell = (group++)->cells + at;
       const Kept value = *next++;
-      if (weight == 0) continue;
-      const auto best = load_cell<Kept>(cell + kWordBytes);
-      store_cell(cell + kWordBytes, count_in(cell) == 0 || better(value, best) ? value : best);
+      if (weight == 0 || (count_in(cell) != 0 && !better(value, load_cell<Kept>(cell + kWordBytes)))) continue;
+      store_cell(cell + kWordBytes, value);
       store_cell<std::int64_t>(cell, 1);
     }
   }

@@ -1,5 +1,8 @@
 // A slice of TUMBLE is a window, and has its own timer. The slices of HOP and CUMULATE are chained by key, and the first of a chain has the
-// timer for the key's next window. HOP merges the slices of a window anew each time; CUMULATE merges them into the first.
+// timer for the key's next window. HOP merges the slices of each window, many of them by a SlidingTotal; CUMULATE merges them into the first.
+#include <unordered_map>
+
+#include <weir/rows/sliding_total.hpp>
 #include <weir/rows/window_operator_base.hpp>
 
 namespace weir::rows {
@@ -10,9 +13,13 @@ class SliceAggregate final : public WindowOperatorBase {
   explicit SliceAggregate(WindowAggregateSpec spec)
       : WindowOperatorBase(std::move(spec)),
         is_chained_(windows().kind == Windows::Kind::Hop || windows().kind == Windows::Kind::Cumulate),
+        slides_far_(windows().kind == Windows::Kind::Hop && windows().size_ms / windows().slice_ms() >= kManySlices &&
+                    aggregates().commutes()),
         spare_(aggregates()) {}
 
  private:
+  static constexpr std::int64_t kManySlices = 16;  // fewer are merged faster than a SlidingTotal is kept
+
   // In GroupHead::times.
   static constexpr std::size_t kSlice = 0;
   static constexpr std::size_t kDue = 1;  // the window of its timer, or kNoTime
@@ -42,6 +49,7 @@ class SliceAggregate final : public WindowOperatorBase {
     if (windows().size_ms < windows().step_ms && windows().last_with(slice) < slice) return between_windows_;
     const auto [slot, is_new] = table().find_or_add(key);
     if (is_new) begin_slice(slot, slice, is_chained_ ? windows().first_from(std::max(slice, open)) : slice);
+    if (slides_far_ && slice < open) totals_.erase(chains_.of_group(slot));
     return table().edit(slot);
   }
 
@@ -73,19 +81,23 @@ class SliceAggregate final : public WindowOperatorBase {
     }
     const KeyChains::Id id = chains_.of_group(slot);
     KeyChains::Chain& chain = chains_[id];
-    const Group total = windows().kind == Windows::Kind::Hop ? merge_anew(chain, end) : merge_into_first(id, end);
+    const Group total = windows().kind == Windows::Kind::Hop ? merge_window(id, end) : merge_into_first(id, end);
     send(total, chain.begin()->second, start, end);
     for (; !chain.empty() && windows().last_with(chain.begin()->first) <= end; chain.erase(chain.begin()))
       table().erase(chain.begin()->second);
-    if (chain.empty()) chains_.release(id);
-    else set_due(chain.begin()->second, windows().first_from(std::max(chain.begin()->first, end + 1)));
+    if (!chain.empty()) return set_due(chain.begin()->second, windows().first_from(std::max(chain.begin()->first, end + 1)));
+    if (slides_far_) totals_.erase(id);
+    chains_.release(id);
   }
 
-  Group merge_anew(const KeyChains::Chain& chain, std::int64_t end) {
+  Group merge_window(KeyChains::Id id, std::int64_t end) {
+    const KeyChains::Chain& chain = chains_[id];
     const auto behind = chain.upper_bound(end);
     if (std::next(chain.begin()) == behind) return table().look(chain.begin()->second);
     const Group total = spare_.make(1).front();
-    if (spec().newest_slice_first) {
+    if (slides_far_ && std::ssize(chain) >= kManySlices) {
+      totals_.try_emplace(id, aggregates(), table()).first->second.merge_into(total, chain, end);
+    } else if (spec().newest_slice_first) {
       for (auto at = behind; at != chain.begin();) merge_groups(aggregates(), total, table().look((--at)->second));
     } else {
       for (auto at = chain.begin(); at != behind; ++at) merge_groups(aggregates(), total, table().look(at->second));
@@ -115,7 +127,9 @@ class SliceAggregate final : public WindowOperatorBase {
   }
 
   const bool is_chained_;
+  const bool slides_far_;
   KeyChains chains_;  // by the ends of slices
+  std::unordered_map<KeyChains::Id, SlidingTotal> totals_;
   SpareGroups spare_;
   // Of a batch.
   std::vector<Group> groups_;
