@@ -179,6 +179,15 @@ class Aggregates(unittest.TestCase):
             counted[number, key] += count * times
         self.assertEqual(counted, Counter((number, row.k) for row in self.rows for number in (0, 1, 2, 2, 2)))
 
+    def test_what_has_no_result_fails_the_job_and_says_where(self):
+        self.write_rows(self.rows)
+        for prelude, call, message in [
+                ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
+                ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT")]:
+            status, said = self.script([([call], "t")], call[:3], prelude).weir(os.environ["WEIR"], 2)
+            self.assertEqual(status, 1, said)
+            self.assertRegex(said, r"aggregates\.sql:3:\d+: " + message)
+
     def continued(self, before, after, prelude=""):
         """Runs a query on the first rows, and another from its savepoint on the others. Returns what the second adds, and what it says."""
         self.write_rows(self.rows[:ROWS // 2])
