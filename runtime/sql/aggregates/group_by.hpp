@@ -27,6 +27,8 @@ class GroupBy final : public Relation {
 
   GroupBy(const RelationPtr& input, Spec spec, const Place& place);
 
+  const Spec& spec() const { return spec_; }
+
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;

@@ -124,7 +124,9 @@ class JoinBinder {
     const Expression time = binder_.bind(*right_from_.as_of, stream, "FOR SYSTEM_TIME AS OF");
     const bool is_column = time.is_column() && stream.relation == left_.relation;
     const TimeKind kind = is_column ? left_.relation->columns()[time.index()].time : TimeKind::None;
-    if (kind == TimeKind::Processing || time.is_call("PROCTIME")) return bind_lookup(clause);
+    // A lookup does not read the time, so it takes one that a join or an aggregate has made an ordinary column, too.
+    const bool was_clock = time.is_call("PROCTIME") || (is_column && left_.relation->columns()[time.index()].origin == "PROCTIME()");
+    if (kind == TimeKind::Processing || was_clock) return bind_lookup(clause);
     if (kind == TimeKind::None) {
       throw SqlError(
           right_from_.as_of->place,

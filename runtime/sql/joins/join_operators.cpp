@@ -10,6 +10,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/join_text.hpp>
 #include <weir/sql/server_lookup.hpp>
+#include <weir/sql/window_extreme.hpp>
 
 namespace weir::sql {
 namespace {
@@ -53,6 +54,9 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
   columns = as_set(std::move(columns));
 
   BuiltSide built{builder.stream_of(relation), places_among(columns, relation.width()), {}};
+  if (const auto filter = extreme_filter_of(join.clause, join.plan, side)) {
+    built.stream = builder.add({.name = "extremes", .make = rows::extreme_filter(*filter), .inputs = {forwarded(built.stream)}, .type = built.stream.type});
+  }
   Expressions values;
   rows::Fields fields;
   for (const std::uint32_t column : columns) {

@@ -85,13 +85,6 @@ std::optional<ShiftedTime> shifted_time_of(const Expression& value) {
   return ShiftedTime{time->column, value.is_call("+") ? time->ms + ms : time->ms - ms};
 }
 
-/// What a conjunct says of the right side's time less the left side's.
-struct TimeDistance {
-  std::array<std::uint32_t, 2> columns = {};
-  std::optional<std::int64_t> lower_ms = {};
-  std::optional<std::int64_t> upper_ms = {};
-};
-
 std::optional<TimeDistance> time_distance_of(const JoinClause& clause, const Expression& conjunct) {
   const bool less = conjunct.is_call("<") || conjunct.is_call("<=");
   const bool greater = conjunct.is_call(">") || conjunct.is_call(">=");
@@ -113,18 +106,11 @@ std::optional<TimeDistance> time_distance_of(const JoinClause& clause, const Exp
 
 /// Takes the conjuncts that bound the distance of two time attributes from both sides out of the list.
 bool plan_interval_join(const JoinClause& clause, Expressions& conjuncts, JoinPlan& plan) {
-  std::vector<TimeDistance> pairs;
-  for (const Expression& conjunct : conjuncts) {
-    const std::optional<TimeDistance> distance = time_distance_of(clause, conjunct);
-    if (!distance) continue;
-    const TimeKind kind = clause.side(kLeftSide).columns()[distance->columns[0]].time;
-    if (kind == TimeKind::None || kind != clause.side(kRightSide).columns()[distance->columns[1]].time) continue;
-    auto pair = std::ranges::find(pairs, distance->columns, &TimeDistance::columns);
-    if (pair == pairs.end()) pair = pairs.insert(pair, *distance);
-    pair->lower_ms = std::max(pair->lower_ms, distance->lower_ms);
-    if (distance->upper_ms) pair->upper_ms = std::min(pair->upper_ms.value_or(*distance->upper_ms), *distance->upper_ms);
-  }
-  const auto bounded = std::ranges::find_if(pairs, [](const TimeDistance& pair) { return pair.lower_ms && pair.upper_ms; });
+  const std::vector<TimeDistance> pairs = bounded_distances(clause);
+  const auto bounded = std::ranges::find_if(pairs, [&](const TimeDistance& pair) {
+    const TimeKind kind = clause.side(kLeftSide).columns()[pair.columns[0]].time;
+    return kind != TimeKind::None && kind == clause.side(kRightSide).columns()[pair.columns[1]].time;
+  });
   if (bounded == pairs.end()) return false;
   plan = {.way = Way::Interval, .times = bounded->columns, .lower_ms = *bounded->lower_ms, .upper_ms = *bounded->upper_ms};
   std::erase_if(conjuncts, [&](const Expression& conjunct) {
@@ -187,6 +173,20 @@ ColumnList JoinPlan::key_columns(std::uint32_t side) const {
     if (key.values[side].is_column()) columns.push_back(key.values[side].index());
   }
   return columns;
+}
+
+std::vector<TimeDistance> bounded_distances(const JoinClause& clause) {
+  std::vector<TimeDistance> pairs;
+  for (const Expression& conjunct : rows::conjuncts_of(clause.condition)) {
+    const std::optional<TimeDistance> distance = time_distance_of(clause, conjunct);
+    if (!distance) continue;
+    auto pair = std::ranges::find(pairs, distance->columns, &TimeDistance::columns);
+    if (pair == pairs.end()) pair = pairs.insert(pair, *distance);
+    pair->lower_ms = std::max(pair->lower_ms, distance->lower_ms);
+    if (distance->upper_ms) pair->upper_ms = std::min(pair->upper_ms.value_or(*distance->upper_ms), *distance->upper_ms);
+  }
+  std::erase_if(pairs, [](const TimeDistance& pair) { return !pair.lower_ms || !pair.upper_ms; });
+  return pairs;
 }
 
 JoinPlan plan_join(const JoinClause& clause) {

@@ -70,6 +70,15 @@ struct JoinPlan {
   ColumnList key_columns(std::uint32_t side) const;
 };
 
+/// What a condition says of a timestamp of the right side less one of the left side.
+struct TimeDistance {
+  std::array<std::uint32_t, 2> columns = {};  // each in its side's own numbers
+  std::optional<std::int64_t> lower_ms = {};
+  std::optional<std::int64_t> upper_ms = {};
+};
+/// Those that have both bounds.
+std::vector<TimeDistance> bounded_distances(const JoinClause& clause);
+
 JoinPlan plan_join(const JoinClause& clause);
 
 /// Of all its columns: both sides, the left one, or the left one and the mark.

@@ -5,6 +5,7 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/join_operators.hpp>
+#include <weir/sql/window_extreme.hpp>
 
 namespace weir::sql {
 namespace {
@@ -32,17 +33,23 @@ std::string verb_of_join(const JoinClause& clause, const JoinPlan& plan) {
 StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
   const Relation& relation = clause.side(side);
   const bool each_once = side == kRightSide && !rows::makes_pairs(clause.type);
-  const std::string rows = side == kLeftSide ? "each left row" : each_once ? "each different right row" : "each right row";
+  std::string kept = side == kLeftSide ? "each left row" : each_once ? "each different right row" : "each right row";
+  if (const auto filter = extreme_filter_of(clause, plan, side)) {
+    const bool greatest = filter->extreme == rows::ExtremeFilterSpec::Extreme::Greatest;
+    kept += std::string(greatest ? " with the greatest " : " with the least ") + relation.columns()[filter->value].origin + " of its window so far";
+  } else if (plan.retention[side].other_key_is_unique) {
+    kept += " that comes before its partner";
+  }
   const std::string until = "until the watermark is at ";
   if (plan.way == JoinPlan::Way::Interval) {
     const bool by_clock = relation.columns()[plan.times[side]].time == TimeKind::Processing;
     const std::int64_t wait_ms = side == kLeftSide ? plan.upper_ms : -plan.lower_ms;
-    return {rows, by_clock ? text_of_life(Duration(std::max<std::int64_t>(wait_ms, 0)))
+    return {kept, by_clock ? text_of_life(Duration(std::max<std::int64_t>(wait_ms, 0)))
                            : "until the watermark is past " + text_of_time(relation, plan.times[side], wait_ms)};
   }
-  if (plan.way != JoinPlan::Way::Regular) return {rows, until + text_of_time(relation, plan.times[side], 0)};
+  if (plan.way != JoinPlan::Way::Regular) return {kept, until + text_of_time(relation, plan.times[side], 0)};
   const rows::Retention& retention = plan.retention[side];
-  return {retention.other_key_is_unique ? rows + " that comes before its partner" : rows,
+  return {kept,
           retention.until ? until + text_of_time(relation, retention.until->column, retention.until->offset_ms)
                           : text_of_life(retention.time_to_live)};
 }
