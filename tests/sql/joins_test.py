@@ -126,6 +126,13 @@ class Joins(unittest.TestCase):
             (lookup.format("l", "LEFT", "r.v = 1 AND s.id > r.id"), self.joined(lambda a, b: b.v == 1 and a.id > b.id, "left")),
             (lookup.format("r", "", "s.v = r.v"), pairs(self.right, self.right, lambda a, b: a.v == b.v, "inner"))])
 
+    def test_a_second_row_of_a_scalar_subquery_fails_the_job(self):
+        (self.folder / "scalar.sql").write_text(self.table("l", self.left) + self.table("r", self.right) +
+                                                "SELECT (SELECT v FROM r WHERE r.k = l.k) FROM l;")
+        status, said = Run(self.folder / "scalar.sql", self.folder / "run").weir(os.environ["WEIR"], 2)
+        self.assertEqual(status, 1)
+        self.assertIn("scalar.sql:3:8: a scalar subquery has more than one row", said)
+
     def test_rules_that_save_state_change_no_row(self):
         self.right = list({row.k: row for row in self.right[::-1] if row.k is not None}.values())[::-1]
         self.right.sort(key=lambda row: row.id)

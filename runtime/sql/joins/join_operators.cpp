@@ -55,7 +55,8 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
 
   BuiltSide built{builder.stream_of(relation), places_among(columns, relation.width()), {}};
   if (const auto filter = extreme_filter_of(join.clause, join.plan, side)) {
-    built.stream = builder.add({.name = "extremes", .make = rows::extreme_filter(*filter), .inputs = {forwarded(built.stream)}, .type = built.stream.type});
+    built.stream = builder.add(
+        {.name = "extremes", .make = rows::extreme_filter(*filter), .inputs = {forwarded(built.stream)}, .type = built.stream.type});
   }
   Expressions values;
   rows::Fields fields;

@@ -1,9 +1,9 @@
 #include <weir/sql/join_plan.hpp>
 
 #include <algorithm>
-#include <limits>
 
 #include <weir/rows/calls.hpp>
+#include <weir/sql/optimiser.hpp>
 #include <weir/sql/scan.hpp>
 
 namespace weir::sql {
@@ -127,6 +127,14 @@ void plan_keys(const JoinClause& clause, const Expressions& conjuncts, JoinPlan&
   }
 }
 
+/// The watermark does not wait for an input that is idle, so what that sends afterwards may be late.
+bool may_be_idle(const RelationPtr& relation) {
+  return std::ranges::any_of(inputs_first({relation}), [](const RelationPtr& below) {
+    const auto* scan = dynamic_cast<const Scan*>(below.get());
+    return scan != nullptr && scan->table().reading.idle_timeout;
+  });
+}
+
 /// The partners of a row are no later than a time in it, and the other side has no late rows.
 std::optional<rows::Retention::Until> until_of(const JoinClause& clause, std::uint32_t side) {
   const Facts& other = clause.side(1 - side).facts();
@@ -136,7 +144,9 @@ std::optional<rows::Retention::Until> until_of(const JoinClause& clause, std::ui
     if (!distance) continue;
     const std::optional<std::int64_t>& ahead = other.columns[distance->columns[1 - side]].after_watermark_ms;
     const std::optional<std::int64_t>& bound = side == kLeftSide ? distance->upper_ms : distance->lower_ms;
-    if (ahead && bound) return rows::Retention::Until{distance->columns[side], (side == kLeftSide ? *bound : -*bound) - *ahead};
+    if (!ahead || !bound) continue;
+    if (may_be_idle(clause.sides[1 - side])) break;
+    return rows::Retention::Until{distance->columns[side], (side == kLeftSide ? *bound : -*bound) - *ahead};
   }
   return std::nullopt;
 }

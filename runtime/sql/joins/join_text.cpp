@@ -36,7 +36,8 @@ StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint
   std::string kept = side == kLeftSide ? "each left row" : each_once ? "each different right row" : "each right row";
   if (const auto filter = extreme_filter_of(clause, plan, side)) {
     const bool greatest = filter->extreme == rows::ExtremeFilterSpec::Extreme::Greatest;
-    kept += std::string(greatest ? " with the greatest " : " with the least ") + relation.columns()[filter->value].origin + " of its window so far";
+    kept += std::string(greatest ? " with the greatest " : " with the least ") + relation.columns()[filter->value].origin +
+            " of its window so far";
   } else if (plan.retention[side].other_key_is_unique) {
     kept += " that comes before its partner";
   }
@@ -49,9 +50,8 @@ StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint
   }
   if (plan.way != JoinPlan::Way::Regular) return {kept, until + text_of_time(relation, plan.times[side], 0)};
   const rows::Retention& retention = plan.retention[side];
-  return {kept,
-          retention.until ? until + text_of_time(relation, retention.until->column, retention.until->offset_ms)
-                          : text_of_life(retention.time_to_live)};
+  return {kept, retention.until ? until + text_of_time(relation, retention.until->column, retention.until->offset_ms)
+                                : text_of_life(retention.time_to_live)};
 }
 
 }  // namespace

@@ -43,7 +43,8 @@ const BoundAggregate* extreme_of_windows(const GroupBy& groups, const Expression
   return is_extreme && !call.filter ? &call : nullptr;
 }
 
-std::optional<rows::ExtremeFilterSpec> filter_by(const JoinClause& clause, std::uint32_t side, const JoinKey& key, const TimeDistance& distance) {
+std::optional<rows::ExtremeFilterSpec> filter_by(const JoinClause& clause, std::uint32_t side, const JoinKey& key,
+                                                 const TimeDistance& distance) {
   const Relation& stream = clause.side(side);
   const Relation& other = clause.side(1 - side);
   const Expression& value = key.values[side];
@@ -57,7 +58,8 @@ std::optional<rows::ExtremeFilterSpec> filter_by(const JoinClause& clause, std::
   if (!bound) return std::nullopt;
 
   // Each row of the stream must count in the aggregate, with the same value and time.
-  const auto counted = below_calcs(groups->input(), {call->arguments.front(), groups->input().column(groups->spec().windowing->time_column)});
+  const auto counted =
+      below_calcs(groups->input(), {call->arguments.front(), groups->input().column(groups->spec().windowing->time_column)});
   const auto own = below_calcs(stream, {value, stream.column(distance.columns[side])});
   if (!counted || !own || counted->base != own->base || counted->values != own->values) return std::nullopt;
   const auto is_own = [&](const Expression& conjunct) { return std::ranges::count(own->conjuncts, conjunct) > 0; };

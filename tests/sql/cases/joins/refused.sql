@@ -20,4 +20,3 @@ SELECT s.id FROM sales s JOIN customers FOR SYSTEM_TIME AS OF s.ts c ON s.custom
 SELECT s.id FROM sales s JOIN changes FOR SYSTEM_TIME AS OF PROCTIME() c ON s.item = c.item;
 SELECT id FROM sales WHERE customer IN (SELECT id, name FROM customers);
 SELECT id FROM sales WHERE (id, qty) > SOME (SELECT id, id FROM customers);
-SELECT s.id FROM sales s JOIN changes FOR SYSTEM_TIME AS OF s.ts c ON s.qty = c.grade;

@@ -1,0 +1,12 @@
+-- Aggregates in subqueries that are tied to their row by more than equalities.
+CREATE TABLE l (id INT, k INT, v INT)
+WITH ('connector' = 'filesystem', 'path' = '${HERE}/in/l.csv', 'format' = 'csv', 'csv.null-literal' = '');
+CREATE TABLE r (id INT, k INT, v INT)
+WITH ('connector' = 'filesystem', 'path' = '${HERE}/in/r.csv', 'format' = 'csv', 'csv.null-literal' = '');
+
+CREATE TABLE found (q STRING, a BIGINT, b BIGINT)
+WITH ('connector' = 'filesystem', 'path' = '${OUT}/found', 'format' = 'debezium-json');
+INSERT INTO found
+SELECT 'rank', id, (SELECT COUNT(*) FROM r WHERE r.v < l.v) FROM l
+UNION ALL SELECT 'with key', id, (SELECT SUM(r.id) FROM r WHERE r.k = l.k AND r.v <> l.v) FROM l
+UNION ALL SELECT 'having', id, v FROM l WHERE EXISTS (SELECT k FROM r WHERE r.v >= l.v GROUP BY k HAVING COUNT(*) > 1);
