@@ -24,14 +24,11 @@ class ClusterTest(ShopTest):
             self.nodes.append(self.start("node", "--name", f"n{i}", "--data", f"n{i}", "--listen", addresses[i], "--http", addresses[count + i],
                                          "--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms",
                                          *(["--join", addresses[0]] if i > 0 else [])))
-            self.wait_until(lambda: self.voters() == len(self.nodes) or (len(self.nodes) == 2 and len(self.listed_nodes()) == 2), "the node")
+            self.wait_until(lambda: self.nodes_up() == len(self.nodes), "the node")
 
-    def listed_nodes(self):
+    def nodes_up(self):
         said = self.weir("nodes", "--json", status=None)
-        return json.loads(said)["nodes"] if said.startswith("{") else []
-
-    def voters(self):
-        return sum(node["voter"] for node in self.listed_nodes())
+        return sum(node["status"] == "up" for node in json.loads(said)["nodes"]) if said.startswith("{") else 0
 
     def job(self, name):
         return json.loads(self.weir("job", name, "--json"))
@@ -68,7 +65,7 @@ class RunningScript(ClusterTest):
         self.step(above=5)
 
         saved = str(self.folder / "saved")
-        self.weir("savepoint", "totals", saved)
+        self.weir("savepoint", "totals", saved, "--wait")
         self.assertIn(f"wants --accept '{STATE}'", self.weir("submit", "totals.sql", "--from-savepoint", saved, status=2))
         self.weir("submit", "edited.sql", "--from-savepoint", saved, "--parallelism", "2")
         self.step(above=5)
