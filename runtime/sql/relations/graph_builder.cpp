@@ -84,6 +84,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
     graph_.edges.push_back(
         {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
   }
+  if (node.kind == GraphNode::Kind::Source) states_[building_].push_back(id);
   graph_.nodes.push_back(std::move(node));
   return {id, std::move(type)};
 }

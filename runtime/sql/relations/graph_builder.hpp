@@ -85,7 +85,7 @@ class GraphBuilder {
   void set_owner(const Relation& relation, std::string owner) { owners_[&relation] = std::move(owner); }
   /// Of a relation that was built: how rows reach its operators, for EXPLAIN.
   std::vector<std::string> exchanges_of(const Relation& relation) const;
-  /// The operators that were named by state_name(), by the relations that added them.
+  /// The sources, and the operators that were named by state_name(), by the relations that added them.
   const std::map<const Relation*, std::vector<NodeId>>& states() const { return states_; }
   /// The graph owns the types of its rows.
   JobGraph finish() &&;

@@ -79,15 +79,18 @@ std::string input_in_words(const Relation& relation, const GraphBuilder& builder
         if (!conjunct.is_true()) conditions.insert(calc->input().text_of(conjunct));
       }
     }
+    const auto states = builder.states().find(below.get());
+    const bool built = states != builder.states().end();
     if (const auto* scan = dynamic_cast<const Scan*>(below.get())) {
-      origins.insert(scan->table().table.connected.spec().name);
-    } else if (const auto states = builder.states().find(below.get()); states != builder.states().end()) {
+      // By its source's name: a second source for the table would read again what the state has counted.
+      origins.insert(built ? builder.node({states->second.front()}).name : scan->table().table.connected.spec().name);
+    } else if (built) {
       origins.insert("'" + builder.node({states->second.back()}).name + "'");
     } else {
       open.insert(open.end(), below->inputs().begin(), below->inputs().end());
     }
   }
-  std::string text = origins.empty() ? "VALUES" : joined({origins.begin(), origins.end()}, ", ");
+  std::string text = joined({origins.begin(), origins.end()}, ", ");
   if (!conditions.empty()) text += " where " + joined({conditions.begin(), conditions.end()}, " AND ");
   return shortened(std::move(text), kLongestPremise);
 }

@@ -113,7 +113,7 @@ std::string arguments_text(const Expr& e) {
   if (name == "TRIM") return a[0].text + " " + text_of(a[1]) + " FROM " + text_of(a[2]);
   if (name == "EXTRACT") return a[0].text + " FROM " + text_of(a[1]);
   if (name == "POSITION") return operand(a[0], Binding::Concatenation) + " IN " + list_from(e, 1);
-  if ((name == "FLOOR" || name == "CEIL") && a.size() == 2) return text_of(a[0]) + " TO " + a[1].text;
+  if ((name == "FLOOR" || name == "CEIL") && a.size() == 2) return operand(a[0], Binding::Suffix) + " TO " + a[1].text;
   if (name == "JSON_EXISTS" || name == "JSON_VALUE" || name == "JSON_QUERY") return json_path_arguments(e);
   if (name == "JSON_ARRAY" || name == "JSON_ARRAYAGG") return list_from(e, 1) + " " + a[0].text + " ON NULL";
   if (name != "JSON_OBJECT" && name != "JSON_OBJECTAGG") return (e.distinct ? "DISTINCT " : "") + list_of(a);

@@ -26,6 +26,7 @@ void parse_window_input(TokenCursor& cursor, From& window) {
   From input{.place = cursor.place()};
   if (!cursor.at_subquery() && !cursor.at_query()) cursor.expect("TABLE");
   cursor.skip("TABLE");
+  const bool name_in_parentheses = cursor.at_name(1) && cursor.skip("(");
   if (cursor.at("(") || cursor.at_query()) {
     input.kind = From::Kind::Subquery;
     input.query = cursor.at("(") ? parse_subquery(cursor) : parse_query(cursor);
@@ -33,6 +34,7 @@ void parse_window_input(TokenCursor& cursor, From& window) {
     input.path = cursor.path("a table");
     input.place = place_of(input.path);
     input.hints = parse_hints(cursor);
+    if (name_in_parentheses) cursor.expect(")");
   }
   window.inputs.push_back(std::move(input));
   if (!cursor.skip("PARTITION BY")) return;

@@ -173,6 +173,7 @@ ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders) 
   ParsedScript parsed{.statements = {}, .errors = {}, .secrets = syntax::secrets_ahead(cursor)};
   while (!cursor.at(Token::Kind::End) && parsed.errors.size() < kMostErrors) {
     if (cursor.skip(";")) continue;
+    if ((cursor.at("QUIT") || cursor.at("EXIT")) && (cursor.at(";", 1) || cursor.at(Token::Kind::End, 1))) break;
     const std::size_t begin = cursor.position();
     try {
       syntax::Statement statement = syntax::parse_statement(cursor);

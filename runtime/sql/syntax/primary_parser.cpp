@@ -40,6 +40,14 @@ bool at_interval(const TokenCursor& cursor) {
   return (cursor.at(Token::Kind::Number, value) || cursor.at_name(value) || cursor.at("(", value)) && at_unit(cursor, cursor.behind(value));
 }
 
+/// In `FLOOR(t - INTERVAL '1' HOUR TO DAY)` the TO is FLOOR's.
+bool at_end_of_range(const TokenCursor& cursor, std::string_view first) {
+  constexpr std::array<std::string_view, 4> kOfDay = {"DAY", "HOUR", "MINUTE", "SECOND"};
+  const std::string_view last = unit_named(cursor.peek(1));
+  if (first == "YEAR") return last == "MONTH";
+  return std::find(std::ranges::find(kOfDay, first), kOfDay.end(), last) != kOfDay.end() && last != first;
+}
+
 /// `INTERVAL n DAY` is `n * INTERVAL '1' DAY`.
 Expr parse_interval(TokenCursor& cursor) {
   const Place first = cursor.take().place;
@@ -52,7 +60,7 @@ Expr parse_interval(TokenCursor& cursor) {
   if (negative && interval.text.starts_with('+')) interval.text.erase(0, 1);
   if (negative) interval.text = interval.text.starts_with('-') ? interval.text.substr(1) : "-" + interval.text;
   interval.arguments.push_back(parse_interval_unit(cursor));
-  if (cursor.skip("TO")) interval.arguments.push_back(parse_interval_unit(cursor));
+  if (at_end_of_range(cursor, interval.arguments[0].text) && cursor.skip("TO")) interval.arguments.push_back(parse_interval_unit(cursor));
   interval.place = cursor.since(first);
   return factor ? operation("*", {}, std::move(*factor), std::move(interval)) : std::move(interval);
 }

@@ -9,3 +9,5 @@ RESET 'table.local-time-zone';
 SELECT CAST(TO_TIMESTAMP_LTZ(0, 3) AS STRING);
 RESET;
 SET;
+QUIT;
+SELECT 'not run';
