@@ -81,12 +81,14 @@ class Submitting(ClusterTest):
             SET 'pipeline.name' = 'zwei größere';
             CREATE TABLE a WITH ('connector' = 'filesystem', 'path' = '${OUT}/a', 'format' = 'csv') AS SELECT 0 AS n;
             CREATE TABLE b WITH ('connector' = 'filesystem', 'path' = '${OUT}/b', 'format' = 'csv')
-            AS SELECT HOUR(TO_TIMESTAMP_LTZ(n, 3)) AS h FROM a;""")
+            AS SELECT HOUR(TO_TIMESTAMP_LTZ(n, 3)) AS h FROM a;
+            SELECT 'hour', h FROM b;""")
         self.assertIn("--set NAME=VALUE", self.weir("submit", "two.sql", status=2))
         self.assertEqual([option["name"] for option in json.loads(self.weir("submit", "two.sql", "--options"))["options"]], ["OUT"])
         self.weir("submit", "two.sql", "--set", f"OUT={self.folder}", "--wait")
         self.assertEqual([file.read_text() for file in (self.folder / "b").glob("part*")], ["9\n"])
         self.assertEqual(self.job("zwei größere-1")["status"], "finished")
+        self.assertIn("+I[hour, 9]", self.weir("logs", "zwei größere"))
 
     def test_faults_and_passwords_are_refused_before_a_node_is_asked(self):
         self.environment["WEIR_NODE"] = free_ports(1)[0]
