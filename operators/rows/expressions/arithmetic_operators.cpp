@@ -120,7 +120,18 @@ Scaled decimal_remainder(Scaled a, Scaled b) {
   return {a.units < 0 ? -static_cast<Int128>(rest) : static_cast<Int128>(rest), b.scale};
 }
 
+/// Most decimals of a wide type are small: then their product or quotient needs no more than 128 bits. Empty for others.
+std::optional<Int128> short_decimal_result(char sign, Scaled a, Scaled b, DecimalType type) {
+  if (a.units != static_cast<std::int64_t>(a.units) || b.units != static_cast<std::int64_t>(b.units)) return std::nullopt;
+  if (sign == '*' && a.scale + b.scale == type.scale) return a.units * b.units;
+  const int zeros = type.scale - a.scale + b.scale;
+  if (sign != '/' || zeros < 0 || zeros > kMaxShortPrecision) return std::nullopt;
+  const Int128 twice = a.units * units_of_one(zeros) * 2 / b.units;
+  return (twice + (twice < 0 ? -1 : 1)) / 2;
+}
+
 Result<Int128> exact_decimal_result(char sign, Scaled a, Scaled b, DecimalType type) {
+  if (const auto units = short_decimal_result(sign, a, b, type)) return *units;
   switch (sign) {
     case '+': return add_decimals(a, b, type);
     case '-': return add_decimals(a, {-b.units, b.scale}, type);

@@ -19,7 +19,7 @@ class CastKernel final : public Kernel {
   Vector run(const Operands& in) override {
     Vector result = conversion_.convert(*in.expanded(0), in.skipped());
     for (const std::uint32_t row : conversion_.faults()) {
-      if (in.call().is_call("CAST")) in.fail(row, "a value is no " + name_of(in.call().type()));
+      if (in.call().is_call("CAST")) in.fail(row, "invalid " + name_of(in.call().type()));
       result.set_null(row);
     }
     return result;

@@ -189,8 +189,20 @@ Expressions comparable_sides(const Call& call) {
   return {as_compared(a, *type, call.session()), as_compared(b, *type, call.session())};
 }
 
+bool is_written_row(const Expression& value) {
+  return value.is_call("ROW") || (value.type().id == TypeId::Row && value.is_constant() && !value.is_null());
+}
+
+/// (a, b) = (c, d) is a = c AND b = d.
+Expression equal_fields(const Expression& a, const Expression& b, const Session& session) {
+  Expressions fields;
+  for (std::size_t i = 0; i < a.type().fields.size(); ++i) fields.push_back(equals(field_of(a, i), field_of(b, i), session));
+  return all_of(std::move(fields));
+}
+
 Expression bind_comparison(Call& call) {
   Expressions sides = comparable_sides(call.count(2, 2));
+  if (call.function().name == "=" && is_written_row(call[0]) && is_written_row(call[1])) return equal_fields(call[0], call[1], call.session());
   const bool orders = call.function().name != "=" && call.function().name != "<>";
   const TypeId type = sides[0].type().id;
   if (orders && (type == TypeId::Map || type == TypeId::Multiset)) call.refuse(name_of(sides[0].type()) + " has no order");
@@ -211,16 +223,6 @@ Expression bind_between(Call& call) {
   return any_of({between(call[1], call[2]), between(call[2], call[1])});
 }
 
-/// Rows are compared field by field, and a number with a FLOAT as a FLOAT.
-Expression equals_item(const Expression& value, const Expression& item, const Session& session) {
-  if (value.type().is_real() && item.type().is_number()) return equals(value, cast_to(item, value.type(), session));
-  if (value.type().id != TypeId::Row || item.type().id != TypeId::Row) return equals(value, item, session);
-  Expressions fields;
-  for (std::size_t i = 0; i < value.type().fields.size(); ++i)
-    fields.push_back(equals_item(field_of(value, i), field_of(item, i), session));
-  return all_of(std::move(fields));
-}
-
 /// Constants that are compared with the same value go into one list; the others are tried with =.
 Expression bind_in(Call& call) {
   call.count(2, Expression::kLargest);
@@ -230,7 +232,8 @@ Expression bind_in(Call& call) {
     if (!comparison_type(call.type(0), call.type(i))) {
       throw CallError(name_of(call.type(0)) + " cannot be compared with " + name_of(call.type(i)), i);
     }
-    Expression equal = equals_item(call[0], call[i], call.session());
+    if (call.type(0).is_real() && call.type(i).is_number()) call.cast(i, call.type(0));
+    Expression equal = equals(call[0], call[i], call.session());
     const DataType* const type = equal.is_call("=") && equal.argument(1).is_constant() ? &equal.argument(0).type() : nullptr;
     if (type == nullptr || type->is_nested() || type->is_real() || type->storage() == Storage::Bool) {
       alternatives.push_back(std::move(equal));

@@ -84,6 +84,11 @@ std::string_view opposite_comparison(const Expression& condition) {
 Expression bind_not(Call& call) {
   const Expression& condition = call.takes({TypeId::Boolean})[0];
   if (condition.is_call("NOT")) return condition.argument(0);
+  if (condition.is_call("AND") || condition.is_call("OR")) {
+    Expressions negations;
+    for (const Expression& part : condition.arguments()) negations.push_back(negation_of(part));
+    return make_call(condition.is_call("AND") ? "OR" : "AND", std::move(negations), {});
+  }
   const std::string_view opposite = opposite_comparison(condition);
   if (!opposite.empty()) return plain_call(*find_function(opposite), condition.arguments(), condition.type());
   return plain_call(call.function(), {condition}, condition.type());

@@ -47,7 +47,7 @@ std::optional<DataType> common_values(const DataType& a, const DataType& b) {
   if (a.is_number() && b.is_number()) return common_number(a, b);
   const int precision = std::max(a.precision, b.precision);
   if (a.is_text() && b.is_text()) return DataType::of(TypeId::VarChar, precision);
-  if (a.is_timestamp() && b.is_timestamp() && a.id != b.id) return DataType::of(a.precision > b.precision ? b.id : a.id, precision);
+  if (a.is_timestamp() && b.is_timestamp() && a.id != b.id) return DataType::of(a.precision == b.precision ? a.id : b.id, precision);
   if (a.id == b.id || (has_day(a) && has_day(b))) return DataType::of(std::max(a.id, b.id), precision);
   return std::nullopt;
 }

@@ -64,6 +64,7 @@ DataType plain_type_of(const syntax::TypeName& name) {
   }
   if (most_numbers == 0) return DataType::of(plain.id);
   const int precision = name.numbers.empty() ? plain.unsaid : number_in_range(name, 0, plain.least, plain.most);
+  if (plain.id == TypeId::Time) return DataType::of(plain.id, std::min(precision, rows::kMillisPrecision));
   return DataType::of(plain.id, precision, name.numbers.size() < 2 ? 0 : number_in_range(name, 1, 0, precision));
 }
 
