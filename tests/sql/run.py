@@ -74,6 +74,7 @@ class Run:
         status, said = self.weir(binary, 1)
         for name, place in self.places.items():
             said = said.replace(place, name)
+        said = re.sub(r"; failed after [\d.]+ s: .*", "", said)
         return said + (f"exit status {status}\n" if status != 0 else "")
 
 

@@ -202,7 +202,8 @@ Expression equal_fields(const Expression& a, const Expression& b, const Session&
 
 Expression bind_comparison(Call& call) {
   Expressions sides = comparable_sides(call.count(2, 2));
-  if (call.function().name == "=" && is_written_row(call[0]) && is_written_row(call[1])) return equal_fields(call[0], call[1], call.session());
+  if (call.function().name == "=" && is_written_row(call[0]) && is_written_row(call[1]))
+    return equal_fields(call[0], call[1], call.session());
   const bool orders = call.function().name != "=" && call.function().name != "<>";
   const TypeId type = sides[0].type().id;
   if (orders && (type == TypeId::Map || type == TypeId::Multiset)) call.refuse(name_of(sides[0].type()) + " has no order");

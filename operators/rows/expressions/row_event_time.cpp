@@ -1,6 +1,7 @@
 #include <weir/rows/row_event_time.hpp>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include <weir/operators/watermark_maker.hpp>
@@ -22,6 +23,7 @@ class RowEventTime final : public WatermarkMaker {
   explicit RowEventTime(const RowEventTimeSpec& spec)
       : WatermarkMaker({.idle_after = spec.idle_after, .max_drift = spec.max_drift}),
         name_of_time_(to_text(spec.time)),
+        step_(spec.step),
         evaluator_(Expressions{in_milliseconds(spec.time), in_milliseconds(spec.watermark)}) {}
 
   void open(OperatorContext& context) override {
@@ -40,6 +42,8 @@ class RowEventTime final : public WatermarkMaker {
 
     SplitTimes::Entry& split = split_of(in);
     EventTime greatest = split.second.greatest;
+    EventTime next_step = greatest + step_;
+    EventTime highest = EventTime::min();
     std::size_t start = 0;
     for (std::size_t row = 0; row < times.size(); ++row) {
       if (times[row] < greatest && advance(split, greatest)) [[unlikely]] {
@@ -47,15 +51,62 @@ class RowEventTime final : public WatermarkMaker {
         start = row;
         tell();
       }
-      if (unmarked == nullptr || unmarked[row] == 0) greatest = std::max(greatest, EventTime{mark[row]} + Duration(1));
+      if (unmarked != nullptr && unmarked[row] != 0) continue;
+      highest.ms = std::max(highest.ms, mark[row]);
+      if (mark[row] < next_step.ms) continue;
+      greatest = EventTime{mark[row]} + Duration(1);
+      next_step = greatest + step_;
     }
     const bool rose = advance(split, greatest);
     if (start == 0) context().emit(0, std::move(batch));
     else context().emit(0, in.slice(start, in.size() - start));
     if (rose) tell();
+    if (highest != EventTime::min()) note_lag(split, highest + Duration(1));
+  }
+
+  void on_split(const SplitEvent& event) override {
+    if (const auto lag = lags_.find(*event.split); lag != lags_.end() && event.kind == SplitEvent::Kind::Closed) end_lag(lag);
+    WatermarkMaker::on_split(event);
+  }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    if (next_look_ && now >= *next_look_) {
+      next_look_.reset();
+      for (auto lag = lags_.begin(); lag != lags_.end();) lag = ++lag->second.looks < kLooksInStep ? std::next(lag) : end_lag(lag);
+    }
+    if (!lags_.empty()) look_soon();
+    return WatermarkMaker::on_processing_time(now);
   }
 
  private:
+  /// Silence is counted in looks at the clock, between which the source is polled: a task that was held up has not found a split silent.
+  static constexpr int kLooksInStep = 4;
+
+  /// A split whose rows have got further than its last step.
+  struct Lag {
+    SplitTimes::Entry* split = nullptr;
+    EventTime highest = EventTime::min();
+    int looks = 0;  // since its last batch
+  };
+  using Lags = std::map<std::string, Lag>;
+
+  void note_lag(SplitTimes::Entry& split, EventTime highest) {
+    Lag& lag = lags_[split.first];
+    lag = {.split = &split, .highest = std::max(lag.highest, highest)};
+    if (!next_look_) look_soon();
+  }
+
+  void look_soon() {
+    if (!next_look_) next_look_ = context().now() + std::max(step_ / kLooksInStep, Duration(1));
+    context().wake_at(*next_look_);
+  }
+
+  Lags::iterator end_lag(Lags::iterator lag) {
+    SplitTimes::Entry& split = *lag->second.split;
+    if (lag->second.highest > split.second.greatest && advance(split, lag->second.highest)) tell();
+    return lags_.erase(lag);
+  }
+
   void assign_times(const Vector& times, RowBatch& batch) const {
     if (std::ranges::find(times.nulls(), 1) != times.nulls().end()) {
       throw PermanentFailure("the event time " + name_of_time_ +
@@ -64,15 +115,18 @@ class RowEventTime final : public WatermarkMaker {
     std::ranges::transform(times.values<std::int64_t>(), batch.times.begin(), [](std::int64_t ms) { return EventTime{ms}; });
   }
 
-  /// The row comes again, and must not be late by its own watermark.
+  /// The row comes again. It must not be late by its own watermark, and must make a step.
   EventTime time_of_first(const AnyBatch& batch) const override {
     const Vectors values = evaluator_.evaluate(rows_of(batch).slice(0, 1)->columns, 1);
     if (values[0]->is_null(0) || values[1]->is_null(0)) return EventTime::min();
-    return std::min(EventTime{values[0]->values<std::int64_t>()[0]}, EventTime{values[1]->values<std::int64_t>()[0]} + Duration(1));
+    return std::min(EventTime{values[0]->values<std::int64_t>()[0]}, EventTime{values[1]->values<std::int64_t>()[0]} - step_);
   }
 
   std::string name_of_time_;
+  Duration step_;
   mutable Evaluator evaluator_;
+  Lags lags_;
+  std::optional<ProcessingTime> next_look_;
 };
 
 }  // namespace

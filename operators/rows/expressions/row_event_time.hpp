@@ -1,5 +1,8 @@
-// WATERMARK FOR: gives rows the event times of a column, and makes the watermark the greatest value that an expression has had, by split
-// as watermark_maker.hpp says. Rows are late as if a watermark followed each of them, however the input is cut into batches.
+// WATERMARK FOR: gives rows the event times of a column, and makes watermarks of an expression, by split as watermark_maker.hpp says.
+//
+// As in Flink the watermark moves in steps: to the value that a row has, right behind that row, if that is more than `step` ahead. So which
+// rows are late does not depend on how the input is cut into batches. Only when a split has been silent for `step` on the clock does
+// its watermark catch up with the greatest value.
 //
 // Times count in milliseconds, a TIMESTAMP as if it were in UTC. A row without a time fails the job; a watermark that is NULL is ignored.
 #pragma once
@@ -14,6 +17,7 @@ namespace weir::rows {
 struct RowEventTimeSpec {
   Expression time;       // a column, or any expression, of TIMESTAMP or TIMESTAMP_LTZ
   Expression watermark;  // the same, over the same columns
+  Duration step{0};
   std::optional<Duration> idle_after = {};
   std::optional<Duration> max_drift = {};
 };

@@ -83,6 +83,7 @@ std::string scanned_identity(const ScannedTable& table) {
   std::string text = std::to_string(reinterpret_cast<std::uintptr_t>(table.table.entry.get())) + " " + spec.zone.name();
   for (const auto& [key, value] : spec.options.all()) text += " " + key + "=" + std::to_string(value.size()) + ":" + value;
   if (table.watermark) text += " " + rows::identity_of(table.watermark->time) + " " + rows::identity_of(table.watermark->value);
+  if (table.watermark) text += " step " + std::to_string(table.watermark->step.count());
   if (table.reading.idle_timeout) text += " idle " + std::to_string(table.reading.idle_timeout->count());
   return text + (table.punctual ? " punctual" : "");
 }
@@ -194,7 +195,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
       });
     };
     Expression& time = columns.values[*columns.time];
-    table->watermark = {names[*columns.time], of_paths(time), of_paths(columns.watermark)};
+    table->watermark = {names[*columns.time], of_paths(time), of_paths(columns.watermark), settings.watermark_step};
     if (settings.batch) table->watermark->value = rows::null_of(columns.watermark.type());  // time moves when the input ends
     table->punctual =
         settings.batch || settings.no_late_rows || (ascends(table->watermark->time, *table) && stays_behind(*table->watermark));

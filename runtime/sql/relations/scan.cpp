@@ -117,6 +117,7 @@ ScannedStream add_event_time(GraphBuilder& builder, const ScannedTable& table, S
   node.times = GraphNode::Times::Given;
   node.make = rows::row_event_time({.time = Expression::column(places[time], table.watermark->time.type(), table.watermark->name),
                                     .watermark = rows::renumber(watermark, places),
+                                    .step = table.watermark->step,
                                     .idle_after = table.reading.idle_timeout,
                                     .max_drift = table.reading.max_drift});
   return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};

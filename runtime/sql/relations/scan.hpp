@@ -35,6 +35,7 @@ struct ScannedTable {
     std::string name;
     Expression time;
     Expression value;
+    Duration step;
   };
 
   OpenTable table;

@@ -59,7 +59,7 @@ struct Setting {
 using S = ScriptSettings;
 using V = SettingValue;
 
-constexpr std::array<Setting, 18> kSettings = {{
+constexpr std::array<Setting, 19> kSettings = {{
     {"table.local-time-zone", set_time_zone},
     {"table.exec.state.ttl", [](S& s, const V& v) { s.state_ttl = v.duration(); }},
     {"table.exec.source.idle-timeout", [](S& s, const V& v) { s.idle_timeout = v.duration(); }},
@@ -74,6 +74,7 @@ constexpr std::array<Setting, 18> kSettings = {{
     {"execution.state-recovery.path", set_savepoint},
     {"execution.savepoint.path", set_savepoint},
     {"parallelism.default", set_parallelism},
+    {"pipeline.auto-watermark-interval", [](S& s, const V& v) { s.watermark_step = v.duration().value_or(S::Milliseconds(0)); }},
     {"pipeline.name", [](S& s, const V& v) { s.job_name = v.text(); }},
     {"overflow", [](S& s, const V& v) { s.overflow_fails = v.choice({"wrap", "fail"}) == 1; }},
     {"late-rows", [](S& s, const V& v) { s.no_late_rows = v.choice({"possible", "none"}) == 1; }},

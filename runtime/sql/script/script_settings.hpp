@@ -19,6 +19,7 @@ struct ScriptSettings {
   Place time_zone_place = {};
   std::optional<Milliseconds> state_ttl = {};     // table.exec.state.ttl; empty: for ever
   std::optional<Milliseconds> idle_timeout = {};  // table.exec.source.idle-timeout
+  Milliseconds watermark_step{200};               // pipeline.auto-watermark-interval
   bool batch = false;                             // execution.runtime-mode: the input is bounded, and sinks get the last rows only
   bool overflow_fails = false;                    // overflow: 'wrap' or 'fail'
   bool drop_nulls = false;                        // table.exec.sink.not-null-enforcer: 'ERROR' or 'DROP'

@@ -1,5 +1,6 @@
 -- What does not fit is refused at its place.
-CREATE TABLE t (i INT, s STRING, b BOOLEAN, ts TIMESTAMP(3), a ARRAY<INT>, r ROW<town STRING>) WITH ('connector' = 'datagen');
+CREATE TABLE t (i INT, s STRING, b BOOLEAN, ts TIMESTAMP(3), a ARRAY<INT>, r ROW<town STRING>)
+WITH ('connector' = 'filesystem', 'path' = '${HERE}/values.jsonl', 'format' = 'json');
 SELECT s + 1 FROM t;
 SELECT ts - ts FROM t;
 SELECT CASE WHEN b THEN i ELSE s END FROM t;
