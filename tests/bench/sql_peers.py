@@ -29,8 +29,10 @@ SCRIPTS = ROOT / "examples/nexmark/sql"
 FLINK_SOURCES = ROOT / "tests/bench/flink-sql"
 JAR = WORK / "flink-sql/flink-sql.jar"
 OUT = WORK / "sql-out"
+SIDE = WORK / "side.csv"
 QUERIES = [f"q{number}" for number in range(24)]
-NOT_ON_FLINK = {"q6", "q13"}
+NOT_ON_FLINK = {"q6"}
+BY_THE_CLOCK = {"q12"}  # no two runs give the same rows
 OTHER_IN_CPP = {"q6"}
 CHECKED_EVENTS = {"q23": 5_000}  # its rows grow with the square of the events; the others have two windows
 SMALLER = {"q23": 5}  # by which the sizes are divided
@@ -61,7 +63,7 @@ def script_of(query, file, settings, sink="'blackhole'"):
     shutil.rmtree(WORK / "state", ignore_errors=True)
     text = "".join(f"SET '{key}' = '{value}';\n" for key, value in settings.items())
     text += with_events(f"'connector' = 'filesystem', 'path' = '{file}', 'format' = 'json'") + (SCRIPTS / f"{query}.sql").read_text()
-    (WORK / "query.sql").write_text(text.replace("'blackhole'", sink).replace("${OUT}", str(OUT)))
+    (WORK / "query.sql").write_text(text.replace("'blackhole'", sink).replace("${OUT}", str(OUT)).replace("${SIDE}", str(SIDE)))
     return WORK / "query.sql"
 
 
@@ -100,18 +102,21 @@ class Flink:
         return {"cpu_seconds": float(done[1])}
 
 
-def comparable(query, rows):
-    """q12 has windows of the clock, of which Flink leaves the last one out."""
-    return rows if query != "q12" else Counter()
+def rows_written(query):
+    if query != "q9":
+        return written_rows.rows_in(OUT)
+    # Flink does not take back the rows that its top 1 replaces, so the newest of each auction counts.
+    changes = (change for file in sorted(OUT.glob("part*")) for change in written_rows.changes_in(file.read_text()))
+    return Counter(("q9", written_rows.text_of(row)) for row in {row["id"]: row for _, row, sign in changes if sign > 0}.values())
 
 
 def check(query, options, flink):
     file = events_file(options.weir, CHECKED_EVENTS.get(query, peers.CHECKED_EVENTS))
     sink = f"'filesystem', 'path' = '{OUT}', 'format' = 'debezium-json'"
     flink.run(script_of(query, file, {}, sink))
-    wanted = comparable(query, written_rows.rows_in(OUT))
+    wanted = rows_written(query)
     call([options.weir, "sql", script_of(query, file, {}, sink), "--parallelism", "1"])
-    if fault := written_rows.difference(+wanted, comparable(query, written_rows.rows_in(OUT))):
+    if fault := written_rows.difference(+wanted, rows_written(query)):
         raise Failure(f"the rows differ from Flink's: {fault}")
     return wanted.total()
 
@@ -170,12 +175,13 @@ def main():
     options = parser.parse_args()
     call([ROOT / "deploy/build", "weir", "nexmark"])
     WORK.mkdir(parents=True, exist_ok=True)
+    SIDE.write_text("".join(f"{key},{key}\n" for key in range(10_000)))
     flink = None if options.without_flink else Flink()
     failures = 0
     with open(WORK / "sql-runs.jsonl", "a+" if options.add else "w+") as runs:
         for query in options.queries:
             try:
-                if flink and query not in NOT_ON_FLINK and not options.unchecked:
+                if flink and query not in NOT_ON_FLINK | BY_THE_CLOCK and not options.unchecked:
                     print(f"{query}: {check(query, options, flink)} equal rows", flush=True)
                 for run in measure(query, options, flink) if options.rounds > 0 else []:
                     print(json.dumps(run), file=runs, flush=True)

@@ -1,6 +1,5 @@
--- Bids with a value from a bounded table. Flink looks up in no such table.
-CREATE TABLE side (id BIGINT, label AS CAST(id AS STRING))
-WITH ('connector' = 'datagen', 'fields.id.kind' = 'sequence', 'fields.id.start' = '0', 'fields.id.end' = '9999', 'rows-per-second' = '1000000000');
+-- Bids with a label from a file of lines such as 17,seventeen.
+CREATE TABLE side (id BIGINT, label STRING) WITH ('connector.type' = 'filesystem', 'connector.path' = '${SIDE}', 'format.type' = 'csv');
 
 CREATE VIEW clocked AS SELECT *, PROCTIME() AS seen FROM bids;
 
