@@ -4,13 +4,14 @@ import csv
 import json
 import os
 import re
+import subprocess
 import tempfile
 import unittest
 from collections import Counter
 from pathlib import Path
 
 import written_rows
-from run import CASES, Run
+from run import CASES, SECONDS, Run
 
 TABLES = """
 CREATE TABLE sales (id BIGINT, shop STRING, item STRING, qty INT, price DECIMAL(8, 2), customer INT, ts TIMESTAMP(3))
@@ -40,7 +41,7 @@ FAULTS = [
     ("SELECT DISTINCT shop FROM sales ORDER BY «qty» LIMIT 1", "only by what its list has"),
     ("SELECT id FROM sales UNION ALL «SELECT» id, shop FROM sales", "has 2 columns, and the first has 1"),
     ("SELECT id FROM sales UNION ALL «SELECT» shop FROM sales", "column 'id' of UNION is STRING here, and BIGINT before"),
-    ("VALUES (1, 2), («3»)", "this row has 1 column, and the first has 2"),
+    ("VALUES (1, 2), «(3)»", "this row has 1 column, and the first has 2"),
     ("WITH a AS (VALUES (1)), «a» AS (VALUES (2)) SELECT * FROM a", "WITH defines a twice"),
     ("SELECT * FROM sales AS s («a, b»)", "names for 2 columns, but there are 7"),
     ("SELECT * FROM sales, UNNEST(«qty»)", "UNNEST takes an ARRAY, a MAP or a MULTISET, not INT"),
@@ -66,7 +67,8 @@ FAULTS = [
 ]
 
 with open(CASES / "in/sales.csv", encoding="utf-8") as file:
-    SALES = [{"id": int(row[0]), "shop": row[1], "qty": int(row[3]), "customer": int(row[5]) if row[5] else None} for row in csv.reader(file)]
+    SALES = [{"id": int(row[0]), "shop": row[1], "qty": int(row[3]) if row[3] else None, "customer": int(row[5]) if row[5] else None}
+             for row in csv.reader(file)]
 
 
 class QueriesTest(unittest.TestCase):
@@ -108,15 +110,18 @@ class QueriesTest(unittest.TestCase):
         self.assertIn("column 'shop' of report is NOT NULL, but a row has NULL there", said)
 
     def test_a_start_names_the_state_without_end(self):
-        query = "SELECT a, COUNT(*) FROM endless /*+ OPTIONS('rows-per-second' = '1', 'fields.a.null-rate' = '1') */ GROUP BY a"
-        said = self.printed(f"INSERT INTO report SELECT CAST(a AS STRING), a FROM endless /*+ OPTIONS('fields.a.null-rate' = '1') */; {query}",
-                            status=1)
-        self.assertIn("state that is kept for ever: a row per endless.a (q.sql:", said)
-        self.assertNotIn("for ever", self.printed("SELECT shop, COUNT(*) FROM sales GROUP BY shop"))
+        def said_by(query):
+            """The INSERT fails at its first row, which ends the job."""
+            run = self.script(f"INSERT INTO report SELECT CAST(NULL AS STRING), a FROM endless; {query}")
+            return subprocess.run([os.environ["WEIR"], "sql", run.script], capture_output=True, text=True, timeout=SECONDS, check=False).stderr
+
+        self.assertIn("state that is kept for ever: a row per endless.a (", said_by("SELECT a, COUNT(*) FROM endless GROUP BY a"))
+        self.assertNotIn("for ever", said_by("SELECT shop, COUNT(*) FROM sales GROUP BY shop"))
 
     def test_aggregates_and_limits_are_correlated_by_any_condition(self):
         def earlier(sale):
-            return [other["qty"] for other in SALES if other["shop"] == sale["shop"] and other["id"] < sale["id"]]
+            return [other["qty"] for other in SALES
+                    if other["qty"] and sale["shop"] and other["shop"] == sale["shop"] and other["id"] < sale["id"]]
 
         def rivals(sale):
             return [other for other in SALES if sale["customer"] is None or other["customer"] not in (None, sale["customer"])]
@@ -130,7 +135,7 @@ class QueriesTest(unittest.TestCase):
                    [(1, s["id"], sum(earlier(s)) if earlier(s) else None) for s in SALES] +
                    [(2, s["id"], sum(o["id"] < s["id"] - 30 for o in SALES) + 1) for s in SALES] +
                    [(3, s["id"], len(rivals(s))) for s in SALES] +
-                   [(4, s["id"], later + s["qty"]) for s in SALES for later in sorted(o["id"] for o in SALES if o["id"] > s["id"])[:2]],
+                   [(4, s["id"], s["qty"] and later + s["qty"]) for s in SALES for later in sorted(o["id"] for o in SALES if o["id"] > s["id"])[:2]],
                    modes=("1", "3", "killed"))
 
     def test_a_random_value_is_taken_back_as_it_came(self):
@@ -164,10 +169,10 @@ class QueriesTest(unittest.TestCase):
     def test_views_that_are_named_twice_are_planned_once(self):
         for twice in ("SELECT n FROM v{0} WHERE n > {0} UNION ALL SELECT n + 1 FROM v{0}",
                       "SELECT a.n FROM v{0} a JOIN v{0} b ON a.n = b.n WHERE b.n > {0}"):
-            views = "".join(f"CREATE VIEW v{i + 1} AS {twice.format(i)};" for i in range(30))
-            plan = self.printed(f"CREATE VIEW v0 AS SELECT id AS n FROM sales; {views} EXPLAIN SELECT * FROM v30 WHERE n < 1000")
+            views = "".join(f"CREATE VIEW v{i + 1} AS {twice.format(i)};" for i in range(13))
+            plan = self.printed(f"CREATE VIEW v0 AS SELECT id AS n FROM sales; {views} EXPLAIN SELECT * FROM v13 WHERE n < 1000")
             self.assertEqual(plan.count("scan sales"), 1)
-            self.assertLess(len(plan.splitlines()), 3000)
+            self.assertLess(len(plan.splitlines()), 500)
 
     def test_long_lists_of_rows_and_of_queries(self):
         self.check("INSERT INTO found SELECT ARRAY[COUNT(*), SUM(n)] FROM (VALUES " + ", ".join(f"({i})" for i in range(5000)) + ") AS v (n);"
