@@ -4,13 +4,14 @@ queries that are edited."""
 import json
 import os
 import random
+import re
 import tempfile
 import unittest
 from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
-from pathlib import Path
 
 import written_rows
+from cluster_test import ClusterTest
 from run import Run
 
 Row = namedtuple("Row", "id k v second")
@@ -63,11 +64,9 @@ def sessions(rows, gap):
     return bounds
 
 
-class Aggregates(unittest.TestCase):
+class Aggregates(ClusterTest):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         (self.folder / "in").mkdir()
         self.chance = random.Random(os.environ.get("WEIR_SEED", "1"))
         self.rows = random_rows(self.chance)
@@ -92,7 +91,7 @@ class Aggregates(unittest.TestCase):
         (self.folder / "in/1").write_text("".join(lines))
         self.rows, self.format = list(left.values()), "debezium-json"
 
-    def script(self, queries, name, prelude=""):
+    def queries(self, queries, name, prelude=""):
         """Each query is its list and what follows FROM. It writes each row as an array."""
         options = ", 'csv.null-literal' = ''" if self.format == "csv" else ""
         text = (f"{prelude}CREATE TABLE t ({COLUMNS}, seen AS PROCTIME()) WITH ("
@@ -127,9 +126,9 @@ class Aggregates(unittest.TestCase):
         queries = [(keys + calls, rest) for keys, calls, rest, _ in questions]
         wanted = Counter((number, tuple(row)) for number, (_, calls, _, groups_of) in enumerate(questions)
                          for row in results(self.rows, groups_of, calls))
-        self.run_to_end(self.script(queries, "straight"), 3)
+        self.run_to_end(self.queries(queries, "straight"), 3)
         self.assertEqual(self.take_output(), wanted)
-        self.killed_and_resumed(self.script(queries, "killed"))
+        self.killed_and_resumed(self.queries(queries, "killed"))
         self.assertEqual(self.take_output(), wanted)
 
     def check_windows(self, calls, *more):
@@ -168,12 +167,39 @@ class Aggregates(unittest.TestCase):
         self.write_changes()
         self.check_windows(ALL)
 
+    def test_values_and_windows_follow_a_running_job_through_its_changes(self):
+        self.write_rows(self.rows)
+        bounds = sessions(self.rows, 12)
+        windows = " GROUP BY k, window_start, window_end"
+        questions = [
+            (["k"], "t GROUP BY k", lambda row: [(row.k,)]),
+            (["k", END], "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(ts), INTERVAL '12' SECOND)" + windows,
+             lambda row: [(row.k, bounds[row.id][1])]),
+            (["k", END], "HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE, INTERVAL '2' MINUTE)" + windows,
+             lambda row: [(row.k, row.second // 60 * 60 + later) for later in (60, 120)])]
+
+        def script(name, first, rate):
+            queries = [([first, *keys, *ALL], rest) for keys, rest, _ in questions]
+            return str(self.queries(queries, name, f"SET 'weir.source.rows-per-second' = '{rate}'; ").script)
+        self.start_nodes(1)
+        self.weir("submit", script("slow", "0 * COUNT(DISTINCT id)", 150))
+        for parallelism in "2", "1", "2":
+            checkpoints = self.job("aggregates")["checkpoints"]["completed"]
+            self.wait_until(lambda: self.job("aggregates")["checkpoints"]["completed"] > checkpoints + 2, "checkpoints")
+            self.assertIn("done", self.weir("rescale", "aggregates", parallelism))
+        edited = script("fast", "0", 1000000)
+        states = re.findall("wants --accept '(.*)'", self.weir("upgrade", "aggregates", edited, "--dry-run"))
+        self.weir("upgrade", "aggregates", edited, *(f"--accept={state}" for state in states))
+        self.wait_until(lambda: self.job("aggregates")["status"] == "finished", "the end of the job")
+        self.assertEqual(self.take_output(), Counter((number, (0, *row)) for number, (_, _, groups_of) in enumerate(questions)
+                                                     for row in results(self.rows, groups_of, ALL)))
+
     def test_windows_by_the_clock_count_each_row_in_each_of_its_windows(self):
         self.write_rows(self.rows)
         functions = ["TUMBLE(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND)",
                      "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(seen), INTERVAL '0.02' SECOND)",
                      "HOP(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND, INTERVAL '0.3' SECOND)"]
-        self.killed_and_resumed(self.script([(["k", "COUNT(*)"], f"{f} GROUP BY k, window_start, window_end") for f in functions], "killed"))
+        self.killed_and_resumed(self.queries([(["k", "COUNT(*)"], f"{f} GROUP BY k, window_start, window_end") for f in functions], "killed"))
         counted = Counter()
         for (number, (key, count)), times in self.take_output().items():
             counted[number, key] += count * times
@@ -184,24 +210,25 @@ class Aggregates(unittest.TestCase):
         for prelude, call, message in [
                 ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
                 ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT")]:
-            status, said = self.script([([call], "t")], call[:3], prelude).weir(os.environ["WEIR"], 2)
+            status, said = self.queries([([call], "t")], call[:3], prelude).weir(os.environ["WEIR"], 2)
             self.assertEqual(status, 1, said)
             self.assertRegex(said, r"aggregates\.sql:3:\d+: " + message)
 
-    def continued(self, before, after, prelude=""):
+    def continued(self, before, after, prelude="", options=()):
         """Runs a query on the first rows, and another from its savepoint on the others. Returns what the second adds, and what it says."""
         self.write_rows(self.rows[:ROWS // 2])
-        self.run_to_end(self.script([before], "before", prelude), 2, "--state-dir", "state", "--savepoint", "../saved")
+        self.run_to_end(self.queries([before], "before", prelude), 2, "--state-dir", "state", "--savepoint", "../saved")
         self.take_output()
         self.write_rows(self.rows[ROWS // 2:], "2")
-        said = self.run_to_end(self.script([after], "after", prelude), 3, "--state-dir", "state", "--from-savepoint", "../saved")
+        said = self.run_to_end(self.queries([after], "after", prelude), 3, "--state-dir", "state", "--from-savepoint", "../saved", *options)
         return sorted((list(row) for _, row in self.take_output().elements()), key=str), said
 
     def test_an_edited_query_keeps_the_aggregates_that_stay(self):
         kept = ["COUNT(DISTINCT v) FILTER (WHERE MOD(id, 3) = 0)", "CAST(MAX(CAST(v AS STRING)) AS INT)", "SUM(v)"]
         added = ["COUNT(*)", "SUM(DISTINCT v)"]
         rows, said = self.continued((["k", "MIN(v)", "COUNT(DISTINCT v)", *reversed(kept)], "t GROUP BY k, MOD(id, 1)"),
-                                    (["k", *kept, *added], "t AS other GROUP BY MOD(id, 1), k"))
+                                    (["k", *kept, *added], "t AS other GROUP BY MOD(id, 1), k"),
+                                    options=["--accept", "q0/group by t.id % 1, t.k"])
         since = {row[0]: row[1:] for row in results(self.rows[ROWS // 2:], lambda row: [(row.k,)], added)}
         self.assertEqual(rows, sorted((row + since[row[0]] for row in results(self.rows, lambda row: [(row.k,)], kept)), key=str))
         self.assertIn("the stored groups have no SUM(DISTINCT t.v); it counts from now on", said)

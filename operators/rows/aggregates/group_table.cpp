@@ -61,14 +61,10 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
     };
   };
   OperatorState& state = context.state();
-  const std::string shape = packed_shape(DataType::row(options.key));
-  if (const auto other = state.label("key", shape)) {
-    throw Failure("operator '" + context.name() + "' cannot read its groups, since their key has other types: " + *other + ", now " +
-                  shape);
-  }
+  const std::string shape = " by " + packed_shape(DataType::row(options.key));
   stored_ = &state.list<StoredAggregates>("aggregates", ChunkKind::Union);
-  values_ = &RowTable::declare(state, "values", {});
-  groups_ = &RowTable::declare(state, "groups",
+  values_ = &RowTable::declare(state, "values" + shape, {});
+  groups_ = &RowTable::declare(state, "groups" + shape,
                                {.usual_bytes = usual_key_bytes(options.key) + sizeof(GroupHead) + aggregates.cell_bytes(),
                                 .forgetting = telling(std::move(options.forgetting)),
                                 .restored = telling(std::move(options.restored))});

@@ -4,11 +4,10 @@
 //   "groups"       key -> rows time time cell*          int64s; the cells are those of cell_aggregators.cpp
 //   "values"       key 0 -> checkpoint piece            4 bytes behind the group's key number the pieces of its journal (bags.hpp). All
 //                  key n -> piece                       are replaced when they outgrow the bags; `checkpoint`, 8 bytes, says when
-//   "key"          a label: the packed_shape() of the key
 //   "aggregates"   what each call is, where its cell lies, and the number of its lanes
 //
 // So the calls may differ from those that were stored: each keeps what one with its identity and shape has left, or else begins empty.
-// One thread.
+// The names of the two tables end in the packed_shape() of the key, so keys of other types are never misread. One thread.
 #pragma once
 
 #include <array>
@@ -61,7 +60,7 @@ class GroupTable {
     std::function<void(Slot, const RowKey&, const GroupHead&)> restored = {};
   };
 
-  /// Declares the state. Throws Failure when the stored keys are of other types. Borrows the context and the aggregates.
+  /// Declares the state. Borrows the context and the aggregates.
   GroupTable(OperatorContext& context, Aggregates& aggregates, Options options);
   GroupTable(const GroupTable&) = delete;
   GroupTable& operator=(const GroupTable&) = delete;
