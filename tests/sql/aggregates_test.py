@@ -181,11 +181,13 @@ class Aggregates(ClusterTest):
         def script(name, first, rate):
             queries = [([first, *keys, *ALL], rest) for keys, rest, _ in questions]
             return str(self.queries(queries, name, f"SET 'weir.source.rows-per-second' = '{rate}'; ").script)
+
+        def checkpoints():
+            return self.job("aggregates").get("newest_checkpoint", {"id": 0})["id"]
         self.start_nodes(1)
         self.weir("submit", script("slow", "0 * COUNT(DISTINCT id)", 150))
         for parallelism in "2", "1", "2":
-            checkpoints = self.job("aggregates")["checkpoints"]["completed"]
-            self.wait_until(lambda: self.job("aggregates")["checkpoints"]["completed"] > checkpoints + 2, "checkpoints")
+            self.wait_until(lambda wanted=checkpoints() + 3: checkpoints() >= wanted, "three checkpoints")
             self.assertIn("done", self.weir("rescale", "aggregates", parallelism))
         edited = script("fast", "0", 1000000)
         states = re.findall("wants --accept '(.*)'", self.weir("upgrade", "aggregates", edited, "--dry-run"))
