@@ -30,7 +30,7 @@ struct CommandGroup {
 /// The commands in the order of `weir --help`. The last group takes those that no other one names, except the hidden ones.
 std::vector<CommandGroup> command_groups(const CLI::App& app) {
   std::vector<CommandGroup> groups = {
-      {"Run jobs", {"sql", "submit", "stop", "cancel", "savepoint", "forget"}},
+      {"Run jobs", {"submit", "sql", "stop", "cancel", "savepoint", "forget"}},
       {"Inspect jobs", {"jobs", "job", "checkpoints", "logs", "tap"}},
       {"Scale and place a running job", {"rescale", "autoscale", "rebalance", "move"}},
       {"Change a running job", {"upgrade", "set", "pause", "resume", "limit", "tune", "attach", "detach", "changes", "withdraw"}},

@@ -36,11 +36,12 @@ std::vector<std::vector<Words>> samples() {
     ScriptText text("sample", {std::istreambuf_iterator<char>(in), {}});
     std::vector<Words>& statements = scripts.emplace_back(1);
     for (const Token& token : tokens_of(text, named)) {
-      if (token.kind == Token::Kind::End) break;
+      if (token.place.begin == token.place.end) continue;
       statements.back().push_back(text.text().substr(token.place.begin, token.place.end - token.place.begin));
       if (statements.back().back() == ";") statements.emplace_back();
     }
     std::erase(statements, Words());
+    if (statements.empty()) scripts.pop_back();
   }
   return scripts;
 }
