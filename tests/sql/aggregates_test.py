@@ -136,7 +136,8 @@ class Aggregates(ClusterTest):
             return (["k", START, END], calls, f"{function} GROUP BY k, window_start, window_end",
                     lambda row: [(row.k, *window) for window in windows_of(row)])
         self.check(
-            question("TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '10' MINUTE)", lambda r: [(r.second // 600 * 600, r.second // 600 * 600 + 600)]),
+            question("TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '10' MINUTE)",
+                     lambda r: [(r.second // 600 * 600, r.second // 600 * 600 + 600)]),
             question("HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '2' MINUTE, INTERVAL '5' MINUTE)",
                      lambda r: [(start, start + 300) for start in range(r.second // 120 * 120, r.second - 300, -120)]),
             question("CUMULATE(TABLE t, DESCRIPTOR(ts), INTERVAL '3' MINUTE, INTERVAL '15' MINUTE)",
@@ -201,7 +202,8 @@ class Aggregates(ClusterTest):
         functions = ["TUMBLE(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND)",
                      "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(seen), INTERVAL '0.02' SECOND)",
                      "HOP(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND, INTERVAL '0.3' SECOND)"]
-        self.killed_and_resumed(self.queries([(["k", "COUNT(*)"], f"{f} GROUP BY k, window_start, window_end") for f in functions], "killed"))
+        queries = [(["k", "COUNT(*)"], f"{function} GROUP BY k, window_start, window_end") for function in functions]
+        self.killed_and_resumed(self.queries(queries, "killed"))
         counted = Counter()
         for (number, (key, count)), times in self.take_output().items():
             counted[number, key] += count * times
@@ -210,7 +212,8 @@ class Aggregates(ClusterTest):
     def test_what_has_no_result_fails_the_job_and_says_where(self):
         self.write_rows(self.rows)
         for prelude, call, message in [
-                ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
+                ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))",
+                 "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
                 ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT")]:
             status, said = self.queries([([call], "t")], call[:3], prelude).weir(os.environ["WEIR"], 2)
             self.assertEqual(status, 1, said)

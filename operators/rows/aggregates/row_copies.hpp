@@ -18,8 +18,8 @@ struct GroupingSetsSpec {
   RowTypePtr output;
 };
 
-/// Each row once for each grouping set. Behind its columns come the keys, which are NULL where the set lacks them, and the set's number as an
-/// INT, from 1.
+/// Each row once for each grouping set. Behind its columns come the keys, which are NULL where the set lacks them, and the set's number as
+/// an INT, from 1.
 OperatorFactory grouping_sets(GroupingSetsSpec spec);
 
 }  // namespace weir::rows

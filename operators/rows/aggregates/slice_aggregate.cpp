@@ -1,5 +1,6 @@
 // A slice of TUMBLE is a window, and has its own timer. The slices of HOP and CUMULATE are chained by key, and the first of a chain has the
-// timer for the key's next window. HOP merges the slices of each window, many of them by a SlidingTotal; CUMULATE merges them into the first.
+// timer for the key's next window. HOP merges the slices of each window, many of them by a SlidingTotal; CUMULATE merges them into
+// the first.
 #include <unordered_map>
 
 #include <weir/rows/sliding_total.hpp>
