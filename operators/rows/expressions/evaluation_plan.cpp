@@ -51,6 +51,9 @@ class EvaluationPlanner {
   }
 
  private:
+  /// A part that every arm of a long CASE has is placed once for each. Only the latest places are likely to cover the next.
+  static constexpr std::size_t kPlacesTried = 4;
+
   struct Placed {
     GuardId guard;
     Slot slot;
@@ -68,7 +71,8 @@ class EvaluationPlanner {
     if (!expression.is_guarded() || unconditional_.contains(expression)) guard = 0;
     const bool reusable = expression.is_deterministic() || expression.function().varies == Function::Varies::ByTime;
     if (!reusable) return compute(expression, guard);
-    for (const Placed& placed : placed_[expression]) {
+    const std::span<const Placed> places = placed_[expression];
+    for (const Placed& placed : places.last(std::min(places.size(), kPlacesTried))) {
       if (lies_within(guard, placed.guard)) return placed.slot;
     }
     const Slot slot = compute(expression, guard);

@@ -33,8 +33,16 @@ class Simplifier {
     }
   }
 
-  Expression simplified(const Expression& expression) const {
+  Expression simplified(const Expression& expression) {
     if (!expression.is_call()) return expression;
+    if (const auto done = done_.find(expression); done != done_.end() && done->first.type() == expression.type()) return done->second;
+    Expression result = simplified_call(expression);
+    done_.emplace(expression, result);
+    return result;
+  }
+
+ private:
+  Expression simplified_call(const Expression& expression) {
     Expressions arguments;
     arguments.reserve(expression.arguments().size());
     for (const Expression& argument : expression.arguments()) arguments.push_back(simplified(argument));
@@ -45,8 +53,7 @@ class Simplifier {
     return decided(folded(expression.with_arguments(std::move(arguments))));
   }
 
- private:
-  void learn(const Expression& fact) {
+ void learn(const Expression& fact) {
     known_.emplace(fact, boolean_of(true));
     known_.emplace(negation_of(fact), boolean_of(false));
     learn_not_null(fact);
@@ -82,6 +89,7 @@ class Simplifier {
   }
 
   std::unordered_map<Expression, Expression, Expression::Hash> known_;  // constants
+  std::unordered_map<Expression, Expression, Expression::Hash> done_;   // NULLIF and BETWEEN have an argument twice
 };
 
 /// (a AND b) OR (a AND c) is a AND (b OR c). What may fail stays behind what guards it.
