@@ -53,7 +53,7 @@ class Simplifier {
     return decided(folded(expression.with_arguments(std::move(arguments))));
   }
 
- void learn(const Expression& fact) {
+  void learn(const Expression& fact) {
     known_.emplace(fact, boolean_of(true));
     known_.emplace(negation_of(fact), boolean_of(false));
     learn_not_null(fact);
