@@ -78,7 +78,7 @@ THIRD_PARTY = {
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
     "nlohmann/": {"avro", "connectors", "hdfs", "registry", "s3", "node", "cli"},
-    "openssl/": {"actors", "node", "queues", "s3"},
+    "openssl/": {"actors", "node", "queues", "rows", "s3"},
     "curl/": {"objects"},
     "tinyxml2.h": {"s3"},
     "hiredis/": {"redis"},
@@ -87,7 +87,8 @@ THIRD_PARTY = {
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "xxhash.h": {"base"},
-    "cctz/": {"connectors"},
+    "cctz/": {"connectors", "rows"},
+    "pcre2.h": {"rows"},
     "zlib.h": {"connectors"},
     "zstd": {"connectors"},
 }
