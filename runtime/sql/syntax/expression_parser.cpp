@@ -194,6 +194,7 @@ Expr parse_expression(TokenCursor& cursor, Binding loosest) {
   const TokenCursor::Level level(cursor);
   Expr left = parse_prefixed(cursor);
   for (const InfixWord* infix = infix_at(cursor); infix != nullptr && infix->binding >= loosest; infix = infix_at(cursor)) {
+    if (cursor.at(". *")) break;  // of COUNT(x.*)
     cursor.add_link();
     left = parse_infix(cursor, std::move(left), *infix);
   }
