@@ -16,7 +16,7 @@ class BestRow final : public PartitionedOperator {
     constexpr std::size_t kWithoutRow = 40;  // bytes: a key of two numbers, the head, and a sort key of one number
     PartitionedOperator::open(context);
     table_ = &RowTable::declare(
-        context.state(), "best",
+        context.state(), partitioning().table_name("best"),
         {.usual_bytes = upserts_ ? kWithoutRow : usual_entry_bytes(partitioning().input->fields(), kWithoutRow),
          .forgetting = [this](const RowTable&, Slot slot) { cancel_expiry(slot); },
          .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Head>(table.value(slot)).written); }});

@@ -27,7 +27,7 @@ class FinalRanks final : public PartitionedOperator {
     PartitionedOperator::open(context);
     out_.open(context, partitioning().output);
     passed_.open(context);
-    sorted_.open(context.state(), partitioning().input->fields(),
+    sorted_.open(context.state(), partitioning(),
                  {.restored = [this](Slot partition, const SortedPartitions::Head& head) { due_.set(partition, head.time); },
                   .gone = [this](Slot partition) { due_.cancel(partition); }});
   }

@@ -16,7 +16,7 @@ class FirstRows final : public TimeOrderedOperator {
   void open(OperatorContext& context) override {
     TimeOrderedOperator::open(context);
     counts_ = &RowTable::declare(
-        context.state(), "counts",
+        context.state(), partitioning().key_table_name("counts"),
         {.usual_bytes = 2 * sizeof(Count),
          .forgetting = [this](const RowTable&, Slot slot) { cancel_expiry(slot); },
          .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Count>(table.value(slot)).written); }});

@@ -9,7 +9,7 @@ namespace weir::rows {
 FrameSums::FrameSums(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs)
     : functions_(calls, input, signs) {}
 
-void FrameSums::open(OperatorState& state) { stored_ = &RowTable::declare(state, "sums", {}); }
+void FrameSums::open(OperatorState& state, const std::string& name) { stored_ = &RowTable::declare(state, name, {}); }
 
 std::optional<std::int64_t> FrameSums::load(Slot slot, const RowKey& partition) {
   if (slot >= sums_.size()) sums_.resize(slot + 1);

@@ -20,7 +20,7 @@ namespace weir::rows {
 class FrameSums {
  public:
   FrameSums(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs);
-  void open(OperatorState& state);
+  void open(OperatorState& state, const std::string& name);
 
   Accumulators& functions() { return functions_; }
   bool is_loaded(Slot slot) const { return slot < sums_.size() && sums_[slot]; }

@@ -37,7 +37,7 @@ class MatchRows final : public TimeOrderedOperator {
     TimeOrderedOperator::open(context);
     for (MatchFormulas& condition : conditions_) condition.open(context);
     measures_.open(context);
-    recent_.open(context.state(), partitioning().input->fields());
+    recent_.open(context.state(), partitioning().table_name("recent"), partitioning().input->fields());
     const auto restored = [this](const RowTable& table, Slot slot) {
       partition(slot).matches = PartialMatches::load(table.value(slot), pattern_.variables.size());
       watch_time(slot);
@@ -46,7 +46,7 @@ class MatchRows final : public TimeOrderedOperator {
       cancel_deadline(slot);
       partition(slot).matches = {};
     };
-    table_ = &RowTable::declare(context.state(), "matches", {.forgetting = forgetting, .restored = restored});
+    table_ = &RowTable::declare(context.state(), partitioning().table_name("matches"), {.forgetting = forgetting, .restored = restored});
   }
 
   void before_snapshot(CheckpointId checkpoint) override {
@@ -64,6 +64,9 @@ class MatchRows final : public TimeOrderedOperator {
 
  private:
   using Variables = PatternAutomaton::Variables;
+
+  // Are all kept, since even those that cannot win take part in deciding between matches of one start: see PartialMatches::complete.
+  static constexpr std::size_t kFewMatches = 32;
 
   struct Partition {
     PartialMatches matches;
@@ -165,7 +168,7 @@ class MatchRows final : public TimeOrderedOperator {
     before_.clear();
     ++matches.next;
     send_winners(matches, rows);
-    if (!looks_back_ && matches.open.size() > 1) drop_followers(matches);
+    if (!looks_back_ && matches.open.size() > kFewMatches) drop_followers(matches);
     if (matches.open.size() + matches.complete.size() > kMostPartialMatches) fail_too_many();
     if (back_ > 0 || matches.earliest_start() < matches.next) {
       recent_.add(rows.partition, rows.number, {rows.time, packed_[rows.row]});

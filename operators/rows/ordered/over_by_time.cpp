@@ -47,15 +47,15 @@ class OverByTime final : public TimeOrderedOperator {
 
   void open(OperatorContext& context) override {
     TimeOrderedOperator::open(context);
-    recent_.open(context.state(), kept_fields_);
-    sums_.open(context.state());
+    recent_.open(context.state(), partitioning().table_name("recent"), kept_fields_);
+    sums_.open(context.state(), partitioning().table_name("sums"));
     const auto forgetting = [this](const RowTable&, Slot slot) {
       cancel_deadline(slot);
       sums_.unload(slot);
     };
     const auto restored = [this](const RowTable& table, Slot slot) { set_end(slot, head_in<Frame>(table.value(slot))); };
     frames_ =
-        &RowTable::declare(context.state(), "frames", {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored});
+        &RowTable::declare(context.state(), partitioning().table_name("frames"), {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored});
   }
 
   void before_snapshot(CheckpointId checkpoint) override {

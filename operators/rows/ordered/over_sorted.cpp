@@ -42,7 +42,7 @@ class OverSorted final : public PartitionedOperator {
   void open(OperatorContext& context) override {
     PartitionedOperator::open(context);
     out_.open(context, partitioning().output);
-    sorted_.open(context.state(), partitioning().input->fields(),
+    sorted_.open(context.state(), partitioning(),
                  {.restored = [this](Slot partition, const SortedPartitions::Head& head) { written(partition, head.time); },
                   .gone =
                       [this](Slot partition) {

@@ -1,14 +1,25 @@
 #include <weir/rows/partitioned_operator.hpp>
 
-namespace weir::rows {
+#include <algorithm>
 
-void PartitionedOperator::open(OperatorContext& context) {
-  ContextOperator::open(context);
-  if (const auto before = context.state().label("holds", partitioning_.stored)) {
-    throw PermanentFailure("operator '" + context.name() + "': the checkpoint holds " + *before + ", and the query now needs " +
-                           partitioning_.stored + "; undo the edit or start without the checkpoint");
+#include <weir/base/hash.hpp>
+
+namespace weir::rows {
+namespace {
+
+std::string name_with_layout(const std::string& table, const KeyColumns& key, const std::string& layout) {
+  std::uint64_t hash = hash_bytes(layout);
+  for (const std::uint32_t column : key.dealt_by) {
+    hash = hash_join(hash, static_cast<std::uint64_t>(std::ranges::find(key.key, column) - key.key.begin()));
   }
+  return table + " #" + std::to_string(static_cast<std::uint32_t>(hash));
 }
+
+}  // namespace
+
+std::string Partitioning::table_name(const std::string& table) const { return name_with_layout(table, key, stored_key + ";" + stored_values); }
+
+std::string Partitioning::key_table_name(const std::string& table) const { return name_with_layout(table, key, stored_key); }
 
 Progress PartitionedOperator::on_processing_time(ProcessingTime time) {
   expire_until(time.ms);

@@ -18,13 +18,19 @@ struct Partitioning {
   RowTypePtr output;
   KeyColumns key;
   std::optional<Duration> time_to_live = {};  // of a partition, from when it was last written
-  std::string stored = {};                    // what the state holds, in words: a checkpoint that says something else is refused
+  // What the bytes of keys and of values mean, in any words. The names of tables end in a hash of these, so that state which an edited query
+  // cannot read is another table's: the job says that it would be lost, and starts once it may be dropped.
+  std::string stored_key = {};
+  std::string stored_values = {};
+
+  std::string table_name(const std::string& table) const;
+  /// Of a table whose values have nothing of the rows.
+  std::string key_table_name(const std::string& table) const;
 };
 
 class PartitionedOperator : public ContextOperator {
  public:
   bool opens_ahead() const override { return true; }
-  void open(OperatorContext& context) override;
   Progress on_processing_time(ProcessingTime time) override;
 
  protected:

@@ -21,7 +21,7 @@ class RecentRows {
     std::string_view bytes;  // valid until the row is erased
   };
 
-  void open(OperatorState& state, const Fields& fields);
+  void open(OperatorState& state, const std::string& name, const Fields& fields);
 
   void add(const RowKey& partition, std::int64_t number, const Row& row);
   /// A row that is not there is a Bug.

@@ -8,11 +8,11 @@
 
 namespace weir::rows {
 
-void RowsByTime::open(OperatorState& state, const Fields& fields) {
+void RowsByTime::open(OperatorState& state, const std::string& name, const Fields& fields) {
   fields_ = fields;
   const auto outdate = [this](const RowTable&, Slot) { restored_ = true; };
   table_ = &RowTable::declare(
-      state, "waiting",
+      state, name,
       {.usual_bytes = usual_entry_bytes(fields, sizeof(Key) + sizeof(std::int64_t)), .forgetting = outdate, .restored = outdate});
 }
 

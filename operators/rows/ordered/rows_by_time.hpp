@@ -17,7 +17,7 @@ namespace weir::rows {
 
 class RowsByTime {
  public:
-  void open(OperatorState& state, const Fields& fields);
+  void open(OperatorState& state, const std::string& name, const Fields& fields);
 
   void add(std::int64_t time, std::uint64_t partition_hash, std::string_view row);
 

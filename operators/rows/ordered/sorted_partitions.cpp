@@ -7,17 +7,18 @@
 
 namespace weir::rows {
 
-void SortedPartitions::open(OperatorState& state, const Fields& fields, Listener listener) {
+void SortedPartitions::open(OperatorState& state, const Partitioning& partitioning, Listener listener) {
   constexpr std::size_t kOfPartition = 16;  // bytes, as of two numbers
   constexpr std::size_t kOfKey = 32;
+  const std::string name = partitioning.table_name("rows");
   listener_ = std::move(listener);
   partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.usual_bytes = kOfPartition});
-  auto table = std::make_unique<RowTable>("rows", state.scope(),
-                                          RowTable::Options{.usual_bytes = usual_entry_bytes(fields, kOfKey + sizeof(Head)),
+  auto table = std::make_unique<RowTable>(name, state.scope(),
+                                          RowTable::Options{.usual_bytes = usual_entry_bytes(partitioning.input->fields(), kOfKey + sizeof(Head)),
                                                             .forgetting = [this](const RowTable&, Slot row) { forgetting(row); },
                                                             .restored = [this](const RowTable&, Slot row) { restored(row); }});
   table_ = table.get();
-  state.declare("rows", std::move(table));
+  state.declare(name, std::move(table));
 }
 
 Slot SortedPartitions::partition_of(const RowKey& key) {

@@ -38,7 +38,7 @@ class SortedPartitions {
   };
 
   explicit SortedPartitions(RowOrder order) : order_(std::move(order)) {}
-  void open(OperatorState& state, const Fields& fields, Listener listener);
+  void open(OperatorState& state, const Partitioning& partitioning, Listener listener);
 
   void prefetch(std::span<const RowKey> keys) const { partitions_->prefetch(keys); }
   /// Made if there is none.

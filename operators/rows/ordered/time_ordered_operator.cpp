@@ -14,7 +14,7 @@ class SortRowsByTime final : public TimeOrderedOperator {
 
   void open(OperatorContext& context) override {
     TimeOrderedOperator::open(context);
-    sent_ = &RowTable::declare(context.state(), "sent", {});
+    sent_ = &RowTable::declare(context.state(), partitioning().key_table_name("sent"), {});
   }
 
  private:
@@ -41,7 +41,7 @@ void TimeOrderedOperator::open(OperatorContext& context) {
   PartitionedOperator::open(context);
   if (!by_event_time()) return;
   passed_.open(context);
-  waiting_.open(context.state(), partitioning().input->fields());
+  waiting_.open(context.state(), partitioning().table_name("waiting"), partitioning().input->fields());
 }
 
 void TimeOrderedOperator::catch_up() {

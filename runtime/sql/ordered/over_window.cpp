@@ -187,7 +187,7 @@ RowStream OverWindow::build(GraphBuilder& builder) const {
   step.partitioning.time_to_live = spec_.settings.time_to_live;
   ColumnList results = first_columns(width());
   results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(spec_.calls.size()));
-  step.partitioning.stored += " with " + stored_columns(*this, results);
+  step.partitioning.stored_values += " with " + stored_columns(*this, results);
   rows::OverSpec spec{step.partitioning, spec_.frame, calls()};
   if (!goes_by_time(input(), spec_)) return build_sorted(builder, step, std::move(spec));
   return step.add(builder, text_of_window(), rows::over_by_time(std::move(spec), spec_.partitions.time_column(input())));

@@ -90,15 +90,21 @@ std::string Partitions::text(const Relation& input) const {
 
 std::string Partitions::per_key(const Relation& input) const { return keys.empty() ? "" : " per " + input.text_of(keys); }
 
+std::string Partitions::stored_order(const Relation& input) const {
+  std::string stored = order.ties == rows::RowOrder::Ties::LaterFirst ? "; later first" : "; earlier first";
+  for (const rows::SortColumn& sorted : order.columns) {
+    const bool wide = input.columns()[sorted.column].type.storage() == rows::Storage::Int128;
+    stored += "; sorted by " + stored_columns(input, {sorted.column}) + (wide ? " of 16 bytes" : "");
+  }
+  return stored;
+}
+
 PartitionedStep PartitionedStep::of(GraphBuilder& builder, const Relation& relation, const Partitions& partitions) {
   const Relation& from = relation.input();
   RowInput input = grouped_by(builder.stream_of(from), partitions.keys);
-  std::string stored = "rows of " + stored_columns(from, first_columns(from.width()));
-  for (const rows::SortColumn& sorted : partitions.order.columns) {
-    if (from.columns()[sorted.column].type.storage() == rows::Storage::Int128) stored += ", sorted by 16 bytes";
-  }
+  std::string stored = stored_columns(from, first_columns(from.width())) + partitions.stored_order(from);
   rows::Partitioning partitioning{
-      .input = from.row_type(), .output = relation.row_type(), .key = {partitions.keys, input.dealt_by}, .stored = std::move(stored)};
+      .input = from.row_type(), .output = relation.row_type(), .key = {partitions.keys, input.dealt_by}, .stored_key = stored_columns(from, partitions.keys), .stored_values = std::move(stored)};
   return {std::move(input), std::move(partitioning)};
 }
 

@@ -36,6 +36,8 @@ struct Partitions {
   std::string text(const Relation& input) const;
   /// " per sales.shop", or nothing.
   std::string per_key(const Relation& input) const;
+  /// What the bytes of sort keys mean, for Partitioning.
+  std::string stored_order(const Relation& input) const;
 
   friend bool operator==(const Partitions&, const Partitions&) = default;
 };
@@ -51,7 +53,7 @@ struct PartitionedStep {
   RowStream add(GraphBuilder& builder, const std::string& name, OperatorFactory make) const;
 };
 
-/// What the packed values of these columns mean, for Partitioning::stored. It stays the same when a type only gets wider.
+/// What the packed values of these columns mean, for Partitioning. It stays the same when a type only gets wider.
 std::string stored_columns(const Relation& relation, const ColumnList& columns);
 
 /// For StateNote::until.

@@ -108,7 +108,7 @@ RowStream PatternMatch::build(GraphBuilder& builder) const {
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
   std::int64_t back = 0;
   for_each_match_value(spec_.pattern, [&](const rows::MatchValue& value) { back = std::max(back, value.back); });
-  if (back > 0) step.partitioning.stored += ", " + std::to_string(back) + " of them for PREV";
+  if (back > 0) step.partitioning.stored_values += ", " + std::to_string(back) + " of them for PREV";
   return builder.add({.name = builder.state_name(text()),
                       .make = rows::match_rows(step.partitioning, spec_.order, spec_.pattern),
                       .inputs = {step.input},

@@ -174,8 +174,8 @@ RowStream RankedRows::build(GraphBuilder& builder) const {
   }
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
   if (spec_.way != Way::Window && spec_.way != Way::AtEnd) step.partitioning.time_to_live = spec_.settings.time_to_live;
-  if (spec_.way == Way::First) step.partitioning.stored = "counts of " + stored_columns(input(), spec_.partitions.keys);
-  if (keeps_best_row() && spec_.upserts) step.partitioning.stored = "sort keys of " + stored_columns(input(), spec_.partitions.columns());
+  if (keeps_best_row() && spec_.upserts) step.partitioning.stored_values = spec_.partitions.stored_order(input());
+  if (spec_.way == Way::AtEnd || spec_.way == Way::Window) step.partitioning.stored_values += ", until they are due";
   const rows::RankSpec spec{step.partitioning, spec_.partitions.order, spec_.ranks, spec_.number.has_value(), spec_.upserts};
   const std::string name = text_of_ranks(spec_, input());
   switch (spec_.way) {
