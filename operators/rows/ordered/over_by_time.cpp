@@ -54,8 +54,8 @@ class OverByTime final : public TimeOrderedOperator {
       sums_.unload(slot);
     };
     const auto restored = [this](const RowTable& table, Slot slot) { set_end(slot, head_in<Frame>(table.value(slot))); };
-    frames_ =
-        &RowTable::declare(context.state(), partitioning().table_name("frames"), {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored});
+    frames_ = &RowTable::declare(context.state(), partitioning().table_name("frames"),
+                                 {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored});
   }
 
   void before_snapshot(CheckpointId checkpoint) override {

@@ -17,7 +17,9 @@ std::string name_with_layout(const std::string& table, const KeyColumns& key, co
 
 }  // namespace
 
-std::string Partitioning::table_name(const std::string& table) const { return name_with_layout(table, key, stored_key + ";" + stored_values); }
+std::string Partitioning::table_name(const std::string& table) const {
+  return name_with_layout(table, key, stored_key + ";" + stored_values);
+}
 
 std::string Partitioning::key_table_name(const std::string& table) const { return name_with_layout(table, key, stored_key); }
 

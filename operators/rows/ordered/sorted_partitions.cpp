@@ -13,10 +13,11 @@ void SortedPartitions::open(OperatorState& state, const Partitioning& partitioni
   const std::string name = partitioning.table_name("rows");
   listener_ = std::move(listener);
   partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.usual_bytes = kOfPartition});
-  auto table = std::make_unique<RowTable>(name, state.scope(),
-                                          RowTable::Options{.usual_bytes = usual_entry_bytes(partitioning.input->fields(), kOfKey + sizeof(Head)),
-                                                            .forgetting = [this](const RowTable&, Slot row) { forgetting(row); },
-                                                            .restored = [this](const RowTable&, Slot row) { restored(row); }});
+  auto table =
+      std::make_unique<RowTable>(name, state.scope(),
+                                 RowTable::Options{.usual_bytes = usual_entry_bytes(partitioning.input->fields(), kOfKey + sizeof(Head)),
+                                                   .forgetting = [this](const RowTable&, Slot row) { forgetting(row); },
+                                                   .restored = [this](const RowTable&, Slot row) { restored(row); }});
   table_ = table.get();
   state.declare(name, std::move(table));
 }

@@ -103,8 +103,11 @@ PartitionedStep PartitionedStep::of(GraphBuilder& builder, const Relation& relat
   const Relation& from = relation.input();
   RowInput input = grouped_by(builder.stream_of(from), partitions.keys);
   std::string stored = stored_columns(from, first_columns(from.width())) + partitions.stored_order(from);
-  rows::Partitioning partitioning{
-      .input = from.row_type(), .output = relation.row_type(), .key = {partitions.keys, input.dealt_by}, .stored_key = stored_columns(from, partitions.keys), .stored_values = std::move(stored)};
+  rows::Partitioning partitioning{.input = from.row_type(),
+                                  .output = relation.row_type(),
+                                  .key = {partitions.keys, input.dealt_by},
+                                  .stored_key = stored_columns(from, partitions.keys),
+                                  .stored_values = std::move(stored)};
   return {std::move(input), std::move(partitioning)};
 }
 
