@@ -58,8 +58,8 @@ class FinalRanks final : public PartitionedOperator {
       room -= send_some(partition, room);
       if (!sorted_.rows(partition).empty()) due_.set(partition, *due);
     }
-    sorted_.release();
     out_.flush();
+    sorted_.release();
     return room == 0 ? Progress::More : Progress::Done;
   }
 
@@ -89,7 +89,8 @@ class FinalRanks final : public PartitionedOperator {
     auto rank = static_cast<std::size_t>(sorted_.head(rows.at(0)).number);
     for (std::size_t i = 0; i < count; ++i) {
       const std::string_view row = sorted_.row(sorted_.take(partition, 0));
-      if (++rank <= ranks_.skipped || rank > ranks_.last) continue;
+      ++rank;
+      if (rank <= ranks_.skipped || rank > ranks_.last) continue;
       if (numbered_) out_.add(1, row, static_cast<std::int64_t>(rank));
       else out_.add(1, row);
     }

@@ -111,8 +111,8 @@ class OverSorted final : public PartitionedOperator {
       compute(std::span(stretches).subspan(first, end - first));
       loaded_.clear();
     }
-    sorted_.release();
     out_.flush();
+    sorted_.release();
     ++step_;
     reachable_ = 0;
   }
@@ -272,7 +272,7 @@ class OverSorted final : public PartitionedOperator {
       for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position, ++result) {
         const Slot row = loaded_[stretch.row_of(position)];
         if (sorted_.note(row) == packed_[result]) continue;
-        if (!sorted_.note(row).empty()) out_.add(-1, sorted_.row_and_note(row));
+        if (!sorted_.note(row).empty()) out_.add_copy(-1, sorted_.row_and_note(row));
         sorted_.set_note(row, packed_[result]);
         out_.add(1, sorted_.row_and_note(row));
       }

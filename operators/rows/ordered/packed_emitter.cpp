@@ -12,37 +12,38 @@ void PackedEmitter::open(OperatorContext& context, RowTypePtr type) {
   type_ = std::move(type);
 }
 
-void PackedEmitter::add(Sign sign, std::string_view row, std::int64_t number) {
-  bytes_ += row;
-  pack_integer(number, bytes_);
-  end_row(sign);
-}
-
-void PackedEmitter::end_row(Sign sign) {
+void PackedEmitter::add(Sign sign, std::string_view row) {
   if (signs_.empty()) full_ = context_->batch_records();
-  ends_.push_back(bytes_.size());
+  rows_.push_back(row);
   signs_.push_back(sign);
   // The +new of an update stays with its -old.
   if (signs_.size() >= (sign > 0 ? full_ : 2 * full_)) flush();
 }
 
+void PackedEmitter::add_copy(Sign sign, std::string_view row) {
+  copies_.push_back({rows_.size(), copied_.size()});
+  copied_ += row;
+  add(sign, row);
+}
+
 void PackedEmitter::flush() {
   if (signs_.empty()) return;
-  std::size_t begin = 0;
-  for (const std::size_t end : ends_) {
-    rows_.emplace_back(bytes_.data() + begin, end - begin);
-    begin = end;
-  }
-  RowBatchPtr batch = make_batch(type_, unpacked_columns(type_->fields(), rows_), signs_.size());
+  for (const Copy& copy : copies_) rows_[copy.row] = {copied_.data() + copy.begin, rows_[copy.row].size()};
+  const bool numbered = numbers_.size() > 0;
+  Vectors columns = unpacked_columns(std::span(type_->fields()).first(type_->fields().size() - (numbered ? 1 : 0)), rows_);
+  if (numbered) columns.push_back(share(std::exchange(numbers_, Vector(Storage::Int64))));
+  RowBatchPtr batch = make_batch(type_, std::move(columns), signs_.size());
   if (std::ranges::find(signs_, Sign{-1}) != signs_.end()) batch->signs = signs_;
-  bytes_.clear();
-  ends_.clear();
   signs_.clear();
+  copies_.clear();
+  copied_.clear();
   context_->emit(0, std::move(batch));
 }
 
-Vectors unpacked_columns(const Fields& fields, std::vector<std::string_view>& rows) {
-  std::vector<Vector> columns = vectors_for(fields);
+Vectors unpacked_columns(std::span<const Field> fields, std::vector<std::string_view>& rows) {
+  std::vector<Vector> columns;
+  columns.reserve(fields.size());
+  for (const Field& field : fields) columns.emplace_back(field.type);
   unpack_rows(rows, columns);
   rows.clear();
   return share(std::move(columns));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,28 +16,34 @@ class PackedEmitter {
  public:
   void open(OperatorContext& context, RowTypePtr type);
 
-  /// Copies a packed row.
-  void add(Sign sign, std::string_view row) {
-    bytes_ += row;
-    end_row(sign);
+  /// Borrows a packed row until flush().
+  void add(Sign sign, std::string_view row);
+  /// The same with a number as its last column. All rows have one, or none has.
+  void add(Sign sign, std::string_view row, std::int64_t number) {
+    numbers_.push(number);
+    add(sign, row);
   }
-  /// The same with a number as its last column.
-  void add(Sign sign, std::string_view row, std::int64_t number);
+  /// For a row that will not stay as it is.
+  void add_copy(Sign sign, std::string_view row);
   void flush();
 
  private:
-  void end_row(Sign sign);
+  struct Copy {
+    std::size_t row = 0;
+    std::size_t begin = 0;  // in copied_
+  };
 
   OperatorContext* context_ = nullptr;
   RowTypePtr type_;
   std::size_t full_ = 0;  // rows
-  std::string bytes_;
-  std::vector<std::size_t> ends_;
-  std::vector<Sign> signs_;
   std::vector<std::string_view> rows_;
+  std::vector<Sign> signs_;
+  Vector numbers_{Storage::Int64};
+  std::vector<Copy> copies_;
+  std::string copied_;
 };
 
 /// The columns of packed rows. Leaves the views empty.
-Vectors unpacked_columns(const Fields& fields, std::vector<std::string_view>& rows);
+Vectors unpacked_columns(std::span<const Field> fields, std::vector<std::string_view>& rows);
 
 }  // namespace weir::rows

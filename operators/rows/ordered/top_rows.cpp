@@ -125,8 +125,8 @@ class TopRows final : public PartitionedOperator {
     }
     changed_count_ = 0;
     unsent_ = 0;
-    sorted_.release();
     out_.flush();
+    sorted_.release();
   }
 
   void send_numbered(const Changed& change) {
