@@ -19,6 +19,7 @@ ExpressionScope::Resolved MatchScope::resolve(const syntax::Path& path) {
   const std::optional<Scope::Found> found = shared_.input.scope.find(rest);
   if (!found && !variable && path.size() > 1) {
     std::vector<std::string> names;
+    names.reserve(shared_.variables.size());
     for (const rows::PatternVariable& one : shared_.variables) names.push_back(one.name);
     throw SqlError(path.front().place, "the pattern has no variable '" + path.front().text + "'" + did_you_mean(path.front().text, names));
   }

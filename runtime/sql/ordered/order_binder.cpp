@@ -62,7 +62,7 @@ rows::RankRange bind_limits(const syntax::Query& query, const ExpressionContext&
 
 RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderClause clause) {
   using Way = RankedRows::Way;
-  const RelationPtr input = std::move(clause.input);
+  RelationPtr input = std::move(clause.input);
   const Facts& known = input->facts();
   const Place place = query.order_by.empty() ? (query.limit ? *query.limit : *query.offset).place : query.order_by.front().value.place;
   RankedRows::Spec spec{.partitions = Partitions::of(*input, clause.correlation, query.order_by, clause.keys),
@@ -74,11 +74,9 @@ RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderCla
   if (in_arrival_order) {
     spec.way = Way::First;
     spec.settings.time_to_live.reset();
-  } else if (spec.settings.batch) {
-    spec.way = Way::AtEnd;
-  } else if (!limited && known.appends() && spec.partitions.ascends_in_time(*input)) {
+  } else if (!limited && !spec.settings.batch && known.appends() && spec.partitions.ascends_in_time(*input)) {
     return std::make_shared<SortedByTime>(input, std::move(spec.partitions), place);
-  } else if (!limited) {
+  } else if (!limited || spec.settings.batch) {
     spec.way = Way::AtEnd;
   }
   return std::make_shared<RankedRows>(input, std::move(spec), place);

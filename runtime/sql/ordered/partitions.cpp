@@ -22,7 +22,7 @@ std::string packed_form_of(const rows::DataType& type) {
 
 }  // namespace
 
-Partitions Partitions::of(const Relation& input, ColumnList keys, const std::vector<syntax::SortKey>& sort_keys,
+Partitions Partitions::of(const Relation& input, const ColumnList& keys, const std::vector<syntax::SortKey>& sort_keys,
                           const ColumnList& columns) {
   Partitions made;
   for (const std::uint32_t key : keys) {

@@ -19,7 +19,8 @@ struct Partitions {
   bool by_arrival = false;  // ORDER BY names processing time
 
   /// `columns` has one for each sort key.
-  static Partitions of(const Relation& input, ColumnList keys, const std::vector<syntax::SortKey>& sort_keys, const ColumnList& columns);
+  static Partitions of(const Relation& input, const ColumnList& keys, const std::vector<syntax::SortKey>& sort_keys,
+                       const ColumnList& columns);
 
   /// The first column of the order, if that is event time.
   std::optional<std::uint32_t> time_column(const Relation& input) const;
