@@ -47,8 +47,7 @@ FAULTS = [
     ("SELECT * FROM sales, UNNEST(«qty»)", "UNNEST takes an ARRAY, a MAP or a MULTISET, not INT"),
     ("SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = 'bag'»", "only ON TRUE"),
     ("SELECT * FROM sales, LATERAL TABLE(«split(shop)»)", "Weir has no table function SPLIT"),
-    ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock WHERE EXISTS (SELECT 1 FROM baskets WHERE id = «s.id»))", "two levels"),
-    ("SELECT (SELECT SUM(kilos * «s.qty») FROM stock) FROM sales s", "a column of an enclosing query in SUM"),
+    ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock JOIN baskets b ON b.id = «s.id»)", "a column of an enclosing query in ON"),
     ("SELECT /*+ «BRODCAST»(s) */ id FROM sales s", "did you mean 'BROADCAST'?"),
     ("SELECT /*+ STATE_TTL(«'x'» = '1d') */ COUNT(*) FROM sales s", "this SELECT has no table 'x'"),
     ("SELECT id FROM sales /*+ OPTIONS(«'csv.nul'» = 'x') */", "has no option 'csv.nul'"),
@@ -137,6 +136,44 @@ class QueriesTest(unittest.TestCase):
                    [(3, s["id"], len(rivals(s))) for s in SALES] +
                    [(4, s["id"], s["qty"] and later + s["qty"]) for s in SALES for later in sorted(o["id"] for o in SALES if o["id"] > s["id"])[:2]],
                    modes=("1", "3", "killed"))
+
+    def test_enclosing_columns_serve_aggregates_unnest_and_deeper_subqueries(self):
+        def of_customer(sale):
+            return [other for other in SALES if other["customer"] is not None and other["customer"] == sale["customer"]]
+
+        def total(sale):
+            return sum(other["id"] * sale["id"] for other in of_customer(sale)) or None
+
+        self.check("""INSERT INTO found
+            SELECT ARRAY[1, id, (SELECT SUM(o.id * s.id) FROM sales o WHERE o.customer = s.customer)] FROM sales s
+            UNION ALL SELECT ARRAY[2, id, (SELECT COUNT(o.id + s.id) + s.id FROM sales o WHERE o.customer = s.customer)] FROM sales s
+            UNION ALL SELECT ARRAY[3, id] FROM sales s WHERE EXISTS (
+              SELECT 1 FROM sales o WHERE o.customer = s.customer AND EXISTS (SELECT 1 FROM baskets b WHERE b.id = o.id - s.id))
+            UNION ALL SELECT ARRAY[4, id, (SELECT COUNT(*) FROM UNNEST(b.tags) AS t (tag) WHERE tag <> 'bag')] FROM baskets b
+            UNION ALL SELECT ARRAY[5, id, n] FROM baskets b, LATERAL (SELECT CHAR_LENGTH(tag) AS n FROM UNNEST(b.tags) AS t (tag))""",
+                   [(1, s["id"], total(s)) for s in SALES] + [(2, s["id"], len(of_customer(s)) + s["id"]) for s in SALES] +
+                   [(3, s["id"]) for s in SALES if any(1 <= o["id"] - s["id"] <= 4 for o in of_customer(s))] +
+                   [(4, 1, 1), (4, 2, 0), (4, 3, 2), (4, 4, 0), (5, 1, 5), (5, 1, 3), (5, 3, 4), (5, 3, None), (5, 3, 4)], modes=("3", "killed"))
+
+    def test_a_table_of_final_rows_gets_no_others(self):
+        run = self.script("INSERT INTO report /*+ OPTIONS('changes' = 'final') */ SELECT shop, CAST(COUNT(*) AS INT) FROM sales GROUP BY shop")
+        self.assertEqual(run.in_mode(os.environ["WEIR"], "killed", "1")[0], 0)
+        rows = [json.loads(row) for _, row in written_rows.rows_in(run.out).elements()]
+        self.assertEqual(sorted((row["shop"], row["n"]) for row in rows), sorted(Counter(sale["shop"] for sale in SALES).items()))
+
+    def test_a_table_with_another_key_has_one_row_for_each_of_its_keys(self):
+        run = self.script("CREATE TABLE by_count (shop STRING, n BIGINT, PRIMARY KEY (n) NOT ENFORCED) WITH ('connector' = 'print');"
+                          "INSERT INTO by_count SELECT CAST(customer AS STRING), COUNT(*) FROM sales GROUP BY customer")
+        status, said = run.weir(os.environ["WEIR"], 3)
+        self.assertEqual(status, 0, said)
+        table = {}
+        for sign, customer, count in re.findall(r"([+-])[IUD]\[(\w+), (\d+)]", said):
+            self.assertEqual(table.pop(count, None), None if sign == "+" else customer)
+            if sign == "+":
+                table[count] = customer
+        counts = Counter(str(sale["customer"] or "null") for sale in SALES)
+        self.assertEqual(set(table), {str(count) for count in counts.values()})
+        self.assertTrue(all(counts[customer] == int(count) for count, customer in table.items()))
 
     def test_a_random_value_is_taken_back_as_it_came(self):
         for mode in "3", "killed":

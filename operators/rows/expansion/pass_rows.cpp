@@ -21,10 +21,10 @@ class PassRows final : public ContextOperator {
     kept_.clear();
     for (std::uint32_t row = 0; row < in.size(); ++row) {
       const auto missing = std::ranges::find_if(spec_.required, [&](std::uint32_t column) { return in.column(column).is_null(row); });
-      if (missing == spec_.required.end()) kept_.push_back(row);
-      else if (spec_.drops_nulls) continue;
-      else if (in.sign(row) < 0) kept_.push_back(row);  // a deletion among upserts may have nothing but its key
-      else fail(*missing);
+      const bool complete = missing == spec_.required.end();
+      if (!complete && spec_.drops_nulls) continue;
+      if (!complete && in.sign(row) > 0) fail(*missing);  // a deletion among upserts may have nothing but its key
+      kept_.push_back(row);
     }
     if (kept_.size() == in.size()) context().emit(0, std::move(batch));
     else context().emit(0, in.gather(kept_));

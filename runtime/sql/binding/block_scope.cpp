@@ -65,11 +65,10 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
     }
     return {found->column->value, found->names};
   }
-  for (const Block* outer = block_.outer; outer != nullptr && !own_table; outer = outer->outer) {
-    const std::optional<Scope::Found> found = outer->scope.find(path);
-    if (!found) continue;
-    if (outer == block_.outer && !has_outer_columns(found->column->value)) return resolve_outer(path, *found);
-    throw SqlError(syntax::place_of(path), "Weir cannot yet use a column of a query that is two levels further out");
+  if (const std::optional<Resolved> outer = own_table ? std::nullopt : resolve_in(block_.outer, path)) {
+    const bool waits = rules_.takes_outer && block_.imported.empty();
+    return {waits ? rows::shift_columns(outer->value, kOuterColumns) : imported_into(block_, outer->value, syntax::place_of(path)),
+            outer->names};
   }
   if (!own_table && path.size() > 1 && block_.outer != nullptr && !block_.outer->scope.star({path.front()}).empty()) {
     block_.outer->scope.fail_unknown(path);
@@ -77,12 +76,25 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
   block_.scope.fail_unknown(path);
 }
 
-ExpressionScope::Resolved BlockScope::resolve_outer(const syntax::Path& path, const Scope::Found& found) const {
+std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* block, const syntax::Path& path) const {
+  if (block == nullptr) return std::nullopt;
   const Place place = syntax::place_of(path);
-  if (!rules_.takes_outer) throw SqlError(place, "Weir cannot yet use a column of an enclosing query in " + std::string(rules_.clause));
-  const Grouping* grouping = block_.outer->grouping.get();
-  const Expression value = grouping == nullptr ? found.column->value : grouping->of_groups(found.column->value, place);
-  return {rows::shift_columns(value, kOuterColumns), found.names};
+  std::optional<Resolved> resolved;
+  if (const std::optional<Scope::Found> found = block->scope.find(path)) resolved = {found->column->value, found->names};
+  else if ((resolved = resolve_in(block->outer, path))) resolved->value = imported_into(*block, resolved->value, place);
+  else return std::nullopt;
+  if (has_outer_columns(resolved->value)) throw SqlError(place, "Weir cannot yet use this value of an enclosing query in a subquery");
+  if (block->grouping != nullptr) resolved->value = block->grouping->of_groups(resolved->value, place);
+  return resolved;
+}
+
+Expression BlockScope::imported_into(const Block& block, const Expression& value, const Place& place) const {
+  return rows::rewrite(value, [&](const Expression& part) -> std::optional<Expression> {
+    if (!part.is_column()) return std::nullopt;
+    const auto found = block.imported.find(part.index());
+    if (found == block.imported.end()) throw OuterColumnsWanted(place, rules_.clause, block.outer, rows::columns_of(value));
+    return Expression::column(found->second, part.type(), std::string(part.name()));
+  });
 }
 
 const syntax::Item* BlockScope::aliased_item(const syntax::Expr& expression) const {

@@ -24,6 +24,19 @@ struct Grouping {
   Expression of_groups(const Expression& value, const Place& place) const;
 };
 
+/// A clause names columns of the enclosing query where they cannot wait for the join. The SELECT is then bound again with these columns
+/// imported; where that does not help, this is its error.
+class OuterColumnsWanted final : public SqlError {
+ public:
+  OuterColumnsWanted(const Place& place, std::string_view clause, const Block* block, ColumnList wanted)
+      : SqlError(place, "Weir cannot yet use a column of an enclosing query in " + std::string(clause)),
+        outer(block),
+        columns(std::move(wanted)) {}
+
+  const Block* outer;
+  ColumnList columns;  // of its relation, ascending
+};
+
 bool is_subquery(const syntax::Expr& expression);
 /// Whether an expression or a part of it matches. It looks into FILTER and OVER, but not into subqueries.
 bool any_part(const syntax::Expr& expression, const std::function<bool(const syntax::Expr&)>& matches);
@@ -49,7 +62,10 @@ class BlockScope final : public ExpressionScope {
 
  private:
   const syntax::Item* aliased_item(const syntax::Expr& expression) const;
-  Resolved resolve_outer(const syntax::Path& path, const Scope::Found& found) const;
+  /// Over the relation of an enclosing block, which may in turn have it from further out.
+  std::optional<Resolved> resolve_in(const Block* block, const syntax::Path& path) const;
+  /// A value over the enclosing block as one over this block's rows.
+  Expression imported_into(const Block& block, const Expression& value, const Place& place) const;
   std::optional<Expression> bind_of_groups(const syntax::Expr& expression);
 
   QueryBinder& binder_;

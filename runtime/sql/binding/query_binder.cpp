@@ -18,6 +18,8 @@ namespace {
 using FromKind = syntax::From::Kind;
 using QueryKind = syntax::Query::Kind;
 
+constexpr int kMostRebindings = 200;  // in a statement; those of nested subqueries multiply
+
 /// Gives a variable another value until the end of a scope.
 template <class T>
 class Meanwhile {
@@ -141,10 +143,22 @@ BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer)
   bind_hints(query);
   SelectBinder select(*this, query, outer);
   switch (query.kind) {
-    case QueryKind::Select: return std::move(select).bind();
+    case QueryKind::Select: return bind_select(query, outer);
     case QueryKind::Values: return std::move(select).bind_order_of(bind_values(query));
     case QueryKind::Nested: return std::move(select).bind_order_of(bind_any(query.inputs.front(), outer));
     default: return std::move(select).bind_order_of(bind_set(query, outer));
+  }
+}
+
+BoundQuery QueryBinder::bind_select(const syntax::Query& query, const Block* outer) {
+  for (ColumnList imported;;) {
+    try {
+      return SelectBinder(*this, query, outer).bind(imported);
+    } catch (const OuterColumnsWanted& wanted) {
+      if (wanted.outer != outer || std::ranges::includes(imported, wanted.columns) || ++rebindings_ > kMostRebindings) throw;
+      imported.insert(imported.end(), wanted.columns.begin(), wanted.columns.end());
+      imported = as_set(std::move(imported));
+    }
   }
 }
 
@@ -337,9 +351,8 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   }
   const Extended listed = extended(left.relation, {list}, from.place);
   const std::size_t width = listed.relation->width();
-  Block block{unnested(listed.relation, {listed.columns.front(), from.with_ordinality, kind == syntax::JoinKind::Left}, from.place),
-              {},
-              left.outer};
+  Block block = left;
+  block.relation = unnested(listed.relation, {listed.columns.front(), from.with_ordinality, kind == syntax::JoinKind::Left}, from.place);
   Expressions values;
   std::vector<std::string> names;
   for (std::size_t i = width; i < block.relation->width(); ++i) {

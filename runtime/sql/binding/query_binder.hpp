@@ -34,6 +34,8 @@ struct Block {
   ColumnList correlation = {};
   /// Behind GROUP BY, where `scope` is still that of the rows that were grouped.
   std::shared_ptr<const Grouping> grouping = {};
+  /// Columns of the enclosing block that were joined in, and the columns that have them among the rows of `scope`.
+  std::map<std::uint32_t, std::uint32_t> imported = {};
 };
 
 /// A query that may name columns of an enclosing one, as a relation that does not. For a row of the enclosing block, it gives `values`
@@ -78,7 +80,7 @@ class QueryBinder {
   static Scope scope_of(const syntax::From& from, const Expressions& values, const std::vector<std::string>& names);
 
   /// Over the block's relation, which subqueries in it make wider. `clause` is for messages: "ON". Aggregates are refused unless the block
-  /// is grouped, and so are OVER and the columns of an enclosing query.
+  /// is grouped, and so is OVER. The result has no columns of an enclosing query.
   Expression bind(const syntax::Expr& expression, Block& block, std::string_view clause);
   Expression bind_condition(const syntax::Expr& expression, Block& block, std::string_view clause);
 
@@ -87,6 +89,7 @@ class QueryBinder {
   struct With;
 
   BoundQuery bind_any(const syntax::Query& query, const Block* outer);
+  BoundQuery bind_select(const syntax::Query& query, const Block* outer);
   BoundQuery bind_values(const syntax::Query& query);
   BoundQuery bind_set(const syntax::Query& query, const Block* outer);
   RelationPtr find_with(const syntax::Path& path);
@@ -101,6 +104,7 @@ class QueryBinder {
   NamedRelations& named_;
   ExpressionContext context_;
   const syntax::Query* outermost_ = nullptr;
+  int rebindings_ = 0;
   With* with_ = nullptr;  // the innermost
 };
 

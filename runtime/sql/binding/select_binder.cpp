@@ -84,8 +84,15 @@ BoundQuery BoundQuery::of(RelationPtr relation) {
 
 bool BoundQuery::is_correlated() const { return !correlated.empty() || std::ranges::any_of(values, has_outer_columns); }
 
-BoundQuery SelectBinder::bind() && {
-  bind_source();
+BoundQuery SelectBinder::bind(const ColumnList& imported) && {
+  if (query_.from && query_.from->kind == syntax::From::Kind::Unnest) {
+    block_ = {one_row(query_.place), {}, outer_};
+    import_columns(imported);
+    block_ = binder_.bind_unnest(*query_.from, block_, nullptr);
+  } else {
+    bind_source();
+    import_columns(imported);
+  }
   bind_where();
   bind_groups();
   bind_windows();
@@ -180,20 +187,29 @@ void SelectBinder::settle(const Place& place) {
     for (std::size_t i = inner_values.size(); i-- > 0; ties_.pop_back()) {
       unequal.push_back(rows::equals(inner_values[i], ties_.back().outer_value, binder_.session()));
     }
-    return join_outer_values(rows::all_of(std::move(unequal)), place);
+    const Expression condition = rows::all_of(std::move(unequal));
+    ColumnList named;
+    for (const std::uint32_t column : rows::columns_of(condition)) {
+      if (column >= kOuterColumns) named.push_back(column - kOuterColumns);
+    }
+    return join_outer_values(named, condition, place);
   }
   Extended keyed = extended(block_.relation, inner_values, place);
   block_.relation = std::move(keyed.relation);
   block_.correlation.insert(block_.correlation.end(), keyed.columns.begin(), keyed.columns.end());
 }
 
-void SelectBinder::join_outer_values(const Expression& condition, const Place& place) {
+void SelectBinder::import_columns(const ColumnList& columns) {
+  if (columns.empty()) return;
+  for (std::uint32_t i = 0; i < columns.size(); ++i) block_.imported[columns[i]] = static_cast<std::uint32_t>(block_.relation->width()) + i;
+  join_outer_values(columns, rows::boolean_of(true), query_.place);
+}
+
+void SelectBinder::join_outer_values(const ColumnList& named, const Expression& condition, const Place& place) {
   const auto width = static_cast<std::uint32_t>(block_.relation->width());
-  ColumnList named;
-  for (const std::uint32_t column : rows::columns_of(condition)) {
-    if (column < kOuterColumns) continue;
-    block_.correlation.push_back(width + static_cast<std::uint32_t>(named.size()));
-    ties_.push_back({rows::shift_columns(outer_->relation->column(named.emplace_back(column - kOuterColumns)), kOuterColumns), true});
+  for (std::uint32_t i = 0; i < named.size(); ++i) {
+    block_.correlation.push_back(width + i);
+    ties_.push_back({rows::shift_columns(outer_->relation->column(named[i]), kOuterColumns), true});
   }
   const ColumnList places = places_among(named, outer_->relation->width());
   JoinClause clause = cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(outer_->relation, named), place), place);
@@ -246,6 +262,9 @@ void SelectBinder::bind_groups() {
   Groups groups = bind_group_by(binder_, clause, block_);
   Grouping grouping;
   for (const Groups::Key& key : groups.keys) grouping.keys.emplace(key.of_rows, key.of_groups);
+  for (std::size_t i = 0; i < block_.imported.size(); ++i) {  // they are the first of the correlation
+    grouping.keys.emplace(block_.relation->column(block_.correlation[i]), groups.relation->column(groups.correlation[i]));
+  }
   if (groups.of_no_rows.size() == clause.calls.size() && clause.keys.empty()) {
     Grouping no_rows;
     for (std::size_t i = 0; i < clause.calls.size(); ++i) no_rows.calls.emplace(clause.calls[i], groups.of_no_rows[i]);
@@ -320,6 +339,7 @@ void SelectBinder::bind_values_of_no_rows() {
                      std::ranges::none_of(late_expressions(), has_subquery) && !(query_.having && has_subquery(&*query_.having));
   Block empty = block_;
   empty.grouping = no_rows_;
+  empty.imported.clear();
   BlockScope scope(binder_, empty, {.clause = "a subquery", .takes_outer = true, .aliases = &query_.items});
   if (plain && !query_.having) {
     for (const syntax::Item& item : query_.items) result_.of_no_rows.push_back(bind_expression(item.value, scope, binder_.context()));
@@ -336,7 +356,7 @@ Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
     if (named != result_.names.end()) return result_.values[static_cast<std::size_t>(named - result_.names.begin())];
   }
   BlockScope scope(binder_, block_, {.clause = "ORDER BY", .windows = &windows_, .aliases = &query_.items, .aliases_first = true});
-  const Expression value = bind_expression(key, scope, binder_.context());
+  Expression value = bind_expression(key, scope, binder_.context());
   if (query_.distinct && std::ranges::find(result_.values, value) == result_.values.end()) {
     throw SqlError(key.place, "SELECT DISTINCT can be sorted only by what its list has");
   }

@@ -30,8 +30,8 @@ class SelectBinder {
  public:
   SelectBinder(QueryBinder& binder, const syntax::Query& query, const Block* outer) : binder_(binder), query_(query), outer_(outer) {}
 
-  /// A query of the kind Select.
-  BoundQuery bind() &&;
+  /// A query of the kind Select. `imported` are columns of the enclosing block: see OuterColumnsWanted.
+  BoundQuery bind(const ColumnList& imported) &&;
   /// The ORDER BY and LIMIT of a query of another kind, whose rows are bound.
   BoundQuery bind_order_of(BoundQuery rows) &&;
 
@@ -49,8 +49,9 @@ class SelectBinder {
   void apply(const Expression& condition, const Place& place);
   /// Turns the waiting conjuncts into the block's correlation.
   void settle(const Place& place);
-  /// Applies conjuncts that are no equalities, by a join with all values that the enclosing rows have for them.
-  void join_outer_values(const Expression& condition, const Place& place);
+  /// Joins the rows with all values that the enclosing rows have in some columns, by a condition that names no other columns of those.
+  void join_outer_values(const ColumnList& named, const Expression& condition, const Place& place);
+  void import_columns(const ColumnList& columns);
   /// As in Flink, an ORDER BY without a limit counts only in the outermost query.
   bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
   /// The list, QUALIFY and ORDER BY.

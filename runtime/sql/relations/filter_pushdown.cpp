@@ -46,7 +46,7 @@ class FilterPusher {
  private:
   RelationPtr push_into(const RelationPtr& relation, Expressions conjuncts) {
     const auto* calc = dynamic_cast<const Calc*>(relation.get());
-    const RelationPtr result = calc != nullptr ? push_into_calc(*calc, conjuncts) : push_into_other(relation, std::move(conjuncts));
+    RelationPtr result = calc != nullptr ? push_into_calc(*calc, conjuncts) : push_into_other(relation, std::move(conjuncts));
     if (const auto owner = owners_.find(relation); owner != owners_.end()) claim(owners_, result, owner->second);
     return result;
   }
