@@ -20,15 +20,64 @@ struct FileConstant {
   VectorPtr repeated = {};  // for the batch before
 };
 
+/// Lets a decoder go on by itself in the block in which the last row ended.
+class SkippingScanner final : public AnyScanner {
+ public:
+  explicit SkippingScanner(std::unique_ptr<AnyScanner> rows) : rows_(std::move(rows)) {}
+
+  void start_at(const FilePosition& position) override {
+    rows_->start_at(position);
+    fed_up_to_ = position.offset;
+    is_behind_row_ = false;
+  }
+  void feed(std::string_view block) override {
+    rows_->feed(block);
+    block_ = block;
+    fed_up_to_ += block.size();
+  }
+  void finish() override { rows_->finish(); }
+  std::optional<Row> next() override {
+    std::optional<Row> row = rows_->next();
+    is_behind_row_ = row.has_value();
+    return row;
+  }
+  FilePosition position() const override { return rows_->position(); }
+
+  /// Returns how many lines it has decoded.
+  std::size_t skip_with(RowDecoder& decoder, std::size_t most) {
+    const FilePosition from = position();
+    if (!is_behind_row_ || from.offset == fed_up_to_) return 0;
+    const std::string_view rest = block_.substr(block_.size() - (fed_up_to_ - from.offset));
+    const DecodedLines done = decoder.decode_lines(rest, most);
+    if (done.lines == 0) return 0;
+    rows_->start_at({from.offset + done.bytes, from.line + done.lines});
+    rows_->feed(rest.substr(done.bytes));
+    return done.lines;
+  }
+
+ private:
+  std::unique_ptr<AnyScanner> rows_;
+  std::string_view block_;
+  std::uint64_t fed_up_to_ = 0;
+  bool is_behind_row_ = false;
+};
+
 class FileBatches final : public AnySplitReader {
  public:
-  FileBatches(std::unique_ptr<UntypedReader> rows, RowDecoder& decoder, std::vector<FileConstant> constants)
-      : rows_(std::move(rows)), decoder_(decoder), constants_(std::move(constants)) {}
+  struct Parts {
+    std::unique_ptr<UntypedReader> rows;  // owns the next two
+    SkippingScanner& scanner;
+    RowDecoder& decoder;
+    bool is_paced;  // then `rows` must count every row
+    std::vector<FileConstant> constants;
+  };
+
+  explicit FileBatches(Parts parts) : parts_(std::move(parts)) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    const ReadResult result = rows_->read(batch, no_records_, nullptr, max_records);
-    DecodedRows rows = decoder_.take();
-    for (FileConstant& constant : constants_) {
+    const ReadResult result = parts_.is_paced ? parts_.rows->read(batch, no_records_, nullptr, max_records) : read_lines(batch, max_records);
+    DecodedRows rows = parts_.decoder.take();
+    for (FileConstant& constant : parts_.constants) {
       if (!constant.repeated || constant.repeated->size() != rows.size)
         constant.repeated = share(constant.value.repeated(rows_of(batch).row_type->fields()[constant.place].type, rows.size));
       rows.columns.insert(rows.columns.begin() + static_cast<std::ptrdiff_t>(constant.place), constant.repeated);
@@ -37,13 +86,29 @@ class FileBatches final : public AnySplitReader {
     rows_of(batch).signs = std::move(rows.signs);
     return result;
   }
-  SplitPosition position() const override { return rows_->position(); }
+  SplitPosition position() const override { return parts_.rows->position(); }
 
  private:
+  /// `rows` reads the first line of a block and those that are unusual, the decoder the others.
+  ReadResult read_lines(AnyBatch& batch, std::size_t most) {
+    constexpr std::uint64_t kMostBytes = 4 << 20;  // some milliseconds of work
+    const std::uint64_t begin = parts_.scanner.position().offset;
+    ReadResult result = parts_.rows->read(batch, no_records_, nullptr, 1);
+    const std::int64_t first_line = batch.origin.position;
+    std::size_t careful = 1;  // lines; ever more while the decoder takes none
+    for (std::size_t lines = 1; result.state == ReadResult::State::More && lines < most; lines += careful) {
+      const std::size_t skipped = parts_.scanner.skip_with(parts_.decoder, most - lines);
+      lines += skipped;
+      careful = std::min(skipped > 0 ? 1 : 2 * careful, most - lines);
+      if (careful == 0 || parts_.scanner.position().offset - begin > kMostBytes) break;
+      result = parts_.rows->read(batch, no_records_, nullptr, careful);
+    }
+    batch.origin.position = first_line;
+    return result.state == ReadResult::State::Wait && parts_.decoder.size() > 0 ? ReadResult::more() : result;
+  }
+
   const ValueType no_records_;
-  std::unique_ptr<UntypedReader> rows_;
-  RowDecoder& decoder_;
-  std::vector<FileConstant> constants_;
+  Parts parts_;
 };
 
 Datum metadata_of(const ScannedFile& file, const std::string& key) {
@@ -73,7 +138,7 @@ FileScan::FileScan(FileTable table, ReadPlan plan) : table_(std::move(table)), p
   for (const std::uint32_t column : table_.spec().primary_key) {
     if (const auto place = place_among(table_.stored(), column); place && plan_.as_upserts) reading_.upsert_key.push_back(*place);
   }
-  decoder({});
+  table_.format().decoder({}, reading_);
 }
 
 bool FileScan::reads(const std::string& path, std::string_view below) const {
@@ -87,7 +152,7 @@ bool FileScan::reads(const std::string& path, std::string_view below) const {
          });
 }
 
-std::unique_ptr<AnySplitReader> FileScan::reader(const ScannedFile& file, std::unique_ptr<UntypedReader> rows, RowDecoder& decoder) const {
+std::unique_ptr<AnySplitReader> FileScan::reader(const ScannedFile& file, const OpenRows& open) const {
   const auto partition = table_.partition_of(std::string_view(file.path).substr(0, file.path.rfind('/')));
   if (!partition) throw PermanentFailure(file.path + " is in no partition of " + table_.spec().name);
   std::vector<FileConstant> constants;
@@ -96,7 +161,11 @@ std::unique_ptr<AnySplitReader> FileScan::reader(const ScannedFile& file, std::u
     if (const auto key = place_among(table_.spec().partition_keys, column)) constants.push_back({place, (*partition)[*key]});
     else if (const auto& metadata = table_.spec().columns[column].metadata) constants.push_back({place, metadata_of(file, *metadata)});
   }
-  return std::make_unique<FileBatches>(std::move(rows), decoder, std::move(constants));
+  auto scanner = std::make_unique<SkippingScanner>(table_.format().scanner());
+  auto decoder = table_.format().decoder(file.name, reading_);
+  FileBatches::Parts parts{nullptr, *scanner, *decoder, plan_.rows_per_second > 0, std::move(constants)};
+  parts.rows = open(std::move(scanner), std::move(decoder));
+  return std::make_unique<FileBatches>(std::move(parts));
 }
 
 }  // namespace weir::rows

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -13,13 +14,17 @@
 namespace weir::rows {
 
 struct ScannedFile {
-  std::string path;
+  std::string name;  // for messages
+  std::string path;  // whole
   std::int64_t bytes = 0;
   std::int64_t modified_ms = 0;
 };
 
 class FileScan {
  public:
+  /// Makes the TextRows of a file.
+  using OpenRows = std::function<std::unique_ptr<UntypedReader>(std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser)>;
+
   static std::vector<MetadataKey> metadata();
 
   /// Throws TableError for a type that the format lacks.
@@ -31,9 +36,7 @@ class FileScan {
   /// Whether a file belongs to the table, and to a partition that the query needs. `below` is its path below the table's, in which names
   /// that begin with . or _ are hidden.
   bool reads(const std::string& path, std::string_view below) const;
-  std::unique_ptr<RowDecoder> decoder(const std::string& path) const { return table_.format().decoder(path, reading_); }
-  /// `rows` drives the decoder, and owns it.
-  std::unique_ptr<AnySplitReader> reader(const ScannedFile& file, std::unique_ptr<UntypedReader> rows, RowDecoder& decoder) const;
+  std::unique_ptr<AnySplitReader> reader(const ScannedFile& file, const OpenRows& open) const;
 
  private:
   FileTable table_;

@@ -91,13 +91,12 @@ class TableFileSource final : public AnySource, public FileRows {
   const RecordType& any_type() const override { return *scan_.plan().type; }
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    std::unique_ptr<RowDecoder> owned = scan_.decoder(split);
-    RowDecoder& decoder = *owned;
-    auto rows = open_rows(split, from, {scan_.table().format().scanner(), std::move(owned)}, context);
     struct stat status{};
     ::stat(split.c_str(), &status);  // standard input has no size and no time
-    const ScannedFile file{absolute_name(split), status.st_size, status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000};
-    return scan_.reader(file, std::move(rows), decoder);
+    const ScannedFile file{split, absolute_name(split), status.st_size, status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000};
+    return scan_.reader(file, [&](std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser) {
+      return open_rows(split, from, {std::move(scanner), std::move(parser)}, context);
+    });
   }
 
  private:

@@ -21,6 +21,26 @@ namespace {
 #endif
 }
 
+/// The same for a line feed. Clears `ascii` if there is another character before it, or shortly behind.
+const char* find_line_end(const char* at, const char* end, bool& ascii) {
+#ifdef __SSE2__
+  for (__m128i all = _mm_setzero_si128(); at < end; at += 2 * usual_json::kBlock) {
+    const __m128i first = usual_json::block_at(at);
+    const __m128i second = usual_json::block_at(at + usual_json::kBlock);
+    const auto feeds = [](__m128i block) { return static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(block, _mm_set1_epi8('\n')))); };
+    all = _mm_or_si128(all, _mm_or_si128(first, second));
+    const unsigned found = feeds(first) | feeds(second) << 16;
+    if (found == 0) continue;
+    ascii = _mm_movemask_epi8(all) == 0;
+    return std::min(at + std::countr_zero(found), end);
+  }
+  return end;
+#else
+  ascii = false;
+  return std::find(at, end, '\n');
+#endif
+}
+
 /// Whether a value in its usual form can be taken for what it seems: it holds no delimiter, and is not the word for NULL.
 bool allows_usual_values(const CsvDialect& dialect) {
   const auto may_be_part = [](std::optional<char> c) {
@@ -50,7 +70,7 @@ class CsvDecoder final : public RowDecoder {
 
   std::optional<FormatError> decode(const Row& row) override {
     if (row.cut) return row_too_long(place_, row);
-    if (row.not_utf8) return format_error(place_, row, 0, "the row is not UTF-8");
+    if (!is_utf8(row.text)) return format_error(place_, row, 0, "the row is not UTF-8");
     std::string_view text = row.text;
     if (row.behind < usual_json::kPadding)
       text = std::string_view(padded_.assign(text).append(usual_json::kPadding, '\0')).substr(0, text.size());
@@ -73,6 +93,29 @@ class CsvDecoder final : public RowDecoder {
     return error;
   }
 
+  /// A line whose fields can all be read is a whole row, unless its end may be escaped.
+  DecodedLines decode_lines(std::string_view text, std::size_t most) override {
+    if (dialect_.escape || text.size() <= usual_json::kPadding) return {};
+    const char* const last = &text[text.size() - usual_json::kPadding];
+    DecodedLines done;
+    for (fault_.reset(); done.lines < most; ++done.lines) {
+      at_ = &text[done.bytes];
+      bool ascii = true;
+      const char* const feed = find_line_end(at_, last, ascii);
+      if (feed == last || feed == at_) break;
+      end_ = feed - int{feed[-1] == '\r'};
+      if ((dialect_.has_comments && (at_ == end_ || *at_ == ' ' || *at_ == '#')) || (!ascii && !is_utf8({at_, end_}))) break;
+      if (!read_fields(columns_.begin_row()) || fault_) {
+        columns_.drop_rows(columns_.size());
+        break;
+      }
+      columns_.keep_row();
+      done.bytes = static_cast<std::size_t>(feed + 1 - text.data());
+    }
+    return done;
+  }
+
+  bool checks_utf8() const override { return true; }
   std::size_t size() const override { return columns_.size(); }
   DecodedRows take() override {
     const std::size_t rows = size();
@@ -121,6 +164,7 @@ class CsvDecoder final : public RowDecoder {
       case FieldReader::Usual::Double: return place.reader->usual_double(at_, row);
       case FieldReader::Usual::Decimal: return place.reader->usual_decimal(at_, row);
       case FieldReader::Usual::Boolean: return place.reader->usual_boolean(at_, row);
+      case FieldReader::Usual::Date: return place.reader->usual_date(at_, row);
       case FieldReader::Usual::Millis:
       case FieldReader::Usual::Nanos: {
         const bool is_quoted = *at_ == dialect_.quote;
@@ -141,6 +185,9 @@ class CsvDecoder final : public RowDecoder {
     }
     const char* const surplus = at_;
     std::string_view field;
+    while (dialect_.ignores_surplus && at_ <= end_) {
+      if (!next_field(field)) return false;
+    }
     if (dialect_.ignores_surplus) return true;
     if (dialect_.allows_last_delimiter && next_field(field) && trimmed(field).empty() && at_ > end_) return true;
     return fail(surplus, wanted + "more");
@@ -159,13 +206,13 @@ class CsvDecoder final : public RowDecoder {
     return true;
   }
 
-  bool next_quoted(std::string_view& field) {
+  [[gnu::always_inline]] bool next_quoted(std::string_view& field) {
     const char* const opening = at_;
     at_ = find_padded(opening + 1, end_, *dialect_.quote);
     field = {opening + 1, at_};
     const bool has_escape = dialect_.escape && field.find(*dialect_.escape) != std::string_view::npos;
     if (has_escape || (at_ + 1 < end_ && at_[1] == dialect_.quote)) field = unescaped(opening + 1, *dialect_.quote);
-    if (at_ == end_) return fail(opening, std::string(kOpenQuote));
+    if (at_ == end_) return fail(opening, kOpenQuote);
     ++at_;
     skip_blanks();
     if (at_ < end_ && *at_ != dialect_.delimiter) return fail(at_, "there is text behind the closing quote");
@@ -232,8 +279,8 @@ class CsvDecoder final : public RowDecoder {
     if (!fault_ && !has_warned_) fault_ = {begin, place.name + ": " + reader.complaint(text)};
     return dialect_.ignores_errors;
   }
-  bool fail(const char* at, std::string message) {
-    fault_ = {at, std::move(message)};
+  [[gnu::noinline]] bool fail(const char* at, std::string_view message) {
+    fault_ = {at, std::string(message)};
     return false;
   }
 

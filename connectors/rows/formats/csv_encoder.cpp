@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <utility>
 
 #include <weir/rows/base64.hpp>
@@ -71,13 +72,19 @@ class CsvEncoder final : public RowEncoder {
   }
 
   bool needs_quotes(std::string_view text) const {
-    std::size_t characters = 0;  // as Java counts them
-    for (const char c : text) {
-      const auto byte = static_cast<unsigned char>(c);
-      characters += std::size_t{(byte & 0xc0) != 0x80} + std::size_t{byte >= 0xf0};
-      if (byte <= last_unsafe_ || c == dialect_.escape || characters > kMostUnquoted) return true;
-    }
-    return false;
+    if (text.size() > kMostUnquoted && is_long(text)) return true;
+    const char escape = dialect_.escape.value_or('\0');
+    return std::ranges::any_of(text, [&](char c) { return static_cast<unsigned char>(c) <= last_unsafe_ || c == escape; });
+  }
+
+  /// Of a text with more bytes than kMostUnquoted: whether it has more characters, as Java counts them.
+  static bool is_long(std::string_view text) {
+    std::array<std::uint64_t, kMostUnquoted / 8> words;
+    std::memcpy(words.data(), text.data(), sizeof words);
+    if (((words[0] | words[1] | words[2]) & 0x8080808080808080) == 0) return true;
+    std::size_t characters = 0;
+    for (const char c : text) characters += std::size_t{(c & 0xc0) != 0x80} + std::size_t{(c & 0xf0) == 0xf0};
+    return characters > kMostUnquoted;
   }
 
   void append_text(RowBytes& out, std::string_view text) const {

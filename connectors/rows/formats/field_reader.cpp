@@ -19,6 +19,7 @@ FieldReader::Usual usual_form_of(const DataType& type) {
     case TypeId::Int: return Int;
     case TypeId::BigInt: return BigInt;
     case TypeId::Double: return Double;
+    case TypeId::Date: return Date;
     case TypeId::Decimal: return type.storage() == Storage::Int64 ? Decimal : None;
     default: return None;
   }
@@ -93,6 +94,23 @@ bool FieldReader::read(std::string_view text, std::size_t row) {
     }
     default: return !column_->type().is_nested() && read_integer(trimmed(text), row);
   }
+}
+
+const char* FieldReader::usual_date(const char* at, std::size_t row) {
+  const auto days = read_usual_date(at);
+  column_->entry<std::int32_t>(row) = days.value_or(0);
+  return days ? at + kUsualDateBytes : nullptr;
+}
+
+const char* FieldReader::long_double(const char* at, std::size_t row) {
+  const char* end = at + int{*at == '-'};
+  const unsigned whole = usual_json::count_digits(end);
+  if (whole - 1 > 14 || (*end == '0' && whole > 1) || end[whole] != '.') return nullptr;
+  end += whole + 1;
+  const unsigned first = usual_json::count_digits(end);
+  end += first + (first == usual_json::kBlock ? usual_json::count_digits(end + first) : 0);
+  if (first == 0 || ascii::is_letter_or_digit(*end)) return nullptr;
+  return std::from_chars(at, end, column_->entry<double>(row)).ptr;
 }
 
 bool FieldReader::read_integer(std::string_view text, std::size_t row) {

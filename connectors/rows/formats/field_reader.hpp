@@ -19,7 +19,7 @@ class FieldReader {
  public:
   enum class Dialect : std::uint8_t { Json, Csv };
   /// Which of the functions for usual values there is.
-  enum class Usual : std::uint8_t { None, Text, Int, BigInt, Double, Decimal, Millis, Nanos, Boolean };
+  enum class Usual : std::uint8_t { None, Text, Int, BigInt, Double, Decimal, Date, Millis, Nanos, Boolean };
 
   FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard);
 
@@ -46,7 +46,8 @@ class FieldReader {
   }
   [[gnu::always_inline]] const char* usual_double(const char* at, std::size_t row) {
     const Digits digits = usual_digits(at);
-    if (digits.end == nullptr || (digits.minus && digits.units == 0)) return nullptr;
+    if (digits.end == nullptr) return long_double(at, row);
+    if (digits.minus && digits.units == 0) return nullptr;
     const double number = static_cast<double>(digits.units) / kPowersOfTen[digits.scale];
     column_->entry<double>(row) = digits.minus ? -number : number;
     return digits.end;
@@ -64,6 +65,7 @@ class FieldReader {
     column_->entry<std::int64_t>(row) = moment.ms;
     return at;
   }
+  const char* usual_date(const char* at, std::size_t row);
   const char* usual_nanos(const char* at, std::size_t row) {
     Moment moment;
     at = timestamps_.read_usual(at, moment);
@@ -108,6 +110,8 @@ class FieldReader {
     return digits;
   }
 
+  /// With up to 15 digits before the point, and up to 32 behind it.
+  const char* long_double(const char* at, std::size_t row);
   bool read_integer(std::string_view text, std::size_t row);
   bool read_decimal(std::string_view text, std::size_t row);
   bool read_time(std::string_view text, std::size_t row);

@@ -64,6 +64,9 @@ struct JsonColumns::Place {
 
 class JsonColumns::Reading : public JsonScan {
  public:
+  /// Whether the text is the row, or begins with it.
+  enum class Ending : std::uint8_t { Given, LineFeed };
+
   struct Fault {
     const char* at;
     std::string message;
@@ -71,22 +74,26 @@ class JsonColumns::Reading : public JsonScan {
 
   Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.room_.data(), owner.times_), owner_(owner) {}
 
-  /// Reads a row of a shape that was seen before.
-  bool follow(const JsonStep* const steps, std::size_t row) {
+  /// Reads a row of a shape that was seen before, and returns its end; otherwise null. A line's end is behind its line feed.
+  template <Ending kEnding>
+  [[gnu::always_inline]] const char* follow(const JsonStep* const steps, std::size_t row) {
     const char* at = at_;  // in a register
     const char* const end = end_;
     for (const JsonStep* step = steps;;) {
-      step = steps + step->next;
-      while (!step->before.begins(at, at + ShortText::kSize) || (step->what == JsonStep::What::End && at + step->before.size() != end)) {
-        if (step->other == 0) return false;
-        step = steps + step->other;
+      for (step = steps + step->next;; step = steps + step->other) {
+        if (step->before.begins(at, at + ShortText::kSize)) [[likely]] {
+          if (step->what != JsonStep::What::End) break;
+          const char* const last = at + step->before.size();
+          if (kEnding == Ending::Given && last == end) return last;
+          if (kEnding == Ending::LineFeed && step != steps && last < end && last[int{*last == '\r'}] == '\n') return last + (*last == '\r' ? 2 : 1);
+        }
+        if (step->other == 0) return nullptr;
       }
-      if (step->what == JsonStep::What::End) return true;
       at += step->before.size();
-      if (at > end) return false;
+      if (at > end) return nullptr;
       const char* const behind = usual_step(*step, at, row);
-      at = behind != nullptr ? behind : any_step(*step, at, row);
-      if (at == nullptr || at > end) return false;
+      at = behind != nullptr ? behind : any_step(*step, at, row, kEnding);
+      if (at == nullptr || at > end) return nullptr;
     }
   }
 
@@ -125,17 +132,19 @@ class JsonColumns::Reading : public JsonScan {
       case FieldReader::Usual::Boolean: return reader.usual_boolean(at, row);
       case FieldReader::Usual::Millis: return *at == '"' ? closed(reader.usual_millis(at + 1, row)) : nullptr;
       case FieldReader::Usual::Nanos: return *at == '"' ? closed(reader.usual_nanos(at + 1, row)) : nullptr;
+      case FieldReader::Usual::Date: return *at == '"' ? closed(reader.usual_date(at + 1, row)) : nullptr;
       case FieldReader::Usual::None: break;
     }
     return nullptr;
   }
 
   /// Returns the end of the step's value, or null to give up.
-  [[gnu::noinline]] const char* any_step(const JsonStep& step, const char* at, std::size_t row) {
+  [[gnu::noinline]] const char* any_step(const JsonStep& step, const char* at, std::size_t row, Ending ending) {
     if (is_json_null(at)) return at + 4;
     at_ = at;
     const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*static_cast<Place*>(step.place), row);
-    return is_read && (!fault_ || owner_.has_warned_) ? at_ : nullptr;
+    if (!is_read || (fault_ && !owner_.has_warned_)) return nullptr;
+    return ending == Ending::Given || std::memchr(at, '\n', static_cast<std::size_t>(at_ - at)) == nullptr ? at_ : nullptr;
   }
 
   bool value(Place& place, std::size_t row) {
@@ -273,7 +282,7 @@ std::optional<FormatError> JsonColumns::read(const Row& row) {
     text = {padded_.data(), text.copy(padded_.data(), text.size())};
   }
   if (shapes_.useful()) {
-    if (Reading(*this, text).follow(shapes_.steps(), columns_.begin_row())) {
+    if (Reading(*this, text).follow<Reading::Ending::Given>(shapes_.steps(), columns_.begin_row()) != nullptr) {
       shapes_.familiar();
       columns_.keep_row();
       return std::nullopt;
@@ -282,6 +291,25 @@ std::optional<FormatError> JsonColumns::read(const Row& row) {
     columns_.drop_rows(columns_.size());
   }
   return read_with_care(row, text);
+}
+
+DecodedLines JsonColumns::read_lines(std::string_view text, std::size_t most) {
+  constexpr std::size_t kMostLineBytes = 4096;  // a text asks for room up to the end of what may be its row
+  if (!shapes_.useful()) return {};
+  if (room_.size() < kMostLineBytes + kTextRoom) room_.resize(kMostLineBytes + kTextRoom);
+  DecodedLines done;
+  for (; done.lines < most && text.size() > done.bytes + usual_json::kPadding; ++done.lines) {
+    const std::string_view ahead(&text[done.bytes], std::min(text.size() - done.bytes - usual_json::kPadding, kMostLineBytes));
+    const char* const end = Reading(*this, ahead).follow<Reading::Ending::LineFeed>(shapes_.steps(), columns_.begin_row());
+    if (end == nullptr) {
+      columns_.drop_rows(columns_.size());
+      break;
+    }
+    shapes_.familiar();
+    columns_.keep_row();
+    done.bytes = static_cast<std::size_t>(end - text.data());
+  }
+  return done;
 }
 
 std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::string_view text) {

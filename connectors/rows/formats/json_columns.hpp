@@ -14,6 +14,7 @@
 #include <weir/tables/json_rules.hpp>
 #include <weir/tables/json_scan.hpp>
 #include <weir/tables/read_columns.hpp>
+#include <weir/tables/table_format.hpp>
 
 namespace weir::rows {
 
@@ -24,6 +25,9 @@ class JsonColumns {
 
   /// Adds the row of an object, or those of an array of objects. What follows them is ignored.
   std::optional<FormatError> read(const Row& row);
+
+  /// See RowDecoder::decode_lines().
+  DecodedLines read_lines(std::string_view text, std::size_t most);
 
   ReadColumns& columns() { return columns_; }
   const ReadColumns& columns() const { return columns_; }

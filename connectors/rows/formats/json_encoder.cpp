@@ -64,7 +64,27 @@ void append_beyond_ascii(RowBytes& out, std::string_view text) {
   }
 }
 
+/// Copies a text if all its characters stand for themselves. Writes up to 16 bytes more.
+bool copy_plain_text(std::string_view text, char* to) {
+  if (text.size() < usual_json::kBlock) {
+    std::memcpy(to, text.data(), text.size());
+    return usual_json::count_plain(to) >= text.size();
+  }
+  const std::size_t last = text.size() - usual_json::kBlock;
+  std::uint64_t stops = 0;
+  for (std::size_t at = 0;; at = std::min(at + usual_json::kBlock, last)) {
+    stops |= usual_json::stops(&text[at]);
+    std::memcpy(to + at, &text[at], usual_json::kBlock);
+    if (at == last) return stops == 0;
+  }
+}
+
 void append_json_string(RowBytes& out, std::string_view text) {
+  char* const to = out.room(text.size() + 2 + usual_json::kBlock);
+  if (copy_plain_text(text, to + 1)) {
+    to[0] = to[text.size() + 1] = '"';
+    return out.end_at(to + text.size() + 2);
+  }
   out.append('"');
   const std::size_t begin = out.size();
   const auto is_long_character = [](char c) { return static_cast<unsigned char>(c) >= 0xf0; };

@@ -3,6 +3,7 @@
 // is no JSON. One thread.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -58,7 +59,9 @@ class JsonScan : public JsonValues {
 };
 
 /// Whether a number of JSON has a fraction or an exponent.
-inline bool is_json_fraction(std::string_view number) { return number.find_first_of(".eE") != std::string_view::npos; }
+inline bool is_json_fraction(std::string_view number) {
+  return std::ranges::any_of(number, [](char c) { return c == '.' || c == 'e' || c == 'E'; });
+}
 
 /// A number of JSON as Flink writes it after it was in a tree.
 void append_tree_number(std::string& out, std::string_view number, JsonScan::Fractions fractions);

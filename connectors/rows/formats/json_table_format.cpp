@@ -13,6 +13,7 @@ class JsonDecoder final : public RowDecoder {
       : json_(std::move(place), reading.fields, with_whole_columns(reading.columns, rules), rules), columns_(reading.columns.size()) {}
 
   std::optional<FormatError> decode(const Row& row) override { return json_.read(row); }
+  DecodedLines decode_lines(std::string_view text, std::size_t most) override { return json_.read_lines(text, most); }
   std::size_t size() const override { return json_.columns().size(); }
   DecodedRows take() override {
     DecodedRows rows{.columns = {}, .signs = {}, .size = size()};

@@ -41,6 +41,13 @@ std::optional<std::int64_t> take_clock(TimeScan& scan, TimeStandard standard) {
   return nanos <= latest ? std::optional(nanos) : std::nullopt;
 }
 
+/// Above 99 unless both are digits.
+int two_digits_at(const char* at) {
+  const auto tens = static_cast<unsigned char>(at[0] - '0');
+  const auto ones = static_cast<unsigned char>(at[1] - '0');
+  return ones > 9 ? 100 : tens * 10 + ones;
+}
+
 char* write_two_digits(char* to, std::int64_t number) {
   to[0] = static_cast<char>('0' + number / 10);
   to[1] = static_cast<char>('0' + number % 10);
@@ -75,6 +82,14 @@ std::optional<std::int32_t> read_iso_date(std::string_view text) {
   const auto date = take_civil_date(scan);
   if (!date || !scan.rest.empty() || !is_valid(*date)) return std::nullopt;
   return static_cast<std::int32_t>(days_of(*date));
+}
+
+std::optional<std::int32_t> read_usual_date(const char* at) {
+  const int century = two_digits_at(at);
+  const int year = two_digits_at(at + 2);
+  const CivilDate date{century * 100 + year, two_digits_at(at + 5), two_digits_at(at + 8)};
+  if (at[4] != '-' || at[7] != '-' || std::max(century, year) > 99 || !is_valid(date)) return std::nullopt;
+  return static_cast<std::int32_t>(days_of(date));
 }
 
 std::optional<std::int32_t> read_lenient_date(std::string_view text) {
@@ -121,18 +136,11 @@ std::optional<Moment> TimestampTexts::read(std::string_view text) const {
 }
 
 bool TimestampTexts::learn_minute(const char* at) {
-  bool fits = at[4] == '-' && at[7] == '-' && at[10] == separator() && at[13] == ':';
-  const auto pair = [&](int first) {
-    const auto tens = static_cast<unsigned char>(at[first] - '0');
-    const auto ones = static_cast<unsigned char>(at[first + 1] - '0');
-    fits = fits && std::max(tens, ones) <= 9;
-    return tens * 10 + ones;
-  };
-  const CivilDate date{pair(0) * 100 + pair(2), pair(5), pair(8)};
-  const int hour = pair(11);
-  const int minute = pair(14);
-  if (!fits || !is_valid(date) || hour > 23 || minute > 59) return false;
-  minute_ms_ = days_of(date) * kMsPerDay + hour * kMsPerHour + minute * kMsPerMinute;
+  const auto days = read_usual_date(at);
+  const int hour = two_digits_at(at + 11);
+  const int minute = two_digits_at(at + 14);
+  if (!days || at[10] != separator() || at[13] != ':' || hour > 23 || minute > 59) return false;
+  minute_ms_ = *days * kMsPerDay + hour * kMsPerHour + minute * kMsPerMinute;
   std::memcpy(minute_.data(), at, minute_.size());
   return true;
 }
