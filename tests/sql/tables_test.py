@@ -117,7 +117,7 @@ class Reading(TablesTest):
         self.put("t[1]/k=2/a", "no number\n")
         self.put("t[1]/k=__DEFAULT_PARTITION__/a", "6\n")
         script = table("t", "n INT, k INT", {"path": "t[1]", "format": "csv"}, "k")
-        self.assertEqual(self.sql(script + "SELECT * FROM t WHERE k = 1"), "+I[5, 1]\n")
+        self.assertEqual(self.sql(script + "SELECT * FROM t WHERE k = 1", "--parallelism", "1"), "+I[5, 1]\n")
         self.put("t[1]/k=2/a", "")
         self.assertEqual(sorted(self.sql(script + "SELECT * FROM t", "--parallelism", "1").splitlines()), ["+I[5, 1]", "+I[6, null]"])
 
@@ -134,6 +134,14 @@ class Reading(TablesTest):
             job.kill()
             job.wait()
         self.assertEqual(self.numbers("o"), list(range(1500)))
+
+    def test_a_header_names_the_columns(self):
+        self.put("t", 'other,ts,"n"\n' + "x,2001-01-01T00:47:00Z,1\n" * 50)
+        options = {"csv.header": "true", "csv.timestamp-format.standard": "ISO-8601"}
+        sink = files("o", "n INT, ts TIMESTAMP(3)", "csv", **options) + "INSERT INTO o SELECT * FROM t"
+        self.sql(files("t", "n INT, ts TIMESTAMP(3)", "csv", **options) + sink)
+        self.assertEqual(self.lines("o"), ["n,ts"] + ["1,2001-01-01T00:47:00"] * 50)
+        self.assertIn("t:1:1: the header has no column 'm'", self.sql(files("t", "m INT, ts TIMESTAMP(3)", "csv", **options) + sink, status=1))
 
     def test_the_older_names_of_options(self):
         self.put("side.txt", "1;a\n")
@@ -209,7 +217,8 @@ class Generated(TablesTest):
                 self.wait_until(lambda: len(self.lines(f"o{rate}")) > before, "a row")
                 job.kill()
                 job.wait()
-            self.sql(script.replace("'1000'", "'1000000'"), *resume)
+            self.put("job.sql", script.replace("'1000'", "'1000000'"))
+            self.weir("sql", "job.sql", *resume)
             self.assertEqual(self.numbers(f"o{rate}"), list(range(1, 5001)))
 
     def test_nexmark_has_its_known_events(self):

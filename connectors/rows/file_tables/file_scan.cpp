@@ -75,7 +75,8 @@ class FileBatches final : public AnySplitReader {
   explicit FileBatches(Parts parts) : parts_(std::move(parts)) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    const ReadResult result = parts_.is_paced ? parts_.rows->read(batch, no_records_, nullptr, max_records) : read_lines(batch, max_records);
+    const ReadResult result =
+        parts_.is_paced ? parts_.rows->read(batch, no_records_, nullptr, max_records) : read_lines(batch, max_records);
     DecodedRows rows = parts_.decoder.take();
     for (FileConstant& constant : parts_.constants) {
       if (!constant.repeated || constant.repeated->size() != rows.size)

@@ -158,12 +158,28 @@ class TableFileWriter final : public RowWriter {
   std::optional<PartFiles> parts_;
 };
 
+/// The names of the columns as a row of texts.
+std::string header_line(const FileTable& table) {
+  Fields fields = fields_of(table.spec(), table.stored());
+  Vectors names;
+  for (Field& field : fields) {
+    field.type = DataType::of(TypeId::VarChar);
+    names.push_back(share(Datum::of_text(field.name).repeated(field.type, 1)));
+  }
+  const auto encoder = table.format().encoder(fields);
+  RowBytes line;
+  encoder->bind(names);
+  encoder->append(line, 0, 1);
+  return std::string(line.view()) + "\n";
+}
+
 PartOptions part_options_for(const FileTable& table, const std::string& sink) {
   constexpr Duration kUsualAge = std::chrono::minutes(30);  // Flink's
   const TableOptions& options = table.spec().options;
   const TableOptions rolling = options.under("sink.rolling-policy.");
   PartOptions parts{.directory = local_path(options), .prefix = "part-" + eight_hex_digits(hash_bytes(sink))};
   parts.suffix = "." + table.format().facts().extension;
+  if (options.flag("csv.header").value_or(false)) parts.header = header_line(table);
   parts.roll_bytes = rolling.bytes("file-size").value_or(parts.roll_bytes);
   parts.roll_after = std::min(rolling.duration("rollover-interval").value_or(kUsualAge),
                               rolling.duration("inactivity-interval").value_or(Duration::max()));

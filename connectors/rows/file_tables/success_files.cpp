@@ -39,8 +39,11 @@ SuccessFiles::SuccessFiles(const FileTable& table) : table_(table) {
   zone_ = *zone;
   extractor.choice("kind", {"default"});
   pattern_ = extractor.text("timestamp-pattern").value_or("$" + table.spec().columns[table.spec().partition_keys.front()].name);
-  formatter_ = extractor.text("timestamp-formatter");
-  if (formatter_) extractor.refuse("timestamp-formatter", "is not supported");
+  try {
+    if (const auto formatter = extractor.text("timestamp-formatter")) formatter_.emplace(*formatter, DatePattern::Dialect::Formatter);
+  } catch (const PermanentFailure& failure) {
+    extractor.refuse("timestamp-formatter", std::string("cannot be used: ") + failure.what());
+  }
 }
 
 void SuccessFiles::open(OperatorContext& context, std::filesystem::path parts) {
@@ -82,7 +85,8 @@ std::int64_t SuccessFiles::time_of(const std::string& folder) const {
     for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + texts[i].size()))
       text.replace(at, name.size(), texts[i]);
   }
-  const auto moment = timestamp_from(text);
+  const auto parsed = formatter_ ? formatter_->parse(text) : std::nullopt;
+  const auto moment = parsed ? std::optional(parsed->local) : formatter_ ? std::nullopt : timestamp_from(text);
   if (!moment) {
     throw PermanentFailure("the partition " + folder + " of " + table.name + " has no time: " + quoted_excerpt(text) +
                            "; mend 'partition.time-extractor.timestamp-pattern'");

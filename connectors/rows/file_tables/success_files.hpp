@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/rows/date_parser.hpp>
 #include <weir/tables/file_table.hpp>
 
 namespace weir::rows {
@@ -50,7 +51,7 @@ class SuccessFiles {
   bool goes_by_watermark_;
   TimeZone zone_;  // of the partitions' times
   std::string pattern_;
-  std::optional<std::string> formatter_;
+  std::optional<DateParser> formatter_;
 
   OperatorContext* context_ = nullptr;
   std::filesystem::path parts_;

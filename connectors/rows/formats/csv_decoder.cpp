@@ -55,8 +55,8 @@ class CsvDecoder final : public RowDecoder {
  public:
   CsvDecoder(std::string place, const FormatReading& reading, CsvDialect dialect)
       : place_(std::move(place)), dialect_(std::move(dialect)), columns_(reading.fields, reading.columns) {
-    const auto reader_of = [](ReadColumn* column) {
-      return column == nullptr ? std::nullopt : std::optional(FieldReader(*column, FieldReader::Dialect::Csv, TimeStandard::Sql));
+    const auto reader_of = [this](ReadColumn* column) {
+      return column == nullptr ? std::nullopt : std::optional(FieldReader(*column, FieldReader::Dialect::Csv, dialect_.times));
     };
     for (std::size_t i = 0; i < reading.fields.size(); ++i) {
       ReadColumn* const column = columns_.root().part(i);
@@ -66,6 +66,27 @@ class CsvDecoder final : public RowDecoder {
       if (allows_usual_values(dialect_)) added.usual = added.reader->usual();
       for (std::size_t part = 0; part < column->type().fields.size(); ++part) added.parts.push_back(reader_of(column->part(part)));
     }
+  }
+
+  bool expects_header() const override { return dialect_.has_header; }
+
+  /// Puts the places in the order of the names. Fields that the table lacks are passed over.
+  std::optional<FormatError> bind(const Row& header) override {
+    at_ = padded_.assign(header.text).append(usual_json::kPadding, '\0').data();
+    end_ = at_ + header.text.size();
+    std::vector<Place> named;
+    for (std::string_view name; at_ <= end_;) {
+      if (!next_field(name)) return format_error(place_, header, 0, fault_->message);
+      const auto place = std::ranges::find(places_, name, &Place::name);
+      const bool is_first = place != places_.end() && std::ranges::find(named, name, &Place::name) == named.end();
+      named.push_back(is_first ? *place : Place{.name = std::string(name), .reader = {}});
+    }
+    for (const Place& place : places_) {
+      if (place.reader && std::ranges::find(named, place.name, &Place::name) == named.end())
+        return format_error(place_, header, 0, "the header has no column " + quoted_excerpt(place.name));
+    }
+    places_ = std::move(named);
+    return std::nullopt;
   }
 
   std::optional<FormatError> decode(const Row& row) override {

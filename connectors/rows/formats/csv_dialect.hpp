@@ -21,6 +21,9 @@ struct CsvDialect {
   std::string between_elements = ";";  // of an ARRAY or a ROW
   std::optional<std::string> null_literal = {};
 
+  TimeStandard times = TimeStandard::Sql;
+  bool has_header = false;  // the first row of a file names the fields
+
   bool has_comments = false;
   bool ignores_errors = false;  // a bad field is NULL, as are those that a row lacks
   bool trims = false;

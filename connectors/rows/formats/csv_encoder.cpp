@@ -47,7 +47,7 @@ class CsvEncoder final : public RowEncoder {
 
   Part part_for(const DataType& type) const {
     const bool is_bare = type.is_number() || type.is_interval() || type.id == TypeId::Boolean;
-    return {type.id, is_bare, FieldWriter(type, TimeStandard::Sql, dialect_.decimals)};
+    return {type.id, is_bare, FieldWriter(type, dialect_.times, dialect_.decimals)};
   }
 
   /// Valid until the next call.

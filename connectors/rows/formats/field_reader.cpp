@@ -88,7 +88,10 @@ bool FieldReader::read(std::string_view text, std::size_t row) {
     case TypeId::Time: return read_time(text, row);
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: {
-      const auto moment = timestamps_.read(is_csv ? trimmed(text) : text);
+      auto moment = timestamps_.read(is_csv ? trimmed(text) : text);
+      // In ISO 8601, which is Weir's own option of CSV, a TIMESTAMP may be in UTC.
+      if (!moment && is_csv && text.ends_with('Z') && text.find('T') != std::string_view::npos)
+        moment = timestamps_.read(text.substr(0, text.size() - 1));
       if (moment) column_->put_integer(row, usual_ == Usual::Millis ? Int128{moment->ms} : moment->all_nanos());
       return moment.has_value();
     }

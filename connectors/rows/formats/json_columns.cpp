@@ -85,7 +85,8 @@ class JsonColumns::Reading : public JsonScan {
           if (step->what != JsonStep::What::End) break;
           const char* const last = at + step->before.size();
           if (kEnding == Ending::Given && last == end) return last;
-          if (kEnding == Ending::LineFeed && step != steps && last < end && last[int{*last == '\r'}] == '\n') return last + (*last == '\r' ? 2 : 1);
+          if (kEnding == Ending::LineFeed && step != steps && last < end && last[int{*last == '\r'}] == '\n')
+            return last + (*last == '\r' ? 2 : 1);
         }
         if (step->other == 0) return nullptr;
       }

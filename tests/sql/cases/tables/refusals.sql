@@ -7,8 +7,6 @@ CREATE TABLE c (n INT) WITH ('connector' = 'filesystem', 'path' = 'c', 'format' 
 SELECT * FROM c;
 CREATE TABLE d (n INT) WITH ('connector' = 'filesystem', 'path' = 'd', 'format' = 'csv', 'csv.field-delimiter' = '||');
 SELECT * FROM d;
-CREATE TABLE e (m MAP<INT, INT>) WITH ('connector' = 'filesystem', 'path' = 'e', 'format' = 'json');
-SELECT * FROM e;
 CREATE TABLE f (n INT, size BIGINT METADATA) WITH ('connector' = 'filesystem', 'path' = 'f', 'format' = 'csv');
 SELECT * FROM f;
 CREATE TABLE g (n INT) WITH ('connector' = 'filesystem', 'path' = 'g', 'format' = 'csv', 'source.monitor-interval' = 'often');
