@@ -106,6 +106,7 @@ void visit_container(const ValueType& type, const void* container, void* context
 
 RowLayout::Node::Node(const DataType& of, Kind kind) : column(of) {
   type.kind = kind;
+  if (kind == Kind::Tuple) column.fields.front().type.nullable = false;  // formats know a map by the kind of its keys
   if (kind == Kind::Record || kind == Kind::Tuple) {
     for (const Field& field : column.fields) {
       const Node& part = *parts.emplace_back(of_column(field.type));
@@ -179,6 +180,8 @@ void RowLayout::Node::load_from(const Vector& vector, std::size_t row, void* val
     case Kind::Optional: presence_in(type, value) = true; return element().load_from(vector, row, value);
     case Kind::Record:
     case Kind::Tuple:
+      if (type.kind == Kind::Tuple && vector.child(0).is_null(row))
+        throw PermanentFailure("a key of a MAP is NULL, which cannot be written");
       for (std::size_t i = 0; i < parts.size(); ++i) parts[i]->load_from(vector.child(i), row, type.parts[i].of(value));
       return;
     case Kind::List:

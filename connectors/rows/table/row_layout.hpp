@@ -9,7 +9,7 @@
 //   one that may be NULL      an optional of the below    DATE; TIME                  Date; TimeOfDay
 //   BOOLEAN, numbers          of the same width           TIMESTAMP(0 to 3), more     EventTime; Timestamp; also for TIMESTAMP_LTZ
 //   CHAR, VARCHAR; BYTES      Text; a list of UInt8       INTERVAL of days, of months Duration; Int32
-//   ROW; ARRAY                a record; a list            MAP, MULTISET               a map, which keeps its order
+//   ROW; ARRAY                a record; a list            MAP, MULTISET               a map in their order; no key is NULL
 //
 // A value whose bytes are all zero is empty, and any value may be moved by copying its bytes.
 #pragma once
