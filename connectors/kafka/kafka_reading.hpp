@@ -49,6 +49,9 @@ enum class KafkaEnd : std::uint8_t { Never, Now };
 /// Whether a source with a group commits its offsets to it.
 enum class KafkaCommit : std::uint8_t { AtCheckpoints, Never };
 
+/// Where a partition begins for which the group has committed nothing.
+enum class KafkaUncommitted : std::uint8_t { Beginning, End, Fail };
+
 inline constexpr std::size_t kKafkaPrefetchBytes = std::size_t{192} << 20;  // of a task: 8 MiB for each of 24 partitions
 
 /// The options of Kafka<T>, which explains them.
@@ -67,6 +70,8 @@ struct KafkaReading {
   KafkaOffsets end_offsets = {};
   KafkaCommit commit = KafkaCommit::AtCheckpoints;
   std::size_t prefetch_bytes = kKafkaPrefetchBytes;
+  /// If it is given, the partitions that KafkaStart::at_offsets() leaves out begin as with KafkaStart::committed(), too.
+  std::optional<KafkaUncommitted> uncommitted = {};
 
   bool bounded() const { return end == KafkaEnd::Now || end_time || !end_offsets.empty(); }
 };

@@ -8,6 +8,7 @@
 #include <weir/connectors/ascii.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/kafka/message_taker.hpp>
 #include <weir/kafka/partition_queue.hpp>
 #include <weir/kafka/topic_watch.hpp>
 
@@ -31,20 +32,15 @@ std::uint64_t hash_of_message(const rd_kafka_message_t& message) {
 
 /// `headers` is a list of pairs, whose values are text or optional text.
 void add_headers(const rd_kafka_message_t& message, const ValueType& type, void* headers) {
-  rd_kafka_headers_t* found = nullptr;
-  if (rd_kafka_message_headers(&message, &found) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
   const std::vector<ValuePart>& sides = type.element->parts;
-  const char* name = nullptr;
-  const void* value = nullptr;
-  std::size_t size = 0;
-  for (std::size_t i = 0; rd_kafka_header_get_all(found, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
+  FetchedMessage(message).each_header([&](std::string_view name, FetchedMessage::Bytes value) {
     type.add(headers, [&](void* header) {
       sides[0].type->set_text(sides[0].of(header), name);
-      if (sides[1].type->kind != Kind::Optional) sides[1].type->set_text(sides[1].of(header), bytes_at(value, size));
-      else if (value != nullptr) static_cast<std::optional<std::string>*>(sides[1].of(header))->emplace(bytes_at(value, size));
+      if (sides[1].type->kind != Kind::Optional) sides[1].type->set_text(sides[1].of(header), value.value_or(""));
+      else if (value) static_cast<std::optional<std::string>*>(sides[1].of(header))->emplace(*value);
       return true;
     });
-  }
+  });
 }
 
 bool is_ready_for(CodecParser* codec, const rd_kafka_message_t& message, const void* bytes, std::size_t size) {
@@ -89,6 +85,7 @@ PartitionReader::PartitionReader(const std::shared_ptr<kafka::Fetcher>& fetcher,
       parser_(std::move(parser)),
       codec_(dynamic_cast<CodecParser*>(parser_.get())),
       key_codec_(dynamic_cast<CodecParser*>(options_.key_parser.get())),
+      taker_(dynamic_cast<MessageTaker*>(parser_.get())),
       bad_rows_(name_, options_.errors, context),
       next_(from.offset - 1) {
   const bool is_beyond_log = options_.ends_with_log && next_ > *options_.end;
@@ -146,6 +143,7 @@ void PartitionReader::renew_stalled_fetcher() {
 
 ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
   kafka::Message newest;
+  const std::int64_t first = next_;
   std::optional<ReadResult> waits;
   for (std::size_t taken = 0; taken < max_records && queue_ && !at_end(); ++taken) {
     const rd_kafka_message_t* front = queue_->front();
@@ -179,7 +177,7 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
     if (!recognize(*message)) return ReadResult::more();
     unchecked_ = awaits_last_ = false;
     if (is_new) {
-      if (batch.size() == 0) batch.origin.position = message->offset;
+      if (taker_ != nullptr ? next_ == first : batch.size() == 0) batch.origin.position = message->offset;
       next_ = message->offset + 1;
       add(*message, type, records);
     }
@@ -213,14 +211,17 @@ void PartitionReader::remember(const rd_kafka_message_t& message) {
 }
 
 bool PartitionReader::can_parse(const rd_kafka_message_t& message) {
+  if (taker_ != nullptr) return taker_->can_take(FetchedMessage(message));
   return is_ready_for(codec_, message, message.payload, message.len) && is_ready_for(key_codec_, message, message.key, message.key_len);
 }
 
 void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {
   const bool deletes = message.payload == nullptr;
-  if (deletes && !options_.whole_messages) return;
+  if (deletes && !options_.whole_messages && taker_ == nullptr) return;
   const Row row = message_row({static_cast<const char*>(message.payload), message.len}, static_cast<std::uint64_t>(message.offset));
-  const auto error = options_.whole_messages ? read_whole(message, row, type, records) : parser_->parse(row, type, records);
+  const auto error = taker_ != nullptr         ? taker_->take(FetchedMessage(message))
+                     : options_.whole_messages ? read_whole(message, row, type, records)
+                                               : parser_->parse(row, type, records);
   if (error) bad_rows_.handle(row, *error);
 }
 

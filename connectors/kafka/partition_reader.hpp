@@ -23,6 +23,8 @@ struct rd_kafka_message_s;
 
 namespace weir {
 
+class MessageTaker;
+
 namespace kafka {
 struct Fetcher;
 class PartitionQueue;
@@ -119,6 +121,7 @@ class PartitionReader {
   std::unique_ptr<RowParser> parser_;
   CodecParser* codec_;      // the parser, if it may have to wait
   CodecParser* key_codec_;  // likewise
+  MessageTaker* taker_;     // the parser, if it takes whole messages
   BadRowHandler bad_rows_;
   Stage stage_ = Stage::Fetching;
   std::int64_t next_;                             // offset; negative: the beginning

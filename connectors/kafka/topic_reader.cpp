@@ -114,12 +114,11 @@ KafkaOffsets TopicReader::start_offsets(const kafka::PartitionNames& partitions)
   switch (reading_.start.kind()) {
     case KafkaStart::Kind::Beginning: break;
     case KafkaStart::Kind::End: return told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
-    case KafkaStart::Kind::Committed:
-      starts = told(kafka::committed_offsets(fetcher_->client, partitions, kOffsetPatience), "group '" + reading_.group + "' in ");
-      break;
+    case KafkaStart::Kind::Committed: starts = committed_starts(partitions); break;
     case KafkaStart::Kind::Offsets:
       require_partitions(reading_.start.offsets(), partitions, ".start");
       starts = reading_.start.offsets();
+      if (reading_.uncommitted && !reading_.group.empty()) starts.merge(committed_starts(partitions));
       break;
     case KafkaStart::Kind::Time: {
       // Later than all messages is the end, as it was before the question.
@@ -132,6 +131,15 @@ KafkaOffsets TopicReader::start_offsets(const kafka::PartitionNames& partitions)
   // A partition without a leader does not keep the job from starting: its beginning becomes an offset with its first fetch.
   if (const auto firsts = kafka::first_offsets(*asker_, partitions, kPatience)) starts.insert(firsts->begin(), firsts->end());
   return starts;
+}
+
+KafkaOffsets TopicReader::committed_starts(const kafka::PartitionNames& partitions) {
+  KafkaOffsets starts = told(kafka::committed_offsets(fetcher_->client, partitions, kOffsetPatience), "group '" + reading_.group + "' in ");
+  if (reading_.uncommitted == KafkaUncommitted::End) starts.merge(told(kafka::end_offsets(*asker_, partitions, kOffsetPatience)));
+  const auto missing = std::ranges::find_if(partitions, [&](const std::string& split) { return !starts.contains(split); });
+  if (reading_.uncommitted != KafkaUncommitted::Fail || missing == partitions.end()) return starts;
+  throw PermanentFailure("Kafka: group '" + reading_.group + "' has committed no offset for " + *missing +
+                         "; choose another start, or set auto.offset.reset to earliest or latest");
 }
 
 KafkaOffsets TopicReader::end_offsets(const kafka::PartitionNames& partitions) {

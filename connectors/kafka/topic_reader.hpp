@@ -53,6 +53,7 @@ class TopicReader : public LogSplits, public CheckpointListener {
   void fit_fetcher(const kafka::PartitionNames& partitions);
   void make_fetcher(std::size_t share_bytes);
   KafkaOffsets start_offsets(const kafka::PartitionNames& partitions);
+  KafkaOffsets committed_starts(const kafka::PartitionNames& partitions);
   KafkaOffsets end_offsets(const kafka::PartitionNames& partitions);
   std::optional<std::int64_t> end_of(const std::string& split) const;
   std::shared_ptr<kafka::PartitionView> watch(const std::string& split, std::int64_t next);

@@ -142,21 +142,29 @@ class RowFinder::Running {
     server.expect_answers_within(kSilence);
     find_key_columns(server);
     while (await_keys()) {
-      std::vector<Result<SharedRow>> rows(keys_.size(), SharedRow());
+      std::vector<std::vector<Tuple>> tuples(keys_.size());
       for (Tuple& tuple : fetch(server)) {
         const std::size_t index = std::stoul(tuple.back().value_or("0"));
         tuple.pop_back();
-        const bool first = rows.at(index) && *rows[index] == nullptr;
-        const std::shared_ptr<void> row = options_.make_row();
-        const auto wrong = first ? parser_.parse(tuple, row.get()) : "several rows have it";
-        if (!wrong) rows[index] = SharedRow(row);
-        else
-          rows[index] =
-              Error{"table '" + options_.table + "', key " + quoted_excerpt(joined(key_values(keys_[index]), ", ")) + ": " + *wrong};
+        tuples.at(index).push_back(std::move(tuple));
       }
       thread_.end_wait();
-      for (std::size_t i = 0; i < keys_.size(); ++i) answer(keys_[i], rows[i]);
+      for (std::size_t i = 0; i < keys_.size(); ++i) answer(keys_[i], row_of(keys_[i], tuples[i]));
     }
+  }
+
+  Result<SharedRow> row_of(const std::string& key, const std::vector<Tuple>& tuples) {
+    if (tuples.empty()) return SharedRow();
+    Result<SharedRow> row = options_.make_answer ? options_.make_answer(tuples) : only_row(tuples);
+    if (row) return row;
+    return Error{"table '" + options_.table + "', key " + quoted_excerpt(joined(key_values(key), ", ")) + ": " + row.error().message};
+  }
+
+  Result<SharedRow> only_row(const std::vector<Tuple>& tuples) {
+    if (tuples.size() > 1) return Error{"several rows have it"};
+    const std::shared_ptr<void> row = options_.make_row();
+    if (const auto wrong = parser_.parse(tuples.front(), row.get())) return Error{*wrong};
+    return SharedRow(row);
   }
 
   void find_key_columns(Connection& server) {
@@ -224,7 +232,7 @@ class RowFinder::Running {
     auto lock = thread_.lock();
     const auto calls = waiting_.extract(key);
     if (!calls) return;
-    if (row) cache_.add(key, *row);
+    if (row && (*row || options_.caches_misses)) cache_.add(key, *row);
     lock.unlock();
     for (const Found& found : calls.mapped()) found(row ? Result<const void*>(row->get()) : row.error());
   }

@@ -26,6 +26,9 @@ struct LookupOptions {
   Duration cache_for{0};
   const ValueType* row = nullptr;
   std::shared_ptr<void> (*make_row)() = nullptr;  // owned by the cache and by the calls that use the row
+  /// In its place, where a key may have several rows: makes one answer of them all, on the finder's thread.
+  std::function<Result<std::shared_ptr<const void>>(const std::vector<Tuple>& rows)> make_answer = {};
+  bool caches_misses = true;
 };
 
 /// A lookup without its types. A copy has its own connection and cache, which it opens when it is first used. One thread calls it.

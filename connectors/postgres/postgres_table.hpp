@@ -33,6 +33,9 @@ struct PostgresTable {
     return std::make_unique<StagedWriter<T>>(staging_of(static_cast<const T*>(nullptr)));
   }
 
+  /// For a sink whose records are described at run time. The type must outlive the result.
+  StagingOptions staging_of_rows(const ValueType& row) const;
+
  private:
   template <class T>
   StagingOptions staging_of(const T*) const {
@@ -42,7 +45,6 @@ struct PostgresTable {
   StagingOptions staging_of(const Change<T>*) const {
     return staging_of_changes(value_type<Change<T>>());
   }
-  StagingOptions staging_of_rows(const ValueType& row) const;
   StagingOptions staging_of_changes(const ValueType& change) const;
 };
 

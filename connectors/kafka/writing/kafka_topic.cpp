@@ -75,6 +75,20 @@ std::string describe_staged(const std::string& topic, const StagedKafkaMessage& 
 
 StagingOptions KafkaTopic::staging(const ValueType& record, const ValueType& value, const std::optional<ChangeSides>& sides) const {
   require_writable(*this);
+  const MessageStager stager(*this, record, value, sides);
+  StagingOptions options = publishing(stager.deferred());
+  options.connect = [stager, connect = options.connect](const PublisherContext& context) {
+    stager.prepare(context.stop);
+    return connect(context);
+  };
+  options.can_encode = [stager] { return stager.ready(); };
+  options.record = &record;
+  options.encode_timed = stager;
+  return options;
+}
+
+StagingOptions KafkaTopic::publishing(const std::string& deferred) const {
+  require_writable(*this);
   const bool once = delivery == KafkaDelivery::ExactlyOnce;
   const bool by_record = !topic_field.empty();
   // A job that would fail does so before a checkpoint has the message. Otherwise the publisher decides, which reads the rules anew.
@@ -88,26 +102,19 @@ StagingOptions KafkaTopic::staging(const ValueType& record, const ValueType& val
                              known,
                              codec,
                              key_codec};
-  const MessageStager stager(*this, record, value, sides);
-  const auto connect = [writing, stager](const PublisherContext& context) {
-    stager.prepare(context.stop);
-    return connect_to_topic(writing, context);
-  };
+  const auto connect = [writing](const PublisherContext& context) { return connect_to_topic(writing, context); };
   const auto describe = [topic = topic](std::string_view rows, const std::string& layout) {
     return describe_staged(topic, staged_message_at(rows, 0, layout));
   };
-  const std::string layout = std::string(by_record ? kLayoutWithTopics : "").append(stager.deferred()).append(once ? "" : kLayoutUnmarked);
+  const std::string layout = std::string(by_record ? kLayoutWithTopics : "").append(deferred).append(once ? "" : kLayoutUnmarked);
   return {.encode = nullptr,
           .connect = connect,
           .buffer_bytes = buffer_bytes,
-          .can_encode = [stager] { return stager.ready(); },
           .errors = errors,
           .place = by_record ? "topics '" + topic + "*'" : "topic '" + topic + "'",
-          .record = &record,
           .describe = describe,
           .check = message_check(*this, known, layout),
           .layout = layout,
-          .encode_timed = stager,
           .publishing = once ? Publishing::AfterCheckpoint : Publishing::AtOnce};
 }
 

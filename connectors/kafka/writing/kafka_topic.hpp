@@ -68,6 +68,10 @@ struct KafkaTopic {
     return std::make_unique<StagedWriter<T>>(staging_of(static_cast<const T*>(nullptr)));
   }
 
+  /// All but the encoder, for a sink that makes its messages by itself (staged_message.hpp). With any `topic_field` they name their topics.
+  /// `deferred` is what codecs add to the layout.
+  StagingOptions publishing(const std::string& deferred = {}) const;
+
  private:
   template <class T>
   StagingOptions staging_of(const T*) const {

@@ -1,0 +1,48 @@
+// A parser makes one record of a message's value. A reader that has no record type, or makes several rows of key, value and headers
+// together, gives a MessageTaker to TopicReader::open_partition() in the parser's place. Only for the task of the source.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string_view>
+
+#include <weir/connectors/format.hpp>
+
+struct rd_kafka_message_s;
+
+namespace weir {
+
+/// Borrows the message.
+class FetchedMessage {
+ public:
+  using Bytes = std::optional<std::string_view>;
+  enum class Clock : std::uint8_t { None, Writer, Broker };
+  struct Time {
+    std::int64_t ms = -1;
+    Clock clock = Clock::None;
+  };
+
+  explicit FetchedMessage(const rd_kafka_message_s& message) : message_(message) {}
+
+  Bytes key() const;
+  Bytes value() const;
+  std::int64_t offset() const;
+  Time time() const;
+  void each_header(const std::function<void(std::string_view name, Bytes value)>& visit) const;
+
+ private:
+  const rd_kafka_message_s& message_;
+};
+
+class MessageTaker : public RowParser {
+ public:
+  /// Whether take() can judge this message now. If not, the task is woken when it can.
+  virtual bool can_take(const FetchedMessage& message) = 0;
+  /// Gets every message, also those without a value. An error makes a bad row of it.
+  virtual std::optional<FormatError> take(const FetchedMessage& message) = 0;
+
+  std::optional<FormatError> parse(const Row& /*row*/, const ValueType& /*type*/, void* /*records*/) final { return std::nullopt; }
+};
+
+}  // namespace weir
