@@ -8,6 +8,7 @@ include(WeirGroups)
 include(WeirLayers)
 include(WeirConnectors)
 include(WeirJobs)
+include(WeirModules)
 
 find_package(PkgConfig)
 find_package(Threads REQUIRED)
@@ -74,7 +75,9 @@ weir_optimize_less(weir_actors -O1 GROUP runtime/actors/embedded)
 
 add_executable(weir runtime/shell/main.cpp)
 target_link_libraries(weir PRIVATE weir_shell Weir::weir)
-weir_hold_runtime(weir)
+weir_hold_runtime(weir rows tables)
+weir_add_module(kafka CONNECTORS kafka avro registry objects)
+weir_add_module(postgres CONNECTORS postgres)
 
 if(WEIR_BUILD_EXAMPLES)
   add_subdirectory(examples)

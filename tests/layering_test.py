@@ -63,6 +63,11 @@ ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
 # SQL lies on top of all that C++ jobs use, and only the binary has it.
 ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
 ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
+# A module of SQL has its headers under NAME_tables, and knows the connectors that it is linked with.
+MODULES = {"kafka": {"kafka", "avro"}, "postgres": {"postgres"}}
+for module, connectors in MODULES.items():
+    FOLDERS[f"{module}_tables"] = f"connectors/rows/modules/{module}"
+    ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | connectors | {f"{module}_tables"}
 ALLOWED["sql"] = ALLOWED["tables"] | {"sql"}
 ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 

@@ -30,6 +30,12 @@ foreach(connector IN LISTS weir_built_connectors)
   install(EXPORT WeirConnector_${connector} FILE WeirConnector_${connector}.cmake NAMESPACE Weir:: DESTINATION "${weir_package_dir}")
   add_dependencies(packaged weir_${connector})
 endforeach()
+# SQL's modules, each a package with the client libraries that it needs. The binary looks in ../lib/weir.
+get_property(weir_built_modules GLOBAL PROPERTY WEIR_BUILT_MODULES)
+cmake_path(SET weir_module_dir NORMALIZE "${CMAKE_INSTALL_BINDIR}/../lib/weir")
+foreach(module IN LISTS weir_built_modules)
+  install(TARGETS weir_${module}_module LIBRARY DESTINATION "${weir_module_dir}" COMPONENT sql_${module})
+endforeach()
 # Weir::admin by itself, too: it speaks HTTP, and is found where cpp-httplib is.
 weir_install_layer(admin WeirAdmin)
 install(TARGETS weir_cli weir_node_cluster weir_actors_cluster weir_wire_cluster weir_coordination_cluster EXPORT WeirAdmin

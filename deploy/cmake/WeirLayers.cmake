@@ -40,6 +40,9 @@ function(weir_find_layer_files folder result)
   if(folder MATCHES "^(operators|connectors)$")
     list(FILTER files EXCLUDE REGEX "/${folder}/rows/([^/]+/)*[^/]+$")
   endif()
+  if(folder STREQUAL "connectors/rows")
+    list(FILTER files EXCLUDE REGEX "/connectors/rows/modules/[^/]+/[^/]+$")
+  endif()
   if(folder STREQUAL "connectors")
     get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
     list(JOIN connectors "|" connectors)
@@ -152,12 +155,12 @@ function(weir_add_umbrella)
   file(CREATE_LINK "${PROJECT_SOURCE_DIR}/operators/weir.hpp" "${WEIR_INCLUDE_DIR}/weir/weir.hpp" SYMBOLIC)
 endfunction()
 
-# weir_hold_runtime(<target>): the program has all of Weir in it, also what it does not call itself, where the bundles that it
-# loads find it.
+# weir_hold_runtime(<target> [<layer apart>...]): the program has all of Weir in it, also what it does not call itself, where the
+# bundles and modules that it loads find it.
 function(weir_hold_runtime target)
   get_property(layers GLOBAL PROPERTY WEIR_LAYERS)
   set(archives "")
-  foreach(layer IN LISTS layers)
+  foreach(layer IN LISTS layers ARGN)
     get_target_property(type weir_${layer} TYPE)
     if(type STREQUAL "STATIC_LIBRARY")
       list(APPEND archives weir_${layer})

@@ -33,6 +33,21 @@ set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "adduser, tzdata")
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
   "${weir_debian}/conffiles" "${weir_debian}/postinst" "${weir_debian}/prerm" "${weir_debian}/postrm")
 
+# weir-sql-kafka and the like: a module of SQL, with the client libraries that are found in it.
+set(weir_module_packages "")
+foreach(module IN LISTS weir_built_modules)
+  string(TOUPPER sql_${module} component)
+  list(APPEND CPACK_COMPONENTS_ALL sql_${module})
+  list(APPEND weir_module_packages weir-sql-${module})
+  install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION share/doc/weir-sql-${module} RENAME copyright COMPONENT sql_${module} EXCLUDE_FROM_ALL)
+  set(CPACK_DEBIAN_${component}_PACKAGE_NAME weir-sql-${module})
+  set(CPACK_DEBIAN_${component}_PACKAGE_SECTION net)
+  set(CPACK_COMPONENT_${component}_DESCRIPTION "The module ${module}, with which SQL scripts read and write that system.")
+  set(CPACK_DEBIAN_${component}_PACKAGE_SHLIBDEPS ON)
+  set(CPACK_DEBIAN_${component}_PACKAGE_DEPENDS "weir (= ${PROJECT_VERSION})")
+endforeach()
+list(JOIN weir_module_packages ", " CPACK_DEBIAN_NODE_PACKAGE_RECOMMENDS)
+
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libweir-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "What pipelines are built with: headers, static libraries and the CMake package Weir.")

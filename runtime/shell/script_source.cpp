@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include <weir/cli/printable.hpp>
+#include <weir/tables/table_modules.hpp>
 
 namespace weir::shell {
 namespace {
@@ -48,7 +49,11 @@ std::string machine_time_zone() {
   return name != "Etc/UTC" && rows::TimeZone::named(name) ? name : "UTC";
 }
 
-rows::TableConnectors table_connectors() { return rows::builtin_connectors(); }
+rows::TableConnectors table_connectors() {
+  rows::TableConnectors connectors = rows::builtin_connectors();
+  connectors.load = rows::load_connector;
+  return connectors;
+}
 
 void declare_placeholders(const sql::Script& script, const Options& options) {
   for (const std::string& name : sql::placeholders_of(script)) placeholder_value(options, name);

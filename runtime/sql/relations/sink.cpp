@@ -54,9 +54,9 @@ void Sink::check_changes() const {
                                 ") and their input has no end");
   }
   if (table_->writing.takes != rows::RowChanges::Appends || table_->writing.takes_any) return;
-  throw SqlError(place(), name() + " only appends, but its rows change (" + known.why_changes +
-                              "): group by a window, or set 'format' = 'debezium-json', or 'changes' = 'final' for the last rows of "
-                              "bounded input");
+  const std::string way = table_->table.connected.connector() == "jdbc" ? "declare a PRIMARY KEY" : "set 'format' = 'debezium-json'";
+  throw SqlError(place(), name() + " only appends, but its rows change (" + known.why_changes + "): group by a window, or " + way +
+                              ", or 'changes' = 'final' for the last rows of bounded input");
 }
 
 RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) const {

@@ -1,0 +1,106 @@
+#include <weir/kafka_tables/message_shape.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr std::string_view kConfluentAvro = "avro-confluent";
+
+std::string avro_prefix(const std::string& key) { return key.substr(0, key.rfind("format")).append(kConfluentAvro) + "."; }
+
+ColumnList named_key_columns(const TableSpec& table) {
+  ColumnList columns;
+  for (const std::string& name : table.options.list("key.fields")) {
+    const auto found = std::ranges::find(table.columns, name, &TableColumn::name);
+    if (found == table.columns.end() || found->metadata) table.options.refuse("key.fields", "names no physical column: '" + name + "'");
+    columns.push_back(static_cast<std::uint32_t>(found - table.columns.begin()));
+  }
+  if (columns.empty() && table.options.has("key.format")) table.options.refuse("key.format", "needs 'key.fields'");
+  return columns;
+}
+
+MessageSide key_side(const TableSpec& table, const ColumnList& columns) {
+  const std::string prefix = table.options.text("key.fields-prefix").value_or("");
+  Fields fields = fields_of(table, columns);
+  for (Field& field : fields) {
+    if (!field.name.starts_with(prefix)) table.options.refuse("key.fields-prefix", "is missing in the key's column '" + field.name + "'");
+    field.name.erase(0, prefix.size());
+  }
+  MessageSide side(table.options, "key.format", columns, std::move(fields));
+  if (side.facts().changes != RowChanges::Appends) table.options.refuse("key.format", "must not be a format of changes");
+  return side;
+}
+
+}  // namespace
+
+OptionRules MessageSide::options(const TableOptions& options, const std::string& key) {
+  const auto name = options.text(key);
+  if (!name || is_builtin_format(*name)) return format_options(options, key);
+  if (name != kConfluentAvro)
+    throw TableError({.option = key},
+                     "the format '" + *name + "' is not supported; there are json, csv, raw, debezium-json and avro-confluent");
+  OptionRules rules = ConfluentAvro::options();
+  for (OptionRule& rule : rules) {
+    rule.key.insert(0, avro_prefix(key));
+    if (!rule.older.empty()) rule.older.insert(0, avro_prefix(key));
+  }
+  return rules;
+}
+
+MessageSide::MessageSide(const TableOptions& options, const std::string& key, ColumnList columns, Fields fields)
+    : columns_(std::move(columns)), fields_(std::move(fields)), is_raw_(options.required(key) == "raw") {
+  if (options.required(key) == kConfluentAvro) {
+    avro_.emplace(options.under(avro_prefix(key)), key == "key.format" ? MessagePart::Key : MessagePart::Value, fields_);
+  } else {
+    format_ = make_format(options, key);
+    facts_ = format_->facts();
+  }
+}
+
+void MessageSide::check_reading(const FormatReading& reading) const {
+  if (format_) format_->decoder({}, reading);
+}
+
+void MessageSide::check_writing(const std::string& topic) const {
+  if (format_) format_->encoder(fields_);
+  else if (topic.empty()) avro_->require_subject();
+}
+
+MakeDecoder MessageSide::decoders(const FormatReading& reading, OperatorContext& context) const {
+  if (avro_) return avro_->decoders(reading.columns, context);
+  return [format = format_, reading](const std::string& place, const std::string&) { return format->decoder(place, reading); };
+}
+
+std::unique_ptr<RowEncoder> MessageSide::encoder(const std::string& topic) const {
+  if (avro_) return avro_->encoder(topic);
+  return format_->encoder(fields_);
+}
+
+MessageShape message_shape_of(KafkaTable kind, const TableSpec& table) {
+  const TableOptions& options = table.options;
+  const bool upserts = kind == KafkaTable::Upsert;
+  if (upserts && table.primary_key.empty())
+    throw TableError("the connector 'upsert-kafka' needs a PRIMARY KEY, which messages have as their key");
+  const ColumnList keys = upserts ? table.primary_key : named_key_columns(table);
+  const bool has_all = options.choice("value.fields-include", {"ALL", "EXCEPT_KEY"}).value_or(0) == 0;
+  if (has_all && !options.text("key.fields-prefix").value_or("").empty())
+    options.refuse("key.fields-prefix", "needs 'value.fields-include' = 'EXCEPT_KEY'");
+  if (options.has("format") && options.has("value.format")) options.refuse("value.format", "cannot be given with 'format'");
+
+  const std::string format = upserts || options.has("value.format") ? "value.format" : "format";
+  const ColumnList values = physical_columns(table, has_all ? ColumnList() : keys);
+  MessageShape shape{kind, std::nullopt, MessageSide(options, format, values, fields_of(table, values))};
+  if (!keys.empty()) shape.key = key_side(table, keys);
+  const bool appends = shape.value.facts().changes == RowChanges::Appends;
+  if (upserts && !appends) options.refuse(format, "must not be a format of changes");
+  if (!upserts && appends && !table.primary_key.empty())
+    throw TableError("the connector 'kafka' cannot keep a PRIMARY KEY with the format '" + options.required(format) +
+                     "'; use 'upsert-kafka'");
+  return shape;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,133 @@
+#include <weir/postgres_tables/jdbc_scan.hpp>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include <weir/base/text.hpp>
+#include <weir/postgres/postgres_query.hpp>
+#include <weir/tables/paced_reader.hpp>
+#include <weir/tables/picked_columns.hpp>
+#include <weir/tables/row_layout.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+struct JdbcScan {
+  postgres::Server server;
+  std::vector<std::string> queries;
+  PickedColumns picked;
+  RowLayoutPtr layout;
+  ReadPlan plan;
+};
+
+/// Rows outside the bounds are not read, as in Flink.
+std::vector<std::string> range_conditions(const TableOptions& all) {
+  constexpr std::int64_t kMostRanges = 100'000;
+  using Limits = std::numeric_limits<std::int64_t>;
+  const TableOptions options = all.under("scan.partition.");
+  if (options.all().empty()) return {"true"};
+  for (const char* key : {"column", "num", "lower-bound", "upper-bound"}) options.required(key);
+  const std::int64_t lower = *options.integer("lower-bound", Limits::min(), Limits::max());
+  const Int128 values = Int128{*options.integer("upper-bound", lower, Limits::max())} - lower + 1;
+  const Int128 ranges = std::min<Int128>(*options.integer("num", 1, kMostRanges), values);
+  const std::string column = postgres::quote_name(server_name_of(options.required("column")));
+  const auto bound = [](Int128 number) { return std::to_string(static_cast<std::int64_t>(number)); };
+  std::vector<std::string> conditions;
+  for (Int128 range = 0, first = lower; range < ranges; ++range) {
+    const Int128 next = first + values / ranges + (range < values % ranges ? 1 : 0);
+    conditions.push_back(column + " BETWEEN " + bound(first) + " AND " + bound(next - 1));
+    first = next;
+  }
+  return conditions;
+}
+
+/// Only whole numbers: the server compares other values by rules of its own.
+std::string restricting_conditions(const TableSpec& table, const ReadPlan& plan) {
+  std::string conditions;
+  for (const Restriction& restriction : plan.restrictions) {
+    const TableColumn& column = table.columns[restriction.column.front()];
+    if (!column.type.is_integer() || std::ranges::any_of(restriction.values, &Datum::is_null)) continue;
+    std::vector<std::string> values{"NULL"};
+    for (const Datum& value : restriction.values) values.push_back(std::to_string(static_cast<std::int64_t>(value.integer())));
+    conditions.append(" AND ").append(postgres::quote_name(server_name_of(column.name))).append(" IN (" + joined(values, ", ") + ")");
+  }
+  return conditions;
+}
+
+/// Flink rounds a number to its column's scale.
+std::string select_list(const Fields& fields) {
+  std::vector<std::string> items;
+  for (const Field& field : fields) {
+    const std::string name = postgres::quote_name(field.name);
+    const std::string scale = std::to_string(field.type.scale);
+    items.push_back(field.type.id == TypeId::Decimal ? std::string("round(").append(name + "::numeric, " + scale + ") AS " + name) : name);
+  }
+  return joined(items, ", ");
+}
+
+class QueryBatches final : public AnySplitReader {
+ public:
+  QueryBatches(const JdbcScan& scan, std::unique_ptr<postgres::Rows> rows) : scan_(scan), records_(scan.layout), rows_(std::move(rows)) {}
+
+  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    const ReadResult result = rows_->read(scan_.layout->list(), records_.list(), max_records);
+    const std::size_t size = records_.size();
+    fill_batch(batch, scan_.picked.pick(records_.take()), size);
+    return result;
+  }
+  SplitPosition position() const override { return rows_->position(); }
+
+ private:
+  const JdbcScan& scan_;
+  RowRecords records_;
+  std::unique_ptr<postgres::Rows> rows_;
+};
+
+class JdbcSource final : public AnySource {
+ public:
+  explicit JdbcSource(JdbcScan scan) : scan_(std::move(scan)) {}
+
+  std::vector<std::string> discover() override {
+    std::vector<std::string> numbers;
+    while (numbers.size() < scan_.queries.size()) numbers.push_back(std::to_string(numbers.size()));
+    return numbers;
+  }
+  const RecordType& any_type() const override { return *scan_.plan.type; }
+
+  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
+    const std::size_t number = std::stoul(split);
+    if (number >= scan_.queries.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
+    auto rows = postgres::query_rows({scan_.server, scan_.queries[number], {}}, scan_.layout->record());
+    rows->open(split, from, context);
+    return paced(std::make_unique<QueryBatches>(scan_, std::move(rows)), scan_.plan.rows_per_second, context);
+  }
+
+ private:
+  const JdbcScan scan_;
+};
+
+}  // namespace
+
+Fields server_fields_of(const TableSpec& table, const ColumnList& columns) {
+  Fields fields = fields_of(table, columns);
+  for (Field& field : fields) field.name = server_name_of(field.name);
+  return fields;
+}
+
+GraphNode jdbc_scan(const TableSpec& table, const ReadPlan& plan) {
+  const PostgresAddress address = jdbc_address(table.options);
+  const PickedColumns picked(plan.columns, {}, 0);
+  const Fields fields = server_fields_of(table, picked.columns());
+  JdbcScan scan{address.server, {}, picked, std::make_shared<RowLayout>(fields), plan};
+  const std::string query = "SELECT " + select_list(fields) + " FROM " + address.from + "\nWHERE ";
+  const std::string restrictions = restricting_conditions(table, plan);
+  for (const std::string& range : range_conditions(table.options))
+    scan.queries.push_back(std::string(query).append(range).append(restrictions));
+  GraphNode node = source_node([scan = std::move(scan)] { return std::make_unique<JdbcSource>(scan); });
+  node.rereadable = true;
+  return node;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,112 @@
+// The connector jdbc, for PostgreSQL. Its sink stages rows as postgres/table_writer.hpp describes them.
+#include <utility>
+
+#include <weir/postgres/postgres_table.hpp>
+#include <weir/postgres_tables/jdbc_lookup.hpp>
+#include <weir/postgres_tables/jdbc_scan.hpp>
+#include <weir/postgres_tables/postgres_connectors.hpp>
+#include <weir/tables/row_layout.hpp>
+#include <weir/tables/row_stager.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+class TableStager final : public RowStager {
+ public:
+  TableStager(PostgresTable table, RowLayoutPtr layout) : table_(std::move(table)), layout_(std::move(layout)), records_(layout_) {}
+
+  StagingOptions open(OperatorContext& /*context*/) override { return table_.staging_of_rows(layout_->record()); }
+  void bind(const RowBatch& batch) override {
+    batch_ = &batch;
+    records_.assign(batch.columns, batch.size());
+  }
+  void append(std::string& staged, std::size_t row) override {
+    postgres::append_copy_row(staged, layout_->record(), records_.at(row));
+    staged += table_.key.empty() ? "\n" : batch_->sign(row) < 0 ? "\tt\n" : "\tf\n";
+  }
+
+ private:
+  const PostgresTable table_;
+  const RowLayoutPtr layout_;
+  RowRecords records_;
+  const RowBatch* batch_ = nullptr;
+};
+
+PostgresAddress address_of_table(const TableOptions& options, const std::string& purpose) {
+  PostgresAddress address = jdbc_address(options);
+  if (address.table.empty()) options.refuse("table-name", "is not supported as a query " + purpose + "; make a view of it");
+  return address;
+}
+
+class JdbcConnector final : public TableConnector {
+ public:
+  OptionRules options(const TableSpec& table) const override {
+    using enum OptionRule::Use;
+    if (table.options.has("url")) jdbc_address(table.options);  // another database is what to say first
+    return {{.key = "url", .older = "connector.url"},
+            {.key = "table-name", .older = "connector.table"},
+            {.key = "username", .older = "connector.username"},
+            {"password", Secret, "connector.password"},
+            {.key = "driver", .older = "connector.driver"},
+            {"compatible-mode", Refused},
+            {"connection.max-retry-timeout", Tuning},
+            {.key = "scan.partition.column", .older = "connector.read.partition.column"},
+            {.key = "scan.partition.num", .older = "connector.read.partition.num"},
+            {.key = "scan.partition.lower-bound", .older = "connector.read.partition.lower-bound"},
+            {.key = "scan.partition.upper-bound", .older = "connector.read.partition.upper-bound"},
+            {"scan.fetch-size", Tuning, "connector.read.fetch-size"},
+            {"scan.auto-commit", Tuning},
+            {"filter.handling.policy", Tuning},
+            {"lookup.cache"},
+            {.key = "lookup.cache.max-rows", .older = "connector.lookup.cache.max-rows"},
+            {.key = "lookup.cache.ttl", .older = "connector.lookup.cache.ttl"},
+            {"lookup.cache.caching-missing-key"},
+            {"lookup.partial-cache.max-rows"},
+            {"lookup.partial-cache.expire-after-write"},
+            {"lookup.partial-cache.expire-after-access"},
+            {"lookup.partial-cache.cache-missing-key"},
+            {"lookup.max-retries", Tuning, "connector.lookup.max-retries"},
+            {"sink.buffer-flush.max-rows", Tuning, "connector.write.flush.max-rows"},
+            {"sink.buffer-flush.interval", Tuning, "connector.write.flush.interval"},
+            {"sink.max-retries", Tuning, "connector.write.max-retries"},
+            {"sink.markers-table"}};
+  }
+
+  ReadFacts reading(const TableSpec& table) const override {
+    jdbc_address(table.options);
+    return {.bounded = true, .has_lookup = true};
+  }
+  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return jdbc_scan(table, plan); }
+
+  LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override {
+    const PickedColumns picked(plan.columns, {}, 0);
+    return jdbc_lookup({address_of_table(table.options, "for lookups"), server_fields_of(table, plan.key),
+                        server_fields_of(table, picked.columns()), picked},
+                       table.options);
+  }
+
+  WriteFacts writing(const TableSpec& table) const override {
+    address_of_table(table.options, "to write to");
+    return {.takes = table.primary_key.empty() ? RowChanges::Appends : RowChanges::Upserts};
+  }
+
+  GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
+    const PostgresAddress address = jdbc_address(table.options);
+    PostgresTable sink{.connection = address.server.connection, .password = address.server.password, .table = address.table};
+    sink.markers = table.options.text("sink.markers-table").value_or(address.table.substr(0, address.table.find('.') + 1) + sink.markers);
+    Fields fields = server_fields_of(table, physical_columns(table));
+    for (const std::uint32_t place : written_places(table, table.primary_key)) {
+      fields[place].type.nullable = false;
+      sink.key.push_back(fields[place].name);
+    }
+    const RowLayoutPtr layout = std::make_shared<RowLayout>(fields);
+    return staged_sink_node(plan.name, [sink, layout] { return std::make_unique<TableStager>(sink, layout); });
+  }
+};
+
+}  // namespace
+
+TableConnectorPtr jdbc_connector() { return std::make_shared<JdbcConnector>(); }
+
+}  // namespace weir::rows

@@ -1,0 +1,171 @@
+#include <weir/postgres_tables/postgres_address.hpp>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include <weir/connectors/ascii.hpp>
+#include <weir/connectors/value_texts.hpp>
+
+namespace weir::rows {
+namespace {
+
+using Keywords = std::map<std::string, std::string>;  // libpq's
+
+constexpr std::string_view kJdbcScheme = "jdbc:postgresql:";
+
+struct UrlParameter {
+  std::string_view name;
+  std::string_view keyword;  // empty: it only tunes Java's driver
+};
+
+constexpr auto kUrlParameters = std::to_array<UrlParameter>({{"user", "user"},
+                                                             {"password", "password"},
+                                                             {"ssl", "ssl"},
+                                                             {"currentSchema", "schema"},
+                                                             {"sslmode", "sslmode"},
+                                                             {"sslrootcert", "sslrootcert"},
+                                                             {"sslcert", "sslcert"},
+                                                             {"sslkey", "sslkey"},
+                                                             {"options", "options"},
+                                                             {"ApplicationName", "application_name"},
+                                                             {"connectTimeout", "connect_timeout"},
+                                                             {"targetServerType", "target_session_attrs"},
+                                                             {"binaryTransfer", ""},
+                                                             {"characterEncoding", ""},
+                                                             {"defaultRowFetchSize", ""},
+                                                             {"loginTimeout", ""},
+                                                             {"prepareThreshold", ""},
+                                                             {"reWriteBatchedInserts", ""},
+                                                             {"socketTimeout", ""},
+                                                             {"stringtype", ""},
+                                                             {"tcpKeepAlive", ""},
+                                                             {"useUnicode", ""}});
+
+std::vector<std::string_view> pieces_of(std::string_view text, char between) {
+  std::vector<std::string_view> pieces;
+  while (!text.empty()) text.remove_prefix(std::min(pieces.emplace_back(text.substr(0, text.find(between))).size() + 1, text.size()));
+  return pieces;
+}
+
+std::string url_decoded(std::string_view text) {
+  std::string plain;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    std::uint8_t byte = 0;
+    const std::string_view digits = text.substr(at + 1, 2);
+    if (text[at] == '%' && digits.size() == 2 && std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2) {
+      plain += static_cast<char>(byte);
+      at += 2;
+    } else {
+      plain += text[at] == '+' ? ' ' : text[at];
+    }
+  }
+  return plain;
+}
+
+/// "db1:5432,[::1]"
+void add_hosts(std::string_view list, Keywords& keywords) {
+  for (std::string_view host : pieces_of(list, ',')) {
+    const std::size_t colon = host.ends_with(']') ? std::string_view::npos : host.rfind(':');
+    const std::string_view port = colon == std::string_view::npos ? "5432" : host.substr(colon + 1);
+    host = host.substr(0, colon);
+    if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
+    const std::string_view comma = keywords.contains("host") ? "," : "";
+    keywords["host"].append(comma).append(host);
+    keywords["port"].append(comma).append(port);
+  }
+}
+
+Keywords keywords_of_url(const TableOptions& options) {
+  const std::string url = options.required("url");
+  if (!url.starts_with("jdbc:")) options.refuse("url", "must be like 'jdbc:postgresql://host:5432/database'");
+  if (!url.starts_with(kJdbcScheme)) {
+    const std::string_view system = std::string_view(url).substr(5);
+    options.refuse("url", "names the database '" + std::string(system.substr(0, system.find_first_of(":/;?@"))) +
+                              "', which is not supported; 'jdbc' reads and writes PostgreSQL");
+  }
+  std::string_view place = std::string_view(url).substr(kJdbcScheme.size());
+  const std::string_view query = place.substr(std::min(place.find('?'), place.size()));
+  place.remove_suffix(query.size());
+  Keywords keywords;
+  if (place.starts_with("//")) {
+    const std::size_t slash = std::min(place.find('/', 2), place.size());
+    if (place.substr(0, slash).find('@') != std::string_view::npos)
+      options.refuse("url", "must not have a user before its host; set 'username'");
+    add_hosts(place.substr(2, slash - 2), keywords);
+    place.remove_prefix(slash);
+  }
+  keywords.try_emplace("host", "localhost");
+  if (place.starts_with('/')) place.remove_prefix(1);
+  if (!place.empty()) keywords["dbname"] = url_decoded(place);
+  for (const std::string_view pair : pieces_of(query.substr(query.empty() ? 0 : 1), '&')) {
+    const std::string_view name = pair.substr(0, pair.find('='));
+    const auto known = std::ranges::find(kUrlParameters, name, &UrlParameter::name);
+    if (known == kUrlParameters.end()) options.refuse("url", "has a parameter that is not supported: '" + std::string(name) + "'");
+    if (!known->keyword.empty()) keywords[std::string(known->keyword)] = url_decoded(pair.substr(std::min(name.size() + 1, pair.size())));
+  }
+  if (const auto ssl = keywords.extract("ssl"); ssl && ssl.mapped() != "false") keywords.try_emplace("sslmode", "verify-full");
+  return keywords;
+}
+
+postgres::Server server_of(Keywords keywords, const TableOptions& options) {
+  postgres::Server server{{}, options.secret("password")};
+  if (const auto password = keywords.extract("password")) server.password = Secret::text(password.mapped());
+  if (const auto user = options.text("username")) keywords.try_emplace("user", *user);
+  for (const auto& [keyword, value] : keywords) {
+    server.connection.append(keyword).append("='");
+    for (const char c : value) server.connection.append(c == '\'' || c == '\\' ? "\\" : "") += c;
+    server.connection += "' ";
+  }
+  return server;
+}
+
+}  // namespace
+
+std::string server_name_of(std::string_view written) {
+  if (written.size() > 2 && written.starts_with('"') && written.ends_with('"')) return std::string(written.substr(1, written.size() - 2));
+  std::string name(written);
+  for (char& c : name) c = ascii::lower(c);
+  return name;
+}
+
+PostgresAddress jdbc_address(const TableOptions& options) {
+  Keywords keywords = keywords_of_url(options);
+  const auto schema = keywords.extract("schema");
+  const std::string written(without_blanks(options.required("table-name")));
+  const bool is_query = written.starts_with('(');
+  // Only the search path says in which of several schemas a table is. A pooler refuses that setting, so it is avoided.
+  const bool by_path = schema && (is_query || schema.mapped().find(',') != std::string::npos);
+  if (by_path) keywords["options"] += " -c search_path=" + schema.mapped();
+  PostgresAddress address{server_of(std::move(keywords), options), {}, written};
+  if (is_query) return address;
+  std::vector<std::string_view> names = pieces_of(written, '.');
+  if (names.size() == 3) names.erase(names.begin());  // the database
+  if (names.empty() || names.size() > 2) options.refuse("table-name", "must be like 'table' or 'schema.table'");
+  if (names.size() == 1 && schema && !by_path) names.insert(names.begin(), schema.mapped());
+  address.table = (names.size() == 2 ? server_name_of(names.front()) + "." : "") + server_name_of(names.back());
+  address.from = postgres::quote_table(address.table);
+  return address;
+}
+
+PostgresAddress cdc_address(const TableOptions& options) {
+  constexpr std::int64_t kLastPort = 65'535;
+  for (const char* key : {"schema-name", "table-name"}) {
+    if (options.required(key).find_first_of(".*+?|([\\") != std::string::npos)
+      options.refuse(key, "is not supported as a pattern; declare a table for each, and join them by UNION ALL");
+  }
+  options.required("username");
+  Keywords keywords{{"host", options.required("hostname")},
+                    {"port", std::to_string(options.integer("port", 1, kLastPort).value_or(5432))},
+                    {"dbname", options.required("database-name")}};
+  for (const std::string name : {"sslmode", "sslrootcert", "sslcert", "sslkey"}) {
+    if (const auto value = options.text("debezium.database." + name)) keywords[name] = *value;
+  }
+  const std::string table = options.required("schema-name") + "." + options.required("table-name");
+  return {server_of(std::move(keywords), options), table, postgres::quote_table(table)};
+}
+
+}  // namespace weir::rows

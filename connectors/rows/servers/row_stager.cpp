@@ -1,0 +1,48 @@
+#include <weir/tables/row_stager.hpp>
+
+#include <optional>
+#include <utility>
+
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+class StagedRowWriter final : public RowWriter {
+ public:
+  explicit StagedRowWriter(std::unique_ptr<RowStager> stager) : stager_(std::move(stager)) {}
+
+  void open(OperatorContext& context) override {
+    StagingOptions options = stager_->open(context);
+    options.encode = [this](std::string& staged, const void* row) { stager_->append(staged, *static_cast<const std::size_t*>(row)); };
+    options.encode_timed = nullptr;
+    options.record = nullptr;
+    sink_ = std::make_unique<StagedSink>(std::move(options));
+    sink_->open(context);
+  }
+  void write(RowBatch& batch) override {
+    stager_->bind(batch);
+    for (std::size_t row = 0; row < batch.size(); ++row) sink_->add(&row);
+    sink_->end_batch();
+  }
+  bool accepts() const override { return sink_->accepts(); }
+  void on_processing_time(ProcessingTime now) override { sink_->on_processing_time(now); }
+  void before_snapshot(CheckpointId checkpoint) override { sink_->before_snapshot(checkpoint); }
+  void on_complete(CheckpointId checkpoint) override { sink_->on_complete(checkpoint); }
+  void finish() override { sink_->finish(); }
+  bool drained() const override { return sink_->drained(); }
+
+ private:
+  std::unique_ptr<RowStager> stager_;
+  std::unique_ptr<StagedSink> sink_;  // its thread uses the stager
+};
+
+}  // namespace
+
+GraphNode staged_sink_node(std::string name, std::function<std::unique_ptr<RowStager>()> make) {
+  GraphNode node = sink_node(std::move(name), [make = std::move(make)] { return std::make_unique<StagedRowWriter>(make()); });
+  node.starts_task = true;
+  return node;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,51 @@
+#include <weir/tables/table_modules.hpp>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+#include <dlfcn.h>
+
+namespace weir::rows {
+namespace {
+
+struct TableModule {
+  std::string_view connector;
+  std::string_view name;
+  std::string_view libraries;  // Debian's packages
+};
+
+constexpr std::array kTableModules{
+    TableModule{"kafka", "kafka", "librdkafka1 and libcurl4"},
+    TableModule{"upsert-kafka", "kafka", "librdkafka1 and libcurl4"},
+    TableModule{"jdbc", "postgres", "libpq5"},
+    TableModule{"postgres-cdc", "postgres", "libpq5"},
+};
+
+std::filesystem::path module_file(std::string_view name) {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir" / (std::string(name) + ".so");
+}
+
+}  // namespace
+
+TableConnectorPtr load_connector(const TableSpec& table) {
+  const std::string key = table.options.has("connector") ? "connector" : "connector.type";
+  const std::string name = table.options.required(key);
+  const auto module = std::ranges::find(kTableModules, name, &TableModule::connector);
+  if (module == kTableModules.end()) return nullptr;
+
+  const std::filesystem::path file = module_file(module->name);
+  const auto lacks = [&](const std::string& what) { return TableError({.option = key}, "the connector '" + name + "' " + what); };
+  if (std::error_code ignored; !std::filesystem::exists(file, ignored))
+    throw lacks("is not installed; install the package weir-sql-" + std::string(module->name) + ", which has " + file.string());
+  void* const code = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+  void* const entry = code == nullptr ? nullptr : dlsym(code, "weir_table_connector");
+  if (entry == nullptr)
+    throw lacks("cannot be loaded; it needs Debian's " + std::string(module->libraries) + ", and the same release of weir: " + dlerror());
+  TableConnectorPtr connector;
+  reinterpret_cast<decltype(&weir_table_connector)>(entry)(name, connector);
+  return connector;
+}
+
+}  // namespace weir::rows

@@ -1,0 +1,35 @@
+# SQL's connectors to servers are shared modules, so that `weir` needs a client library only when a table names its system. The binary
+# finds them in ../lib/weir, in a build tree and when it is installed.
+
+# weir_add_module(<name> CONNECTORS <connector>...): lib/weir/<name>.so of connectors/rows/modules/<name> and the archives of the
+# connectors, each before its base. It is left out where one of them is. Weir's other code is that of the binary.
+function(weir_add_module name)
+  cmake_parse_arguments(PARSE_ARGV 1 module "" "" "CONNECTORS")
+  set(libraries "")
+  foreach(connector IN LISTS module_CONNECTORS)
+    if(NOT TARGET weir_${connector})
+      message(STATUS "Weir: no SQL module ${name}; it needs the connector ${connector}")
+      return()
+    endif()
+    list(APPEND libraries $<TARGET_FILE:weir_${connector}> PkgConfig::weir_${connector}_client)
+  endforeach()
+
+  set(target weir_${name}_module)
+  weir_find_layer_files(connectors/rows/modules/${name} files)
+  weir_link_headers(${name}_tables "${files}")
+  list(FILTER files INCLUDE REGEX "\\.cpp$")
+  add_library(${target} MODULE ${files})
+  weir_group_sources(${target})
+  list(TRANSFORM module_CONNECTORS PREPEND weir_)
+  add_dependencies(${target} ${module_CONNECTORS})
+  target_link_libraries(${target} PRIVATE ${libraries})
+  target_include_directories(${target} PRIVATE "${WEIR_INCLUDE_DIR}")
+  target_compile_features(${target} PRIVATE cxx_std_20)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_options(${target} PRIVATE -fno-gnu-unique -fno-semantic-interposition)
+  endif()
+  target_link_options(${target} PRIVATE LINKER:-Bsymbolic-functions)
+  set_target_properties(${target} PROPERTIES PREFIX "" OUTPUT_NAME ${name} SUFFIX .so LIBRARY_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib/weir")
+  add_dependencies(weir ${target})
+  set_property(GLOBAL APPEND PROPERTY WEIR_BUILT_MODULES ${name})
+endfunction()
