@@ -34,8 +34,7 @@ QUERIES = [f"q{number}" for number in range(24)]
 NOT_ON_FLINK = {"q6"}
 BY_THE_CLOCK = {"q12"}  # no two runs give the same rows
 OTHER_IN_CPP = {"q6"}
-CHECKED_EVENTS = {"q23": 5_000}  # its rows grow with the square of the events; the others have two windows
-SMALLER = {"q23": 5}  # by which the sizes are divided
+WINDOWED = {"q5", "q7", "q8", "q11"}  # their rows are compared over two windows; those of the others over a tenth of that
 MINI_BATCH = {"enabled": "true", "allow-latency": "2s", "size": "50000"}
 FLINK = ["Flink", "Flink with mini-batches"]
 
@@ -111,7 +110,7 @@ def rows_written(query):
 
 
 def check(query, options, flink):
-    file = events_file(options.weir, CHECKED_EVENTS.get(query, peers.CHECKED_EVENTS))
+    file = events_file(options.weir, peers.CHECKED_EVENTS // (1 if query in WINDOWED else 10))
     sink = f"'filesystem', 'path' = '{OUT}', 'format' = 'debezium-json'"
     flink.run(script_of(query, file, {}, sink))
     wanted = rows_written(query)
@@ -135,7 +134,7 @@ def run_once(engine, query, events, options, flink):
 
 def measure(query, options, flink):
     """Yields the runs of each round."""
-    small, large = (size // SMALLER.get(query, 1) for size in options.sizes)
+    small, large = options.sizes
     engines = ["Weir"] + ([] if query in OTHER_IN_CPP else ["C++"])
     if flink and query not in NOT_ON_FLINK:
         engines += FLINK if query in ("q4", "q9", "q15", "q16", "q17", "q18", "q19") else FLINK[:1]
