@@ -18,7 +18,7 @@ void append_ordered_word(std::uint64_t word, std::string& out) {
   out.append(reinterpret_cast<const char*>(&swapped), sizeof swapped);
 }
 
-std::uint64_t ordered_word(std::string_view bytes) { return __builtin_bswap64(load_cell<std::uint64_t>(bytes.data())); }
+std::uint64_t ordered_word(std::string_view bytes) { return __builtin_bswap64(load_cell<std::uint64_t>(&bytes.front())); }
 
 void append_ordered_real(double value, std::string& out) {
   const auto bits = std::bit_cast<std::uint64_t>(std::isnan(value) ? std::numeric_limits<double>::quiet_NaN() : value);

@@ -57,7 +57,7 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
   const auto telling = [this](auto hook) {
     return [this, hook = std::move(hook)](const RowTable& table, Slot slot) {
       note(slot, restored_);
-      if (hook) hook(slot, table.key(slot), load_cell<GroupHead>(table.value(slot).data()));
+      if (hook) hook(slot, table.key(slot), load_cell<GroupHead>(&table.value(slot).front()));
     };
   };
   OperatorState& state = context.state();
@@ -171,7 +171,7 @@ void GroupTable::load_bags(Slot slot) {
     kept = {groups_->is_live(slot) ? aggregates_.make_bags() : nullptr};
     return;
   }
-  const auto rewritten = load_cell<CheckpointId>(values_->value(first).data());
+  const auto rewritten = load_cell<CheckpointId>(&values_->value(first).front());
   if (kept.pieces == 0 || kept.key_hash != key(slot).hash || kept.rewritten != rewritten) {
     kept = {.bags = aggregates_.make_bags(), .key_hash = key(slot).hash, .rewritten = rewritten};
   }

@@ -68,7 +68,7 @@ void append_entry(const T& entry, std::string& out) {
 std::string_view take_bytes(std::string_view& bytes, std::size_t count) {
   if (count > bytes.size()) [[unlikely]]
     fail_packed();
-  const std::string_view taken(bytes.data(), count);
+  const std::string_view taken = bytes.substr(0, count);
   bytes.remove_prefix(count);
   return taken;
 }

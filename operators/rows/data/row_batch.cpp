@@ -14,7 +14,7 @@ using StoredOrigin = weir::detail::StoredOrigin;
 Schema schema_of_batch(const Fields& fields, RowType::Signs signs) {
   Schema record = schema_of(fields);
   if (signs == RowType::Signs::Some) record.fields.emplace_back("$sign", Codec<Sign>::schema());
-  return {Kind::Tuple, {}, {{{}, Codec<EventTime>::schema()}, {{}, std::move(record)}, {{}, Codec<StoredOrigin>::schema()}}};
+  return {Kind::Tuple, {}, {{{}, Codec<EventTime>::schema()}, {{}, record}, {{}, Codec<StoredOrigin>::schema()}}};
 }
 
 /// A column that its batch alone has, to be appended to.

@@ -125,7 +125,7 @@ Schema schema_of(const DataType& type) {
   Schema value{stored_kind(type), {}, {}, type.id == TypeId::Decimal ? type.digits() : DecimalType{}};
   if (type.storage() == Storage::Row) value = schema_of(type.fields);
   if (type.storage() == Storage::List) value = {Kind::List, {}, {{{}, schema_of(type.element())}}};
-  return {Kind::Optional, {}, {{{}, std::move(value)}}};
+  return {Kind::Optional, {}, {{{}, value}}};
 }
 
 Schema schema_of(const Fields& fields) {

@@ -234,7 +234,7 @@ Vector sliced(const Operands& in) {
 /// (array, ascending, nulls first); NULL is the least value unless the third argument says otherwise.
 Expression bind_sort(Call& call) {
   if (call.takes({Array, Boolean, Boolean}, 2).size() == 1) call.arguments().push_back(boolean_of(true));
-  if (call.size() == 2) call.arguments().push_back(Expression(call[1]));
+  if (call.size() == 2) call.arguments().emplace_back(call[1]);
   return call.returns(call.type(0));
 }
 

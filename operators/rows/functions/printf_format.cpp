@@ -62,7 +62,11 @@ PrintfPieces printf_pieces_of(std::string_view format) {
     if (has_index && (take(1).empty() || piece.argument == 0)) return std::nullopt;
     piece.flags = take(format.find_first_not_of("-#+ 0,(<"));
     piece.width = take_printf_number(format).value_or(0);
-    if (format.starts_with('.') && !take(1).empty() && !(piece.precision = take_printf_number(format)).has_value()) return std::nullopt;
+    if (format.starts_with('.')) {
+      take(1);
+      piece.precision = take_printf_number(format);
+      if (!piece.precision) return std::nullopt;
+    }
     if (format.empty()) return std::nullopt;
     piece.letter = take(1)[0];
     if (piece.has('#') || piece.has('<') || std::string_view("cCgGaAhHtT").find(piece.letter) != std::string_view::npos)

@@ -172,7 +172,7 @@ Vector now(const Operands& in) {
 
 template <TypeId Type>
 Expression bind_local_now(Call& call) {
-  const Expression instant = make_call("NOW", {}, call.count(0, 0).session());
+  Expression instant = make_call("NOW", {}, call.count(0, 0).session());
   if (Type == TimestampLtz) return instant;
   const Expression local = cast_to(instant, DataType::of(Timestamp, kMillisPrecision), call.session());
   return Type == Timestamp ? local : cast_to(local, DataType::of(Type), call.session());

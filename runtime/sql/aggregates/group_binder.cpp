@@ -40,6 +40,7 @@ class GroupBinder {
       set = as_set(std::move(set));
     }
     std::vector<std::size_t> aggregates;
+    aggregates.reserve(clause_.calls.size());
     for (const syntax::Expr* call : clause_.calls) aggregates.push_back(is_aggregate_function(call->text) ? add_aggregate(*call) : 0);
     plan_ = plan_groups(binder_, rows_.relation, request_);
 

@@ -70,7 +70,10 @@ bool JsonDocument::read_inside(char closing, int depth) {
   if (take(closing)) return true;
   do {
     std::optional<std::string_view> name = std::string_view();
-    if (closing == '}' && (!take('"') || !(name = read_string()).has_value() || !take(':'))) return false;
+    if (closing == '}') {
+      name = take('"') ? read_string() : std::nullopt;
+      if (!name || !take(':')) return false;
+    }
     if (!read_value(*name, depth + 1)) return false;
   } while (take(','));
   return take(closing);
@@ -78,7 +81,11 @@ bool JsonDocument::read_inside(char closing, int depth) {
 
 bool JsonDocument::read_number(Value& value) {
   std::size_t at = 0;
-  const auto skips = [&](char a, char b) { return at < rest_.size() && (rest_[at] == a || rest_[at] == b) && ++at > 0; };
+  const auto skips = [&](char a, char b) {
+    if (at == rest_.size() || (rest_[at] != a && rest_[at] != b)) return false;
+    ++at;
+    return true;
+  };
   const auto skips_digits = [&] {
     const std::size_t from = at;
     while (at < rest_.size() && characters::is_digit(rest_[at])) ++at;
