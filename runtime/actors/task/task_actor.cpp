@@ -321,7 +321,9 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     if (task_) {
       const TaskPosition position = task_->position();
       failure.operator_name = position.operator_name;
-      if (position.origin.split) failure.position = to_text(position.origin);
+      // The origin is that of a batch's first record. Only a further attempt, which goes record by record, finds the one at fault.
+      const char* const roughly = remedy == TaskFailure::Remedy::None ? "or after " : "";
+      if (position.origin.split) failure.position = roughly + to_text(position.origin);
     }
     failed_ = true;
     self_->send(options_.job, message::Failed{options_.number, std::move(failure)});
