@@ -195,6 +195,10 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
       });
     };
     Expression& time = columns.values[*columns.time];
+    if (rows::DataType shown = time.type(); shown.precision < 3 && !settings.batch) {
+      shown.precision = 3;  // as in Flink, whose queries see every event time in milliseconds
+      time = bind_cast(time, shown, use.place, context);
+    }
     table->watermark = {names[*columns.time], of_paths(time), of_paths(columns.watermark), settings.watermark_step};
     if (settings.batch) table->watermark->value = rows::null_of(columns.watermark.type());  // time moves when the input ends
     table->punctual =

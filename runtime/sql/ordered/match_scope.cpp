@@ -117,7 +117,8 @@ Expression MatchScope::match_function(const syntax::Expr& call) {
   if (!row_time) return add_value({.kind = Kind::Clock, .type = rows::DataType::of(rows::TypeId::TimestampLtz, 3).not_null()}, name);
   if (!shared_.event_time)
     throw SqlError(call.place, "MATCH_ROWTIME needs ORDER BY event time; by processing time there is MATCH_PROCTIME");
-  return add_value({.kind = Kind::Time, .type = rows::DataType::of(shared_.event_time->id, 3).not_null()}, name);
+  const rows::TypeId type = call.arguments.empty() ? rows::TypeId::Timestamp : shared_.event_time->id;
+  return add_value({.kind = Kind::Time, .type = rows::DataType::of(type, 3).not_null()}, name);
 }
 
 std::uint32_t MatchScope::add_input(const Expression& value) {
