@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/hex.hpp>
+#include <weir/rows/value_text.hpp>
 #include <weir/tables/field_reader.hpp>
 #include <weir/tables/field_writer.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -29,6 +30,19 @@ std::string text_of_folder(std::string_view name) {
     text += is_escape ? static_cast<char>(byte) : name[i];
     if (is_escape) i += 2;
   }
+  return text;
+}
+
+/// Flink names the folder of a DATE by its days since 1970. Other texts stay as they are.
+std::string date_of_folder(std::string text) {
+  constexpr std::int32_t kFirstDay = -719'528;  // 0000-01-01
+  constexpr std::int32_t kLastDay = 2'932'896;  // 9999-12-31
+  std::int32_t days = 0;
+  const char* const end = text.data() + text.size();
+  const std::from_chars_result read = std::from_chars(text.data(), end, days);
+  if (read.ec != std::errc() || read.ptr != end || days < kFirstDay || days > kLastDay) return text;
+  text.clear();
+  append_date(text, days);
   return text;
 }
 
@@ -78,7 +92,10 @@ std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const TableColumn& column = table_.columns[table_.partition_keys[i]];
     std::string value;
-    if (!keys[i]->is_null(row)) append_java_object(value, *keys[i], row, column.type);
+    if (!keys[i]->is_null(row)) {
+      if (column.type.id == TypeId::Date) value = std::to_string(keys[i]->values<std::int32_t>()[row]);
+      else append_java_object(value, *keys[i], row, column.type);
+    }
     append_folder_text(folder += i == 0 ? "" : "/", column.name);
     append_folder_text(folder += '=', value.empty() ? null_name_ : value);
   }
@@ -95,6 +112,7 @@ std::optional<std::vector<std::string>> FileTable::partition_texts(std::string_v
     if (found == std::string::npos) return std::nullopt;
     const std::size_t begin = found + head.size();
     texts.push_back(text_of_folder(std::string_view(folders).substr(begin, folders.find('/', begin) - begin)));
+    if (table_.columns[key].type.id == TypeId::Date && texts.back() != null_name_) texts.back() = date_of_folder(texts.back());
   }
   return texts;
 }
