@@ -36,6 +36,7 @@ TableConnectorPtr find_connector(const TableSpec& table, const std::string& key,
   if (TableConnectorPtr loaded = connectors.load ? connectors.load(table) : nullptr) return loaded;
   if (is_elsewhere) table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3));
   std::vector<std::string> names;
+  names.reserve(connectors.by_name.size());
   for (const auto& [known, connector] : connectors.by_name) names.push_back(known);
   const auto nearest = nearest_word(name, names);
   throw TableError({.option = key},
