@@ -31,7 +31,9 @@ std::string prefix_of(const std::string& key, const NamedFormat& format) {
   return key.substr(0, key.rfind("format")).append(format.name) + ".";
 }
 
-struct FilledLineRule : LineRule {
+struct FilledLineRule {
+  std::size_t row_end(std::string_view bytes) const { return LineRule().row_end(bytes); }
+  std::uint64_t lines() const { return 1; }
   bool blank(std::string_view text) const { return text.empty(); }
 };
 
