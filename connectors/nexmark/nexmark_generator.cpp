@@ -181,16 +181,13 @@ Text noise(JavaRandom& random, std::size_t length) {
 }  // namespace
 
 Result<void> check(const GeneratorOptions& options) {
-  const auto need_one = [](std::string_view what) {
-    return Error{"the number of " + std::string(what) + " must be at least 1, not 0"};
-  };
+  const auto need_one = [](std::string_view what) { return Error{"the number of " + std::string(what) + " must be at least 1, not 0"}; };
   if (options.rate == 0) return need_one("events per second");
   if (options.out_of_order == 0) return need_one("events per out-of-order group");
   if (options.generators == 0) return need_one("generators");
   if (options.stripes == 0) return need_one("stripes");
   if (options.out_of_order % shuffle_step == 0) {
-    return Error{"an out-of-order group must not be a multiple of 953 events, but is " +
-                       std::to_string(options.out_of_order)};
+    return Error{"an out-of-order group must not be a multiple of 953 events, but is " + std::to_string(options.out_of_order)};
   }
   return {};
 }
@@ -219,13 +216,9 @@ std::uint64_t Generator::number_at(std::uint64_t position) const {
   return first_number_ + position * stride_;
 }
 
-EventTime Generator::time_of(std::uint64_t number) const {
-  return {base_.ms + static_cast<std::int64_t>(number * delay_ns_ / 1'000'000)};
-}
+EventTime Generator::time_of(std::uint64_t number) const { return {base_.ms + static_cast<std::int64_t>(number * delay_ns_ / 1'000'000)}; }
 
-EventTime Generator::watermark() const {
-  return time_of(number_at(position_) / group_ * group_);
-}
+EventTime Generator::watermark() const { return time_of(number_at(position_) / group_ * group_); }
 
 std::uint64_t Generator::shuffled_number_at(std::uint64_t position) const {
   const std::uint64_t number = number_at(position);

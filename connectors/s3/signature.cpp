@@ -63,8 +63,7 @@ std::string s3_authorization(const S3Signer& signer, const S3SignedParts& reques
   Digest key = keyed_hash("AWS4" + signer.secret_key, day);
   for (const char* part : {signer.region.c_str(), signer.service.c_str(), "aws4_request"}) key = keyed_hash(key, part);
   const Digest signature = keyed_hash(key, "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + s3_content_hash(canonical));
-  return "AWS4-HMAC-SHA256 Credential=" + signer.access_key + "/" + scope + ",SignedHeaders=" + names +
-         ",Signature=" + hex_text(signature);
+  return "AWS4-HMAC-SHA256 Credential=" + signer.access_key + "/" + scope + ",SignedHeaders=" + names + ",Signature=" + hex_text(signature);
 }
 
 }  // namespace weir

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/base/time.hpp>
 #include <weir/base/nearest_word.hpp>
+#include <weir/base/time.hpp>
 
 namespace weir::cli {
 namespace {

@@ -9,9 +9,9 @@
 #include <CLI/CLI.hpp>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
-#include <weir/base/nearest_word.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir::cli {
@@ -97,7 +97,8 @@ std::string as_setting(const std::string& option, const std::vector<std::string>
   const std::string setting = "--set " + option.substr(std::min(option.find_first_not_of('-'), option.size()));
   if (option.find('=') != std::string::npos) return setting;
   const auto at = std::find(words.begin(), words.end(), option);
-  const bool alone = at == words.end() || at + 1 == words.end() || (at + 1)->starts_with("-") || (at + 1)->ends_with(".so") || is_script(*(at + 1));
+  const bool alone =
+      at == words.end() || at + 1 == words.end() || (at + 1)->starts_with("-") || (at + 1)->ends_with(".so") || is_script(*(at + 1));
   return setting + "=" + (alone ? "VALUE" : *(at + 1));
 }
 

@@ -59,8 +59,8 @@ auto or_misuse(const Work& work) {
 /// What --set takes; the bundle tells it here, without a node.
 void print_options(const Invocation& invocation, const SubmitLine& line) {
   const ScriptSupport& scripts = invocation.scripts;
-  const JobDefinition job =
-      or_misuse([&] { return is_script(line.bundle) ? scripts.load(scripts.read(line.bundle)) : LoadedBundle::load(line.bundle).or_throw().job(); });
+  const JobDefinition job = or_misuse(
+      [&] { return is_script(line.bundle) ? scripts.load(scripts.read(line.bundle)) : LoadedBundle::load(line.bundle).or_throw().job(); });
   std::cout << describe_options(job) << '\n';
 }
 
@@ -146,7 +146,8 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   const auto line = std::make_shared<SubmitLine>();  // owned by the command
   api::SubmitRequest& request = line->request;
   CLI::App* command = app.add_subcommand("submit", "Submit a job bundle to the cluster");
-  command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so, or a .sql script")->required();
+  command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so, or a .sql script")
+      ->required();
   command->add_option("--set", line->settings, "set a job option (see --options), a flag by NAME=true; may be repeated")
       ->option_text("NAME=VALUE")
       ->expected(1)

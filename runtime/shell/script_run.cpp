@@ -74,7 +74,8 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) 
 std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more) {
   std::vector<std::string> words = words_;
   words.insert(words.begin() + 1, more.begin(), more.end());
-  auto said = parse_command_line(static_cast<int>(words.size()), arguments_of(words).data(), {"weir sql SCRIPT", kSqlSummary, {}}, described_);
+  auto said =
+      parse_command_line(static_cast<int>(words.size()), arguments_of(words).data(), {"weir sql SCRIPT", kSqlSummary, {}}, described_);
   if (auto* line = std::get_if<CommandLine>(&said)) return std::move(*line);
   help_ = std::get<std::string>(said);
   return std::nullopt;
@@ -84,7 +85,8 @@ std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSetting
   std::vector<std::string> words;
   const auto unsaid = [&](const char* option) { return !given_.contains(option); };
   if (settings.parallelism && unsaid("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
-  if (!settings.savepoint.empty() && unsaid("from-savepoint")) words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
+  if (!settings.savepoint.empty() && unsaid("from-savepoint"))
+    words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
   if (unsaid("state-dir")) {
     if (settings.checkpoint_directory.empty()) return words;
     words.push_back("--state-dir=" + local_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
@@ -165,7 +167,8 @@ int ScriptRun::run() && {
     if (!job.options.quiet) print_endless_state(*step.job, job.plan.graph.name);
     const JobOutcome::State end = run_to_end(std::move(job.plan), job.options);
     if (end == JobOutcome::State::Finished) continue;
-    if (number < jobs_.size()) std::cerr << planned_.jobs()[number]->place.where() << ": warning: the statements from here on were not run\n";
+    if (number < jobs_.size())
+      std::cerr << planned_.jobs()[number]->place.where() << ": warning: the statements from here on were not run\n";
     return end == JobOutcome::State::Failed ? kFailed : kDone;
   }
   return kDone;

@@ -23,8 +23,10 @@ ScriptBundle read_for_cluster(const std::filesystem::path& file) {
 void refuse_secrets(const sql::PlannedScript& planned) {
   if (planned.secrets.empty()) return;
   const sql::syntax::Name& key = planned.secrets.front();
-  throw sql::ScriptErrors({sql::SqlError(key.place, "a cluster stores scripts and their options, so they may hold no password; say where each node finds it, with "
-                                                     "an option such as 'password.from-environment' = 'VARIABLE' or 'password.from-file' = '/path'")});
+  throw sql::ScriptErrors(
+      {sql::SqlError(key.place,
+                     "a cluster stores scripts and their options, so they may hold no password; say where each node finds it, with "
+                     "an option such as 'password.from-environment' = 'VARIABLE' or 'password.from-file' = '/path'")});
 }
 
 cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned, std::size_t number) {
@@ -94,7 +96,12 @@ void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request,
 }  // namespace
 
 cli::ScriptSupport sql_support() {
-  return {.run = run_sql, .read = read_for_cluster, .pack = pack_for_cluster, .load = job_of_bundle, .check_savepoint = check_savepoint, .check_upgrade = require_accepted};
+  return {.run = run_sql,
+          .read = read_for_cluster,
+          .pack = pack_for_cluster,
+          .load = job_of_bundle,
+          .check_savepoint = check_savepoint,
+          .check_upgrade = require_accepted};
 }
 
 }  // namespace weir::shell

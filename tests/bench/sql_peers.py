@@ -88,8 +88,13 @@ class Flink:
             call(["mvn", "--quiet", "--file", FLINK_SOURCES / "pom.xml", f"-Dbuild={JAR.parent}", "package"])
         self.collections = WORK / "flink-sql/gc.log"
         java = [*peers.JAVA.split()[:-1], f"-Xlog:gc:file={self.collections}::filecount=0", "-jar", JAR]
-        self.process = subprocess.Popen([*java, "-", "--set", "pipeline.object-reuse=true"], text=True,
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.process = subprocess.Popen(
+            [*java, "-", "--set", "pipeline.object-reuse=true"],
+            text=True,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+        )
 
     def run(self, script):
         print(script, file=self.process.stdin, flush=True)
@@ -158,13 +163,17 @@ def table_of(runs):
             times[engine] += [(median(costs[engine]) / median(costs["Weir"])) ** power] if costs[engine] else []
             row += [cells[engine], f"{times[engine][-1]:.1f}" if costs[engine] else ""]
         rows.append(row)
-    rows.append(["geometric mean", "", "", *(cell for all_ in times.values() for cell in ("", f"{geometric_mean(all_):.1f}" if all_ else ""))])
+    rows.append(
+        ["geometric mean", "", "", *(cell for all_ in times.values() for cell in ("", f"{geometric_mean(all_):.1f}" if all_ else ""))]
+    )
     return markdown(["From JSON lines", "Weir SQL, ns", "its memory, MB", "Flink SQL, ns", "Flink to Weir", "C++, ns", "SQL to C++"], rows)
 
 
 def main():
     parser = argparse.ArgumentParser(prog="deploy/test --bench peers --sql", description=__doc__.splitlines()[0])
-    parser.add_argument("--queries", type=lambda text: text.split(","), default=QUERIES, help="with commas between them; default: q0 to q23")
+    parser.add_argument(
+        "--queries", type=lambda text: text.split(","), default=QUERIES, help="with commas between them; default: q0 to q23"
+    )
     parser.add_argument("--rounds", type=int, default=3, help="0: only compare the rows")
     parser.add_argument("--sizes", type=lambda text: sorted(map(int, text.split(","))), default=peers.SIZES["json"], metavar="SMALL,LARGE")
     parser.add_argument("--without-flink", action="store_true")

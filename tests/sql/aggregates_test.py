@@ -36,8 +36,10 @@ END = START.replace("start", "end")
 
 def random_rows(chance):
     """Key 0 is hot. No row is late."""
+
     def key():
         return chance.choices([0, None, chance.randint(1, 60)], [12, 1, 7])[0]
+
     return [Row(i, key(), chance.randint(1, 3000), i // 5 + chance.randint(0, 20)) for i in range(ROWS)]
 
 
@@ -77,10 +79,12 @@ class Aggregates(ClusterTest):
 
     def write_changes(self):
         """Every other row is later deleted or gets another value."""
+
         def record(row):
             return row and {"id": row.id, "k": row.k, "v": row.v, "ts": time_of(row)}
+
         changes, left = [], {}
-        for row in self.rows[:ROWS // 2]:
+        for row in self.rows[: ROWS // 2]:
             changes.append((None, row, "c"))
             left[row.id] = row
             if old := left.pop(row.id - self.chance.randint(0, 100), None):
@@ -94,11 +98,15 @@ class Aggregates(ClusterTest):
     def queries(self, queries, name, prelude=""):
         """Each query is its list and what follows FROM. It writes each row as an array."""
         options = ", 'csv.null-literal' = ''" if self.format == "csv" else ""
-        text = (f"{prelude}CREATE TABLE t ({COLUMNS}, seen AS PROCTIME()) WITH ("
-                f"'connector' = 'filesystem', 'path' = '{self.folder / 'in'}', 'format' = '{self.format}'{options});\n")
+        text = (
+            f"{prelude}CREATE TABLE t ({COLUMNS}, seen AS PROCTIME()) WITH ("
+            f"'connector' = 'filesystem', 'path' = '{self.folder / 'in'}', 'format' = '{self.format}'{options});\n"
+        )
         for number, (items, rest) in enumerate(queries):
-            text += (f"CREATE TABLE q{number} (a ARRAY<BIGINT>) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/out/q{number}', "
-                     f"'format' = 'debezium-json');\nINSERT INTO q{number} SELECT ARRAY[{', '.join(items)}] FROM {rest};\n")
+            text += (
+                f"CREATE TABLE q{number} (a ARRAY<BIGINT>) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/out/q{number}', "
+                f"'format' = 'debezium-json');\nINSERT INTO q{number} SELECT ARRAY[{', '.join(items)}] FROM {rest};\n"
+            )
         (self.folder / "aggregates.sql").write_text(text)
         return Run(self.folder / "aggregates.sql", self.folder / name)
 
@@ -124,8 +132,11 @@ class Aggregates(ClusterTest):
     def check(self, *questions):
         """Each is the keys, the calls, what follows FROM, and a function that gives a row's groups."""
         queries = [(keys + calls, rest) for keys, calls, rest, _ in questions]
-        wanted = Counter((number, tuple(row)) for number, (_, calls, _, groups_of) in enumerate(questions)
-                         for row in results(self.rows, groups_of, calls))
+        wanted = Counter(
+            (number, tuple(row))
+            for number, (_, calls, _, groups_of) in enumerate(questions)
+            for row in results(self.rows, groups_of, calls)
+        )
         self.run_to_end(self.queries(queries, "straight"), 3)
         self.assertEqual(self.take_output(), wanted)
         self.killed_and_resumed(self.queries(queries, "killed"))
@@ -133,22 +144,35 @@ class Aggregates(ClusterTest):
 
     def check_windows(self, calls, *more):
         def question(function, windows_of):
-            return (["k", START, END], calls, f"{function} GROUP BY k, window_start, window_end",
-                    lambda row: [(row.k, *window) for window in windows_of(row)])
+            return (
+                ["k", START, END],
+                calls,
+                f"{function} GROUP BY k, window_start, window_end",
+                lambda row: [(row.k, *window) for window in windows_of(row)],
+            )
+
         self.check(
-            question("TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '10' MINUTE)",
-                     lambda r: [(r.second // 600 * 600, r.second // 600 * 600 + 600)]),
-            question("HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '2' MINUTE, INTERVAL '5' MINUTE)",
-                     lambda r: [(start, start + 300) for start in range(r.second // 120 * 120, r.second - 300, -120)]),
-            question("CUMULATE(TABLE t, DESCRIPTOR(ts), INTERVAL '3' MINUTE, INTERVAL '15' MINUTE)",
-                     lambda r: [(r.second // 900 * 900, end) for end in range(r.second // 900 * 900 + 900, r.second, -180)]),
-            *(question(*one) for one in more))
+            question(
+                "TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '10' MINUTE)", lambda r: [(r.second // 600 * 600, r.second // 600 * 600 + 600)]
+            ),
+            question(
+                "HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '2' MINUTE, INTERVAL '5' MINUTE)",
+                lambda r: [(start, start + 300) for start in range(r.second // 120 * 120, r.second - 300, -120)],
+            ),
+            question(
+                "CUMULATE(TABLE t, DESCRIPTOR(ts), INTERVAL '3' MINUTE, INTERVAL '15' MINUTE)",
+                lambda r: [(r.second // 900 * 900, end) for end in range(r.second // 900 * 900 + 900, r.second, -180)],
+            ),
+            *(question(*one) for one in more),
+        )
 
     def test_groups_of_rows_that_append(self):
         self.write_rows(self.rows)
-        self.check((["k"], ALL, "t GROUP BY k", lambda row: [(row.k,)]),
-                   (["MOD(k, 3)"], CELLS, "t GROUP BY MOD(k, 3)", lambda row: [(row.k and row.k % 3,)]),
-                   ([], CELLS, "t", lambda row: [()]))
+        self.check(
+            (["k"], ALL, "t GROUP BY k", lambda row: [(row.k,)]),
+            (["MOD(k, 3)"], CELLS, "t GROUP BY MOD(k, 3)", lambda row: [(row.k and row.k % 3,)]),
+            ([], CELLS, "t", lambda row: [()]),
+        )
 
     def test_groups_of_rows_that_change(self):
         self.write_changes()
@@ -156,8 +180,13 @@ class Aggregates(ClusterTest):
 
     def test_windows_of_merged_batches(self):
         self.write_rows(self.rows)
-        self.check_windows(CELLS, ("HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '10' SECOND, INTERVAL '4' MINUTE)",
-                                   lambda row: [(start, start + 240) for start in range(row.second // 10 * 10, row.second - 240, -10)]))
+        self.check_windows(
+            CELLS,
+            (
+                "HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '10' SECOND, INTERVAL '4' MINUTE)",
+                lambda row: [(start, start + 240) for start in range(row.second // 10 * 10, row.second - 240, -10)],
+            ),
+        )
 
     def test_windows_that_keep_values(self):
         self.write_rows(self.rows)
@@ -174,10 +203,17 @@ class Aggregates(ClusterTest):
         windows = " GROUP BY k, window_start, window_end"
         questions = [
             (["k"], "t GROUP BY k", lambda row: [(row.k,)]),
-            (["k", END], "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(ts), INTERVAL '12' SECOND)" + windows,
-             lambda row: [(row.k, bounds[row.id][1])]),
-            (["k", END], "HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE, INTERVAL '2' MINUTE)" + windows,
-             lambda row: [(row.k, row.second // 60 * 60 + later) for later in (60, 120)])]
+            (
+                ["k", END],
+                "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(ts), INTERVAL '12' SECOND)" + windows,
+                lambda row: [(row.k, bounds[row.id][1])],
+            ),
+            (
+                ["k", END],
+                "HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE, INTERVAL '2' MINUTE)" + windows,
+                lambda row: [(row.k, row.second // 60 * 60 + later) for later in (60, 120)],
+            ),
+        ]
 
         def script(name, first, rate):
             queries = [([first, *keys, *ALL], rest) for keys, rest, _ in questions]
@@ -185,6 +221,7 @@ class Aggregates(ClusterTest):
 
         def checkpoints():
             return self.job("aggregates").get("newest_checkpoint", {"id": 0})["id"]
+
         self.start_nodes(1)
         self.weir("submit", script("slow", "0 * COUNT(DISTINCT id)", 150))
         for parallelism in "2", "1", "2":
@@ -194,14 +231,20 @@ class Aggregates(ClusterTest):
         states = re.findall("wants --accept '(.*)'", self.weir("upgrade", "aggregates", edited, "--dry-run"))
         self.weir("upgrade", "aggregates", edited, *(f"--accept={state}" for state in states))
         self.wait_until(lambda: self.job("aggregates")["status"] == "finished", "the end of the job")
-        self.assertEqual(self.take_output(), Counter((number, (0, *row)) for number, (_, _, groups_of) in enumerate(questions)
-                                                     for row in results(self.rows, groups_of, ALL)))
+        self.assertEqual(
+            self.take_output(),
+            Counter(
+                (number, (0, *row)) for number, (_, _, groups_of) in enumerate(questions) for row in results(self.rows, groups_of, ALL)
+            ),
+        )
 
     def test_windows_by_the_clock_count_each_row_in_each_of_its_windows(self):
         self.write_rows(self.rows)
-        functions = ["TUMBLE(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND)",
-                     "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(seen), INTERVAL '0.02' SECOND)",
-                     "HOP(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND, INTERVAL '0.3' SECOND)"]
+        functions = [
+            "TUMBLE(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND)",
+            "SESSION(TABLE t PARTITION BY k, DESCRIPTOR(seen), INTERVAL '0.02' SECOND)",
+            "HOP(TABLE t, DESCRIPTOR(seen), INTERVAL '0.1' SECOND, INTERVAL '0.3' SECOND)",
+        ]
         queries = [(["k", "COUNT(*)"], f"{function} GROUP BY k, window_start, window_end") for function in functions]
         self.killed_and_resumed(self.queries(queries, "killed"))
         counted = Counter()
@@ -212,29 +255,31 @@ class Aggregates(ClusterTest):
     def test_what_has_no_result_fails_the_job_and_says_where(self):
         self.write_rows(self.rows)
         for prelude, call, message in [
-                ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))",
-                 "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
-                ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT")]:
+            ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
+            ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT"),
+        ]:
             status, said = self.queries([([call], "t")], call[:3], prelude).weir(os.environ["WEIR"], 2)
             self.assertEqual(status, 1, said)
             self.assertRegex(said, r"aggregates\.sql:3:\d+: " + message)
 
     def continued(self, before, after, prelude="", options=()):
         """Runs a query on the first rows, and another from its savepoint on the others. Returns what the second adds, and what it says."""
-        self.write_rows(self.rows[:ROWS // 2])
+        self.write_rows(self.rows[: ROWS // 2])
         self.run_to_end(self.queries([before], "before", prelude), 2, "--state-dir", "state", "--savepoint", "../saved")
         self.take_output()
-        self.write_rows(self.rows[ROWS // 2:], "2")
+        self.write_rows(self.rows[ROWS // 2 :], "2")
         said = self.run_to_end(self.queries([after], "after", prelude), 3, "--state-dir", "state", "--from-savepoint", "../saved", *options)
         return sorted((list(row) for _, row in self.take_output().elements()), key=str), said
 
     def test_an_edited_query_keeps_the_aggregates_that_stay(self):
         kept = ["COUNT(DISTINCT v) FILTER (WHERE MOD(id, 3) = 0)", "CAST(MAX(CAST(v AS STRING)) AS INT)", "SUM(v)"]
         added = ["COUNT(*)", "SUM(DISTINCT v)"]
-        rows, said = self.continued((["k", "MIN(v)", "COUNT(DISTINCT v)", *reversed(kept)], "t GROUP BY k, MOD(id, 1)"),
-                                    (["k", *kept, *added], "t AS other GROUP BY MOD(id, 1), k"),
-                                    options=["--accept", "q0/group by t.id % 1, t.k"])
-        since = {row[0]: row[1:] for row in results(self.rows[ROWS // 2:], lambda row: [(row.k,)], added)}
+        rows, said = self.continued(
+            (["k", "MIN(v)", "COUNT(DISTINCT v)", *reversed(kept)], "t GROUP BY k, MOD(id, 1)"),
+            (["k", *kept, *added], "t AS other GROUP BY MOD(id, 1), k"),
+            options=["--accept", "q0/group by t.id % 1, t.k"],
+        )
+        since = {row[0]: row[1:] for row in results(self.rows[ROWS // 2 :], lambda row: [(row.k,)], added)}
         self.assertEqual(rows, sorted((row + since[row[0]] for row in results(self.rows, lambda row: [(row.k,)], kept)), key=str))
         self.assertIn("the stored groups have no SUM(DISTINCT t.v); it counts from now on", said)
 

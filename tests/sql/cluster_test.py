@@ -21,9 +21,26 @@ class ClusterTest(ShopTest):
         self.environment["WEIR_NODE"] = ",".join(addresses[count:])
         self.nodes = []
         for i in range(count):
-            self.nodes.append(self.start("node", "--name", f"n{i}", "--data", f"n{i}", "--listen", addresses[i], "--http", addresses[count + i],
-                                         "--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms",
-                                         *(["--join", addresses[0]] if i > 0 else [])))
+            self.nodes.append(
+                self.start(
+                    "node",
+                    "--name",
+                    f"n{i}",
+                    "--data",
+                    f"n{i}",
+                    "--listen",
+                    addresses[i],
+                    "--http",
+                    addresses[count + i],
+                    "--slots",
+                    "2",
+                    "--worker-threads",
+                    "1",
+                    "--checkpoint-interval",
+                    "300ms",
+                    *(["--join", addresses[0]] if i > 0 else []),
+                )
+            )
             self.wait_until(lambda: self.nodes_up() == len(self.nodes), "the node")
 
     def nodes_up(self):

@@ -67,29 +67,48 @@ class Limits(ShopTest):
 
     def test_deep_nesting_and_long_chains_are_refused(self):
         many = 20_000
-        for script in ["SELECT " + "(" * many, "SELECT 1" + " + 1" * many, "SELECT " + "NOT " * many + "TRUE", "SELECT a" + "[1]" * many,
-                       "SELECT * FROM " + "(SELECT * FROM " * many, "SELECT * FROM t" + ", t" * many, "SELECT " + "{fn " * many,
-                       "SELECT 1" + " UNION SELECT 1 EXCEPT SELECT 1" * many, "CREATE TABLE t (a INT" + " ARRAY" * many + ")",
-                       "SELECT " + "(" * 100 + "1" + (" + 1" * 100 + ")") * 100, "SELECT * FROM t MATCH_RECOGNIZE (PATTERN " + "(" * many]:
+        for script in [
+            "SELECT " + "(" * many,
+            "SELECT 1" + " + 1" * many,
+            "SELECT " + "NOT " * many + "TRUE",
+            "SELECT a" + "[1]" * many,
+            "SELECT * FROM " + "(SELECT * FROM " * many,
+            "SELECT * FROM t" + ", t" * many,
+            "SELECT " + "{fn " * many,
+            "SELECT 1" + " UNION SELECT 1 EXCEPT SELECT 1" * many,
+            "CREATE TABLE t (a INT" + " ARRAY" * many + ")",
+            "SELECT " + "(" * 100 + "1" + (" + 1" * 100 + ")") * 100,
+            "SELECT * FROM t MATCH_RECOGNIZE (PATTERN " + "(" * many,
+        ]:
             with self.subTest(script[:40]):
                 self.refused(script, "nested more than 300 levels")
 
     def test_chains_of_views_and_of_named_queries_are_refused(self):
-        self.refused("WITH v0 AS (SELECT 1 AS n)" + "".join(f", v{i + 1} AS (SELECT * FROM v{i})" for i in range(5000)) + " TABLE v5000",
-                     "nested more than 300 levels")
-        self.refused("CREATE VIEW v0 AS SELECT 1 AS n;" + "".join(f"CREATE VIEW v{i + 1} AS SELECT * FROM v{i};" for i in range(500)),
-                     "nested more than 300 levels")
+        self.refused(
+            "WITH v0 AS (SELECT 1 AS n)" + "".join(f", v{i + 1} AS (SELECT * FROM v{i})" for i in range(5000)) + " TABLE v5000",
+            "nested more than 300 levels",
+        )
+        self.refused(
+            "CREATE VIEW v0 AS SELECT 1 AS n;" + "".join(f"CREATE VIEW v{i + 1} AS SELECT * FROM v{i};" for i in range(500)),
+            "nested more than 300 levels",
+        )
 
     def test_what_doubles_at_each_level_is_refused(self):
-        self.refused("CREATE VIEW v0 AS SELECT 1 AS n;" + "".join(f"CREATE VIEW v{i + 1} AS TABLE v{i} UNION ALL TABLE v{i};" for i in range(40)),
-                     "reads tables more than 10000 times")
+        self.refused(
+            "CREATE VIEW v0 AS SELECT 1 AS n;" + "".join(f"CREATE VIEW v{i + 1} AS TABLE v{i} UNION ALL TABLE v{i};" for i in range(40)),
+            "reads tables more than 10000 times",
+        )
         self.refused("SELECT " + "CASE 1 WHEN 1, 2 THEN " * 40 + "1" + " END" * 40, "repeated for too many values")
 
     def test_what_is_within_the_limits_runs(self):
         of_n = " FROM (VALUES (1), (2)) AS t (n) WHERE n = 1"
         chain = "CREATE VIEW v0 AS SELECT 1 AS n;" + "".join(f"CREATE VIEW v{i + 1} AS SELECT n + 1 AS n FROM v{i};" for i in range(90))
-        for script, row in [("SELECT n" + " + n" * 289 + of_n, 290), ("SELECT n" + of_n + "".join(f" OR n = {i + 3}" for i in range(2000)), 1),
-                            ("SELECT n" + of_n + f" AND n IN ({', '.join(map(str, range(20_000)))})", 1), (chain + "TABLE v90", 91)]:
+        for script, row in [
+            ("SELECT n" + " + n" * 289 + of_n, 290),
+            ("SELECT n" + of_n + "".join(f" OR n = {i + 3}" for i in range(2000)), 1),
+            ("SELECT n" + of_n + f" AND n IN ({', '.join(map(str, range(20_000)))})", 1),
+            (chain + "TABLE v90", 91),
+        ]:
             with self.subTest(script[:40]):
                 self.assertEqual(self.weir("sql", "--quiet", stdin=script), f"+I[{row}]\n")
 

@@ -19,8 +19,10 @@ WINDOWS = "a.window_start = b.window_start AND a.window_end = b.window_end"
 
 def random_rows(chance):
     """Key 0 is hot. No row is late."""
+
     def key():
         return chance.choices([0, None, chance.randint(1, 400)], [2, 1, 17])[0]
+
     return [Row(i, key(), chance.randint(1, 9), i // 5 + chance.randint(0, 20)) for i in range(ROWS)]
 
 
@@ -60,8 +62,10 @@ class Joins(unittest.TestCase):
         start = datetime(2025, 5, 6)
         lines = (f"{row.id},{'' if row.k is None else row.k},{row.v},{start + timedelta(seconds=row.second)}\n" for row in rows)
         (self.folder / name).write_text("".join(lines))
-        return (f"CREATE TABLE {name} (id INT, k INT, v INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - INTERVAL '30' SECOND{more}) WITH ("
-                f"'connector' = 'filesystem', 'path' = '{self.folder / name}', 'format' = 'csv', 'csv.null-literal' = '');\n")
+        return (
+            f"CREATE TABLE {name} (id INT, k INT, v INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - INTERVAL '30' SECOND{more}) WITH ("
+            f"'connector' = 'filesystem', 'path' = '{self.folder / name}', 'format' = 'csv', 'csv.null-literal' = '');\n"
+        )
 
     def check(self, queries, form="json", prelude="", right_has=""):
         """Each query gives two ids, and comes with those that it must give."""
@@ -70,8 +74,10 @@ class Joins(unittest.TestCase):
             text += f"CREATE VIEW {view} AS SELECT * FROM TUMBLE(TABLE {table}, DESCRIPTOR(ts), INTERVAL '1' MINUTE);\n"
         wanted = Counter()
         for number, (query, rows) in enumerate(queries):
-            text += (f"CREATE TABLE q{number} (x INT, y INT) WITH ('connector' = 'filesystem', 'path' = '${{OUT}}/q{number}', "
-                     f"'format' = '{form}');\nINSERT INTO q{number} SELECT {query};\n")
+            text += (
+                f"CREATE TABLE q{number} (x INT, y INT) WITH ('connector' = 'filesystem', 'path' = '${{OUT}}/q{number}', "
+                f"'format' = '{form}');\nINSERT INTO q{number} SELECT {query};\n"
+            )
             wanted.update((f"q{number} ({form})", f'{{"x":{x},"y":{y}}}'.replace("None", "null")) for x, y in rows)
         (self.folder / "joins.sql").write_text(text)
         for mode in "straight", "killed":
@@ -94,41 +100,69 @@ class Joins(unittest.TestCase):
 
     def test_interval_joins_tell_of_each_lone_row_once(self):
         near = "l.k = r.k AND r.ts BETWEEN l.ts - INTERVAL '5' SECOND AND l.ts + INTERVAL '40' SECOND"
-        self.check([(f"l.id, r.id FROM l FULL JOIN r ON {near} AND l.v > r.v",
-                     self.joined(lambda a, b: -5 <= b.second - a.second <= 40 and a.v > b.v, "full"))])
+        self.check(
+            [
+                (
+                    f"l.id, r.id FROM l FULL JOIN r ON {near} AND l.v > r.v",
+                    self.joined(lambda a, b: -5 <= b.second - a.second <= 40 and a.v > b.v, "full"),
+                )
+            ]
+        )
 
     def test_window_joins_of_every_kind(self):
         def together(a, b):
             return a.second // 60 == b.second // 60
-        self.check([
-            (f"a.id, b.id FROM a FULL JOIN b ON a.k = b.k AND a.v = b.v AND {WINDOWS}",
-             self.joined(lambda a, b: together(a, b) and a.v == b.v, "full")),
-            (f"id, CAST(NULL AS INT) FROM a WHERE k IN (SELECT k FROM b WHERE {WINDOWS})", self.joined(together, "semi")),
-            (f"id, CAST(NULL AS INT) FROM a WHERE NOT EXISTS (SELECT * FROM b WHERE a.k = b.k AND a.v < b.v AND {WINDOWS})",
-             self.joined(lambda a, b: together(a, b) and a.v < b.v, "anti"))])
+
+        self.check(
+            [
+                (
+                    f"a.id, b.id FROM a FULL JOIN b ON a.k = b.k AND a.v = b.v AND {WINDOWS}",
+                    self.joined(lambda a, b: together(a, b) and a.v == b.v, "full"),
+                ),
+                (f"id, CAST(NULL AS INT) FROM a WHERE k IN (SELECT k FROM b WHERE {WINDOWS})", self.joined(together, "semi")),
+                (
+                    f"id, CAST(NULL AS INT) FROM a WHERE NOT EXISTS (SELECT * FROM b WHERE a.k = b.k AND a.v < b.v AND {WINDOWS})",
+                    self.joined(lambda a, b: together(a, b) and a.v < b.v, "anti"),
+                ),
+            ]
+        )
 
     def test_regular_joins_take_lone_rows_back(self):
-        self.check([
-            ("l.id, r.id FROM l FULL JOIN r ON l.k = r.k AND l.id BETWEEN r.id - 50 AND r.id + 50",
-             self.joined(lambda a, b: abs(a.id - b.id) <= 50, "full")),
-            ("id, CAST(NULL AS INT) FROM l WHERE NOT EXISTS (SELECT * FROM r WHERE l.k = r.k AND l.v > r.v + 4)",
-             self.joined(lambda a, b: a.v > b.v + 4, "anti"))], "debezium-json")
+        self.check(
+            [
+                (
+                    "l.id, r.id FROM l FULL JOIN r ON l.k = r.k AND l.id BETWEEN r.id - 50 AND r.id + 50",
+                    self.joined(lambda a, b: abs(a.id - b.id) <= 50, "full"),
+                ),
+                (
+                    "id, CAST(NULL AS INT) FROM l WHERE NOT EXISTS (SELECT * FROM r WHERE l.k = r.k AND l.v > r.v + 4)",
+                    self.joined(lambda a, b: a.v > b.v + 4, "anti"),
+                ),
+            ],
+            "debezium-json",
+        )
 
     def test_a_temporal_join_takes_the_version_of_the_time(self):
         self.right = [row for row in self.right if row.k is not None]
-        self.check([("l.id, r.id FROM l LEFT JOIN r FOR SYSTEM_TIME AS OF l.ts ON l.k = r.k", versions(self.left, self.right))],
-                   right_has=", PRIMARY KEY (k) NOT ENFORCED")
+        self.check(
+            [("l.id, r.id FROM l LEFT JOIN r FOR SYSTEM_TIME AS OF l.ts ON l.k = r.k", versions(self.left, self.right))],
+            right_has=", PRIMARY KEY (k) NOT ENFORCED",
+        )
 
     def test_a_lookup_sees_the_whole_table_even_if_the_stream_reads_it_too(self):
         self.right = self.right[:1500]
         lookup = "s.id, r.id FROM (SELECT *, PROCTIME() AS seen FROM {}) s {} JOIN r FOR SYSTEM_TIME AS OF s.seen ON s.k = r.k AND {}"
-        self.check([
-            (lookup.format("l", "LEFT", "r.v = 1 AND s.id > r.id"), self.joined(lambda a, b: b.v == 1 and a.id > b.id, "left")),
-            (lookup.format("r", "", "s.v = r.v"), pairs(self.right, self.right, lambda a, b: a.v == b.v, "inner"))])
+        self.check(
+            [
+                (lookup.format("l", "LEFT", "r.v = 1 AND s.id > r.id"), self.joined(lambda a, b: b.v == 1 and a.id > b.id, "left")),
+                (lookup.format("r", "", "s.v = r.v"), pairs(self.right, self.right, lambda a, b: a.v == b.v, "inner")),
+            ]
+        )
 
     def test_a_second_row_of_a_scalar_subquery_fails_the_job(self):
-        (self.folder / "scalar.sql").write_text(self.table("l", self.left) + self.table("r", self.right) +
-                                                "SELECT (SELECT v FROM r WHERE r.k = l.k) FROM l;")
+        (self.folder / "scalar.sql").write_text(
+            self.table("l", self.left) + self.table("r", self.right) + "SELECT (SELECT v FROM r WHERE r.k = l.k) FROM l;"
+        )
         status, said = Run(self.folder / "scalar.sql", self.folder / "run").weir(os.environ["WEIR"], 2)
         self.assertEqual(status, 1)
         self.assertIn("scalar.sql:3:8: a scalar subquery has more than one row", said)
@@ -136,11 +170,17 @@ class Joins(unittest.TestCase):
     def test_rules_that_save_state_change_no_row(self):
         self.right = list({row.k: row for row in self.right[::-1] if row.k is not None}.values())[::-1]
         self.right.sort(key=lambda row: row.id)
-        self.check([
-            ("l.id, r.id FROM l JOIN r ON l.k = r.k WHERE r.v < 5", self.joined(lambda a, b: b.v < 5, "inner")),
-            ("l.id, r.id FROM l JOIN r ON l.k = r.k AND l.ts <= r.ts + INTERVAL '1' MINUTE",
-             self.joined(lambda a, b: a.second <= b.second + 60, "inner"))],
-            prelude="SET 'late-rows' = 'none';\n", right_has=", PRIMARY KEY (k) NOT ENFORCED")
+        self.check(
+            [
+                ("l.id, r.id FROM l JOIN r ON l.k = r.k WHERE r.v < 5", self.joined(lambda a, b: b.v < 5, "inner")),
+                (
+                    "l.id, r.id FROM l JOIN r ON l.k = r.k AND l.ts <= r.ts + INTERVAL '1' MINUTE",
+                    self.joined(lambda a, b: a.second <= b.second + 60, "inner"),
+                ),
+            ],
+            prelude="SET 'late-rows' = 'none';\n",
+            right_has=", PRIMARY KEY (k) NOT ENFORCED",
+        )
 
 
 if __name__ == "__main__":

@@ -23,31 +23,61 @@ def table(name, columns, *options, topic=None, connector="kafka"):
 class Reading(ScriptTest):
     def test_keys_values_and_metadata(self):
         broker.create("visits")
-        broker.send("visits", [({"id": 1}, {"page": "a", "geo": {"city": "Oslo"}}), ({"id": 2}, None), (None, {"page": "keyless"}),
-                               ({"id": 3}, {"page": "b"})], "-H", "via=web", "-H", "none", partition=2)
-        visits = table("visits", """k_id INT, page STRING, geo ROW<city STRING>, topic STRING METADATA VIRTUAL, `partition` INT METADATA VIRTUAL,
+        broker.send(
+            "visits",
+            [
+                ({"id": 1}, {"page": "a", "geo": {"city": "Oslo"}}),
+                ({"id": 2}, None),
+                (None, {"page": "keyless"}),
+                ({"id": 3}, {"page": "b"}),
+            ],
+            "-H",
+            "via=web",
+            "-H",
+            "none",
+            partition=2,
+        )
+        visits = table(
+            "visits",
+            """k_id INT, page STRING, geo ROW<city STRING>, topic STRING METADATA VIRTUAL, `partition` INT METADATA VIRTUAL,
                        `offset` BIGINT METADATA VIRTUAL, headers MAP<STRING, BYTES> METADATA, ts TIMESTAMP_LTZ(3) METADATA FROM 'timestamp',
-                       clock STRING METADATA FROM 'timestamp-type' VIRTUAL""", ALL, "'key.format' = 'json', 'key.fields' = 'k_id'",
-                       "'key.fields-prefix' = 'k_', 'value.format' = 'json', 'value.fields-include' = 'EXCEPT_KEY'")
-        said = self.sql(visits + """SELECT k_id, page, geo.city, topic, `partition`, `offset`, CAST(headers['via'] AS STRING), CARDINALITY(headers),
-                                    YEAR(ts) > 2000, clock FROM visits;""")
-        self.assertEqual([line for line in said.splitlines() if line.startswith("+I")],
-                         ["+I[1, a, Oslo, visits, 2, 0, web, 2, true, CreateTime]", "+I[3, b, null, visits, 2, 3, web, 2, true, CreateTime]"])
+                       clock STRING METADATA FROM 'timestamp-type' VIRTUAL""",
+            ALL,
+            "'key.format' = 'json', 'key.fields' = 'k_id'",
+            "'key.fields-prefix' = 'k_', 'value.format' = 'json', 'value.fields-include' = 'EXCEPT_KEY'",
+        )
+        said = self.sql(
+            visits
+            + """SELECT k_id, page, geo.city, topic, `partition`, `offset`, CAST(headers['via'] AS STRING), CARDINALITY(headers),
+                                    YEAR(ts) > 2000, clock FROM visits;"""
+        )
+        self.assertEqual(
+            [line for line in said.splitlines() if line.startswith("+I")],
+            ["+I[1, a, Oslo, visits, 2, 0, web, 2, true, CreateTime]", "+I[3, b, null, visits, 2, 3, web, 2, true, CreateTime]"],
+        )
         self.assertIn("a message without a key is left out", said)
 
     def test_where_reading_begins_and_ends(self):
         broker.create("steps")
-        self.sql(table("steps", "n INT, ts TIMESTAMP_LTZ(3) METADATA FROM 'timestamp'", "'format' = 'csv', 'sink.partitioner' = 'fixed'") +
-                 "INSERT INTO steps SELECT n, TO_TIMESTAMP_LTZ(n * 1000, 3) FROM (VALUES (1), (2), (3), (4)) AS t (n);")
+        self.sql(
+            table("steps", "n INT, ts TIMESTAMP_LTZ(3) METADATA FROM 'timestamp'", "'format' = 'csv', 'sink.partitioner' = 'fixed'")
+            + "INSERT INTO steps SELECT n, TO_TIMESTAMP_LTZ(n * 1000, 3) FROM (VALUES (1), (2), (3), (4)) AS t (n);"
+        )
         self.assertEqual(broker.read("steps", "%p %T %s"), ["0 1000 1", "0 2000 2", "0 3000 3", "0 4000 4"])
 
         def script(start, end="'latest-offset'"):
-            return table("steps", "n INT", f"'format' = 'csv', 'scan.startup.mode' = {start}, 'scan.bounded.mode' = {end}") + "SELECT n FROM steps;"
+            return (
+                table("steps", "n INT", f"'format' = 'csv', 'scan.startup.mode' = {start}, 'scan.bounded.mode' = {end}")
+                + "SELECT n FROM steps;"
+            )
 
         def read(*modes):
             return [int(row[3:-1]) for row in self.rows(script(*modes))]
+
         self.assertEqual(read("'latest-offset'"), [])
-        self.assertEqual(read("'timestamp', 'scan.startup.timestamp-millis' = '1500'", "'timestamp', 'scan.bounded.timestamp-millis' = '4000'"), [2, 3])
+        self.assertEqual(
+            read("'timestamp', 'scan.startup.timestamp-millis' = '1500'", "'timestamp', 'scan.bounded.timestamp-millis' = '4000'"), [2, 3]
+        )
         self.assertEqual(read("'specific-offsets', 'scan.startup.specific-offsets' = 'partition:0,offset:2;partition:1,offset:0'"), [3, 4])
         group = "'group-offsets', 'properties.group.id' = "
         self.assertIn("has committed no offset for steps/0", self.sql(script(group + "'one'"), status=1))
@@ -69,8 +99,10 @@ class Reading(ScriptTest):
         broker.create("mixed")
         broker.send("mixed", [{"n": 1}, "{broken", {"n": 3}], partition=1)
         self.assertIn("mixed/1:1", self.sql(table("mixed", "n INT", "'format' = 'json'", ALL) + "SELECT * FROM mixed;", status=1))
-        self.assertEqual(self.rows(table("mixed", "n INT", "'format' = 'json', 'json.ignore-parse-errors' = 'true'", ALL) + "SELECT * FROM mixed;"),
-                         ["+I[1]", "+I[3]"])
+        self.assertEqual(
+            self.rows(table("mixed", "n INT", "'format' = 'json', 'json.ignore-parse-errors' = 'true'", ALL) + "SELECT * FROM mixed;"),
+            ["+I[1]", "+I[3]"],
+        )
 
     def test_older_names_and_a_login(self):
         broker.create("old")
@@ -85,22 +117,34 @@ class Reading(ScriptTest):
 
     def test_what_cannot_run_is_named(self):
         for columns, options, message in [
-                ("n INT", "'format' = 'json'", "set that or 'properties.group.id'"),
-                ("n INT", f"'format' = 'protobuf', {ALL}", "the format 'protobuf' is not supported"),
-                ("n INT PRIMARY KEY NOT ENFORCED", f"'format' = 'json', {ALL}", "use 'upsert-kafka'"),
-                ("n INT, e INT METADATA FROM 'leader-epoch'", f"'format' = 'json', {ALL}", "no metadata 'leader-epoch'"),
-                ("n INT", f"'format' = 'json', 'key.format' = 'json', 'key.fields' = 'm', {ALL}", "names no physical column: 'm'"),
-                ("n INT", f"'format' = 'json', 'properties.interceptor.classes' = 'a.B', {ALL}", "no option 'properties.interceptor.classes'"),
-                ("n INT", "'format' = 'json', 'scan.startup.mode' = 'specific-offsets', 'scan.startup.specific-offsets' = '0:1'", "must be like")]:
+            ("n INT", "'format' = 'json'", "set that or 'properties.group.id'"),
+            ("n INT", f"'format' = 'protobuf', {ALL}", "the format 'protobuf' is not supported"),
+            ("n INT PRIMARY KEY NOT ENFORCED", f"'format' = 'json', {ALL}", "use 'upsert-kafka'"),
+            ("n INT, e INT METADATA FROM 'leader-epoch'", f"'format' = 'json', {ALL}", "no metadata 'leader-epoch'"),
+            ("n INT", f"'format' = 'json', 'key.format' = 'json', 'key.fields' = 'm', {ALL}", "names no physical column: 'm'"),
+            ("n INT", f"'format' = 'json', 'properties.interceptor.classes' = 'a.B', {ALL}", "no option 'properties.interceptor.classes'"),
+            (
+                "n INT",
+                "'format' = 'json', 'scan.startup.mode' = 'specific-offsets', 'scan.startup.specific-offsets' = '0:1'",
+                "must be like",
+            ),
+        ]:
             self.refused(table("t", columns, options) + "SELECT * FROM t;", message)
 
 
 class Writing(ScriptTest):
     def test_keys_and_headers_go_where_java_sends_them(self):
         broker.create("out", "like-java")
-        self.sql(table("`out`", "id STRING, n INT, headers MAP<STRING, STRING> METADATA", "'format' = 'json', 'key.format' = 'raw'",
-                       "'key.fields' = 'id', 'properties.compression.type' = 'gzip'", topic="out") +
-                 "INSERT INTO `out` SELECT id, 1, MAP['via', id] FROM (VALUES ('a'), ('b'), ('c'), ('d')) AS t (id);")
+        self.sql(
+            table(
+                "`out`",
+                "id STRING, n INT, headers MAP<STRING, STRING> METADATA",
+                "'format' = 'json', 'key.format' = 'raw'",
+                "'key.fields' = 'id', 'properties.compression.type' = 'gzip'",
+                topic="out",
+            )
+            + "INSERT INTO `out` SELECT id, 1, MAP['via', id] FROM (VALUES ('a'), ('b'), ('c'), ('d')) AS t (id);"
+        )
         broker.send("like-java", [(key, "x") for key in "abcd"], "-X", "partitioner=murmur2", partition=-1)
         self.assertCountEqual(broker.read("out", "%k %p"), broker.read("like-java", "%k %p"))
         self.assertCountEqual(broker.read("out", "%h %s"), [f'via={key} {{"id":"{key}","n":1}}' for key in "abcd"])
@@ -108,15 +152,27 @@ class Writing(ScriptTest):
     def test_upserts_are_written_and_read_back_as_changes(self):
         for fields, value in [("ALL", '{"word":"a","n":1}'), ("EXCEPT_KEY", '{"n":1}')]:
             broker.create(f"counts-{fields}")
-            counts = table("counts", "word STRING PRIMARY KEY NOT ENFORCED, n BIGINT", "'key.format' = 'json', 'value.format' = 'json'",
-                           f"'value.fields-include' = '{fields}', 'scan.bounded.mode' = 'latest-offset'", topic=f"counts-{fields}",
-                           connector="upsert-kafka")
+            counts = table(
+                "counts",
+                "word STRING PRIMARY KEY NOT ENFORCED, n BIGINT",
+                "'key.format' = 'json', 'value.format' = 'json'",
+                f"'value.fields-include' = '{fields}', 'scan.bounded.mode' = 'latest-offset'",
+                topic=f"counts-{fields}",
+                connector="upsert-kafka",
+            )
             self.sql(counts + "INSERT INTO counts VALUES ('a', 1);")
             self.assertEqual(broker.read(f"counts-{fields}", "%k %s"), ['{"word":"a"} ' + value])
-            broker.send(f"counts-{fields}", [('{"word":"a"}', {"word": "a", "n": 2}), ('{"word":"a"}', None), ('{"word":"a"}', {"word": "a", "n": 5})],
-                        "-X", "partitioner=murmur2", partition=-1)
-            self.assertEqual([row[0] + row[2:] for row in self.rows(counts + "SELECT * FROM counts;")],
-                             ["+[a, 1]", "-[a, 1]", "+[a, 2]", "-[a, 2]", "+[a, 5]"])
+            broker.send(
+                f"counts-{fields}",
+                [('{"word":"a"}', {"word": "a", "n": 2}), ('{"word":"a"}', None), ('{"word":"a"}', {"word": "a", "n": 5})],
+                "-X",
+                "partitioner=murmur2",
+                partition=-1,
+            )
+            self.assertEqual(
+                [row[0] + row[2:] for row in self.rows(counts + "SELECT * FROM counts;")],
+                ["+[a, 1]", "-[a, 1]", "+[a, 2]", "-[a, 2]", "+[a, 5]"],
+            )
 
     def test_changes_go_through_debezium(self):
         broker.create("changes")
@@ -131,14 +187,22 @@ class Writing(ScriptTest):
         for partition in range(3):
             broker.send("numbers", [{"n": n} for n in range(partition, 3000, 3)], partition=partition)
         once = "'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = 'trial'"
-        script = ("SET 'weir.source.rows-per-second' = '200';" + table("numbers", "n INT", "'format' = 'json'", ALL) +
-                  table("copied", "n INT", "'format' = 'csv'", once) +
-                  table("sums", "k INT PRIMARY KEY NOT ENFORCED, total INT", "'key.format' = 'csv', 'value.format' = 'json'", once,
-                        connector="upsert-kafka") +
-                  """EXECUTE STATEMENT SET BEGIN
+        script = (
+            "SET 'weir.source.rows-per-second' = '200';"
+            + table("numbers", "n INT", "'format' = 'json'", ALL)
+            + table("copied", "n INT", "'format' = 'csv'", once)
+            + table(
+                "sums",
+                "k INT PRIMARY KEY NOT ENFORCED, total INT",
+                "'key.format' = 'csv', 'value.format' = 'json'",
+                once,
+                connector="upsert-kafka",
+            )
+            + """EXECUTE STATEMENT SET BEGIN
                        INSERT INTO copied SELECT n FROM numbers;
                        INSERT INTO sums SELECT n % 7, SUM(n) FROM numbers GROUP BY n % 7 HAVING COUNT(*) <> 429;
-                     END;""")
+                     END;"""
+        )
         for parallelism, least, words in [(2, 300, []), (3, 1200, ["--resume"])]:
             job = self.run_on(script, parallelism, *words)
             self.wait_for(job, lambda: len(broker.read("copied")) >= least, "the messages")
@@ -146,8 +210,10 @@ class Writing(ScriptTest):
         self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
         self.assertEqual(sorted(map(int, broker.read("copied"))), list(range(3000)))
         newest = dict(line.split(" ") for line in broker.read("sums", "%k %s"))
-        self.assertEqual({key: json.loads(value)["total"] if value != "NULL" else None for key, value in newest.items()},
-                         {str(k): None if k < 4 else sum(range(k, 3000, 7)) for k in range(7)})
+        self.assertEqual(
+            {key: json.loads(value)["total"] if value != "NULL" else None for key, value in newest.items()},
+            {str(k): None if k < 4 else sum(range(k, 3000, 7)) for k in range(7)},
+        )
 
 
 class Avro(ScriptTest):
@@ -160,8 +226,15 @@ class Avro(ScriptTest):
 
     def test_messages_of_another_writer_are_read_by_name(self):
         broker.create("users")
-        schema = {"type": "record", "name": "User", "fields": [{"name": "age", "type": "int"}, {"name": "name", "type": ["null", "string"]},
-                                                               {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}}]}
+        schema = {
+            "type": "record",
+            "name": "User",
+            "fields": [
+                {"name": "age", "type": "int"},
+                {"name": "name", "type": ["null", "string"]},
+                {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}},
+            ],
+        }
         number = self.registry.ask("/subjects/users-value/versions", {"schema": json.dumps(schema)})["id"]
         broker.kcat("-P", "-t", "users", "-D", "|", stdin=b"\0" + number.to_bytes(4, "big") + b"\x54\x02\x06Ada\xd0\x0f")
         users = table("users", "name STRING, `at` TIMESTAMP(3), age BIGINT, added STRING", self.format(), ALL)
@@ -170,16 +243,32 @@ class Avro(ScriptTest):
 
     def test_every_type_is_written_by_flinks_schema_and_read_back(self):
         broker.create("kinds")
-        kinds = table("kinds", """id INT PRIMARY KEY NOT ENFORCED, b BOOLEAN, d DOUBLE, n DECIMAL(20, 2), y BYTES, dt DATE, tm TIME, ts TIMESTAMP(3),
-                      r ROW<a STRING>, l ARRAY<BIGINT>, m MAP<STRING, INT>""", self.format("key"), self.format(),
-                      "'scan.bounded.mode' = 'latest-offset'", connector="upsert-kafka")
-        self.sql(kinds + """INSERT INTO kinds VALUES (1, TRUE, 0.5, -4.9, x'ff', DATE '2025-05-06', TIME '08:00:26', TIMESTAMP '2025-05-06 08:00:26.5',
-                            ROW('x'), ARRAY[1, 2], MAP['k', 7]);""")
+        kinds = table(
+            "kinds",
+            """id INT PRIMARY KEY NOT ENFORCED, b BOOLEAN, d DOUBLE, n DECIMAL(20, 2), y BYTES, dt DATE, tm TIME, ts TIMESTAMP(3),
+                      r ROW<a STRING>, l ARRAY<BIGINT>, m MAP<STRING, INT>""",
+            self.format("key"),
+            self.format(),
+            "'scan.bounded.mode' = 'latest-offset'",
+            connector="upsert-kafka",
+        )
+        self.sql(
+            kinds
+            + """INSERT INTO kinds VALUES (1, TRUE, 0.5, -4.9, x'ff', DATE '2025-05-06', TIME '08:00:26', TIMESTAMP '2025-05-06 08:00:26.5',
+                            ROW('x'), ARRAY[1, 2], MAP['k', 7]);"""
+        )
         self.sql(kinds + "INSERT INTO kinds (id) VALUES (2);")
-        self.assertCountEqual(self.rows(kinds + "SELECT * FROM kinds;"), [
-            "+I[1, true, 0.5, -4.90, [-1], 2025-05-06, 08:00:26, 2025-05-06T08:00:26.500, +I[x], [1, 2], {k=7}]", "+I[2" + ", null" * 10 + "]"])
-        self.assertEqual(json.loads(self.registry.ask("/subjects/kinds-key/versions/latest")["schema"]),
-                         {"type": "record", "name": "record", "namespace": "org.apache.flink.avro.generated", "fields": [{"name": "id", "type": "int"}]})
+        self.assertCountEqual(
+            self.rows(kinds + "SELECT * FROM kinds;"),
+            [
+                "+I[1, true, 0.5, -4.90, [-1], 2025-05-06, 08:00:26, 2025-05-06T08:00:26.500, +I[x], [1, 2], {k=7}]",
+                "+I[2" + ", null" * 10 + "]",
+            ],
+        )
+        self.assertEqual(
+            json.loads(self.registry.ask("/subjects/kinds-key/versions/latest")["schema"]),
+            {"type": "record", "name": "record", "namespace": "org.apache.flink.avro.generated", "fields": [{"name": "id", "type": "int"}]},
+        )
 
 
 if __name__ == "__main__":

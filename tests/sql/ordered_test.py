@@ -64,8 +64,10 @@ class Ordered(unittest.TestCase):
         start = datetime(2025, 5, 6)
         lines = (f"{row.id},{'' if row.k is None else row.k},{row.v},{start + timedelta(seconds=row.second)}\n" for row in self.rows)
         (self.folder / "t").write_text("".join(lines))
-        return ("CREATE TABLE t (id INT, k INT, v INT, ts TIMESTAMP(3), pt AS PROCTIME(), WATERMARK FOR ts AS ts - INTERVAL '30' SECOND) "
-                f"WITH ('connector' = 'filesystem', 'path' = '{self.folder / 't'}', 'format' = 'csv', 'csv.null-literal' = '');\n")
+        return (
+            "CREATE TABLE t (id INT, k INT, v INT, ts TIMESTAMP(3), pt AS PROCTIME(), WATERMARK FOR ts AS ts - INTERVAL '30' SECOND) "
+            f"WITH ('connector' = 'filesystem', 'path' = '{self.folder / 't'}', 'format' = 'csv', 'csv.null-literal' = '');\n"
+        )
 
     def changing(self):
         """Leaves in self.rows those that remain, in the order of their last changes."""
@@ -79,21 +81,28 @@ class Ordered(unittest.TestCase):
             lines.append(json.dumps({**sides, "op": "d" if not sides["after"] else "u" if old else "c"}) + "\n")
         (self.folder / "t").write_text("".join(lines))
         self.rows = list(remaining.values())
-        return ("CREATE TABLE t (id INT, k INT, v INT, `second` INT) "
-                f"WITH ('connector' = 'filesystem', 'path' = '{self.folder / 't'}', 'format' = 'debezium-json');\n")
+        return (
+            "CREATE TABLE t (id INT, k INT, v INT, `second` INT) "
+            f"WITH ('connector' = 'filesystem', 'path' = '{self.folder / 't'}', 'format' = 'debezium-json');\n"
+        )
 
     def script(self, text, queries, form, options=""):
         for number, query in enumerate(queries):
-            text += (f"CREATE TABLE q{number} (x BIGINT, y BIGINT) WITH ('connector' = 'filesystem', 'path' = '${{OUT}}/q{number}', "
-                     f"'format' = '{form}'{options});\nINSERT INTO q{number} SELECT {query};\n")
+            text += (
+                f"CREATE TABLE q{number} (x BIGINT, y BIGINT) WITH ('connector' = 'filesystem', 'path' = '${{OUT}}/q{number}', "
+                f"'format' = '{form}'{options});\nINSERT INTO q{number} SELECT {query};\n"
+            )
         (self.folder / "ordered.sql").write_text(text)
         return self.folder / "ordered.sql"
 
     def check(self, table, form, queries, modes=("straight", "killed")):
         """Each query gives two numbers, and comes with those that it must give."""
         script = self.script(table, [query for query, _ in queries], form)
-        wanted = Counter((f"q{number} ({form})", f'{{"x":{x},"y":{y}}}'.replace("None", "null"))
-                         for number, (_, rows) in enumerate(queries) for x, y in rows)
+        wanted = Counter(
+            (f"q{number} ({form})", f'{{"x":{x},"y":{y}}}'.replace("None", "null"))
+            for number, (_, rows) in enumerate(queries)
+            for x, y in rows
+        )
         for mode in modes:
             run = Run(script, self.folder / mode)
             status, said = run.weir(os.environ["WEIR"], 3) if mode == "straight" else self.killed_and_resumed(run)
@@ -112,13 +121,20 @@ class Ordered(unittest.TestCase):
     def check_ranks(self, table):
         by_value = partitions(self.rows, lambda row: -row.v)
         over = "PARTITION BY k ORDER BY v DESC"
-        self.check(table, "debezium-json", [
-            (top("id, n", over, "n <= 20"), ranks(by_value, 1, 20)),
-            (top("id, n", over, "n = 1"), ranks(by_value, 1, 1)),
-            (top("id, n", over, "n BETWEEN 600 AND 605"), ranks(by_value, 600, 605)),
-            (top("id, 0", over, "n > 2 AND n <= 700"), [(x, 0) for x, _ in ranks(by_value, 3, 700)]),
-            ("id, v FROM t ORDER BY v, id DESC LIMIT 300 OFFSET 200",
-             [(row.id, row.v) for row in sorted(self.rows, key=lambda row: (row.v, -row.id))[200:500]])])
+        self.check(
+            table,
+            "debezium-json",
+            [
+                (top("id, n", over, "n <= 20"), ranks(by_value, 1, 20)),
+                (top("id, n", over, "n = 1"), ranks(by_value, 1, 1)),
+                (top("id, n", over, "n BETWEEN 600 AND 605"), ranks(by_value, 600, 605)),
+                (top("id, 0", over, "n > 2 AND n <= 700"), [(x, 0) for x, _ in ranks(by_value, 3, 700)]),
+                (
+                    "id, v FROM t ORDER BY v, id DESC LIMIT 300 OFFSET 200",
+                    [(row.id, row.v) for row in sorted(self.rows, key=lambda row: (row.v, -row.id))[200:500]],
+                ),
+            ],
+        )
 
     def test_ranks_of_rows_that_append(self):
         self.check_ranks(self.appending())
@@ -129,11 +145,19 @@ class Ordered(unittest.TestCase):
     def test_ranks_that_append_come_once(self):
         windows = "TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '10' MINUTE)"
         by_window = partitions(self.rows, lambda row: row.v, lambda row: row.second // 600)
-        self.check(self.appending(), "json", [
-            (top("id, n", "PARTITION BY window_start, window_end ORDER BY v", "n BETWEEN 2 AND 2500", windows), ranks(by_window, 2, 2500)),
-            (top("id, n", "PARTITION BY k ORDER BY ts", "n = 1"), ranks(partitions(self.rows, lambda row: row.second), 1, 1)),
-            (top("id, n", "PARTITION BY k ORDER BY pt", "n <= 30"), ranks(partitions(self.rows, lambda row: 0), 1, 30)),
-            ("id, v FROM t ORDER BY v", [(row.id, row.v) for row in self.rows])])
+        self.check(
+            self.appending(),
+            "json",
+            [
+                (
+                    top("id, n", "PARTITION BY window_start, window_end ORDER BY v", "n BETWEEN 2 AND 2500", windows),
+                    ranks(by_window, 2, 2500),
+                ),
+                (top("id, n", "PARTITION BY k ORDER BY ts", "n = 1"), ranks(partitions(self.rows, lambda row: row.second), 1, 1)),
+                (top("id, n", "PARTITION BY k ORDER BY pt", "n <= 30"), ranks(partitions(self.rows, lambda row: 0), 1, 30)),
+                ("id, v FROM t ORDER BY v", [(row.id, row.v) for row in self.rows]),
+            ],
+        )
 
     def test_frames_in_order_of_time(self):
         def distinct(seen, row):
@@ -141,62 +165,113 @@ class Ordered(unittest.TestCase):
             return len(seen)
 
         def within_ten_seconds(rows, i):
-            return sum(row.v for row in rows[max(0, i - 200):i + 200] if 0 <= rows[i].second - row.second <= 10)
+            return sum(row.v for row in rows[max(0, i - 200) : i + 200] if 0 <= rows[i].second - row.second <= 10)
+
         by_time = partitions(self.rows, lambda row: row.second)
         over = "OVER (PARTITION BY k ORDER BY ts"
-        self.check(self.appending(), "json", [
-            (f"id, MIN(id) {over} ROWS 100 PRECEDING) FROM t", each(by_time, lambda rows, i: min(rows[max(0, i - 100):i + 1]).id)),
-            (f"id, SUM(v) {over} RANGE INTERVAL '10' SECOND PRECEDING) FROM t", each(by_time, within_ten_seconds)),
-            (f"id, COUNT(DISTINCT MOD(id, 1500)) {over} ROWS UNBOUNDED PRECEDING) FROM t", list(running(by_time, distinct, set))),
-            ("id, LAG(id, 70) OVER (PARTITION BY k ORDER BY pt) FROM t",
-             each(partitions(self.rows, lambda row: 0), lambda rows, i: rows[i - 70].id if i >= 70 else None))])
+        self.check(
+            self.appending(),
+            "json",
+            [
+                (f"id, MIN(id) {over} ROWS 100 PRECEDING) FROM t", each(by_time, lambda rows, i: min(rows[max(0, i - 100) : i + 1]).id)),
+                (f"id, SUM(v) {over} RANGE INTERVAL '10' SECOND PRECEDING) FROM t", each(by_time, within_ten_seconds)),
+                (f"id, COUNT(DISTINCT MOD(id, 1500)) {over} ROWS UNBOUNDED PRECEDING) FROM t", list(running(by_time, distinct, set))),
+                (
+                    "id, LAG(id, 70) OVER (PARTITION BY k ORDER BY pt) FROM t",
+                    each(partitions(self.rows, lambda row: 0), lambda rows, i: rows[i - 70].id if i >= 70 else None),
+                ),
+            ],
+        )
 
     def test_frames_of_rows_that_change(self):
         def total(so_far, row):
             so_far[0] += row.v
             return so_far[0]
+
         table = self.changing()
         by_time = partitions(self.rows, lambda row: row.second)
         over = "OVER (PARTITION BY k ORDER BY `second`"
-        self.check(table, "debezium-json", [
-            (f"id, SUM(v) {over} ROWS BETWEEN 3 PRECEDING AND 1 FOLLOWING) FROM t",
-             each(by_time, lambda rows, i: sum(row.v for row in rows[max(0, i - 3):i + 2]))),
-            (f"id, MAX(id) {over} DESC RANGE BETWEEN 4 PRECEDING AND 1 PRECEDING) FROM t",
-             each(by_time, lambda rows, i: max((row.id for row in rows[i:i + 99] if 1 <= row.second - rows[i].second <= 4), default=None))),
-            (f"id, LEAD(id, 2) {over}) FROM t", each(by_time, lambda rows, i: rows[i + 2].id if i + 2 < len(rows) else None)),
-            (f"x, y FROM (SELECT id AS x, SUM(v) {over} ROWS UNBOUNDED PRECEDING) AS y FROM t) WHERE MOD(x, 50) = 0",
-             [(x, y) for x, y in running(by_time, total, lambda: [0]) if x % 50 == 0]),
-            ("id, DENSE_RANK() OVER (PARTITION BY k ORDER BY v) FROM t",
-             [(row.id, sum(v <= row.v for v in values)) for rows in by_time for values in [{row.v for row in rows}] for row in rows])])
+        self.check(
+            table,
+            "debezium-json",
+            [
+                (
+                    f"id, SUM(v) {over} ROWS BETWEEN 3 PRECEDING AND 1 FOLLOWING) FROM t",
+                    each(by_time, lambda rows, i: sum(row.v for row in rows[max(0, i - 3) : i + 2])),
+                ),
+                (
+                    f"id, MAX(id) {over} DESC RANGE BETWEEN 4 PRECEDING AND 1 PRECEDING) FROM t",
+                    each(
+                        by_time,
+                        lambda rows, i: max((row.id for row in rows[i : i + 99] if 1 <= row.second - rows[i].second <= 4), default=None),
+                    ),
+                ),
+                (f"id, LEAD(id, 2) {over}) FROM t", each(by_time, lambda rows, i: rows[i + 2].id if i + 2 < len(rows) else None)),
+                (
+                    f"x, y FROM (SELECT id AS x, SUM(v) {over} ROWS UNBOUNDED PRECEDING) AS y FROM t) WHERE MOD(x, 50) = 0",
+                    [(x, y) for x, y in running(by_time, total, lambda: [0]) if x % 50 == 0],
+                ),
+                (
+                    "id, DENSE_RANK() OVER (PARTITION BY k ORDER BY v) FROM t",
+                    [(row.id, sum(v <= row.v for v in values)) for rows in by_time for values in [{row.v for row in rows}] for row in rows],
+                ),
+            ],
+        )
 
     def test_patterns_find_what_a_regular_expression_finds(self):
         def found(expression):
-            return [(rows[match.start()].id, rows[match.end() - 1].id) for rows in partitions(self.rows, lambda row: row.second)
-                    for match in re.finditer(expression, "".join(str(row.v) for row in rows)) if match.lastgroup != "open"]
+            return [
+                (rows[match.start()].id, rows[match.end() - 1].id)
+                for rows in partitions(self.rows, lambda row: row.second)
+                for match in re.finditer(expression, "".join(str(row.v) for row in rows))
+                if match.lastgroup != "open"
+            ]
 
         def pattern(variables, conditions):
-            return ("x, y FROM t MATCH_RECOGNIZE (PARTITION BY k ORDER BY ts MEASURES FIRST(id) AS x, LAST(id) AS y "
-                    f"AFTER MATCH SKIP PAST LAST ROW PATTERN ({variables}) DEFINE {conditions})")
-        self.check(self.appending(), "json", [
-            (pattern("A B+ C", "A AS v < 3, B AS v > 4, C AS v < 5"), found("[12][5-9]+[1-4]")),
-            (pattern("A+? B{3}", "B AS v > 7"), found(".+?[89]{3}")),
-            (pattern("A B{1,4}? C", "C AS C.v = A.v"), found(r"(.)(?:.{1,4}?\1|(?P<open>.{0,4}$))")),  # holds later ones back
-            (pattern("A B", "A AS A.v = PREV(A.v, 2)"), found(r"(?<=(.).)\1."))])
+            return (
+                "x, y FROM t MATCH_RECOGNIZE (PARTITION BY k ORDER BY ts MEASURES FIRST(id) AS x, LAST(id) AS y "
+                f"AFTER MATCH SKIP PAST LAST ROW PATTERN ({variables}) DEFINE {conditions})"
+            )
+
+        self.check(
+            self.appending(),
+            "json",
+            [
+                (pattern("A B+ C", "A AS v < 3, B AS v > 4, C AS v < 5"), found("[12][5-9]+[1-4]")),
+                (pattern("A+? B{3}", "B AS v > 7"), found(".+?[89]{3}")),
+                (pattern("A B{1,4}? C", "C AS C.v = A.v"), found(r"(.)(?:.{1,4}?\1|(?P<open>.{0,4}$))")),  # holds later ones back
+                (pattern("A B", "A AS A.v = PREV(A.v, 2)"), found(r"(?<=(.).)\1.")),
+            ],
+        )
 
     def test_a_long_run_keeps_few_matches(self):
         self.rows = [Row(i, 0, 1 + i // 12000, i // 5) for i in range(12001)]
-        query = ("x, y FROM t MATCH_RECOGNIZE (ORDER BY ts MEASURES FIRST(A.id) AS x, B.id AS y AFTER MATCH SKIP PAST LAST ROW "
-                 "PATTERN (A+ B) DEFINE A AS v = 1)")
+        query = (
+            "x, y FROM t MATCH_RECOGNIZE (ORDER BY ts MEASURES FIRST(A.id) AS x, B.id AS y AFTER MATCH SKIP PAST LAST ROW "
+            "PATTERN (A+ B) DEFINE A AS v = 1)"
+        )
         self.check(self.appending(), "json", [(query, [(0, 12000)])], ["straight"])
 
     def followed(self, queries, prelude=""):
         """A script that reads the files of a folder as they come, and its command."""
         (self.folder / "t").mkdir(exist_ok=True)
-        table = (f"{prelude}CREATE TABLE t (id INT, k INT, v INT, pt AS PROCTIME()) WITH ('connector' = 'filesystem', "
-                 f"'path' = '{self.folder / 't'}', 'format' = 'csv', 'source.monitor-interval' = '10 ms');\n")
+        table = (
+            f"{prelude}CREATE TABLE t (id INT, k INT, v INT, pt AS PROCTIME()) WITH ('connector' = 'filesystem', "
+            f"'path' = '{self.folder / 't'}', 'format' = 'csv', 'source.monitor-interval' = '10 ms');\n"
+        )
         script = self.script(table, queries, "debezium-json", ", 'sink.rolling-policy.rollover-interval' = '1 ms'")
         script.write_text(script.read_text().replace("${OUT}", str(self.folder / "out")))
-        return [os.environ["WEIR"], "sql", script, "--quiet", "--state-dir", self.folder / "state", "--checkpoint-interval", "10ms", "--resume"]
+        return [
+            os.environ["WEIR"],
+            "sql",
+            script,
+            "--quiet",
+            "--state-dir",
+            self.folder / "state",
+            "--checkpoint-interval",
+            "10ms",
+            "--resume",
+        ]
 
     def feed(self, command, *steps):
         """Each step is a file's text and the (query, x, y) that it adds; the next one waits until those are published."""
@@ -214,15 +289,22 @@ class Ordered(unittest.TestCase):
                 job.kill()
 
     def test_a_key_is_forgotten_when_its_time_to_live_is_over(self):
-        queries = [top("id, n", "PARTITION BY k ORDER BY pt", "n = 1"), top("id, n", "PARTITION BY k ORDER BY id", "n = 1"),
-                   top("id, n", "PARTITION BY k ORDER BY id", "n <= 2"), "id, COUNT(*) OVER (PARTITION BY k ORDER BY pt) FROM t",
-                   "id, COUNT(*) OVER (PARTITION BY k ORDER BY id) FROM t"]
-        self.feed(self.followed(queries, "SET 'table.exec.state.ttl' = '1 ms'; "),
-                  *[(f"{x},7,0\n", [(query, x, 1) for query in range(len(queries))]) for x in (1, 2)])
+        queries = [
+            top("id, n", "PARTITION BY k ORDER BY pt", "n = 1"),
+            top("id, n", "PARTITION BY k ORDER BY id", "n = 1"),
+            top("id, n", "PARTITION BY k ORDER BY id", "n <= 2"),
+            "id, COUNT(*) OVER (PARTITION BY k ORDER BY pt) FROM t",
+            "id, COUNT(*) OVER (PARTITION BY k ORDER BY id) FROM t",
+        ]
+        self.feed(
+            self.followed(queries, "SET 'table.exec.state.ttl' = '1 ms'; "),
+            *[(f"{x},7,0\n", [(query, x, 1) for query in range(len(queries))]) for x in (1, 2)],
+        )
 
     def test_an_edit_keeps_the_counts_of_keys_but_not_rows_that_lack_a_column(self):
         def edited(first, best):
             return self.followed([top(first, "PARTITION BY k ORDER BY pt", "n = 1"), top(best, "PARTITION BY k ORDER BY id", "n = 1")])
+
         self.feed(edited("id, k", "id, k"), ("1,7,0\n", [(0, 1, 7), (1, 1, 7)]))
         self.feed(edited("id, v", "id, k"), ("2,7,0\n3,8,5\n", [(0, 3, 5), (1, 3, 8)]))
         refused = subprocess.run(edited("id, v", "id, v"), capture_output=True, text=True, timeout=SECONDS, check=False)

@@ -17,17 +17,21 @@ JOIN (SELECT * FROM TUMBLE(TABLE payments, DESCRIPTOR(ts), INTERVAL '10' SECOND)
 
 class Pipeline(ClusterTest):
     def write_script(self, name, amount):
-        sources = "".join(f"""
+        sources = "".join(
+            f"""
             CREATE TABLE {topic} (id INT, cents INT, ms BIGINT, ts AS TO_TIMESTAMP_LTZ(ms, 3), WATERMARK FOR ts AS ts)
-            WITH ({self.broker.options(topic)}, 'format' = 'json', 'scan.startup.mode' = 'earliest-offset');""" for topic in ("orders", "payments"))
+            WITH ({self.broker.options(topic)}, 'format' = 'json', 'scan.startup.mode' = 'earliest-offset');"""
+            for topic in ("orders", "payments")
+        )
         sink = f"CREATE TABLE paid (id INT, since TIMESTAMP(3), cents INT) WITH ({self.database.options('paid')});"
         (self.folder / name).write_text("SET 'parallelism.default' = '3';" + sources + sink + QUERY.format(amount=amount))
         return name
 
     def send(self, topic, ids):
         for partition in range(3):
-            self.broker.send(topic, [{"id": id, "cents": id, "ms": id // ORDERS * 10_000 + id % ORDERS} for id in ids[partition::3]],
-                             partition=partition)
+            self.broker.send(
+                topic, [{"id": id, "cents": id, "ms": id // ORDERS * 10_000 + id % ORDERS} for id in ids[partition::3]], partition=partition
+            )
 
     def send_window(self, factor=1):
         """The payments of a window, and the orders of the next, which wait in the join's state through the next change."""

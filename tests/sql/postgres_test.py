@@ -22,46 +22,66 @@ class Jdbc(ScriptTest):
                         y bytea, dt date, tm time, ms timestamp(3), us timestamp, tz timestamptz, a text[], usedname int)""")
         table = f"""CREATE TABLE kinds (id INT, b BOOLEAN, s SMALLINT, l BIGINT, r FLOAT, d DOUBLE, n DECIMAL(30, 4), t STRING, y BYTES, dt DATE,
                     tm TIME, ms TIMESTAMP(3), us TIMESTAMP(6), tz TIMESTAMP_LTZ(3), a ARRAY<STRING>, usedName INT)
-                    WITH ({database.options('Kinds')});"""
-        self.sql(table + r"""INSERT INTO kinds VALUES (1, TRUE, CAST(-7 AS SMALLINT), 9000000000, 1.5, 0.1, 12345678901234567890.5, 'ä\''', x'00ff',
+                    WITH ({database.options("Kinds")});"""
+        self.sql(
+            table
+            + r"""INSERT INTO kinds VALUES (1, TRUE, CAST(-7 AS SMALLINT), 9000000000, 1.5, 0.1, 12345678901234567890.5, 'ä\''', x'00ff',
                  DATE '2025-05-06', TIME '08:00:26', TIMESTAMP '2025-05-06 08:00:26.5', TIMESTAMP '1969-05-06 08:00:26.123456',
                  TO_TIMESTAMP_LTZ(1500, 3), ARRAY['a,"', CAST(NULL AS STRING)], 3);
-                 INSERT INTO kinds (id) VALUES (2);""")
-        self.assertEqual(database.run("SELECT * FROM kinds ORDER BY id"), [
-            r"""1|t|-7|9000000000|1.5|0.1|12345678901234567890.5000|ä\'|\x00ff|2025-05-06|08:00:26|2025-05-06 08:00:26.5|"""
-            r"""1969-05-06 08:00:26.123456|1970-01-01 00:00:01.5+00|{"a,\"",NULL}|3""", "2" + "|" * 15])
-        self.assertEqual(sorted(self.rows(table + "SELECT * FROM kinds;")), [
-            r"""+I[1, true, -7, 9000000000, 1.5, 0.1, 12345678901234567890.5000, ä\', [0, -1], 2025-05-06, 08:00:26, 2025-05-06T08:00:26.500, """
-            r"""1969-05-06T08:00:26.123456, 1970-01-01T00:00:01.500Z, [a,", null], 3]""", "+I[2" + ", null" * 15 + "]"])
+                 INSERT INTO kinds (id) VALUES (2);"""
+        )
+        self.assertEqual(
+            database.run("SELECT * FROM kinds ORDER BY id"),
+            [
+                r"""1|t|-7|9000000000|1.5|0.1|12345678901234567890.5000|ä\'|\x00ff|2025-05-06|08:00:26|2025-05-06 08:00:26.5|"""
+                r"""1969-05-06 08:00:26.123456|1970-01-01 00:00:01.5+00|{"a,\"",NULL}|3""",
+                "2" + "|" * 15,
+            ],
+        )
+        self.assertEqual(
+            sorted(self.rows(table + "SELECT * FROM kinds;")),
+            [
+                r"""+I[1, true, -7, 9000000000, 1.5, 0.1, 12345678901234567890.5000, ä\', [0, -1], 2025-05-06, 08:00:26, 2025-05-06T08:00:26.500, """
+                r"""1969-05-06T08:00:26.123456, 1970-01-01T00:00:01.500Z, [a,", null], 3]""",
+                "+I[2" + ", null" * 15 + "]",
+            ],
+        )
 
     def test_a_scan_reads_its_ranges_and_rounds(self):
         database.run("CREATE TABLE numbers AS SELECT n, n / 8.0 AS part FROM generate_series(1, 20) n")
+
         def table(name, more=""):
             return f"CREATE TABLE numbers (n INT, part DECIMAL(5, 2)) WITH ({database.options(name)}{more});"
+
         ranges = ", 'scan.partition.column' = 'n', 'scan.partition.num' = '4', 'scan.partition.lower-bound' = '3', 'scan.partition.upper-bound' = '12'"
         self.assertCountEqual(self.rows(table("numbers", ranges) + "SELECT n FROM numbers;"), [f"+I[{n}]" for n in range(3, 13)])
         self.assertEqual(self.rows(table("public.numbers") + "SELECT part FROM numbers WHERE n IN (1, 3);"), ["+I[0.13]", "+I[0.38]"])
         self.assertEqual(self.rows(table("(SELECT * FROM numbers WHERE n > 18) t") + "SELECT 7 FROM numbers;"), ["+I[7]"] * 2)
 
     def test_lookups_find_all_rows_of_a_key(self):
-        database.run("CREATE TABLE prices (item int, shop text, price int); INSERT INTO prices VALUES (1, 'a', 10), (1, 'b', 11), (2, 'a', 20)")
+        database.run(
+            "CREATE TABLE prices (item int, shop text, price int); INSERT INTO prices VALUES (1, 'a', 10), (1, 'b', 11), (2, 'a', 20)"
+        )
         for cache in ("", ", 'lookup.cache' = 'PARTIAL', 'lookup.partial-cache.max-rows' = '1'", ", 'lookup.cache.max-rows' = '100'"):
-            tables = f"""CREATE TABLE prices (item INT, shop STRING, price INT) WITH ({database.options('prices')}{cache});
+            tables = f"""CREATE TABLE prices (item INT, shop STRING, price INT) WITH ({database.options("prices")}{cache});
                          CREATE VIEW asked AS SELECT *, PROCTIME() AS pt
                          FROM (VALUES (1, 'a'), (3, 'a'), (CAST(NULL AS INT), 'a'), (2, 'b'), (1, 'b')) AS t (item, shop);
                          SELECT a.item, p.price FROM asked a LEFT JOIN prices FOR SYSTEM_TIME AS OF a.pt AS p ON """
-            self.assertCountEqual(self.rows(tables + "a.item = p.item;"),
-                                  ["+I[1, 10]", "+I[1, 11]"] * 2 + ["+I[3, null]", "+I[null, null]", "+I[2, 20]"])
-            self.assertEqual(self.rows(tables + "a.item = p.item AND a.shop = p.shop;"),
-                             ["+I[1, 10]", "+I[3, null]", "+I[null, null]", "+I[2, null]", "+I[1, 11]"])
+            self.assertCountEqual(
+                self.rows(tables + "a.item = p.item;"), ["+I[1, 10]", "+I[1, 11]"] * 2 + ["+I[3, null]", "+I[null, null]", "+I[2, 20]"]
+            )
+            self.assertEqual(
+                self.rows(tables + "a.item = p.item AND a.shop = p.shop;"),
+                ["+I[1, 10]", "+I[3, null]", "+I[null, null]", "+I[2, null]", "+I[1, 11]"],
+            )
 
     def test_rows_are_appended_and_upserted_once_through_kills(self):
         database.run("""CREATE TABLE stock AS SELECT generate_series(1, 3000) AS n; CREATE TABLE copied (n int);
                         CREATE TABLE sums (k int PRIMARY KEY, total int)""")
         script = f"""SET 'weir.source.rows-per-second' = '1000';
-            CREATE TABLE stock (n INT) WITH ({database.options('stock')});
-            CREATE TABLE copied (n INT) WITH ({database.options('copied')});
-            CREATE TABLE sums (k INT PRIMARY KEY NOT ENFORCED, total INT) WITH ({database.options('sums')});
+            CREATE TABLE stock (n INT) WITH ({database.options("stock")});
+            CREATE TABLE copied (n INT) WITH ({database.options("copied")});
+            CREATE TABLE sums (k INT PRIMARY KEY NOT ENFORCED, total INT) WITH ({database.options("sums")});
             EXECUTE STATEMENT SET BEGIN
               INSERT INTO copied SELECT n FROM stock;
               INSERT INTO sums SELECT n % 7, SUM(n) FROM stock GROUP BY n % 7 HAVING COUNT(*) <> 429;
@@ -72,8 +92,10 @@ class Jdbc(ScriptTest):
             self.kill(job)
         self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
         self.assertEqual(database.run("SELECT count(*), count(DISTINCT n) FROM copied"), ["3000|3000"])
-        self.assertEqual(database.run("SELECT * FROM sums ORDER BY k"),
-                         database.run("SELECT n % 7, sum(n) FROM stock GROUP BY 1 HAVING count(*) <> 429 ORDER BY 1"))
+        self.assertEqual(
+            database.run("SELECT * FROM sums ORDER BY k"),
+            database.run("SELECT n % 7, sum(n) FROM stock GROUP BY 1 HAVING count(*) <> 429 ORDER BY 1"),
+        )
 
     def test_the_url_may_have_user_password_and_schema(self):
         database.run("CREATE SCHEMA shop; CREATE TABLE shop.notes (n int)")
@@ -86,10 +108,15 @@ class Jdbc(ScriptTest):
     def test_what_cannot_run_is_named(self):
         def table(options):
             return f"CREATE TABLE t (n INT) WITH ({options});"
-        self.refused(table("'connector' = 'jdbc', 'url' = 'jdbc:mysql://127.0.0.1/shop', 'table-name' = 't'") + "SELECT * FROM t;",
-                     "names the database 'mysql', which is not supported")
+
+        self.refused(
+            table("'connector' = 'jdbc', 'url' = 'jdbc:mysql://127.0.0.1/shop', 'table-name' = 't'") + "SELECT * FROM t;",
+            "names the database 'mysql', which is not supported",
+        )
         self.refused(table(database.options("t")) + "INSERT INTO t SELECT CAST(COUNT(*) AS INT) FROM t;", "PRIMARY KEY")
-        self.refused(table(database.options("t") + ", 'scan.partition.num' = '2'") + "SELECT * FROM t;", "'scan.partition.column' is missing")
+        self.refused(
+            table(database.options("t") + ", 'scan.partition.num' = '2'") + "SELECT * FROM t;", "'scan.partition.column' is missing"
+        )
         self.assertIn("nowhere", self.sql(table(database.options("nowhere")) + "SELECT * FROM t;", status=1))
         self.environment["SHOP_PASSWORD"] = "wrong"
         self.assertIn("password authentication failed", self.sql(table(database.options("t")) + "SELECT * FROM t;", status=1))
@@ -97,8 +124,12 @@ class Jdbc(ScriptTest):
     def test_a_missing_module_is_reported_with_its_package(self):
         (self.folder / "bin").mkdir()
         alone = shutil.copy(WEIR, self.folder / "bin")
-        done = subprocess.run([alone, "sql", "-e", f"CREATE TABLE t (n INT) WITH ({database.options('t')}); SELECT * FROM t"],
-                              capture_output=True, encoding="utf-8", check=False)
+        done = subprocess.run(
+            [alone, "sql", "-e", f"CREATE TABLE t (n INT) WITH ({database.options('t')}); SELECT * FROM t"],
+            capture_output=True,
+            encoding="utf-8",
+            check=False,
+        )
         self.assertEqual(done.returncode, 2)
         self.assertIn("the connector 'jdbc' is not installed; install the package weir-sql-postgres", done.stderr)
 
@@ -109,15 +140,18 @@ class Capture(ScriptTest):
                          INSERT INTO {name} SELECT n, 'shop ' || n % 5, n FROM generate_series(1, 2000) n;
                          CREATE TABLE {name}_sums (shop text PRIMARY KEY, qty int); CREATE TABLE {name}_copy (id int PRIMARY KEY, qty int)""")
         script = f"""CREATE TABLE orders (id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT) WITH ({database.capture_options(name)}{more});
-            CREATE TABLE sums (shop STRING PRIMARY KEY NOT ENFORCED, qty INT) WITH ({database.options(name + '_sums')});
-            CREATE TABLE copied (id INT PRIMARY KEY NOT ENFORCED, qty INT) WITH ({database.options(name + '_copy')});
+            CREATE TABLE sums (shop STRING PRIMARY KEY NOT ENFORCED, qty INT) WITH ({database.options(name + "_sums")});
+            CREATE TABLE copied (id INT PRIMARY KEY NOT ENFORCED, qty INT) WITH ({database.options(name + "_copy")});
             EXECUTE STATEMENT SET BEGIN
               INSERT INTO sums SELECT shop, SUM(qty) FROM orders GROUP BY shop;
               INSERT INTO copied SELECT id, qty FROM orders;
             END;"""
+
         def is_equal():
-            return (database.run(f"SELECT * FROM {name}_sums ORDER BY 1; SELECT * FROM {name}_copy ORDER BY 1") ==
-                    database.run(f"SELECT shop, sum(qty) FROM {name} GROUP BY 1 ORDER BY 1; SELECT id, qty FROM {name} ORDER BY 1"))
+            return database.run(f"SELECT * FROM {name}_sums ORDER BY 1; SELECT * FROM {name}_copy ORDER BY 1") == database.run(
+                f"SELECT shop, sum(qty) FROM {name} GROUP BY 1 ORDER BY 1; SELECT id, qty FROM {name} ORDER BY 1"
+            )
+
         for step, parallelism in enumerate([1, 3, 2]):
             job = self.run_on(script, parallelism, *(["--resume"] if step > 0 else []))
             self.wait_for(job, is_equal, "equal tables")
@@ -136,11 +170,14 @@ class Capture(ScriptTest):
     def test_metadata_says_where_and_when(self):
         database.run("""CREATE TABLE items (id int PRIMARY KEY); ALTER TABLE items REPLICA IDENTITY FULL; INSERT INTO items VALUES (1);
                         CREATE TABLE seen (id int PRIMARY KEY, place text, kind text, is_new boolean)""")
-        job = self.run_on(f"""
+        job = self.run_on(
+            f"""
             CREATE TABLE items (id INT PRIMARY KEY NOT ENFORCED, s STRING METADATA FROM 'schema_name' VIRTUAL, table_name STRING METADATA VIRTUAL,
-              row_kind STRING METADATA VIRTUAL, op_ts TIMESTAMP_LTZ(3) METADATA VIRTUAL) WITH ({database.capture_options('items')});
-            CREATE TABLE seen (id INT PRIMARY KEY NOT ENFORCED, place STRING, kind STRING, is_new BOOLEAN) WITH ({database.options('seen')});
-            INSERT INTO seen SELECT id, s || '.' || table_name, row_kind, YEAR(op_ts) > 2000 FROM items;""", 1)
+              row_kind STRING METADATA VIRTUAL, op_ts TIMESTAMP_LTZ(3) METADATA VIRTUAL) WITH ({database.capture_options("items")});
+            CREATE TABLE seen (id INT PRIMARY KEY NOT ENFORCED, place STRING, kind STRING, is_new BOOLEAN) WITH ({database.options("seen")});
+            INSERT INTO seen SELECT id, s || '.' || table_name, row_kind, YEAR(op_ts) > 2000 FROM items;""",
+            1,
+        )
         self.wait_for(job, lambda: database.run("SELECT * FROM seen") == ["1|public.items|+I|f"], "the snapshot")
         database.run("INSERT INTO items VALUES (2); DELETE FROM items WHERE id = 1")
         self.wait_for(job, lambda: database.run("SELECT * FROM seen") == ["2|public.items|+I|t"], "the changes")

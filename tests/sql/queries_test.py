@@ -51,7 +51,10 @@ FAULTS = [
     ("SELECT /*+ «BRODCAST»(s) */ id FROM sales s", "did you mean 'BROADCAST'?"),
     ("SELECT /*+ STATE_TTL(«'x'» = '1d') */ COUNT(*) FROM sales s", "this SELECT has no table 'x'"),
     ("SELECT id FROM sales /*+ OPTIONS(«'csv.nul'» = 'x') */", "has no option 'csv.nul'"),
-    ("«SELECT» RAND() FROM (SELECT * FROM stock UNION ALL SELECT * FROM stock)", "RAND() would have another value when its row is taken back"),
+    (
+        "«SELECT» RAND() FROM (SELECT * FROM stock UNION ALL SELECT * FROM stock)",
+        "RAND() would have another value when its row is taken back",
+    ),
     ("INSERT INTO report «SELECT» shop FROM sales", "the query has 1 column, but report takes 2: shop, n"),
     ("INSERT INTO report SELECT shop, «id» FROM sales", "column 'n' of report is INT, but gets BIGINT"),
     ("INSERT INTO report («n») SELECT qty FROM sales", "column 'shop' of report is NOT NULL, and gets no value"),
@@ -66,8 +69,10 @@ FAULTS = [
 ]
 
 with open(CASES / "in/sales.csv", encoding="utf-8") as file:
-    SALES = [{"id": int(row[0]), "shop": row[1], "qty": int(row[3]) if row[3] else None, "customer": int(row[5]) if row[5] else None}
-             for row in csv.reader(file)]
+    SALES = [
+        {"id": int(row[0]), "shop": row[1], "qty": int(row[3]) if row[3] else None, "customer": int(row[5]) if row[5] else None}
+        for row in csv.reader(file)
+    ]
 
 
 class QueriesTest(unittest.TestCase):
@@ -112,30 +117,41 @@ class QueriesTest(unittest.TestCase):
         def said_by(query):
             """The INSERT fails at its first row, which ends the job."""
             run = self.script(f"INSERT INTO report SELECT CAST(NULL AS STRING), a FROM endless; {query}")
-            return subprocess.run([os.environ["WEIR"], "sql", run.script], capture_output=True, text=True, timeout=SECONDS, check=False).stderr
+            return subprocess.run(
+                [os.environ["WEIR"], "sql", run.script], capture_output=True, text=True, timeout=SECONDS, check=False
+            ).stderr
 
         self.assertIn("state that is kept for ever: a row per endless.a (", said_by("SELECT a, COUNT(*) FROM endless GROUP BY a"))
         self.assertNotIn("for ever", said_by("SELECT shop, COUNT(*) FROM sales GROUP BY shop"))
 
     def test_aggregates_and_limits_are_correlated_by_any_condition(self):
         def earlier(sale):
-            return [other["qty"] for other in SALES
-                    if other["qty"] and sale["shop"] and other["shop"] == sale["shop"] and other["id"] < sale["id"]]
+            return [
+                other["qty"]
+                for other in SALES
+                if other["qty"] and sale["shop"] and other["shop"] == sale["shop"] and other["id"] < sale["id"]
+            ]
 
         def rivals(sale):
             return [other for other in SALES if sale["customer"] is None or other["customer"] not in (None, sale["customer"])]
 
-        self.check("""INSERT INTO found
+        self.check(
+            """INSERT INTO found
             SELECT ARRAY[1, id, (SELECT SUM(o.qty) FROM sales o WHERE o.shop = s.shop AND o.id < s.id)] FROM sales s
             UNION ALL SELECT ARRAY[2, id, (SELECT COUNT(*) + 1 FROM sales o WHERE o.id < s.id - 30)] FROM sales s
             UNION ALL SELECT ARRAY[3, id, (SELECT COUNT(*) FROM sales o WHERE o.customer <> s.customer OR s.customer IS NULL)] FROM sales s
             UNION ALL SELECT ARRAY[4, s.id, t.total] FROM sales s,
               LATERAL (SELECT id + s.qty AS total FROM (SELECT * FROM sales WHERE id > s.id) ORDER BY id LIMIT 2) t""",
-                   [(1, s["id"], sum(earlier(s)) if earlier(s) else None) for s in SALES] +
-                   [(2, s["id"], sum(o["id"] < s["id"] - 30 for o in SALES) + 1) for s in SALES] +
-                   [(3, s["id"], len(rivals(s))) for s in SALES] +
-                   [(4, s["id"], s["qty"] and later + s["qty"]) for s in SALES for later in sorted(o["id"] for o in SALES if o["id"] > s["id"])[:2]],
-                   modes=("1", "3", "killed"))
+            [(1, s["id"], sum(earlier(s)) if earlier(s) else None) for s in SALES]
+            + [(2, s["id"], sum(o["id"] < s["id"] - 30 for o in SALES) + 1) for s in SALES]
+            + [(3, s["id"], len(rivals(s))) for s in SALES]
+            + [
+                (4, s["id"], s["qty"] and later + s["qty"])
+                for s in SALES
+                for later in sorted(o["id"] for o in SALES if o["id"] > s["id"])[:2]
+            ],
+            modes=("1", "3", "killed"),
+        )
 
     def test_enclosing_columns_serve_aggregates_unnest_and_deeper_subqueries(self):
         def of_customer(sale):
@@ -144,26 +160,34 @@ class QueriesTest(unittest.TestCase):
         def total(sale):
             return sum(other["id"] * sale["id"] for other in of_customer(sale)) or None
 
-        self.check("""INSERT INTO found
+        self.check(
+            """INSERT INTO found
             SELECT ARRAY[1, id, (SELECT SUM(o.id * s.id) FROM sales o WHERE o.customer = s.customer)] FROM sales s
             UNION ALL SELECT ARRAY[2, id, (SELECT COUNT(o.id + s.id) + s.id FROM sales o WHERE o.customer = s.customer)] FROM sales s
             UNION ALL SELECT ARRAY[3, id] FROM sales s WHERE EXISTS (
               SELECT 1 FROM sales o WHERE o.customer = s.customer AND EXISTS (SELECT 1 FROM baskets b WHERE b.id = o.id - s.id))
             UNION ALL SELECT ARRAY[4, id, (SELECT COUNT(*) FROM UNNEST(b.tags) AS t (tag) WHERE tag <> 'bag')] FROM baskets b
             UNION ALL SELECT ARRAY[5, id, n] FROM baskets b, LATERAL (SELECT CHAR_LENGTH(tag) AS n FROM UNNEST(b.tags) AS t (tag))""",
-                   [(1, s["id"], total(s)) for s in SALES] + [(2, s["id"], len(of_customer(s)) + s["id"]) for s in SALES] +
-                   [(3, s["id"]) for s in SALES if any(1 <= o["id"] - s["id"] <= 4 for o in of_customer(s))] +
-                   [(4, 1, 1), (4, 2, 0), (4, 3, 2), (4, 4, 0), (5, 1, 5), (5, 1, 3), (5, 3, 4), (5, 3, None), (5, 3, 4)], modes=("3", "killed"))
+            [(1, s["id"], total(s)) for s in SALES]
+            + [(2, s["id"], len(of_customer(s)) + s["id"]) for s in SALES]
+            + [(3, s["id"]) for s in SALES if any(1 <= o["id"] - s["id"] <= 4 for o in of_customer(s))]
+            + [(4, 1, 1), (4, 2, 0), (4, 3, 2), (4, 4, 0), (5, 1, 5), (5, 1, 3), (5, 3, 4), (5, 3, None), (5, 3, 4)],
+            modes=("3", "killed"),
+        )
 
     def test_a_table_of_final_rows_gets_no_others(self):
-        run = self.script("INSERT INTO report /*+ OPTIONS('changes' = 'final') */ SELECT shop, CAST(COUNT(*) AS INT) FROM sales GROUP BY shop")
+        run = self.script(
+            "INSERT INTO report /*+ OPTIONS('changes' = 'final') */ SELECT shop, CAST(COUNT(*) AS INT) FROM sales GROUP BY shop"
+        )
         self.assertEqual(run.in_mode(os.environ["WEIR"], "killed", "1")[0], 0)
         rows = [json.loads(row) for _, row in written_rows.rows_in(run.out).elements()]
         self.assertEqual(sorted((row["shop"], row["n"]) for row in rows), sorted(Counter(sale["shop"] for sale in SALES).items()))
 
     def test_a_table_with_another_key_has_one_row_for_each_of_its_keys(self):
-        run = self.script("CREATE TABLE by_count (shop STRING, n BIGINT, PRIMARY KEY (n) NOT ENFORCED) WITH ('connector' = 'print');"
-                          "INSERT INTO by_count SELECT CAST(customer AS STRING), COUNT(*) FROM sales GROUP BY customer")
+        run = self.script(
+            "CREATE TABLE by_count (shop STRING, n BIGINT, PRIMARY KEY (n) NOT ENFORCED) WITH ('connector' = 'print');"
+            "INSERT INTO by_count SELECT CAST(customer AS STRING), COUNT(*) FROM sales GROUP BY customer"
+        )
         status, said = run.weir(os.environ["WEIR"], 3)
         self.assertEqual(status, 0, said)
         table = {}
@@ -177,8 +201,10 @@ class QueriesTest(unittest.TestCase):
 
     def test_a_random_value_is_taken_back_as_it_came(self):
         for mode in "3", "killed":
-            run = self.script("INSERT INTO found SELECT ARRAY[id, RAND_INTEGER(1000000000)] FROM stock WHERE RAND() < 2;"
-                              "INSERT INTO found SELECT ARRAY[id] FROM stock")
+            run = self.script(
+                "INSERT INTO found SELECT ARRAY[id, RAND_INTEGER(1000000000)] FROM stock WHERE RAND() < 2;"
+                "INSERT INTO found SELECT ARRAY[id] FROM stock"
+            )
             self.assertEqual(run.in_mode(os.environ["WEIR"], mode, "1")[0], 0)
             rows = self.found(run)
             self.assertEqual(set(rows.values()), {1})
@@ -187,10 +213,12 @@ class QueriesTest(unittest.TestCase):
     def test_lists_longer_than_a_batch_are_unnested_whole(self):
         lists = [list(range(size)) for size in [0, 3, 9000, 1, 0, 5000] + [7] * 1500]
         (self.folder / "lists").write_text("".join(json.dumps({"id": i, "xs": xs}) + "\n" for i, xs in enumerate(lists)))
-        self.check(f"""CREATE TABLE lists (id INT, xs ARRAY<INT>) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/lists', 'format' = 'json');
+        self.check(
+            f"""CREATE TABLE lists (id INT, xs ARRAY<INT>) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/lists', 'format' = 'json');
             INSERT INTO found SELECT ARRAY[id, COUNT(x), SUM(place - x)]
             FROM lists LEFT JOIN UNNEST(xs) WITH ORDINALITY AS t (x, place) ON TRUE GROUP BY id""",
-                   [(i, len(xs), len(xs) or None) for i, xs in enumerate(lists)])
+            [(i, len(xs), len(xs) or None) for i, xs in enumerate(lists)],
+        )
 
     def test_views_that_use_a_column_twice_do_not_double_their_expressions(self):
         views = "".join(f"CREATE VIEW v{i + 1} AS SELECT MOD(n * n + n, 1009) AS n FROM v{i} WHERE n >= 0;" for i in range(50))
@@ -200,21 +228,27 @@ class QueriesTest(unittest.TestCase):
                 n = (n * n + n) % 1009
             return n
 
-        self.check(f"CREATE VIEW v0 AS SELECT id AS n FROM sales; {views} INSERT INTO found SELECT ARRAY[n] FROM v50",
-                   [(after_all(sale["id"]),) for sale in SALES])
+        self.check(
+            f"CREATE VIEW v0 AS SELECT id AS n FROM sales; {views} INSERT INTO found SELECT ARRAY[n] FROM v50",
+            [(after_all(sale["id"]),) for sale in SALES],
+        )
 
     def test_views_that_are_named_twice_are_planned_once(self):
-        for twice in ("SELECT n FROM v{0} WHERE n > {0} UNION ALL SELECT n + 1 FROM v{0}",
-                      "SELECT a.n FROM v{0} a JOIN v{0} b ON a.n = b.n WHERE b.n > {0}"):
+        for twice in (
+            "SELECT n FROM v{0} WHERE n > {0} UNION ALL SELECT n + 1 FROM v{0}",
+            "SELECT a.n FROM v{0} a JOIN v{0} b ON a.n = b.n WHERE b.n > {0}",
+        ):
             views = "".join(f"CREATE VIEW v{i + 1} AS {twice.format(i)};" for i in range(13))
             plan = self.printed(f"CREATE VIEW v0 AS SELECT id AS n FROM sales; {views} EXPLAIN SELECT * FROM v13 WHERE n < 1000")
             self.assertEqual(plan.count("scan sales"), 1)
             self.assertLess(len(plan.splitlines()), 500)
 
     def test_long_lists_of_rows_and_of_queries(self):
-        self.check("INSERT INTO found SELECT ARRAY[COUNT(*), SUM(n)] FROM (VALUES " + ", ".join(f"({i})" for i in range(5000)) + ") AS v (n);"
-                   "INSERT INTO found " + " UNION ALL ".join(f"SELECT ARRAY[id] FROM sales WHERE id = {i}" for i in range(200)),
-                   [(5000, sum(range(5000)))] + [(sale["id"],) for sale in SALES])
+        self.check(
+            "INSERT INTO found SELECT ARRAY[COUNT(*), SUM(n)] FROM (VALUES " + ", ".join(f"({i})" for i in range(5000)) + ") AS v (n);"
+            "INSERT INTO found " + " UNION ALL ".join(f"SELECT ARRAY[id] FROM sales WHERE id = {i}" for i in range(200)),
+            [(5000, sum(range(5000)))] + [(sale["id"],) for sale in SALES],
+        )
 
     def test_the_names_of_state_outlast_aliases_filters_and_new_statements(self):
         def state_names(text):
@@ -225,8 +259,10 @@ class QueriesTest(unittest.TestCase):
 
         view = "CREATE VIEW per_shop AS SELECT {0}, SUM(qty) AS n FROM sales s {1} GROUP BY shop;"
         before = state_names(view.format("shop", "") + "INSERT INTO found SELECT ARRAY[n] FROM per_shop")
-        after = state_names(view.format("s.shop AS store", "WHERE qty > 1") + "SELECT item, COUNT(*) FROM sales GROUP BY item;"
-                            "SELECT * FROM per_shop; INSERT INTO found SELECT ARRAY[n + 1] FROM per_shop")
+        after = state_names(
+            view.format("s.shop AS store", "WHERE qty > 1") + "SELECT item, COUNT(*) FROM sales GROUP BY item;"
+            "SELECT * FROM per_shop; INSERT INTO found SELECT ARRAY[n + 1] FROM per_shop"
+        )
         self.assertEqual(before, {"per_shop/group by sales.shop"})
         self.assertIn("per_shop/group by sales.shop", after)
 

@@ -114,11 +114,13 @@ class Queries:
         value, kind = self.chance.choice(outers)
         related = "WHERE " + self.equality(outers, inners)
         other = self.value(inners, kind, 1)
-        test = self.chance.choice([
-            f"{value} {self.maybe('NOT ')}IN (SELECT {other} FROM {inner} {self.maybe(related)})",
-            f"{self.maybe('NOT ')}EXISTS (SELECT 1 FROM {inner} {related} {self.maybe('AND ' + self.condition(outers + inners, 0))})",
-            f"{value} <= (SELECT MAX({other}) FROM {inner} {self.maybe(related)})",
-        ])
+        test = self.chance.choice(
+            [
+                f"{value} {self.maybe('NOT ')}IN (SELECT {other} FROM {inner} {self.maybe(related)})",
+                f"{self.maybe('NOT ')}EXISTS (SELECT 1 FROM {inner} {related} {self.maybe('AND ' + self.condition(outers + inners, 0))})",
+                f"{value} <= (SELECT MAX({other}) FROM {inner} {self.maybe(related)})",
+            ]
+        )
         return select(outers, f"FROM {outer} WHERE {test}")
 
     def set_operation(self, depth):

@@ -27,7 +27,9 @@ def duckdb_module():
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "weir" / DUCKDB.replace("==", "-")
     if not (cache / "complete").exists():
         subprocess.run([sys.executable, "-m", "venv", "--clear", cache], check=True)
-        subprocess.run([cache / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--target", cache / "site", DUCKDB], check=True)
+        subprocess.run(
+            [cache / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--target", cache / "site", DUCKDB], check=True
+        )
         (cache / "complete").touch()
     sys.path.append(str(cache / "site"))
     return importlib.import_module("duckdb")
@@ -51,7 +53,9 @@ def make_tables(chance, folder, database):
     for name, form in {"x": "json", "y": "json", "z": "debezium-json"}.items():
         records, rows = history(chance, 0 if form == "json" else 0.35)
         (folder / name).write_text("".join(json.dumps(line) + "\n" for line in (rows if form == "json" else records)))
-        statements.append(f"CREATE TABLE {name} ({DECLARED}) WITH ('connector' = 'filesystem', 'path' = '{folder / name}', 'format' = '{form}')")
+        statements.append(
+            f"CREATE TABLE {name} ({DECLARED}) WITH ('connector' = 'filesystem', 'path' = '{folder / name}', 'format' = '{form}')"
+        )
         database.execute(f"CREATE OR REPLACE TABLE {name} ({DECLARED})")
         for row in rows:
             database.execute(f"INSERT INTO {name} VALUES (?, ?, ?, ?)", list(row.values()))
@@ -83,7 +87,9 @@ class RandomQueries(unittest.TestCase):
                 for mode in MODES:
                     run = Run(script, Path(scratch) / mode)
                     status, said = run.in_mode(os.environ["WEIR"], mode, seed)
-                    fault = written_rows.difference(wanted, written_rows.rows_in(run.out)) if status == 0 else f"exit status {status}: {said}"
+                    fault = (
+                        written_rows.difference(wanted, written_rows.rows_in(run.out)) if status == 0 else f"exit status {status}: {said}"
+                    )
                     self.assertFalse(fault, f"in mode {mode} of\n{run.text}")
 
 

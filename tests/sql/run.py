@@ -50,8 +50,16 @@ class Run:
         tasks = [] if "'parallelism.default'" in self.text else ["--parallelism", str(parallelism)]
         command = [binary, "sql", self.script.name, "--quiet", *tasks, *self.note("options"), *options]
         try:
-            done = subprocess.run(command, cwd=self.folder, env={**os.environ, "TZ": "UTC"}, timeout=seconds, check=False,
-                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            done = subprocess.run(
+                command,
+                cwd=self.folder,
+                env={**os.environ, "TZ": "UTC"},
+                timeout=seconds,
+                check=False,
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+            )
         except subprocess.TimeoutExpired:
             return None, f"no end within {seconds} s"
         return done.returncode, done.stdout.decode("utf-8", "replace")

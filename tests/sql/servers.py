@@ -52,8 +52,14 @@ class Server:
 
     def launch(self, command, folder, ends_by=signal.SIGKILL, environment=None):
         log = tempfile.TemporaryFile("w+")
-        process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                   env={**os.environ, **(environment or {})})
+        process = subprocess.Popen(
+            ["setpriv", "--pdeathsig", "KILL", *command],
+            cwd=folder,
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+            env={**os.environ, **(environment or {})},
+        )
         for cleanup in (log.close, process.wait, lambda: process.send_signal(ends_by)):
             unittest.addModuleCleanup(cleanup)
         deadline = time.monotonic() + SECONDS
@@ -77,10 +83,18 @@ class Broker(Server):
         port, controller = free_ports(2)
         self.address = f"127.0.0.1:{port}"
         listeners = f"listeners=PLAINTEXT://{self.address},SASL_PLAINTEXT://127.0.0.1:{login_port}"
-        settings = [f"{listeners},CONTROLLER://127.0.0.1:{controller}", f"advertised.{listeners}", "sasl.enabled.mechanisms=PLAIN",
-                    "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
-                    "listener.name.sasl_plaintext.plain.sasl.jaas.config="
-                    'org.apache.kafka.common.security.plain.PlainLoginModule required user_weir="a=b c";'] if login_port else []
+        settings = (
+            [
+                f"{listeners},CONTROLLER://127.0.0.1:{controller}",
+                f"advertised.{listeners}",
+                "sasl.enabled.mechanisms=PLAIN",
+                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "listener.name.sasl_plaintext.plain.sasl.jaas.config="
+                'org.apache.kafka.common.security.plain.PlainLoginModule required user_weir="a=b c";',
+            ]
+            if login_port
+            else []
+        )
         self.start("kafka/broker.sh", port, controller, "auto.create.topics.enable=true", "num.partitions=3", *settings)
 
     def kcat(self, *words, stdin=b"", check=True):
@@ -97,11 +111,23 @@ class Broker(Server):
 
     def send(self, topic, messages, *words, partition=0):
         """A message is a text, a dict, or a pair of such with its key first; None or an empty text is no key or no value."""
+
         def text(part):
             return json.dumps(part) if isinstance(part, dict) else part or ""
+
         pairs = [message if isinstance(message, tuple) else (None, message) for message in messages]
-        self.kcat("-P", "-t", topic, "-p", str(partition), "-K", "\t", "-Z", *words,
-                  stdin="".join(f"{text(key)}\t{text(value)}\n" for key, value in pairs).encode())
+        self.kcat(
+            "-P",
+            "-t",
+            topic,
+            "-p",
+            str(partition),
+            "-K",
+            "\t",
+            "-Z",
+            *words,
+            stdin="".join(f"{text(key)}\t{text(value)}\n" for key, value in pairs).encode(),
+        )
 
     def read(self, topic, shape="%s"):
         """The committed messages, in kcat's format."""
@@ -136,9 +162,15 @@ class Database(Server):
         self.start("postgres/server.sh", self.port, ends_by=signal.SIGQUIT, environment={"PGPASSWORD": PASSWORD})
 
     def psql(self, statements):
-        return subprocess.run(["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", str(self.port), "-U", "weir", "postgres"],
-                              input=statements, env={**os.environ, "PGPASSWORD": PASSWORD, "PGTZ": "UTC"}, capture_output=True,
-                              encoding="utf-8", timeout=SECONDS, check=False)
+        return subprocess.run(
+            ["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", str(self.port), "-U", "weir", "postgres"],
+            input=statements,
+            env={**os.environ, "PGPASSWORD": PASSWORD, "PGTZ": "UTC"},
+            capture_output=True,
+            encoding="utf-8",
+            timeout=SECONDS,
+            check=False,
+        )
 
     def answers(self):
         return self.psql("SELECT 1").returncode == 0
@@ -155,8 +187,10 @@ class Database(Server):
         return f"'connector' = 'jdbc', 'url' = 'jdbc:postgresql://127.0.0.1:{self.port}/postgres', 'table-name' = '{table}', {self.login()}"
 
     def capture_options(self, table):
-        return (f"'connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '{self.port}', 'database-name' = 'postgres', "
-                f"'schema-name' = 'public', 'table-name' = '{table}', 'slot.name' = '{table}', {self.login()}")
+        return (
+            f"'connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '{self.port}', 'database-name' = 'postgres', "
+            f"'schema-name' = 'public', 'table-name' = '{table}', 'slot.name' = '{table}', {self.login()}"
+        )
 
 
 class ScriptTest(ShopTest):
@@ -175,7 +209,9 @@ class ScriptTest(ShopTest):
 
     def run_on(self, script, parallelism, *words):
         (self.folder / "job.sql").write_text(script)
-        return self.start("sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "100ms", "--parallelism", str(parallelism), *words)
+        return self.start(
+            "sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "100ms", "--parallelism", str(parallelism), *words
+        )
 
     def wait_for(self, process, condition, what):
         def has_come():
@@ -186,6 +222,7 @@ class ScriptTest(ShopTest):
                 process.log.seek(0)
                 self.fail(f"the job ended before {what}: {process.log.read()}")
             return False
+
         self.wait_until(has_come, what)
 
     def kill(self, process):

@@ -21,7 +21,9 @@ CREATE TABLE totals (shop STRING, qty INT, sales BIGINT)
 WITH ('connector' = 'filesystem', 'path' = '{folder}/totals', 'format' = 'debezium-json', 'sink.rolling-policy.rollover-interval' = '50 ms');
 """
 TOTALS = "INSERT INTO totals SELECT shop, SUM(qty), COUNT(*) FROM sales WHERE qty > 0 AND shop <> 'none' GROUP BY shop;"
-RENAMED = "INSERT INTO totals SELECT s.shop AS place, SUM(s.qty), COUNT(*) AS n FROM sales s WHERE shop <> 'none' AND qty > 0 GROUP BY s.shop;"
+RENAMED = (
+    "INSERT INTO totals SELECT s.shop AS place, SUM(s.qty), COUNT(*) AS n FROM sales s WHERE shop <> 'none' AND qty > 0 GROUP BY s.shop;"
+)
 FILTERED = TOTALS.replace("qty > 0", "qty > 5")
 STATE = "totals/group by sales.shop"
 
@@ -41,8 +43,17 @@ class ShopTest(unittest.TestCase):
 
     def weir(self, *words, status=0, stdin=""):
         """Returns all that was printed."""
-        done = subprocess.run([WEIR, *words], cwd=self.folder, env=self.environment, input=stdin, timeout=SECONDS, check=False,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
+        done = subprocess.run(
+            [WEIR, *words],
+            cwd=self.folder,
+            env=self.environment,
+            input=stdin,
+            timeout=SECONDS,
+            check=False,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            encoding="utf-8",
+        )
         if status is not None:
             self.assertEqual(done.returncode, status, done.stdout)
         return done.stdout

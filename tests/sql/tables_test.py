@@ -11,10 +11,12 @@ from shop import ShopTest
 NEXMARK = {
     "person": "id BIGINT, name STRING, emailAddress STRING, creditCard STRING, city STRING, state STRING, dateTime TIMESTAMP(3), extra STRING",
     "auction": "id BIGINT, itemName STRING, description STRING, initialBid BIGINT, reserve BIGINT, dateTime TIMESTAMP(3), "
-               "expires TIMESTAMP(3), seller BIGINT, category BIGINT, extra STRING",
+    "expires TIMESTAMP(3), seller BIGINT, category BIGINT, extra STRING",
     "bid": "auction BIGINT, bidder BIGINT, price BIGINT, channel STRING, url STRING, dateTime TIMESTAMP(3), extra STRING",
 }
-MIXED = "n INT, big BIGINT, x DOUBLE, price DECIMAL(9, 2), ok BOOLEAN, word STRING, d DATE, ts TIMESTAMP(3), fine TIMESTAMP(9), tags ARRAY<INT>"
+MIXED = (
+    "n INT, big BIGINT, x DOUBLE, price DECIMAL(9, 2), ok BOOLEAN, word STRING, d DATE, ts TIMESTAMP(3), fine TIMESTAMP(9), tags ARRAY<INT>"
+)
 
 
 def table(name, columns, options, partitions=""):
@@ -31,8 +33,11 @@ def sequence(name, end, **options):
 
 
 def nexmark(**options):
-    return table("events", "event_type INT, " + ", ".join(f"{kind} ROW<{fields}>" for kind, fields in NEXMARK.items()),
-                 {"connector": "nexmark", **options})
+    return table(
+        "events",
+        "event_type INT, " + ", ".join(f"{kind} ROW<{fields}>" for kind, fields in NEXMARK.items()),
+        {"connector": "nexmark", **options},
+    )
 
 
 def mixed_rows(count):
@@ -40,14 +45,21 @@ def mixed_rows(count):
     words = ["", "a", "twelve chars", "thirteen char", 'say "hi", then\ngo', "Zoë 😀", "back\\slash\t", "#", "x" * 70, "y" * 5000]
 
     def fraction(digits):
-        return ("." + str(chance.randrange(10 ** digits)).zfill(digits)).rstrip("0").rstrip(".")
+        return ("." + str(chance.randrange(10**digits)).zfill(digits)).rstrip("0").rstrip(".")
 
     for n in range(count):
         day = f"{chance.choice([1969, 2024, 2025])}-{chance.randint(1, 12):02}-{chance.randint(1, 28):02}"
         second = f"{day} {chance.randrange(24):02}:{chance.randrange(60):02}:{chance.randrange(60):02}"
-        row = {"big": chance.randint(-10 ** (n % 19), 10 ** (n % 19)), "x": chance.choice([chance.random(), -n / 8, 1e-9 * n, 1e22]),
-               "price": chance.randint(-10 ** 9 + 1, 10 ** 9 - 1) / 100, "ok": n % 3 == 0, "word": chance.choices(words, [20] * 9 + [1])[0] + "!",
-               "d": day, "ts": second + fraction(3), "fine": second + fraction(9)}
+        row = {
+            "big": chance.randint(-(10 ** (n % 19)), 10 ** (n % 19)),
+            "x": chance.choice([chance.random(), -n / 8, 1e-9 * n, 1e22]),
+            "price": chance.randint(-(10**9) + 1, 10**9 - 1) / 100,
+            "ok": n % 3 == 0,
+            "word": chance.choices(words, [20] * 9 + [1])[0] + "!",
+            "d": day,
+            "ts": second + fraction(3),
+            "fine": second + fraction(9),
+        }
         yield {"n": n, **{name: None if chance.random() < 0.1 else value for name, value in row.items()}, "tags": [n] * (n % 3)}
 
 
@@ -72,12 +84,23 @@ class TablesTest(ShopTest):
 class Reading(TablesTest):
     def test_rows_stay_the_same_through_every_format(self):
         rows = list(mixed_rows(6000))
-        lines = [json.dumps(row, ensure_ascii=n % 2 == 0) + ("\r\n" if n % 50 == 0 else "\n\n" if n % 77 == 0 else "\n") for n, row in enumerate(rows)]
+        lines = [
+            json.dumps(row, ensure_ascii=n % 2 == 0) + ("\r\n" if n % 50 == 0 else "\n\n" if n % 77 == 0 else "\n")
+            for n, row in enumerate(rows)
+        ]
         self.put("a/1", "\ufeff" + "".join(lines[:4000]).rstrip())
         self.put("a/2.gz", gzip.compress("".join(lines[4000:]).encode()))
-        steps = [("a", "json", {}), ("b", "csv", {"csv.null-literal": "", "sink.compression": "zstd"}),
-                 ("c", "csv", {"csv.null-literal": "nil", "csv.field-delimiter": "\\t", "csv.quote-character": "''", "csv.escape-character": "\\"}),
-                 ("d", "json", {"json.timestamp-format.standard": "ISO-8601", "json.encode.ignore-null-fields": "true"}), ("e", "json", {})]
+        steps = [
+            ("a", "json", {}),
+            ("b", "csv", {"csv.null-literal": "", "sink.compression": "zstd"}),
+            (
+                "c",
+                "csv",
+                {"csv.null-literal": "nil", "csv.field-delimiter": "\\t", "csv.quote-character": "''", "csv.escape-character": "\\"},
+            ),
+            ("d", "json", {"json.timestamp-format.standard": "ISO-8601", "json.encode.ignore-null-fields": "true"}),
+            ("e", "json", {}),
+        ]
         script = "SET 'table.dml-sync' = 'true';" + "".join(files(name, MIXED, form, **options) for name, form, options in steps)
         self.sql(script + "".join(f"INSERT INTO {to} SELECT * FROM {origin};" for origin, to in zip("abcd", "bcde")))
         self.assertEqual(sorted(map(json.loads, self.lines("e")), key=lambda row: row["n"]), rows)
@@ -86,7 +109,12 @@ class Reading(TablesTest):
         good = {"json": '{"n":1,"ts":"2025-05-06 08:00:00"}\n', "csv": "1,2025-05-06 08:00:00\n"}
         for form, row, options, message in [
             ("json", '{"n":"x"}', {}, "t:9001:6: n: 'x' is no INT"),
-            ("json", '{"n":1,"ts":"2025-05-06T08:00:00"}', {}, "t:9001:13: ts: .* set 'timestamp-format.standard' of the format to 'ISO-8601'"),
+            (
+                "json",
+                '{"n":1,"ts":"2025-05-06T08:00:00"}',
+                {},
+                "t:9001:13: ts: .* set 'timestamp-format.standard' of the format to 'ISO-8601'",
+            ),
             ("json", '{"n":1,\n"ts":null}', {}, "t:9001:8: .*each line must hold one whole object"),
             ("json", '{"n":[1,\n2],"ts":null}', {}, "t:9001:9: "),
             ("json", '{"n":1}', {"json.fail-on-missing-field": "true"}, "t:9001:1: ts: the field is missing"),
@@ -99,12 +127,19 @@ class Reading(TablesTest):
         ]:
             with self.subTest(message):
                 self.put("t", good[form] * 9000 + row + "\n" + good[form] * 20)
-                script = files("t", "n INT, ts TIMESTAMP(3)", form, **options) + "CREATE TABLE o WITH ('connector' = 'blackhole') AS SELECT * FROM t"
+                script = (
+                    files("t", "n INT, ts TIMESTAMP(3)", form, **options)
+                    + "CREATE TABLE o WITH ('connector' = 'blackhole') AS SELECT * FROM t"
+                )
                 self.assertRegex(self.sql(script, status=1), message)
 
     def test_a_bad_row_takes_no_other_with_it(self):
         self.put("t", b"".join(b'%d,"open\n' % n if n == 700 else b"%d,\xff\n" % n if n == 300 else b"%d,a\n" % n for n in range(1000)))
-        said = self.sql(files("t", "n INT, s STRING", "csv", **{"csv.ignore-parse-errors": "true"}) + files("o", "n INT", "csv") + "INSERT INTO o SELECT n FROM t")
+        said = self.sql(
+            files("t", "n INT, s STRING", "csv", **{"csv.ignore-parse-errors": "true"})
+            + files("o", "n INT", "csv")
+            + "INSERT INTO o SELECT n FROM t"
+        )
         self.assertIn("2 bad rows", said)
         self.assertEqual(self.numbers("o"), [n for n in range(1000) if n not in (300, 700)])
 
@@ -123,10 +158,16 @@ class Reading(TablesTest):
 
     def test_new_partitions_are_found_and_read_once(self):
         (self.folder / "t").mkdir()
-        self.put("job.sql", files("t", "n INT, k INT", "csv", "k", **{"source.monitor-interval": "20 ms"}) + files("o", "n INT", "csv")
-                 + "INSERT INTO o SELECT n + k FROM t")
+        self.put(
+            "job.sql",
+            files("t", "n INT, k INT", "csv", "k", **{"source.monitor-interval": "20 ms"})
+            + files("o", "n INT", "csv")
+            + "INSERT INTO o SELECT n + k FROM t",
+        )
         for k in range(3):
-            job = self.start("sql", "job.sql", "--state-dir", "state", "--resume", "--checkpoint-interval", "20ms", "--parallelism", str(k + 1))
+            job = self.start(
+                "sql", "job.sql", "--state-dir", "state", "--resume", "--checkpoint-interval", "20ms", "--parallelism", str(k + 1)
+            )
             self.put("next", "".join(f"{3 * n}\n" for n in range(500)))
             self.put(f"t/k={k}/_SUCCESS", "")
             (self.folder / "next").rename(self.folder / f"t/k={k}/rows")
@@ -141,7 +182,9 @@ class Reading(TablesTest):
         sink = files("o", "n INT, ts TIMESTAMP(3)", "csv", **options) + "INSERT INTO o SELECT * FROM t"
         self.sql(files("t", "n INT, ts TIMESTAMP(3)", "csv", **options) + sink)
         self.assertEqual(self.lines("o"), ["n,ts"] + ["1,2001-01-01T00:47:00"] * 50)
-        self.assertIn("t:1:1: the header has no column 'm'", self.sql(files("t", "m INT, ts TIMESTAMP(3)", "csv", **options) + sink, status=1))
+        self.assertIn(
+            "t:1:1: the header has no column 'm'", self.sql(files("t", "m INT, ts TIMESTAMP(3)", "csv", **options) + sink, status=1)
+        )
 
     def test_the_older_names_of_options(self):
         self.put("side.txt", "1;a\n")
@@ -149,10 +192,16 @@ class Reading(TablesTest):
         self.assertEqual(self.sql(script + "SELECT * FROM t", "--parallelism", "1"), "+I[1, a]\n")
 
     def test_raw_numbers_and_latin_letters(self):
-        for column, options, content, shown in [("n INT", {}, b"\xff\xff\xff\xfe", "-2"), ("n SMALLINT", {"raw.endianness": "little-endian"}, b"\1\2", "513"),
-                                                ("n DOUBLE", {}, b"\x3f\xf8" + bytes(6), "1.5"), ("n STRING", {"raw.charset": "ISO-8859-1"}, b"Zo\xeb", "Zoë")]:
+        for column, options, content, shown in [
+            ("n INT", {}, b"\xff\xff\xff\xfe", "-2"),
+            ("n SMALLINT", {"raw.endianness": "little-endian"}, b"\1\2", "513"),
+            ("n DOUBLE", {}, b"\x3f\xf8" + bytes(6), "1.5"),
+            ("n STRING", {"raw.charset": "ISO-8859-1"}, b"Zo\xeb", "Zoë"),
+        ]:
             self.put(f"in{shown}", content + b"\n")
-            script = table("t", column, {"path": f"in{shown}", "format": "raw", **options}) + table("o", column, {"path": shown, "format": "raw", **options})
+            script = table("t", column, {"path": f"in{shown}", "format": "raw", **options}) + table(
+                "o", column, {"path": shown, "format": "raw", **options}
+            )
             self.assertEqual(self.sql(script + "SELECT * FROM t; INSERT INTO o SELECT * FROM t", "--parallelism", "1"), f"+I[{shown}]\n")
             self.assertEqual(self.parts(shown)[0].read_bytes(), content + b"\n")
 
@@ -167,23 +216,35 @@ class Writing(TablesTest):
 
     def test_files_roll_by_size_and_may_be_compressed(self):
         options = {"sink.rolling-policy.file-size": "4 kb", "sink.compression": "gzip"}
-        self.sql(sequence("t", 20000, **{"rows-per-second": 10 ** 9}) + files("o", "n INT", "json", **options) + "INSERT INTO o SELECT * FROM t")
+        self.sql(
+            sequence("t", 20000, **{"rows-per-second": 10**9}) + files("o", "n INT", "json", **options) + "INSERT INTO o SELECT * FROM t"
+        )
         self.assertGreater(len(self.parts("o")), 3)
         self.assertTrue(all(part.name.endswith(".json.gz") for part in self.parts("o")))
         numbers = [json.loads(line)["n"] for part in self.parts("o") for line in gzip.decompress(part.read_bytes()).splitlines()]
         self.assertEqual(sorted(numbers), list(range(1, 20001)))
 
     def test_csv_is_quoted_as_in_flink(self):
-        self.sql(files("o", "a STRING, b STRING, c STRING, d DECIMAL(5, 2), e TIMESTAMP(3), f INT", "csv")
-                 + "INSERT INTO o VALUES ('a-b', 'a \"b\"', 'abcdefghijklmnopqrstuvwxy', 100, TIMESTAMP '2025-05-06 08:00:26.500', CAST(NULL AS INT))")
+        self.sql(
+            files("o", "a STRING, b STRING, c STRING, d DECIMAL(5, 2), e TIMESTAMP(3), f INT", "csv")
+            + "INSERT INTO o VALUES ('a-b', 'a \"b\"', 'abcdefghijklmnopqrstuvwxy', 100, TIMESTAMP '2025-05-06 08:00:26.500', CAST(NULL AS INT))"
+        )
         self.assertEqual(self.lines("o"), ['a-b,"a ""b""","abcdefghijklmnopqrstuvwxy",1E+2,"2025-05-06 08:00:26.5",'])
 
     def test_a_partition_is_marked_when_the_watermark_has_passed_it(self):
-        options = {"sink.partition-commit.trigger": "partition-time", "sink.partition-commit.delay": "1 h", "sink.partition-commit.policy.kind": "success-file",
-                   "partition.time-extractor.timestamp-pattern": "$d $h", "partition.time-extractor.timestamp-formatter": "yyyyMMdd HH"}
-        self.put("job.sql", files("sales", "ts TIMESTAMP(3), WATERMARK FOR ts AS ts", "csv", **{"source.monitor-interval": "20 ms"})
-                 + files("o", "ts TIMESTAMP(3), d STRING, h STRING", "json", "d, h", **options)
-                 + "INSERT INTO o SELECT ts, DATE_FORMAT(ts, 'yyyyMMdd'), DATE_FORMAT(ts, 'HH') FROM sales")
+        options = {
+            "sink.partition-commit.trigger": "partition-time",
+            "sink.partition-commit.delay": "1 h",
+            "sink.partition-commit.policy.kind": "success-file",
+            "partition.time-extractor.timestamp-pattern": "$d $h",
+            "partition.time-extractor.timestamp-formatter": "yyyyMMdd HH",
+        }
+        self.put(
+            "job.sql",
+            files("sales", "ts TIMESTAMP(3), WATERMARK FOR ts AS ts", "csv", **{"source.monitor-interval": "20 ms"})
+            + files("o", "ts TIMESTAMP(3), d STRING, h STRING", "json", "d, h", **options)
+            + "INSERT INTO o SELECT ts, DATE_FORMAT(ts, 'yyyyMMdd'), DATE_FORMAT(ts, 'HH') FROM sales",
+        )
         self.put("sales/1", "2025-05-06 08:10:00\n2025-05-06 08:50:00\n2025-05-06 09:30:00\n")
         self.start("sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "20ms", "--parallelism", "1")
         self.wait_until((self.folder / "o/d=20250506/h=08/_SUCCESS").exists, "the mark")
@@ -191,15 +252,26 @@ class Writing(TablesTest):
         self.assertFalse((self.folder / "o/d=20250506/h=09/_SUCCESS").exists())
 
     def test_all_partitions_are_marked_at_the_end(self):
-        options = {"sink.partition-commit.policy.kind": "success-file", "sink.partition-commit.delay": "1 d", "sink.partition-commit.success-file.name": "_DONE"}
-        self.sql(sequence("t", 3000, **{"rows-per-second": 10 ** 9}) + files("o", "n INT, k INT", "csv", "k", **options)
-                 + "INSERT INTO o SELECT n, MOD(n, 100) FROM t", "--parallelism", "3")
+        options = {
+            "sink.partition-commit.policy.kind": "success-file",
+            "sink.partition-commit.delay": "1 d",
+            "sink.partition-commit.success-file.name": "_DONE",
+        }
+        self.sql(
+            sequence("t", 3000, **{"rows-per-second": 10**9})
+            + files("o", "n INT, k INT", "csv", "k", **options)
+            + "INSERT INTO o SELECT n, MOD(n, 100) FROM t",
+            "--parallelism",
+            "3",
+        )
         self.assertEqual(len(list(self.folder.glob("o/*/_DONE"))), 100)
         self.assertEqual(self.numbers("o"), list(range(1, 3001)))
 
     def test_rows_to_a_folder_in_place_of_the_sinks(self):
         script = sequence("t", 3) + files("o", "n INT", "csv") + table("hole", "c BIGINT", {"connector": "blackhole"})
-        self.sql(script + "INSERT INTO o SELECT * FROM t; INSERT INTO hole SELECT COUNT(*) FROM t", "--rows-to", "seen", "--parallelism", "1")
+        self.sql(
+            script + "INSERT INTO o SELECT * FROM t; INSERT INTO hole SELECT COUNT(*) FROM t", "--rows-to", "seen", "--parallelism", "1"
+        )
         self.assertFalse((self.folder / "o").exists())
         self.assertEqual(self.lines("seen/o"), ['{"n":1}', '{"n":2}', '{"n":3}'])
         self.assertEqual(self.lines("seen/hole")[-1], '{"before":null,"after":{"c":3},"op":"c"}')
@@ -207,8 +279,12 @@ class Writing(TablesTest):
 
 class Generated(TablesTest):
     def test_a_sequence_has_each_number_once_after_kills(self):
-        for rate in 1000, 10 ** 9:
-            script = sequence("t", 5000, **{"rows-per-second": rate}) + files(f"o{rate}", "n INT", "csv") + f"INSERT INTO o{rate} SELECT * FROM t"
+        for rate in 1000, 10**9:
+            script = (
+                sequence("t", 5000, **{"rows-per-second": rate})
+                + files(f"o{rate}", "n INT", "csv")
+                + f"INSERT INTO o{rate} SELECT * FROM t"
+            )
             self.put("job.sql", "SET 'weir.source.rows-per-second' = '20';" + script)
             resume = ["--state-dir", f"state{rate}", "--resume", "--checkpoint-interval", "20ms"]
             for tasks in "23":
@@ -229,18 +305,31 @@ class Generated(TablesTest):
         self.assertEqual([len(found) for found in kinds.values()], [100, 300, 4600])
         self.assertEqual(sum(bid["price"] for bid in kinds["bid"]), 34185930072)
         first = min(kinds["person"], key=lambda person: person["id"])
-        self.assertEqual([first[name] for name in ("id", "name", "city", "dateTime")], [1000, "Peter Jones", "Portland", "2015-07-15 00:00:00"])
+        self.assertEqual(
+            [first[name] for name in ("id", "name", "city", "dateTime")], [1000, "Peter Jones", "Portland", "2015-07-15 00:00:00"]
+        )
 
         # A field is the same when no other is made.
         fields = [(number, kind, name) for number, kind in enumerate(NEXMARK) for name in kinds[kind][0]]
-        self.sql("SET 'table.dml-sync' = 'true';" + script + "".join(
-            f"CREATE TABLE {kind}_{name} WITH ('connector' = 'blackhole') AS SELECT e.{kind}.{name} AS v FROM events e WHERE event_type = {number};"
-            for number, kind, name in fields), "--rows-to", "seen", "--parallelism", "1")
+        self.sql(
+            "SET 'table.dml-sync' = 'true';"
+            + script
+            + "".join(
+                f"CREATE TABLE {kind}_{name} WITH ('connector' = 'blackhole') AS SELECT e.{kind}.{name} AS v FROM events e WHERE event_type = {number};"
+                for number, kind, name in fields
+            ),
+            "--rows-to",
+            "seen",
+            "--parallelism",
+            "1",
+        )
         for _, kind, name in fields:
-            self.assertEqual(sorted(json.loads(line)["v"] for line in self.lines(f"seen/{kind}_{name}")), sorted(row[name] for row in kinds[kind]))
+            self.assertEqual(
+                sorted(json.loads(line)["v"] for line in self.lines(f"seen/{kind}_{name}")), sorted(row[name] for row in kinds[kind])
+            )
 
     def test_nexmarks_clock_runs_at_ten_million_events_a_second(self):
-        script = nexmark(**{"events.num": 30001, "first-event.rate": 10 ** 7, "next-event.rate": 10 ** 7})
+        script = nexmark(**{"events.num": 30001, "first-event.rate": 10**7, "next-event.rate": 10**7})
         said = self.sql(script + "SELECT MAX(e.person.dateTime) FROM events e", "--parallelism", "1")
         self.assertEqual(said.splitlines()[-1][2:], "[2015-07-15T00:00:00.003]")
 

@@ -1,4 +1,5 @@
 """Watermarks of input that does not end, which a case cannot show."""
+
 import os
 import subprocess
 import tempfile

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <set>
 
+#include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/node/branches.hpp>
-#include <weir/base/nearest_word.hpp>
 
 namespace weir {
 namespace {

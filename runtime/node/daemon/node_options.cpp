@@ -6,8 +6,8 @@
 #include <fstream>
 #include <iterator>
 
-#include <weir/base/text.hpp>
 #include <weir/base/nearest_word.hpp>
+#include <weir/base/text.hpp>
 #include <weir/node/tls_files.hpp>
 
 namespace weir {

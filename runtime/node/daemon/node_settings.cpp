@@ -4,9 +4,9 @@
 #include <cctype>
 #include <charconv>
 
+#include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
-#include <weir/base/nearest_word.hpp>
 
 namespace weir {
 namespace {

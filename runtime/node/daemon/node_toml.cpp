@@ -12,8 +12,8 @@
 #define TOML_EXCEPTIONS 0
 #include <toml++/toml.h>
 
-#include <weir/base/text.hpp>
 #include <weir/base/nearest_word.hpp>
+#include <weir/base/text.hpp>
 
 namespace weir {
 namespace {

@@ -4,8 +4,8 @@
 #include <array>
 #include <string_view>
 
-#include <weir/base/text.hpp>
 #include <weir/base/nearest_word.hpp>
+#include <weir/base/text.hpp>
 
 namespace weir {
 namespace {

@@ -8,10 +8,10 @@
 
 #include <weir/base/file_identity.hpp>
 #include <weir/base/moved_paths.hpp>
+#include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/cluster_state.hpp>
 #include <weir/node/admin_port.hpp>
-#include <weir/base/nearest_word.hpp>
 #include <weir/node/usage_text.hpp>
 
 namespace weir {

@@ -24,7 +24,8 @@ std::string printed_after(const std::vector<std::pair<std::string, std::int64_t>
 TEST_CASE("a file that arrives hours behind another is told once, with the way to order it") {
   CHECK(printed_after({{"b.csv", 360}, {"a.csv", 0}, {"b.csv", 370}, {"a.csv", 10}}) ==
         "match: warning: records arrive out of event-time order: " + to_text(weir::EventTime{0}) + " from a.csv came after " +
-            to_text(weir::EventTime{360 * 60'000}) + " from b.csv; if the function depends on their order, put sorted() before process()\n");
+            to_text(weir::EventTime{360 * 60'000}) +
+            " from b.csv; if the function depends on their order, put sorted() before process()\n");
 }
 
 TEST_CASE("splits that keep pace, and disorder within one split, are not told") {
