@@ -56,6 +56,8 @@ MessageSide::MessageSide(const TableOptions& options, const std::string& key, Co
   if (options.required(key) == kConfluentAvro) {
     avro_.emplace(options.under(avro_prefix(key)), key == "key.format" ? MessagePart::Key : MessagePart::Value, fields_);
   } else {
+    const std::string header = key.substr(0, key.rfind("format")) + "csv.header";
+    if (options.flag(header).value_or(false)) options.refuse(header, "is not supported for messages");
     format_ = make_format(options, key);
     facts_ = format_->facts();
   }
