@@ -78,6 +78,7 @@ target_link_libraries(weir PRIVATE weir_shell Weir::weir)
 weir_hold_runtime(weir rows tables)
 weir_add_module(kafka CONNECTORS kafka avro registry objects)
 weir_add_module(postgres CONNECTORS postgres)
+weir_add_module(objects CONNECTORS s3 hdfs objects)
 
 if(WEIR_BUILD_EXAMPLES)
   add_subdirectory(examples)

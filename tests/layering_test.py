@@ -64,7 +64,7 @@ ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
 ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
 ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
 # A module of SQL has its headers under NAME_tables, and knows the connectors that it is linked with.
-MODULES = {"kafka": {"kafka", "avro"}, "postgres": {"postgres"}}
+MODULES = {"kafka": {"kafka", "avro"}, "postgres": {"postgres"}, "objects": {"s3", "hdfs"}}
 for module, connectors in MODULES.items():
     FOLDERS[f"{module}_tables"] = f"connectors/rows/modules/{module}"
     ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | connectors | {f"{module}_tables"}

@@ -38,7 +38,7 @@ ObjectFetcher::ObjectFetcher(const ObjectReading& reading, std::vector<std::stri
     if (thread_.checking()) throw PermanentFailure(passing.what());
     if (splits_.empty() && !reading_.look_every) throw;
   }
-  if (splits_.empty() && !reading_.look_every && !context.state().restored())
+  if (splits_.empty() && !reading_.look_every && !reading_.may_be_empty && !context.state().restored())
     throw PermanentFailure("nothing under " + place + " has a name like '" + reading_.names + "'; correct the path, or set .follow");
   thread_.start([this] { serve(); });
 }

@@ -67,7 +67,8 @@ ObjectParts::OpenParts::iterator ObjectParts::open_part(const std::string& parti
   const RowFormat format = writing_.format.format;
   std::string name = writing_.directory + folder + (folder.empty() ? "" : "/") + writing_.prefix +
                      utc_text(EventTime{now.count()}, "-%Y%m%dT%H%M%S-") + random_name() + ".";
-  name += format == RowFormat::Text ? "txt" : name_of(format);
+  if (writing_.extension.empty()) name += format == RowFormat::Text ? "txt" : name_of(format);
+  else name += writing_.extension;
   name += extension_of(writing_.compression);
   OpenPart part{&uploader_->open(std::move(name)), context_->now(), {}};
   (writing_.compression == Compression::None ? part.rest : part.uncompressed) = header_;

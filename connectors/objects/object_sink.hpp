@@ -29,6 +29,7 @@ struct ObjectWriting {
   std::uint64_t roll_bytes = 0;
   Duration roll_after{0};
   Compression compression = Compression::None;
+  std::string extension = {};  // in place of the format's
 };
 
 /// The open parts of one task, whatever its records are. Lives in the task's thread.

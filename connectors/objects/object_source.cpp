@@ -133,6 +133,11 @@ void ObjectSplits::remember(const std::string& split, const ObjectVersion& versi
 
 std::unique_ptr<UntypedReader> ObjectSplits::open_object(const std::string& split, const SplitPosition& from, const ValueType& record) {
   RowReading rows = row_reading(reading_, split, record);
+  return open_object(split, from, std::move(rows.scanner), std::move(rows.parser));
+}
+
+std::unique_ptr<UntypedReader> ObjectSplits::open_object(const std::string& split, const SplitPosition& from,
+                                                         std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser) {
   const auto known = from.offset > 0 ? index_.find(split) : index_.end();
   auto bytes = std::make_unique<ObjectBytes>(
       split, known == index_.end() ? std::nullopt : std::optional((*read_)[known->second].version),
@@ -140,9 +145,9 @@ std::unique_ptr<UntypedReader> ObjectSplits::open_object(const std::string& spli
   return std::make_unique<TextRows>(
       TextRows::Start{.name = split,
                       .from = from,
-                      .text = std::make_unique<StreamText>(TextOrigin{.name = split, .content = rows.parser->content()}, std::move(bytes)),
-                      .scanner = std::move(rows.scanner),
-                      .parser = std::move(rows.parser),
+                      .text = std::make_unique<StreamText>(TextOrigin{.name = split, .content = parser->content()}, std::move(bytes)),
+                      .scanner = std::move(scanner),
+                      .parser = std::move(parser),
                       .errors = reading_.errors},
       *context_);
 }

@@ -26,6 +26,7 @@ struct ObjectReading {
   std::optional<Duration> look_every;  // empty: new objects are not followed
   BadRowOptions errors;
   std::size_t side_by_side = 1;
+  bool may_be_empty = false;  // otherwise a new job fails if it finds no object and follows none
 };
 
 /// What an object was when it was read.
@@ -52,6 +53,9 @@ class ObjectSplits : public LogSplits {
   const ObjectReading& reading() const { return reading_; }
   std::vector<std::string> found();
   std::unique_ptr<UntypedReader> open_object(const std::string& split, const SplitPosition& from, const ValueType& record);
+  /// For a reader with a format of its own.
+  std::unique_ptr<UntypedReader> open_object(const std::string& split, const SplitPosition& from, std::unique_ptr<AnyScanner> scanner,
+                                             std::unique_ptr<RowParser> parser);
 
  private:
   void remember(const std::string& split, const ObjectVersion& version);

@@ -10,7 +10,7 @@ namespace weir::rows {
 namespace {
 
 struct TableModule {
-  std::string_view connector;
+  std::string_view connector;  // or the scheme of a filesystem's path
   std::string_view name;
   std::string_view libraries;  // Debian's packages
 };
@@ -20,6 +20,11 @@ constexpr std::array kTableModules{
     TableModule{"upsert-kafka", "kafka", "librdkafka1 and libcurl4"},
     TableModule{"jdbc", "postgres", "libpq5"},
     TableModule{"postgres-cdc", "postgres", "libpq5"},
+    TableModule{"s3://", "objects", "libcurl4 and libtinyxml2-9"},
+    TableModule{"s3a://", "objects", "libcurl4 and libtinyxml2-9"},
+    TableModule{"s3p://", "objects", "libcurl4 and libtinyxml2-9"},
+    TableModule{"hdfs://", "objects", "libcurl4 and libtinyxml2-9"},
+    TableModule{"webhdfs://", "objects", "libcurl4 and libtinyxml2-9"},
 };
 
 std::filesystem::path module_file(std::string_view name) {
@@ -32,11 +37,13 @@ std::filesystem::path module_file(std::string_view name) {
 TableConnectorPtr load_connector(const TableSpec& table) {
   const std::string key = table.options.has("connector") ? "connector" : "connector.type";
   const std::string name = table.options.required(key);
-  const auto module = std::ranges::find(kTableModules, name, &TableModule::connector);
+  const std::string path = table.options.text("path").value_or("");
+  const std::string wanted = name == "filesystem" ? path.substr(0, path.find("://") + 3) : name;
+  const auto module = std::ranges::find(kTableModules, wanted, &TableModule::connector);
   if (module == kTableModules.end()) return nullptr;
 
   const std::filesystem::path file = module_file(module->name);
-  const auto lacks = [&](const std::string& what) { return TableError({.option = key}, "the connector '" + name + "' " + what); };
+  const auto lacks = [&](const std::string& what) { return TableError({.option = key}, "the connector '" + wanted + "' " + what); };
   if (std::error_code ignored; !std::filesystem::exists(file, ignored))
     throw lacks("is not installed; install the package weir-sql-" + std::string(module->name) + ", which has " + file.string());
   void* const code = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
