@@ -84,7 +84,8 @@ BuiltSide build_side(GraphBuilder& builder, const JoinToBuild& join, std::uint32
 rows::JoinSpec spec_of_join(const JoinToBuild& join, const std::array<BuiltSide, 2>& sides) {
   rows::JoinSpec spec{.type = join.clause.type, .sides = {}, .null_matches = {}, .condition = {}, .results = {}, .output = join.output};
   for (const std::uint32_t side : {kLeftSide, kRightSide}) spec.sides[side] = {sides[side].stream.type, sides[side].key};
-  for (const JoinKey& key : join.plan.keys) spec.null_matches.push_back(key.null_matches);
+  const bool temporal = join.plan.way == JoinPlan::Way::Temporal;  // in Flink a NULL key finds the version of the key NULL
+  for (const JoinKey& key : join.plan.keys) spec.null_matches.push_back(key.null_matches || temporal);
   ColumnList places = sides[kLeftSide].places;
   for (const std::uint32_t place : sides[kRightSide].places) places.push_back(place == kNoColumn ? place : place + spec.width(kLeftSide));
   places.push_back(spec.width(kLeftSide) + spec.width(kRightSide));
