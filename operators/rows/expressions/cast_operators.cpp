@@ -90,7 +90,7 @@ constexpr Function kSaturatingCast = {
 Expression bind_cast_call(Call& call) {
   call.count(1, 1);
   if (!call.returning()) call.refuse(std::string(call.function().name) + " needs AS and a type");
-  const Expression cast = cast_to(call[0], *call.returning(), call.session());
+  Expression cast = cast_to(call[0], *call.returning(), call.session());
   if (call.function().name == "CAST" || !cast.is_call("CAST") || !cast.is_guarded() || cast == call[0]) return cast;
   return Expression::call(call.function(), cast.arguments(), cast.type().or_null(), cast.session());
 }

@@ -43,7 +43,7 @@ std::string kind_named(TypeId id) {
 std::optional<DataType> type_as_kind(const DataType& type, TypeId kind) {
   if (type.id == kind || (type.is_text() && kind == TypeId::VarChar)) return type;
   if (kind >= TypeId::Row) return std::nullopt;
-  const DataType wanted = DataType::of(kind);
+  DataType wanted = DataType::of(kind);
   if (type.id == TypeId::Null) return wanted.is_timestamp() ? DataType::of(kind, kMillisPrecision) : wanted;
   if ((wanted.is_integer() && type.is_integer()) || (kind == TypeId::Double && type.is_number())) return wanted;
   if (kind == TypeId::Decimal && type.is_integer()) return as_decimal(type);
