@@ -225,7 +225,8 @@ class Aggregates(ClusterTest):
         self.start_nodes(1)
         self.weir("submit", script("slow", "0 * COUNT(DISTINCT id)", 150))
         for parallelism in "2", "1", "2":
-            self.wait_until(lambda wanted=checkpoints() + 3: checkpoints() >= wanted, "three checkpoints")
+            wanted = checkpoints() + 3
+            self.wait_until(lambda wanted=wanted: checkpoints() >= wanted, "three checkpoints")
             self.assertIn("done", self.weir("rescale", "aggregates", parallelism))
         edited = script("fast", "0", 1000000)
         states = re.findall("wants --accept '(.*)'", self.weir("upgrade", "aggregates", edited, "--dry-run"))

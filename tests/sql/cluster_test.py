@@ -110,7 +110,7 @@ class Submitting(ClusterTest):
     def test_faults_and_passwords_are_refused_before_a_node_is_asked(self):
         self.environment["WEIR_NODE"] = free_ports(1)[0]
         said = self.weir("submit", self.script("wrong.sql", "SELECT shops FROM sales;"), status=2)
-        self.assertRegex(said, r"wrong.sql:6:8: error: .*did you mean 'shop'\?\n    SELECT shops FROM sales;\n           \^{5}\n")
+        self.assertRegex(said, r"wrong.sql:7:8: error: .*did you mean 'shop'\?\n    SELECT shops FROM sales;\n           \^{5}\n")
         self.assertIn("there is no job", self.weir("submit", self.script("idle.sql", ""), status=2))
         stock = "CREATE TABLE stock (n INT) WITH ('connector' = 'jdbc', 'password' = '{}');" + TOTALS
         for value, options in [("hunter2", []), ("${WORD}", ["--set", "WORD=hunter2"])]:

@@ -3,7 +3,7 @@
 import os
 import subprocess
 import unittest
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 INPUTS = Path(__file__).resolve().parent / "cases" / "functions"
@@ -58,7 +58,7 @@ class FunctionsTest(unittest.TestCase):
         self.assertNotIn(["false"], rows)
 
     def test_all_clocks_agree_and_uuids_differ(self):
-        before = int(datetime.now(timezone.utc).timestamp())
+        before = int(datetime.now(UTC).timestamp())
         rows = self.rows("""SET 'table.local-time-zone' = 'Asia/Tokyo';
                             SELECT UNIX_TIMESTAMP(), EXTRACT(EPOCH FROM LOCALTIMESTAMP), UUID() FROM texts""")
         for seconds, local_seconds, uuid in rows:

@@ -111,7 +111,8 @@ class Reading(ScriptTest):
                   'connector.properties.bootstrap.servers' = '127.0.0.1:{login_port}', 'connector.startup-mode' = 'earliest-offset',
                   'format.type' = 'json', 'update-mode' = 'append', 'scan.bounded.mode' = 'latest-offset',
                   'properties.security.protocol' = 'SASL_PLAINTEXT', 'properties.sasl.mechanism' = 'PLAIN', 'properties.sasl.jaas.config' =
-                  'org.apache.kafka.common.security.plain.PlainLoginModule required username="weir" password = "a=b c";'); SELECT * FROM o;"""
+                  'org.apache.kafka.common.security.plain.PlainLoginModule required username="weir" password = "a=b c";');
+                SELECT * FROM o;"""
         self.assertEqual(self.rows(old), ["+I[1]"])
         self.assertNotIn("hunter2", self.sql(old.replace("a=b c", "hunter2"), status=1))
 
@@ -205,7 +206,7 @@ class Writing(ScriptTest):
         )
         for parallelism, least, words in [(2, 300, []), (3, 1200, ["--resume"])]:
             job = self.run_on(script, parallelism, *words)
-            self.wait_for(job, lambda: len(broker.read("copied")) >= least, "the messages")
+            self.wait_for(job, lambda least=least: len(broker.read("copied")) >= least, "the messages")
             self.kill(job)
         self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
         self.assertEqual(sorted(map(int, broker.read("copied"))), list(range(3000)))

@@ -20,8 +20,8 @@ class Jdbc(ScriptTest):
     def test_every_type_is_written_and_read(self):
         database.run("""CREATE TABLE kinds (id int, b boolean, s smallint, l bigint, r real, d double precision, n numeric(30, 4), t text,
                         y bytea, dt date, tm time, ms timestamp(3), us timestamp, tz timestamptz, a text[], usedname int)""")
-        table = f"""CREATE TABLE kinds (id INT, b BOOLEAN, s SMALLINT, l BIGINT, r FLOAT, d DOUBLE, n DECIMAL(30, 4), t STRING, y BYTES, dt DATE,
-                    tm TIME, ms TIMESTAMP(3), us TIMESTAMP(6), tz TIMESTAMP_LTZ(3), a ARRAY<STRING>, usedName INT)
+        table = f"""CREATE TABLE kinds (id INT, b BOOLEAN, s SMALLINT, l BIGINT, r FLOAT, d DOUBLE, n DECIMAL(30, 4), t STRING, y BYTES,
+                    dt DATE, tm TIME, ms TIMESTAMP(3), us TIMESTAMP(6), tz TIMESTAMP_LTZ(3), a ARRAY<STRING>, usedName INT)
                     WITH ({database.options("Kinds")});"""
         self.sql(
             table
@@ -41,8 +41,8 @@ class Jdbc(ScriptTest):
         self.assertEqual(
             sorted(self.rows(table + "SELECT * FROM kinds;")),
             [
-                r"""+I[1, true, -7, 9000000000, 1.5, 0.1, 12345678901234567890.5000, ä\', [0, -1], 2025-05-06, 08:00:26, 2025-05-06T08:00:26.500, """
-                r"""1969-05-06T08:00:26.123456, 1970-01-01T00:00:01.500Z, [a,", null], 3]""",
+                r"""+I[1, true, -7, 9000000000, 1.5, 0.1, 12345678901234567890.5000, ä\', [0, -1], 2025-05-06, 08:00:26, """
+                r"""2025-05-06T08:00:26.500, 1969-05-06T08:00:26.123456, 1970-01-01T00:00:01.500Z, [a,", null], 3]""",
                 "+I[2" + ", null" * 15 + "]",
             ],
         )
@@ -53,7 +53,10 @@ class Jdbc(ScriptTest):
         def table(name, more=""):
             return f"CREATE TABLE numbers (n INT, part DECIMAL(5, 2)) WITH ({database.options(name)}{more});"
 
-        ranges = ", 'scan.partition.column' = 'n', 'scan.partition.num' = '4', 'scan.partition.lower-bound' = '3', 'scan.partition.upper-bound' = '12'"
+        ranges = (
+            ", 'scan.partition.column' = 'n', 'scan.partition.num' = '4', "
+            "'scan.partition.lower-bound' = '3', 'scan.partition.upper-bound' = '12'"
+        )
         self.assertCountEqual(self.rows(table("numbers", ranges) + "SELECT n FROM numbers;"), [f"+I[{n}]" for n in range(3, 13)])
         self.assertEqual(self.rows(table("public.numbers") + "SELECT part FROM numbers WHERE n IN (1, 3);"), ["+I[0.13]", "+I[0.38]"])
         self.assertEqual(self.rows(table("(SELECT * FROM numbers WHERE n > 18) t") + "SELECT 7 FROM numbers;"), ["+I[7]"] * 2)
@@ -88,7 +91,7 @@ class Jdbc(ScriptTest):
             END;"""
         for parallelism, least, words in [(2, 300, []), (3, 1200, ["--resume"])]:
             job = self.run_on(script, parallelism, *words)
-            self.wait_for(job, lambda: int(database.run("SELECT count(*) FROM copied")[0]) >= least, "the rows")
+            self.wait_for(job, lambda least=least: int(database.run("SELECT count(*) FROM copied")[0]) >= least, "the rows")
             self.kill(job)
         self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
         self.assertEqual(database.run("SELECT count(*), count(DISTINCT n) FROM copied"), ["3000|3000"])
@@ -138,8 +141,10 @@ class Capture(ScriptTest):
     def follow(self, name, identity, more):
         database.run(f"""CREATE TABLE {name} (id int PRIMARY KEY, shop text, qty int); ALTER TABLE {name} REPLICA IDENTITY {identity};
                          INSERT INTO {name} SELECT n, 'shop ' || n % 5, n FROM generate_series(1, 2000) n;
-                         CREATE TABLE {name}_sums (shop text PRIMARY KEY, qty int); CREATE TABLE {name}_copy (id int PRIMARY KEY, qty int)""")
-        script = f"""CREATE TABLE orders (id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT) WITH ({database.capture_options(name)}{more});
+                         CREATE TABLE {name}_sums (shop text PRIMARY KEY, qty int);
+                         CREATE TABLE {name}_copy (id int PRIMARY KEY, qty int)""")
+        script = f"""CREATE TABLE orders (id INT PRIMARY KEY NOT ENFORCED, shop STRING, qty INT)
+            WITH ({database.capture_options(name)}{more});
             CREATE TABLE sums (shop STRING PRIMARY KEY NOT ENFORCED, qty INT) WITH ({database.options(name + "_sums")});
             CREATE TABLE copied (id INT PRIMARY KEY NOT ENFORCED, qty INT) WITH ({database.options(name + "_copy")});
             EXECUTE STATEMENT SET BEGIN
@@ -172,9 +177,11 @@ class Capture(ScriptTest):
                         CREATE TABLE seen (id int PRIMARY KEY, place text, kind text, is_new boolean)""")
         job = self.run_on(
             f"""
-            CREATE TABLE items (id INT PRIMARY KEY NOT ENFORCED, s STRING METADATA FROM 'schema_name' VIRTUAL, table_name STRING METADATA VIRTUAL,
-              row_kind STRING METADATA VIRTUAL, op_ts TIMESTAMP_LTZ(3) METADATA VIRTUAL) WITH ({database.capture_options("items")});
-            CREATE TABLE seen (id INT PRIMARY KEY NOT ENFORCED, place STRING, kind STRING, is_new BOOLEAN) WITH ({database.options("seen")});
+            CREATE TABLE items (id INT PRIMARY KEY NOT ENFORCED, s STRING METADATA FROM 'schema_name' VIRTUAL,
+              table_name STRING METADATA VIRTUAL, row_kind STRING METADATA VIRTUAL, op_ts TIMESTAMP_LTZ(3) METADATA VIRTUAL)
+            WITH ({database.capture_options("items")});
+            CREATE TABLE seen (id INT PRIMARY KEY NOT ENFORCED, place STRING, kind STRING, is_new BOOLEAN)
+            WITH ({database.options("seen")});
             INSERT INTO seen SELECT id, s || '.' || table_name, row_kind, YEAR(op_ts) > 2000 FROM items;""",
             1,
         )

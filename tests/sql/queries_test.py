@@ -19,7 +19,8 @@ WITH ('connector' = 'filesystem', 'path' = '${IN}/sales.csv', 'format' = 'csv', 
 CREATE TABLE baskets (id INT, tags ARRAY<STRING>) WITH ('connector' = 'filesystem', 'path' = '${IN}/baskets.jsonl', 'format' = 'json');
 CREATE TABLE stock (id INT, shelf STRING, kilos INT, PRIMARY KEY (id) NOT ENFORCED)
 WITH ('connector' = 'filesystem', 'path' = '${IN}/stock.debezium.jsonl', 'format' = 'debezium-json');
-CREATE TABLE report (shop STRING NOT NULL, n INT, twice AS n * 2) WITH ('connector' = 'filesystem', 'path' = '${OUT}/report', 'format' = 'json');
+CREATE TABLE report (shop STRING NOT NULL, n INT, twice AS n * 2)
+WITH ('connector' = 'filesystem', 'path' = '${OUT}/report', 'format' = 'json');
 CREATE TABLE found (a ARRAY<BIGINT>) WITH ('connector' = 'filesystem', 'path' = '${OUT}/found', 'format' = 'debezium-json');
 CREATE TABLE endless (a INT) WITH ('connector' = 'datagen');
 """
@@ -214,7 +215,8 @@ class QueriesTest(unittest.TestCase):
         lists = [list(range(size)) for size in [0, 3, 9000, 1, 0, 5000] + [7] * 1500]
         (self.folder / "lists").write_text("".join(json.dumps({"id": i, "xs": xs}) + "\n" for i, xs in enumerate(lists)))
         self.check(
-            f"""CREATE TABLE lists (id INT, xs ARRAY<INT>) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/lists', 'format' = 'json');
+            f"""CREATE TABLE lists (id INT, xs ARRAY<INT>)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/lists', 'format' = 'json');
             INSERT INTO found SELECT ARRAY[id, COUNT(x), SUM(place - x)]
             FROM lists LEFT JOIN UNNEST(xs) WITH ORDINALITY AS t (x, place) ON TRUE GROUP BY id""",
             [(i, len(xs), len(xs) or None) for i, xs in enumerate(lists)],

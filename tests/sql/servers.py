@@ -51,24 +51,24 @@ class Server:
         self.launch(["bash", TESTS / script, folder, *map(str, words)], folder, **how)
 
     def launch(self, command, folder, ends_by=signal.SIGKILL, environment=None):
-        log = tempfile.TemporaryFile("w+")
-        process = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", *command],
-            cwd=folder,
-            stdin=subprocess.DEVNULL,
-            stdout=log,
-            stderr=log,
-            env={**os.environ, **(environment or {})},
-        )
-        for cleanup in (log.close, process.wait, lambda: process.send_signal(ends_by)):
+        log = self.make_folder() / "log"
+        with log.open("w") as file:
+            process = subprocess.Popen(
+                ["setpriv", "--pdeathsig", "KILL", *command],
+                cwd=folder,
+                stdin=subprocess.DEVNULL,
+                stdout=file,
+                stderr=file,
+                env={**os.environ, **(environment or {})},
+            )
+        for cleanup in (process.wait, lambda: process.send_signal(ends_by)):
             unittest.addModuleCleanup(cleanup)
         deadline = time.monotonic() + SECONDS
         while not self.answers():
             if process.poll() is not None or time.monotonic() > deadline:
-                log.seek(0)
                 if process.returncode == 3:
-                    skip(log.read().strip())
-                raise RuntimeError(f"{command} did not start: {log.read()}")
+                    skip(log.read_text().strip())
+                raise RuntimeError(f"{command} did not start: {log.read_text()}")
             time.sleep(0.2)
 
     def answers(self):

@@ -18,7 +18,8 @@ TABLES = """
 CREATE TABLE sales (shop STRING, qty INT)
 WITH ('connector' = 'filesystem', 'path' = '{folder}/sales', 'format' = 'json', 'source.monitor-interval' = '50 ms');
 CREATE TABLE totals (shop STRING, qty INT, sales BIGINT)
-WITH ('connector' = 'filesystem', 'path' = '{folder}/totals', 'format' = 'debezium-json', 'sink.rolling-policy.rollover-interval' = '50 ms');
+WITH ('connector' = 'filesystem', 'path' = '{folder}/totals', 'format' = 'debezium-json',
+  'sink.rolling-policy.rollover-interval' = '50 ms');
 """
 TOTALS = "INSERT INTO totals SELECT shop, SUM(qty), COUNT(*) FROM sales WHERE qty > 0 AND shop <> 'none' GROUP BY shop;"
 RENAMED = (
@@ -60,10 +61,9 @@ class ShopTest(unittest.TestCase):
 
     def start(self, *words):
         """What it prints is in the file `log` of the process."""
-        log = tempfile.TemporaryFile("w+")
+        log = self.enterContext(tempfile.TemporaryFile("w+"))
         process = subprocess.Popen([WEIR, *words], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         process.log = log
-        self.addCleanup(log.close)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process

@@ -9,7 +9,8 @@ import unittest
 from shop import ShopTest
 
 NEXMARK = {
-    "person": "id BIGINT, name STRING, emailAddress STRING, creditCard STRING, city STRING, state STRING, dateTime TIMESTAMP(3), extra STRING",
+    "person": "id BIGINT, name STRING, emailAddress STRING, creditCard STRING, city STRING, state STRING, "
+    "dateTime TIMESTAMP(3), extra STRING",
     "auction": "id BIGINT, itemName STRING, description STRING, initialBid BIGINT, reserve BIGINT, dateTime TIMESTAMP(3), "
     "expires TIMESTAMP(3), seller BIGINT, category BIGINT, extra STRING",
     "bid": "auction BIGINT, bidder BIGINT, price BIGINT, channel STRING, url STRING, dateTime TIMESTAMP(3), extra STRING",
@@ -102,7 +103,7 @@ class Reading(TablesTest):
             ("e", "json", {}),
         ]
         script = "SET 'table.dml-sync' = 'true';" + "".join(files(name, MIXED, form, **options) for name, form, options in steps)
-        self.sql(script + "".join(f"INSERT INTO {to} SELECT * FROM {origin};" for origin, to in zip("abcd", "bcde")))
+        self.sql(script + "".join(f"INSERT INTO {to} SELECT * FROM {origin};" for origin, to in zip("abcd", "bcde", strict=True)))
         self.assertEqual(sorted(map(json.loads, self.lines("e")), key=lambda row: row["n"]), rows)
 
     def test_a_message_names_file_line_and_column(self):
@@ -171,7 +172,7 @@ class Reading(TablesTest):
             self.put("next", "".join(f"{3 * n}\n" for n in range(500)))
             self.put(f"t/k={k}/_SUCCESS", "")
             (self.folder / "next").rename(self.folder / f"t/k={k}/rows")
-            self.wait_until(lambda: len(self.lines("o")) >= 500 * (k + 1), "the rows")
+            self.wait_until(lambda k=k: len(self.lines("o")) >= 500 * (k + 1), "the rows")
             job.kill()
             job.wait()
         self.assertEqual(self.numbers("o"), list(range(1500)))
@@ -188,7 +189,8 @@ class Reading(TablesTest):
 
     def test_the_older_names_of_options(self):
         self.put("side.txt", "1;a\n")
-        script = "CREATE TABLE t (k BIGINT, v STRING) WITH ('connector.type' = 'filesystem', 'connector.path' = 'side.txt', 'format.type' = 'csv', 'format.field-delimiter' = ';');"
+        script = """CREATE TABLE t (k BIGINT, v STRING) WITH (
+            'connector.type' = 'filesystem', 'connector.path' = 'side.txt', 'format.type' = 'csv', 'format.field-delimiter' = ';');"""
         self.assertEqual(self.sql(script + "SELECT * FROM t", "--parallelism", "1"), "+I[1, a]\n")
 
     def test_raw_numbers_and_latin_letters(self):
@@ -227,7 +229,8 @@ class Writing(TablesTest):
     def test_csv_is_quoted_as_in_flink(self):
         self.sql(
             files("o", "a STRING, b STRING, c STRING, d DECIMAL(5, 2), e TIMESTAMP(3), f INT", "csv")
-            + "INSERT INTO o VALUES ('a-b', 'a \"b\"', 'abcdefghijklmnopqrstuvwxy', 100, TIMESTAMP '2025-05-06 08:00:26.500', CAST(NULL AS INT))"
+            + "INSERT INTO o VALUES ('a-b', 'a \"b\"', 'abcdefghijklmnopqrstuvwxy', 100, "
+            + "TIMESTAMP '2025-05-06 08:00:26.500', CAST(NULL AS INT))"
         )
         self.assertEqual(self.lines("o"), ['a-b,"a ""b""","abcdefghijklmnopqrstuvwxy",1E+2,"2025-05-06 08:00:26.5",'])
 
@@ -290,7 +293,7 @@ class Generated(TablesTest):
             for tasks in "23":
                 before = len(self.lines(f"o{rate}"))
                 job = self.start("sql", "job.sql", *resume, "--parallelism", tasks)
-                self.wait_until(lambda: len(self.lines(f"o{rate}")) > before, "a row")
+                self.wait_until(lambda rate=rate, before=before: len(self.lines(f"o{rate}")) > before, "a row")
                 job.kill()
                 job.wait()
             self.put("job.sql", script.replace("'1000'", "'1000000'"))
@@ -315,7 +318,8 @@ class Generated(TablesTest):
             "SET 'table.dml-sync' = 'true';"
             + script
             + "".join(
-                f"CREATE TABLE {kind}_{name} WITH ('connector' = 'blackhole') AS SELECT e.{kind}.{name} AS v FROM events e WHERE event_type = {number};"
+                f"CREATE TABLE {kind}_{name} WITH ('connector' = 'blackhole') "
+                f"AS SELECT e.{kind}.{name} AS v FROM events e WHERE event_type = {number};"
                 for number, kind, name in fields
             ),
             "--rows-to",
