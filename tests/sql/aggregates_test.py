@@ -2,8 +2,6 @@
 queries that are edited."""
 
 import json
-import os
-import random
 import re
 import tempfile
 import unittest
@@ -11,7 +9,8 @@ from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
 
 import written_rows
-from cluster_test import ClusterTest
+from harness import WEIR
+from nodes import ClusterTest
 from run import Run
 
 Row = namedtuple("Row", "id k v second")
@@ -70,7 +69,6 @@ class Aggregates(ClusterTest):
     def setUp(self):
         super().setUp()
         (self.folder / "in").mkdir()
-        self.chance = random.Random(os.environ.get("WEIR_SEED", "1"))
         self.rows = random_rows(self.chance)
         self.format = "csv"
 
@@ -95,9 +93,9 @@ class Aggregates(ClusterTest):
         (self.folder / "in/1").write_text("".join(lines))
         self.rows, self.format = list(left.values()), "debezium-json"
 
-    def queries(self, queries, name, prelude=""):
+    def queries(self, queries, name, prelude="", options=""):
         """Each query is its list and what follows FROM. It writes each row as an array."""
-        options = ", 'csv.null-literal' = ''" if self.format == "csv" else ""
+        options += ", 'csv.null-literal' = ''" if self.format == "csv" else ""
         text = (
             f"{prelude}CREATE TABLE t ({COLUMNS}, seen AS PROCTIME()) WITH ("
             f"'connector' = 'filesystem', 'path' = '{self.folder / 'in'}', 'format' = '{self.format}'{options});\n"
@@ -111,17 +109,13 @@ class Aggregates(ClusterTest):
         return Run(self.folder / "aggregates.sql", self.folder / name)
 
     def run_to_end(self, run, parallelism, *options):
-        status, said = run.weir(os.environ["WEIR"], parallelism, *options)
+        status, said = run.weir(WEIR, parallelism, *options)
         self.assertEqual(status, 0, said)
         return said
 
     def killed_and_resumed(self, run):
-        resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
-        run.script.write_text("SET 'weir.source.rows-per-second' = '3000'; " + run.text)
-        for parallelism in 2, 3, 1, 2:
-            status, said = run.weir(os.environ["WEIR"], parallelism, *resume, seconds=self.chance.uniform(0.4, 0.8))
-            self.assertIn(status, (None, 0), said)
-        self.run_to_end(run, 3, *resume)
+        status, said = run.killed_at_length(WEIR, self.chance, 3000, (0.4, 0.8))
+        self.assertEqual(status, 0, said)
 
     def take_output(self):
         """How often each (query, row) has been written since the last call."""
@@ -215,15 +209,16 @@ class Aggregates(ClusterTest):
             ),
         ]
 
-        def script(name, first, rate):
+        def script(name, first, rate, options=""):
             queries = [([first, *keys, *ALL], rest) for keys, rest, _ in questions]
-            return str(self.queries(queries, name, f"SET 'weir.source.rows-per-second' = '{rate}'; ").script)
+            return str(self.queries(queries, name, f"SET 'weir.source.rows-per-second' = '{rate}'; ", options).script)
 
         def checkpoints():
             return self.job("aggregates").get("newest_checkpoint", {"id": 0})["id"]
 
         self.start_nodes(1)
-        self.weir("submit", script("slow", "0 * COUNT(DISTINCT id)", 150))
+        endless = ", 'source.monitor-interval' = '1 s'"  # so that the job outlasts the changes, however long they take
+        self.weir("submit", script("slow", "0 * COUNT(DISTINCT id)", 150, endless))
         for parallelism in "2", "1", "2":
             wanted = checkpoints() + 3
             self.wait_until(lambda wanted=wanted: checkpoints() >= wanted, "three checkpoints")
@@ -259,7 +254,7 @@ class Aggregates(ClusterTest):
             ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
             ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT"),
         ]:
-            status, said = self.queries([([call], "t")], call[:3], prelude).weir(os.environ["WEIR"], 2)
+            status, said = self.queries([([call], "t")], call[:3], prelude).weir(WEIR, 2)
             self.assertEqual(status, 1, said)
             self.assertRegex(said, r"aggregates\.sql:3:\d+: " + message)
 

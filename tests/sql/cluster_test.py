@@ -1,54 +1,11 @@
 #!/usr/bin/env python3
 """Scripts on three real nodes: submitted, killed, rescaled, edited, saved and restored, with exact totals after each step."""
 
-import contextlib
 import json
-import socket
 import unittest
 
-from shop import FILTERED, RENAMED, STATE, TOTALS, ShopTest
-
-
-def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
-        return [f"127.0.0.1:{one.getsockname()[1]}" for one in sockets]
-
-
-class ClusterTest(ShopTest):
-    def start_nodes(self, count):
-        addresses = free_ports(2 * count)
-        self.environment["WEIR_NODE"] = ",".join(addresses[count:])
-        self.nodes = []
-        for i in range(count):
-            self.nodes.append(
-                self.start(
-                    "node",
-                    "--name",
-                    f"n{i}",
-                    "--data",
-                    f"n{i}",
-                    "--listen",
-                    addresses[i],
-                    "--http",
-                    addresses[count + i],
-                    "--slots",
-                    "2",
-                    "--worker-threads",
-                    "1",
-                    "--checkpoint-interval",
-                    "300ms",
-                    *(["--join", addresses[0]] if i > 0 else []),
-                )
-            )
-            self.wait_until(lambda: self.nodes_up() == len(self.nodes), "the node")
-
-    def nodes_up(self):
-        said = self.weir("nodes", "--json", status=None)
-        return sum(node["status"] == "up" for node in json.loads(said)["nodes"]) if said.startswith("{") else 0
-
-    def job(self, name):
-        return json.loads(self.weir("job", name, "--json"))
+from nodes import ClusterTest, free_addresses
+from shop import FILTERED, RENAMED, STATE, TOTALS
 
 
 class RunningScript(ClusterTest):
@@ -108,7 +65,7 @@ class Submitting(ClusterTest):
         self.assertIn("+I[hour, 9]", self.weir("logs", "zwei größere"))
 
     def test_faults_and_passwords_are_refused_before_a_node_is_asked(self):
-        self.environment["WEIR_NODE"] = free_ports(1)[0]
+        self.environment["WEIR_NODE"] = free_addresses(1)[0]
         said = self.weir("submit", self.script("wrong.sql", "SELECT shops FROM sales;"), status=2)
         self.assertRegex(said, r"wrong.sql:7:8: error: .*did you mean 'shop'\?\n    SELECT shops FROM sales;\n           \^{5}\n")
         self.assertIn("there is no job", self.weir("submit", self.script("idle.sql", ""), status=2))

@@ -3,7 +3,9 @@
 
 import unittest
 
-from shop import FILTERED, RENAMED, SECONDS, STATE, TOTALS, ShopTest
+from harness import printed_by
+from run import SECONDS
+from shop import FILTERED, RENAMED, STATE, TOTALS, ShopTest
 
 TWO_JOBS = """
 SET 'table.dml-sync' = 'true';
@@ -121,8 +123,7 @@ class EditedScripts(ShopTest):
         self.wait_for_totals()
         process.terminate()
         self.assertEqual(process.wait(SECONDS), 0)
-        process.log.seek(0)
-        return process.log.read()
+        return printed_by(process)
 
     def test_other_names_and_further_statements_keep_the_state(self):
         self.run_on(TOTALS, "--state-dir", "state", "--parallelism", "1")

@@ -1,10 +1,10 @@
 """Functions that fail the job, and those that go by the clock or the watermark: what no recorded rows can hold."""
 
-import os
-import subprocess
 import unittest
 from datetime import UTC, datetime
 from pathlib import Path
+
+from harness import WeirTest
 
 INPUTS = Path(__file__).resolve().parent / "cases" / "functions"
 TABLES = f"""
@@ -15,20 +15,18 @@ WITH ('connector' = 'filesystem', 'path' = '{INPUTS}/times.jsonl', 'format' = 'j
 """
 
 
-def run(statements):
-    command = [os.environ["WEIR"], "sql", "-e", TABLES + statements, "--parallelism", "1"]
-    return subprocess.run(command, capture_output=True, text=True, timeout=120)
+class FunctionsTest(WeirTest):
+    def sql(self, statements):
+        return self.completed("sql", "-e", TABLES + statements, "--parallelism", "1")
 
-
-class FunctionsTest(unittest.TestCase):
     def fails(self, expression, *words):
-        ran = run(f"SELECT {expression} FROM texts WHERE id = 6")
+        ran = self.sql(f"SELECT {expression} FROM texts WHERE id = 6")
         self.assertEqual(ran.returncode, 1, ran.stderr)
         for word in words:
             self.assertIn(word, ran.stderr)
 
     def rows(self, statements):
-        ran = run(statements)
+        ran = self.sql(statements)
         self.assertEqual(ran.returncode, 0, ran.stderr)
         return [line.removeprefix("+I[").removesuffix("]").split(", ") for line in ran.stdout.splitlines()]
 

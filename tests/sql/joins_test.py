@@ -1,15 +1,12 @@
 """Joins of more rows than a case has, against loops in Python: with a hot key, rows out of order, buckets that go, and kills in between."""
 
 import bisect
-import os
-import random
-import tempfile
 import unittest
 from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
-from pathlib import Path
 
 import written_rows
+from harness import WEIR, WeirTest
 from run import Run
 
 Row = namedtuple("Row", "id k v second")
@@ -50,12 +47,9 @@ def versions(left, right):
         yield a.id, history[a.k][older - 1].id if older else None
 
 
-class Joins(unittest.TestCase):
+class Joins(WeirTest):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
-        self.chance = random.Random(os.environ.get("WEIR_SEED", "1"))
+        super().setUp()
         self.left, self.right = random_rows(self.chance), random_rows(self.chance)
 
     def table(self, name, rows, more=""):
@@ -82,18 +76,9 @@ class Joins(unittest.TestCase):
         (self.folder / "joins.sql").write_text(text)
         for mode in "straight", "killed":
             run = Run(self.folder / "joins.sql", self.folder / mode)
-            status, said = run.weir(os.environ["WEIR"], 3) if mode == "straight" else self.killed_and_resumed(run)
+            status, said = run.weir(WEIR, 3) if mode == "straight" else run.killed_at_length(WEIR, self.chance, 2500, (0.3, 0.6))
             self.assertEqual(status, 0, said)
             self.assertFalse(written_rows.difference(wanted, written_rows.rows_in(run.out)), mode)
-
-    def killed_and_resumed(self, run):
-        resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
-        run.script.write_text("SET 'weir.source.rows-per-second' = '2500'; " + run.text)
-        for parallelism in 2, 3, 1, 2:
-            status, said = run.weir(os.environ["WEIR"], parallelism, *resume, seconds=self.chance.uniform(0.3, 0.6))
-            if status is not None:
-                return status, said
-        return run.weir(os.environ["WEIR"], 3, *resume)
 
     def joined(self, matches, kind):
         return pairs(self.left, self.right, matches, kind)
@@ -163,7 +148,7 @@ class Joins(unittest.TestCase):
         (self.folder / "scalar.sql").write_text(
             self.table("l", self.left) + self.table("r", self.right) + "SELECT (SELECT v FROM r WHERE r.k = l.k) FROM l;"
         )
-        status, said = Run(self.folder / "scalar.sql", self.folder / "run").weir(os.environ["WEIR"], 2)
+        status, said = Run(self.folder / "scalar.sql", self.folder / "run").weir(WEIR, 2)
         self.assertEqual(status, 1)
         self.assertIn("scalar.sql:3:8: a scalar subquery has more than one row", said)
 

@@ -4,7 +4,9 @@
 import json
 import unittest
 
-from servers import Broker, Registry, ScriptTest, free_ports
+from nodes import free_ports
+from run import SECONDS
+from servers import Broker, Registry, ScriptTest
 
 ALL = "'scan.startup.mode' = 'earliest-offset', 'scan.bounded.mode' = 'latest-offset'"
 broker = None
@@ -208,7 +210,7 @@ class Writing(ScriptTest):
             job = self.run_on(script, parallelism, *words)
             self.wait_for(job, lambda least=least: len(broker.read("copied")) >= least, "the messages")
             self.kill(job)
-        self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
         self.assertEqual(sorted(map(int, broker.read("copied"))), list(range(3000)))
         newest = dict(line.split(" ") for line in broker.read("sums", "%k %s"))
         self.assertEqual(

@@ -6,14 +6,17 @@ import subprocess
 import unittest
 import urllib.request
 
-from servers import TESTS, ScriptTest, Server, free_ports, require, skip
-from shop import SECONDS
+from nodes import free_ports
+from run import SECONDS
+from servers import TESTS, ScriptTest, Server, require, skip
 
 
 def ask(method, url, body=None):
     """None unless the server says yes."""
     try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(urllib.request.Request(url, body, method=method), timeout=SECONDS) as answer:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            urllib.request.Request(url, body, method=method), timeout=SECONDS
+        ) as answer:
             return answer.read().decode()
     except OSError:
         return None
@@ -26,18 +29,57 @@ def output_of(script):
 class S3(Server):
     def __init__(self):
         program = output_of("s3/seaweedfs.sh") or skip("there is no micromamba, which fetches the S3 server SeaweedFS")
-        names = ["s3.port", "master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc", "s3.port.grpc"]
-        self.ports = dict(zip(names, free_ports(len(names))))
+        names = [
+            "s3.port",
+            "master.port",
+            "master.port.grpc",
+            "volume.port",
+            "volume.port.grpc",
+            "filer.port",
+            "filer.port.grpc",
+            "s3.port.grpc",
+        ]
+        self.ports = dict(zip(names, free_ports(len(names)), strict=True))
         self.url = f"http://127.0.0.1:{self.ports['s3.port']}"
         folder = self.make_folder()
-        (folder / "users.json").write_text(json.dumps({"identities": [
-            {"name": "anonymous", "actions": ["Admin"]},
-            {"name": "weir", "actions": ["Read", "Write", "List"], "credentials": [{"accessKey": "weir", "secretKey": "sesame"}]}]}))
+        (folder / "users.json").write_text(
+            json.dumps(
+                {
+                    "identities": [
+                        {"name": "anonymous", "actions": ["Admin"]},
+                        {
+                            "name": "weir",
+                            "actions": ["Read", "Write", "List"],
+                            "credentials": [{"accessKey": "weir", "secretKey": "sesame"}],
+                        },
+                    ]
+                }
+            )
+        )
         # Telemetry must stay off: it reports to the makers of SeaweedFS.
-        self.launch([program, "-logtostderr", "server", "-master.telemetry=false", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-volume.max=50",
-                     "-master.volumeSizeLimitMB=100", "-master.electionTimeout=300ms", "-master.heartbeatInterval=100ms",
-                     "-filer.localSocket=filer.socket", "-s3", "-s3.config=users.json", "-s3.localSocket=s3.socket", "-s3.port.iceberg=0",
-                     *(f"-{name}={port}" for name, port in self.ports.items())], folder, environment={"WEED_MASTER_VOLUME_GROWTH_COPY_1": "1"})
+        self.launch(
+            [
+                program,
+                "-logtostderr",
+                "server",
+                "-master.telemetry=false",
+                "-dir=.",
+                "-ip=127.0.0.1",
+                "-ip.bind=127.0.0.1",
+                "-volume.max=50",
+                "-master.volumeSizeLimitMB=100",
+                "-master.electionTimeout=300ms",
+                "-master.heartbeatInterval=100ms",
+                "-filer.localSocket=filer.socket",
+                "-s3",
+                "-s3.config=users.json",
+                "-s3.localSocket=s3.socket",
+                "-s3.port.iceberg=0",
+                *(f"-{name}={port}" for name, port in self.ports.items()),
+            ],
+            folder,
+            environment={"WEED_MASTER_VOLUME_GROWTH_COPY_1": "1"},
+        )
 
     def answers(self):
         return ask("GET", f"http://127.0.0.1:{self.ports['master.port']}/dir/assign") and ask("PUT", self.url + "/shop", b"") is not None
@@ -52,14 +94,31 @@ class Hdfs(Server):
         addresses = [f"127.0.0.1:{port}" for port in free_ports(5)]
         self.name_node, self.url = addresses[0], "http://" + addresses[1]
         folder = self.make_folder()
-        settings = {"fs.defaultFS": "hdfs://" + addresses[0], "hadoop.tmp.dir": folder / "data", "dfs.namenode.http-address": addresses[1],
-                    "dfs.datanode.address": addresses[2], "dfs.datanode.http.address": addresses[3], "dfs.datanode.ipc.address": addresses[4],
-                    "dfs.datanode.hostname": "127.0.0.1", "dfs.replication": 1, "dfs.namenode.safemode.extension": 0}
+        settings = {
+            "fs.defaultFS": "hdfs://" + addresses[0],
+            "hadoop.tmp.dir": folder / "data",
+            "dfs.namenode.http-address": addresses[1],
+            "dfs.datanode.address": addresses[2],
+            "dfs.datanode.http.address": addresses[3],
+            "dfs.datanode.ipc.address": addresses[4],
+            "dfs.datanode.hostname": "127.0.0.1",
+            "dfs.replication": 1,
+            "dfs.namenode.safemode.extension": 0,
+        }
         xml = "".join(f"<property><name>{name}</name><value>{value}</value></property>" for name, value in settings.items())
         for name in ("core-site.xml", "hdfs-site.xml"):
             (folder / name).write_text(f"<configuration>{xml}</configuration>")
-        java = ["env", "HADOOP_USER_NAME=weir", "java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", f"-Djava.io.tmpdir={folder}",
-                "-cp", f"{folder}:{output_of('hdfs/server_jars.sh')}/*"]
+        java = [
+            "env",
+            "HADOOP_USER_NAME=weir",
+            "java",
+            "-Xmx512m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            f"-Djava.io.tmpdir={folder}",
+            "-cp",
+            f"{folder}:{output_of('hdfs/server_jars.sh')}/*",
+        ]
         subprocess.run([*java, "org.apache.hadoop.hdfs.server.namenode.NameNode", "-format"], capture_output=True, check=True)
         for server, self.sign in [("namenode.NameNode", '"LiveNodes"'), ("datanode.DataNode", '"NumLiveDataNodes" : 1')]:
             self.launch([*java, "org.apache.hadoop.hdfs.server." + server], folder)
@@ -77,8 +136,11 @@ class Tables:
 
     def test_partitions_are_written_and_read(self):
         sales = self.table("sales", "n INT, dt STRING, name STRING METADATA FROM 'file.name' VIRTUAL", parts="PARTITIONED BY (dt)")
-        self.sql(sales + self.table("sales2", "n INT, dt STRING", parts="PARTITIONED BY (dt)") +
-                 "INSERT INTO sales VALUES (1, 'a'), (2, 'b:c'), (3, 'a'), (4, CAST(NULL AS STRING)); INSERT INTO sales2 VALUES (5, 'a');")
+        self.sql(
+            sales
+            + self.table("sales2", "n INT, dt STRING", parts="PARTITIONED BY (dt)")
+            + "INSERT INTO sales VALUES (1, 'a'), (2, 'b:c'), (3, 'a'), (4, CAST(NULL AS STRING)); INSERT INTO sales2 VALUES (5, 'a');"
+        )
         self.assertCountEqual(self.rows(sales + "SELECT n, dt FROM sales;"), ["+I[1, a]", "+I[2, b:c]", "+I[3, a]", "+I[4, null]"])
         self.assertEqual(self.rows(sales + "SELECT n, name LIKE 'part-%.json' FROM sales WHERE dt = 'b:c';"), ["+I[2, true]"])
 
@@ -92,15 +154,19 @@ class InS3(Tables, ScriptTest):
     def test_rows_are_copied_once_through_kills(self):
         numbers = self.table("numbers", "n INT", "'format' = 'json', 'sink.compression' = 'gzip'")
         copied = self.table("copied", "n INT", "'format' = 'csv'")
-        self.sql(numbers + copied + """CREATE TABLE made (n INT)
+        self.sql(
+            numbers
+            + copied
+            + """CREATE TABLE made (n INT)
             WITH ('connector' = 'datagen', 'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '3000');
-            INSERT INTO numbers SELECT n FROM made; INSERT INTO copied VALUES (0);""")
+            INSERT INTO numbers SELECT n FROM made; INSERT INTO copied VALUES (0);"""
+        )
         script = "SET 'weir.source.rows-per-second' = '600';" + numbers + copied + "INSERT INTO copied SELECT n FROM numbers;"
         for parallelism, least, words in [(2, 300, []), (3, 1200, ["--resume"])]:
             job = self.run_on(script, parallelism, *words)
-            self.wait_for(job, lambda: len(self.rows(copied + "SELECT n FROM copied;")) >= least, "the rows")
+            self.wait_for(job, lambda least=least: len(self.rows(copied + "SELECT n FROM copied;")) >= least, "the rows")
             self.kill(job)
-        self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
         self.assertEqual(sorted(int(row[3:-1]) for row in self.rows(copied + "SELECT n FROM copied;")), list(range(3001)))
 
 

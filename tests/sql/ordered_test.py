@@ -1,19 +1,14 @@
 """Ranks, OVER and patterns of more rows than a case has, against loops in Python: with a hot key, many ties, and kills in between."""
 
 import json
-import os
-import random
 import re
-import subprocess
-import tempfile
-import time
 import unittest
 from collections import Counter, defaultdict, namedtuple
 from datetime import datetime, timedelta
-from pathlib import Path
 
 import written_rows
-from run import SECONDS, Run
+from harness import WEIR, WeirTest
+from run import Run
 
 Row = namedtuple("Row", "id k v second")
 ROWS = 4000  # five a second of event time
@@ -46,12 +41,9 @@ def top(columns, over, where, source="t"):
     return f"{columns} FROM (SELECT *, ROW_NUMBER() OVER ({over}) AS n FROM {source}) WHERE {where}"
 
 
-class Ordered(unittest.TestCase):
+class Ordered(WeirTest):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
-        self.chance = random.Random(os.environ.get("WEIR_SEED", "1"))
+        super().setUp()
         self.rows = [self.random_row(i) for i in range(ROWS)]
         self.published = Counter()
 
@@ -105,18 +97,9 @@ class Ordered(unittest.TestCase):
         )
         for mode in modes:
             run = Run(script, self.folder / mode)
-            status, said = run.weir(os.environ["WEIR"], 3) if mode == "straight" else self.killed_and_resumed(run)
+            status, said = run.weir(WEIR, 3) if mode == "straight" else run.killed_at_length(WEIR, self.chance, 2500, (0.3, 0.6))
             self.assertEqual(status, 0, said)
             self.assertFalse(written_rows.difference(wanted, written_rows.rows_in(run.out)), mode)
-
-    def killed_and_resumed(self, run):
-        resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
-        run.script.write_text("SET 'weir.source.rows-per-second' = '2500'; " + run.text)
-        for parallelism in 2, 3, 1, 2:
-            status, said = run.weir(os.environ["WEIR"], parallelism, *resume, seconds=self.chance.uniform(0.3, 0.6))
-            if status is not None:
-                return status, said
-        return run.weir(os.environ["WEIR"], 3, *resume)
 
     def check_ranks(self, table):
         by_value = partitions(self.rows, lambda row: -row.v)
@@ -261,32 +244,22 @@ class Ordered(unittest.TestCase):
         )
         script = self.script(table, queries, "debezium-json", ", 'sink.rolling-policy.rollover-interval' = '1 ms'")
         script.write_text(script.read_text().replace("${OUT}", str(self.folder / "out")))
-        return [
-            os.environ["WEIR"],
-            "sql",
-            script,
-            "--quiet",
-            "--state-dir",
-            self.folder / "state",
-            "--checkpoint-interval",
-            "10ms",
-            "--resume",
-        ]
+        return ["sql", script, "--quiet", "--state-dir", "state", "--checkpoint-interval", "10ms", "--resume"]
 
     def feed(self, command, *steps):
         """Each step is a file's text and the (query, x, y) that it adds; the next one waits until those are published."""
-        with subprocess.Popen(command, stdin=subprocess.DEVNULL) as job:
-            try:
-                for text, rows in steps:
-                    (self.folder / "rows").write_text(text)
-                    (self.folder / "rows").rename(self.folder / "t" / f"{self.published.total()}.csv")
-                    self.published.update((f"q{query} (debezium-json)", f'{{"x":{x},"y":{y}}}') for query, x, y in rows)
-                    deadline = time.monotonic() + SECONDS
-                    while fault := written_rows.difference(self.published, written_rows.rows_in(self.folder / "out")):
-                        self.assertLess(time.monotonic(), deadline, fault)
-                        self.assertRaises(subprocess.TimeoutExpired, job.wait, 0.05)
-            finally:
-                job.kill()
+
+        def fault():
+            return written_rows.difference(self.published, written_rows.rows_in(self.folder / "out"))
+
+        job = self.start(*command)
+        for text, rows in steps:
+            (self.folder / "rows").write_text(text)
+            (self.folder / "rows").rename(self.folder / "t" / f"{self.published.total()}.csv")
+            self.published.update((f"q{query} (debezium-json)", f'{{"x":{x},"y":{y}}}') for query, x, y in rows)
+            self.wait_for(job, lambda: not fault(), f"the rows {rows}")
+        self.assertIsNone(job.poll())
+        self.kill(job)
 
     def test_a_key_is_forgotten_when_its_time_to_live_is_over(self):
         queries = [
@@ -307,7 +280,7 @@ class Ordered(unittest.TestCase):
 
         self.feed(edited("id, k", "id, k"), ("1,7,0\n", [(0, 1, 7), (1, 1, 7)]))
         self.feed(edited("id, v", "id, k"), ("2,7,0\n3,8,5\n", [(0, 3, 5), (1, 3, 8)]))
-        refused = subprocess.run(edited("id, v", "id, v"), capture_output=True, text=True, timeout=SECONDS, check=False)
+        refused = self.completed(*edited("id, v", "id, v"))
         self.assertNotEqual(refused.returncode, 0)
         self.assertRegex(refused.stderr, r"(?s)row 1 by t\.k in order of t\.id.*--drop-state")
 

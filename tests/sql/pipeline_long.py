@@ -3,7 +3,7 @@
 
 import unittest
 
-from cluster_test import ClusterTest
+from nodes import ClusterTest
 from servers import PASSWORD, Broker, Database
 
 ORDERS = 60  # in each window, of which two in three are paid
@@ -68,7 +68,7 @@ class Pipeline(ClusterTest):
         for node in (1, 2):
             self.send_window()
             words = self.nodes[node].args[1:]
-            self.nodes[node].kill()
+            self.kill(self.nodes[node])
             self.step()
             self.nodes[node] = self.start(*words)
             self.step()

@@ -5,8 +5,9 @@ import shutil
 import subprocess
 import unittest
 
+from harness import WEIR
+from run import SECONDS
 from servers import PASSWORD, Database, ScriptTest
-from shop import WEIR
 
 database = None
 
@@ -93,7 +94,7 @@ class Jdbc(ScriptTest):
             job = self.run_on(script, parallelism, *words)
             self.wait_for(job, lambda least=least: int(database.run("SELECT count(*) FROM copied")[0]) >= least, "the rows")
             self.kill(job)
-        self.assertEqual(self.run_on(script, 1, "--resume").wait(), 0)
+        self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
         self.assertEqual(database.run("SELECT count(*), count(DISTINCT n) FROM copied"), ["3000|3000"])
         self.assertEqual(
             database.run("SELECT * FROM sums ORDER BY k"),

@@ -2,16 +2,15 @@
 
 import csv
 import json
-import os
 import re
-import subprocess
 import tempfile
 import unittest
 from collections import Counter
 from pathlib import Path
 
 import written_rows
-from run import CASES, SECONDS, Run
+from harness import WEIR, WeirTest
+from run import CASES, SEED, Run
 
 TABLES = """
 CREATE TABLE sales (id BIGINT, shop STRING, item STRING, qty INT, price DECIMAL(8, 2), customer INT, ts TIMESTAMP(3))
@@ -76,19 +75,14 @@ with open(CASES / "in/sales.csv", encoding="utf-8") as file:
     ]
 
 
-class QueriesTest(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
+class QueriesTest(WeirTest):
     def script(self, text):
         folder = Path(tempfile.mkdtemp(dir=self.folder))
         (folder / "q.sql").write_text(TABLES + text, "utf-8")
         return Run(folder / "q.sql", folder / "run")
 
     def printed(self, text, status=0):
-        got, said = self.script(text).weir(os.environ["WEIR"], 1)
+        got, said = self.script(text).weir(WEIR, 1)
         self.assertEqual(got, status, said[:2000])
         return said
 
@@ -98,7 +92,7 @@ class QueriesTest(unittest.TestCase):
     def check(self, text, wanted, modes=("3",)):
         for mode in modes:
             run = self.script(text)
-            status, said = run.in_mode(os.environ["WEIR"], mode, os.environ.get("WEIR_SEED", "1"))
+            status, said = run.in_mode(WEIR, mode, SEED)
             self.assertEqual(status, 0, said[:2000])
             self.assertEqual(self.found(run), Counter(wanted), mode)
 
@@ -118,9 +112,7 @@ class QueriesTest(unittest.TestCase):
         def said_by(query):
             """The INSERT fails at its first row, which ends the job."""
             run = self.script(f"INSERT INTO report SELECT CAST(NULL AS STRING), a FROM endless; {query}")
-            return subprocess.run(
-                [os.environ["WEIR"], "sql", run.script], capture_output=True, text=True, timeout=SECONDS, check=False
-            ).stderr
+            return self.completed("sql", run.script).stderr
 
         self.assertIn("state that is kept for ever: a row per endless.a (", said_by("SELECT a, COUNT(*) FROM endless GROUP BY a"))
         self.assertNotIn("for ever", said_by("SELECT shop, COUNT(*) FROM sales GROUP BY shop"))
@@ -180,7 +172,7 @@ class QueriesTest(unittest.TestCase):
         run = self.script(
             "INSERT INTO report /*+ OPTIONS('changes' = 'final') */ SELECT shop, CAST(COUNT(*) AS INT) FROM sales GROUP BY shop"
         )
-        self.assertEqual(run.in_mode(os.environ["WEIR"], "killed", "1")[0], 0)
+        self.assertEqual(run.in_mode(WEIR, "killed", "1")[0], 0)
         rows = [json.loads(row) for _, row in written_rows.rows_in(run.out).elements()]
         self.assertEqual(sorted((row["shop"], row["n"]) for row in rows), sorted(Counter(sale["shop"] for sale in SALES).items()))
 
@@ -189,7 +181,7 @@ class QueriesTest(unittest.TestCase):
             "CREATE TABLE by_count (shop STRING, n BIGINT, PRIMARY KEY (n) NOT ENFORCED) WITH ('connector' = 'print');"
             "INSERT INTO by_count SELECT CAST(customer AS STRING), COUNT(*) FROM sales GROUP BY customer"
         )
-        status, said = run.weir(os.environ["WEIR"], 3)
+        status, said = run.weir(WEIR, 3)
         self.assertEqual(status, 0, said)
         table = {}
         for sign, customer, count in re.findall(r"([+-])[IUD]\[(\w+), (\d+)]", said):
@@ -206,7 +198,7 @@ class QueriesTest(unittest.TestCase):
                 "INSERT INTO found SELECT ARRAY[id, RAND_INTEGER(1000000000)] FROM stock WHERE RAND() < 2;"
                 "INSERT INTO found SELECT ARRAY[id] FROM stock"
             )
-            self.assertEqual(run.in_mode(os.environ["WEIR"], mode, "1")[0], 0)
+            self.assertEqual(run.in_mode(WEIR, mode, "1")[0], 0)
             rows = self.found(run)
             self.assertEqual(set(rows.values()), {1})
             self.assertEqual(sorted(row[0] for row in rows if len(row) == 2), sorted(row[0] for row in rows if len(row) == 1))
@@ -255,7 +247,7 @@ class QueriesTest(unittest.TestCase):
     def test_the_names_of_state_outlast_aliases_filters_and_new_statements(self):
         def state_names(text):
             run = self.script(text)
-            status, said = run.weir(os.environ["WEIR"], 2, "--explain")
+            status, said = run.weir(WEIR, 2, "--explain")
             self.assertEqual(status, 0, said)
             return set(re.findall(r"\w+/group by [\w.]+", said))
 

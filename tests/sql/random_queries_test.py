@@ -15,8 +15,9 @@ from collections import Counter
 from pathlib import Path
 
 import written_rows
+from harness import WEIR
 from random_queries import COLUMNS, Queries, random_row
-from run import MODES, Run
+from run import MODES, SEED, Run
 
 DUCKDB = "duckdb==2.0.1"
 DECLARED = ", ".join(f"{name} {kind}" for name, kind in COLUMNS.items())
@@ -28,7 +29,9 @@ def duckdb_module():
     if not (cache / "complete").exists():
         subprocess.run([sys.executable, "-m", "venv", "--clear", cache], check=True)
         subprocess.run(
-            [cache / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--target", cache / "site", DUCKDB], check=True
+            [cache / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--target", cache / "site", DUCKDB],
+            check=True,
+            timeout=600,
         )
         (cache / "complete").touch()
     sys.path.append(str(cache / "site"))
@@ -80,13 +83,13 @@ def make_case(chance, folder, database):
 class RandomQueries(unittest.TestCase):
     def test_results_end_with_the_rows_of_duckdb(self):
         database = duckdb_module().connect(config={"threads": 1})
-        first = int(os.environ.get("WEIR_SEED", "1"))
+        first = int(SEED)
         for seed in range(first, first + int(os.environ.get("WEIR_SCRIPTS", "40"))):
             with self.subTest(f"WEIR_SEED={seed} WEIR_SCRIPTS=1"), tempfile.TemporaryDirectory() as scratch:
                 script, wanted = make_case(random.Random(seed), Path(scratch), database)
                 for mode in MODES:
                     run = Run(script, Path(scratch) / mode)
-                    status, said = run.in_mode(os.environ["WEIR"], mode, seed)
+                    status, said = run.in_mode(WEIR, mode, seed)
                     fault = (
                         written_rows.difference(wanted, written_rows.rows_in(run.out)) if status == 0 else f"exit status {status}: {said}"
                     )

@@ -27,6 +27,7 @@ CASES = Path(__file__).resolve().parent / "cases"
 MODES = ["1", "3", "killed"]
 SLOWLY = "SET 'weir.source.rows-per-second' = '100'; "  # so that the few rows of a case span several checkpoints
 SECONDS = 120  # for a run that should take a tenth of one
+SEED = os.environ.get("WEIR_SEED", "1")
 
 
 class Run:
@@ -74,6 +75,16 @@ class Run:
                 return status, said
         self.script.write_text(self.text, "utf-8")
         return self.weir(binary, chance.randint(1, 3), *resume)
+
+    def killed_at_length(self, binary, chance, rows_per_second, lives):
+        """For thousands of rows: slow to the end, and killed four times, each after a number of seconds between the two of `lives`."""
+        resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
+        self.script.write_text(f"SET 'weir.source.rows-per-second' = '{rows_per_second}'; " + self.text, "utf-8")
+        for parallelism in 2, 3, 1, 2:
+            status, said = self.weir(binary, parallelism, *resume, seconds=chance.uniform(*lives))
+            if status not in (None, 0):
+                return status, said
+        return self.weir(binary, 3, *resume)
 
     def in_mode(self, binary, mode, seed):
         return self.killed_and_resumed(binary, seed) if mode == "killed" else self.weir(binary, mode)
@@ -123,7 +134,7 @@ def main():
     parser.add_argument("patterns", nargs="*", default=["*"], metavar="PATTERN", help="such as samples/filter, joins or '*/late-*'")
     parser.add_argument("--weir", type=os.path.abspath, default=CASES.parents[2] / "build/bin/weir", metavar="BINARY")
     parser.add_argument("--modes", default=",".join(MODES), help="default: %(default)s")
-    parser.add_argument("--seed", default=os.environ.get("WEIR_SEED", "1"), help="of the kills")
+    parser.add_argument("--seed", default=SEED, help="of the kills")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="a new folder in which scripts and output stay")
     parser.add_argument("--record", metavar="COMMAND", help="writes .rows files with a command that runs a script on Flink")
     parser.add_argument("--accept", action="store_true", help="writes .out files with what Weir prints now; read them before you commit")

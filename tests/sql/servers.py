@@ -1,11 +1,9 @@
 """Real servers on loopback, by the scripts that the C++ tests use, and a base for tests of scripts that read and write them."""
 
-import contextlib
 import json
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -14,7 +12,10 @@ import unittest
 import urllib.request
 from pathlib import Path
 
-from shop import SECONDS, WEIR, ShopTest
+from harness import WEIR
+from nodes import free_ports
+from run import SECONDS
+from shop import ShopTest
 
 TESTS = Path(__file__).resolve().parents[1]
 PASSWORD = "open sesame"
@@ -31,11 +32,6 @@ def require(module, *programs):
     for program in programs:
         if not shutil.which(program):
             skip(f"there is no {program}")
-
-
-def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
 
 
 class Server:
@@ -61,7 +57,7 @@ class Server:
                 stderr=file,
                 env={**os.environ, **(environment or {})},
             )
-        for cleanup in (process.wait, lambda: process.send_signal(ends_by)):
+        for cleanup in (process.kill, lambda: process.wait(SECONDS), lambda: process.send_signal(ends_by)):  # the last runs first
             unittest.addModuleCleanup(cleanup)
         deadline = time.monotonic() + SECONDS
         while not self.answers():
@@ -212,19 +208,3 @@ class ScriptTest(ShopTest):
         return self.start(
             "sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "100ms", "--parallelism", str(parallelism), *words
         )
-
-    def wait_for(self, process, condition, what):
-        def has_come():
-            ended = process.poll() is not None
-            if condition():
-                return True
-            if ended:
-                process.log.seek(0)
-                self.fail(f"the job ended before {what}: {process.log.read()}")
-            return False
-
-        self.wait_until(has_come, what)
-
-    def kill(self, process):
-        process.kill()
-        process.wait()

@@ -1,18 +1,10 @@
 """A folder of sales that grows, a script that sums them by shop, and what that must write: for tests of jobs that run on."""
 
 import json
-import os
-import subprocess
-import tempfile
-import time
-import unittest
 from collections import Counter
-from pathlib import Path
 
 import written_rows
-
-WEIR = os.environ.get("WEIR", str(Path(__file__).resolve().parents[2] / "build/bin/weir"))
-SECONDS = 120  # for what should take one
+from harness import WeirTest
 
 TABLES = """
 CREATE TABLE sales (shop STRING, qty INT)
@@ -29,50 +21,15 @@ FILTERED = TOTALS.replace("qty > 0", "qty > 5")
 STATE = "totals/group by sales.shop"
 
 
-class ShopTest(unittest.TestCase):
+class ShopTest(WeirTest):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         (self.folder / "sales").mkdir()
         self.qty, self.sales, self.files = Counter(), Counter(), 0
-        self.environment = {**os.environ, "TZ": "UTC"}
 
     def script(self, name, statements):
         (self.folder / name).write_text(TABLES.format(folder=self.folder) + statements)
         return name
-
-    def weir(self, *words, status=0, stdin=""):
-        """Returns all that was printed."""
-        done = subprocess.run(
-            [WEIR, *words],
-            cwd=self.folder,
-            env=self.environment,
-            input=stdin,
-            timeout=SECONDS,
-            check=False,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            encoding="utf-8",
-        )
-        if status is not None:
-            self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
-
-    def start(self, *words):
-        """What it prints is in the file `log` of the process."""
-        log = self.enterContext(tempfile.TemporaryFile("w+"))
-        process = subprocess.Popen([WEIR, *words], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        process.log = log
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        return process
-
-    def wait_until(self, condition, what):
-        deadline = time.monotonic() + SECONDS
-        while not condition():
-            self.assertLess(time.monotonic(), deadline, f"{what} did not come")
-            time.sleep(0.05)
 
     def sell(self, above=0):
         """Adds a file of sales, of which the job is to count those above that quantity."""

@@ -6,7 +6,7 @@ import json
 import random
 import unittest
 
-from shop import ShopTest
+from harness import WeirTest
 
 NEXMARK = {
     "person": "id BIGINT, name STRING, emailAddress STRING, creditCard STRING, city STRING, state STRING, "
@@ -64,7 +64,7 @@ def mixed_rows(count):
         yield {"n": n, **{name: None if chance.random() < 0.1 else value for name, value in row.items()}, "tags": [n] * (n % 3)}
 
 
-class TablesTest(ShopTest):
+class TablesTest(WeirTest):
     def sql(self, text, *options, status=0):
         return self.weir("sql", "--quiet", *options, stdin=text, status=status)
 
@@ -145,6 +145,7 @@ class Reading(TablesTest):
         self.assertEqual(self.numbers("o"), [n for n in range(1000) if n not in (300, 700)])
 
     def test_an_empty_folder_has_no_rows_and_a_missing_one_fails(self):
+        (self.folder / "sales").mkdir()
         self.assertEqual(self.sql(files("sales", "n INT", "csv") + "SELECT * FROM sales"), "")
         self.assertIn("cannot read missing: No such file", self.sql(files("missing", "n INT", "csv") + "SELECT * FROM missing", status=1))
 
@@ -172,9 +173,8 @@ class Reading(TablesTest):
             self.put("next", "".join(f"{3 * n}\n" for n in range(500)))
             self.put(f"t/k={k}/_SUCCESS", "")
             (self.folder / "next").rename(self.folder / f"t/k={k}/rows")
-            self.wait_until(lambda k=k: len(self.lines("o")) >= 500 * (k + 1), "the rows")
-            job.kill()
-            job.wait()
+            self.wait_for(job, lambda k=k: len(self.lines("o")) >= 500 * (k + 1), "the rows")
+            self.kill(job)
         self.assertEqual(self.numbers("o"), list(range(1500)))
 
     def test_a_header_names_the_columns(self):
@@ -249,8 +249,8 @@ class Writing(TablesTest):
             + "INSERT INTO o SELECT ts, DATE_FORMAT(ts, 'yyyyMMdd'), DATE_FORMAT(ts, 'HH') FROM sales",
         )
         self.put("sales/1", "2025-05-06 08:10:00\n2025-05-06 08:50:00\n2025-05-06 09:30:00\n")
-        self.start("sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "20ms", "--parallelism", "1")
-        self.wait_until((self.folder / "o/d=20250506/h=08/_SUCCESS").exists, "the mark")
+        job = self.start("sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "20ms", "--parallelism", "1")
+        self.wait_for(job, (self.folder / "o/d=20250506/h=08/_SUCCESS").exists, "the mark")
         self.assertEqual(len(self.lines("o/d=20250506/h=08")), 2)
         self.assertFalse((self.folder / "o/d=20250506/h=09/_SUCCESS").exists())
 
@@ -293,9 +293,8 @@ class Generated(TablesTest):
             for tasks in "23":
                 before = len(self.lines(f"o{rate}"))
                 job = self.start("sql", "job.sql", *resume, "--parallelism", tasks)
-                self.wait_until(lambda rate=rate, before=before: len(self.lines(f"o{rate}")) > before, "a row")
-                job.kill()
-                job.wait()
+                self.wait_for(job, lambda rate=rate, before=before: len(self.lines(f"o{rate}")) > before, "a row")
+                self.kill(job)
             self.put("job.sql", script.replace("'1000'", "'1000000'"))
             self.weir("sql", "job.sql", *resume)
             self.assertEqual(self.numbers(f"o{rate}"), list(range(1, 5001)))

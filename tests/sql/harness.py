@@ -1,0 +1,80 @@
+"""The base of tests that run the program weir: a folder for each test, processes that end with it, and waits that have an end."""
+
+import os
+import random
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from run import SECONDS, SEED
+
+WEIR = os.path.abspath(os.environ.get("WEIR", Path(__file__).resolve().parents[2] / "build/bin/weir"))
+
+
+def printed_by(process):
+    """All so far, of a process from WeirTest.start. It leaves alone the position at which the process writes."""
+    log = process.log.fileno()
+    return os.pread(log, os.fstat(log).st_size, 0).decode("utf-8", "replace")
+
+
+class WeirTest(unittest.TestCase):
+    def setUp(self):
+        # The workers of a killed node may write for a moment longer.
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
+        self.environment = {**os.environ, "TZ": "UTC"}
+        self.chance = random.Random(SEED)
+        self.started = []
+
+    def completed(self, *words, stdin="", stderr=subprocess.PIPE):
+        return subprocess.run(
+            [WEIR, *words],
+            cwd=self.folder,
+            env=self.environment,
+            input=stdin,
+            timeout=SECONDS,
+            check=False,
+            stdout=subprocess.PIPE,
+            stderr=stderr,
+            encoding="utf-8",
+        )
+
+    def weir(self, *words, status=0, stdin=""):
+        """Returns all that was printed."""
+        done = self.completed(*words, stdin=stdin, stderr=subprocess.STDOUT)
+        if status is not None:
+            self.assertEqual(done.returncode, status, done.stdout)
+        return done.stdout
+
+    def start(self, *words):
+        log = self.enterContext(tempfile.TemporaryFile("w+"))
+        process = subprocess.Popen([WEIR, *words], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        process.log = log
+        self.started.append(process)
+        self.addCleanup(self.kill, process)
+        return process
+
+    def kill(self, process):
+        process.kill()
+        process.wait(SECONDS)
+
+    def wait_until(self, condition, what):
+        deadline = time.monotonic() + SECONDS
+        while not condition():
+            if time.monotonic() > deadline:
+                self.fail("\n".join([f"{what} did not come", *(printed_by(process)[-2000:] for process in self.started)]))
+            time.sleep(0.05)
+
+    def wait_for(self, process, condition, what):
+        """Fails at once if the process ends first."""
+
+        def has_come():
+            ended = process.poll() is not None
+            if condition():
+                return True
+            if ended:
+                self.fail(f"the job ended before {what}: {printed_by(process)}")
+            return False
+
+        self.wait_until(has_come, what)
