@@ -31,7 +31,8 @@ std::span<const RowKey> JoinInput::keys_ahead(std::size_t first) const {
 /// Packing a whole batch is several times as fast for each row, so it pays once a good part of the rows is asked for.
 std::string_view JoinInput::pack(std::size_t row) {
   constexpr std::size_t kRowsToJudgeBy = 8;
-  if (++packed_singly_ >= kRowsToJudgeBy && packed_singly_ * 3 > row) {
+  ++packed_singly_;
+  if (packed_singly_ >= kRowsToJudgeBy && packed_singly_ * 3 > row) {
     pack_all();
     return packed_[row];
   }

@@ -80,9 +80,13 @@ std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* blo
   if (block == nullptr) return std::nullopt;
   const Place place = syntax::place_of(path);
   std::optional<Resolved> resolved;
-  if (const std::optional<Scope::Found> found = block->scope.find(path)) resolved = {found->column->value, found->names};
-  else if ((resolved = resolve_in(block->outer, path))) resolved->value = imported_into(*block, resolved->value, place);
-  else return std::nullopt;
+  if (const std::optional<Scope::Found> found = block->scope.find(path)) {
+    resolved = {found->column->value, found->names};
+  } else {
+    resolved = resolve_in(block->outer, path);
+    if (!resolved) return std::nullopt;
+    resolved->value = imported_into(*block, resolved->value, place);
+  }
   if (has_outer_columns(resolved->value)) throw SqlError(place, "Weir cannot yet use this value of an enclosing query in a subquery");
   if (block->grouping != nullptr) resolved->value = block->grouping->of_groups(resolved->value, place);
   return resolved;

@@ -58,6 +58,7 @@ std::vector<DescribedColumn> JobPlanner::columns_of(const CatalogEntryPtr& entry
   }
   const TableColumns bound = bind_table_columns(*entry, stored, binder.context());
   std::vector<DescribedColumn> columns;
+  columns.reserve(bound.values.size());
   for (std::size_t i = 0; i < bound.values.size(); ++i) {
     columns.push_back({entry->table.columns[i].name.text, bound.values[i].type(), bound.time == i, bound.values[i].is_call("PROCTIME")});
   }
