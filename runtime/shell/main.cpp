@@ -1,6 +1,12 @@
 // The binary `weir`.
 #include <weir/cli/invocation.hpp>
 #include <weir/node/node_daemon.hpp>
+#include <weir/shell/query_runner.hpp>
 #include <weir/shell/sql_support.hpp>
 
-int main(int argc, char** argv) { return weir::cli::run_weir(argc, argv, weir::run_node_daemon, weir::shell::sql_support()); }
+int main(int argc, char** argv) {
+  const auto node = [](const weir::NodeOptions& options, const std::string& program) {
+    return weir::run_node_with_queries(options, program, weir::shell::start_queries);
+  };
+  return weir::cli::run_weir(argc, argv, node, weir::shell::sql_support());
+}

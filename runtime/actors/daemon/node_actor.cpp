@@ -15,6 +15,7 @@
 #include <weir/actors/node_workers.hpp>
 #include <weir/actors/peer_book.hpp>
 #include <weir/actors/remote_messages.hpp>
+#include <weir/actors/view_relay.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
@@ -62,6 +63,7 @@ class Node {
         workers_(self, *options_.services, options_.self.node),
         bundles_(self, bundles_options()),
         logs_(self, {options_.services, options_.disk, &peers_, &membership_}),
+        views_(self, {&peers_, &membership_, &workers_}),
         founders_(options_.self.node.address, options_.seeds),
         leader_(options_.self.node.address),
         asked_(self, [this] { return who_is_missing(); }) {}
@@ -158,6 +160,7 @@ class Node {
   }
 
   void on_gather_logs(const message::GatherLogs& gather) { logs_.gather(gather.call); }
+  void on_gather_views(const message::GatherViews& gather) { views_.gather(gather.call); }
   void on_logs_due(const message::LogsDue& due) { logs_.on_due(due.request); }
 
   void on_down(const caf::down_msg& down) {
@@ -177,6 +180,7 @@ class Node {
     workers_.tick(steady_now());
     pass_requests();
     asked_.tick(steady_now());
+    views_.tick(steady_now());
     if (++ticks_ % kTicksPerHeartbeat == 1) {
       heartbeat();
       call();
@@ -390,6 +394,8 @@ class Node {
     if (packet.kind == name_of<wire::BundlePiece>()) return bundles_.on_piece(node, content<wire::BundlePiece>(packet));
     if (packet.kind == name_of<wire::ReadWorkerLogs>()) return logs_.on_wanted(node, packet);
     if (packet.kind == name_of<wire::WorkerLogs>()) return logs_.on_logs(node, packet);
+    if (packet.kind == name_of<wire::ReadViews>()) return views_.on_wanted(packet);
+    if (packet.kind == name_of<wire::ViewsRead>()) return views_.on_read(packet);
     if (packet.kind == name_of<wire::AdminRequest>()) return on_admin_request(node, content<wire::AdminRequest>(packet));
     if (packet.kind == name_of<wire::AdminReply>()) return asked_.on_reply(content<wire::AdminReply>(packet));
     if (packet.kind == name_of<wire::Leaving>()) return membership_.leave(node, content<wire::Leaving>(packet).incarnation);
@@ -405,6 +411,7 @@ class Node {
   void from_worker(const Packet& packet, const caf::strong_actor_ptr& sender) {
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
     if (wire::is_for_leader(packet.kind)) return to_leader(std::make_shared<Packet>(packet));
+    if (packet.kind == name_of<wire::ViewsRead>()) return views_.on_read(packet);
     if (packet.kind != name_of<wire::Retired>() || !workers_.has(packet)) return;
     workers_.on_retired(packet);
     gone(packet);
@@ -501,6 +508,7 @@ class Node {
   NodeWorkers workers_;
   NodeBundles bundles_;
   LogRelay logs_;
+  ViewRelay views_;
   Founders founders_;
   KnownLeader leader_;
   message::Leads log_says_{0, "", 0, false};
@@ -532,6 +540,7 @@ caf::behavior node_actor(caf::event_based_actor* self, NodeActorOptions options)
       handler(node, &Node::on_known_nodes), handler(node, &Node::on_log_post),
       handler(node, &Node::on_leave),   handler(node, &Node::on_drain),
       handler(node, &Node::on_gather_logs), handler(node, &Node::on_logs_due),
+      handler(node, &Node::on_gather_views),
       [node](const NodeTick&) { node->guarded([&] { node->tick(); }); },
   };
 }

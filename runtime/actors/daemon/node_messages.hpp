@@ -15,6 +15,7 @@
 #include <weir/actors/log_call.hpp>
 #include <weir/actors/node_services.hpp>
 #include <weir/actors/remote_messages.hpp>
+#include <weir/actors/view_call.hpp>
 #include <weir/coordination/membership.hpp>
 
 namespace weir {
@@ -81,6 +82,11 @@ struct LogsDue {
   std::uint64_t request;
 };
 
+/// To the node: asks tasks about their materialized views.
+struct GatherViews {
+  std::shared_ptr<ViewCall> call;
+};
+
 }  // namespace message
 }  // namespace weir
 
@@ -98,3 +104,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::EndsSoon)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::Ask)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::GatherLogs)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::LogsDue)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(weir::message::GatherViews)

@@ -134,6 +134,8 @@ void NodeRuntime::gather_logs(std::shared_ptr<LogCall> call) {
   caf::anon_send(parts_->node, message::GatherLogs{std::move(call)});
 }
 
+void NodeRuntime::gather_views(std::shared_ptr<ViewCall> call) { caf::anon_send(parts_->node, message::GatherViews{std::move(call)}); }
+
 void NodeRuntime::worker_ended(WorkerEnd end) { caf::anon_send(parts_->node, message::WorkerEnded{std::move(end)}); }
 
 }  // namespace weir

@@ -16,6 +16,7 @@
 #include <weir/actors/cluster_control.hpp>
 #include <weir/actors/log_call.hpp>
 #include <weir/actors/node_services.hpp>
+#include <weir/actors/view_call.hpp>
 #include <weir/base/result.hpp>
 #include <weir/coordination/ended_jobs.hpp>
 #include <weir/coordination/membership.hpp>
@@ -58,6 +59,8 @@ class NodeRuntime {
   void ask(std::shared_ptr<AdminCall> call);
   /// Asks the other nodes what a job's workers printed there; answered within some seconds. Any thread.
   void gather_logs(std::shared_ptr<LogCall> call);
+  /// Asks tasks about their materialized views; answered within some seconds. Any thread.
+  void gather_views(std::shared_ptr<ViewCall> call);
   /// A worker's process has ended. Any thread.
   void worker_ended(WorkerEnd end);
 

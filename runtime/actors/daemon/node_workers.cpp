@@ -158,6 +158,16 @@ void NodeWorkers::pass_on(const message::Packet& packet) {
   node_->send(found->second.handle, packet);
 }
 
+std::uint32_t NodeWorkers::tell_running(const message::Packet& packet) {
+  std::uint32_t told = 0;
+  for (const auto& [key, worker] : workers_) {
+    if (!worker.handle || worker.to_end || worker.start.ahead || (packet.job != 0 && key != Key{packet.job, packet.attempt})) continue;
+    node_->send(worker.handle, packet);
+    ++told;
+  }
+  return told;
+}
+
 void NodeWorkers::on_retired(const message::Packet& packet) {
   const Key key{packet.job, packet.attempt};
   OneWorker& worker = workers_.at(key);

@@ -45,6 +45,8 @@ class NodeWorkers {
   bool hear(const message::Packet& packet, const caf::node_id& process);
   /// To the worker that the packet is for, if it is there.
   void pass_on(const message::Packet& packet);
+  /// To the worker that the packet is for, or with job 0 to all, unless they are ahead or are to end. Returns how many were told.
+  std::uint32_t tell_running(const message::Packet& packet);
   void on_retired(const message::Packet& packet);
   /// What to tell the leader of each worker that the process had; the first of the last lines says whose they are, and how it ended.
   std::vector<message::Packet> on_ended(const WorkerEnd& end);

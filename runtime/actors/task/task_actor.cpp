@@ -12,6 +12,7 @@
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/parcels.hpp>
+#include <weir/actors/task_views.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/crash_note.hpp>
 #include <weir/base/exception_text.hpp>
@@ -45,6 +46,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     guarded([&] {
       if (setup.stays) stay(std::move(*setup.stays));
       std::vector<TaskOutput> outputs = options_.plan->make_outputs(options_.number);
+      if (setup.nodes) views_.find_views(*setup.nodes);
       if (setup.nodes)
         task_ = std::make_unique<Task>(options_.task, std::move(*setup.nodes), std::move(*setup.inputs), std::move(outputs), *this);
       else if (setup.rest) task_->take_over(std::move(*setup.rest), std::move(*setup.inputs), std::move(outputs));
@@ -94,6 +96,16 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     });
   }
 
+  void read_views(const wire::ReadViews& wanted) {
+    wire::ViewsRead read{wanted.request, wanted.asker};
+    if (task_ && running_ && !failed_) {
+      guarded([&] { read.tasks.push_back(views_.answer(wanted)); });
+      if (wanted.wants_checkpoint) request_checkpoint();
+    }
+    for (wire::TaskViews& task : read.tasks) task.task = options_.number;
+    self_->send(caf::actor_cast<caf::actor>(self_->current_sender()), message::ViewsRead{std::move(read)});
+  }
+
   /// Calls `act` with the task unless it has failed, then sees to it that the task runs.
   template <class Act>
   void with_task(Act&& act) {
@@ -126,6 +138,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
 
   void complete(CheckpointId checkpoint) {
     with_task([&](Task& task) {
+      views_.on_complete(checkpoint);
       if (publish(task, checkpoint)) return publishing_.clear();
       if (publishing_.size() > 1) publishing_.pop_back();
       publishing_.push_back(checkpoint);
@@ -203,12 +216,14 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   }
   void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
     const NodeId id = options_.plan->vertices[wiring().vertex].nodes[node];
+    views_.on_stored(checkpoint, chunk);
     storing_bytes_ += chunk.block.size_bytes();
     self_->send(options_.writer, message::StoreChunk{options_.attempt, options_.number, id, checkpoint,
                                                      std::make_shared<StateChunk>(std::move(chunk))});
   }
   bool may_store() const override { return storing_bytes_ < options_.storing_bytes; }
   void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) override {
+    views_.on_snapshot_done(checkpoint);
     if (options_.writer) {
       self_->send(options_.writer, message::SnapshotDone{options_.attempt, options_.number, checkpoint, mode});
     } else {
@@ -257,6 +272,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     const CallScope call(cell().call);
     std::vector<TaskNode> nodes = options_.plan->make_nodes(options_.number);
     for (std::size_t index = 0; index < nodes.size(); ++index) nodes[index].restored = std::move(lists[index]);
+    views_.find_views(nodes);
     task_ = std::make_unique<Task>(options_.task, std::move(nodes), *this);
   }
 
@@ -369,6 +385,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   bool scheduled_ = false;  // a Run is on its way
   Alarms alarms_;
   RowWatch watch_;
+  TaskViewReader views_;
   std::size_t storing_bytes_ = 0;  // on their way to the writer
   Parcels parcels_{self_};         // empty between two messages
   std::uint64_t runs_ = 0;
@@ -403,6 +420,7 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Release& release) { shell->with_task([&](Task& task) { task.release(release.checkpoint); }); },
       [shell](const message::Retire&) { shell->retire(); },
       [shell](const message::Dispose&) { shell->dispose(); },
+      [shell](const message::ReadViews& read) { shell->read_views(read.wanted); },
       [shell](const message::Go&) { shell->go(); },
   };
 }

@@ -11,6 +11,7 @@
 #include <weir/actors/part_reader.hpp>
 #include <weir/actors/part_writer_actor.hpp>
 #include <weir/actors/remote_messages.hpp>
+#include <weir/actors/task_views.hpp>
 #include <weir/actors/worker_door.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
@@ -70,6 +71,7 @@ class Worker {
   }
 
   void on_packet(const message::Packet& packet) {
+    if (packet.kind == name_of<wire::ReadViews>() && self_->current_sender() == options_.node) return on_read_views(packet);
     if (retiring_) return;
     if (packet.kind == name_of<wire::LinkHello>()) return on_link_hello(packet);
     if (packet.job != options_.job || packet.attempt != options_.attempt) return;
@@ -114,6 +116,15 @@ class Worker {
   void on_retired(const message::Retired& retired) {
     attempt_->on_down(attempt_->tasks()[retired.task].address());
     end_if_retired();
+  }
+  void on_views_read(const message::ViewsRead& answer) {
+    wire::ViewsRead read = answer.read;
+    for (wire::TaskViews& task : read.tasks) {
+      task.job = options_.job;
+      task.attempt = options_.attempt;
+      task.tasks = static_cast<std::uint32_t>(plan_->tasks.size());
+    }
+    tell_node(read);
   }
   void on_seen(const message::Seen& seen) { tell_node(seen.rows); }
   /// Others took long to open, or this process was stopped.
@@ -390,6 +401,19 @@ class Worker {
     read_on();
   }
 
+  void on_read_views(const message::Packet& packet) {
+    const auto wanted = wire::decode<wire::ReadViews>(packet.bytes).or_throw();
+    const auto is_view = [](const GraphNode& node) { return node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix); };
+    wire::ViewsRead read{wanted.request, wanted.asker};
+    const bool shows = attempt_ && running_ && !retiring_ && !shadow_ && std::ranges::any_of(plan_->graph.nodes, is_view);
+    for (std::uint32_t task = 0; shows && task < here_.size(); ++task) {
+      if (!attempt_->tasks()[task] || (wanted.node != 0 && wanted.task != task)) continue;
+      self_->send(attempt_->tasks()[task], message::ReadViews{wanted});
+      ++read.announced;
+    }
+    tell_node(read);
+  }
+
   void on_report() {
     tell_node(wire::WorkerReport{running_, plan_ ? wire::encode(JobShape::of(*plan_)) : "", {finished_.begin(), finished_.end()}, newest_checkpoint_});
     if (failure_) self_->send(options_.node, *failure_);
@@ -472,6 +496,7 @@ caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options) 
       handler(worker, &Worker::on_keep),
       handler(worker, &Worker::on_retired),
       handler(worker, &Worker::on_seen),
+      handler(worker, &Worker::on_views_read),
       handler(worker, &Worker::on_link_lost),
       handler(worker, &Worker::on_linked),
       handler(worker, &Worker::on_report_link),

@@ -150,13 +150,24 @@ void raise_file_limit() {
   ::setrlimit(RLIMIT_NOFILE, &files);  // what stays is the old limit
 }
 
+std::vector<wire::TaskViews> ask_tasks(NodeRuntime& runtime, const wire::ReadViews& wanted) {
+  constexpr std::chrono::seconds kLongest{5};  // the node's actor has less patience
+  // Owned by this call and by the answer, which may come when that is over.
+  const auto promise = std::make_shared<std::promise<std::vector<wire::TaskViews>>>();
+  auto future = promise->get_future();
+  const auto answer = [promise](std::vector<wire::TaskViews> tasks) { promise->set_value(std::move(tasks)); };
+  runtime.gather_views(std::make_shared<ViewCall>(ViewCall{wanted, answer}));
+  return future.wait_for(kLongest) == std::future_status::ready ? future.get() : std::vector<wire::TaskViews>();
+}
+
 /// The parts of a daemon in the order in which they need each other.
-int run(const NodeOptions& options, const std::string& program) {
+int run(const NodeOptions& options, const std::string& program, const StartQueries& start_queries) {
   raise_file_limit();
   const EndSignals signals;
   const auto log = make_log(options);
   check_free(options.listen, "--listen").or_throw();
   check_free(options.http, "--http").or_throw();
+  if (options.postgres) check_free(*options.postgres, "--postgres").or_throw();
   const auto claimed = claim_data_directory(options.data).or_throw();
   const NodeIdentity identity = begin_incarnation(options.data).or_throw();
   const NodeAnnouncement self = announcement(options, identity);
@@ -201,6 +212,9 @@ int run(const NodeOptions& options, const std::string& program) {
   http_options.routes.outline = [checking](const auto& bundle, const auto& request) { return outline_job(checking, bundle, request); };
   http_options.routes.ask = [&runtime](std::shared_ptr<AdminCall> call) { runtime->ask(std::move(call)); };
   http_options.routes.gather_logs = [&runtime](std::shared_ptr<LogCall> call) { runtime->gather_logs(std::move(call)); };
+  const AskTasks ask = [&runtime](const wire::ReadViews& wanted) { return ask_tasks(*runtime, wanted); };
+  const auto queries = start_queries ? start_queries(options, http_options.routes.token, ask) : nullptr;
+  http_options.routes.queries = queries.get();
   const auto http = HttpServer::start(std::move(http_options)).or_throw();
 
   log->info("node '{}' ({:016x}) is up: nodes at {}, HTTP at {}, {} slots, data in {}", self.node.name, identity.id, self.node.address,
@@ -225,13 +239,15 @@ int run(const NodeOptions& options, const std::string& program) {
 
 }  // namespace
 
-int run_node_daemon(const NodeOptions& options, const std::string& program) {
+int run_node_daemon(const NodeOptions& options, const std::string& program) { return run_node_with_queries(options, program, {}); }
+
+int run_node_with_queries(const NodeOptions& options, const std::string& program, const StartQueries& queries) {
   try {
     if (const auto checked = check_node_options(options); !checked) {
       std::cerr << "weir node: error: " << checked.error().message << '\n';
       return kMisused;
     }
-    return run(options, program);
+    return run(options, program, queries);
   } catch (...) {
     std::cerr << "weir node: error: " << current_exception_text() << '\n';
     return kFailed;

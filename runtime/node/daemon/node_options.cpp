@@ -35,6 +35,11 @@ Result<void> check_exposure(const NodeOptions& options) {
     return Error{"--http " + to_text(options.http) + " can be reached from other machines and needs a token; write a secret of at least 16 " +
                  "characters to a file and name it by --token-file"};
   }
+  if (options.postgres && !is_loopback(*options.postgres)) {
+    const std::string exposed = "--postgres " + to_text(*options.postgres) + " can be reached from other machines and needs ";
+    if (!options.tls.given()) return Error{exposed + "certificates" + kMakeCertificates};
+    if (options.token_file.empty()) return Error{exposed + "a token, which is the password; name it by --token-file"};
+  }
   if (is_wildcard(options.listen)) {
     return Error{"--listen " + to_text(options.listen) + " is no address at which other nodes find this one; give the name or address of this " +
                  "machine that they know, and the wildcard to --http only"};

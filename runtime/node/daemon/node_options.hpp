@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -78,6 +79,8 @@ struct NodeOptions {
   WorkerLimits worker;
   CheckpointDefaults checkpoint;
   EndedJobs ended_jobs;
+
+  std::optional<Address> postgres = {};  // where materialized views are read by PostgreSQL's protocol
 
   friend bool operator==(const NodeOptions&, const NodeOptions&) = default;
 };

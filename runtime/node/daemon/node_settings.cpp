@@ -105,6 +105,14 @@ Result<std::vector<std::string>> parse_addresses(const std::string& text) {
   return addresses;
 }
 
+Result<std::optional<Address>> parse_postgres(const std::string& text) {
+  constexpr std::uint16_t kPostgresPort = 5432;
+  if (text.empty()) return std::optional<Address>();
+  const auto address = parse_address(text, kPostgresPort);
+  if (!address) return address.error();
+  return std::optional(*address);
+}
+
 Result<std::string> parse_name(const std::string& text) {
   const auto fits = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.'; };
   if (text.size() <= kLongestName && std::all_of(text.begin(), text.end(), fits)) return text;
@@ -123,6 +131,10 @@ std::vector<NodeSetting> make_settings() {
   return {
       address("listen", kNodePort, "cluster address, for other nodes and workers", [](O& o) -> auto& { return o.listen; }),
       address("http", kHttpPort, "address of the HTTP API", [](O& o) -> auto& { return o.http; }),
+      setting<std::optional<Address>>(
+          "postgres", "HOST:PORT", "address at which PostgreSQL clients read materialized views; empty: none",
+          [](O& o) -> auto& { return o.postgres; }, parse_postgres,
+          [](const std::optional<Address>& value) { return value ? to_text(*value) : ""; }),
       path("data", "DIR", "directory of the node's identity, bundles, checkpoints and logs", [](O& o) -> auto& { return o.data; }),
       setting<std::vector<std::string>>(
           "join", "HOST:PORT,...",

@@ -160,6 +160,11 @@ constexpr ApiNote kApiNotes[] = {
     {"LogInfo.node", "its name"},
     {"LogInfo.ended", "how the worker ended; absent while it runs, and when it was told to"},
     {"LogInfo.lines", "oldest first"},
+    {"QueryRequest.sql", "one statement: a SELECT over materialized views, SHOW VIEWS, or DESCRIBE and a view"},
+    {"QueryColumn.type", "as SQL says it"},
+    {"QueryResult.rows", "each value as CAST(value AS STRING) gives it, or null",
+     R"({"items": {"type": "array", "items": {"type": "string", "nullable": true}}})"},
+    {"QueryResult.cuts", "for each job whose views were read, the checkpoint that they show"},
     {"LogList.logs", "by attempt, then by node"},
     {"LogList.silent", "names of nodes that did not answer in time: what the job may have printed there is missing"},
 };

@@ -30,6 +30,7 @@
 #include <weir/node/bundle_store.hpp>
 #include <weir/node/http_head.hpp>
 #include <weir/node/job_check.hpp>
+#include <weir/node/query_support.hpp>
 
 namespace weir {
 
@@ -54,6 +55,7 @@ struct HttpRoutesOptions {
   std::chrono::milliseconds logs_timeout{10'000};        // for the other nodes' logs; whoever gathers them has less patience
   /// The state that such a job declares. May take a while.
   std::function<Result<JobOutline>(const std::filesystem::path& bundle, const api::SubmitRequest&)> outline = {};
+  QueryService* queries = nullptr;  // outlives the routes; null: this program has no SQL
 };
 
 struct HttpRequest {
@@ -95,7 +97,7 @@ class HttpRoutes {
   };
   /// The functions that route_table.cpp names.
   using Handler = HttpAnswer(const Call&);
-  Handler alive, health, metrics, description, logs, upload, bundle, submit, change, savepoint;
+  Handler alive, health, metrics, description, logs, upload, bundle, submit, change, savepoint, query;
 
  private:
   struct Asked;

@@ -1,6 +1,7 @@
 #include <weir/node/api_types.hpp>
 
 #include <weir/connectors/strict_json.hpp>
+#include <weir/node/query_types.hpp>
 
 namespace weir::api {
 
@@ -51,6 +52,8 @@ WEIR_API_TYPE(WithdrawRequest)
 WEIR_API_TYPE(BundleInfo)
 WEIR_API_TYPE(LogInfo)
 WEIR_API_TYPE(LogList)
+WEIR_API_TYPE(QueryRequest)
+WEIR_API_TYPE(QueryResult)
 
 #undef WEIR_API_TYPE
 

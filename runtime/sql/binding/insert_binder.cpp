@@ -160,6 +160,21 @@ std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBi
   return std::make_shared<Sink>(InsertBinder(insert, binder, *table).bind(), table, place);
 }
 
+std::shared_ptr<const Sink> bind_kept(const CatalogEntryPtr& view, QueryBinder& binder) {
+  const RelationPtr rows = binder.bind_view(view);
+  rows::TableSpec spec{.name = view->name.text, .columns = {}};
+  for (const Attribute& column : rows->columns()) {
+    if (column.time == TimeKind::Processing) {
+      throw SqlError(view->name.place, "'" + column.name + "' is processing time, which a materialized view cannot keep; leave it out");
+    }
+    spec.columns.push_back({column.name, column.type});
+  }
+  spec.options.set("connector", "print");  // which takes the same rows: any changes, without a key
+  const auto table = written_table({view, {}, rows::ConnectedTable(std::move(spec), rows::builtin_connectors())}, {}, view->name.place);
+  table->is_view = true;
+  return std::make_shared<Sink>(rows, table, view->name.place);
+}
+
 std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors) {
   const RelationPtr rows = binder.bind_query(query);
   const auto entry = std::make_shared<const CatalogEntry>(CatalogEntry{.name = {"result", query.place}});

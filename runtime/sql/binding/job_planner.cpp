@@ -84,6 +84,19 @@ void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, 
   parts_->add(at_place(query.place, [&] { return bind_printed(query, binder, parts_->connectors); }));
 }
 
+void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings) {
+  const auto has_its_name = [&](const auto& sink) {
+    const auto& written = dynamic_cast<const Sink&>(*sink);
+    return written.table().is_view && written.name() == view->name.text;
+  };
+  if (std::ranges::any_of(parts_->plan.sinks, has_its_name)) {
+    throw SqlError(view->name.place, "the job keeps a materialized view '" + view->name.text + "' already");
+  }
+  NamedRelations named(parts_->connectors, parts_->plan.owners);
+  QueryBinder binder(catalog, settings, named, parts_->notices);
+  parts_->add(at_place(view->name.place, [&] { return bind_kept(view, binder); }));
+}
+
 bool JobPlanner::empty() const { return parts_->plan.sinks.empty(); }
 
 bool JobPlanner::bounded() const {

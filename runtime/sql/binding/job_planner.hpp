@@ -43,6 +43,8 @@ class JobPlanner {
   void add_insert(const syntax::Statement& insert, const Catalog& catalog, const ScriptSettings& settings);
   /// Its rows are printed.
   void add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings);
+  /// A materialized view, whose rows the job keeps.
+  void add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings);
   bool empty() const;
   /// Whether all that they read has an end.
   bool bounded() const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/rows/calc_operator.hpp>
 #include <weir/rows/row_keys.hpp>
 
@@ -84,7 +85,8 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
     graph_.edges.push_back(
         {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
   }
-  if (node.kind == GraphNode::Kind::Source) states_[building_].push_back(id);
+  const bool is_view = node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
+  if (node.kind == GraphNode::Kind::Source || is_view) states_[building_].push_back(id);
   graph_.nodes.push_back(std::move(node));
   return {id, std::move(type)};
 }

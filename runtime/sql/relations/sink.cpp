@@ -2,12 +2,19 @@
 
 #include <algorithm>
 
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/rows/newest_rows.hpp>
 #include <weir/rows/pass_rows.hpp>
+#include <weir/rows/view_rows.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
+namespace {
+
+constexpr std::size_t kLongestViewState = 120;  // bytes of its name; a longer one ends in a hash
+
+}  // namespace
 
 Sink::Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Place& place)
     : Relation({input}, {}, place), table_(std::move(table)) {}
@@ -39,6 +46,7 @@ Rebuilt Sink::rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) con
 }
 
 Description Sink::describe() const {
+  if (table_->is_view) return {"materialized view " + name(), {{"all rows that are not taken back"}}};
   Description description{table_->prints ? "print" : "insert into " + name()};
   if (keeps_final_rows()) description.states.push_back({"all rows that are not taken back", "until the input ends"});
   if (keeps_rows_by_key()) description.states.push_back({"all rows that are not taken back, by " + input().text_of(table_->key)});
@@ -71,7 +79,23 @@ RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) cons
       {.name = "check", .make = rows::pass_rows(spec), .inputs = {forwarded(stream)}, .type = spec.output, .dealt_by = stream.dealt_by});
 }
 
+/// The state's name says what its rows hold and how they are dealt, since no other rows can be taken back from it.
+RowStream Sink::build_view(GraphBuilder& builder) const {
+  const ColumnList all = first_columns(input().width());
+  const RowInput in = grouped_by(builder.stream_of(input()), all);
+  std::string table = "rows of " + input().text_of(all) + " as";
+  for (const rows::Field& field : table_->fields) table += " " + rows::to_text(field.type.or_null());
+  table = shortened(table + ", dealt by " + identity_of(in.dealt_by), kLongestViewState);
+  std::ranges::replace(table, '/', ':');
+  GraphNode node;
+  node.name = std::string(kViewPrefix) + name();
+  node.kind = GraphNode::Kind::Sink;
+  node.make = rows::view_rows({name(), std::move(table), table_->fields, in.dealt_by});
+  return builder.add(std::move(node), {in}, nullptr);
+}
+
 RowStream Sink::build(GraphBuilder& builder) const {
+  if (table_->is_view) return build_view(builder);
   check_changes();
   const Facts& known = input().facts();
   const ColumnList& key = table_->key;

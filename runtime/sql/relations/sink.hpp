@@ -21,6 +21,7 @@ struct WrittenTable {
   ColumnList key = {};       // the primary key, among those
   bool drops_nulls = false;
   bool prints = false;  // it stands for a bare SELECT
+  bool is_view = false;  // a materialized one, whose rows stay in the job
 };
 
 class Sink final : public Relation {
@@ -45,6 +46,7 @@ class Sink final : public Relation {
   bool keeps_rows_by_key() const;
   void check_changes() const;
   RowStream in_its_type(GraphBuilder& builder, const RowStream& stream) const;
+  RowStream build_view(GraphBuilder& builder) const;
 
   std::shared_ptr<const WrittenTable> table_;  // owned by the statement's sink and its rebuilt copies
 };

@@ -105,11 +105,23 @@ class ScriptPlanner {
   void define(const syntax::Statement& statement) {
     const bool fills = statement.kind == StatementKind::CreateTable && statement.query;
     const CatalogEntryPtr made = editor_.apply(statement, *job_, settings_);
-    if (made && made->kind == CatalogEntry::Kind::MaterializedView) {
-      note({statement.place, "the view's rows are not kept; it is computed where a statement reads it, as any view is"});
-    }
+    if (made && made->kind == CatalogEntry::Kind::MaterializedView) keep(made, statement.place);
     if (!made || !fills) return;
     add_to_job(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
+  }
+
+  /// A view's rows live as long as its job, so one whose input ends is not worth keeping.
+  void keep(const CatalogEntryPtr& view, const Place& place) {
+    JobPlanner alone(connectors_);
+    alone.add_view(view, catalog(), settings_);
+    if (alone.bounded()) return note({place, "the view's input ends, so its rows are not kept; it is computed where a statement reads it"});
+    Stores read;
+    for (const CatalogEntryPtr& table : reach_of(*view->query, catalog())) add_store(read, *table);
+    if (overlap(read, written_) && job_->bounded()) end_job();
+    if (job_->empty()) job_place_ = place;
+    job_->add_view(view, catalog(), settings_);
+    read_.merge(read);
+    job_settings_ = settings_;
   }
 
   void set(const syntax::Statement& statement) {

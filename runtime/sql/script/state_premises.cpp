@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/scan.hpp>
 
@@ -14,9 +15,11 @@ constexpr std::size_t kLongestPremise = 400;  // bytes; a longer one ends in a h
 constexpr std::string_view kAcceptHint = "; that wants --accept '";
 
 /// An operator that declares and stores its premises, and is otherwise the one that it holds.
-class PremisedOperator final : public Operator {
+class PremisedOperator final : public Operator, public OperatorWrapper {
  public:
   PremisedOperator(std::unique_ptr<Operator> inner, std::string input) : inner_(std::move(inner)), input_(std::move(input)) {}
+
+  Operator& wrapped() override { return *inner_; }
 
   void open(OperatorContext& context) override {
     inner_->open(context);

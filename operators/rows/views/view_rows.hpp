@@ -1,0 +1,35 @@
+// The sink of a materialized view. It counts how often it has each row, and can show the counts of recent checkpoints (kept_view.hpp).
+//
+//   state   := key: a packed row; value: its count, 8 bytes. A count of 0 stands for no row
+//   page    := (packed count, packed row)*
+//   columns := packed number of fields, (packed size, name, type)*
+//   type    := packed id, nullable, precision and scale; columns
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include <weir/dataflow/operator.hpp>
+#include <weir/rows/row_keys.hpp>
+
+namespace weir::rows {
+
+/// How long a query may take, and so for how long a view keeps a checkpoint's rows for it.
+inline constexpr std::chrono::seconds kLongestQuery{10};
+
+struct ViewSpec {
+  std::string name;
+  std::string table;  // the name of its state
+  Fields fields;
+  ColumnList dealt_by;
+};
+
+/// Takes rows that append, or changes. A row that is taken back without having come is ignored.
+OperatorFactory view_rows(ViewSpec spec);
+
+std::string packed_columns(const Fields& fields);
+/// Throws Failure.
+Fields unpacked_columns(std::string_view bytes);
+
+}  // namespace weir::rows

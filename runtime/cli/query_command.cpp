@@ -1,0 +1,46 @@
+// `weir query`: one statement over the materialized views of a cluster's running jobs.
+#include <weir/cli/invocation.hpp>
+
+#include <iostream>
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include <weir/cli/answer.hpp>
+#include <weir/cli/printable.hpp>
+#include <weir/cli/query_text.hpp>
+#include <weir/cli/text_table.hpp>
+
+namespace weir::cli {
+
+std::string table_text(const api::QueryResult& result) {
+  std::vector<TextTable::Column> columns;
+  for (const api::QueryColumn& column : result.columns) {
+    const std::string word = column.type.substr(0, column.type.find_first_of(" (<"));
+    const bool is_number = word.ends_with("INT") || word == "DECIMAL" || word == "FLOAT" || word == "DOUBLE";
+    columns.push_back({printable(column.name), is_number ? kRight : TextTable::Align::Left});
+  }
+  TextTable table(std::move(columns));
+  for (const auto& row : result.rows) {
+    std::vector<std::string> cells;
+    cells.reserve(row.size());
+    for (const auto& value : row) cells.push_back(printable(value.value_or("NULL")));
+    table.add(std::move(cells));
+  }
+  return table.text();
+}
+
+void add_query_command(CLI::App& app, Invocation& invocation) {
+  const auto request = std::make_shared<api::QueryRequest>();  // owned by the command
+  CLI::App* command = app.add_subcommand("query", "Read the materialized views of running jobs");
+  command->add_option("statement", request->sql, "a SELECT, SHOW VIEWS, or DESCRIBE and a view")->required();
+  add_connection_options(*command, invocation);
+  command->callback([request, &invocation] {
+    const std::string json = ApiClient(invocation.connection).post("/query", api::to_json(*request));
+    if (invocation.json) std::cout << json << '\n';
+    else std::cout << table_text(answer<api::QueryResult>(json));
+  });
+}
+
+}  // namespace weir::cli

@@ -1,0 +1,38 @@
+// The bodies of POST /api/v1/query. They are read and written as those of api_types.hpp are.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/node/api_types.hpp>
+
+namespace weir::api {
+
+struct QueryRequest {
+  std::string sql;
+};
+WEIR_LAZY_RECORD(QueryRequest, sql);
+
+struct QueryColumn {
+  std::string name;
+  std::string type;  // as SQL says it
+};
+WEIR_LAZY_RECORD(QueryColumn, name, type);
+
+/// The checkpoint at which the views of a job were read.
+struct QueryCut {
+  std::uint64_t job = 0;
+  std::uint64_t checkpoint = 0;
+};
+WEIR_LAZY_RECORD(QueryCut, job, checkpoint);
+
+struct QueryResult {
+  std::vector<QueryColumn> columns = {};
+  std::vector<std::vector<std::optional<std::string>>> rows = {};  // as CAST(value AS STRING) gives them
+  std::vector<QueryCut> cuts = {};
+};
+WEIR_LAZY_RECORD(QueryResult, columns, rows, cuts);
+
+}  // namespace weir::api
