@@ -11,7 +11,9 @@ namespace {
 
 constexpr std::size_t kMostViewBytes = std::size_t{256} << 20;  // that one query holds in the node's memory
 
-wire::ReadViews addressed_to(const wire::TaskViews& task) { return {.node = task.node, .job = task.job, .attempt = task.attempt, .task = task.task}; }
+wire::ReadViews addressed_to(const wire::TaskViews& task) {
+  return {.node = task.node, .job = task.job, .attempt = task.attempt, .task = task.task};
+}
 
 }  // namespace
 

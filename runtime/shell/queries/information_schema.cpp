@@ -31,17 +31,20 @@ std::vector<sql::QueriedView> information_schema(const std::vector<ListedView>& 
     int position = 0;
     for (const auto& [name, type] : view.fields) {
       const PostgresType known = postgres_type(type);
-      const auto digits = [&, &type = type](int number) { return type.id == rows::TypeId::Decimal ? std::optional(std::to_string(number)) : std::nullopt; };
-      columns.push_back({kCatalogName, view.schema, view.name, name, std::to_string(++position), type.nullable ? "YES" : "NO", known.long_name,
-                         known.name, digits(type.precision), digits(type.scale), std::to_string(known.oid), std::to_string(known.modifier)});
+      const auto digits = [&, &type = type](int number) {
+        return type.id == rows::TypeId::Decimal ? std::optional(std::to_string(number)) : std::nullopt;
+      };
+      columns.push_back({kCatalogName, view.schema, view.name, name, std::to_string(++position), type.nullable ? "YES" : "NO",
+                         known.long_name, known.name, digits(type.precision), digits(type.scale), std::to_string(known.oid),
+                         std::to_string(known.modifier)});
     }
   }
   const std::vector<std::string> of_tables = {"table_catalog", "table_schema", "table_name", "table_type", "#job"};
   return {schema_view("schemata", {"catalog_name", "schema_name"}, {schemata.begin(), schemata.end()}),
           schema_view("tables", of_tables, tables), schema_view("views", of_tables, tables),
           schema_view("columns",
-                      {"table_catalog", "table_schema", "table_name", "column_name", "#ordinal_position", "is_nullable", "data_type", "udt_name",
-                       "#numeric_precision", "#numeric_scale", "#type_oid", "#type_modifier"},
+                      {"table_catalog", "table_schema", "table_name", "column_name", "#ordinal_position", "is_nullable", "data_type",
+                       "udt_name", "#numeric_precision", "#numeric_scale", "#type_oid", "#type_modifier"},
                       columns)};
 }
 

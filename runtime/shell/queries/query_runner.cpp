@@ -6,6 +6,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/rows/view_rows.hpp>
 #include <weir/shell/cluster_views.hpp>
+#include <weir/shell/postgres_server.hpp>
 #include <weir/sql/view_query.hpp>
 
 namespace weir::shell {
@@ -16,7 +17,9 @@ constexpr std::chrono::seconds kLastAttempt{5};  // after the first, so that it 
 
 class NodeQueries final : public QueryService {
  public:
-  NodeQueries(const NodeOptions& /*options*/, const std::string& /*token*/, AskTasks ask) : runner_(std::move(ask)) {}
+  NodeQueries(const NodeOptions& options, const std::string& token, AskTasks ask) : runner_(std::move(ask)) {
+    if (options.postgres) postgres_.emplace(options, token, runner_);
+  }
 
   QueryAnswer answer(const std::string& sql) override {
     auto found = runner_.answer(sql, QueryRunner::Wanted::RowsIfAtOnce);
@@ -28,13 +31,15 @@ class NodeQueries final : public QueryService {
 
  private:
   QueryRunner runner_;
+  std::optional<PostgresServer> postgres_;
 };
 
 }  // namespace
 
 Result<QueryRows, QueryError> QueryRunner::answer(const std::string& sql, Wanted wanted) {
   if (!(wanted == Wanted::RowsIfAtOnce ? places_.try_acquire() : places_.try_acquire_for(rows::kLongestQuery))) {
-    return QueryError{{"this node answers " + std::to_string(kQueriesAtOnce) + " queries at once, and does now; try again"}, QueryError::Fault::NotNow};
+    return QueryError{{"this node answers " + std::to_string(kQueriesAtOnce) + " queries at once, and does now; try again"},
+                      QueryError::Fault::NotNow};
   }
   const auto began = std::chrono::steady_clock::now();
   auto result = attempt(sql, wanted, began + rows::kLongestQuery);
@@ -47,7 +52,8 @@ Result<QueryRows, QueryError> QueryRunner::answer(const std::string& sql, Wanted
 }
 
 /// The one catch site of a query.
-Result<QueryRows, QueryError> QueryRunner::attempt(const std::string& sql, Wanted wanted, std::chrono::steady_clock::time_point deadline) const {
+Result<QueryRows, QueryError> QueryRunner::attempt(const std::string& sql, Wanted wanted,
+                                                   std::chrono::steady_clock::time_point deadline) const {
   try {
     ClusterViews cluster(ask_, deadline);
     sql::ViewQuery query(sql, cluster.views());

@@ -21,7 +21,7 @@ struct QueryRows {
 class QueryRunner {
  public:
   enum class Wanted : std::uint8_t {
-    Fields,        // the query is planned, and not run
+    Fields,  // the query is planned, and not run
     Rows,
     RowsIfAtOnce,  // it does not wait for its turn
   };

@@ -63,7 +63,8 @@ class PageSource final : public AnySource {
 
   std::vector<std::string> discover() override { return {"view"}; }
   const RecordType& any_type() const override { return *view_.plan.type; }
-  std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& /*from*/, OperatorContext& /*context*/) override {
+  std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& /*from*/,
+                                           OperatorContext& /*context*/) override {
     return std::make_unique<PageReader>(view_);
   }
 

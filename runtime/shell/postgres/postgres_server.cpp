@@ -1,0 +1,158 @@
+#include <weir/shell/postgres_server.hpp>
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <weir/actors/tcp_socket.hpp>
+#include <weir/base/exception_text.hpp>
+#include <weir/node/request_origin.hpp>
+#include <weir/shell/postgres_dialect.hpp>
+#include <weir/shell/postgres_session.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr std::size_t kMostSessions = 64;
+constexpr std::ptrdiff_t kMostGreeting = 64;  // clients that are not let in yet; the oldest gives way
+constexpr std::chrono::seconds kGreetWithin{10};
+constexpr std::size_t kLongestGreeting = 10'000;  // bytes, as PostgreSQL has it
+constexpr int kReapEveryMs = 200;
+
+// What a startup message begins with.
+constexpr std::int64_t kProtocolThree = 3 << 16;
+constexpr std::int64_t kAsksForTls = 80'877'103;
+constexpr std::int64_t kAsksForGss = 80'877'104;
+
+bool turn_away(PostgresChannel& channel, const char* state, const std::string& why) {
+  send_error(channel, {"FATAL", state, why});
+  channel.flush();
+  return false;
+}
+
+void welcome(PostgresChannel& channel) {
+  channel.send('R', big_endian(0, 4));
+  for (const auto& [name, value] : {std::pair<const char*, const char*>{"server_version", kPostgresVersion},
+                                    {"server_encoding", "UTF8"},
+                                    {"client_encoding", "UTF8"},
+                                    {"DateStyle", "ISO, MDY"},
+                                    {"TimeZone", "UTC"},
+                                    {"integer_datetimes", "on"},
+                                    {"standard_conforming_strings", "on"},
+                                    {"default_transaction_read_only", "on"}}) {
+    channel.send('S', terminated(name) + terminated(value));
+  }
+  channel.send('K', big_endian(0, 8));  // a query ends by its time limit; none is cancelled
+}
+
+}  // namespace
+
+PostgresServer::PostgresServer(const NodeOptions& options, std::string token, QueryRunner& runner)
+    : token_(std::move(token)), runner_(runner), listener_(listening_socket(options.postgres.value_or(Address())).or_throw()) {
+  if (options.tls.given()) {
+    using Clients = TlsContextOptions::Clients;
+    const TlsContextOptions files{options.tls.certificate, options.tls.key, options.tls.ca,
+                                  token_.empty() ? Clients::WithCertificate : Clients::Any};
+    tls_ = TlsIdentity::open(files, [](const std::string&) {}).or_throw();  // the port for nodes warns of the same files
+  }
+  acceptor_ = std::jthread([this] { accept_clients(); });
+}
+
+PostgresServer::~PostgresServer() {
+  stopping_ = true;
+  acceptor_.join();
+  for (const Client& client : clients_) ::shutdown(client.socket.get(), SHUT_RDWR);
+}
+
+void PostgresServer::accept_clients() {
+  sigset_t broken_pipe;
+  sigemptyset(&broken_pipe);
+  sigaddset(&broken_pipe, SIGPIPE);
+  ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);  // OpenSSL would raise it; the clients' threads inherit this
+  const auto greets = [](const Client& client) { return client.stage == Stage::Greeting; };
+  while (!stopping_) {
+    clients_.remove_if([](const Client& client) { return client.stage == Stage::Over; });
+    pollfd watched{listener_.get(), POLLIN, 0};
+    if (::poll(&watched, 1, kReapEveryMs) <= 0) continue;
+    const int socket = ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (socket < 0) {
+      ::poll(nullptr, 0, kReapEveryMs);  // there may be no descriptors left
+      continue;
+    }
+    const int on = 1;
+    ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+    const auto oldest = std::ranges::find_if(clients_, greets);
+    if (std::ranges::count_if(clients_, greets) >= kMostGreeting) ::shutdown(oldest->socket.get(), SHUT_RDWR);
+    Client& client = clients_.emplace_back();
+    client.socket = Descriptor(socket);
+    try {
+      client.thread = std::jthread([this, &client] { serve(client); });
+    } catch (const std::system_error&) {
+      client.stage = Stage::Over;
+    }
+  }
+}
+
+/// The one catch site of a connection.
+void PostgresServer::serve(Client& client) {
+  PostgresChannel channel(client.socket.get());
+  try {
+    if (admit(channel)) {
+      client.stage = Stage::Admitted;
+      if (++sessions_ > kMostSessions) throw Failure("the node has " + std::to_string(kMostSessions) + " sessions already");
+      welcome(channel);
+      run_postgres_session(channel, runner_);
+    }
+  } catch (...) {
+    try {
+      turn_away(channel, "08000", current_exception_text());
+    } catch (const ConnectionOver&) {  // NOLINT(bugprone-empty-catch): nobody is left to tell
+    }
+  }
+  if (client.stage == Stage::Admitted) --sessions_;
+  ::shutdown(client.socket.get(), SHUT_RDWR);
+  client.stage = Stage::Over;
+}
+
+/// A client may first ask for GSSAPI, and then for TLS.
+std::string PostgresServer::read_startup(PostgresChannel& channel) {
+  std::string body = channel.read_body(kLongestGreeting);
+  for (const std::int64_t request : {kAsksForGss, kAsksForTls}) {
+    if (PostgresFields(body).number(4) != request) continue;
+    const bool agrees = request == kAsksForTls && tls_;
+    channel.send_byte(agrees ? 'S' : 'N');
+    channel.flush();
+    if (agrees) {
+      const std::lock_guard lock(tls_mutex_);
+      channel.begin_tls(tls_->now().get());
+    }
+    body = channel.read_body(kLongestGreeting);
+  }
+  return body;
+}
+
+bool PostgresServer::admit(PostgresChannel& channel) {
+  channel.read_until(std::chrono::steady_clock::now() + kGreetWithin);
+  const std::string startup = read_startup(channel);
+  if (PostgresFields(startup).number(4) != kProtocolThree)
+    return turn_away(channel, "0A000", "Weir speaks version 3.0 of the protocol, and cancels no query");
+  if (tls_ && !channel.has_tls()) return turn_away(channel, "28000", "this node speaks only TLS; connect with sslmode=verify-full");
+  if (!token_.empty()) {
+    channel.send('R', big_endian(3, 4));  // asks for the password as it is
+    channel.flush();
+    if (channel.read(1) != "p") return false;
+    const std::string body = channel.read_body(kLongestGreeting);
+    if (!has_token("Bearer " + PostgresFields(body).text(), token_))
+      return turn_away(channel, "28P01", "the password is not the node's token");
+  }
+  channel.read_until(std::nullopt);
+  return true;
+}
+
+}  // namespace weir::shell

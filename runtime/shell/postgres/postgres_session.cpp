@@ -1,0 +1,249 @@
+#include <weir/shell/postgres_session.hpp>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <weir/shell/cluster_views.hpp>
+#include <weir/shell/information_schema.hpp>
+#include <weir/shell/postgres_dialect.hpp>
+#include <weir/shell/postgres_values.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr std::size_t kLongestClientMessage = 128 << 10;  // bytes; twice a query
+constexpr std::size_t kMostPrepared = 512;                // JDBC keeps 256
+constexpr std::size_t kMostPortals = 8;                   // each may hold a result
+constexpr std::uint32_t kTextOid = 25;
+
+/// None: all are text; one: it counts for all.
+using Formats = std::vector<PostgresFormat>;
+
+Formats take_formats(PostgresFields& fields) {
+  Formats formats(fields.count());
+  for (PostgresFormat& format : formats) format = fields.count() == 0 ? PostgresFormat::Text : PostgresFormat::Binary;
+  return formats;
+}
+
+PostgresFormat format_at(const Formats& formats, std::size_t index) {
+  return formats.empty() ? PostgresFormat::Text : formats[std::min(index, formats.size() - 1)];
+}
+
+std::string count_field(std::size_t count) { return big_endian(static_cast<std::int64_t>(count), 2); }
+
+std::vector<std::uint32_t> oids_of(const rows::Fields& fields) {
+  std::vector<std::uint32_t> oids;
+  for (const rows::Field& field : fields) oids.push_back(postgres_type(field.type).oid);
+  return oids;
+}
+
+class PostgresSession {
+ public:
+  PostgresSession(PostgresChannel& channel, QueryRunner& runner) : channel_(channel), runner_(runner) {}
+
+  void run() {
+    ready();
+    for (char kind = channel_.read(1)[0]; kind != 'X'; kind = channel_.read(1)[0]) {
+      const std::string body = channel_.read_body(kLongestClientMessage);
+      if (!skipping_) guarded(kind, PostgresFields(body));
+      if (kind == 'S' || kind == 'Q') ready();
+    }
+  }
+
+ private:
+  struct Prepared {
+    std::string text;
+    std::vector<std::uint32_t> parameters;
+    std::optional<std::vector<std::uint32_t>> described = {};  // the types of the result, by which the client decodes it from then on
+  };
+  struct Portal {
+    std::string text;
+    Formats formats = {};
+    std::string statement = {};
+    std::optional<QueryRows> result = {};
+    std::size_t sent = 0;
+  };
+
+  /// The one catch site of a session. After an error all messages up to the next Sync are skipped.
+  void guarded(char kind, PostgresFields fields) {
+    try {
+      return on_message(kind, fields);
+    } catch (const ConnectionOver&) {
+      throw;
+    } catch (const ViewUnavailable& failure) {
+      send_error(channel_, {"ERROR", "55000", failure.what()});
+    } catch (const Failure& failure) {
+      send_error(channel_, {"ERROR", "42000", failure.what()});
+    }
+    skipping_ = true;
+    channel_.flush();
+  }
+
+  void on_message(char kind, PostgresFields& fields) {
+    switch (kind) {
+      case 'Q': return query(fields.text());
+      case 'P': return parse(fields);
+      case 'B': return bind(fields);
+      case 'D': return fields.bytes(1) == "S" ? describe(named(prepared_, fields.text())) : describe(named(portals_, fields.text()));
+      case 'E': {
+        Portal& portal = named(portals_, fields.text());
+        return execute(portal, fields.number(4));
+      }
+      case 'C':
+        if (fields.bytes(1) == "S") prepared_.erase(fields.text());
+        else portals_.erase(fields.text());
+        return channel_.send('3');
+      case 'H': return channel_.flush();
+      case 'S': return;
+      default: throw ConnectionOver("Weir takes queries only, no COPY and no function calls");
+    }
+  }
+
+  template <class T>
+  static T& named(std::map<std::string, T>& all, const std::string& name) {
+    const auto found = all.find(name);
+    if (found == all.end()) throw Failure("there is no prepared statement or portal '" + name + "'");
+    return found->second;
+  }
+
+  void ready() {
+    skipping_ = false;
+    if (!in_transaction_) portals_.clear();
+    channel_.send('Z', in_transaction_ ? "T" : "I");
+    channel_.flush();
+  }
+
+  void query(const std::string& text) {
+    const std::vector<std::string> statements = statements_in(text);
+    if (statements.empty()) channel_.send('I');
+    for (const std::string& statement : statements) {
+      Portal portal{statement};
+      if (!session_tag(statement)) describe(portal);
+      execute(portal, 0);
+    }
+  }
+
+  void parse(PostgresFields& fields) {
+    const std::string name = fields.text();
+    const std::vector<std::string> statements = statements_in(fields.text());
+    if (statements.size() > 1) throw Failure("a prepared statement is one statement");
+    Prepared prepared{statements.empty() ? "" : statements.front(), std::vector<std::uint32_t>(fields.count())};
+    for (std::uint32_t& type : prepared.parameters) type = static_cast<std::uint32_t>(fields.number(4));
+    prepared.parameters.resize(std::max(prepared.parameters.size(), parameter_count(prepared.text)));
+    if (prepared_.size() == kMostPrepared && !prepared_.contains(name)) throw Failure("a session has at most 512 prepared statements");
+    prepared_[name] = std::move(prepared);
+    channel_.send('1');
+  }
+
+  void bind(PostgresFields& fields) {
+    const std::string name = fields.text();
+    const std::string statement = fields.text();
+    const Prepared& prepared = named(prepared_, statement);
+    const Formats formats = take_formats(fields);
+    std::vector<std::string> literals(fields.count());
+    if (literals.size() != prepared.parameters.size())
+      throw Failure("the statement has " + std::to_string(prepared.parameters.size()) + " parameters");
+    for (std::size_t i = 0; i < literals.size(); ++i) {
+      const std::int64_t size = fields.number(4);
+      const auto value = size < 0 ? std::nullopt : std::optional(std::string(fields.bytes(static_cast<std::size_t>(size))));
+      literals[i] = parameter_literal(value, prepared.parameters[i], format_at(formats, i));
+    }
+    if (portals_.size() == kMostPortals && !portals_.contains(name)) throw Failure("a session has at most 8 open portals");
+    portals_[name] = {with_parameters(prepared.text, literals), take_formats(fields), statement};
+    channel_.send('2');
+  }
+
+  static bool has_rows(const std::string& text) { return !text.empty() && !session_tag(text); }
+
+  QueryRows answer(const std::string& text, QueryRunner::Wanted wanted) {
+    auto found = runner_.answer(in_weir_sql(text), wanted);
+    if (!found && found.error().fault == QueryError::Fault::NotNow) throw ViewUnavailable(found.error().message);
+    return std::move(found).or_throw();
+  }
+
+  const QueryRows& result_of(Portal& portal) {
+    if (!portal.result) portal.result = answer(portal.text, QueryRunner::Wanted::Rows);
+    return *portal.result;
+  }
+
+  void describe(Prepared& prepared) {
+    std::string types = count_field(prepared.parameters.size());
+    std::vector<std::string> literals;
+    for (const std::uint32_t type : prepared.parameters) {
+      types += big_endian(type == 0 ? kTextOid : type, 4);
+      literals.push_back(parameter_literal(std::nullopt, type == 0 ? kTextOid : type, PostgresFormat::Text));
+    }
+    channel_.send('t', types);
+    if (!has_rows(prepared.text)) return channel_.send('n');
+    const rows::Fields fields = answer(with_parameters(prepared.text, literals), QueryRunner::Wanted::Fields).fields;
+    prepared.described = oids_of(fields);
+    send_fields(fields, {});
+  }
+
+  void describe(Portal& portal) {
+    if (!has_rows(portal.text)) return channel_.send('n');
+    const rows::Fields& fields = result_of(portal).fields;
+    send_fields(fields, portal.formats);
+    if (const auto made_of = prepared_.find(portal.statement); made_of != prepared_.end()) made_of->second.described = oids_of(fields);
+  }
+
+  void send_fields(const rows::Fields& fields, const Formats& formats) {
+    std::string body = count_field(fields.size());
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      const PostgresType type = postgres_type(fields[i].type);
+      body += terminated(fields[i].name) + big_endian(0, 6) + big_endian(type.oid, 4) + big_endian(type.bytes, 2) +
+              big_endian(type.modifier, 4) + big_endian(static_cast<std::int64_t>(format_at(formats, i)), 2);
+    }
+    channel_.send('T', body);
+  }
+
+  /// Sends `most` rows, or all if that is not positive.
+  void execute(Portal& portal, std::int64_t most) {
+    if (portal.text.empty()) return channel_.send('I');
+    if (const auto tag = session_tag(portal.text)) return carry_out(*tag, portal.text);
+    const QueryRows& result = result_of(portal);
+    const auto made_of = prepared_.find(portal.statement);
+    if (made_of != prepared_.end() && made_of->second.described && made_of->second.described != oids_of(result.fields)) {
+      throw Failure("the result has other types than when the statement was described; prepare it again, and CAST its parameters");
+    }
+    std::int64_t count = 0;
+    for (; portal.sent < result.rows.size(); ++portal.sent, ++count) {
+      if (count == most && most > 0) return channel_.send('s');
+      std::string body = count_field(result.fields.size());
+      for (std::size_t i = 0; i < result.fields.size(); ++i) {
+        const std::optional<std::string>& text = result.rows[portal.sent][i];
+        const std::string value = text ? postgres_value(*text, result.fields[i].type, format_at(portal.formats, i)) : "";
+        body.append(big_endian(text ? static_cast<std::int64_t>(value.size()) : -1, 4)).append(value);
+      }
+      channel_.send('D', body);
+    }
+    channel_.send('C', terminated("SELECT " + std::to_string(count)));
+  }
+
+  void carry_out(const std::string& tag, const std::string& text) {
+    if (tag == "BEGIN" || tag == "COMMIT" || tag == "ROLLBACK") in_transaction_ = tag == "BEGIN";
+    const std::string last_word = text.substr(text.rfind(' ') + 1);
+    if (tag == "DEALLOCATE") prepared_.erase(last_word);
+    if ((tag == "DEALLOCATE" || tag == "DISCARD ALL") && (last_word == "ALL" || last_word == "all")) prepared_.clear();
+    channel_.send('C', terminated(tag));
+  }
+
+  PostgresChannel& channel_;
+  QueryRunner& runner_;
+  std::map<std::string, Prepared> prepared_;
+  std::map<std::string, Portal> portals_;
+  bool in_transaction_ = false;
+  bool skipping_ = false;
+};
+
+}  // namespace
+
+void run_postgres_session(PostgresChannel& channel, QueryRunner& runner) { PostgresSession(channel, runner).run(); }
+
+void send_error(PostgresChannel& channel, const PostgresError& error) {
+  const std::string severity = terminated(error.severity);
+  channel.send('E', "S" + severity + "V" + severity + "C" + terminated(error.state) + "M" + terminated(error.message) + '\0');
+}
+
+}  // namespace weir::shell

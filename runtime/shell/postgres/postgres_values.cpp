@@ -1,0 +1,138 @@
+#include <weir/shell/postgres_values.hpp>
+
+#include <algorithm>
+#include <bit>
+#include <map>
+
+#include <weir/rows/value_text.hpp>
+#include <weir/shell/information_schema.hpp>
+#include <weir/shell/postgres_channel.hpp>
+
+namespace weir::shell {
+namespace {
+
+// PostgreSQL counts from the year 2000.
+constexpr std::int64_t kEpochDays = 10'957;
+constexpr std::int64_t kEpochMicros = kEpochDays * 86'400'000'000;
+
+enum TypeOid : std::uint16_t {
+  kOpen = 0,
+  kBool = 16,
+  kName = 19,
+  kInt8 = 20,
+  kInt2 = 21,
+  kInt4 = 23,
+  kText = 25,
+  kFloat4 = 700,
+  kFloat8 = 701,
+  kUnknown = 705,
+  kChar = 1042,
+  kVarChar = 1043,
+  kDate = 1082,
+  kTime = 1083,
+  kTimestamp = 1114,
+  kNumeric = 1700,
+};
+
+template <class T>
+T required(const std::optional<T>& value) {
+  if (!value) throw Failure("a value has no binary format; ask for text");
+  return *value;
+}
+
+/// count:2 weight:2 sign:2 scale:2, and digits to the base 10,000 of 2 bytes each.
+std::string binary_numeric(std::string_view text) {
+  const bool negative = text.starts_with('-');
+  text.remove_prefix(negative ? 1 : 0);
+  const std::size_t point = std::min(text.find('.'), text.size());
+  const std::string_view fraction = text.substr(std::min(point + 1, text.size()));
+  std::string digits = std::string((4 - point % 4) % 4, '0').append(text.substr(0, point));
+  auto weight = static_cast<std::int64_t>(digits.size() / 4) - 1;
+  digits.append(fraction).append((4 - fraction.size() % 4) % 4, '0');
+  for (; digits.starts_with("0000"); --weight) digits.erase(0, 4);
+  while (digits.ends_with("0000")) digits.resize(digits.size() - 4);
+  std::string bytes = big_endian(static_cast<std::int64_t>(digits.size() / 4), 2) + big_endian(digits.empty() ? 0 : weight, 2) +
+                      big_endian(negative ? 0x4000 : 0, 2) + big_endian(static_cast<std::int64_t>(fraction.size()), 2);
+  for (std::size_t at = 0; at < digits.size(); at += 4) bytes += big_endian(std::stoi(digits.substr(at, 4)), 2);
+  return bytes;
+}
+
+std::string binary_value(const std::string& text, const rows::DataType& type) {
+  using enum rows::TypeId;
+  if (type.is_integer()) return big_endian(std::stoll(text), static_cast<std::size_t>(postgres_type(type).bytes));
+  if (type.is_timestamp()) {
+    const rows::Moment moment = required(rows::timestamp_from(text));
+    return big_endian(moment.ms * 1000 + moment.nanos / 1000 - kEpochMicros, 8);
+  }
+  std::string bytes;
+  switch (type.id) {
+    case Boolean: return big_endian(text == "TRUE" ? 1 : 0, 1);
+    case Decimal: return binary_numeric(text);
+    case Float: return big_endian(std::bit_cast<std::int32_t>(required(rows::float_from(text))), 4);
+    case Double: return big_endian(std::bit_cast<std::int64_t>(required(rows::double_from(text))), 8);
+    case Date: return big_endian(required(rows::date_from(text)) - kEpochDays, 4);
+    case Time: return big_endian(std::int64_t{required(rows::time_from(text))} * 1000, 8);
+    case Bytes:
+      for (std::size_t at = 2; at < text.size(); at += 2) bytes += static_cast<char>(std::stoi(text.substr(at, 2), nullptr, 16));
+      return bytes;
+    default: return text;
+  }
+}
+
+std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
+  const auto number = [&](std::size_t size) {
+    if (bytes.size() != size) throw Failure("a parameter has " + std::to_string(bytes.size()) + " bytes, not " + std::to_string(size));
+    return PostgresFields(bytes).number(size);
+  };
+  std::string text;
+  switch (type) {
+    case kBool: return number(1) != 0 ? "true" : "false";
+    case kInt2: return std::to_string(number(2));
+    case kInt4: return std::to_string(number(4));
+    case kInt8: return std::to_string(number(8));
+    case kFloat4: rows::append_real(text, std::bit_cast<float>(static_cast<std::int32_t>(number(4)))); return text;
+    case kFloat8: rows::append_real(text, std::bit_cast<double>(number(8))); return text;
+    case kDate: rows::append_date(text, number(4) + kEpochDays); return text;
+    case kTimestamp: rows::append_timestamp(text, rows::Moment::of_nanos((Int128{number(8)} + kEpochMicros) * 1000), 6); return text;
+    case kTime:
+    case kNumeric: throw Failure("send a parameter of the type time or numeric as text");
+    default: return bytes;
+  }
+}
+
+}  // namespace
+
+std::string postgres_value(const std::string& text, const rows::DataType& type, PostgresFormat format) {
+  if (format == PostgresFormat::Binary) return binary_value(text, type);
+  if (type.id == rows::TypeId::Boolean) return text == "TRUE" ? "t" : "f";
+  if (!type.is_timestamp()) return text;
+  const std::string micros = text.substr(0, std::min(text.find('.'), text.size()) + 7);
+  return type.id == rows::TypeId::TimestampLtz ? micros + "+00" : micros;
+}
+
+std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format) {
+  static const std::map<std::uint32_t, std::string> names = {
+      {kOpen, "STRING"},     {kUnknown, "STRING"}, {kText, "STRING"},  {kName, "STRING"},
+      {kChar, "STRING"},     {kVarChar, "STRING"}, {kBool, "BOOLEAN"}, {kInt2, "INT"},
+      {kInt4, "INT"},        {kInt8, "BIGINT"},    {kFloat4, "FLOAT"}, {kFloat8, "DOUBLE"},
+      {kNumeric, "DECIMAL"}, {kDate, "DATE"},      {kTime, "TIME(3)"}, {kTimestamp, "TIMESTAMP(6)"}};
+  const auto found = names.find(type);
+  if (found == names.end()) throw Failure("Weir takes no parameter of the type " + std::to_string(type) + "; send it as text, and CAST it");
+  const std::string& name = found->second;
+  if (!value) return type == kOpen ? "NULL" : "CAST(NULL AS " + name + ")";
+  const std::string text = format == PostgresFormat::Binary ? text_of_binary(*value, type) : *value;
+  if (name == "STRING") return text_literal(text);
+  if (!name.ends_with("INT") && type != kNumeric) return "CAST(" + text_literal(text) + " AS " + name + ")";
+  if (text.empty() || text.find_first_not_of("0123456789.", text.size() > 1 && text[0] == '-' ? 1 : 0) != std::string::npos) {
+    throw Failure("a parameter is no plain number: " + text_literal(text));
+  }
+  return " " + text + " ";
+}
+
+std::string text_literal(const std::string& text) {
+  std::string literal = "'";
+  for (const char c : text) literal.append(c == '\'' ? 2 : 1, c);
+  return literal + "'";
+}
+
+}  // namespace weir::shell
