@@ -68,7 +68,7 @@ MODULES = {"kafka": {"kafka", "avro"}, "postgres": {"postgres"}, "objects": {"s3
 for module, connectors in MODULES.items():
     FOLDERS[f"{module}_tables"] = f"connectors/rows/modules/{module}"
     ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | connectors | {f"{module}_tables"}
-ALLOWED["sql"] = ALLOWED["tables"] | {"sql"}
+ALLOWED["sql"] = ALLOWED["tables"] | {"sql", "testing"}  # a query over views runs in one thread
 ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 
 # The one header that gathers what a pipeline author includes.
@@ -83,7 +83,7 @@ THIRD_PARTY = {
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
     "nlohmann/": {"avro", "connectors", "hdfs", "registry", "s3", "node", "cli"},
-    "openssl/": {"actors", "node", "queues", "rows", "s3"},
+    "openssl/": {"actors", "node", "queues", "rows", "s3", "shell"},
     "curl/": {"objects"},
     "tinyxml2.h": {"s3"},
     "hiredis/": {"redis"},

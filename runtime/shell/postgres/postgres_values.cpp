@@ -15,24 +15,23 @@ namespace {
 constexpr std::int64_t kEpochDays = 10'957;
 constexpr std::int64_t kEpochMicros = kEpochDays * 86'400'000'000;
 
-enum TypeOid : std::uint16_t {
-  kOpen = 0,
-  kBool = 16,
-  kName = 19,
-  kInt8 = 20,
-  kInt2 = 21,
-  kInt4 = 23,
-  kText = 25,
-  kFloat4 = 700,
-  kFloat8 = 701,
-  kUnknown = 705,
-  kChar = 1042,
-  kVarChar = 1043,
-  kDate = 1082,
-  kTime = 1083,
-  kTimestamp = 1114,
-  kNumeric = 1700,
-};
+// The numbers of types.
+constexpr std::uint32_t kOpen = 0;
+constexpr std::uint32_t kBool = 16;
+constexpr std::uint32_t kName = 19;
+constexpr std::uint32_t kInt8 = 20;
+constexpr std::uint32_t kInt2 = 21;
+constexpr std::uint32_t kInt4 = 23;
+constexpr std::uint32_t kText = 25;
+constexpr std::uint32_t kFloat4 = 700;
+constexpr std::uint32_t kFloat8 = 701;
+constexpr std::uint32_t kUnknown = 705;
+constexpr std::uint32_t kChar = 1042;
+constexpr std::uint32_t kVarChar = 1043;
+constexpr std::uint32_t kDate = 1082;
+constexpr std::uint32_t kTime = 1083;
+constexpr std::uint32_t kTimestamp = 1114;
+constexpr std::uint32_t kNumeric = 1700;
 
 template <class T>
 T required(const std::optional<T>& value) {

@@ -18,7 +18,7 @@ constexpr std::size_t kLongestQueryBytes = 64 << 10;  // a node plans it in its 
 constexpr std::size_t kMostQueryStateBytes = std::size_t{256} << 20;
 constexpr std::size_t kMovesPerStateCheck = 16;
 
-const std::string& short_enough(const std::string& text) {
+std::string short_enough(const std::string& text) {
   if (text.size() > kLongestQueryBytes) throw Failure("a query has at most 64 KiB");
   return text;
 }

@@ -28,6 +28,7 @@ NodeOptions unusual() {
   NodeOptions options;
   options.listen = {"::1", 1};
   options.http = {"node-a", 2};
+  options.postgres = Address{"node-a", 3};
   options.data = "/data \"quoted\" \\ \xc3\xa4";
   options.join = {"a:1", "[::2]:3"};
   options.name = "node-a";
