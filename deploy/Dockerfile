@@ -29,6 +29,7 @@ RUN apt-get update && \
       libcctz2 \
       libcpp-httplib0.11 \
       libcurl4 \
+      libedit2 \
       libfmt9 \
       libhiredis0.14 \
       liblmdb0 \

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <optional>
 
 #include <unistd.h>
 
@@ -11,12 +12,14 @@
 #include <weir/node/exit_status.hpp>
 #include <weir/shell/script_run.hpp>
 #include <weir/shell/script_source.hpp>
+#include <weir/shell/sql_prompt.hpp>
 
 namespace weir::shell {
 namespace {
 
-/// Takes the script off the words: `-e TEXT`, the first word, or the one that ends in .sql. Without any it is standard input.
-sql::Script take_script(std::vector<std::string>& words) {
+/// Takes the script off the words: `-e TEXT`, the first word, or the one that ends in .sql. Without any it is standard input, unless
+/// that is a terminal.
+std::optional<sql::Script> take_script(std::vector<std::string>& words) {
   const auto take = [&](std::vector<std::string>::iterator word) {
     std::string taken = std::move(*word);
     words.erase(word);
@@ -31,8 +34,8 @@ sql::Script take_script(std::vector<std::string>& words) {
   if (!words.empty() && !words[0].starts_with("--") && words[0] != "-h") return read_script(take(words.begin()));
   const auto file = std::ranges::find_if(words, [](const std::string& word) { return word.ends_with(".sql") && !word.starts_with("--"); });
   if (file != words.end()) return read_script(take(file));
-  if (std::ranges::count(words, "--help") + std::ranges::count(words, "-h") > 0) return {"sql", ""};
-  if (::isatty(STDIN_FILENO) != 0) throw Failure("a script is wanted: a file, -e TEXT, or standard input; --help says more");
+  if (std::ranges::count(words, "--help") + std::ranges::count(words, "-h") > 0) return sql::Script{"sql", ""};
+  if (::isatty(STDIN_FILENO) != 0) return std::nullopt;
   return read_script("-");
 }
 
@@ -41,14 +44,16 @@ int sql_ended(int status, const std::string& message) {
   return status;
 }
 
-}  // namespace
-
-int run_sql(int argc, char** argv) {
+/// The one catch site. Without a script it is taken from the words.
+int run_script(std::vector<std::string> words, std::optional<sql::Script> script) {
   int status_of_failure = kMisused;
   try {
-    std::vector<std::string> words(argv + 1, argv + argc);
-    const sql::Script script = take_script(words);
-    ScriptRun run(script, std::move(words));
+    if (!script) script = take_script(words);
+    if (!script) {
+      run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed); });
+      return kDone;
+    }
+    ScriptRun run(*script, std::move(words));
     status_of_failure = kFailed;
     return std::move(run).run();
   } catch (const sql::ScriptErrors& errors) {
@@ -63,5 +68,9 @@ int run_sql(int argc, char** argv) {
     return sql_ended(kFailed, exception_text(exception));
   }
 }
+
+}  // namespace
+
+int run_sql(int argc, char** argv) { return run_script({argv + 1, argv + argc}, std::nullopt); }
 
 }  // namespace weir::shell

@@ -1,0 +1,57 @@
+#include <weir/shell/line_editor.hpp>
+
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <memory>
+
+#include <editline/readline.h>
+#include <strings.h>
+
+namespace weir::shell {
+namespace {
+
+constexpr int kHistoryEntries = 1000;
+
+// libedit's callbacks and signal handlers have no argument that could lead to these.
+const LineEditor* open_editor = nullptr;          // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+volatile std::sig_atomic_t line_interrupted = 0;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+
+}  // namespace
+
+LineEditor::LineEditor() {
+  open_editor = this;
+  struct sigaction action = {};
+  action.sa_handler = [](int) { line_interrupted = 1; };
+  ::sigaction(SIGINT, &action, nullptr);
+  rl_readline_name = "weir";
+  rl_basic_word_break_characters = " \t\n\"'`.,;()<>=+-*/|";
+  rl_completion_entry_function = next_match;
+  using_history();
+  stifle_history(kHistoryEntries);
+  if (const char* home = std::getenv("HOME")) history_file_ = std::string(home) + "/.weir_history";
+  if (!history_file_.empty()) read_history(history_file_.c_str());
+}
+
+LineEditor::~LineEditor() { open_editor = nullptr; }
+
+LineEditor::Line LineEditor::read(const char* prompt) {
+  line_interrupted = 0;
+  const std::unique_ptr<char, decltype(&std::free)> line(readline(prompt), std::free);
+  if (line_interrupted != 0) return {Line::Kind::Interrupted};
+  return line ? Line{Line::Kind::Text, line.get()} : Line{Line::Kind::End};
+}
+
+void LineEditor::remember(const std::string& statement) {
+  add_history(statement.c_str());
+  if (!history_file_.empty()) write_history(history_file_.c_str());
+}
+
+char* LineEditor::next_match(const char* typed, int number) {
+  for (const std::string& word : open_editor->words_) {
+    if (::strncasecmp(word.c_str(), typed, std::strlen(typed)) == 0 && number-- == 0) return ::strdup(word.c_str());
+  }
+  return nullptr;
+}
+
+}  // namespace weir::shell

@@ -1,0 +1,160 @@
+#include <weir/shell/sql_prompt.hpp>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <iostream>
+#include <optional>
+
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <weir/cli/answer.hpp>
+#include <weir/cli/printable.hpp>
+#include <weir/cli/query_text.hpp>
+#include <weir/shell/line_editor.hpp>
+#include <weir/shell/postgres_dialect.hpp>
+#include <weir/shell/script_source.hpp>
+#include <weir/sql/deep_stack.hpp>
+#include <weir/sql/parser.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr const char* kOfferedKeywords[] = {"ALTER",  "BETWEEN",   "BIGINT",  "COUNT",  "CREATE",    "DECIMAL",   "DESCRIBE", "DISTINCT",
+                                            "DOUBLE", "DROP",      "EXPLAIN", "FROM",   "GROUP",     "HAVING",    "INSERT",   "INTERVAL",
+                                            "INTO",   "JOIN",      "LIMIT",   "ORDER",  "PARTITION", "SELECT",    "SHOW",     "STRING",
+                                            "TABLE",  "TIMESTAMP", "UNION",   "VALUES", "VIEW",      "WATERMARK", "WHERE",    "WITH"};
+
+std::optional<cli::Connection> connection_in(const std::vector<std::string>& words) {
+  if (std::ranges::count(words, "--node") == 0) return std::nullopt;
+  cli::Connection connection;
+  if (const char* ca = std::getenv("WEIR_CA")) connection.ca = ca;
+  for (std::size_t i = 0; i < words.size(); i += 2) {
+    if (i + 1 == words.size()) throw Failure(words[i] + " wants a value");
+    if (words[i] == "--node") connection.node = words[i + 1];
+    else if (words[i] == "--ca") connection.ca = words[i + 1];
+    else if (words[i] == "--token-file") connection.token_file = words[i + 1];
+    else throw Failure("beside --node the prompt takes --ca and --token-file, not " + words[i]);
+  }
+  return connection;
+}
+
+/// Empty while the last statement is not ended. A statement set has semicolons within it.
+std::vector<std::string> ended_statements(const std::string& input) {
+  std::vector<std::string> statements = statements_in(input + "\nx");
+  if (statements.empty() || statements.back() != "x") return {};
+  statements.pop_back();
+  const auto opens_set = [](const std::string& statement) {
+    return sql::in_capitals(statement.substr(0, 30)).find("STATEMENT SET") != std::string::npos;
+  };
+  std::vector<std::string> ended;
+  bool in_set = false;
+  for (const std::string& statement : statements) {
+    if (in_set) ended.back() += ";\n" + statement;
+    else ended.push_back(statement);
+    in_set = in_set ? !sql::in_capitals(statement).starts_with("END") : opens_set(statement);
+  }
+  return in_set ? std::vector<std::string>() : ended;
+}
+
+/// What the prompt must know of a statement.
+struct TypedStatement {
+  bool defines = false;
+  bool defines_and_runs = false;
+  bool has_password = false;
+  std::vector<std::string> names = {};
+};
+
+TypedStatement look_at(const std::string& statement) {
+  using Kind = sql::syntax::Statement::Kind;
+  TypedStatement typed;
+  sql::ScriptText text("prompt", statement);
+  sql::run_on_deep_stack([&] {
+    const sql::ParsedScript parsed = sql::parse_script(text, [](const std::string& name) { return name; });
+    typed.has_password = text.shown() != text.text();
+    for (const sql::syntax::Statement& one : parsed.statements) {
+      typed.defines = one.kind >= Kind::CreateTable && one.kind <= Kind::Reset && (one.kind != Kind::Set || !one.table.options.empty());
+      typed.defines_and_runs = one.materialized || (one.kind == Kind::CreateTable && one.query);
+      if (!one.name.empty()) typed.names.push_back(one.name.back().text);
+      for (const sql::syntax::Column& column : one.table.columns) typed.names.push_back(column.name.text);
+    }
+  });
+  return typed;
+}
+
+class Prompt {
+ public:
+  Prompt(const std::vector<std::string>& words, const RunScript& run) : run_(run) {
+    for (const char* keyword : kOfferedKeywords) editor_.offer(keyword);
+    if (const auto connection = connection_in(words)) cluster_.emplace(*connection);
+    if (!cluster_) return;
+    const api::QueryResult names = query(*cluster_, "SELECT table_name, column_name FROM information_schema.`columns`");
+    for (const auto& row : names.rows) {
+      for (const auto& name : row) editor_.offer(cli::printable(name.value_or("")));
+    }
+  }
+
+  void run() {
+    std::cout << "Statements end with a semicolon. Tab completes, Ctrl-C ends a statement, and Ctrl-D the session.\n";
+    std::string input;
+    while (true) {
+      const LineEditor::Line line = LineEditor::read(input.empty() ? "weir> " : "  ... ");
+      if (line.kind != LineEditor::Line::Kind::Text) std::cout << '\n';
+      if (line.kind == LineEditor::Line::Kind::End) return;
+      input += (input.empty() ? "" : "\n") + line.text;
+      const std::vector<std::string> statements = ended_statements(input);
+      if (line.kind == LineEditor::Line::Kind::Interrupted || !statements.empty() || statements_in(input).empty()) input.clear();
+      if (line.kind == LineEditor::Line::Kind::Interrupted) continue;
+      for (const std::string& statement : statements) carry_out(statement);
+    }
+  }
+
+ private:
+  static api::QueryResult query(cli::ApiClient& cluster, const std::string& statement) {
+    return cli::answer<api::QueryResult>(cluster.post("/query", api::to_json(api::QueryRequest{statement})));
+  }
+
+  /// The one catch site of a statement.
+  void carry_out(const std::string& statement) {
+    try {
+      const TypedStatement typed = look_at(statement);
+      if (!typed.has_password) editor_.remember(statement + ";");
+      if (cluster_) std::cout << cli::table_text(query(*cluster_, statement));
+      else run_here(statement, typed);
+    } catch (const Failure& failure) {
+      std::cerr << cli::printable(failure.what()) << '\n';
+    }
+  }
+
+  void run_here(const std::string& statement, const TypedStatement& typed) {
+    if (typed.defines_and_runs) throw Failure("CREATE TABLE ... AS and CREATE MATERIALIZED VIEW are for scripts, not for the prompt");
+    const std::string script = definitions_ + statement + "\n;";
+    std::cout.flush();
+    const pid_t child = ::fork();
+    if (child < 0) throw Failure("cannot start a process for the statement");
+    if (child == 0) {
+      static_cast<void>(std::signal(SIGINT, SIG_DFL));
+      const int status = run_({"prompt", script, machine_time_zone()});
+      std::cout.flush();
+      std::_Exit(status);
+    }
+    int status = 0;
+    while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {}
+    if (status != 0 || !typed.defines) return;
+    definitions_ = script + "\n";
+    for (const std::string& name : typed.names) editor_.offer(name);
+  }
+
+  const RunScript& run_;
+  LineEditor editor_;
+  std::optional<cli::ApiClient> cluster_;
+  std::string definitions_;
+};
+
+}  // namespace
+
+void run_prompt(const std::vector<std::string>& words, const RunScript& run) { Prompt(words, run).run(); }
+
+}  // namespace weir::shell

@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""`weir sql` on a terminal."""
+
+import os
+import pty
+import select
+import signal
+import unittest
+
+import shop
+import views_test
+
+
+class Prompt(views_test.ViewTest):
+    def open_prompt(self, *words):
+        process, self.terminal = pty.fork()
+        if process == 0:
+            os.chdir(self.folder)
+            os.execve(shop.WEIR, [shop.WEIR, "sql", *words], {**self.environment, "HOME": str(self.folder), "TERM": "xterm"})
+        self.addCleanup(os.close, self.terminal)
+        self.addCleanup(os.waitpid, process, 0)
+        self.addCleanup(os.killpg, process, signal.SIGKILL)
+        self.type("", "weir> ")
+
+    def type(self, keys, *expected):
+        """Waits until these texts have been shown, in this order."""
+        os.write(self.terminal, keys.encode())
+        shown = b""
+        for text in expected:
+            while text.encode() not in shown:
+                self.assertTrue(select.select([self.terminal], [], [], shop.SECONDS)[0], f"{text} is not in {shown!r}")
+                shown += os.read(self.terminal, 4096)
+            shown = shown.partition(text.encode())[2]
+
+    def test_definitions_last_and_statements_are_completed_recalled_and_interrupted(self):
+        self.open_prompt()
+        self.type("CREATE VIEW numbers AS\n", "  ... ")
+        self.type("SELECT 6 AS n;\n", "weir> ")
+        self.type("sele\t n * 7 FROM numb\t;\n", "+I[42]", "weir> ")
+        self.type("SELECT m FROM numbers;\n", "error", "weir> ")
+        self.type("CREATE TABLE secret (a INT) WITH ('connector' = 'jdbc', 'password' = 'hunter2');\n", "weir> ")
+        self.type("CREATE TABLE endless (a INT) WITH ('connector' = 'datagen', 'rows-per-second' = '20');\n", "weir> ")
+        self.type("SELECT * FROM endless;\n", "+I[")
+        self.type("\x03", "weir> ")
+        self.type("SELECT n + 1 FROM numbers;\n", "+I[7]", "weir> ")
+        history = self.folder / ".weir_history"
+        self.assertNotIn("hunter2", history.read_text())
+        self.assertEqual(history.stat().st_mode & 0o077, 0)
+
+        self.open_prompt()
+        self.type("\x1b[A", "n + 1 FROM numbers;")
+
+    def test_with_a_node_it_reads_the_views_of_the_cluster(self):
+        self.start_nodes(1)
+        self.weir("submit", self.script("shops.sql", views_test.VIEWS), "--parallelism", "1")
+        self.sell()
+        self.wait_for_shops()
+        self.open_prompt("--node", self.environment["WEIR_NODE"])
+        self.type("SELECT nothing FROM sold;\n", "query:1:8", "weir> ")
+        self.type("SELECT COUNT(*) * 1000 FROM by_s\t;\n", "23000", "weir> ")
+
+
+if __name__ == "__main__":
+    unittest.main()
