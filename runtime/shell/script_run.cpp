@@ -119,7 +119,8 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     JobGraph graph = planned[i]->planned.graph;
     graph.name = job_name(planned_, i, name);
     if (std::ranges::any_of(graph.nodes, [](const GraphNode& node) { return node.name.starts_with(kViewPrefix); })) {
-      planned_.notices.push_back({planned[i]->place, "materialized views can be queried only on a cluster; start the script by 'weir submit'"});
+      planned_.notices.push_back(
+          {planned[i]->place, "materialized views can be queried only on a cluster; start the script by 'weir submit'"});
     }
     Plan plan = Plan::make(std::move(graph), options.plan);
     jobs_.push_back({std::move(plan), std::move(options), !given_.contains("state-dir")});

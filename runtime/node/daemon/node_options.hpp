@@ -11,7 +11,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>

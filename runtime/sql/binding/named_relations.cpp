@@ -51,7 +51,7 @@ void add_nested_fields(ScannedTable& table) {
     const rows::Field row = table.fields[number];
     for (std::uint32_t i = 0; i < row.type.fields.size(); ++i) {
       const rows::Field& field = row.type.fields[i];
-      table.paths.push_back(rows::FieldPath(table.paths[number]));
+      table.paths.push_back(table.paths[number]);
       table.paths.back().push_back(i);
       table.fields.push_back({row.name + "." + field.name, row.type.nullable ? field.type.or_null() : field.type});
     }
@@ -81,7 +81,8 @@ bool stays_behind(const ScannedTable::Watermark& watermark) {
 std::string scanned_identity(const ScannedTable& table) {
   const rows::TableSpec& spec = table.table.connected.spec();
   std::string text = std::to_string(reinterpret_cast<std::uintptr_t>(table.table.entry.get())) + " " + spec.zone.name();
-  for (const auto& [key, value] : spec.options.all()) text += " " + key + "=" + std::to_string(value.size()) + ":" + value;
+  for (const auto& [key, value] : spec.options.all())
+    text.append(" ").append(key).append("=").append(std::to_string(value.size())).append(":").append(value);
   if (table.watermark) text += " " + rows::identity_of(table.watermark->time) + " " + rows::identity_of(table.watermark->value);
   if (table.watermark) text += " step " + std::to_string(table.watermark->step.count());
   if (table.reading.idle_timeout) text += " idle " + std::to_string(table.reading.idle_timeout->count());

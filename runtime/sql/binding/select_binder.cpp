@@ -222,6 +222,7 @@ void SelectBinder::join_outer_values(const ColumnList& named, const Expression& 
 
 std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
   std::vector<const syntax::Expr*> expressions;
+  expressions.reserve(query_.items.size());
   for (const syntax::Item& item : query_.items) expressions.push_back(&item.value);
   expressions.insert(expressions.end(), qualifying_.begin(), qualifying_.end());
   for (const syntax::SortKey& key : query_.order_by) expressions.push_back(&key.value);

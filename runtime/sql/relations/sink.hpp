@@ -20,7 +20,7 @@ struct WrittenTable {
   rows::Fields fields = {};  // the columns that are not virtual
   ColumnList key = {};       // the primary key, among those
   bool drops_nulls = false;
-  bool prints = false;  // it stands for a bare SELECT
+  bool prints = false;   // it stands for a bare SELECT
   bool is_view = false;  // a materialized one, whose rows stay in the job
 };
 
