@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/operators/watermark_maker.hpp>
 
 namespace weir {
@@ -165,7 +166,8 @@ JobOutline outline_of(const Plan& plan) {
   for (NodeId id = 0; id < plan.graph.nodes.size(); ++id) {
     const GraphNode& node = plan.graph.nodes[id];
     StateOutline& state = outline.operators[node.name];
-    if (node.kind != GraphNode::Kind::Operator || tables.feeding.contains(id)) continue;
+    const bool is_view = node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
+    if ((node.kind != GraphNode::Kind::Operator && !is_view) || tables.feeding.contains(id)) continue;
     TaskNode made = make_node(node.name, node.make);
     if (dynamic_cast<WatermarkMaker*>(made.op.get()) == nullptr) add_downstream(plan.graph, id, outline.feeds[node.name]);
     state = declared_by(std::move(made), plan.options.key_groups);
