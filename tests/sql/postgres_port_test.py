@@ -6,15 +6,17 @@ import subprocess
 import unittest
 from pathlib import Path
 
-import cluster_test
 import shop
+from nodes import free_addresses
+from run import SECONDS
 
 TOKEN = "aTokenOfEnoughLetters"
 JDBC = Path("/usr/share/java/postgresql.jar")
 PYTHON = "/usr/bin/python3"  # the one that Debian's psycopg is for
 VIEWS = """
 CREATE MATERIALIZED VIEW by_shop AS SELECT shop, SUM(qty) AS qty, COUNT(*) AS sales FROM sales WHERE qty > 0 GROUP BY shop;
-CREATE MATERIALIZED VIEW kinds AS SELECT DISTINCT qty > 0 AS yes, CAST(qty * -1234.5 AS DECIMAL(9, 3)) AS price, CAST(qty AS DOUBLE) / 4 AS part,
+CREATE MATERIALIZED VIEW kinds AS SELECT DISTINCT qty > 0 AS yes, CAST(qty * -1234.5 AS DECIMAL(9, 3)) AS price,
+  CAST(qty AS DOUBLE) / 4 AS part,
   DATE '1999-12-31' AS `day`, TIMESTAMP '2025-05-06 08:00:26.5' AS moment, TO_TIMESTAMP_LTZ(qty, 0) AS instant, x'00ff' AS raw,
   ARRAY[qty, 2] AS list, NULLIF(qty, 10) AS nothing FROM sales WHERE qty = 10;
 """
@@ -42,8 +44,10 @@ public class Client {
     try (Connection connection = DriverManager.getConnection(words[0], "me", words[1])) {
       DatabaseMetaData about = connection.getMetaData();
       for (ResultSet r = about.getSchemas(); r.next();) System.out.println(r.getString("TABLE_SCHEM"));
-      for (ResultSet r = about.getTables(null, "public", "%", new String[] {"TABLE", "VIEW"}); r.next();) System.out.println(r.getString("TABLE_NAME"));
-      for (ResultSet r = about.getColumns(null, null, "by\\\\_shop", "%"); r.next();) System.out.println(r.getString("COLUMN_NAME") + " " + r.getString("TYPE_NAME"));
+      for (ResultSet r = about.getTables(null, "public", "%", new String[] {"TABLE", "VIEW"}); r.next();)
+        System.out.println(r.getString("TABLE_NAME"));
+      for (ResultSet r = about.getColumns(null, null, "by\\\\_shop", "%"); r.next();)
+        System.out.println(r.getString("COLUMN_NAME") + " " + r.getString("TYPE_NAME"));
       PreparedStatement kinds = connection.prepareStatement("SELECT price, part, moment FROM kinds WHERE part > ?");
       java.util.Set<String> seen = new java.util.TreeSet<>();
       for (int i = 0; i < 8; ++i) {  // from the sixth on the values are binary
@@ -66,13 +70,31 @@ public class Client {
 @unittest.skipUnless(shutil.which("psql"), "needs postgresql-client")
 class PostgresPort(shop.ShopTest):
     def start_node(self, *options):
-        listen, http, self.address = cluster_test.free_ports(3)
+        listen, http, self.address = free_addresses(3)
         (self.folder / "token").write_text(TOKEN)
         (self.folder / "token").chmod(0o600)
         self.environment.update(WEIR_NODE=http, WEIR_TOKEN=TOKEN)
         self.url = f"postgresql://me@{self.address}/weir"
-        self.start("node", "--data", "n", "--listen", listen, "--http", http, "--postgres", self.address, "--token-file", "token",
-                   "--slots", "2", "--worker-threads", "1", "--checkpoint-interval", "300ms", *options)
+        self.start(
+            "node",
+            "--data",
+            "n",
+            "--listen",
+            listen,
+            "--http",
+            http,
+            "--postgres",
+            self.address,
+            "--token-file",
+            "token",
+            "--slots",
+            "2",
+            "--worker-threads",
+            "1",
+            "--checkpoint-interval",
+            "300ms",
+            *options,
+        )
         self.wait_until(lambda: " up " in self.weir("nodes", status=None), "the node")
         self.sell()
         self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "2")
@@ -80,8 +102,17 @@ class PostgresPort(shop.ShopTest):
         self.wait_until(lambda: total in self.weir("query", "SELECT SUM(sales) FROM by_shop", status=None).split(), "the views")
 
     def client(self, *words, **variables):
-        return subprocess.run(words, cwd=self.folder, env={**self.environment, "PGPASSWORD": TOKEN, **variables}, timeout=shop.SECONDS, check=False,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8").stdout
+        return subprocess.run(
+            words,
+            cwd=self.folder,
+            env={**self.environment, "PGPASSWORD": TOKEN, **variables},
+            timeout=SECONDS,
+            check=False,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            encoding="utf-8",
+        ).stdout
 
     def psql(self, command, **variables):
         return self.client("psql", "-XAtw", self.url, "-c", command, **variables)
@@ -92,7 +123,9 @@ class PostgresPort(shop.ShopTest):
             self.assertEqual(self.psql(command), "public|by_shop|view|job 1\npublic|kinds|view|job 1\n")
         self.assertEqual(self.psql(r"\dv k*"), "public|kinds|view|job 1\n")
         self.assertEqual(self.psql(r"\d by_shop"), "shop|text|||\nqty|integer|||\nsales|bigint||not null|\n")
-        self.assertEqual(self.psql("BEGIN; SELECT qty, ';' FROM by_shop WHERE shop = 'shop 3'; COMMIT"), f"BEGIN\n{self.qty['shop 3']}|;\nCOMMIT\n")
+        self.assertEqual(
+            self.psql("BEGIN; SELECT qty, ';' FROM by_shop WHERE shop = 'shop 3'; COMMIT"), f"BEGIN\n{self.qty['shop 3']}|;\nCOMMIT\n"
+        )
         self.assertIn("did you mean 'by_shop'", self.psql("SELECT * FROM by_shp"))
         self.assertIn("only reads materialized views", self.psql("DROP VIEW by_shop"))
         self.assertIn("does not support this SET", self.psql("SET TIME ZONE 'Asia/Tokyo'"))
@@ -115,16 +148,22 @@ class PostgresPort(shop.ShopTest):
             self.skipTest("needs python3-psycopg")
         self.start_node()
         kinds = r"True|-12345.000|2.5|1999-12-31|2025-05-06 08:00:26.500000|1970-01-01 00:00:10+00:00|b'\x00\xff'|[10, 2]|None"
-        self.assertEqual(self.client(PYTHON, "-c", PSYCOPG, self.url).splitlines(),
-                         [kinds, kinds, "query", f"[({self.qty['shop 3']},)]", "[('by_shop',), ('kinds',)]"])
+        self.assertEqual(
+            self.client(PYTHON, "-c", PSYCOPG, self.url).splitlines(),
+            [kinds, kinds, "query", f"[({self.qty['shop 3']},)]", "[('by_shop',), ('kinds',)]"],
+        )
 
     @unittest.skipUnless(JDBC.exists() and shutil.which("javac"), "needs libpostgresql-jdbc-java and a JDK")
     def test_the_jdbc_driver_lists_and_reads_views(self):
         self.start_node()
         (self.folder / "Client.java").write_text(JAVA)
-        said = self.client("java", "-XX:TieredStopAtLevel=1", "-cp", str(JDBC), "Client.java", f"jdbc:postgresql://{self.address}/weir", TOKEN)
-        self.assertEqual(said.splitlines(), ["public", "by_shop", "kinds", "shop text", "qty int4", "sales int8",
-                                             "[-12345.000 2.5 2025-05-06 08:00:26.5]", "23"])
+        said = self.client(
+            "java", "-XX:TieredStopAtLevel=1", "-cp", str(JDBC), "Client.java", f"jdbc:postgresql://{self.address}/weir", TOKEN
+        )
+        self.assertEqual(
+            said.splitlines(),
+            ["public", "by_shop", "kinds", "shop text", "qty int4", "sales int8", "[-12345.000 2.5 2025-05-06 08:00:26.5]", "23"],
+        )
 
 
 if __name__ == "__main__":

@@ -7,8 +7,9 @@ import select
 import signal
 import unittest
 
-import shop
 import views_test
+from harness import WEIR
+from run import SECONDS
 
 
 class Prompt(views_test.ViewTest):
@@ -16,7 +17,7 @@ class Prompt(views_test.ViewTest):
         process, self.terminal = pty.fork()
         if process == 0:
             os.chdir(self.folder)
-            os.execve(shop.WEIR, [shop.WEIR, "sql", *words], {**self.environment, "HOME": str(self.folder), "TERM": "xterm"})
+            os.execve(WEIR, [WEIR, "sql", *words], {**self.environment, "HOME": str(self.folder), "TERM": "xterm"})
         self.addCleanup(os.close, self.terminal)
         self.addCleanup(os.waitpid, process, 0)
         self.addCleanup(os.killpg, process, signal.SIGKILL)
@@ -28,7 +29,7 @@ class Prompt(views_test.ViewTest):
         shown = b""
         for text in expected:
             while text.encode() not in shown:
-                self.assertTrue(select.select([self.terminal], [], [], shop.SECONDS)[0], f"{text} is not in {shown!r}")
+                self.assertTrue(select.select([self.terminal], [], [], SECONDS)[0], f"{text} is not in {shown!r}")
                 shown += os.read(self.terminal, 4096)
             shown = shown.partition(text.encode())[2]
 

@@ -50,7 +50,10 @@ class Reading(ViewTest):
         self.step()
         filtered = self.script("filtered.sql", VIEWS.replace("qty > 0;", "qty > 3;"))
         self.assertIn("wants --accept 'view/sold'", self.weir("upgrade", "shops", filtered, status=2))
-        self.assertIn("--drop-state", self.weir("upgrade", "shops", self.script("other.sql", VIEWS.replace("shop, qty", "shop, -qty AS qty")), status=None))
+        self.assertIn(
+            "--drop-state",
+            self.weir("upgrade", "shops", self.script("other.sql", VIEWS.replace("shop, qty", "shop, -qty AS qty")), status=None),
+        )
         self.step()
         saved = str(self.folder / "saved")
         self.weir("savepoint", "shops", saved, "--wait")
@@ -69,6 +72,7 @@ class Reading(ViewTest):
                 self.assertEqual(rows[0][:2], rows[0][2:])
                 seen.add(rows[0][0])
             return len(seen) >= 12
+
         self.wait_until(look, "twelve cuts")
 
     def test_a_view_of_many_pages_is_read_whole(self):
@@ -87,16 +91,21 @@ class Reading(ViewTest):
         self.assertEqual(self.rows("DESCRIBE sold"), [["shop", "STRING"], ["qty", "INT"]])
         self.assertEqual(self.rows("SELECT NULLIF(qty, qty), qty FROM sold ORDER BY qty DESC LIMIT 2"), [[None, "10"]] * 2)
         self.assertEqual(self.weir("query", "SELECT DISTINCT qty FROM sold WHERE qty > 8 ORDER BY qty").split(), ["qty", "9", "10"])
-        for sql, refusal in [("SELECT * FROM sales", "query:1:15"),
-                             ("SELECT qtty FROM sold", "did you mean 'qty'"),
-                             ("CREATE TABLE t (a INT) WITH ('connector' = 'datagen')", "only reads materialized views"),
-                             ("SELECT * FROM sold /*+ OPTIONS('connector' = 'filesystem', 'path' = 'sales', 'format' = 'json') */", "filesystem"),
-                             ("SELECT 1; SELECT 2", "one statement"),
-                             ("SELECT CAST(shop AS INT) FROM sold", "shop ")]:
+        for sql, refusal in [
+            ("SELECT * FROM sales", "query:1:15"),
+            ("SELECT qtty FROM sold", "did you mean 'qty'"),
+            ("CREATE TABLE t (a INT) WITH ('connector' = 'datagen')", "only reads materialized views"),
+            ("SELECT * FROM sold /*+ OPTIONS('connector' = 'filesystem', 'path' = 'sales', 'format' = 'json') */", "filesystem"),
+            ("SELECT 1; SELECT 2", "one statement"),
+            ("SELECT CAST(shop AS INT) FROM sold", "shop "),
+        ]:
             self.assertIn(refusal, self.weir("query", sql, status=2))
 
-        request = urllib.request.Request(f"http://{self.environment['WEIR_NODE']}/api/v1/query", b'{"sql": "SELECT MAX(qty) AS most FROM sold"}',
-                                         {"Content-Type": "application/json"})
+        request = urllib.request.Request(
+            f"http://{self.environment['WEIR_NODE']}/api/v1/query",
+            b'{"sql": "SELECT MAX(qty) AS most FROM sold"}',
+            {"Content-Type": "application/json"},
+        )
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
             answer = json.load(response)
         self.assertEqual((answer["columns"], answer["rows"], answer["cuts"][0]["job"]), ([{"name": "most", "type": "INT"}], [["10"]], 1))
