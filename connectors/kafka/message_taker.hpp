@@ -9,7 +9,7 @@
 
 #include <weir/connectors/format.hpp>
 
-struct rd_kafka_message_s;
+struct rd_kafka_message_s;  // NOLINT(readability-identifier-naming): librdkafka's
 
 namespace weir {
 

@@ -16,7 +16,9 @@
 namespace weir::rows {
 namespace {
 
-enum EventField : std::uint8_t { kEventAction, kEventChange, kEventCommitted };
+constexpr std::size_t kEventAction = 0;
+constexpr std::size_t kEventChange = 1;
+constexpr std::size_t kEventCommitted = 2;
 
 struct CdcScan {
   TableSpec table;

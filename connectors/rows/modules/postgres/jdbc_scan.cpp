@@ -62,7 +62,8 @@ std::string select_list(const Fields& fields) {
   for (const Field& field : fields) {
     const std::string name = postgres::quote_name(field.name);
     const std::string scale = std::to_string(field.type.scale);
-    items.push_back(field.type.id == TypeId::Decimal ? std::string("round(").append(name + "::numeric, " + scale + ") AS " + name) : name);
+    const std::string rounded = std::string("round(").append(name).append("::numeric, ").append(scale).append(") AS ").append(name);
+    items.push_back(field.type.id == TypeId::Decimal ? rounded : name);
   }
   return joined(items, ", ");
 }

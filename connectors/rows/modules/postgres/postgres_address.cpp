@@ -56,7 +56,7 @@ std::string url_decoded(std::string_view text) {
   for (std::size_t at = 0; at < text.size(); ++at) {
     std::uint8_t byte = 0;
     const std::string_view digits = text.substr(at + 1, 2);
-    if (text[at] == '%' && digits.size() == 2 && std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2) {
+    if (text[at] == '%' && digits.size() == 2 && std::from_chars(digits.begin(), digits.end(), byte, 16).ptr == digits.end()) {
       plain += static_cast<char>(byte);
       at += 2;
     } else {
