@@ -56,7 +56,9 @@ Words damaged(Words words, const Words& other, std::mt19937_64& random) {
   for (auto hits = 1 + random() % 2; hits > 0 && !words.empty(); --hits) {
     const auto at = words.begin() + static_cast<std::ptrdiff_t>(random() % words.size());
     const auto from = other.begin() + static_cast<std::ptrdiff_t>(random() % other.size());
-    const auto count = [&](std::ptrdiff_t most) { return std::min<std::ptrdiff_t>(most, random() % 2 == 0 ? 1 : random() % 6); };
+    const auto count = [&](std::ptrdiff_t most) {
+      return std::min<std::ptrdiff_t>(most, random() % 2 == 0 ? 1 : static_cast<int>(random() % 6));
+    };
     constexpr std::string_view kSigns = "'`\"(),.*-+$/{}\\0e_ \n\xc3\xff";
     if (random() % 8 == 0) (*at)[random() % at->size()] = kSigns[random() % kSigns.size()];
     else words.insert(words.erase(at, at + count(words.end() - at)), from, from + count(other.end() - from));

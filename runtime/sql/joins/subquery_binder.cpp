@@ -34,7 +34,7 @@ class SubqueryBinder {
   Expression value() {
     if (words_.kind == syntax::Expr::Kind::Subquery) return scalar();
     if (always_exists()) return rows::boolean_of(true);
-    const Expression found = mark(matching());
+    Expression found = mark(matching());
     const Test doubt = doubting();
     if (doubt.condition.is_false()) return found;
     return rows::any_of({found, rows::all_of({mark(doubt), rows::null_of(found.type())})});

@@ -37,7 +37,10 @@ class FilterPusher {
     Expressions conjuncts = flat_conjuncts(conditions);
     const auto readers = readers_.find(relation.get());
     const bool shared = readers != readers_.end() && readers->second.size() > 1;
-    if (!conjuncts.empty() && !shared && (pushes_ += conjuncts.size()) <= kMostPushes) return push_into(relation, std::move(conjuncts));
+    if (!conjuncts.empty() && !shared) {
+      pushes_ += conjuncts.size();
+      if (pushes_ <= kMostPushes) return push_into(relation, std::move(conjuncts));
+    }
     auto done = done_.find(relation);
     if (done == done_.end()) done = done_.emplace(relation, push_into(relation, {})).first;
     return under_filter(done->second, std::move(conjuncts), relation->place());

@@ -38,8 +38,9 @@ RowInput grouped_by(RowStream stream, const ColumnList& keys) {
   const auto part = std::ranges::find_if(
       stream.dealt_by, [&](const ColumnList& dealt) { return !dealt.empty() && std::ranges::includes(wanted, as_set(dealt)); });
   if (part == stream.dealt_by.end() || *part == keys) return dealt_by(std::move(stream), keys);
-  const ColumnList columns = *part;
-  return {std::move(stream), RowInput::Kind::Dealt, columns, renumbered(columns, places_among(keys, wanted.back() + 1))};
+  ColumnList columns = *part;  // before the stream is moved
+  ColumnList places = renumbered(columns, places_among(keys, wanted.back() + 1));
+  return {std::move(stream), RowInput::Kind::Dealt, std::move(columns), std::move(places)};
 }
 
 RowStream GraphBuilder::stream_of(const Relation& relation) {

@@ -53,7 +53,10 @@ std::optional<Calc::Spec> merged(const Calc& lower, const Calc::Spec& upper) {
   for (const Expression& result : lower.results()) allowed += result.size();
   for (const Expression& result : upper.results) {
     std::optional<Expression> moved = lower.below(result);
-    if (!moved || (size += moved->size()) > (allowed += result.size())) return std::nullopt;
+    if (!moved) return std::nullopt;
+    size += moved->size();
+    allowed += result.size();
+    if (size > allowed) return std::nullopt;
     spec.results.push_back(std::move(*moved));
   }
   return spec;
@@ -137,11 +140,11 @@ class Optimiser {
 
   void share_equals() {
     std::unordered_map<std::string, RelationPtr> known;
-    rewrite([&](const Relation&, RelationPtr now) {
+    rewrite([&](const Relation&, const RelationPtr& now) {
       std::string identity;
       for (const RelationPtr& input : now->inputs()) identity += std::to_string(reinterpret_cast<std::uintptr_t>(input.get())) + ",";
       identity += now->identity();
-      return known.try_emplace(std::move(identity), std::move(now)).first->second;
+      return known.try_emplace(std::move(identity), now).first->second;
     });
   }
 

@@ -48,6 +48,7 @@ class UnionAll final : public Relation {
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
     std::vector<InputFilter> filters;
+    filters.reserve(inputs().size());
     for (std::size_t i = 0; i < inputs().size(); ++i) filters.push_back({i, conjunct});
     return filters;
   }

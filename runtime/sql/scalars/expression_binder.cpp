@@ -30,6 +30,7 @@ class ParameterScope final : public ExpressionScope {
 
   Resolved resolve(const syntax::Path& path) override {
     std::vector<std::string> names;
+    names.reserve(function_.table.columns.size());
     for (const auto& parameter : function_.table.columns) names.push_back(parameter.name.text);
     const std::string& name = path.front().text;
     auto found = std::ranges::find(names, name);

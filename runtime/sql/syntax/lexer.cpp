@@ -29,7 +29,7 @@ std::size_t number_size(std::string_view text) {
 
 std::optional<std::uint32_t> hex_number(std::string_view text, std::size_t digits) {
   std::uint32_t number = 0;
-  if (text.size() < digits || std::from_chars(text.data(), text.data() + digits, number, 16).ptr != text.data() + digits) return {};
+  if (text.size() < digits || std::from_chars(text.begin(), text.begin() + digits, number, 16).ptr != text.begin() + digits) return {};
   return number;
 }
 
@@ -234,9 +234,12 @@ class Lexer {
     for (std::size_t at = at_ + 1; at < text_.size(); ++at) {
       if (text_[at] == escape && escape != quote && at + 1 < text_.size()) {
         content += text_[at++];
-      } else if (text_[at] == quote && (++at == text_.size() || text_[at] != quote)) {
-        at_ = at;
-        return content;
+      } else if (text_[at] == quote) {
+        ++at;
+        if (at == text_.size() || text_[at] != quote) {
+          at_ = at;
+          return content;
+        }
       }
       content += text_[at];
     }
