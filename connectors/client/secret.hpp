@@ -4,6 +4,7 @@
 //   .password = Secret::environment("KAFKA_PASSWORD")      .password = Secret::file("/run/secrets/kafka")
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 namespace weir {
@@ -25,7 +26,7 @@ class Secret {
   friend bool operator==(const Secret&, const Secret&) = default;
 
  private:
-  enum class Place { Nowhere, Environment, File, Here };
+  enum class Place : std::uint8_t { Nowhere, Environment, File, Here };
   Secret(Place place, std::string name) : place_(place), name_(std::move(name)) {}
 
   Place place_ = Place::Nowhere;
