@@ -57,6 +57,7 @@ RUN groupadd --gid 7070 weir && \
     install -d -o weir -g weir /var/lib/weir /etc/weir /etc/weir/authority /etc/weir/tls /srv/weir
 
 COPY --from=build /src/build/bin/weir /usr/local/bin/weir
+COPY --from=build /src/build/lib/weir/ /usr/local/lib/weir/
 COPY --from=build /src/build/lib/jobs/ /usr/local/lib/weir/jobs/
 COPY examples/data/ /usr/local/share/weir/data/
 COPY LICENSE /usr/local/share/doc/weir/LICENSE
