@@ -7,6 +7,7 @@
 
 #include <support/json_schema.hpp>
 #include <weir/node/openapi.hpp>
+#include <weir/node/query_types.hpp>
 
 namespace weir::api {
 namespace {
@@ -168,9 +169,11 @@ TEST_CASE("the description names every field of every struct, and no other") {
   agrees_with_description<BundleInfo>(api);
   agrees_with_description<LogInfo>(api);
   agrees_with_description<LogList>(api);
-  agrees_with_description<TapRequest>(api);
-  agrees_with_description<TapRows>(api);
-  CHECK(api.description()["components"]["schemas"].size() == 32);
+  agrees_with_description<QueryRequest>(api);
+  agrees_with_description<QueryColumn>(api);
+  agrees_with_description<QueryCut>(api);
+  agrees_with_description<QueryResult>(api);
+  CHECK(api.description()["components"]["schemas"].size() == 36);
 }
 
 TEST_CASE("a whole job is as the description says, and one of an unknown status is not") {
