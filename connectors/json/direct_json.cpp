@@ -132,20 +132,6 @@ class DirectJson::Reading : private JsonValues {
     return place.optional->add(value, [&](void* inner) { return plain(place, inner); });
   }
 
-  /// Reads what is between brackets: each element with `element`.
-  template <class Element>
-  bool elements(char opening, char closing, Element element) {
-    if (!take(opening)) return false;
-    blanks();
-    if (take(closing)) return true;
-    while (element()) {
-      blanks();
-      if (!take(',')) return take(closing);
-      blanks();
-    }
-    return false;
-  }
-
   [[gnu::always_inline]] bool plain(Place& place, void* value) {
     const char* const begin = at_;
     if (place.form == Place::Form::Simple) return simple(*place.type, value) || converted(*place.type, value, begin);

@@ -41,6 +41,20 @@ class JsonValues {
     while (at_ != end_ && static_cast<unsigned char>(*at_) <= ' ' && (*at_ == ' ' || *at_ == '\t' || *at_ == '\n' || *at_ == '\r')) ++at_;
   }
 
+  /// Reads what is between brackets: each element with `element`.
+  template <class Element>
+  bool elements(char opening, char closing, Element element) {
+    if (!take(opening)) return false;
+    blanks();
+    if (take(closing)) return true;
+    while (element()) {
+      blanks();
+      if (!take(',')) return take(closing);
+      blanks();
+    }
+    return false;
+  }
+
   /// A value of a kind that holds no others. Inline, so that a record reads its numbers and texts without a call.
   [[gnu::always_inline]] bool simple(const ValueType& type, void* value) {
     switch (type.kind) {

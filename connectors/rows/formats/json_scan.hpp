@@ -20,6 +20,7 @@ class JsonScan : public JsonValues {
   enum class Fractions : std::uint8_t { Doubles, Decimals };
 
   using JsonValues::blanks;
+  using JsonValues::elements;
   using JsonValues::JsonValues;
   using JsonValues::peek;
   using JsonValues::take;
@@ -37,20 +38,6 @@ class JsonScan : public JsonValues {
   bool skip_value(int depth = kMostDepth);
   /// Any value as Flink writes it after it was a tree: without blanks, and with numbers and escapes in one form.
   bool copy_value(std::string& out, Fractions fractions, int depth = kMostDepth);
-
-  /// Reads what is between brackets: each element with `element`.
-  template <class Element>
-  bool elements(char opening, char closing, Element element) {
-    if (!take(opening)) return false;
-    blanks();
-    if (take(closing)) return true;
-    while (element()) {
-      blanks();
-      if (!take(',')) return take(closing);
-      blanks();
-    }
-    return false;
-  }
 
  private:
   bool unusual_text(std::string_view& found);

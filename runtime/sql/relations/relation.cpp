@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/hex.hpp>
 
 namespace weir::sql {
 namespace {
@@ -84,7 +85,7 @@ std::string shortened(std::string text, std::size_t most) {
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;  // within a character
   text.resize(end);
   text += "...";
-  for (std::size_t digit = 0; digit < kHashDigits; ++digit, hash >>= 4U) text += "0123456789abcdef"[hash & 15U];
+  for (std::size_t digit = 0; digit < kHashDigits; ++digit, hash >>= 4U) text += kHexDigits[hash & 15U];
   return text;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include <weir/base/hex.hpp>
 #include <weir/sql/grammar.hpp>
 
 namespace weir::sql::syntax {
@@ -132,9 +133,8 @@ std::string call_text(const Expr& e) {
 }
 
 std::string bytes_text(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string text = "x'";
-  for (const char byte : bytes) text += {kDigits[static_cast<unsigned char>(byte) >> 4], kDigits[static_cast<unsigned char>(byte) & 15]};
+  for (const char byte : bytes) append_hex(text, byte, kUpperHexDigits);
   return text + "'";
 }
 

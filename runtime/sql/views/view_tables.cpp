@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include <weir/base/hex.hpp>
 #include <weir/rows/packed_rows.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -91,12 +92,7 @@ class PageConnector final : public rows::TableConnector {
   QueryTables& tables_;
 };
 
-std::string hex_of_bytes(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text = "\\x";
-  for (const char byte : bytes) text.append({kDigits[static_cast<unsigned char>(byte) >> 4], kDigits[byte & 15]});
-  return text;
-}
+std::string hex_of_bytes(std::string_view bytes) { return "\\x" + hex_text(bytes); }
 
 class ResultWriter final : public rows::RowWriter {
  public:
