@@ -65,6 +65,8 @@ struct ReadFacts {
   std::vector<FieldPath> ascending = {};
   std::optional<Duration> idle_timeout = {};  // 'scan.watermark.idle-timeout'
   std::optional<Duration> max_drift = {};     // 'scan.watermark.alignment.max-drift'
+  /// What reading uses up, so that a job can have only one source of it: "the slot 'orders' of db:5432". Mostly empty.
+  std::string consumes = {};
 };
 
 /// Every reader of the rows drops those in which this column has none of these values.
