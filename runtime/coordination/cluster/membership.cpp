@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/release_series.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -19,9 +20,9 @@ Membership::Membership(NodeAnnouncement self, MembershipOptions options, Process
 Result<void> Membership::join(const NodeAnnouncement& node, ProcessingTime now) {
   const ClusterNodeId id = node.node.id;
   const std::string name = in_quotes(node.node.name);
-  if (node.version != self_.version) {
+  if (series_of(node.version) != series_of(self_.version)) {
     return Error{"node " + name + " runs Weir " + node.version + " and node " + in_quotes(self_.node.name) + " Weir " + self_.version +
-                 "; all nodes of a cluster run the same"};
+                 "; the versions of a cluster's nodes may differ only in their last number"};
   }
   if (id == 0) return Error{"node " + name + " has no id"};
   if (id == self_.node.id) {

@@ -11,6 +11,8 @@
 #include <dlfcn.h>
 #include <elf.h>
 
+#include <weir/base/release_series.hpp>
+
 namespace weir {
 namespace {
 
@@ -156,7 +158,7 @@ Result<BundleMark> read_bundle_mark(const std::filesystem::path& file) {
 BundleMark own_bundle_mark(std::string job) { return {kVersion, std::string(kOwnAbi.text()), std::move(job)}; }
 
 Result<void> check_bundle_mark(const BundleMark& bundle, const BundleMark& own) {
-  if (bundle.abi == kScriptAbi || (bundle.version == own.version && bundle.abi == own.abi)) return {};
+  if (bundle.abi == kScriptAbi || (continues_release(own.version, bundle.version) && bundle.abi == own.abi)) return {};
   return Error{"bundle " + bundle.job + " was built for " + named(bundle) + ", this node is " + named(own) +
                "; build it against the node's Weir"};
 }

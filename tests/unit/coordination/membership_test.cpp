@@ -130,8 +130,17 @@ TEST_CASE("a node of another version is refused, and both are named") {
   NodeAnnouncement other = node(2);
   other.version = "0.2.0";
   CHECK(bench.members.join(other, bench.now).error().message ==
-        "node 'b' runs Weir 0.2.0 and node 'a' Weir 0.1.0; all nodes of a cluster run the same");
+        "node 'b' runs Weir 0.2.0 and node 'a' Weir 0.1.0; the versions of a cluster's nodes may differ only in their last number");
   CHECK(bench.events().empty());
+}
+
+TEST_CASE("a node of another patch release joins") {
+  Bench bench;
+  NodeAnnouncement other = node(2);
+  other.version = "0.10.0";
+  CHECK(!bench.members.join(other, bench.now));
+  other.version = "0.1.12";
+  CHECK(bench.members.join(other, bench.now));
 }
 
 TEST_CASE("a node with this node's id, or none, is refused") {

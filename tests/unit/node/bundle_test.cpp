@@ -63,6 +63,13 @@ TEST_CASE("a bundle for another Weir is refused with both named") {
         "bundle q5 was built for Weir 0.1.0 (abi b), this node is Weir 0.1.0 (abi a); build it against the node's Weir");
 }
 
+TEST_CASE("a node takes the bundles of earlier patch releases, and of no later ones") {
+  const BundleMark node{"0.1.10", "abi a", ""};
+  for (const char* version : {"0.1.0", "0.1.9", "0.1.10"}) CHECK(check_bundle_mark({version, "abi a", "q5"}, node));
+  for (const char* version : {"0.1.11", "0.1.100", "0.0.10", "0.1", ""}) CHECK(!check_bundle_mark({version, "abi a", "q5"}, node));
+  CHECK(!check_bundle_mark({"0.1.9", "abi b", "q5"}, node));
+}
+
 TEST_CASE("what is no bundle is told apart") {
   const std::string mark = mark_of("1", "a", "j");
   CHECK(refusal("") == "is no job bundle: it is not a shared object");
