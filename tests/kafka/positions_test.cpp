@@ -18,6 +18,11 @@ using Texts = std::vector<std::string>;
 
 constexpr std::int64_t kFirstTime = 1'700'000'000'000;
 
+struct Stamped {
+  EventTime at;
+};
+WEIR_RECORD(Stamped, at);
+
 struct ChangingTopics {
   static std::uint16_t oauth_port() {
     static const std::uint16_t port = new_port();
@@ -259,6 +264,17 @@ TEST_CASE_FIXTURE(ChangingTopics, "a partition goes on at its position when adde
   });
   std::ranges::move(reader.read(written.size() - read.size()), std::back_inserter(read));
   CHECK(sorted(read) == sorted(written));
+}
+
+TEST_CASE_FIXTURE(ChangingTopics, "times that look like seconds get one warning for all partitions") {
+  WEIR_NEEDS_BROKER();
+  broker().create("seconds", 2);
+  const std::string value = R"({"at":1709626500})";
+  write_topic(broker().address(), "seconds", {{.value = value, .partition = 0}, {.value = value, .partition = 1}});
+  const PrintedErrors printed;
+  DrivenSource(Kafka<Stamped>{.brokers = broker().address(), .topic = "seconds"}).read(2);
+  CHECK(printed.has("it looks like seconds"));
+  CHECK(printed.text().find("it looks like seconds") == printed.text().rfind("it looks like seconds"));
 }
 
 TEST_CASE_FIXTURE(ChangingTopics, "a job begins and ends at given offsets, or ends at a time") {
