@@ -14,6 +14,7 @@
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
 
+#include <weir/base/compressed_name.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/connectors/file_lineage.hpp>
 #include <weir/connectors/file_rows.hpp>
@@ -72,6 +73,15 @@ std::uint64_t hash_of_range(const std::string& name, std::uint64_t begin, std::u
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
   return hash_bytes(bytes);
+}
+
+/// The names, without the folder, that a file may have had as a log. While a rotated log is being compressed, only the original has any.
+std::vector<std::string> former_names(const std::filesystem::path& file) {
+  std::vector<std::string> names = names_before_rotation(file.filename().string());
+  const std::filesystem::path original = name_before_compression(file.native());
+  if (original == file || status_of(original)) return names;
+  for (std::string& name : names_before_rotation(original.filename().string())) names.push_back(std::move(name));
+  return names;
 }
 
 }  // namespace
@@ -219,7 +229,7 @@ std::vector<RotatedSplit> FollowedFiles::rotated_since(std::int64_t born_ns) {
       const std::string name = entry->path().string();
       std::error_code gone;
       if (listed_.contains(name) || entry->is_symlink(gone) || !entry->is_regular_file(gone)) continue;
-      for (const std::string& former_name : names_before_rotation(entry->path().filename().string())) {
+      for (const std::string& former_name : former_names(entry->path())) {
         auto rotated = as_rotated(name, folder + former_name, born_ns);
         if (!rotated) continue;
         const auto status = rotated->split.born_ns == 0 ? status_of(name) : std::nullopt;
@@ -245,7 +255,12 @@ std::optional<RotatedSplit> FollowedFiles::as_rotated(const std::string& name, c
   if (!followed_name || followed_as(name)) return std::nullopt;
   file->first_name = FileLineage::of_process().first_name({*followed_name, file->device, file->inode, file->born_ns});
   RotatedSplit rotated{*std::move(file), *followed_name};
-  if (const auto holder = look_at(former_name)) {
+  if (is_compressed_name(name) && !is_compressed_name(former_name)) {
+    // gzip and logrotate give it the time at which the log was last written. Other programs leave the time of the compression.
+    const std::int64_t written_ns = nanoseconds_of(status->st_mtim);
+    if (written_ns <= since_ns) return std::nullopt;
+    if (written_ns >= rotated.split.born_ns) rotated.sign = RotatedSplit::Sign::Unsure;
+  } else if (const auto holder = look_at(former_name)) {
     if (holder->born_ns < rotated.split.born_ns) rotated.sign = RotatedSplit::Sign::Copied;
   } else if (*followed_name != absolute_name(path_)) {
     rotated.sign = RotatedSplit::Sign::Unsure;

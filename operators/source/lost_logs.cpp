@@ -1,10 +1,10 @@
 #include <weir/operators/lost_logs.hpp>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <utility>
 
+#include <weir/base/compressed_name.hpp>
 #include <weir/base/operator_warning.hpp>
 
 namespace weir {
@@ -44,20 +44,20 @@ std::optional<FoundSplit> rest_among(const RotatedFiles& rotated, const SplitRec
   return rest;
 }
 
-bool is_compressed_log(const std::string& name, const std::string& log) {
-  const auto ends_in = [&](const char* extension) { return name.ends_with(extension); };
-  const std::string stem = log.substr(0, log.find('.', log.rfind('/') + 2));
-  return name.starts_with(stem) && std::ranges::any_of(std::array{".gz", ".zst", ".xz", ".bz2", ".lz4", ".zip"}, ends_in);
+std::string first_and_more(const std::vector<std::string>& logs) {
+  return logs.front() + (logs.size() > 1 ? " (and " + std::to_string(logs.size() - 1) + " more)" : "");
+}
+
+void warn_of_replaced(const std::vector<std::string>& logs, const std::string& source) {
+  if (logs.empty()) return;
+  warn(source, first_and_more(logs) + " was replaced while the job was down, and no file beside it has what was read; rows that the old" +
+                   " one got after the checkpoint are not read");
 }
 
 /// `logs` have successors, and no file has their bytes. While a job runs, its source tells of those that were moved or removed.
 void warn_of_lost_rows(const std::vector<std::string>& logs, const LogSearch& search, FollowedSplits& files) {
   if (logs.empty()) return;
-  if (search.is_restore) {
-    return warn(search.source, logs.front() + (logs.size() > 1 ? " (and " + std::to_string(logs.size() - 1) + " more)" : "") +
-                                   " was replaced while the job was down, and no file beside it has what was read; rows that the old one" +
-                                   " got after the checkpoint are not read");
-  }
+  if (search.is_restore) return warn_of_replaced(logs, search.source);
   for (const FoundSplit& file : files.beside(logs)) {
     if (file.version != FoundSplit::kUnsettled && file.version <= search.looked_ns) continue;
     const auto log = std::ranges::find_if(logs, [&](const std::string& name) { return is_compressed_log(file.name, name); });
@@ -65,9 +65,32 @@ void warn_of_lost_rows(const std::vector<std::string>& logs, const LogSearch& se
     return warn(search.source, *log + " was emptied and its copy compressed at once, so rows written since the last look may be left out" +
                                    "; use delaycompress");
   }
+  warn(search.source, first_and_more(logs) + " was emptied or rewritten, and no file beside it has what was read, so rows written since" +
+                          " the last look may be left out; leave a log's copy in its folder, as NAME.1");
+}
+
+/// Whether another file has the name of a log, which is not beside it. In a copy of the whole folder all files are others.
+bool has_left_its_folder(const SplitRecord& log, FollowedSplits& files) {
+  const auto successor = files.look_at(log.split);
+  if (log.born_ns == 0 || !successor || successor->born_ns <= log.born_ns) return false;
+  const auto folder = files.look_at(log.split.substr(0, log.split.rfind('/') + 1));
+  if (folder && folder->born_ns > log.born_ns) return false;
+  return std::ranges::none_of(files.beside({log.split}), [&](const FoundSplit& file) { return is_itself(log, file); });
 }
 
 }  // namespace
+
+bool is_compressed_log(const std::string& name, const std::string& log) {
+  return is_compressed_name(name) && name.starts_with(log.substr(0, log.find('.', log.rfind('/') + 2)));
+}
+
+void warn_of_empty_logs(const std::vector<const SplitRecord*>& stored, const std::string& source, FollowedSplits& files) {
+  std::vector<std::string> replaced;
+  for (const SplitRecord* log : stored) {
+    if (is_blank(*log) && has_left_its_folder(*log, files)) replaced.push_back(log->split);
+  }
+  warn_of_replaced(replaced, source);
+}
 
 bool holds_rest_of(const SplitRecord& log, FollowedSplits& files, const FoundSplit& file) {
   return log.head_bytes > 0 && std::cmp_greater_equal(file.bytes, log.position.offset) && has_bytes_of(log, files, file);

@@ -24,6 +24,12 @@ struct LogSearch {
   std::function<bool(const FoundSplit&)> is_known;
 };
 
+/// Whether a name is that of a compressed file of the log's series, as `app.log.2.gz` is for `app.log` and `app.log.1`.
+bool is_compressed_log(const std::string& name, const std::string& log);
+
+/// At a restore. A log that was empty has no bytes to be traced by, so only its birth shows that it was moved away or compressed.
+void warn_of_empty_logs(const std::vector<const SplitRecord*>& stored, const std::string& source, FollowedSplits& files);
+
 /// Whether a file has the bytes that were read of a log, and so all that was written behind them.
 bool holds_rest_of(const SplitRecord& log, FollowedSplits& files, const FoundSplit& file);
 

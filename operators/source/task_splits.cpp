@@ -76,6 +76,7 @@ void TaskSplits::open(OperatorContext& context) {
     log->begin(context, std::move(names));
     for (auto& [id, split] : known_) split.record.ended = split.record.ended && !log->goes_on(split.record.split);
   }
+  if (followed_ && context.task() == 0) warn_of_empty_logs(records_of(known_), context.name(), *followed_);
   look();
   std::erase_if(known_, [&](const auto& entry) {
     const Split& split = entry.second;

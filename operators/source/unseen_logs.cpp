@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/base/compressed_name.hpp>
 #include <weir/base/operator_warning.hpp>
 #include <weir/operators/lost_logs.hpp>
 
@@ -55,10 +56,36 @@ bool may_be_unread(const FoundSplit& split, const SplitRecord& log, FollowedSpli
   return has_lost_bytes(log, files) || !now || !in_one_place(log, *now);
 }
 
+void warn_of_unread(const RotatedSplit& rotated, const std::string& source) {
+  warn(source, rotated.split.name + " may have rows of " + rotated.former_name + " that were written since the last look; it is not read");
+}
+
+bool was_compressed(const RotatedSplit& rotated) {
+  return is_compressed_name(rotated.split.name) && !is_compressed_name(rotated.former_name);
+}
+
+/// The sign of a compressed log is Unsure if it bears the time of its compression. Then it may be made of an old log that was read, so
+/// each known log that has gone accounts for one. While the job runs, its source tells of the rows that such a log had left.
+void warn_of_compressed(const std::vector<RotatedSplit>& recent, const SeenLogs& seen, FollowedSplits& files) {
+  std::set<std::string> taken;
+  for (const RotatedSplit& rotated : recent) {
+    if (!was_compressed(rotated)) continue;
+    const auto accounts_for_it = [&](const auto& known) {
+      const auto& [name, log] = known;
+      const bool may_be_original = name == rotated.former_name ? !seen.restored_ns : is_compressed_log(rotated.split.name, name);
+      return may_be_original && !is_blank(*log) && has_lost_bytes(*log, files) && taken.insert(name).second;
+    };
+    const bool is_old = rotated.sign == RotatedSplit::Sign::Unsure && std::ranges::any_of(seen.by_name, accounts_for_it);
+    if (!is_old) warn_of_unread(rotated, seen.source);
+  }
+}
+
 }  // namespace
 
 std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> recent, const SeenLogs& seen, FollowedSplits& files) {
   using Sign = RotatedSplit::Sign;
+  warn_of_compressed(recent, seen, files);
+  std::erase_if(recent, was_compressed);
   std::vector<RotatedSplit> unread;
   std::set<std::string> copied;  // former names
   for (RotatedSplit& rotated : recent) {
@@ -91,12 +118,8 @@ std::vector<FoundSplit> unseen_logs(std::vector<RotatedSplit> recent, const Seen
   std::vector<FoundSplit> logs;
   for (RotatedSplit& rotated : unread) {
     const bool is_sure = seen.has_inodes && rotated.sign == Sign::Renamed && !copied.contains(rotated.former_name);
-    if (is_sure && !has_older_twin(rotated.split, files)) {
-      logs.push_back(std::move(rotated.split));
-      continue;
-    }
-    warn(seen.source,
-         rotated.split.name + " may have rows of " + rotated.former_name + " that were written since the last look; it is not read");
+    if (is_sure && !has_older_twin(rotated.split, files)) logs.push_back(std::move(rotated.split));
+    else warn_of_unread(rotated, seen.source);
   }
   return logs;
 }

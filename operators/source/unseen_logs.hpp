@@ -1,6 +1,7 @@
 // A log may come and be rotated between two looks, or while its job is down, so that it is never seen under a name that is followed. It is
 // known by its birth after the last look. But copies are young, too, and their rows would come twice. So what may be a copy is not read,
-// and a warning names it if it may have rows that no other file has. In a cluster, and without birth times, there is only that warning.
+// and a warning names it if it may have rows that no other file has. In a cluster, without birth times, and for a log that is
+// compressed already, there is only that warning.
 #pragma once
 
 #include <cstdint>

@@ -81,6 +81,22 @@ void copy_and_empty(const std::filesystem::path& log, const std::string& old_nam
   put(log, text);
 }
 
+/// As gzip does it, which keeps the time at which the file was last written.
+void compress_to(const std::filesystem::path& file, const std::string& name) {
+  await_younger_files();
+  const auto packed = file.parent_path() / name;
+  put(packed, compressed(Compression::Gzip, content_of(file)));
+  std::filesystem::last_write_time(packed, std::filesystem::last_write_time(file));
+  std::filesystem::remove(file);
+}
+
+/// As the kubelet does it, which leaves the time of the compression.
+void compress_anew(const std::filesystem::path& file, const std::string& name) {
+  await_younger_files();
+  put(file.parent_path() / name, compressed(Compression::Gzip, content_of(file)));
+  std::filesystem::remove(file);
+}
+
 /// As rsync does it.
 void replace_by_copy(const std::filesystem::path& path, const std::string& text) {
   const auto copy = path.parent_path() / ".copy";
@@ -464,6 +480,72 @@ TEST_CASE("rows of a log that is moved away or compressed before they are read a
     put(directory / "app.log.1.gz", compressed(Compression::Gzip, "c\nunread\n"));
     put(log, "d\n");
     CHECK(said_with({"d"}).find(log.string() + " was emptied and its copy compressed at once") != std::string::npos);
+  }
+}
+
+TEST_CASE("a log whose copy goes to another folder is told of") {
+  for (const AttemptId attempt : {AttemptId{}, kInCluster}) {
+    const TemporaryDirectory directory;
+    const auto log = directory / "app.log";
+    std::filesystem::create_directory(directory / "old");
+    put(log, "a\n");
+    Followers tasks(log, 3, {}, attempt);
+    CHECK(tasks.look() == Lines{"a"});
+    append(log, "unread\n");
+    copy_and_empty(log, "old/app.log.1", "b\n");
+    const std::string said = warnings_of([&] { CHECK(tasks.look() == Lines{"b"}); });
+    CHECK(said.find(log.string() + " was emptied or rewritten") != std::string::npos);
+    CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }) == "");
+  }
+}
+
+TEST_CASE("a log that is empty at a checkpoint and moved away while the job is down is told of") {
+  for (const AttemptId attempt : {AttemptId{}, kInCluster}) {
+    const TemporaryDirectory directory;
+    const auto log = directory / "app.log";
+    std::filesystem::create_directory(directory / "old");
+    put(log, "");
+    if (!tells_births(log)) return;
+    Followers before(log, 2, {}, attempt);
+    CHECK(before.look().empty());
+    const auto stored = before.snapshot();
+    const auto said_with = [&](const Lines& rows) {
+      return warnings_of([&] { CHECK(Followers(log, 3, stored, attempt).look() == rows); });
+    };
+    append(log, "a\n");
+    CHECK(said_with({"a"}) == "");
+    rotate_to(log, "old/app.log.1", "b\n");
+    CHECK(said_with({"b"}).find(log.string() + " was replaced while the job was down") != std::string::npos);
+  }
+}
+
+TEST_CASE("a log that comes and is compressed unseen is named, and one that is compressed after it was read is not") {
+  for (const auto compress : {compress_to, compress_anew}) {
+    for (const auto& [attempt, parallelism] : {std::pair(AttemptId{}, 1U), {AttemptId{}, 3U}, {kInCluster, 1U}, {kInCluster, 3U}}) {
+      const TemporaryDirectory directory;
+      const auto log = directory / "app.log";
+      put(log, "a\n");
+      if (!tells_births(log)) return;
+      Followers tasks(log, parallelism, {}, attempt);
+      CHECK(tasks.look() == Lines{"a"});
+      CHECK(warnings_of([&] {
+              rotate_to(log, "app.log.1", "b\n");
+              CHECK(tasks.look() == Lines{"b"});
+              compress(directory / "app.log.1", "app.log.2.gz");
+              CHECK(tasks.look().empty());
+              CHECK(tasks.look().empty());
+            }) == "");
+
+      const auto stored = tasks.snapshot();
+      compress(log, "app.log-20240417.gz");
+      put(log, "unseen\n");
+      compress(log, "app.log-20240418.gz");
+      put(log, "c\n");
+      const std::string named = "app.log-20240418.gz may have rows of " + log.string();
+      CHECK(warnings_of([&] { CHECK(Followers(log, 2, stored, attempt).look() == Lines{"c"}); }).find(named) != std::string::npos);
+      CHECK(warnings_of([&] { CHECK(tasks.look() == Lines{"c"}); }).find(named) != std::string::npos);
+      CHECK(warnings_of([&] { CHECK(tasks.look().empty()); }) == "");
+    }
   }
 }
 
