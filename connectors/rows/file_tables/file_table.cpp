@@ -1,5 +1,6 @@
 #include <weir/tables/file_table.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -68,10 +69,19 @@ OptionRules FileTable::options(const TableSpec& table) {
   for (OptionRule& rule : rules) {
     if (is_older) rule.older = "format" + rule.key.substr(rule.key.find('.'));
   }
-  rules.push_back({.key = "format", .older = "format.type"});
-  rules.push_back({.key = "path", .older = "connector.path"});
-  rules.push_back({"format.derive-schema", OptionRule::Use::Tuning});
-  rules.push_back({"partition.default-name"});
+  using enum OptionRule::Use;
+  rules.insert(rules.end(), {{.key = "format", .older = "format.type"},
+                             {.key = "path", .older = "connector.path"},
+                             {"format.derive-schema", Tuning},
+                             {"partition.default-name"},
+                             {"source.monitor-interval"},
+                             {"source.report-statistics", Tuning},
+                             {"sink.rolling-policy.file-size"},
+                             {"sink.rolling-policy.rollover-interval"},
+                             {"sink.rolling-policy.inactivity-interval"},
+                             {"sink.rolling-policy.check-interval", Tuning},
+                             {"sink.shuffle-by-partition.enable", Tuning},
+                             {"sink.compression"}});
   return rules;
 }
 
@@ -85,6 +95,26 @@ FileTable::FileTable(TableSpec table)
     const TableColumn& column = table_.columns[key];
     if (column.type.is_nested()) throw TableError({.column = column.name}, "a table cannot be partitioned by a " + to_text(column.type));
   }
+}
+
+std::optional<Duration> FileTable::monitor_interval() const {
+  const auto interval = table_.options.duration("source.monitor-interval");
+  if (interval == Duration(0)) table_.options.refuse("source.monitor-interval", "must be longer than 0");
+  return interval;
+}
+
+FileTable::Rolling FileTable::rolling() const {
+  constexpr std::uint64_t kUsualBytes = 128 << 20;  // this and the age are Flink's
+  constexpr Duration kUsualAge = std::chrono::minutes(30);
+  const TableOptions policy = table_.options.under("sink.rolling-policy.");
+  return {.bytes = policy.bytes("file-size").value_or(kUsualBytes),
+          .age = std::min(policy.duration("rollover-interval").value_or(kUsualAge),
+                          policy.duration("inactivity-interval").value_or(Duration::max())),
+          .at_checkpoints = table_.options.flag("auto-compaction").value_or(false) || table_.options.text("format") == "csv"};
+}
+
+Compression FileTable::compression() const {
+  return static_cast<Compression>(table_.options.choice("sink.compression", {"none", "gzip", "zstd"}).value_or(0));
 }
 
 std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {

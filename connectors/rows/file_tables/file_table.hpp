@@ -10,13 +10,21 @@
 #include <string>
 #include <vector>
 
+#include <weir/connectors/compression.hpp>
 #include <weir/tables/table_format.hpp>
 
 namespace weir::rows {
 
 class FileTable {
  public:
-  /// Those of the format and of partitions, and 'path'.
+  /// When a sink closes a file.
+  struct Rolling {
+    std::uint64_t bytes = 0;
+    Duration age{0};
+    bool at_checkpoints = false;
+  };
+
+  /// Those that every store takes: the path, the format, partitions, monitoring, rolling and compression.
   static OptionRules options(const TableSpec& table);
 
   explicit FileTable(TableSpec table);
@@ -25,6 +33,13 @@ class FileTable {
   const TableFormat& format() const { return *format_; }
   /// The columns that are in the files.
   const ColumnList& stored() const { return stored_; }
+
+  // These three throw TableError.
+  /// How often a source looks for new files. Empty if the table is bounded.
+  std::optional<Duration> monitor_interval() const;
+  Rolling rolling() const;
+  /// Of the files that are written.
+  Compression compression() const;
 
   /// The folders of a row's partition, without a slash at the end. `keys` has a vector for each partition column.
   std::string folder_of(const Vectors& keys, std::size_t row) const;

@@ -48,9 +48,8 @@ std::optional<Regex> path_pattern(const TableOptions& options) {
 
 /// A folder stands for the files in all folders below it.
 FileOptions file_options_for(const FileScan& scan) {
-  const TableOptions& options = scan.table().spec().options;
-  const auto interval = options.duration("source.monitor-interval");
-  std::string path = local_path(options);
+  const auto interval = scan.table().monitor_interval();
+  std::string path = local_path(scan.table().spec().options);
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) {
     for (std::size_t at = 0; (at = path.find_first_of("*?[\\", at)) != std::string::npos; at += 2) path.insert(at, 1, '\\');
     path += path.ends_with('/') ? "**" : "/**";
@@ -174,16 +173,13 @@ std::string header_line(const FileTable& table) {
 }
 
 PartOptions part_options_for(const FileTable& table, const std::string& sink) {
-  constexpr Duration kUsualAge = std::chrono::minutes(30);  // Flink's
   const TableOptions& options = table.spec().options;
-  const TableOptions rolling = options.under("sink.rolling-policy.");
   PartOptions parts{.directory = local_path(options), .prefix = "part-" + eight_hex_digits(hash_bytes(sink))};
   parts.suffix = "." + table.format().facts().extension;
   if (options.flag("csv.header").value_or(false)) parts.header = header_line(table);
-  parts.roll_bytes = rolling.bytes("file-size").value_or(parts.roll_bytes);
-  parts.roll_after = std::min(rolling.duration("rollover-interval").value_or(kUsualAge),
-                              rolling.duration("inactivity-interval").value_or(Duration::max()));
-  parts.compression = static_cast<Compression>(options.choice("sink.compression", {"none", "gzip", "zstd"}).value_or(0));
+  parts.roll_bytes = table.rolling().bytes;
+  parts.roll_after = table.rolling().age;
+  parts.compression = table.compression();
   return parts;
 }
 
@@ -191,18 +187,7 @@ class FilesystemConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override {
     using enum OptionRule::Use;
-    OptionRules rules{{"source.monitor-interval"},
-                      {"source.path.regex-pattern"},
-                      {"source.report-statistics", Tuning},
-                      {"sink.rolling-policy.file-size"},
-                      {"sink.rolling-policy.rollover-interval"},
-                      {"sink.rolling-policy.inactivity-interval"},
-                      {"sink.rolling-policy.check-interval", Tuning},
-                      {"sink.shuffle-by-partition.enable", Tuning},
-                      {"sink.compression"},
-                      {"auto-compaction"},
-                      {"compaction.file-size", Tuning},
-                      {"compaction.parallelism", Tuning}};
+    OptionRules rules{{"source.path.regex-pattern"}, {"auto-compaction"}, {"compaction.file-size", Tuning}, {"compaction.parallelism", Tuning}};
     for (const OptionRules& more : {FileTable::options(table), SuccessFiles::options()})
       rules.insert(rules.end(), more.begin(), more.end());
     return rules;
@@ -211,9 +196,8 @@ class FilesystemConnector final : public TableConnector {
   ReadFacts reading(const TableSpec& table) const override {
     local_path(table.options);
     path_pattern(table.options);
-    const auto interval = table.options.duration("source.monitor-interval");
-    if (interval == Duration(0)) table.options.refuse("source.monitor-interval", "must be longer than 0");
-    return {.changes = FileTable(table).format().facts().changes, .bounded = !interval, .metadata = FileScan::metadata()};
+    const FileTable files(table);
+    return {.changes = files.format().facts().changes, .bounded = !files.monitor_interval(), .metadata = FileScan::metadata()};
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
@@ -229,9 +213,8 @@ class FilesystemConnector final : public TableConnector {
 
   GraphNode sink(const TableSpec& spec, const WritePlan& plan) const override {
     const FileTable table(spec);
-    const bool rolls_at_checkpoints = spec.options.text("format") == "csv" || spec.options.flag("auto-compaction").value_or(false);
     const TableFileWriting writing{table, part_options_for(table, plan.name), eight_hex_digits(std::random_device()()),
-                                   rolls_at_checkpoints, SuccessFiles::of(table)};
+                                   table.rolling().at_checkpoints, SuccessFiles::of(table)};
     const FileLines checked(table);
     GraphNode node = sink_node(plan.name, [writing] { return std::make_unique<TableFileWriter>(writing); });
     node.writes = {WrittenFiles::Kind::Parts, writing.parts.directory / writing.parts.prefix};

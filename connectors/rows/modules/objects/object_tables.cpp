@@ -63,7 +63,7 @@ ObjectReading object_reading_of(const FileTable& table) {
           .path = store_path_of(options).name,
           .names = "*",
           .format = {},
-          .look_every = options.duration("source.monitor-interval"),
+          .look_every = table.monitor_interval(),
           .errors = {table.format().facts().bad_rows},
           .side_by_side = kSideBySide,
           .may_be_empty = true};
@@ -100,18 +100,13 @@ class TableObjects final : public AnySource, public ObjectSplits {
 
 /// Without its server.
 ObjectWriting object_writing_of(const FileTable& table) {
-  constexpr Duration kUsualAge = std::chrono::minutes(30);  // this and the size are Flink's
-  constexpr std::uint64_t kUsualBytes = 128 << 20;
-  const TableOptions& options = table.spec().options;
-  const TableOptions rolling = options.under("sink.rolling-policy.");
   return {.server = {},
-          .directory = store_path_of(options).name,
+          .directory = store_path_of(table.spec().options).name,
           .prefix = "part",
           .format = {.format = RowFormat::Text},
-          .roll_bytes = rolling.bytes("file-size").value_or(kUsualBytes),
-          .roll_after = std::min(rolling.duration("rollover-interval").value_or(kUsualAge),
-                                 rolling.duration("inactivity-interval").value_or(Duration::max())),
-          .compression = static_cast<Compression>(options.choice("sink.compression", {"none", "gzip", "zstd"}).value_or(0)),
+          .roll_bytes = table.rolling().bytes,
+          .roll_after = table.rolling().age,
+          .compression = table.compression(),
           .extension = table.format().facts().extension};
 }
 
@@ -129,7 +124,7 @@ class TableObjectWriter final : public RowWriter {
   bool accepts() const override { return parts_.accepts(); }
   void on_processing_time(ProcessingTime now) override { parts_.on_processing_time(now); }
   void before_snapshot(CheckpointId checkpoint) override {
-    if (lines_.table().spec().options.text("format") == "csv") parts_.close_all();  // as Flink's do
+    if (lines_.table().rolling().at_checkpoints) parts_.close_all();
     parts_.before_snapshot(checkpoint);
   }
   void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
@@ -146,15 +141,7 @@ class ObjectConnector final : public TableConnector {
   OptionRules options(const TableSpec& table) const override {
     using enum OptionRule::Use;
     OptionRules rules = FileTable::options(table);
-    rules.insert(rules.end(), {{"source.monitor-interval"},
-                               {"source.path.regex-pattern", Refused},
-                               {"source.report-statistics", Tuning},
-                               {"sink.rolling-policy.file-size"},
-                               {"sink.rolling-policy.rollover-interval"},
-                               {"sink.rolling-policy.inactivity-interval"},
-                               {"sink.rolling-policy.check-interval", Tuning},
-                               {"sink.shuffle-by-partition.enable", Tuning},
-                               {"sink.compression"},
+    rules.insert(rules.end(), {{"source.path.regex-pattern", Refused},
                                {"sink.partition-commit.*", Refused},
                                {"partition.time-extractor.*", Refused},
                                {"auto-compaction", Refused}});
@@ -168,11 +155,10 @@ class ObjectConnector final : public TableConnector {
   }
 
   ReadFacts reading(const TableSpec& table) const override {
-    const auto interval = table.options.duration("source.monitor-interval");
-    if (interval == Duration(0)) table.options.refuse("source.monitor-interval", "must be longer than 0");
+    const FileTable files(table);
     std::vector<MetadataKey> metadata = FileScan::metadata();
     std::erase_if(metadata, [](const MetadataKey& key) { return !key.type.is_text(); });  // a listing has neither size nor time
-    return {.changes = FileTable(table).format().facts().changes, .bounded = !interval, .metadata = metadata};
+    return {.changes = files.format().facts().changes, .bounded = !files.monitor_interval(), .metadata = metadata};
   }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = source_node([scan = FileScan(FileTable(table), plan)] { return std::make_unique<TableObjects>(scan); });
