@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
 namespace {
@@ -23,7 +24,7 @@ class PassRows final : public ContextOperator {
       const auto missing = std::ranges::find_if(spec_.required, [&](std::uint32_t column) { return in.column(column).is_null(row); });
       const bool complete = missing == spec_.required.end();
       if (!complete && spec_.drops_nulls) continue;
-      if (!complete && in.sign(row) > 0) fail(*missing);  // a deletion among upserts may have nothing but its key
+      if (!complete && in.sign(row) > 0) fail(in, row, *missing);  // a deletion among upserts may have nothing but its key
       kept_.push_back(row);
     }
     if (kept_.size() == in.size()) context().emit(0, std::move(batch));
@@ -31,10 +32,11 @@ class PassRows final : public ContextOperator {
   }
 
  private:
-  [[noreturn]] void fail(std::uint32_t column) const {
+  [[noreturn]] void fail(const RowBatch& in, std::uint32_t row, std::uint32_t column) const {
     throw PermanentFailure(
         "column '" + spec_.output->fields()[column].name + "' of " + spec_.table +
-        " is NOT NULL, but a row has NULL there; filter such rows out, or SET 'table.exec.sink.not-null-enforcer' = 'DROP'");
+        " is NOT NULL, but a row has NULL there; filter such rows out, or SET 'table.exec.sink.not-null-enforcer' = 'DROP'" +
+        shown_row(spec_.output->fields(), in.columns, row));
   }
 
   PassSpec spec_;

@@ -7,6 +7,7 @@
 
 #include <weir/rows/evaluation_plan.hpp>
 #include <weir/rows/function.hpp>
+#include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
 namespace {
@@ -57,6 +58,39 @@ class Evaluator::Program {
   const RowNumbers& passed() const { return passed_; }
 
   Vectors evaluate(const Vectors& columns, std::size_t size) {
+    try {
+      return compute(columns, size);
+    } catch (const PermanentFailure&) {
+      fail_at_first_row(columns, size);
+      throw;
+    }
+  }
+
+ private:
+  using Step = EvaluationPlan::Step;
+  using Slot = EvaluationPlan::Slot;
+
+  /// Computes the rows one by one, and shows the first that fails. Returns if none does, as with RAND().
+  void fail_at_first_row(const Vectors& columns, std::size_t size) {
+    Fields fields(columns.size());
+    std::vector<std::uint32_t> read;
+    for (const Step& step : plan_.steps) {
+      if (step.kind != Step::Kind::Column) continue;
+      read.push_back(step.call.index());
+      if (!step.call.name().empty()) fields[read.back()] = {std::string(step.call.name()), step.call.type()};
+    }
+    Vectors one(columns.size());
+    for (std::uint32_t row = 0; row < size; ++row) {
+      for (const std::uint32_t column : read) one[column] = gather(*columns[column], RowNumbers{row});
+      try {
+        compute(one, 1);
+      } catch (const PermanentFailure& failure) {
+        throw PermanentFailure(failure.what() + shown_row(fields, one, 0));
+      }
+    }
+  }
+
+  Vectors compute(const Vectors& columns, std::size_t size) {
     size_ = size;
     if (size == 0) passed_.clear();
     for (std::size_t i = 0; i < plan_.steps.size() && size_ > 0; ++i) {
@@ -76,10 +110,6 @@ class Evaluator::Program {
     for (const EvaluationPlan::Output& output : plan_.outputs) slots_[output.slot] = plan_.constants[output.slot];
     return results;
   }
-
- private:
-  using Step = EvaluationPlan::Step;
-  using Slot = EvaluationPlan::Slot;
 
   const VectorPtr& column_for(const Expression& column, const Vectors& columns) const {
     const std::uint32_t index = column.index();

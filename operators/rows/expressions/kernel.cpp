@@ -3,6 +3,7 @@
 #include <string>
 
 #include <weir/dataflow/operator.hpp>
+#include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
 namespace {
@@ -16,16 +17,6 @@ class PlainKernel final : public Kernel {
   Vector (*function_)(const Operands&);
 };
 
-/// A message stays readable whatever a row holds.
-std::string shortened(std::string text) {
-  constexpr std::size_t kMostBytes = 200;
-  if (text.size() <= kMostBytes) return text;
-  std::size_t end = kMostBytes;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-  text.resize(end);
-  return text + "...";
-}
-
 }  // namespace
 
 VectorPtr Operands::expanded(std::size_t index) const {
@@ -37,9 +28,9 @@ void Operands::fail(std::size_t row, std::string_view message) const {
   std::vector<std::string> values;
   for (std::size_t i = 0; i < count(); ++i) {
     const Operand& operand = (*this)[i];
-    if (!operand.is_constant()) values.push_back(shortened(to_text(Datum::at(operand.vector(), row), call().argument(i).type())));
+    if (!operand.is_constant()) values.push_back(shown_value(operand.vector(), row, call().argument(i).type()));
   }
-  std::string text = std::string(message) + " in " + shortened(to_text(call()));
+  std::string text = std::string(message) + " in " + shown_text(to_text(call()));
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (i == 0) text += values.size() == 1 ? ", for the value " : ", for the values ";
     else text += i + 1 == values.size() ? " and " : ", ";

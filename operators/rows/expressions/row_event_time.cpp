@@ -8,6 +8,7 @@
 #include <weir/rows/calls.hpp>
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/row_batch.hpp>
+#include <weir/rows/shown_row.hpp>
 
 namespace weir::rows {
 namespace {
@@ -108,9 +109,10 @@ class RowEventTime final : public WatermarkMaker {
   }
 
   void assign_times(const Vector& times, RowBatch& batch) const {
-    if (std::ranges::find(times.nulls(), 1) != times.nulls().end()) {
+    if (const auto null = std::ranges::find(times.nulls(), 1); null != times.nulls().end()) {
       throw PermanentFailure("the event time " + name_of_time_ +
-                             " of a row is NULL: give such rows a time with COALESCE in a computed column");
+                             " of a row is NULL: give such rows a time with COALESCE in a computed column" +
+                             shown_row(batch.row_type->fields(), batch.columns, static_cast<std::size_t>(null - times.nulls().begin())));
     }
     std::ranges::transform(times.values<std::int64_t>(), batch.times.begin(), [](std::int64_t ms) { return EventTime{ms}; });
   }
