@@ -95,7 +95,7 @@ bool LastRows::keep_waiting(const End& end, OperatorContext& context) {
   if (end.held.line_ends > kMostQuotedLines) return false;
   if (!std::exchange(wait.told, true)) {
     warn(context.name(), place_of(end) + ": a quote in this row is not closed, so it and all later lines wait; if quotes stand for " +
-                             "themselves, set .quotes = CsvQuotes::Plain");
+                             "themselves, set .quotes = CsvQuotes::Plain, or in SQL 'csv.disable-quote-character'");
   }
   return true;
 }

@@ -108,7 +108,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     // Without checkpoints of its own, a job that has finished would run again when a later one is resumed.
     if (settings.checkpoint_directory.empty()) settings.checkpoint_directory = planned.back()->settings.checkpoint_directory;
     RunOptions options = parse(options_of_settings(settings))->run;
-    options.savepoint_of_any_job = true;
+    options.is_script = true;
     if (i + 1 < planned.size()) {
       if (!options.state_dir.empty()) options.state_dir /= "job-" + std::to_string(i + 1);
       options.savepoint = options.from_savepoint = options.stats = "";

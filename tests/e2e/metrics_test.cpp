@@ -25,7 +25,7 @@ using Labels = std::map<std::string, std::string>;
 namespace {
 
 constexpr std::chrono::seconds kPatience(120);  // bounds a hung run; no test waits for it to pass
-const std::string kHint = ": read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness";
+const std::string kHint = "read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness";
 
 /// The sum of all samples that have these labels.
 double sum_of(const std::map<std::string, MetricFamily>& families, const std::string& family, const std::string& name,
@@ -53,7 +53,7 @@ TEST_CASE("a program warns of late records also when it is quiet, and writes its
     return content_of(directory / "printed");
   };
   // How many there are depends on how many numbers come at a time.
-  const std::string warning = " late records of 'by \"ten\"' were dropped" + kHint + "\n";
+  const std::string warning = " late records of 'by \"ten\"' were dropped: " + kHint + "\n";
   const std::string quiet = run({"--quiet"});
   CHECK_MESSAGE((quiet.starts_with("own_metrics: warning: ") && quiet.ends_with(warning)), quiet);
   CHECK(std::ranges::count(quiet, '\n') == 1);
@@ -104,7 +104,8 @@ TEST_CASE("a cluster shows late records and a job's metrics by operator, in Prom
                   directory / "shown");
   REQUIRE(command.wait_for(kPatience) == 0);
   const std::string shown = content_of(directory / "shown");
-  CHECK_MESSAGE(shown.find("late records of 'by \"ten\"' were dropped" + kHint + "\n") != shown.npos, shown);
+  CHECK_MESSAGE(shown.find("late records of 'by \"ten\"' were dropped: in SQL, ") != shown.npos, shown);
+  CHECK_MESSAGE(shown.find("; in C++, " + kHint + "\n") != shown.npos, shown);
   CHECK_MESSAGE(shown.find("\nmetrics         look: odd ") != shown.npos, shown);
 
   nodes.ask({"stop", id});

@@ -51,14 +51,16 @@ std::vector<api::OperatorFiguresInfo> operator_list(const std::vector<OperatorFi
   return list;
 }
 
-std::vector<std::string> late_lines(const std::vector<api::OperatorFiguresInfo>& operators) {
+std::vector<std::string> late_lines(const std::vector<api::OperatorFiguresInfo>& operators, JobLanguage language) {
+  const std::string in_cpp = "read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness";
+  const std::string in_sql = "to wait longer, subtract a greater INTERVAL in the table's WATERMARK";
+  const std::string advice = language == JobLanguage::Cpp ? in_cpp : language == JobLanguage::Sql ? in_sql : "in SQL, " + in_sql + "; in C++, " + in_cpp;
   std::vector<std::string> lines;
   for (const api::OperatorFiguresInfo& one : operators) {
     const std::uint64_t late = one.records_late.value_or(0);
     if (late == 0) continue;
     lines.push_back(std::to_string(late) + (late == 1 ? " late record of '" : " late records of '") + one.name +
-                    (late == 1 ? "' was" : "' were") +
-                    " dropped: read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness");
+                    (late == 1 ? "' was" : "' were") + " dropped: " + advice);
   }
   return lines;
 }

@@ -101,7 +101,7 @@ void require_savepoint(const std::string& job, const RunOptions& options) {
   if (options.from_savepoint.empty() || may_be_gone) return;
   const StoreOptions opening{.job = job, .weir_version = kVersion, .access = StoreAccess::ReadOnly};
   const auto store = CheckpointStore::open(options.from_savepoint, opening).or_throw();
-  if (store->job() == job || options.savepoint_of_any_job) return;
+  if (store->job() == job || options.is_script) return;
   const std::string savepoint = "the savepoint in " + options.from_savepoint.string();
   throw Failure(savepoint + " is of job '" + store->job() + "', not of '" + job + "'");
 }
@@ -198,7 +198,8 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     progress.clear();
     summary = progress.summary(outcome.state);
     for (const std::string& line : metric_lines(progress.operators())) log->info("{}", line);
-    for (const std::string& line : late_lines(progress.operators())) log->warn("warning: {}", without_escape_codes(line));
+    const JobLanguage language = options.is_script ? JobLanguage::Sql : JobLanguage::Cpp;
+    for (const std::string& line : late_lines(progress.operators(), language)) log->warn("warning: {}", without_escape_codes(line));
     if (!options.stats.empty()) progress.write(options.stats);
   }
   if (outcome.state != JobOutcome::State::Failed && !options.savepoint.empty()) {
