@@ -5,6 +5,7 @@
 
 #include <weir/sql/explain.hpp>
 #include <weir/sql/insert_binder.hpp>
+#include <weir/sql/scan.hpp>
 #include <weir/sql/state_premises.hpp>
 
 namespace weir::sql {
@@ -16,6 +17,14 @@ std::vector<DescribedColumn> described_columns(const Relation& relation) {
     columns.push_back({column.name, column.type, column.time == TimeKind::Event, column.time == TimeKind::Processing});
   }
   return columns;
+}
+
+bool has_several_watermarks(const RelationPtr& sink) {
+  const auto has_watermark = [](const RelationPtr& relation) {
+    const auto* scan = dynamic_cast<const Scan*>(relation.get());
+    return scan != nullptr && scan->table().watermark;
+  };
+  return std::ranges::count_if(inputs_first({sink}), has_watermark) > 1;
 }
 
 /// Planning makes calls that no script wrote, and so has no place for one that is too large.
@@ -109,6 +118,7 @@ PlannedJob JobPlanner::plan() {
     const LogicalPlan plan = optimise(parts_->plan);
     GraphBuilder builder;
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
+    if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
     std::string text = explain(plan.sinks, builder);
     const Premises premises = premises_of(builder);

@@ -83,6 +83,9 @@ class GraphBuilder {
 
   /// Says which view or sink the names of a relation's state begin with.
   void set_owner(const Relation& relation, std::string owner) { owners_[&relation] = std::move(owner); }
+  /// Says, before anything is built, that the watermarks of several tables meet in the job.
+  void set_watermarks_meet() { watermarks_meet_ = true; }
+  bool watermarks_meet() const { return watermarks_meet_; }
   /// Of a relation that was built: how rows reach its operators, for EXPLAIN.
   std::vector<std::string> exchanges_of(const Relation& relation) const;
   /// The sources, and the operators that were named by state_name(), by the relations that added them.
@@ -102,6 +105,7 @@ class GraphBuilder {
   std::map<const Relation*, std::vector<NodeId>> states_;
   std::map<std::string, int> names_;  // how often each was asked for
   const Relation* building_ = nullptr;
+  bool watermarks_meet_ = false;
 };
 
 }  // namespace weir::sql

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/operators/typed_operator.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/newest_rows.hpp>
 #include <weir/rows/row_event_time.hpp>
@@ -123,6 +124,26 @@ ScannedStream add_event_time(GraphBuilder& builder, const ScannedTable& table, S
   return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};
 }
 
+/// A task that has read all files of a followed folder falls idle, so that the table's other tasks go on. Flink's default is one task, which
+/// never does: what joins the table waits for its next file. Weir reads such a table by one task, too, and keeps its idleness from the rest.
+bool must_hold_watermark(const ScannedTable& table) {
+  const rows::ConnectedTable& connected = table.table.connected;
+  return connected.connector() == "filesystem" && !table.reading.bounded && !table.reading.idle_timeout &&
+         connected.spec().options.text("scan.parallelism").value_or("1") == "1";
+}
+
+/// Passes on rows and watermarks. As a maker of watermarks it is asked what to do about idleness, and does nothing.
+class HoldWatermark final : public ContextOperator {
+ public:
+  bool opens_ahead() const override { return true; }
+  bool makes_watermarks() const override { return true; }
+  void process(BatchPtr batch, std::uint32_t) override { context().emit(0, std::move(batch)); }
+  Progress on_watermark(EventTime time) override {
+    if (time != EventTime::min()) context().emit_watermark(time);
+    return Progress::Done;
+  }
+};
+
 }  // namespace
 
 void OpenTable::fail(const rows::TableError& error, const Place& otherwise) const { fail_table(*entry, options, error, otherwise); }
@@ -238,9 +259,11 @@ RowStream Scan::build(GraphBuilder& builder) const {
   for (const Expression& promise : spec_.promised) plan.restrictions.push_back(*restriction_of(promise, table()));
   plan.as_upserts = spec_.as_upserts && table().reading.changes == RowChanges::Changes;
   plan.rows_per_second = table().rows_per_second;
+  const bool holds_watermark = table().watermark && spec_.timed && builder.watermarks_meet() && must_hold_watermark(table());
   try {
     GraphNode source = connected.source(plan);
     source.name = connected.spec().name;
+    if (holds_watermark) source.parallelism = source.most_parallelism = 1;
     read.stream = builder.add(std::move(source), {}, plan.type);
   } catch (const rows::TableError& error) {
     table().table.fail(error, place());
@@ -249,6 +272,12 @@ RowStream Scan::build(GraphBuilder& builder) const {
   const ColumnList& primary_key = connected.spec().primary_key;
   if (normalises()) needed.insert(needed.end(), primary_key.begin(), primary_key.end());
   if (table().watermark && spec_.timed) read = add_event_time(builder, table(), std::move(read), needed);
+  if (holds_watermark) {
+    GraphNode node;
+    node.name = connected.spec().name + "/hold watermark";
+    node.make = [] { return std::make_unique<HoldWatermark>(); };
+    read.stream = builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type);
+  }
   if (normalises()) {
     read = select_numbers(builder, table(), read, as_set(std::move(needed)));
     const ColumnList key = renumbered(primary_key, places_among(read.numbers, table().paths.size()));
