@@ -5,6 +5,8 @@
 #include <utility>
 
 #include <weir/base/hex.hpp>
+#include <weir/connectors/partition_name.hpp>
+#include <weir/rows/calendar.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/tables/field_reader.hpp>
 #include <weir/tables/field_writer.hpp>
@@ -34,29 +36,45 @@ std::string text_of_folder(std::string_view name) {
   return text;
 }
 
-/// Flink names the folder of a DATE by its days since 1970. Other texts stay as they are.
-std::string date_of_folder(std::string text) {
-  constexpr std::int32_t kFirstDay = -719'528;  // 0000-01-01
-  constexpr std::int32_t kLastDay = 2'932'896;  // 9999-12-31
-  std::int32_t days = 0;
-  const char* const end = text.data() + text.size();
-  const std::from_chars_result read = std::from_chars(text.data(), end, days);
-  if (read.ec != std::errc() || read.ptr != end || days < kFirstDay || days > kLastDay) return text;
-  text.clear();
-  append_date(text, days);
-  return text;
+/// Flink names a folder by the value as it keeps it: a DATE by its days since 1970, a TIME by its milliseconds, a TIMESTAMP_LTZ in UTC.
+std::string folder_value(const Vector& key, std::size_t row, const DataType& type) {
+  std::string value;
+  if (key.is_null(row)) return value;
+  switch (type.id) {
+    case TypeId::Date:
+    case TypeId::Time: return std::to_string(key.values<std::int32_t>()[row]);
+    case TypeId::Bytes: return std::string(key.values<Text>()[row].view());
+    case TypeId::Decimal: append_decimal(value, {key.integer(row), type.scale}); break;
+    case TypeId::TimestampLtz: append_java_object(value, key, row, DataType::of(TypeId::Timestamp, type.precision)); break;
+    default: append_java_object(value, key, row, type);
+  }
+  return value;
 }
 
-std::optional<Datum> partition_value(const TableColumn& column, const std::string& text) {
-  if (column.type.id == TypeId::Bytes) return Datum::of_text(text);
+/// Spells out a DATE or a TIME that is a number. Other texts stay as they are.
+std::string spelled_value(std::string text, const DataType& type) {
+  constexpr std::int32_t kFirstDay = -719'528;  // 0000-01-01
+  constexpr std::int32_t kLastDay = 2'932'896;  // 9999-12-31
+  std::int32_t number = 0;
+  const char* const end = text.data() + text.size();
+  const std::from_chars_result read = std::from_chars(text.data(), end, number);
+  if (read.ec != std::errc() || read.ptr != end) return text;
+  std::string spelled;
+  if (type.id == TypeId::Date && number >= kFirstDay && number <= kLastDay) append_date(spelled, number);
+  if (type.id == TypeId::Time && number >= 0 && number < kMsPerDay) append_time(spelled, number, kMillisPrecision);
+  return spelled.empty() ? text : spelled;
+}
+
+std::optional<Datum> partition_value(const DataType& type, const std::string& text) {
+  if (type.id == TypeId::Bytes) return Datum::of_text(text);
   for (const TimeStandard standard : {TimeStandard::Iso, TimeStandard::Sql}) {
-    ReadColumns columns({{column.name, column.type}}, {{0}});
+    ReadColumns columns({{"", type}}, {{0}});
     const std::size_t row = columns.begin_row();
     if (!FieldReader(*columns.root().part(0), FieldReader::Dialect::Csv, standard).read(text, row)) continue;
     columns.keep_row();
     return Datum::at(*columns.take().front(), row);
   }
-  return std::nullopt;
+  return type.id == TypeId::TimestampLtz ? partition_value(DataType::of(TypeId::Timestamp, type.precision), text) : std::nullopt;
 }
 
 }  // namespace
@@ -121,13 +139,15 @@ std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {
   std::string folder;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const TableColumn& column = table_.columns[table_.partition_keys[i]];
-    std::string value;
-    if (!keys[i]->is_null(row)) {
-      if (column.type.id == TypeId::Date) value = std::to_string(keys[i]->values<std::int32_t>()[row]);
-      else append_java_object(value, *keys[i], row, column.type);
-    }
+    const std::string value = folder_value(*keys[i], row, column.type);
     append_folder_text(folder += i == 0 ? "" : "/", column.name);
     append_folder_text(folder += '=', value.empty() ? null_name_ : value);
+  }
+  constexpr std::size_t kAlwaysFits = 85;  // bytes: a name has 255, and each may be escaped as three
+  // A sink would shorten the name, and the value is nowhere else.
+  if (folder.size() > kAlwaysFits && text_of_folder(partition_path(folder)) != text_of_folder(folder)) {
+    throw PermanentFailure("the partition " + quoted_excerpt(folder) + " of " + table_.name +
+                           " is too long: a folder's name has 255 bytes at most, and those of a partition 768 together");
   }
   return folder;
 }
@@ -142,7 +162,7 @@ std::optional<std::vector<std::string>> FileTable::partition_texts(std::string_v
     if (found == std::string::npos) return std::nullopt;
     const std::size_t begin = found + head.size();
     texts.push_back(text_of_folder(std::string_view(folders).substr(begin, folders.find('/', begin) - begin)));
-    if (table_.columns[key].type.id == TypeId::Date && texts.back() != null_name_) texts.back() = date_of_folder(texts.back());
+    if (texts.back() != null_name_) texts.back() = spelled_value(texts.back(), table_.columns[key].type);
   }
   return texts;
 }
@@ -153,7 +173,7 @@ std::optional<std::vector<Datum>> FileTable::partition_of(std::string_view path)
   std::vector<Datum> values;
   for (const std::string& text : *texts) {
     const TableColumn& column = table_.columns[table_.partition_keys[values.size()]];
-    const auto value = text == null_name_ ? Datum() : partition_value(column, text);
+    const auto value = text == null_name_ ? Datum() : partition_value(column.type, text);
     if (!value) {
       throw PermanentFailure("the partition " + std::string(path) + " of " + table_.name + " cannot be read: " + quoted_excerpt(text) +
                              " is no " + to_text(column.type.or_null()));
