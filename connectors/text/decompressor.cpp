@@ -29,8 +29,12 @@ const char* unread_format(std::string_view head) {
   if (has(0, "Rar!\x1a\x07")) return "a rar archive";
   if (has(257, "ustar\0"sv) || has(257, "ustar  \0"sv)) return "a tar archive";
   if (has(0, "PAR1\x15")) return "a Parquet file";
+  if (has(0, "Obj\x01")) return "an Avro file";
   return nullptr;
 }
+
+/// Hadoop and Flink call a zlib stream so. Its two first bytes alone could begin a text.
+bool is_named_deflate(std::string_view file) { return file.ends_with(".deflate"); }
 
 [[noreturn]] void fail_corrupt(const std::string& file, Compression compression, const char* reason) {
   throw PermanentFailure(file + " is corrupt: " + std::string(name_of(compression)) + " finds '" + reason +
@@ -51,7 +55,8 @@ class GzipDecompressor final : public Decompressor {
  public:
   explicit GzipDecompressor(std::string file) : file_(std::move(file)) {
     constexpr int kWindowWithGzipHeader = MAX_WBITS + 16;
-    if (inflateInit2(&stream_, kWindowWithGzipHeader) != Z_OK) throw std::bad_alloc();
+    constexpr int kWindowWithEitherHeader = MAX_WBITS + 32;
+    if (inflateInit2(&stream_, is_named_deflate(file_) ? kWindowWithEitherHeader : kWindowWithGzipHeader) != Z_OK) throw std::bad_alloc();
   }
   ~GzipDecompressor() override { inflateEnd(&stream_); }
   GzipDecompressor(const GzipDecompressor&) = delete;
@@ -120,7 +125,8 @@ class ZstdDecompressor final : public Decompressor {
 }  // namespace
 
 Compression compression_of_content(std::string_view head, const std::string& file) {
-  if (head.starts_with("\x1f\x8b")) return Compression::Gzip;
+  const bool is_zlib = head.size() >= 2 && head[0] == 0x78 && std::string_view("\x01\x5e\x9c\xda").find(head[1]) != std::string_view::npos;
+  if (head.starts_with("\x1f\x8b") || (is_zlib && is_named_deflate(file))) return Compression::Gzip;
   const bool is_skippable_frame = head.size() >= 4 && (head[0] & 0xf0) == 0x50 && head.substr(1, 3) == "\x2a\x4d\x18";
   if (head.starts_with("\x28\xb5\x2f\xfd") || is_skippable_frame) return Compression::Zstd;
   if (const char* format = unread_format(head))

@@ -134,6 +134,97 @@ class Reading(TablesTest):
                 )
                 self.assertRegex(self.sql(script, status=1), message)
 
+    def test_a_message_names_the_cause_in_a_file_as_people_save_it(self):
+        long_text = b"x" * (17 << 20)
+        for form, content, options, message in [
+            ("csv", b"n,word\n1,a\n", {}, "t:1:1: n: 'n' is no INT; .* set 'csv.header' = 'true'"),
+            ("csv", b"1;a\n", {}, "set 'csv.field-delimiter' = ';'"),
+            ("csv", b"n\tword\n1\ta\n", {"csv.header": "true"}, r"no column 'n'; .* set 'csv.field-delimiter' = '\\t'"),
+            ("csv", b"n, word\n1, a\n", {"csv.header": "true"}, "no column 'word'; set 'csv.trim-spaces' = 'true'"),
+            ("csv", b"1,a\n2,Zo\xeb\n", {}, "t:2:1: .*not UTF-8: convert it"),
+            ("json", b'{"word":"Zo\xeb"}\n', {}, "t:1:.*not UTF-8: convert it"),
+            ("csv", "1,a\n".encode("utf-16-le"), {}, "sign of UTF-16: save"),
+            ("json", '{"n":1}\n'.encode("utf-16-be"), {}, "sign of UTF-16: save"),
+            ("csv", b'1,"a\n' + long_text, {}, "t:1:1: the row is longer than 16 MiB, the most that is read; is its quote closed"),
+            ("json", b'{"word":"' + long_text + b'"}', {}, "t:1:1: the row is longer than 16 MiB, the most that is read;"),
+        ]:
+            with self.subTest(message):
+                self.put("t", content)
+                self.assertRegex(self.sql(files("t", "n INT, word STRING", form, **options) + "SELECT * FROM t", status=1), message)
+
+    def test_files_as_people_save_them_give_the_clean_rows(self):
+        text = "n,word\n1,Zoë\n2,b\n"
+        for name, content in {
+            "UTF-16": text.replace("\n", "\r\n").encode("utf-16"),
+            "a mark, and no last line end": text.rstrip().encode("utf-8-sig"),
+            "CR CR LF": text.replace("\n1", "\r\n1").replace("ë", "ë\r\r").encode(),
+            "names spelled alike": text.replace("word", "Word ").encode(),
+            "a line of blanks": (text + "  \n").encode(),
+        }.items():
+            with self.subTest(name):
+                self.put("t", content)
+                script = files("t", "n INT, word STRING", "csv", **{"csv.header": "true"}) + "SELECT * FROM t"
+                self.assertEqual(self.sql(script, "--parallelism", "1"), "+I[1, Zoë]\n+I[2, b]\n")
+
+    def test_an_open_quote_does_not_take_the_rest_of_a_large_file(self):
+        self.put("t", '0,"open\n' + ("1," + "x" * (1 << 20) + "\n") * 18)
+        script = files("t", "n INT, s STRING", "csv", **{"csv.ignore-parse-errors": "true"}) + files("o", "n INT", "csv")
+        self.assertIn("1 bad row", self.sql(script + "INSERT INTO o SELECT n FROM t"))
+        self.assertEqual(self.numbers("o"), [1] * 18)
+
+    def test_a_join_waits_for_a_followed_folder_that_is_quiet(self):
+        columns = "n INT, ts TIMESTAMP(0), WATERMARK FOR ts AS ts"
+        followed = {"source.monitor-interval": "PT0.01S"}
+        self.put(
+            "job.sql",
+            files("a", columns, "csv", **followed)
+            + files("b", columns, "csv", **followed)
+            + files("o", "n INT, partner INT", "csv")
+            + files("seen", "n INT", "csv")
+            + "INSERT INTO o SELECT a.n, b.n FROM a LEFT JOIN b ON a.n = b.n AND b.ts BETWEEN a.ts AND a.ts + INTERVAL '1' MINUTE;"
+            + "INSERT INTO seen SELECT n FROM a",
+        )
+
+        def add(folder, n, time):
+            self.put("next", f"{n},2025-05-06 {time}:00\n")
+            (self.folder / "next").rename(self.folder / folder / str(n))
+
+        for folder in "ab":
+            (self.folder / folder).mkdir()
+        add("b", 0, "07:00")
+        job = self.start("sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "20ms", "--parallelism", "2")
+        for n in range(1, 7):  # each takes a look and a checkpoint, while b is quiet
+            add("a", n, f"{7 + n:02}:00")
+            self.wait_for(job, lambda n=n: n in self.numbers("seen"), "the row")
+        add("b", 1, "08:00")
+        add("b", 9, "10:00")
+        self.wait_for(job, lambda: "2," in self.lines("o"), "a row without a partner")
+        self.assertEqual(sorted(self.lines("o")), ["1,1", "2,"])
+
+    def test_a_message_shows_the_row_that_fails(self):
+        self.put("t", "".join(f"{n},w{n},{'' if n == 5000 else '2025-05-06 08:00:00'}\n" for n in range(9000)))
+        columns = "n INT, word STRING, ts TIMESTAMP(0)"
+        source = files("t", columns, "csv", **{"csv.null-literal": ""})
+        timed = files("t", columns + ", WATERMARK FOR ts AS ts", "csv", **{"csv.null-literal": ""})
+        sink = table("o", columns + " NOT NULL", {"connector": "blackhole"}) + "INSERT INTO o "
+        for script, message in [
+            (source + sink + "SELECT 1 / (n - 4000), word, ts FROM t WHERE n > 7", "zero .*; the row has n = 4000, word = 'w4000', ts = "),
+            (source + sink + "SELECT * FROM t", "is NOT NULL, .*; the row has n = 5000, word = 'w5000', ts = NULL"),
+            (
+                timed + sink + "SELECT n, word, window_end FROM TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' DAY) GROUP BY n, word, "
+                "window_start, window_end",
+                "event time .*; the row has n = 5000, word = 'w5000', ts = NULL",
+            ),
+        ]:
+            with self.subTest(message):
+                self.assertRegex(self.sql(script, status=1), message)
+
+    def test_advice_on_late_rows_is_about_sql(self):
+        self.put("t", "2025-05-06 09:00:00\n2025-05-06 08:00:00\n")
+        script = files("t", "ts TIMESTAMP(0), WATERMARK FOR ts AS ts", "csv")
+        said = self.sql(script + "SELECT COUNT(*) FROM t GROUP BY TUMBLE(ts, INTERVAL '1' MINUTE)", "--parallelism", "1")
+        self.assertRegex(said, "1 late record of .* was dropped: to wait longer, subtract a greater INTERVAL in the table's WATERMARK\n")
+
     def test_a_bad_row_takes_no_other_with_it(self):
         self.put("t", b"".join(b'%d,"open\n' % n if n == 700 else b"%d,\xff\n" % n if n == 300 else b"%d,a\n" % n for n in range(1000)))
         said = self.sql(
@@ -226,6 +317,36 @@ class Writing(TablesTest):
         numbers = [json.loads(line)["n"] for part in self.parts("o") for line in gzip.decompress(part.read_bytes()).splitlines()]
         self.assertEqual(sorted(numbers), list(range(1, 20001)))
 
+    def test_partitions_of_every_type_are_read_back(self):
+        keys = {
+            "s STRING": "'a/b=%2F ë'",
+            "t TIME(3)": "TIME '08:00:26.5'",
+            "z TIMESTAMP_LTZ(3)": "CAST(TIMESTAMP '2025-05-06 08:00:00' AS TIMESTAMP_LTZ(3))",
+            "fine TIMESTAMP(9)": "TIMESTAMP '2025-05-06 08:00:26.000000001'",
+            "d DATE": "DATE '1960-01-01'",
+            "m DECIMAL(20, 10)": "0.00000001",
+            "x DOUBLE": "-1e-5",
+            "b BYTES": "x'61FF2F'",
+        }
+        columns = "n INT, " + ", ".join(keys)
+        nulls = ", ".join(f"CAST(NULL AS {key.split(' ', 1)[1]})" for key in keys)
+        rows = f"VALUES (1, {', '.join(keys.values())}), (2, {nulls});"
+        self.sql(
+            "SET 'table.dml-sync' = 'true'; SET 'table.local-time-zone' = 'Asia/Tokyo';"
+            + files("parted", columns, "json", ", ".join(key.split()[0] for key in keys))
+            + files("direct", columns, "json")
+            + files("back", columns, "json")
+            + f"INSERT INTO parted {rows} INSERT INTO direct {rows} INSERT INTO back SELECT * FROM parted"
+        )
+        self.assertEqual(len(self.lines("back")), 2)
+        self.assertEqual(sorted(self.lines("back")), sorted(self.lines("direct")))
+
+    def test_a_value_that_is_too_long_for_a_folder_fails(self):
+        script = files("o", "n INT, k STRING", "csv", "k") + "INSERT INTO o VALUES (1, REPEAT('x', {}))"
+        self.sql(script.format(253))
+        self.assertEqual(self.lines("o/k=" + "x" * 253), ["1"])
+        self.assertIn("is too long: a folder's name has 255 bytes at most", self.sql(script.format(254), status=1))
+
     def test_csv_is_quoted_as_in_flink(self):
         self.sql(
             files("o", "a STRING, b STRING, c STRING, d DECIMAL(5, 2), e TIMESTAMP(3), f INT", "csv")
@@ -233,6 +354,8 @@ class Writing(TablesTest):
             + "TIMESTAMP '2025-05-06 08:00:26.500', CAST(NULL AS INT))"
         )
         self.assertEqual(self.lines("o"), ['a-b,"a ""b""","abcdefghijklmnopqrstuvwxy",1E+2,"2025-05-06 08:00:26.5",'])
+        self.sql(files("p", "a STRING", "csv") + "INSERT INTO p VALUES ('a\\b')")
+        self.assertEqual(self.lines("p"), ['"a\\b"'])
 
     def test_a_partition_is_marked_when_the_watermark_has_passed_it(self):
         options = {

@@ -187,7 +187,8 @@ class FilesystemConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override {
     using enum OptionRule::Use;
-    OptionRules rules{{"source.path.regex-pattern"}, {"auto-compaction"}, {"compaction.file-size", Tuning}, {"compaction.parallelism", Tuning}};
+    OptionRules rules{
+        {"source.path.regex-pattern"}, {"auto-compaction"}, {"compaction.file-size", Tuning}, {"compaction.parallelism", Tuning}};
     for (const OptionRules& more : {FileTable::options(table), SuccessFiles::options()})
       rules.insert(rules.end(), more.begin(), more.end());
     return rules;

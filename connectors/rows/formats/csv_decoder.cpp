@@ -2,8 +2,11 @@
 #include <utility>
 
 #include <weir/connectors/ascii.hpp>
+#include <weir/connectors/csv_columns.hpp>
+#include <weir/connectors/field_names.hpp>
 #include <weir/tables/csv_dialect.hpp>
 #include <weir/tables/field_reader.hpp>
+#include <weir/tables/row_faults.hpp>
 
 namespace weir::rows {
 namespace {
@@ -21,13 +24,16 @@ namespace {
 #endif
 }
 
-/// The same for a line feed. Clears `ascii` if there is another character before it, or shortly behind.
+/// The same for an LF or a CR. Clears `ascii` if there is another character before it, or shortly behind.
 const char* find_line_end(const char* at, const char* end, bool& ascii) {
 #ifdef __SSE2__
   for (__m128i all = _mm_setzero_si128(); at < end; at += 2 * usual_json::kBlock) {
     const __m128i first = usual_json::block_at(at);
     const __m128i second = usual_json::block_at(at + usual_json::kBlock);
-    const auto feeds = [](__m128i block) { return static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(block, _mm_set1_epi8('\n')))); };
+    const auto feeds = [](__m128i block) {
+      const __m128i found = _mm_or_si128(_mm_cmpeq_epi8(block, _mm_set1_epi8('\n')), _mm_cmpeq_epi8(block, _mm_set1_epi8('\r')));
+      return static_cast<unsigned>(_mm_movemask_epi8(found));
+    };
     all = _mm_or_si128(all, _mm_or_si128(first, second));
     const unsigned found = feeds(first) | feeds(second) << 16;
     if (found == 0) continue;
@@ -37,7 +43,7 @@ const char* find_line_end(const char* at, const char* end, bool& ascii) {
   return end;
 #else
   ascii = false;
-  return std::find(at, end, '\n');
+  return std::find_if(at, end, [](char c) { return c == '\n' || c == '\r'; });
 #endif
 }
 
@@ -74,44 +80,40 @@ class CsvDecoder final : public RowDecoder {
   std::optional<FormatError> bind(const Row& header) override {
     at_ = padded_.assign(header.text).append(usual_json::kPadding, '\0').data();
     end_ = at_ + header.text.size();
-    std::vector<Place> named;
-    for (std::string_view name; at_ <= end_;) {
-      if (!next_field(name)) return format_error(place_, header, 0, fault_->message);
-      const auto place = std::ranges::find(places_, name, &Place::name);
-      const bool is_first = place != places_.end() && std::ranges::find(named, name, &Place::name) == named.end();
-      named.push_back(is_first ? *place : Place{.name = std::string(name), .reader = {}});
+    std::vector<std::string> names;
+    for (std::string_view name; at_ <= end_; names.emplace_back(name)) {
+      if (!next_field(name)) return explained(format_error(place_, header, 0, fault_->message), header);
     }
+    // Texts below a header with a blank behind each delimiter would keep theirs.
+    const Likeness least = !dialect_.trims && is_padded(header.text, dialect_.delimiter) ? Likeness::Exact : Likeness::Alike;
+    std::vector<Place> named(names.size());
     for (const Place& place : places_) {
-      if (place.reader && std::ranges::find(named, place.name, &Place::name) == named.end())
-        return format_error(place_, header, 0, "the header has no column " + quoted_excerpt(place.name));
+      auto name = std::ranges::find(names, place.name);
+      const auto is_alike = [&](const std::string& other) {
+        return likeness(other, place.name) >= least && std::ranges::find(places_, other, &Place::name) == places_.end();
+      };
+      if (name == names.end() && std::ranges::count_if(names, is_alike) == 1) name = std::ranges::find_if(names, is_alike);
+      Place* const free = name == names.end() ? nullptr : &named[static_cast<std::size_t>(name - names.begin())];
+      if (free != nullptr && !free->reader) *free = place;
+      else if (place.reader)
+        return explained(format_error(place_, header, 0, "the header has no column " + quoted_excerpt(place.name)), header);
     }
     places_ = std::move(named);
     return std::nullopt;
   }
 
   std::optional<FormatError> decode(const Row& row) override {
-    if (row.cut) return row_too_long(place_, row);
-    if (!is_utf8(row.text)) return format_error(place_, row, 0, "the row is not UTF-8");
-    std::string_view text = row.text;
-    if (row.behind < usual_json::kPadding)
-      text = std::string_view(padded_.assign(text).append(usual_json::kPadding, '\0')).substr(0, text.size());
-    at_ = text.data();
-    end_ = at_ + text.size();
-    fault_.reset();
-    const bool is_read = read_fields(columns_.begin_row());
-    if (is_read) columns_.keep_row();
-    if (!fault_ || (is_read && has_warned_)) [[likely]]
-      return std::nullopt;
-    FormatError error = format_error(place_, row, static_cast<std::size_t>(fault_->at - text.data()), fault_->message);
-    if (is_read) {
-      has_warned_ = true;
-      warning_ = error.message + "; such fields are read as NULL";
-      return std::nullopt;
+    if (row.cut) {
+      FormatError error = too_long_error(place_, row);
+      error.swallows_lines = row.text.find('\n') != std::string_view::npos;
+      if (error.swallows_lines) error.message += "; is its quote closed?";
+      return error;
     }
-    columns_.drop_rows(columns_.size());
-    error.swallows_lines = fault_->message == kOpenQuote;
-    error.empty = text.empty();
-    return error;
+    if (!is_utf8(row.text)) return with_encoding_advice(format_error(place_, row, 0, "the row cannot be read"), row);
+    Row padded = row;
+    if (row.behind < usual_json::kPadding)
+      padded.text = std::string_view(padded_.assign(row.text).append(usual_json::kPadding, '\0')).substr(0, row.text.size());
+    return may_have_parts(padded.text) ? decode_parts(padded) : decode_part(padded, padded.text);
   }
 
   /// A line whose fields can all be read is a whole row, unless its end may be escaped.
@@ -123,15 +125,16 @@ class CsvDecoder final : public RowDecoder {
       at_ = &text[done.bytes];
       bool ascii = true;
       const char* const feed = find_line_end(at_, last, ascii);
-      if (feed == last || feed == at_) break;
-      end_ = feed - int{feed[-1] == '\r'};
-      if ((dialect_.has_comments && (at_ == end_ || *at_ == ' ' || *at_ == '#')) || (!ascii && !is_utf8({at_, end_}))) break;
+      const char* const behind = feed + (*feed == '\r' ? 2 : 1);
+      if (feed == last || feed == at_ || behind[-1] != '\n') break;
+      end_ = feed;
+      if ((dialect_.has_comments && (*at_ == ' ' || *at_ == '#')) || (!ascii && !is_utf8({at_, end_}))) break;
       if (!read_fields(columns_.begin_row()) || fault_) {
         columns_.drop_rows(columns_.size());
         break;
       }
       columns_.keep_row();
-      done.bytes = static_cast<std::size_t>(feed + 1 - text.data());
+      done.bytes = static_cast<std::size_t>(behind - text.data());
     }
     return done;
   }
@@ -157,6 +160,69 @@ class CsvDecoder final : public RowDecoder {
     const char* at;
     std::string message;
   };
+
+  /// A scanner leaves LFs in a row only within quotes or escaped. Rows with a quote behind their LF are not scanned once more.
+  bool may_have_parts(std::string_view text) const {
+    const char* const end = text.data() + text.size();
+    if (find_padded(text.data(), end, '\r') != end) return true;
+    const char* const feed = find_padded(text.data(), end, '\n');
+    return feed != end && (text.back() == '\n' || !dialect_.quote || find_padded(feed, end, *dialect_.quote) == end);
+  }
+
+  /// A row with line ends in it. Those outside quotes end a part: a CR in a file, and also an LF in a message, of which Flink reads no more.
+  std::optional<FormatError> decode_parts(const Row& row) {
+    std::string_view feeds = row.text;
+    if (feeds.find('\r') != std::string_view::npos) {
+      std::ranges::replace(with_feeds_.assign(feeds), '\r', '\n');
+      feeds = with_feeds_;
+    }
+    const std::size_t before = columns_.size();
+    std::optional<FormatError> first;
+    CsvRowEnds ends(dialect_);
+    for (std::string_view rest = row.text; !rest.empty();) {
+      const std::size_t length = ends.row_end(feeds.substr(feeds.size() - rest.size()));
+      const std::string_view part = rest.substr(0, length - 1);
+      auto error = ends.blank(part) ? std::nullopt : decode_part(row, part);
+      if (error && part.data() != row.text.data()) error->swallows_lines = false;
+      if (error && !error->empty && !first) first = std::move(error);
+      rest.remove_prefix(part.size());
+      if (rest.starts_with('\n') || rest.starts_with("\r\n")) {
+        if (!trimmed(rest).empty() && !std::exchange(has_warned_of_lines_, true))
+          warning_ = format_error(place_, row, 0, "the message has several lines; only the first line of a message is read").message;
+        break;
+      }
+      rest.remove_prefix(rest.empty() ? 0 : 1);
+    }
+    if (first && !dialect_.ignores_errors) columns_.drop_rows(before);
+    return first;
+  }
+
+  /// `part` lies in the row's text, which is padded.
+  std::optional<FormatError> decode_part(const Row& row, std::string_view part) {
+    at_ = part.data();
+    end_ = at_ + part.size();
+    fault_.reset();
+    const bool is_read = read_fields(columns_.begin_row());
+    if (is_read) columns_.keep_row();
+    if (!fault_ || (is_read && has_warned_)) [[likely]]
+      return std::nullopt;
+    FormatError error = format_error(place_, row, static_cast<std::size_t>(fault_->at - row.text.data()), fault_->message);
+    error = explained(std::move(error), row);
+    if (is_read) {
+      has_warned_ = true;
+      warning_ = error.message + "; such fields are read as NULL";
+      return std::nullopt;
+    }
+    columns_.drop_rows(columns_.size());
+    error.swallows_lines = fault_->message == kOpenQuote;
+    error.empty = part.find_first_not_of(' ') == std::string_view::npos;
+    return error;
+  }
+
+  [[gnu::noinline]] FormatError explained(FormatError error, const Row& row) {
+    error.message += csv_advice(row, columns_.root().type().fields, dialect_);
+    return with_encoding_advice(std::move(error), row);
+  }
 
   /// `at_` is at the beginning of a field, or beyond the end when there is none.
   bool read_fields(std::size_t row) {
@@ -221,7 +287,11 @@ class CsvDecoder final : public RowDecoder {
     const char* const begin = at_;
     at_ = find_padded(begin, end_, dialect_.delimiter);
     field = {begin, at_};
-    if (dialect_.escape && field.find(*dialect_.escape) != std::string_view::npos) field = unescaped(begin, dialect_.delimiter);
+    if (dialect_.escape && field.find(*dialect_.escape) != std::string_view::npos) {
+      const CsvText plain = csv_unescaped({begin, end_}, dialect_.delimiter, dialect_, scratch_);
+      field = plain.text;
+      at_ = plain.stop;
+    }
     if (dialect_.trims) field = trimmed(field);
     ++at_;
     return true;
@@ -229,34 +299,16 @@ class CsvDecoder final : public RowDecoder {
 
   [[gnu::always_inline]] bool next_quoted(std::string_view& field) {
     const char* const opening = at_;
-    at_ = find_padded(opening + 1, end_, *dialect_.quote);
-    field = {opening + 1, at_};
-    const bool has_escape = dialect_.escape && field.find(*dialect_.escape) != std::string_view::npos;
-    if (has_escape || (at_ + 1 < end_ && at_[1] == dialect_.quote)) field = unescaped(opening + 1, *dialect_.quote);
+    const auto find = [](const char* from, const char* end, char c) { return find_padded(from, end, c); };
+    const CsvText quoted = csv_quoted({opening + 1, end_}, dialect_, scratch_, find);
+    field = quoted.text;
+    at_ = quoted.stop;
     if (at_ == end_) return fail(opening, kOpenQuote);
     ++at_;
     skip_blanks();
     if (at_ < end_ && *at_ != dialect_.delimiter) return fail(at_, "there is text behind the closing quote");
     ++at_;
     return true;
-  }
-
-  /// Reads up to `stop`, where `at_` is then. A quote that is doubled stops nothing.
-  [[gnu::noinline]] std::string_view unescaped(const char* begin, char stop) {
-    scratch_.clear();
-    for (at_ = begin; at_ < end_; ++at_) {
-      if (*at_ == stop) {
-        if (stop != dialect_.quote || at_ + 1 == end_ || at_[1] != stop) break;
-        scratch_ += *at_++;
-      } else if (*at_ == dialect_.escape && at_ + 1 < end_) {
-        const std::size_t letter = std::string_view("0nrt").find(*++at_);
-        scratch_ += letter == std::string_view::npos ? *at_ : std::string_view("\0\n\r\t", 4)[letter];
-      } else {
-        scratch_ += *at_;
-      }
-    }
-    const std::size_t size = scratch_.size();
-    return std::string_view(scratch_.append(usual_json::kBlock, '\0')).substr(0, size);
   }
 
   void skip_blanks() {
@@ -314,8 +366,10 @@ class CsvDecoder final : public RowDecoder {
   const char* end_ = nullptr;
   std::optional<Fault> fault_;
   std::string scratch_;
-  std::string padded_;  // for a row behind which too little can be read
+  std::string padded_;      // for a row behind which too little can be read
+  std::string with_feeds_;  // a row whose CRs are LFs
   std::string warning_;
+  bool has_warned_of_lines_ = false;
   bool has_warned_ = false;
 };
 

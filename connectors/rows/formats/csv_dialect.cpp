@@ -4,79 +4,13 @@
 #include <charconv>
 #include <utility>
 
+#include <weir/connectors/csv_columns.hpp>
+#include <weir/connectors/csv_row.hpp>
+#include <weir/connectors/field_names.hpp>
 #include <weir/tables/builtin_formats.hpp>
 
 namespace weir::rows {
 namespace {
-
-/// Where rows end. A value; keeps the state between blocks.
-class DialectRule {
- public:
-  explicit DialectRule(const CsvDialect& dialect)
-      : delimiter_(dialect.delimiter),
-        quote_(dialect.quote),
-        escape_(dialect.escape),
-        has_comments_(dialect.has_comments),
-        trims_(dialect.trims) {}
-
-  std::size_t row_end(std::string_view bytes) {
-    if (state_ == State::RowBegin) {
-      lines_ = 1;
-      const std::size_t end = bytes.find('\n');
-      if (end != std::string_view::npos && is_whole_row(bytes.substr(0, end))) return end + 1;
-      state_ = has_comments_ ? State::Blanks : State::FieldBegin;
-    }
-    for (std::size_t i = 0; i < bytes.size(); ++i) {
-      state_ = after(bytes[i]);
-      if (state_ == State::RowBegin) return i + 1;
-      if (bytes[i] == '\n') ++lines_;
-    }
-    return std::string_view::npos;
-  }
-  std::uint64_t lines() const { return lines_; }
-  bool blank(std::string_view text) const {
-    if (!has_comments_) return false;
-    const std::size_t first = text.find_first_not_of(' ');
-    return first == std::string_view::npos || text[first] == '#';
-  }
-
- private:
-  enum class State : std::uint8_t { RowBegin, Blanks, Comment, FieldBegin, Plain, Quoted, BehindQuote };
-
-  /// Nearly all rows: a line in which each quote that opens follows a delimiter, and is closed.
-  bool is_whole_row(std::string_view line) const {
-    if (escape_ && line.find(*escape_) != std::string_view::npos) return false;
-    if (!quote_) return true;
-    for (std::size_t opening = line.find(*quote_); opening != std::string_view::npos;) {
-      if (opening > 0 && line[opening - 1] != delimiter_ && line[opening - 1] != *quote_) return false;
-      const std::size_t closing = line.find(*quote_, opening + 1);
-      if (closing == std::string_view::npos) return false;
-      opening = line.find(*quote_, closing + 1);
-    }
-    return true;
-  }
-
-  State after(char c) {
-    if (std::exchange(is_escaped_, false)) return state_;
-    if (state_ == State::Comment) return c == '\n' ? State::RowBegin : state_;
-    if (state_ == State::Blanks && (c == ' ' || c == '#')) return c == '#' ? State::Comment : state_;
-    if (c == quote_ && state_ != State::Plain) return state_ == State::Quoted ? State::BehindQuote : State::Quoted;
-    is_escaped_ = c == escape_;
-    if (state_ == State::Quoted) return state_;
-    if (c == '\n') return State::RowBegin;
-    const bool is_trimmed = trims_ && state_ != State::Plain && static_cast<unsigned char>(c) <= ' ';
-    return c == delimiter_ || is_trimmed ? State::FieldBegin : State::Plain;
-  }
-
-  char delimiter_;
-  std::optional<char> quote_;
-  std::optional<char> escape_;
-  bool has_comments_;
-  bool trims_;
-  State state_ = State::RowBegin;
-  bool is_escaped_ = false;
-  std::uint64_t lines_ = 1;
-};
 
 std::optional<char> character_of(const TableOptions& options, std::string_view key) {
   const auto text = options.text(key);
@@ -139,7 +73,9 @@ class CsvTableFormat final : public TableFormat {
   explicit CsvTableFormat(CsvDialect dialect) : dialect_(std::move(dialect)) {}
 
   Facts facts() const override { return {.extension = "csv", .bad_rows = dialect_.ignores_errors ? BadRows::Skip : BadRows::Fail}; }
-  std::unique_ptr<AnyScanner> scanner() const override { return csv_scanner(dialect_); }
+  std::unique_ptr<AnyScanner> scanner() const override {
+    return any_scanner([ends = CsvRowEnds(dialect_)](FilePosition start) { return RowScanner<CsvRowEnds>(ends, start); });
+  }
   std::unique_ptr<RowDecoder> decoder(std::string place, const FormatReading& reading) const override {
     require_csv_types(reading.fields);
     return csv_decoder(std::move(place), reading, dialect_);
@@ -155,8 +91,19 @@ class CsvTableFormat final : public TableFormat {
 
 }  // namespace
 
-std::unique_ptr<AnyScanner> csv_scanner(const CsvDialect& dialect) {
-  return any_scanner([rule = DialectRule(dialect)](FilePosition start) { return RowScanner<DialectRule>(rule, start); });
+std::string csv_advice(const Row& row, const Fields& fields, const CsvDialect& dialect) {
+  const auto fields_by = [&](char delimiter) { return static_cast<std::size_t>(std::ranges::count(row.text, delimiter)) + 1; };
+  for (const char other : kUsualDelimiters) {
+    if (fields_by(dialect.delimiter) >= fields.size() || fields_by(other) < fields.size()) continue;
+    const std::string written = other == '\t' ? "\\t" : std::string(1, other);
+    return "; the delimiter seems to be another: set 'csv.field-delimiter' = '" + written + "'";
+  }
+  if (row.begin.line != 1) return {};
+  if (dialect.has_header) return !dialect.trims && is_padded(row.text, dialect.delimiter) ? "; set 'csv.trim-spaces' = 'true'" : "";
+  std::string scratch;
+  const auto first = CsvFields(row.text, dialect.delimiter, scratch).next();
+  const auto is_named = [&](const Field& field) { return likeness(first->text, field.name) >= Likeness::Alike; };
+  return first && std::ranges::any_of(fields, is_named) ? "; if the first line names the columns, set 'csv.header' = 'true'" : "";
 }
 
 OptionRules csv_format_options() {

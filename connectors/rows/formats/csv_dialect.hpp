@@ -1,32 +1,25 @@
-// CSV as Flink has it, which is wider than RFC 4180 (csv_row.hpp): any quote, an escape character, comments, and rows that are empty.
-//
-//   row     := field (delimiter field)*              with comments: blanks before a row do not count, and one that begins with # is none
-//   field   := plain | quote (byte | quote quote)* quote blank*
-//   escape  := the escape character and any byte; 0, n, r and t mean what they do in C
+// CSV as Flink has it: the whole of csv_syntax.hpp, and what its fields mean. Blanks may follow a closing quote, an empty line is a row,
+// and a CR outside quotes ends one.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <string>
 
+#include <weir/connectors/csv_syntax.hpp>
 #include <weir/tables/field_writer.hpp>
 #include <weir/tables/table_format.hpp>
 
 namespace weir::rows {
 
-struct CsvDialect {
-  char delimiter = ',';
-  std::optional<char> quote = '"';
-  std::optional<char> escape = {};
+struct CsvDialect : CsvSyntax {
   std::string between_elements = ";";  // of an ARRAY or a ROW
   std::optional<std::string> null_literal = {};
 
   TimeStandard times = TimeStandard::Sql;
   bool has_header = false;  // the first row of a file names the fields
 
-  bool has_comments = false;
-  bool ignores_errors = false;  // a bad field is NULL, as are those that a row lacks
-  bool trims = false;
+  bool ignores_errors = false;   // a bad field is NULL, as are those that a row lacks
   bool ignores_surplus = false;  // fields
   bool allows_last_delimiter = true;
   bool needs_all_fields = false;
@@ -35,7 +28,9 @@ struct CsvDialect {
   DecimalStyle decimals = DecimalStyle::Shortest;
 };
 
-std::unique_ptr<AnyScanner> csv_scanner(const CsvDialect& dialect);
+/// For the message about a row or a header that cannot be read: names the option that its file seems to need. Mostly empty.
+std::string csv_advice(const Row& row, const Fields& fields, const CsvDialect& dialect);
+
 std::unique_ptr<RowDecoder> csv_decoder(std::string place, const FormatReading& reading, const CsvDialect& dialect);
 std::unique_ptr<RowEncoder> csv_encoder(const Fields& fields, const CsvDialect& dialect);
 

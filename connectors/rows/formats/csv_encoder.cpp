@@ -73,7 +73,7 @@ class CsvEncoder final : public RowEncoder {
 
   bool needs_quotes(std::string_view text) const {
     if (text.size() > kMostUnquoted && is_long(text)) return true;
-    const char escape = dialect_.escape.value_or('\0');
+    const char escape = dialect_.escape.value_or('\\');
     return std::ranges::any_of(text, [&](char c) { return static_cast<unsigned char>(c) <= last_unsafe_ || c == escape; });
   }
 

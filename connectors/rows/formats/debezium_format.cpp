@@ -9,6 +9,7 @@
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/json_columns.hpp>
 #include <weir/tables/json_encoder.hpp>
+#include <weir/tables/row_faults.hpp>
 
 namespace weir::rows {
 namespace {
@@ -60,15 +61,12 @@ class DebeziumDecoder final : public RowDecoder {
 
   std::optional<FormatError> decode(const Row& row) override {
     const std::size_t first = json_.columns().size();
-    const std::size_t changes = changes_.size();
-    auto error = json_.read(row);
-    for (std::size_t message = first; !error && message < json_.columns().size(); ++message) {
-      if (const char* const complaint = add_changes(static_cast<std::uint32_t>(message)))
-        error = format_error(json_.place(), row, 0, complaint);
+    auto error = read_json_row(json_.place(), row, [&](const Row& json) { return json_.read(json); });
+    if (const std::size_t messages = json_.columns().size() - first; !error && messages > 0) {
+      const char* const complaint = messages > 1 ? "an array holds several messages" : add_changes(static_cast<std::uint32_t>(first));
+      if (complaint != nullptr) error = format_error(json_.place(), row, 0, complaint);
     }
-    if (!error) return std::nullopt;
-    json_.columns().drop_rows(first);
-    changes_.resize(changes);
+    if (error) json_.columns().drop_rows(first);
     return error;
   }
   std::size_t size() const override { return changes_.size(); }

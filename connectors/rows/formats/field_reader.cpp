@@ -146,7 +146,8 @@ std::string FieldReader::complaint(std::string_view text) const {
   std::string message = quoted_excerpt(text) + " is no " + to_text(type.or_null());
   if (type.is_timestamp()) message += " such as '" + timestamps_.example() + "'";
   if (type.id == TypeId::Bytes) message += " in base64";
-  if (dialect_ == Dialect::Csv) return text.empty() ? message + "; to read it as NULL, set 'csv.null-literal' = ''" : message;
+  if (type.id == TypeId::Date) message += " such as '2025-05-06'";
+  if (dialect_ == Dialect::Csv && text.empty()) return message + "; to read it as NULL, set 'csv.null-literal' = ''";
   const bool is_iso = type.is_timestamp() && TimestampTexts(TimeStandard::Iso, type).read(text);
   return is_iso ? message + "; set 'timestamp-format.standard' of the format to 'ISO-8601'" : message;
 }

@@ -3,6 +3,7 @@
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/json_columns.hpp>
 #include <weir/tables/json_encoder.hpp>
+#include <weir/tables/row_faults.hpp>
 
 namespace weir::rows {
 namespace {
@@ -12,7 +13,9 @@ class JsonDecoder final : public RowDecoder {
   JsonDecoder(std::string place, const FormatReading& reading, const JsonRules& rules)
       : json_(std::move(place), reading.fields, with_whole_columns(reading.columns, rules), rules), columns_(reading.columns.size()) {}
 
-  std::optional<FormatError> decode(const Row& row) override { return json_.read(row); }
+  std::optional<FormatError> decode(const Row& row) override {
+    return read_json_row(json_.place(), row, [&](const Row& json) { return json_.read(json); });
+  }
   DecodedLines decode_lines(std::string_view text, std::size_t most) override { return json_.read_lines(text, most); }
   std::size_t size() const override { return json_.columns().size(); }
   DecodedRows take() override {

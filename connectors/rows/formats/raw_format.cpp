@@ -6,6 +6,7 @@
 #include <weir/connectors/text_lines.hpp>
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/read_columns.hpp>
+#include <weir/tables/row_faults.hpp>
 
 namespace weir::rows {
 namespace {
@@ -59,7 +60,7 @@ class RawDecoder final : public RowDecoder {
       : place_(std::move(place)), rules_(rules), width_(raw_width(reading.fields)), columns_(reading.fields, reading.columns) {}
 
   std::optional<FormatError> decode(const Row& row) override {
-    if (row.cut) return row_too_long(place_, row);
+    if (row.cut) return too_long_error(place_, row);
     if (width_ != 0 && row.text.size() != width_)
       return format_error(place_, row, 0,
                           "the value must have " + std::to_string(width_) + " bytes, not " + std::to_string(row.text.size()));

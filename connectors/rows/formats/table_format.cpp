@@ -34,7 +34,7 @@ std::string prefix_of(const std::string& key, const NamedFormat& format) {
 struct FilledLineRule {
   std::size_t row_end(std::string_view bytes) const { return LineRule().row_end(bytes); }
   std::uint64_t lines() const { return 1; }
-  bool blank(std::string_view text) const { return text.empty(); }
+  bool blank(std::string_view text) const { return text.find_first_not_of(" \t\r") == std::string_view::npos; }
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <limits>
 #include <utility>
 
@@ -97,6 +98,32 @@ std::optional<std::int64_t> in_least_unit(std::string_view text, const std::arra
   return std::nullopt;
 }
 
+/// iso := "P" (number "D")? ("T" (number "H")? (number "M")? (number ("." digits)? "S")?)?        in any case, with at least one number
+std::optional<std::int64_t> iso_milliseconds(std::string_view written) {
+  const std::string small = in_small_letters(without_blanks(written));
+  std::string_view text = small;
+  if (!text.starts_with('p') || text.size() < 3 || text.ends_with('t')) return std::nullopt;
+  text.remove_prefix(1);
+  double ms = 0;
+  const auto add = [&](char letter, double unit_ms) {
+    const std::size_t end = text.find_first_not_of(letter == 's' ? "0123456789." : "0123456789");
+    double number = 0;
+    if (end == std::string_view::npos || text[end] != letter || std::from_chars(text.data(), &text[end], number).ptr != &text[end] ||
+        end == 0)
+      return;
+    ms += number * unit_ms;
+    text.remove_prefix(end + 1);
+  };
+  add('d', 86'400'000);
+  if (text.starts_with('t')) {
+    text.remove_prefix(1);
+    add('h', 3'600'000);
+    add('m', 60'000);
+    add('s', 1000);
+  }
+  return text.empty() && ms < 0x1p53 ? std::optional<std::int64_t>(std::llround(ms)) : std::nullopt;
+}
+
 }  // namespace
 
 bool is_secret_option(std::string_view key, std::string_view value) {
@@ -178,7 +205,8 @@ std::optional<double> TableOptions::real(std::string_view key) const {
 std::optional<Duration> TableOptions::duration(std::string_view key) const {
   const auto value = text(key);
   if (!value) return std::nullopt;
-  const auto ms = in_least_unit(*value, kTimeUnits);
+  auto ms = in_least_unit(*value, kTimeUnits);
+  if (!ms) ms = iso_milliseconds(*value);
   if (!ms) refuse(key, "must be a duration such as '30 s' or '1 min', not " + quoted_excerpt(*value));
   return Duration(*ms);
 }
