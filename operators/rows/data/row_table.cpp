@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include <weir/base/page_allocator.hpp>
+#include <weir/rows/entry_chunks.hpp>
+#include <weir/rows/prefetch_bytes.hpp>
 #include <weir/state/snapshot_rows.hpp>
 
 namespace weir::rows {
@@ -16,21 +18,17 @@ using SlabAllocator = PageAllocator<std::uint64_t>;
 
 }  // namespace
 
-/// The rows of snapshots, and room in which an entry becomes one.
+/// The base class writes tombstones, and reads.
 class RowTable::Stored : public SnapshotRows<StateKey, std::string> {
  public:
   using SnapshotRows::SnapshotRows;
 
-  void add_entry(const RowKey& key, std::string_view value) {
-    key_.group = key.hash;
-    key_.bytes = key.bytes;
-    value_ = value;
-    add(key_, value_);
+  /// True when all have left.
+  bool write_tombstones(std::size_t budget, const ChunkSink& sink) {
+    return write_some(budget, [] { return false; }, [] {}, sink);
   }
 
- private:
-  StateKey key_;
-  std::string value_;
+  EntryChunks entries{table(), schema(), Codec<StateKey>::columns + 1};
 };
 
 RowTable& RowTable::declare(OperatorState& state, const std::string& name, Options options) {
@@ -155,7 +153,7 @@ void RowTable::touch(Slot slot) {
 }
 
 void RowTable::write_out(Slot slot) {
-  stored_->add_entry(key(slot), value(slot));
+  stored_->entries.add(head(slot).hash, key(slot).bytes, value(slot));
   marks_.written(head(slot).mark);
 }
 
@@ -166,19 +164,37 @@ void RowTable::freeze(SnapshotMode mode) {
 
 bool RowTable::write_some(std::size_t budget, const ChunkSink& sink) {
   if (!marks_.writing()) return true;
-  const auto next = [this] {
-    const Slot slot = marks_.next();
-    if (marks_.pending(head(slot).mark)) write_out(slot);
-  };
-  const bool done = stored_->write_some(budget, [this] { return marks_.left(); }, next, sink);
-  if (done) marks_.finish();
-  return done;
+  if (!stored_->write_tombstones(budget, sink)) return false;  // a key may have been erased and made again
+  while (budget > 0 && marks_.left() && !stored_->entries.ready()) {
+    std::array<Slot, kLookupsAhead> due{};
+    std::size_t count = 0;
+    for (std::size_t bytes = 0; budget > 0 && marks_.left() && count < due.size() && bytes < EntryChunks::kChunkBytes; --budget) {
+      const Slot slot = marks_.next();
+      const Head& entry = head(slot);
+      if (!marks_.pending(entry.mark)) continue;
+      const std::size_t size = padded(entry.key_bytes) + entry.value_bytes;
+      prefetch_bytes({bytes_of(entry), size});
+      bytes += size;
+      due[count++] = slot;
+    }
+    for (const Slot slot : std::span(due).first(count)) {
+      if (marks_.pending(head(slot).mark)) write_out(slot);  // a slot that was used again is listed twice
+    }
+  }
+  if (marks_.left()) {
+    stored_->entries.send_full(sink);
+    return false;
+  }
+  stored_->entries.send_all(sink);
+  marks_.finish();
+  return true;
 }
 
 void RowTable::discard() {
   if (!marks_.writing()) return;
   marks_.discard([this](Slot slot) -> Mark& { return head(slot).mark; });
   stored_->discard();
+  stored_->entries.clear();
 }
 
 void RowTable::restore(const StateChunk& chunk) {

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include <weir/rows/entry_chunks.hpp>
+
 namespace weir::rows {
 namespace {
 
@@ -12,8 +14,8 @@ enum LogColumn : std::uint8_t { LogHash, LogNumber, LogTime, LogState, LogKey, L
 enum LogEntryState : std::uint8_t { UnmarkedRow, MarkedRow, LaterMark };
 using GoneUntil = std::tuple<std::uint32_t, std::uint32_t, std::int64_t>;
 
-constexpr std::size_t kLogChunkBytes = 512 * 1024;  // as ChunkWriter's
-constexpr std::uint64_t kSmallestBucket = 256;      // rows: fewer are not worth another search
+constexpr std::uint64_t kSmallestBucket = 256;  // rows: fewer are not worth another search
+constexpr std::uint32_t kWrittenAhead = 16;     // rows that are on their way to the cache
 
 }  // namespace
 
@@ -40,8 +42,7 @@ struct RowLog::Stored {
 
   bool writing = false;
   std::int64_t frozen_until = kEarliestTime;
-  Columns chunk{LogColumns};
-  std::size_t chunk_bytes = 0;
+  EntryChunks entries{name, to_text(LogEntries::schema()), LogColumns};
 
   // Restored rows all lie in the first bucket.
   std::vector<std::uint64_t> numbers = {};  // that they have in the checkpoint
@@ -176,18 +177,13 @@ void RowLog::write_next(Bucket& bucket) {
   const bool only_mark = !bucket.frozen_marks.empty();
   const std::uint32_t number = only_mark ? bucket.frozen_marks.back() : bucket.written++;
   if (only_mark) bucket.frozen_marks.pop_back();
+  else if (number + kWrittenAhead < bucket.frozen) __builtin_prefetch(&bucket[number + kWrittenAhead]);
   const RowBucket::Row& row = bucket[number];
   if (row.time <= stored_->frozen_until || row.mark == RowBucket::kGone) return;
 
-  std::vector<Column>& columns = stored_->chunk.columns;
-  columns[LogHash].data.append(bucket.hash_of(number));
-  columns[LogNumber].data.append(bucket.first + number);
-  columns[LogTime].data.append(row.time);
-  columns[LogState].data.append<std::uint8_t>(only_mark ? LaterMark : row.mark != 0 && row.mark < epoch_ ? MarkedRow : UnmarkedRow);
-  columns[LogKey].append_text(only_mark ? std::string_view() : row.key());
-  columns[LogRow].append_text(only_mark ? std::string_view() : row.row());
-  ++stored_->chunk.rows;
-  stored_->chunk_bytes += sizeof row + (only_mark ? 0 : row.key_bytes + row.row_bytes);
+  const LogEntryState state = only_mark ? LaterMark : row.mark != 0 && row.mark < epoch_ ? MarkedRow : UnmarkedRow;
+  stored_->entries.add(bucket.hash_of(number), bucket.first + number, row.time, state, only_mark ? std::string_view() : row.key(),
+                       only_mark ? std::string_view() : row.row());
 }
 
 bool RowLog::write_some(std::size_t budget, const ChunkSink& sink) {
@@ -195,13 +191,11 @@ bool RowLog::write_some(std::size_t budget, const ChunkSink& sink) {
   stored_->gone.write_some(budget, sink);
   bool done = true;
   for (const auto& bucket : buckets_) {
-    for (; budget > 0 && stored_->chunk_bytes < kLogChunkBytes && bucket->is_being_written(); --budget) write_next(*bucket);
+    for (; budget > 0 && !stored_->entries.ready() && bucket->is_being_written(); --budget) write_next(*bucket);
     done = done && !bucket->is_being_written();
   }
-  if (stored_->chunk_bytes >= kLogChunkBytes || (done && stored_->chunk.rows > 0)) {
-    stored_->chunk_bytes = 0;
-    sink({stored_->name, ChunkKind::Entries, row_schema(), std::exchange(stored_->chunk, Columns(LogColumns))});
-  }
+  if (done) stored_->entries.send_all(sink);
+  else stored_->entries.send_full(sink);
   stored_->writing = !done;
   return done;
 }
@@ -212,8 +206,7 @@ void RowLog::discard() {
     bucket->frozen_marks.clear();
   }
   stored_->writing = false;
-  stored_->chunk = Columns(LogColumns);
-  stored_->chunk_bytes = 0;
+  stored_->entries.clear();
   stored_->gone.discard();
 }
 
