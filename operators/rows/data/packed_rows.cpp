@@ -1,10 +1,13 @@
 #include <weir/rows/packed_rows.hpp>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cmath>
 #include <cstring>
 #include <limits>
+
+#include <weir/rows/prefetch_bytes.hpp>
 
 namespace weir::rows {
 namespace {
@@ -13,6 +16,7 @@ __extension__ using UInt128 = unsigned __int128;
 
 constexpr std::size_t kMostNumberBytes = 1 + sizeof(Int128);
 constexpr std::size_t kMostVarintBytes = 5;  // of the length of a text or a list
+constexpr std::size_t kRowsInCache = 64;     // so many stay in the first cache while their columns are gone through
 
 // Each put_ writes a value, returns where it ends, and may write over the bytes behind it, up to most_bytes_of().
 
@@ -29,7 +33,7 @@ constexpr std::size_t most_bytes_of(const T& entry) {
 }
 
 template <class T>
-char* put_entry(char* to, const T& entry) {
+[[gnu::always_inline]] inline char* put_entry(char* to, const T& entry) {
   if constexpr (std::is_same_v<T, Text>) {
     to = put_varint(to, entry.size() + 1);
     std::memcpy(to, entry.data(), entry.size());
@@ -65,10 +69,10 @@ void append_entry(const T& entry, std::string& out) {
 
 [[noreturn]] void fail_packed() { throw Failure("a row in state does not have the types that its operator expects"); }
 
-std::string_view take_bytes(std::string_view& bytes, std::size_t count) {
+[[gnu::always_inline]] inline std::string_view take_bytes(std::string_view& bytes, std::size_t count) {
   if (count > bytes.size()) [[unlikely]]
     fail_packed();
-  const std::string_view taken = bytes.substr(0, count);
+  const std::string_view taken = {bytes.data(), count};
   bytes.remove_prefix(count);
   return taken;
 }
@@ -87,9 +91,11 @@ std::string_view take_bytes(std::string_view& bytes, std::size_t count) {
 
 /// What follows a tag that is not 0.
 template <class T>
-T take_entry(std::string_view& bytes, std::size_t tag) {
+[[gnu::always_inline]] inline T take_entry(std::string_view& bytes, std::size_t tag) {
   if constexpr (std::is_same_v<T, Text>) {
-    return take_bytes(bytes, tag - 1);
+    const bool has_padding = bytes.size() >= sizeof(Text);
+    const std::string_view text = take_bytes(bytes, tag - 1);
+    return has_padding && text.size() <= Text::kInside ? Text::inside(text.data(), static_cast<std::uint32_t>(text.size())) : Text(text);
   } else if constexpr (std::is_floating_point_v<T>) {
     double number = 0;
     std::memcpy(&number, take_bytes(bytes, sizeof number).data(), sizeof number);
@@ -98,8 +104,14 @@ T take_entry(std::string_view& bytes, std::size_t tag) {
     std::conditional_t<std::is_same_v<T, Int128>, UInt128, std::uint64_t> zigzag = 0;
     if (tag - 1 > sizeof zigzag) [[unlikely]]
       fail_packed();
+    const bool has_padding = bytes.size() >= sizeof zigzag;
     const std::string_view digits = take_bytes(bytes, tag - 1);
-    for (std::size_t i = digits.size(); i-- > 0;) zigzag = zigzag << 8 | static_cast<std::uint8_t>(digits[i]);
+    if (has_padding && digits.size() < sizeof zigzag) {
+      std::memcpy(&zigzag, digits.data(), sizeof zigzag);
+      zigzag &= (decltype(zigzag){1} << 8 * digits.size()) - 1;
+    } else {
+      for (std::size_t i = digits.size(); i-- > 0;) zigzag = zigzag << 8 | static_cast<std::uint8_t>(digits[i]);
+    }
     return static_cast<T>(zigzag >> 1 ^ (0 - (zigzag & 1)));
   }
 }
@@ -108,12 +120,36 @@ bool is_nested(const Vector& vector) { return vector.storage() == Storage::Row |
 
 template <class T>
 void unpack_column(std::span<std::string_view> rows, Vector& out) {
-  out.reserve(out.size() + rows.size());
-  for (std::string_view& bytes : rows) {
-    const std::size_t tag = bytes.empty() ? 0 : take_tag(bytes);
-    if (tag == 0) out.push_null();
-    else out.push(take_entry<T>(bytes, tag));
+  const std::size_t first = out.size();
+  out.resize(first + rows.size());
+  T* const entries = out.edit<T>().data() + first;
+  std::uint8_t* nulls = nullptr;
+  for (std::size_t row = 0; row < rows.size(); ++row) {
+    std::string_view bytes = rows[row];  // in registers
+    if (const std::size_t tag = bytes.empty() ? 0 : take_tag(bytes); tag != 0) {
+      entries[row] = take_entry<T>(bytes, tag);
+    } else {
+      if (nulls == nullptr) nulls = out.edit_nulls().data() + first;
+      nulls[row] = 1;
+    }
+    rows[row] = bytes;
   }
+}
+
+void unpack_nested_column(std::span<std::string_view> rows, Vector& out) {
+  for (std::string_view& bytes : rows) {
+    if (bytes.empty()) out.push_null();
+    else unpack_value(bytes, out);
+  }
+}
+
+/// The most bytes that a row of values that are not nested takes.
+std::size_t most_bytes_of_row(const Vectors& columns, std::size_t row) {
+  std::size_t bytes = kMostNumberBytes * columns.size();
+  for (const VectorPtr& column : columns) {
+    if (column->storage() == Storage::Text) bytes += column->values<Text>()[row].size();
+  }
+  return bytes;
 }
 
 /// Adds the most bytes that each row's value can take to its `end`.
@@ -133,19 +169,23 @@ void add_room(const Vector& column, std::span<PackedRows::Span> spans) {
   });
 }
 
-void pack_column(const Vector& column, std::span<PackedRows::Span> spans, char* bytes) {
+/// Of the rows from `first` on.
+void pack_column(const Vector& column, std::size_t first, std::span<PackedRows::Span> spans, char* bytes) {
   if (is_nested(column)) {
     std::string value;
     for (std::size_t row = 0; row < spans.size(); ++row) {
       value.clear();
-      pack_value(column, row, value);
+      pack_value(column, first + row, value);
       spans[row].end += value.copy(bytes + spans[row].end, value.size());
     }
     return;
   }
   with_entries(column.storage(), [&]<class T>(std::type_identity<T>) {
-    const std::span<const T> entries = column.values<T>();
-    const std::span<const std::uint8_t> nulls = column.nulls();
+    const std::span<const T> entries = column.values<T>().subspan(first);
+    const std::span<const std::uint8_t> nulls = column.nulls().subspan(column.has_nulls() ? first : 0);
+    if constexpr (std::is_same_v<T, Text>) {
+      for (const Text& text : entries.first(spans.size())) prefetch_bytes(text);
+    }
     for (std::size_t row = 0; row < spans.size(); ++row) {
       char* to = bytes + spans[row].end;
       if (!nulls.empty() && nulls[row] != 0) *to++ = 0;
@@ -173,7 +213,18 @@ void pack_value(const Vector& vector, std::size_t row, std::string& out) {
 }
 
 void pack_row(const Vectors& columns, std::size_t row, std::string& out) {
-  for (const VectorPtr& column : columns) pack_value(*column, row, out);
+  if (std::ranges::any_of(columns, [](const VectorPtr& column) { return is_nested(*column); })) {
+    for (const VectorPtr& column : columns) pack_value(*column, row, out);
+    return;
+  }
+  const std::size_t begin = out.size();
+  out.resize(begin + most_bytes_of_row(columns, row));
+  char* to = out.data() + begin;
+  for (const VectorPtr& column : columns) {
+    if (column->is_null(row)) *to++ = 0;
+    else to = with_entries(column->storage(), [&]<class T>(std::type_identity<T>) { return put_entry(to, column->values<T>()[row]); });
+  }
+  out.resize(static_cast<std::size_t>(to - out.data()));
 }
 
 void pack_integer(Int128 value, std::string& out) { append_entry(value, out); }
@@ -214,14 +265,13 @@ std::string_view take_value(std::string_view& bytes, const DataType& type) {
 }
 
 void unpack_rows(std::span<std::string_view> rows, std::span<Vector> out) {
-  for (Vector& column : out) {
-    if (!is_nested(column)) {
-      with_entries(column.storage(), [&]<class T>(std::type_identity<T>) { unpack_column<T>(rows, column); });
-      continue;
-    }
-    for (std::string_view& bytes : rows) {
-      if (bytes.empty()) column.push_null();
-      else unpack_value(bytes, column);
+  for (Vector& column : out) column.reserve(column.size() + rows.size());
+  for (std::size_t first = 0; first < rows.size(); first += kRowsInCache) {
+    const auto run = rows.subspan(first, std::min(kRowsInCache, rows.size() - first));
+    for (const std::string_view bytes : run) prefetch_bytes(bytes);
+    for (Vector& column : out) {
+      if (is_nested(column)) unpack_nested_column(run, column);
+      else with_entries(column.storage(), [&]<class T>(std::type_identity<T>) { unpack_column<T>(run, column); });
     }
   }
 }
@@ -232,7 +282,10 @@ void PackedRows::assign(const Vectors& columns, std::size_t size) {
   std::size_t room = 0;
   for (Span& span : spans_) room += std::exchange(span, {room, room}).end;
   if (bytes_.size() <= room) bytes_.resize(room + 1);  // so that even empty rows have an address
-  for (const VectorPtr& column : columns) pack_column(*column, spans_, bytes_.data());
+  for (std::size_t first = 0; first < size; first += kRowsInCache) {
+    const auto run = std::span(spans_).subspan(first, std::min(kRowsInCache, size - first));
+    for (const VectorPtr& column : columns) pack_column(*column, first, run, bytes_.data());
+  }
 }
 
 }  // namespace weir::rows

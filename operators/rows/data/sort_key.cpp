@@ -62,6 +62,11 @@ void append_sort_key(const Vectors& columns, std::span<const SortColumn> order, 
       continue;
     }
     out += '\1';
+    if (column.storage() == Storage::Int64) {  // most are: times, counts, prices
+      const std::uint64_t word = static_cast<std::uint64_t>(column.values<std::int64_t>()[row]) ^ kSignBit;
+      append_sorted_word(by.descending ? ~word : word, out);
+      continue;
+    }
     const std::size_t begin = out.size();
     append_sorted_value(column, row, out);
     if (!by.descending) continue;

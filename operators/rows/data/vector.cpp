@@ -256,12 +256,18 @@ void Vector::append_lists(const Vector& from, std::span<const std::uint32_t> row
 }
 
 void Vector::append_nulls(const Vector& from, std::span<const std::uint32_t> rows) {
-  const auto is_null = [nulls = from.has_nulls() ? from.nulls_.data() : nullptr](std::uint32_t row) {
-    return row == kNoRow || (nulls != nullptr && nulls[row] != 0);
+  const std::uint8_t* const theirs = from.nulls_.data();
+  const auto is_null = [theirs, has_nulls = from.has_nulls()](std::uint32_t row) {
+    return row == kNoRow || (has_nulls && theirs[row] != 0);
   };
-  const bool any = std::ranges::any_of(rows, is_null);
-  if (any || has_nulls()) nulls_.resize(size_ + rows.size());
-  if (any) std::ranges::transform(rows, nulls_.data() + size_, is_null);
+  std::uint32_t highest = 0;
+  for (const std::uint32_t row : rows) highest = std::max(highest, row);
+  std::uint8_t any = highest == kNoRow ? 1 : 0;
+  if (any == 0 && from.has_nulls()) {
+    for (const std::uint32_t row : rows) any |= theirs[row];
+  }
+  if (any != 0 || has_nulls()) nulls_.resize(size_ + rows.size());
+  if (any != 0) std::ranges::transform(rows, nulls_.data() + size_, is_null);
 }
 
 void Vector::reserve(std::size_t size) {
