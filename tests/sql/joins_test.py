@@ -152,6 +152,27 @@ class Joins(WeirTest):
         self.assertEqual(status, 1)
         self.assertIn("scalar.sql:3:8: a scalar subquery has more than one row", said)
 
+    def test_wide_rows_come_back_whole_from_state_of_many_chunks(self):
+        """Each row has 8 KB, so a side of the join lies on huge pages, and the rank's entries fill chunks of their checkpoints."""
+        wide = "(SELECT id, k, REPEAT(CAST(id AS STRING), 2000) AS pad FROM l)"
+        ranked = f"(SELECT *, ROW_NUMBER() OVER (PARTITION BY k ORDER BY id DESC) AS place FROM {wide})"
+        by_key = defaultdict(list)
+        for row in reversed(self.left):
+            by_key[row.k].append(row.id)
+        self.check(
+            [
+                (
+                    f"w.id, r.id FROM {wide} w JOIN r ON w.id = r.id - 1000 AND pad = REPEAT(CAST(w.id + 0 * r.id AS STRING), 2000)",
+                    [(number, number + 1000) for number in range(ROWS - 1000)],
+                ),
+                (
+                    f"id, CAST(place AS INT) FROM {ranked} WHERE place <= 3 AND pad = REPEAT(CAST(id + 0 * place AS STRING), 2000)",
+                    [(number, place) for numbers in by_key.values() for place, number in enumerate(numbers[:3], 1)],
+                ),
+            ],
+            form="debezium-json",
+        )
+
     def test_rules_that_save_state_change_no_row(self):
         self.right = list({row.k: row for row in self.right[::-1] if row.k is not None}.values())[::-1]
         self.right.sort(key=lambda row: row.id)

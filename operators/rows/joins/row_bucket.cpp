@@ -1,18 +1,23 @@
 #include <weir/rows/row_bucket.hpp>
 
 #include <algorithm>
-#include <cstring>
+#include <array>
 #include <new>
 #include <utility>
+
+#include <weir/rows/prefetch_bytes.hpp>
 
 namespace weir::rows {
 namespace {
 
 constexpr std::size_t kSmallestBlockBytes = 1024;
-constexpr std::size_t kLargestBlockBytes = 256 * 1024;  // allocating costs nothing beside filling it
-constexpr std::size_t kLongestChain = 32;               // rows: a longer search costs more than it does to have them in order
-constexpr std::uint32_t kIndexedAhead = 16;             // rows whose places in the index are on their way to the cache
-constexpr std::size_t kCachedKeys = 1 << 13;            // an index of so many is in the cache anyway
+constexpr std::size_t kLargeBlockBytes = 256 * 1024;  // allocating costs nothing beside filling it
+constexpr std::size_t kHugeBlockBytes = 2 << 20;      // a huge page: one fault in place of 512
+constexpr std::size_t kHugeFromBytes = 8 << 20;       // of a bucket, which then leaves a fifth unused at the most
+constexpr std::size_t kLongestChain = 32;             // rows: a longer search costs more than it does to have them in order
+constexpr std::uint32_t kIndexedAhead = 16;           // rows whose places in the index are on their way to the cache
+constexpr std::size_t kFilledAheadBytes = 2048;       // the memory of the rows to come is on its way to the cache
+constexpr std::size_t kCachedKeys = 1 << 13;          // an index of so many is in the cache anyway
 
 }  // namespace
 
@@ -21,9 +26,11 @@ RowBucket::Row& RowBucket::add(const RowKey& key, std::int64_t time, std::string
   const std::size_t bytes = (sizeof(Row) + key.bytes.size() + row.size() + alignof(Row) - 1) & ~(alignof(Row) - 1);
   if (bytes > free_bytes_) [[unlikely]]
     add_block(bytes);
-  Row* const made = new (free_) Row{time, static_cast<std::uint32_t>(key.bytes.size()), static_cast<std::uint32_t>(row.size()), 0, kNone};
-  std::ranges::copy(row, std::ranges::copy(key.bytes, free_ + sizeof(Row)).out);
+  Row* const made = new (free_) Row{time, static_cast<std::uint32_t>(key.bytes.size()), static_cast<std::uint32_t>(row.size()), 0};
+  key.bytes.copy(free_ + sizeof(Row), key.bytes.size());
+  row.copy(free_ + sizeof(Row) + key.bytes.size(), row.size());
   free_ += bytes;
+  prefetch_bytes({free_ + std::min(kFilledAheadBytes, free_bytes_ - bytes), bytes});
   free_bytes_ -= bytes;
   rows_.push_back(made);
   hashes_.push_back(key.hash);
@@ -32,20 +39,26 @@ RowBucket::Row& RowBucket::add(const RowKey& key, std::int64_t time, std::string
 }
 
 void RowBucket::add_block(std::size_t at_least) {
-  free_bytes_ = std::max(at_least, std::clamp(block_bytes_, kSmallestBlockBytes, kLargestBlockBytes));
-  free_ = blocks_.emplace_back(std::make_unique_for_overwrite<char[]>(free_bytes_)).get();
+  const std::size_t usual =
+      block_bytes_ >= kHugeFromBytes ? kHugeBlockBytes : std::clamp(block_bytes_, kSmallestBlockBytes, kLargeBlockBytes);
+  free_bytes_ = std::max(at_least, usual);
+  const std::size_t words = free_bytes_ / sizeof(std::uint64_t);  // rows are whole words
+  std::unique_ptr<std::uint64_t, FreeBlock> block(PageAllocator<std::uint64_t>().allocate(words), {words});
+  free_ = reinterpret_cast<char*>(blocks_.emplace_back(std::move(block)).get());
   block_bytes_ += free_bytes_;
 }
 
 void RowBucket::index_new_rows() {
-  for (; indexed_ < size(); ++indexed_) {
-    if (indexed_ + kIndexedAhead < size()) newest_.prefetch(hashes_[indexed_ + kIndexedAhead]);
-    std::uint32_t& newest = newest_.noted(hashes_[indexed_], indexed_);
+  auto number = static_cast<std::uint32_t>(older_.size());
+  older_.resize(size(), kNone);
+  for (; number < size(); ++number) {
+    if (number + kIndexedAhead < size()) newest_.prefetch(hashes_[number + kIndexedAhead]);
+    std::uint32_t& newest = newest_.noted(hashes_[number], number);
     if (newest >= kOrdered) {
-      ordered_[newest - kOrdered].add({rows_[indexed_]->time}, indexed_);
+      ordered_[newest - kOrdered].add({rows_[number]->time}, number);
       ++ordered_rows_;
-    } else if (newest != indexed_) {
-      rows_[indexed_]->older = std::exchange(newest, indexed_);
+    } else if (newest != number) {
+      older_[number] = std::exchange(newest, number);
     }
   }
 }
@@ -55,7 +68,10 @@ void RowBucket::prepare(std::span<const RowKey> keys) {
   if (newest_.size() < kCachedKeys) return;
   for (const RowKey& key : keys) newest_.prefetch(key.hash);
   for (const RowKey& key : keys) {
-    if (const std::uint32_t number = newest_.guess(key.hash); number < kOrdered) __builtin_prefetch(rows_[number]);
+    if (const std::uint32_t number = newest_.guess(key.hash); number < kOrdered) {
+      __builtin_prefetch(rows_[number]);
+      __builtin_prefetch(&older_[number]);
+    }
   }
 }
 
@@ -69,11 +85,17 @@ void RowBucket::find(const RowKey& key, TimeRange range, std::uint32_t probe, Pa
       found.push_back({row.row(), this, number, probe});
   };
   if (newest < kOrdered) {
-    const std::size_t first = found.size();
+    std::array<std::uint32_t, kLongestChain> chain;
+    std::size_t length = 0;
     std::uint32_t number = newest;
-    for (std::size_t steps = 0; number != kNone && steps < kLongestChain; ++steps, number = rows_[number]->older) consider(number);
-    if (number == kNone) return std::reverse(found.begin() + static_cast<std::ptrdiff_t>(first), found.end());
-    found.resize(first);
+    for (; number != kNone && length < chain.size(); number = older_[number]) {
+      __builtin_prefetch(rows_[number]);
+      chain[length++] = number;
+    }
+    if (number == kNone) {
+      while (length > 0) consider(chain[--length]);
+      return;
+    }
     newest = put_in_order(key.hash, newest);
   }
   ordered_[newest - kOrdered].for_range({range.from}, {range.to}, consider);
@@ -82,7 +104,10 @@ void RowBucket::find(const RowKey& key, TimeRange range, std::uint32_t probe, Pa
 /// Returns what the index has from now on.
 std::uint32_t RowBucket::put_in_order(std::uint64_t hash, std::uint32_t newest) {
   std::vector<std::uint32_t> chain;
-  for (std::uint32_t number = newest; number != kNone; number = rows_[number]->older) chain.push_back(number);
+  for (std::uint32_t number = newest; number != kNone; number = older_[number]) {
+    __builtin_prefetch(rows_[number]);
+    chain.push_back(number);
+  }
   OrderedRows& ordered = ordered_.emplace_back();
   for (auto number = chain.rbegin(); number != chain.rend(); ++number) ordered.add({rows_[*number]->time}, *number);
   ordered_rows_ += chain.size();
@@ -91,7 +116,7 @@ std::uint32_t RowBucket::put_in_order(std::uint64_t hash, std::uint32_t newest) 
 
 std::size_t RowBucket::memory_bytes() const {
   constexpr std::size_t kTwoWords = 2 * sizeof(std::uint64_t);  // a row's address and hash, or its place in an order
-  return block_bytes_ + (rows_.capacity() + ordered_rows_) * kTwoWords + newest_.memory_bytes();
+  return block_bytes_ + (rows_.capacity() + ordered_rows_) * kTwoWords + older_.capacity() * sizeof(std::uint32_t) + newest_.memory_bytes();
 }
 
 }  // namespace weir::rows

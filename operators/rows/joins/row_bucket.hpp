@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/base/page_allocator.hpp>
 #include <weir/operators/ordered_rows.hpp>
 #include <weir/rows/row_keys.hpp>
 #include <weir/state/slot_index.hpp>
@@ -44,8 +45,7 @@ class RowBucket {
     std::int64_t time;
     std::uint32_t key_bytes;
     std::uint32_t row_bytes;
-    std::uint32_t mark;   // the owner's; 0 at first
-    std::uint32_t older;  // the next row of a key with the same hash
+    std::uint32_t mark;  // the owner's; 0 at first
 
     std::string_view key() const { return {reinterpret_cast<const char*>(this + 1), key_bytes}; }
     std::string_view row() const { return {reinterpret_cast<const char*>(this + 1) + key_bytes, row_bytes}; }
@@ -73,20 +73,26 @@ class RowBucket {
   static constexpr std::uint32_t kNone = SlotIndex::kNone;
   static constexpr std::uint32_t kOrdered = 1U << 31U;  // from here on, numbers in the index are places in ordered_
 
+  struct FreeBlock {
+    std::size_t words;
+    void operator()(std::uint64_t* block) const { PageAllocator<std::uint64_t>().deallocate(block, words); }
+  };
+
   void add_block(std::size_t at_least);
   void index_new_rows();
   std::uint32_t put_in_order(std::uint64_t hash, std::uint32_t newest);
 
-  std::vector<std::unique_ptr<char[]>> blocks_;
+  std::vector<std::unique_ptr<std::uint64_t, FreeBlock>> blocks_;
   char* free_ = nullptr;  // in the last block
   std::size_t free_bytes_ = 0;
   std::size_t block_bytes_ = 0;  // of all
-  std::vector<Row*> rows_;
-  std::vector<std::uint64_t> hashes_;
+  std::vector<Row*, PageAllocator<Row*>> rows_;
+  std::vector<std::uint64_t, PageAllocator<std::uint64_t>> hashes_;
   TimeRange times_ = {kLatestTime, kEarliestTime};
 
-  std::uint32_t indexed_ = 0;  // rows
-  SlotIndex newest_;           // by hash, the newest row or where its rows are in order
+  // For each row that is indexed, the next one of a key with the same hash. Beside the rows, so that going along waits for none of them.
+  std::vector<std::uint32_t, PageAllocator<std::uint32_t>> older_;
+  SlotIndex newest_;  // by hash, the newest row or where its rows are in order
   std::vector<OrderedRows> ordered_;
   std::size_t ordered_rows_ = 0;
 };
