@@ -1,17 +1,28 @@
 #include <weir/rows/sorted_partitions.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <tuple>
 #include <utility>
 
+#include <weir/base/hash.hpp>
+#include <weir/rows/prefetch_bytes.hpp>
+
 namespace weir::rows {
+namespace {
+
+constexpr std::uint64_t kIndexPlacesInLine = 8;  // of the cache
+constexpr std::uint64_t kIndexedRowsInLine = 4;  // the index is half full at the most
+
+}  // namespace
 
 void SortedPartitions::open(OperatorState& state, const Partitioning& partitioning, Listener listener) {
   constexpr std::size_t kOfPartition = 16;  // bytes, as of two numbers
   constexpr std::size_t kOfKey = 32;
   const std::string name = partitioning.table_name("rows");
   listener_ = std::move(listener);
+  task_ = state.scope().task;
   partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.usual_bytes = kOfPartition});
   auto table =
       std::make_unique<RowTable>(name, state.scope(),
@@ -20,6 +31,58 @@ void SortedPartitions::open(OperatorState& state, const Partitioning& partitioni
                                                    .restored = [this](const RowTable&, Slot row) { restored(row); }});
   table_ = table.get();
   state.declare(name, std::move(table));
+}
+
+/// The lower half of a row's hash. Rows that come one after the other share a cache line of the table's index.
+std::uint32_t SortedPartitions::place_in_index(std::uint64_t arrival) const {
+  const std::uint64_t line = hash_join(hash_integer(task_), arrival / kIndexedRowsInLine);
+  return static_cast<std::uint32_t>(line * kIndexPlacesInLine + arrival % kIndexedRowsInLine * (kIndexPlacesInLine / kIndexedRowsInLine));
+}
+
+void SortedPartitions::prefetch(std::span<const RowKey> keys) {
+  constexpr std::size_t kCachedRows = 1 << 12;  // so few are in the cache anyway
+  if (table_->size() < kCachedRows) return;
+  std::array<std::uint64_t, 512> recent{};  // hashes; a partition that comes twice only costs time
+  coming_keys_.clear();
+  for (const RowKey& key : keys) {
+    if (std::exchange(recent[key.hash % recent.size()], key.hash) != key.hash) coming_keys_.push_back(key);
+  }
+  partitions_->prefetch(coming_keys_);
+  coming_partitions_.clear();
+  for (const RowKey& key : coming_keys_) {
+    const Slot partition = partitions_->find(key);
+    if (partition == kNoSlot) continue;
+    __builtin_prefetch(&sequences_[partition]);
+    coming_partitions_.push_back(partition);
+  }
+  prefetch_index(keys.size());
+  prefetch_last_rows();
+}
+
+void SortedPartitions::prefetch_index(std::size_t rows) {
+  coming_keys_.clear();
+  for (std::size_t row = 0; row < rows; row += kIndexedRowsInLine) coming_keys_.push_back({place_in_index(arrivals_ + row), {}});
+  table_->prefetch(coming_keys_);
+}
+
+/// A row is first compared with the last one of its partition. Each loop is short, so that the processor overlaps the misses of its turns.
+void SortedPartitions::prefetch_last_rows() {
+  constexpr std::size_t kMostRows = 4096;  // a part of the second cache
+  constexpr std::size_t kMostOfPartition = 16;
+  const std::size_t wanted = std::clamp<std::size_t>(kMostRows / (coming_partitions_.size() + 1), 1, kMostOfPartition);
+  coming_rows_.clear();
+  for (const Slot partition : coming_partitions_) {
+    const SlotSequence& rows = sequences_[partition];
+    if (!rows.empty()) coming_rows_.push_back(rows.at(rows.size() - 1));
+  }
+  for (const Slot partition : coming_partitions_) {
+    const SlotSequence& rows = sequences_[partition];
+    if (!rows.empty()) rows.copy(rows.size() - std::min(wanted, rows.size()), rows.size() - 1, coming_rows_);
+  }
+  for (const Slot row : coming_rows_) {
+    const std::string_view key = table_->key(row).bytes;
+    prefetch_bytes({key.data(), key.size() + sizeof(Head)});  // the value follows the key
+  }
 }
 
 Slot SortedPartitions::partition_of(const RowKey& key) {
@@ -51,13 +114,13 @@ std::size_t SortedPartitions::place_for(Slot partition, const RowBatch& batch, s
 }
 
 Slot SortedPartitions::insert(Slot partition, std::size_t position, const RowBatch& batch, std::size_t row, Head head) {
-  ++arrivals_;
   value_.clear();
   pack_row(batch.columns, row, value_);
   const RowKey of_partition = partitions_->key(partition);
   head.partition_bytes = static_cast<std::uint32_t>(of_partition.bytes.size());
   head.row_bytes = static_cast<std::uint32_t>(value_.size());
-  const Slot slot = table_->find_or_add(key_in(of_partition.hash, key_), sizeof head + value_.size()).first;
+  const std::uint64_t hash = of_partition.hash >> 32 << 32 | place_in_index(arrivals_++);
+  const Slot slot = table_->find_or_add({hash, key_}, sizeof head + value_.size()).first;
   const std::span<char> value = table_->edit(slot);
   head_in<Head>(value) = head;
   value_.copy(value.data() + sizeof head, value_.size());

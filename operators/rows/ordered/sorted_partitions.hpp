@@ -4,6 +4,7 @@
 //   key   := partition sort-key arrival      arrival: 8 bytes, the greatest first, inverted where later rows go first
 //   value := Head row note                   the note is the operator's
 //
+// Only a restore finds a row by its key, and it does so by the stored hash. So the lower half of a row's hash may be anything.
 // Partitions and rows have slots. Both stay valid until release(). One thread.
 #pragma once
 
@@ -40,7 +41,8 @@ class SortedPartitions {
   explicit SortedPartitions(RowOrder order) : order_(std::move(order)) {}
   void open(OperatorState& state, const Partitioning& partitioning, Listener listener);
 
-  void prefetch(std::span<const RowKey> keys) const { partitions_->prefetch(keys); }
+  /// Starts to load what the rows of a batch will need.
+  void prefetch(std::span<const RowKey> keys);
   /// Made if there is none.
   Slot partition_of(const RowKey& key);
   const SlotSequence& rows(Slot partition) const { return sequences_[partition]; }
@@ -89,6 +91,9 @@ class SortedPartitions {
   using ContentIndex = std::set<Slot, ByContent>;
 
   static std::string_view without_arrival(std::string_view key) { return key.substr(0, key.size() - sizeof(std::uint64_t)); }
+  std::uint32_t place_in_index(std::uint64_t arrival) const;
+  void prefetch_index(std::size_t rows);
+  void prefetch_last_rows();
   void begin_key(Slot partition, const RowBatch& batch, std::size_t row);
   std::size_t count_before(Slot partition, std::string_view key) const;
   std::optional<std::size_t> find_by_index(Slot partition);
@@ -106,10 +111,16 @@ class SortedPartitions {
   std::vector<SlotSequence> sequences_;   // by partition
   std::map<Slot, ContentIndex> indexes_;  // of the partitions in which find() has met many rows with one sort key
   std::uint64_t arrivals_ = 0;
+  std::uint32_t task_ = 0;
   std::vector<Slot> taken_;
   std::vector<Slot> maybe_empty_;
   std::string key_;
   std::string value_;
+
+  // Of one prefetch().
+  std::vector<RowKey> coming_keys_;
+  std::vector<Slot> coming_partitions_;
+  std::vector<Slot> coming_rows_;
 };
 
 }  // namespace weir::rows
