@@ -1,41 +1,62 @@
 #!/usr/bin/env python3
 """Nexmark's scripts on Weir and on Flink SQL, beside Weir's C++ queries. Run by deploy/test --bench peers --sql.
 
-Both engines first write their rows for the same events, which must be equal. Then all run in turns from JSON lines at parallelism 1, with
-a checkpoint every second, each on a large and on a small number of events: the difference is free of start-up and planning. Flink stays
-in one process, and runs each script once to warm up. Where a script aggregates, the better of Flink's figures with and without
-mini-batches counts. Each run's figures are kept in build/peers/sql-runs.jsonl at once.
+Each query is checked, tried and measured, from JSON lines at parallelism 1 with a checkpoint every second.
+
+check    Weir and Flink write their rows for the same events, which must be equal. q6 and q12 have references in sql_references.py.
+trial    Both run on a million events. This warms Flink up, tells how many events it needs for --seconds, and gives the memory:
+         of Weir the greatest resident size; of Flink what the JVM held after its first script (live heap, classes and compiled code)
+         plus the greatest growth of its live heap, by full collections in this run. That is less than Flink could run in.
+round    All run in turns, each on a small and on a large number of events: the difference is free of start-up and planning. Flink stays
+         in one process. Where a script aggregates or ranks, the first round finds out whether Flink is better with mini-batches.
+
+Four C++ queries carry fewer columns than the scripts. For these, narrow-sql has scripts with the same columns, which are measured too.
+All queries have their first round before any has its second. Figures are kept in build/peers/sql-runs.jsonl at once.
 """
 
 import argparse
 import json
-import os
+import math
 import re
 import shutil
 import subprocess
 import sys
+import time
 from collections import Counter
 from statistics import median
 
 import peers
 from peers import ROOT, WORK, Failure, call
 from peers_report import geometric_mean, markdown, nanoseconds
+from sql_references import REFERENCES
 
 sys.path.append(str(ROOT / "tests/sql"))
 import written_rows  # noqa: E402
 
 SCRIPTS = ROOT / "examples/nexmark/sql"
+NARROW_SCRIPTS = ROOT / "tests/bench/narrow-sql"
 FLINK_SOURCES = ROOT / "tests/bench/flink-sql"
 JAR = WORK / "flink-sql/flink-sql.jar"
 OUT = WORK / "sql-out"
 SIDE = WORK / "side.csv"
 QUERIES = [f"q{number}" for number in range(24)]
 NOT_ON_FLINK = {"q6"}
-BY_THE_CLOCK = {"q12"}  # no two runs give the same rows
 OTHER_IN_CPP = {"q6"}
 WINDOWED = {"q5", "q7", "q8", "q11"}  # their rows are compared over two windows; those of the others over a tenth of that
 MINI_BATCH = {"enabled": "true", "allow-latency": "2s", "size": "50000"}
+MINI_BATCHED = {"q4", "q9", "q15", "q16", "q17", "q18", "q19"}
 FLINK = ["Flink", "Flink with mini-batches"]
+NARROW = "Weir with the columns of C++"
+TRIAL_EVENTS = 1_000_000
+SMALL_EVENTS = 200_000
+LARGE_EVENTS = [500_000, 1_000_000, 2_000_000, 3_000_000, 4_000_000]  # few, since each is two files; the last has 1.3 GB
+FLINK_STATE_MB = 1500  # with more of its heap of 4 GB in use, collections would count against Flink
+FLINK_START_SECONDS = 2  # of planning and starting a job
+# Linux counts the memory of the process that starts a program as the program's. So a small process starts it.
+STARTER = """import os, sys
+_, status, usage = os.wait4(os.posix_spawn(sys.argv[1], sys.argv[1:], os.environ), 0)
+print("\\n", usage.ru_utime + usage.ru_stime, usage.ru_maxrss)
+sys.exit(status != 0)"""
 
 
 def with_events(connector):
@@ -56,11 +77,11 @@ def events_file(weir, events):
     return file
 
 
-def script_of(query, file, settings, sink="'blackhole'"):
+def script_of(source, file, settings, sink="'blackhole'"):
     shutil.rmtree(OUT, ignore_errors=True)
     shutil.rmtree(WORK / "state", ignore_errors=True)
     text = "".join(f"SET '{key}' = '{value}';\n" for key, value in settings.items())
-    text += with_events(f"'connector' = 'filesystem', 'path' = '{file}', 'format' = 'json'") + (SCRIPTS / f"{query}.sql").read_text()
+    text += with_events(f"'connector' = 'filesystem', 'path' = '{file}', 'format' = 'json'") + source.read_text()
     (WORK / "query.sql").write_text(text.replace("'blackhole'", sink).replace("${OUT}", str(OUT)).replace("${SIDE}", str(SIDE)))
     return WORK / "query.sql"
 
@@ -71,38 +92,43 @@ def checkpoints():
 
 def usage_of(command):
     """Of a whole process."""
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
-        said = process.stderr.read()
-        _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
-        raise Failure(f"{command[0]} failed: {said}")
-    return {"cpu_seconds": usage.ru_utime + usage.ru_stime, "memory_mb": usage.ru_maxrss / 1024}
+    seconds, kilobytes = call([sys.executable, "-S", "-c", STARTER, *command]).split()[-2:]
+    return {"cpu_seconds": float(seconds), "memory_mb": int(kilobytes) / 1024}
 
 
 class Flink:
     """One process that is told which script to run."""
 
-    def __init__(self):
+    def __init__(self, weir):
         if not JAR.exists() or any(JAR.stat().st_mtime < file.stat().st_mtime for file in FLINK_SOURCES.rglob("*.*")):
             call(["mvn", "--quiet", "--file", FLINK_SOURCES / "pom.xml", f"-Dbuild={JAR.parent}", "package"])
-        self.collections = WORK / "flink-sql/gc.log"
-        java = [*peers.JAVA.split()[:-1], f"-Xlog:gc:file={self.collections}::filecount=0", "-jar", JAR]
+        self.first_events = events_file(weir, peers.CHECKED_EVENTS // 10)
+        self.start()
+
+    def start(self):
         self.process = subprocess.Popen(
-            [*java, "-", "--set", "pipeline.object-reuse=true"],
+            [*peers.JAVA.split(), JAR, "-", "--set", "pipeline.object-reuse=true"],
             text=True,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
         )
+        self.run(script_of(SCRIPTS / "q0.sql", self.first_events, checkpoints()))
+        self.idle_mb = self.run(f"weigh {script_of(SCRIPTS / 'q0.sql', self.first_events, checkpoints())}")["before_mb"]
 
     def run(self, script):
+        """The figures that it tells, by name."""
         print(script, file=self.process.stdin, flush=True)
         said = ""
         while "wall_s=" not in said and (line := self.process.stdout.readline()):
             said += line
-        if not (done := re.search(r": ok .* cpu_s=(\S+)", said)):
-            raise Failure(f"Flink failed: {said}")
-        return {"cpu_seconds": float(done[1])}
+        if not (done := re.search(r": ok (.*)", said)):
+            raise Failure(f"Flink failed: {said or 'it has ended'}")
+        return {name: float(value) for name, value in re.findall(r"(\w+)=(\S+)", done[1])}
+
+    def stop(self):
+        self.process.kill()
+        self.process.wait()
 
 
 def rows_written(query):
@@ -115,12 +141,16 @@ def rows_written(query):
 
 def check(query, options, flink):
     file = events_file(options.weir, peers.CHECKED_EVENTS // (1 if query in WINDOWED else 10))
-    sink = f"'filesystem', 'path' = '{OUT}', 'format' = 'debezium-json'"
-    flink.run(script_of(query, file, {}, sink))
-    wanted = rows_written(query)
-    call([options.weir, "sql", script_of(query, file, {}, sink), "--parallelism", "1"])
-    if fault := written_rows.difference(+wanted, rows_written(query)):
-        raise Failure(f"the rows differ from Flink's: {fault}")
+    source, sink = SCRIPTS / f"{query}.sql", f"'filesystem', 'path' = '{OUT}', 'format' = 'debezium-json'"
+    call([options.weir, "sql", script_of(source, file, {}, sink), "--parallelism", "1"])
+    written = rows_written(query)
+    if query in REFERENCES:
+        wanted, written = REFERENCES[query](file, [(json.loads(row), count) for (_, row), count in written.items()])
+    else:
+        flink.run(script_of(source, file, {}, sink))
+        wanted = rows_written(query)
+    if fault := written_rows.difference(+wanted, written):
+        raise Failure(f"the rows differ from {'the reference' if query in REFERENCES else 'those of Flink'}: {fault}")
     return wanted.total()
 
 
@@ -132,74 +162,145 @@ def run_once(engine, query, events, options, flink):
         source = ["--input", peers.json_files(events, 1)[0], "--state-dir", WORK / "state", "--checkpoint-interval", "1s"]
         return usage_of([options.cpp, "--query", query, *source, *output, "--parallelism", "1", "--quiet"])
     settings = checkpoints() | ({f"table.exec.mini-batch.{key}": value for key, value in MINI_BATCH.items()} if "mini" in engine else {})
-    script = script_of(query, events_file(options.weir, events), settings)
-    return flink.run(script) if engine in FLINK else usage_of([options.weir, "sql", script, "--parallelism", "1", "--quiet"])
+    script = script_of((NARROW_SCRIPTS if engine == NARROW else SCRIPTS) / f"{query}.sql", events_file(options.weir, events), settings)
+    if engine not in FLINK:
+        return usage_of([options.weir, "sql", script, "--parallelism", "1", "--quiet"])
+    said = flink.run(script)
+    return {"cpu_seconds": said["cpu_s"], "seconds": said["wall_s"]}
 
 
-def measure(query, options, flink):
-    """Yields the runs of each round."""
-    small, large = options.sizes
-    engines = ["Weir"] + ([] if query in OTHER_IN_CPP else ["C++"])
+def trial_of(query, options, flink):
+    """The memory that the engines need, and the number of events for a large run."""
+    events = options.trial_events
+    trial = {"query": query, "trial": events, "large": TRIAL_EVENTS}
+    trial["memory_mb"] = {"Weir": run_once("Weir", query, events, options, flink)["memory_mb"]}
     if flink and query not in NOT_ON_FLINK:
-        engines += FLINK if query in ("q4", "q9", "q15", "q16", "q17", "q18", "q19") else FLINK[:1]
-    for engine in set(engines) & set(FLINK):
-        run_once(engine, query, large, options, flink)
-    for number in range(options.rounds):
-        for engine in engines if number % 2 == 0 else reversed(engines):
-            runs = {size: run_once(engine, query, events, options, flink) for size, events in (("large", large), ("small", small))}
-            yield {"query": query, "engine": engine, "round": number, "events": {"large": large, "small": small}, **runs}
+        said = flink.run(f"weigh {script_of(SCRIPTS / f'{query}.sql', events_file(options.weir, events), checkpoints())}")
+        trial["memory_mb"]["Flink"] = flink.idle_mb + said["growth_mb"]
+        wanted = events * options.seconds / max(said["wall_s"] - said["collecting_s"] - FLINK_START_SECONDS, 1)
+        fitting = [large for large in LARGE_EVENTS if said["growth_mb"] * large / events <= FLINK_STATE_MB] or LARGE_EVENTS[:1]
+        trial["large"] = min(fitting, key=lambda large: abs(math.log(large / wanted)))
+    return trial
+
+
+def costs_of(runs, query, engine):
+    return sorted(nanoseconds(run) for run in runs if (run["query"], run.get("engine")) == (query, engine))
+
+
+def best_flink(runs, query):
+    return min(FLINK, key=lambda engine: median(costs_of(runs, query, engine) or [math.inf]))
+
+
+def engines_of(query, runs, flink):
+    engines = ["Weir"] + ([NARROW] if (NARROW_SCRIPTS / f"{query}.sql").exists() else []) + ([] if query in OTHER_IN_CPP else ["C++"])
+    if not flink or query in NOT_ON_FLINK:
+        return engines
+    is_open = query in MINI_BATCHED and not all(costs_of(runs, query, engine) for engine in FLINK)
+    return engines + (FLINK if is_open else [best_flink(runs, query)])
+
+
+def round_of(query, number, runs, options, flink):
+    """Yields what is to be kept: the query's trial, unless `runs` has one, and a run of each engine."""
+    trial = next((run for run in reversed(runs) if run["query"] == query and "trial" in run), None)
+    if trial is None or (flink and query not in NOT_ON_FLINK and "Flink" not in trial["memory_mb"]):
+        trial = trial_of(query, options, flink)
+        print(f"  {query}: " + ", ".join(f"{engine} {size:.0f} MB" for engine, size in trial["memory_mb"].items()), flush=True)
+        yield trial
+    events = dict(zip(("small", "large"), options.sizes or (SMALL_EVENTS, trial["large"]), strict=True))
+    engines = engines_of(query, runs, flink)
+    for engine in engines if number % 2 == 0 else reversed(engines):
+        run = {"query": query, "engine": engine, "round": number, "events": events}
+        run |= {size: run_once(engine, query, count, options, flink) for size, count in events.items()}
+        print(f"  {query} on {engine}, round {number}: {nanoseconds(run):.0f} ns an event, of {events['large']}", flush=True)
+        yield run
 
 
 def table_of(runs):
-    rows, times = [], {"Flink": [], "C++": []}
-    for query in (query for query in QUERIES if any(run["query"] == query for run in runs)):
+    ratios = {"Flink": [], "C++": [], NARROW: []}
+
+    def spread(costs):
+        return "" if not costs else f"{median(costs):.0f}" + (f" ({costs[0]:.0f} to {costs[-1]:.0f})" if len(costs) > 1 else "")
+
+    def ratio(name, above, below):
+        if not (above and below) or min(median(above), median(below)) <= 0:  # a short run may be lost in the noise
+            return ""
+        ratios[name].append(median(above) / median(below))
+        return f"{ratios[name][-1]:.1f}"
+
+    rows = []
+    for query in (query for query in QUERIES if costs_of(runs, query, "Weir")):
+        weir, flink, cpp, narrow = (costs_of(runs, query, engine) for engine in ("Weir", best_flink(runs, query), "C++", NARROW))
         mine = [run for run in runs if run["query"] == query]
-        costs = {engine: sorted(nanoseconds(run) for run in mine if run["engine"] == engine) for engine in ("Weir", "C++", *FLINK)}
-        costs["Flink"] = min((costs[engine] for engine in FLINK if costs[engine]), key=median, default=[])
-        cells = {engine: f"{median(cost):.0f} ({cost[0]:.0f} to {cost[-1]:.0f})" if cost else "" for engine, cost in costs.items()}
-        row = [query, cells["Weir"], f"{max(run['large']['memory_mb'] for run in mine if run['engine'] == 'Weir'):.0f}"]
-        for engine, power in (("Flink", 1), ("C++", -1)):
-            times[engine] += [(median(costs[engine]) / median(costs["Weir"])) ** power] if costs[engine] else []
-            row += [cells[engine], f"{times[engine][-1]:.1f}" if costs[engine] else ""]
-        rows.append(row)
-    rows.append(
-        ["geometric mean", "", "", *(cell for all_ in times.values() for cell in ("", f"{geometric_mean(all_):.1f}" if all_ else ""))]
-    )
-    return markdown(["From JSON lines", "Weir SQL, ns", "its memory, MB", "Flink SQL, ns", "Flink to Weir", "C++, ns", "SQL to C++"], rows)
+        seconds = [run["large"]["seconds"] for run in mine if run.get("engine") == best_flink(runs, query)]
+        memory = [run["memory_mb"] for run in mine if "trial" in run][-1]
+        row = [query, spread(weir), spread(flink), f"{median(seconds):.0f}" if seconds else "", ratio("Flink", flink, weir)]
+        row += [spread(cpp), ratio("C++", weir, cpp), ratio(NARROW, narrow, cpp)]
+        rows.append(row + [f"{memory[engine]:.0f}" if engine in memory else "" for engine in ("Weir", "Flink")])
+    means = {name: f"{geometric_mean(all_):.1f}" if all_ else "" for name, all_ in ratios.items()}
+    rows.append(["geometric mean", "", "", "", means["Flink"], "", means["C++"], "", "", ""])
+    heads = ["From JSON lines", "Weir SQL, ns", "Flink SQL, ns", "its large run, s", "Flink to Weir", "C++, ns", "SQL to C++"]
+    return markdown([*heads, "with C++'s columns", "Weir, MB", "Flink, MB at least"], rows)
 
 
-def main():
+def read_options():
     parser = argparse.ArgumentParser(prog="deploy/test --bench peers --sql", description=__doc__.splitlines()[0])
     parser.add_argument(
         "--queries", type=lambda text: text.split(","), default=QUERIES, help="with commas between them; default: q0 to q23"
     )
     parser.add_argument("--rounds", type=int, default=3, help="0: only compare the rows")
-    parser.add_argument("--sizes", type=lambda text: sorted(map(int, text.split(","))), default=peers.SIZES["json"], metavar="SMALL,LARGE")
+    parser.add_argument("--minutes", type=float, default=math.inf, help="begin nothing after so many; what is begun takes about one more")
+    parser.add_argument("--seconds", type=float, default=20, help="how long Flink's large run should last; default: 20")
+    parser.add_argument(
+        "--sizes", type=lambda text: sorted(map(int, text.split(","))), metavar="SMALL,LARGE", help="events, in place of --seconds"
+    )
+    parser.add_argument("--trial-events", type=int, default=TRIAL_EVENTS, help="of the run that gives the memory")
     parser.add_argument("--without-flink", action="store_true")
     parser.add_argument("--unchecked", action="store_true", help="do not compare the rows")
-    parser.add_argument("--add", action="store_true", help="keep the runs of earlier calls, and add to them")
+    parser.add_argument("--add", action="store_true", help="keep the trials and runs of earlier calls, and add to them")
     parser.set_defaults(weir=ROOT / "build/bin/weir", cpp=peers.NEXMARK)
-    options = parser.parse_args()
+    return parser.parse_args()
+
+
+def measure(runs, file, options, flink):
+    """Adds to the runs, and to their file. Returns the queries that failed."""
+    failed = []
+    for number, query in ((number, query) for number in range(max(options.rounds, 1)) for query in options.queries):
+        if time.monotonic() > options.deadline:
+            print(f"the time is over before round {number} of {query}", flush=True)
+            break
+        try:
+            if number == 0 and not options.unchecked and (flink or query in REFERENCES):
+                print(f"{query}: {check(query, options, flink)} equal {'counts' if query == 'q12' else 'rows'}", flush=True)
+            for run in round_of(query, number, runs, options, flink) if options.rounds > 0 and query not in failed else []:
+                runs.append(run)
+                print(json.dumps(run), file=file, flush=True)
+        except Failure as failure:  # what the others give is not lost
+            print(f"{query}: {failure}", flush=True)
+            failed.append(query)
+            if flink:  # it may have run out of memory
+                flink.stop()
+                flink.start()
+    return failed
+
+
+def main():
+    options = read_options()
+    options.deadline = time.monotonic() + 60 * options.minutes
     call([ROOT / "deploy/build", "weir", "nexmark"])
     WORK.mkdir(parents=True, exist_ok=True)
     SIDE.write_text("".join(f"{key},{key}\n" for key in range(10_000)))
-    flink = None if options.without_flink else Flink()
-    failures = 0
-    with open(WORK / "sql-runs.jsonl", "a+" if options.add else "w+") as runs:
-        for query in options.queries:
-            try:
-                if flink and query not in NOT_ON_FLINK | BY_THE_CLOCK and not options.unchecked:
-                    print(f"{query}: {check(query, options, flink)} equal rows", flush=True)
-                for run in measure(query, options, flink) if options.rounds > 0 else []:
-                    print(json.dumps(run), file=runs, flush=True)
-                    print(f"  {query} on {run['engine']}, round {run['round']}: {nanoseconds(run):.0f} ns an event", flush=True)
-            except Failure as failure:  # what the others give is not lost
-                print(f"{query}: {failure}", flush=True)
-                failures += 1
-        runs.seek(0)
-        print("\n" + table_of([json.loads(line) for line in runs]))
-    if failures > 0:
-        raise Failure(f"{failures} of the above failed")
+    flink = None if options.without_flink else Flink(options.weir)
+    with open(WORK / "sql-runs.jsonl", "a+" if options.add else "w+") as file:
+        file.seek(0)
+        runs = [json.loads(line) for line in file]
+        try:
+            failed = measure(runs, file, options, flink)
+        finally:  # also after Ctrl-C
+            print("\n" + table_of(runs))
+            if flink:
+                flink.stop()
+    if failed:
+        raise Failure(f"these failed: {', '.join(failed)}")
 
 
 if __name__ == "__main__":

@@ -23,11 +23,13 @@ public final class FlinkSql {
   private static final String USAGE =
       """
       usage: flink-sql SCRIPT.sql... [--NAME VALUE]... [--parallelism 1] [--set KEY=VALUE]... [--keep-going]
-        -             as a script: runs the scripts that standard input names, one a line
+        -             as a script: runs the scripts that standard input names, one a line;
+                      "weigh SCRIPT.sql" also tells the memory in use, which takes processor time
         --NAME        what ${NAME} in the scripts stands for
         --set         an option of Flink
         --keep-going  goes on with the next statement of a script after one has failed""";
 
+  private static final String WEIGH = "weigh ";
   private static final Pattern SET = Pattern.compile("(?is)SET\\s+'?(.*?)'?\\s*=\\s*'?(.*?)'?");
   private static final Pattern WRITES = Pattern.compile("(?is)(INSERT|EXECUTE|CREATE)\\b.*");
 
@@ -84,8 +86,23 @@ public final class FlinkSql {
   private boolean measureAsked() throws Exception {
     var lines = new BufferedReader(new InputStreamReader(System.in));
     boolean allRan = true;
-    for (String line; (line = lines.readLine()) != null; ) allRan &= measure(Path.of(line));
+    for (String line; (line = lines.readLine()) != null; ) {
+      System.gc(); // no script pays for the garbage of the one before
+      boolean weighs = line.startsWith(WEIGH);
+      allRan &= weighs ? weigh(Path.of(line.substring(WEIGH.length()))) : measure(Path.of(line));
+    }
     return allRan;
+  }
+
+  private boolean weigh(Path script) throws Exception {
+    long wall = System.nanoTime();
+    LiveMemory memory = new LiveMemory();
+    boolean ran = run(script);
+    String found = memory.stop();
+    System.out.printf(
+        "%s: %s wall_s=%.3f %s%n",
+        script, ran ? "ok" : "failed", (System.nanoTime() - wall) / 1e9, found);
+    return ran;
   }
 
   /** Processor time is that of the whole process meanwhile. */
