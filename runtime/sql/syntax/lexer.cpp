@@ -295,9 +295,10 @@ class Lexer {
     return out;
   }
 
-  /// Whether the token at `index` is the value of an option for a password, also where the `=` was forgotten.
+  /// Whether the token at `index` is the value of an option for a password, also where the `=` is missing or mistyped.
   bool names_secret_before(std::size_t index) const {
-    if (index > 0 && tokens_[index - 1].kind == Token::Kind::Symbol && tokens_[index - 1].text == "=") --index;
+    const auto is_between = [](const Token& token) { return token.text == "=" || token.text == ":" || token.text == "=>"; };
+    if (index > 0 && tokens_[index - 1].kind == Token::Kind::Symbol && is_between(tokens_[index - 1])) --index;
     if (index == 0) return false;
     const Token& key = tokens_[index - 1];
     return (key.kind == Token::Kind::Text || key.kind == Token::Kind::QuotedName) && rows::is_secret_option(key.text, "");
