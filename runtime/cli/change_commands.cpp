@@ -171,6 +171,7 @@ void upgrade(api::ChangeRequest& request, ChangeLine& line, ChangeClient& client
   if (!line.shadow.empty()) request.shadow_ms = time_of("--shadow", line.shadow);
   if (!line.probation.empty()) request.probation_ms = time_of("--probation", line.probation);
   if (!line.drop_state.empty()) request.drop_state = line.drop_state;
+  if (!line.accepted.empty()) request.accept = line.accepted;
   request.restart = line.bundle.empty();
   if (request.restart) return;
   if (is_script(line.bundle)) {

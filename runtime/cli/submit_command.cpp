@@ -71,6 +71,7 @@ api::SubmitRequest request_of(const SubmitLine& line) {
   request.checkpoint_interval_ms = milliseconds("--checkpoint-interval", line.interval);
   request.restart.first_delay_ms = milliseconds("--restart-delay", line.restart_delay);
   if (!line.drop_state.empty()) request.drop_state = line.drop_state;  // an older node does not know it
+  if (!line.accepted.empty()) request.accept = line.accepted;
   if (!line.moved.empty()) {
     auto moved = parse_moved(line.moved);
     if (!moved) throw Misuse("--moved: " + moved.error().message);

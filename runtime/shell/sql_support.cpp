@@ -84,10 +84,7 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
 
 void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted) {
   std::error_code error;
-  if (!std::filesystem::is_directory(*request.from_savepoint, error)) {
-    std::cerr << "weir: warning: this machine cannot read the savepoint, so other filters or aggregates than it had go unnoticed\n";
-    return;
-  }
+  if (!std::filesystem::is_directory(*request.from_savepoint, error)) return;  // the node compares too, but lists only what it refuses
   const PlanOptions options{.drop_state = request.drop_state.value_or(std::vector<std::string>())};
   const Plan plan = Plan::make(job_of_bundle(job).build(Options(request.options)), options);
   tell_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);

@@ -11,10 +11,11 @@
 namespace weir::shell {
 
 /// A line for each state that this plan would not simply go on with, from the newest checkpoint in a state directory or a savepoint.
-/// None if there is no checkpoint. Throws Failure if the directory cannot be read.
+/// None if there is no checkpoint. Throws Failure if the directory cannot be read,
+/// and ScriptRefused if rows in flight do not fit the plan.
 std::vector<std::string> changes_of_stored_state(const std::filesystem::path& directory, const Plan& plan);
 
-/// Throws ScriptRefused with all the notes if one of them wants an --accept that is not among `accepted`.
+/// Throws ScriptRefused with all the notes if one of them is a refusal, or wants an --accept that is not among `accepted`.
 void require_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
 
 /// The same, and prints the notes on standard error.

@@ -49,10 +49,11 @@ struct ChangeRequest {
   std::optional<std::string> token = {};           // idempotency key: asking again with the same one finds the change of the first time
   std::optional<std::uint32_t> probation_ms = {};  // for how long the old code takes over again if the job fails; absent: five minutes
   std::optional<StateEffects> effects = {};        // the node that takes the request finds them out
+  std::optional<std::vector<std::string>> accept = {};  // states of a script that may go on though their premises change
 };
 WEIR_LAZY_RECORD(ChangeRequest, parallelism, operators, moves, rebalance, bundle, drop_state, restart, options, unset, limits, unlimited,
                  pause, resume, checkpoint_interval_ms, alignment_limit_ms, writes, alone, dry_run, spread_keys, attach, detach, autoscale,
-                 shadow_ms, token, probation_ms, effects);
+                 shadow_ms, token, probation_ms, effects, accept);
 
 struct ChangeInfo {
   std::uint64_t id = 0;  // counts from 1 in a job's life; 0: it was only tried

@@ -130,7 +130,8 @@ bool is_secret_option(std::string_view key, std::string_view value) {
   if (without_place(key) != key) return false;
   const std::string name = in_small_letters(key);
   if (name.starts_with("fields.")) return false;  // the rest has a column's name
-  for (const std::string_view word : {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
+  for (const std::string_view word :
+       {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
     if (name.find(word) != std::string::npos) return true;
   }
   const std::string text = in_small_letters(value);

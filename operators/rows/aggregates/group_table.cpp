@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/dataflow/premises.hpp>
 
 namespace weir::rows {
 
@@ -69,11 +70,14 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
                                 .forgetting = telling(std::move(options.forgetting)),
                                 .restored = telling(std::move(options.restored))});
   std::vector<std::string> identities;
-  for (const AggregatePart& part : aggregates.parts()) identities.push_back(part.identity);
+  for (const AggregatePart& part : aggregates.parts()) {
+    identities.push_back(part.identity);
+    state.setting(std::string(premises::kFormOf) + part.identity, part.shape, "it counts from now on");
+  }
   std::ranges::sort(identities);
   std::string all;
   for (const std::string& identity : identities) all += (all.empty() ? "" : ", ") + identity;
-  state.setting("aggregates", all.empty() ? "none" : all, "those that stay keep their values, and a new one counts from now on");
+  state.setting(premises::kAggregates, all.empty() ? "none" : all, "those that stay keep their values, and a new one counts from now on");
   catch_up();
 }
 

@@ -8,6 +8,7 @@
 #include <weir/base/nearest_word.hpp>
 #include <weir/base/text.hpp>
 #include <weir/node/branches.hpp>
+#include <weir/node/script_edits.hpp>
 
 namespace weir {
 namespace {
@@ -199,6 +200,7 @@ class ChangeBuilder {
     for (const std::string& name : request.unset) unset(name);
     step().revives = job_.failed();
     probation(request);
+    if (!request.dry_run) check_accepted(step().notes, request.accept.value_or(std::vector<std::string>())).or_throw();
     say(request.bundle ? "bundle " + request.bundle->substr(0, kShown) : "other options");
   }
 

@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/dataflow/premises.hpp>
+#include <weir/node/script_edits.hpp>
 #include <weir/operators/watermark_maker.hpp>
 
 namespace weir {
@@ -93,7 +95,8 @@ class OutlineComparison {
       else effects_.added.push_back(path_of(label));
     }
     for (const auto& [what, setting] : now.settings) {
-      if (before.settings.contains(what)) compare_setting(name, what, before.settings.at(what), setting);
+      if (before.settings.contains(what) && what != premises::kTakenBackBy)
+        compare_setting(name, what, before.settings.at(what), setting);
     }
   }
 
@@ -208,7 +211,9 @@ api::StateEffects effects_of_upgrade(const JobOutline& before, const JobOutline&
     else if (before.lookups.contains(name) && now.lookups.contains(name))
       comparison.lookup(name, before.lookups.at(name), now.lookups.at(name));
   }
-  return comparison.effects();
+  api::StateEffects effects = comparison.effects();
+  for (std::string& note : notes_on_edits(before, now)) effects.notes.push_back(std::move(note));
+  return effects;
 }
 
 api::StateEffects unknown_effects(const std::string& why, const std::vector<std::string>& drop_state) {

@@ -6,11 +6,13 @@
 
 #include <weir/base/exception_text.hpp>
 #include <weir/base/http_status.hpp>
+#include <weir/dataflow/premises.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/request_origin.hpp>
 #include <weir/node/route_table.hpp>
+#include <weir/node/script_edits.hpp>
 #include <weir/node/sha256.hpp>
 #include <weir/node/worker_log.hpp>
 
@@ -101,6 +103,20 @@ class Acquired {
  private:
   std::counting_semaphore<>& places_;
 };
+
+/// A script runs on any Weir, so its mark names none.
+bool is_of_script(const BundleMark& mark) { return mark.version.empty(); }
+
+/// What is wrong with the savepoint itself is told when the job starts.
+Result<void> check_saved_state(const api::SubmitRequest& request, const JobOutline& now) {
+  const std::vector<std::string> none;
+  try {
+    const std::vector<std::string> notes = notes_on_stored_state(*request.from_savepoint, now, request.drop_state.value_or(none));
+    return check_accepted(notes, request.accept.value_or(none));
+  } catch (const Failure&) {
+    return {};
+  }
+}
 
 HttpAnswer wrong_method(std::string_view methods) { return http_error(http::kWrongMethod, "the path takes " + std::string(methods)); }
 
@@ -302,6 +318,11 @@ HttpAnswer HttpRoutes::submit(const Call& call) {
   auto checked = check(*request);
   if (!checked) return http_error(http::kBadRequest, checked.error().message);
   request->writes = std::move(checked->writes);
+  if (request->from_savepoint && is_of_script(*mark) && options_.outline) {
+    const auto now = outline(*request);
+    const auto fits = now ? check_saved_state(*request, *now) : Result<void>(now.error());
+    if (!fits) return http_error(http::kBadRequest, fits.error().message);
+  }
   return ask("POST", call.path, api::to_json(*request), options_.answer_timeout);
 }
 
@@ -334,10 +355,12 @@ Result<JobOutline> HttpRoutes::outline(const api::SubmitRequest& request) const 
 api::StateEffects HttpRoutes::effects(const api::SubmitRequest& before, const api::SubmitRequest& now,
                                       const std::vector<std::string>& drop_state) const {
   const auto old_outline = outline(before);
-  if (!old_outline) return unknown_effects(old_outline.error().message, drop_state);
   const auto new_outline = outline(now);
-  if (!new_outline) return unknown_effects(new_outline.error().message, drop_state);
-  return effects_of_upgrade(*old_outline, *new_outline, drop_state);
+  if (old_outline && new_outline) return effects_of_upgrade(*old_outline, *new_outline, drop_state);
+  api::StateEffects unknown = unknown_effects((old_outline ? new_outline : old_outline).error().message, drop_state);
+  const auto has_premises = [](const auto& entry) { return entry.second.tables.contains(premises::kTable); };
+  if (new_outline && std::ranges::any_of(new_outline->operators, has_premises)) unknown.notes.back() += premises::wants_accept("unknown");
+  return unknown;
 }
 
 /// New code is looked at here before anybody runs it: with the job's options as they then are.

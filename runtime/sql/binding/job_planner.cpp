@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/dataflow/premises.hpp>
 #include <weir/sql/explain.hpp>
 #include <weir/sql/insert_binder.hpp>
 #include <weir/sql/scan.hpp>
@@ -44,8 +45,12 @@ struct JobPlanner::Parts {
   LogicalPlan plan = {};
   std::vector<Notice> notices = {};
   std::set<std::string> told = {};
+  StateNames state_names = {};
 
-  void add(const std::shared_ptr<const Sink>& sink) {
+  void add(const std::shared_ptr<const Sink>& sink, const ScriptSettings& settings) {
+    for (const auto& [key, value] : settings.given) {
+      if (key.starts_with(premises::kNameSetting)) state_names[key.substr(premises::kNameSetting.size())] = value;
+    }
     claim(plan.owners, sink, sink->name());
     plan.sinks.push_back(sink);
   }
@@ -84,13 +89,13 @@ std::vector<DescribedColumn> JobPlanner::columns_of(const syntax::Query& query, 
 void JobPlanner::add_insert(const syntax::Statement& insert, const Catalog& catalog, const ScriptSettings& settings) {
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_place(insert.place, [&] { return bind_insert(insert, binder, named); }));
+  parts_->add(at_place(insert.place, [&] { return bind_insert(insert, binder, named); }), settings);
 }
 
 void JobPlanner::add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings) {
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_place(query.place, [&] { return bind_printed(query, binder, parts_->connectors); }));
+  parts_->add(at_place(query.place, [&] { return bind_printed(query, binder, parts_->connectors); }), settings);
 }
 
 void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings) {
@@ -103,7 +108,7 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, c
   }
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);
-  parts_->add(at_place(view->name.place, [&] { return bind_kept(view, binder); }));
+  parts_->add(at_place(view->name.place, [&] { return bind_kept(view, binder); }), settings);
 }
 
 bool JobPlanner::empty() const { return parts_->plan.sinks.empty(); }
@@ -114,15 +119,15 @@ bool JobPlanner::bounded() const {
 }
 
 PlannedJob JobPlanner::plan() {
-  return at_place(empty() ? Place() : parts_->plan.sinks.front()->place(), [&] {
+  const Place place = empty() ? Place() : parts_->plan.sinks.front()->place();
+  return at_place(place, [&] {
     const LogicalPlan plan = optimise(parts_->plan);
     GraphBuilder builder;
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
     for (const RelationPtr& sink : plan.sinks) builder.stream_of(*sink);
     std::string text = explain(plan.sinks, builder);
-    const Premises premises = premises_of(builder);
-    return PlannedJob{with_premises(std::move(builder).finish(), premises), std::move(text), endless_state(plan.sinks)};
+    return PlannedJob{finish_with_premises(std::move(builder), parts_->state_names, place), std::move(text), endless_state(plan.sinks)};
   });
 }
 

@@ -15,6 +15,9 @@ class Join final : public Relation {
   /// `results` are its columns, among those that join_facts() names; they ascend.
   Join(JoinClause clause, JoinPlan plan, ColumnList results);
 
+  const JoinClause& clause() const { return clause_; }
+  const JoinPlan& plan() const { return plan_; }
+
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;

@@ -19,6 +19,8 @@ class PatternMatch final : public Relation {
 
   PatternMatch(const RelationPtr& input, Spec spec, const Place& place);
 
+  const Spec& spec() const { return spec_; }
+
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;

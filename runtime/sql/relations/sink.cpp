@@ -102,7 +102,8 @@ RowStream Sink::build(GraphBuilder& builder) const {
   RowStream stream = in_its_type(builder, builder.stream_of(input()));
   rows::WritePlan plan{.name = builder.next_name(name()), .type = stream.type};
   const auto then = [&](const std::string& verb, const RowInput& in, OperatorFactory make) {
-    stream = builder.add({.name = verb, .make = std::move(make), .inputs = {in}, .type = plan.type, .dealt_by = {in.dealt_by}});
+    stream = builder.add(
+        {.name = builder.state_name(verb), .make = std::move(make), .inputs = {in}, .type = plan.type, .dealt_by = {in.dealt_by}});
   };
   const bool takes_upserts = table_->writing.takes == rows::RowChanges::Upserts;
   if (keeps_final_rows()) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 
+#include <weir/dataflow/premises.hpp>
 #include <weir/rows/time_zone.hpp>
 #include <weir/state/key_group.hpp>
 #include <weir/tables/table_options.hpp>
@@ -164,6 +165,10 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
   } else if (const auto* fixed = std::ranges::find(kFixedSettings, key, &FixedSetting::key); fixed != kFixedSettings.end()) {
     if (!equal_but_for_case(option.value.text, fixed->value)) {
       throw SqlError(option.value.place, "Weir supports '" + key + "' only as '" + std::string(fixed->value) + "'");
+    }
+  } else if (key.starts_with(premises::kNameSetting)) {
+    if (key.find('/') == std::string::npos || option.value.text.find('/') == std::string::npos) {
+      throw SqlError(option.key.place, "write SET 'state-name.NEW' = 'OLD' with two names of state, such as 'totals/group by sales.shop'");
     }
   } else {
     notice = ignored_setting(option.key);

@@ -5,35 +5,41 @@
 
 #include <weir/base/text.hpp>
 #include <weir/dataflow/kept_view.hpp>
-#include <weir/sql/calc.hpp>
-#include <weir/sql/scan.hpp>
+#include <weir/dataflow/premises.hpp>
 
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kLongestPremise = 400;  // bytes; a longer one ends in a hash
-constexpr std::string_view kAcceptHint = "; that wants --accept '";
+void declare_premises(const Premises& of_rows, OperatorContext& context) {
+  OperatorState& state = context.state();
+  const std::string verdict = premises::wants_accept(context.name());
+  for (const auto& [name, own] : state.outline().settings) {
+    if (name == premises::kAggregates || name.starts_with(premises::kFormOf)) state.setting(name, own.value, own.effect + verdict);
+  }
+  for (const auto& [name, text] : of_rows.texts) state.setting(name, text, "the rows that came before stay in its state" + verdict);
+  const std::string refused(premises::kRefusedEdit);
+  if (!of_rows.columns.empty()) state.setting("columns", of_rows.columns, "its stored rows cannot be read so" + refused);
+  if (!of_rows.changing_input.empty())
+    state.setting("changing input", of_rows.changing_input, "rows would be taken back that it never had" + refused);
+}
 
 /// An operator that declares and stores its premises, and is otherwise the one that it holds.
 class PremisedOperator final : public Operator, public OperatorWrapper {
  public:
-  PremisedOperator(std::unique_ptr<Operator> inner, std::string input) : inner_(std::move(inner)), input_(std::move(input)) {}
+  PremisedOperator(std::unique_ptr<Operator> inner, Premises premises) : inner_(std::move(inner)), premises_(std::move(premises)) {}
 
   Operator& wrapped() override { return *inner_; }
 
   void open(OperatorContext& context) override {
     inner_->open(context);
     OperatorState& state = context.state();
-    const StateOutline declared = state.outline();
-    if (declared.tables.empty()) return;
-    const std::string hint = std::string(kAcceptHint) + context.name() + "'";
-    state.setting("input", input_, "the rows that came before stay in its state" + hint);
-    if (const auto calls = declared.settings.find("aggregates"); calls != declared.settings.end()) {
-      state.setting(calls->first, calls->second.value, calls->second.effect + hint);
-    }
-    stored_ = &state.list<std::string>(kPremisesTable, ChunkKind::Union);
+    if (state.outline().tables.empty()) return;
+    declare_premises(premises_, context);
+    stored_ = &state.list<std::string>(premises::kTable, ChunkKind::Union);
+    const std::map<std::string, StateSetting> settings = state.outline().settings;
+    if (!premises_.taken_back_by.empty()) state.setting(premises::kTakenBackBy, weir::joined(premises_.taken_back_by, "\n"), "");
     if (context.task() != 0) return;
-    for (const auto& [name, setting] : state.outline().settings) entries_.push_back(name + "\n" + setting.value);
+    for (const auto& [name, setting] : settings) entries_.push_back(name + "\n" + setting.value);
   }
 
   void before_snapshot(CheckpointId checkpoint) override {
@@ -63,72 +69,35 @@ class PremisedOperator final : public Operator, public OperatorWrapper {
 
  private:
   std::unique_ptr<Operator> inner_;
-  std::string input_;
+  Premises premises_;
   std::vector<std::string> entries_;
   std::vector<std::string>* stored_ = nullptr;  // null if the operator has no state after all
 };
 
-/// Down to the tables, or to the next states: a change below one of those is that one's to tell.
-std::string input_in_words(const Relation& relation, const GraphBuilder& builder) {
-  std::set<std::string> origins;
-  std::set<std::string> conditions;
-  std::set<const Relation*> seen;
-  for (Relations open = relation.inputs(); !open.empty();) {
-    const RelationPtr below = std::move(open.back());
-    open.pop_back();
-    if (!seen.insert(below.get()).second) continue;
-    if (const auto* calc = dynamic_cast<const Calc*>(below.get())) {
-      for (const Expression& conjunct : rows::conjuncts_of(calc->condition())) {
-        if (!conjunct.is_true()) conditions.insert(calc->input().text_of(conjunct));
-      }
-    }
-    const auto states = builder.states().find(below.get());
-    const bool built = states != builder.states().end();
-    if (const auto* scan = dynamic_cast<const Scan*>(below.get())) {
-      // By its source's name: a second source for the table would read again what the state has counted.
-      origins.insert(built ? builder.node({states->second.front()}).name : scan->table().table.connected.spec().name);
-    } else if (built) {
-      origins.insert("'" + builder.node({states->second.back()}).name + "'");
-    } else {
-      open.insert(open.end(), below->inputs().begin(), below->inputs().end());
-    }
+void rename_states(JobGraph& graph, const StateNames& names, const Place& place) {
+  std::set<std::string> taken;
+  for (GraphNode& node : graph.nodes) {
+    node.name = name_of_state(node.name, names);
+    if (!taken.insert(node.name).second) throw SqlError(place, "the script's settings give two states the name '" + node.name + "'");
   }
-  std::string text = joined({origins.begin(), origins.end()}, ", ");
-  if (!conditions.empty()) text += " where " + joined({conditions.begin(), conditions.end()}, " AND ");
-  return shortened(std::move(text), kLongestPremise);
 }
 
 }  // namespace
 
-Premises premises_of(const GraphBuilder& builder) {
-  Premises premises;
+JobGraph finish_with_premises(GraphBuilder builder, const StateNames& names, const Place& place) {
+  std::map<NodeId, Premises> by_node;
   for (const auto& [relation, nodes] : builder.states()) {
-    if (relation->inputs().empty()) continue;
-    const std::string input = input_in_words(*relation, builder);
-    for (const NodeId node : nodes) premises[node] = input;
+    for (const NodeId node : nodes) {
+      if (builder.node({node}).kind != GraphNode::Kind::Source) by_node[node] = premises_of(*relation, builder, names);
+    }
   }
-  return premises;
-}
-
-JobGraph with_premises(JobGraph graph, const Premises& premises) {
-  for (const auto& [node, input] : premises) {
+  JobGraph graph = std::move(builder).finish();
+  for (auto& [node, found] : by_node) {
     OperatorFactory& make = graph.nodes[node].make;
-    make = [inner = std::move(make), words = input] { return std::make_unique<PremisedOperator>(inner(), words); };
+    make = [inner = std::move(make), premises = std::move(found)] { return std::make_unique<PremisedOperator>(inner(), premises); };
   }
+  rename_states(graph, names, place);
   return graph;
-}
-
-std::map<std::string, StateSetting> settings_of_premises(const std::vector<std::string>& entries) {
-  std::map<std::string, StateSetting> settings;
-  for (const std::string& entry : entries) settings[entry.substr(0, entry.find('\n'))].value = entry.substr(entry.find('\n') + 1);
-  return settings;
-}
-
-std::string state_to_accept(const std::string& note) {
-  const std::size_t hint = note.rfind(kAcceptHint);
-  if (hint == std::string::npos || !note.ends_with('\'')) return "";
-  const std::size_t begin = hint + kAcceptHint.size();
-  return note.substr(begin, note.size() - 1 - begin);
 }
 
 }  // namespace weir::sql

@@ -1,0 +1,166 @@
+#include <weir/node/script_edits.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <sstream>
+
+#include <weir/base/text.hpp>
+#include <weir/base/version.hpp>
+#include <weir/dataflow/premises.hpp>
+#include <weir/dataflow/task_parts.hpp>
+#include <weir/state/checkpoint_store.hpp>
+
+namespace weir {
+namespace {
+
+std::string setting_of(const StateOutline& state, const std::string& name) {
+  const auto found = state.settings.find(name);
+  return found == state.settings.end() ? "" : found->second.value;
+}
+
+/// An operator that goes on from before the edit, and may take rows back from this one.
+std::optional<std::string> old_taker(const StateOutline& now, const JobOutline& before) {
+  std::istringstream lines(setting_of(now, premises::kTakenBackBy));
+  for (std::string name; std::getline(lines, name);) {
+    if (before.operators.contains(name)) return name;
+  }
+  return std::nullopt;
+}
+
+/// Whether each aggregate has counted all rows that its input has now. Removing one changes nothing for the others.
+bool has_counted_all(const StateOutline& before, const StateOutline& now) {
+  if (!now.settings.contains(premises::kAggregates)) return true;
+  const std::string counted = ", " + setting_of(before, premises::kAggregates) + ", ";
+  const auto holds = [&](const auto& entry) {
+    const auto& [name, setting] = entry;
+    if (const auto old = before.settings.find(name); old != before.settings.end()) {
+      return old->second.value == setting.value || name == premises::kAggregates ||
+             setting.effect.find(premises::kWantsAccept) == std::string::npos;
+    }
+    return !name.starts_with(premises::kFormOf) || counted.find(", " + name.substr(premises::kFormOf.size()) + ", ") != std::string::npos;
+  };
+  return std::ranges::all_of(now.settings, holds) &&
+         std::ranges::all_of(before.tables, [&](const auto& table) { return now.tables.contains(table.first); });
+}
+
+/// Of "OWNER/MEANING".
+std::string meaning_of_state(const std::string& name) { return name.substr(name.find('/') + 1); }
+
+std::string sql_literal(const std::string& text) {
+  std::string quoted = "'";
+  for (const char c : text) quoted.append(c == '\'' ? 2 : 1, c);
+  return quoted + "'";
+}
+
+/// A state that is gone, and means the same as this new one.
+std::optional<std::string> former_name(const std::string& name, const JobOutline& before, const JobOutline& now) {
+  for (const auto& [old_name, state] : before.operators) {
+    const bool is_gone = !now.operators.contains(old_name) && state.tables.contains(premises::kTable);
+    if (is_gone && meaning_of_state(old_name) == meaning_of_state(name)) return old_name;
+  }
+  return std::nullopt;
+}
+
+auto open_to_read(const std::filesystem::path& directory) {
+  return CheckpointStore::open(directory, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly}).or_throw();
+}
+
+std::vector<std::string> stored_texts(const CheckpointStore& store, const PartReference& part) {
+  std::vector<StateChunk> chunks;
+  chunks.push_back({part.table, part.kind, part.schema, unpack(store.read(part.chunk).or_throw()).or_throw()});
+  OperatorState state({.operator_name = "", .ownership = {}}, std::move(chunks));
+  return state.list<std::string>(part.table, ChunkKind::Union);
+}
+
+/// Without effects.
+std::map<std::string, StateSetting> stored_settings(const std::vector<std::string>& entries) {
+  std::map<std::string, StateSetting> settings;
+  for (const std::string& entry : entries) settings[entry.substr(0, entry.find('\n'))].value = entry.substr(entry.find('\n') + 1);
+  return settings;
+}
+
+/// A checkpoint has nothing of a table without rows, so the new outline stands in for those. Sources and sinks declare nothing before
+/// they run, and are compared by their names alone. A keyed table may have a list beside its rows, so lists are compared by name too.
+StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& stored, const StateOutline* now) {
+  StateOutline outline = now != nullptr ? *now : StateOutline();
+  if (now != nullptr && now->tables.empty()) return outline;
+  for (const PartReference& part : stored.parts) {
+    if (part.rows == 0 || part.kind == ChunkKind::InFlight || part.kind == ChunkKind::Tombstones || part.table == kTaskTable) continue;
+    if (outline.labels.contains(part.table)) outline.labels[part.table] = stored_texts(store, part).front();
+    else if (is_keyed(part.kind) || !outline.tables.contains(part.table)) outline.tables[part.table] = part.schema;
+    if (part.table == premises::kTable) outline.settings = stored_settings(stored_texts(store, part));
+  }
+  return outline;
+}
+
+}  // namespace
+
+std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now) {
+  std::vector<std::string> notes;
+  for (const auto& [name, state] : now.operators) {
+    const auto old = before.operators.find(name);
+    const bool is_new = old == before.operators.end();
+    if (const auto former = is_new && state.tables.contains(premises::kTable) ? former_name(name, before, now) : std::nullopt) {
+      notes.push_back("to go on with the state of '" + *former + "', begin the script with SET " +
+                      sql_literal(std::string(premises::kNameSetting) + name) + " = " + sql_literal(*former) + ";");
+    }
+    if (const auto taker = old_taker(state, before); taker && (is_new || !has_counted_all(old->second, state))) {
+      notes.push_back("'" + *taker + "' would take back rows that '" + name + "' has not counted" + std::string(premises::kRefusedEdit));
+    }
+  }
+  return notes;
+}
+
+std::vector<std::string> notes_on_stored_state(const std::filesystem::path& directory, const JobOutline& now,
+                                               const std::vector<std::string>& drop_state) {
+  const auto store = open_to_read(directory);
+  JobOutline before;
+  const auto take = [&](const Manifest& manifest) -> Result<void> {
+    try {
+      before = {};
+      for (const OperatorParts& stored : manifest.operators) {
+        const auto same = now.operators.find(stored.name);
+        before.operators[stored.name] = stored_outline(*store, stored, same == now.operators.end() ? nullptr : &same->second);
+      }
+      return {};
+    } catch (const Failure& damaged) {
+      return Error{damaged.what()};  // an older checkpoint is tried, as it will be when the job starts
+    }
+  };
+  store->newest(take).or_throw();
+  return before.operators.empty() ? std::vector<std::string>() : effects_of_upgrade(before, now, drop_state).notes;
+}
+
+Result<void> check_rows_in_flight(const std::filesystem::path& directory, const Plan& plan) {
+  const auto fits = [&](const PartReference& part) {
+    if (part.kind != ChunkKind::InFlight || part.schema == to_text(Codec<EventTime>::schema())) return true;
+    for (std::size_t edge = 0; edge < plan.labels.size(); ++edge) {
+      if (part.table.find(":" + plan.labels[edge] + ":") != std::string::npos)
+        return part.schema == to_text(plan.graph.edges[edge].type->schema());
+    }
+    return false;
+  };
+  bool all_fit = true;
+  const auto look = [&](const Manifest& manifest) -> Result<void> {
+    all_fit = std::ranges::all_of(manifest.operators, [&](const OperatorParts& one) { return std::ranges::all_of(one.parts, fits); });
+    return {};
+  };
+  open_to_read(directory)->newest(look).or_throw();
+  if (all_fit) return {};
+  return Error{
+      "the checkpoint is unaligned, and has rows in flight that the edited script cannot take; go on with the old script, stop it "
+      "with --savepoint DIR, and start the edited one from there"};
+}
+
+Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
+  std::vector<std::string> open;
+  for (const std::string& note : notes) {
+    const bool asks = note.ends_with('\'') && note.find(premises::kWantsAccept) != std::string::npos;
+    const auto answers = [&](const std::string& name) { return note.ends_with(premises::wants_accept(name)); };
+    if (note.ends_with(premises::kRefusedEdit) || (asks && std::ranges::none_of(accepted, answers))) open.push_back(note);
+  }
+  if (open.empty()) return {};
+  return Error{"the edited script changes what state means: " + joined(open, ". ")};
+}
+
+}  // namespace weir

@@ -1,0 +1,28 @@
+// An edited script may give rows that neither the old nor the new one would. The notes about an upgrade or a restore name such edits, in
+// the words of dataflow/premises.hpp: some want to be accepted, and some are refused.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include <weir/node/job_outline.hpp>
+
+namespace weir {
+
+/// What only scripts need beside the comparison of each operator: state that would lose rows which it never had, and state that
+/// has only got another name.
+std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now);
+
+/// What a job would do to the state in the newest checkpoint of a state directory or savepoint. Throws Failure when that cannot be read.
+std::vector<std::string> notes_on_stored_state(const std::filesystem::path& directory, const JobOutline& now,
+                                               const std::vector<std::string>& drop_state);
+
+/// Rows in flight are matched to an edge by the names of their columns, and a column that they lack would be NULL. So an Error unless
+/// those in the newest checkpoint have just the columns of their edges. Throws Failure when it cannot be read.
+Result<void> check_rows_in_flight(const std::filesystem::path& directory, const Plan& plan);
+
+/// An Error with those of the notes that are refused, or want a state accepted that is not.
+Result<void> check_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted);
+
+}  // namespace weir

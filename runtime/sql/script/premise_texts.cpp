@@ -1,0 +1,309 @@
+#include <weir/sql/premise_texts.hpp>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include <weir/base/text.hpp>
+#include <weir/dataflow/premises.hpp>
+#include <weir/rows/aggregator.hpp>
+#include <weir/sql/calc.hpp>
+#include <weir/sql/group_by.hpp>
+#include <weir/sql/join.hpp>
+#include <weir/sql/pattern_match.hpp>
+#include <weir/sql/scan.hpp>
+#include <weir/sql/sink.hpp>
+
+namespace weir::sql {
+namespace {
+
+constexpr std::size_t kLongestPremise = 400;  // bytes; a longer one ends in a hash
+
+using Words = std::set<std::string>;
+
+std::string in_a_line(const Words& words, const std::string& between) { return weir::joined({words.begin(), words.end()}, between); }
+
+bool goes_by_zone(const Expression& call) {
+  constexpr std::array<std::string_view, 16> kSameInAllZones = {
+      "=", "<>", "<", "<=", ">", ">=", "IN", "IS NULL", "IS DISTINCT FROM", "CASE", "COALESCE", "FIELD", "+", "-", "NOW", "PROCTIME"};
+  if (call.is_call("FROM_UNIXTIME") || call.is_call("UNIX_TIMESTAMP")) return true;
+  if (!call.is_call() || std::ranges::count(kSameInAllZones, call.name()) > 0) return false;
+  const auto is_instant = [](const Expression& value) { return value.type().id == rows::TypeId::TimestampLtz; };
+  if (call.is_call("CAST") || call.is_call("TRY_CAST")) return is_instant(call) != is_instant(call.argument(0));
+  if (call.is_call("TO_TIMESTAMP_LTZ") && call.argument(0).type().is_number()) return false;
+  return is_instant(call) || std::ranges::any_of(call.arguments(), is_instant);
+}
+
+std::string text_of_match_value(const rows::MatchValue& value, const PatternMatch& match) {
+  using Kind = rows::MatchValue::Kind;
+  const std::string variable = value.variable ? match.spec().pattern.variables[*value.variable].name : "*";
+  if (value.kind == Kind::Aggregate) return value.aggregate.identity + " of " + variable;
+  if (value.kind != Kind::Column) return value.kind == Kind::Classifier ? "CLASSIFIER()" : "the time";
+  std::string text = match.input().columns()[value.column].origin + " of " + variable;
+  if (value.from_first || value.offset > 0)
+    text = (value.from_first ? "FIRST(" : "LAST(") + text + ", " + std::to_string(value.offset) + ")";
+  return value.back > 0 ? "PREV(" + text + ", " + std::to_string(value.back) + ")" : text;
+}
+
+/// What decided which matches are under way.
+std::string rules_of_match(const PatternMatch& match) {
+  using Skip = rows::RowPattern::Skip;
+  const rows::RowPattern& pattern = match.spec().pattern;
+  std::string text;
+  for (const rows::PatternVariable& variable : pattern.variables) {
+    std::vector<std::string> values;
+    values.reserve(variable.condition.values.size());
+    for (const rows::MatchValue& value : variable.condition.values) values.push_back(text_of_match_value(value, match));
+    for (const Expression& condition : variable.condition.expressions)
+      text += variable.name + " AS " + rows::to_text(condition, values) + ", ";
+  }
+  if (pattern.within) text += "within " + to_text(*pattern.within) + ", ";
+  if (pattern.skip == Skip::ToNextRow) return text + "skip to next row";
+  if (pattern.skip == Skip::PastLastRow) return text + "skip past last row";
+  return text + (pattern.skip == Skip::ToFirst ? "skip to first " : "skip to last ") + pattern.variables[pattern.skip_to].name;
+}
+
+/// Of the operators that keep rows by changes_of_upserts() and its like, and of INTERSECT and EXCEPT.
+std::string whole_rows_of(const Relation& relation) {
+  std::vector<std::string> columns;
+  const auto add = [&](const std::string& name, const rows::DataType& type) { columns.push_back(name + rows::packed_shape(type)); };
+  if (const auto* sink = dynamic_cast<const Sink*>(&relation)) {
+    if (sink->table().is_view) return "";
+    for (const rows::Field& field : sink->table().fields) add("", field.type);
+    return weir::joined(columns, ", ") + (sink->table().key.empty() ? "" : " by key " + identity_of(sink->table().key));
+  }
+  if (const auto* scan = dynamic_cast<const Scan*>(&relation)) {
+    const ScannedTable& table = scan->table();
+    const ColumnList& key = table.table.connected.spec().primary_key;
+    ColumnList numbers = scan->spec().columns;
+    numbers.insert(numbers.end(), key.begin(), key.end());
+    for (const std::uint32_t number : as_set(std::move(numbers))) {
+      const auto field =
+          number < table.fields.size() ? table.fields[number] : rows::Field{table.watermark->name, table.watermark->time.type()};
+      add(field.name + (std::ranges::count(key, number) > 0 ? " as key of " : " as "), field.type);
+    }
+  } else if (dynamic_cast<const Calc*>(&relation) != nullptr) {
+    for (const Attribute& column : relation.columns()) add(column.origin + " as ", column.type);
+  } else if (relation.inputs().size() == 2 && dynamic_cast<const Join*>(&relation) == nullptr) {
+    for (const Attribute& column : relation.columns()) add("", column.type);
+  }
+  return weir::joined(columns, ", ");
+}
+
+/// Looks down from one state to the tables, or to the next states: a change below one of those is that one's to tell.
+class PremiseFinder {
+ public:
+  PremiseFinder(const GraphBuilder& builder, const StateNames& names) : builder_(builder), names_(names) {}
+
+  Premises find(const Relation& relation) && {
+    found_.columns = shortened(whole_rows_of(relation), kLongestPremise);
+    if (relation.inputs().empty()) return found_;
+    add(premises::kInput, way_to(relation.inputs()).text());
+    add_sides(relation);
+    follow_inputs(relation, first_columns(relation.width()));
+    add("UNION ALL", branches_.empty() ? "none" : in_a_line(branches_, "; "));
+    add_own_rules(relation);
+    found_.changing_input = shortened(changing_input_of(relation), kLongestPremise);
+    if (!found_.changing_input.empty() || dynamic_cast<const GroupBy*>(&relation) != nullptr) add_takers(relation);
+    return found_;
+  }
+
+ private:
+  struct Way {
+    Words origins;
+    Words conditions;
+
+    std::string text() const { return in_a_line(origins, ", ") + (conditions.empty() ? "" : " where " + in_a_line(conditions, " AND ")); }
+  };
+
+  static std::string interval_of(const JoinPlan& plan) {
+    return std::to_string(plan.lower_ms) + " ms to " + std::to_string(plan.upper_ms) + " ms";
+  }
+
+  void add(std::string name, std::string text) {
+    std::ranges::replace(name, '\n', ' ');
+    found_.texts[shortened(std::move(name), kLongestPremise)] = shortened(std::move(text), kLongestPremise);
+  }
+
+  /// Its source and its operators with state; empty if it has none.
+  std::vector<std::string> states_of(const Relation& relation) const {
+    std::vector<std::string> names;
+    if (const auto found = builder_.states().find(&relation); found != builder_.states().end()) {
+      for (const NodeId node : found->second) names.push_back(name_of_state(builder_.node({node}).name, names_));
+    }
+    return names;
+  }
+
+  Way way_to(Relations open) const {
+    Way way;
+    std::set<const Relation*> seen;
+    while (!open.empty()) {
+      const RelationPtr below = std::move(open.back());
+      open.pop_back();
+      if (!seen.insert(below.get()).second) continue;
+      if (const auto* calc = dynamic_cast<const Calc*>(below.get())) {
+        for (const Expression& conjunct : rows::conjuncts_of(calc->condition())) {
+          if (!conjunct.is_true()) way.conditions.insert(calc->input().text_of(conjunct));
+        }
+      }
+      const std::vector<std::string> states = states_of(*below);
+      if (const auto* scan = dynamic_cast<const Scan*>(below.get())) {
+        // By its source's name: a second source for the table would read again what the state has counted.
+        way.origins.insert(states.empty() ? scan->table().table.connected.spec().name : states.front());
+      } else if (!states.empty()) {
+        way.origins.insert("'" + states.back() + "'");
+      } else {
+        open.insert(open.end(), below->inputs().begin(), below->inputs().end());
+      }
+    }
+    return way;
+  }
+
+  void add_own_rules(const Relation& relation) {
+    if (const auto* match = dynamic_cast<const PatternMatch*>(&relation)) add("rules", rules_of_match(*match));
+    if (const auto* sink = dynamic_cast<const Sink*>(&relation); sink != nullptr && !sink->table().is_view) {
+      add("values", relation.input().text_of(first_columns(relation.input().width())));
+    }
+    const auto* join = dynamic_cast<const Join*>(&relation);
+    if (join == nullptr) return;
+    const JoinPlan& plan = join->plan();
+    if (plan.way == JoinPlan::Way::Interval) add("interval", interval_of(plan));
+    if (plan.way != JoinPlan::Way::Regular) return;
+    const auto kept = [](const rows::Retention& side) { return side.other_key_is_unique ? "until their match" : "beyond their match"; };
+    add("keeping of left rows", kept(plan.retention.front()));
+    add("keeping of right rows", kept(plan.retention.back()));
+  }
+
+  /// Where both sides read one table, the text of all inputs does not say which of them has a filter.
+  void add_sides(const Relation& relation) {
+    if (relation.inputs().size() != 2) return;
+    const Way left = way_to({relation.inputs().front()});
+    const Way right = way_to({relation.inputs().back()});
+    if (std::ranges::none_of(left.origins, [&](const std::string& origin) { return right.origins.contains(origin); })) return;
+    add("left input", left.text());
+    add("right input", right.text());
+  }
+
+  std::string changing_input_of(const Relation& relation) const {
+    const auto* join = dynamic_cast<const Join*>(&relation);
+    if (relation.inputs().size() != 2 || (join != nullptr && join->plan().way != JoinPlan::Way::Regular)) return "";
+    std::vector<std::string> sides;
+    for (const RelationPtr& side : relation.inputs()) {
+      if (side->facts().appends()) continue;
+      std::vector<std::string> columns;
+      for (const Attribute& column : side->columns()) columns.push_back(column.origin + " as " + rows::packed_shape(column.type));
+      sides.push_back("(" + weir::joined(columns, ", ") + ") of " + way_to({side}).text());
+    }
+    return weir::joined(sides, " and ");
+  }
+
+  void follow_inputs(const Relation& relation, const ColumnList& wanted) {
+    const std::vector<ColumnList> needed = relation.needs(wanted);
+    for (std::size_t i = 0; i < needed.size(); ++i) follow(relation.input(i), as_set(needed[i]));
+  }
+
+  /// Finds what the origins of these columns leave unsaid.
+  void follow(const Relation& relation, ColumnList columns) {
+    const auto [followed, is_first] = followed_.try_emplace(&relation);
+    std::erase_if(columns, [&, &known = followed->second](std::uint32_t column) { return !known.insert(column).second; });
+    if (!is_first && columns.empty()) return;
+    if (const auto* scan = dynamic_cast<const Scan*>(&relation)) return add_definitions(*scan, columns);
+    const std::vector<std::string> states = states_of(relation);
+    if (const auto* join = dynamic_cast<const Join*>(&relation)) add("condition of '" + states.back() + "'", condition_of(*join));
+    if (!states.empty()) return;
+    if (const auto* calc = dynamic_cast<const Calc*>(&relation)) add_zones(*calc, columns);
+    else if (relation.inputs().size() > 1) add_branches(relation, columns);
+    else add_made_columns(relation, columns);
+    follow_inputs(relation, columns);
+  }
+
+  void add_definitions(const Scan& scan, const ColumnList& columns) {
+    const ScannedTable& table = scan.table();
+    std::vector<std::string> names;
+    names.reserve(table.fields.size());
+    for (const rows::Field& field : table.fields) names.push_back(field.name);
+    for (const std::uint32_t column : columns) {
+      const std::string name = "definition of " + scan.columns()[column].origin;
+      if (const rows::FieldPath* path = scan.path_of(column)) {
+        const auto& metadata = table.table.connected.spec().columns[path->front()].metadata;
+        add(name, metadata ? "the metadata " + *metadata : "a stored column");
+        continue;
+      }
+      add(name, rows::to_text(table.watermark->time, names));
+      add_zones(table.watermark->time, names);
+    }
+  }
+
+  void add_zones(const Calc& calc, const ColumnList& columns) {
+    std::vector<std::string> origins;
+    origins.reserve(calc.input().width());
+    for (const Attribute& column : calc.input().columns()) origins.push_back(column.origin);
+    add_zones(calc.condition(), origins);
+    for (const std::uint32_t column : columns) add_zones(calc.results()[column], origins);
+  }
+
+  void add_zones(const Expression& expression, const std::vector<std::string>& names) {
+    rows::walk(expression, [&](const Expression& part) {
+      if (!goes_by_zone(part)) return true;
+      add("time zone in " + rows::to_text(part, names), part.session().zone.name());
+      return false;  // its arguments have the same one
+    });
+  }
+
+  /// The origins of a union's columns are those of its first branch.
+  void add_branches(const Relation& all, const ColumnList& columns) {
+    for (const RelationPtr& branch : all.inputs()) {
+      Words values;
+      for (const std::uint32_t column : columns) values.insert(branch->columns()[column].origin + " as " + all.columns()[column].origin);
+      branches_.insert(shortened(in_a_line(values, ", ") + " from " + way_to({branch}).text(), kLongestPremise));
+    }
+  }
+
+  /// Such as the bounds of windows, whose origins have neither the column of time nor the zone.
+  void add_made_columns(const Relation& relation, const ColumnList& columns) {
+    for (const std::uint32_t column : columns) {
+      const Attribute& made = relation.columns()[column];
+      if (made.window) add("definition of " + made.origin, relation.describe().text);
+    }
+  }
+
+  /// A join keeps its name, and its rows, when only this changes; the state above it gets other rows then.
+  std::string condition_of(const Join& join) const {
+    Words conjuncts;
+    for (const Expression& conjunct : join.plan().rest) conjuncts.insert(join.clause().text_of(conjunct));
+    if (join.plan().way == JoinPlan::Way::Interval) conjuncts.insert("from " + interval_of(join.plan()));
+    if (join.plan().way == JoinPlan::Way::Lookup) conjuncts.merge(way_to({join.clause().sides.back()}).conditions);
+    return conjuncts.empty() ? "equal keys" : in_a_line(conjuncts, " AND ");
+  }
+
+  void add_takers(const Relation& relation) {
+    std::set<const Relation*> seen;
+    for (Relations open = relation.inputs(); !open.empty();) {
+      const RelationPtr below = std::move(open.back());
+      open.pop_back();
+      if (below->facts().appends() || !seen.insert(below.get()).second) continue;
+      if (const std::vector<std::string> states = states_of(*below); !states.empty()) found_.taken_back_by.push_back(states.back());
+      open.insert(open.end(), below->inputs().begin(), below->inputs().end());
+    }
+  }
+
+  const GraphBuilder& builder_;
+  const StateNames& names_;
+  Premises found_;
+  std::map<const Relation*, std::set<std::uint32_t>> followed_;
+  Words branches_;
+};
+
+}  // namespace
+
+std::string name_of_state(const std::string& planned, const StateNames& names) {
+  const auto wanted = names.find(planned);
+  return wanted == names.end() || planned.find('/') == std::string::npos ? planned : wanted->second;
+}
+
+Premises premises_of(const Relation& relation, const GraphBuilder& builder, const StateNames& names) {
+  return PremiseFinder(builder, names).find(relation);
+}
+
+}  // namespace weir::sql
