@@ -296,6 +296,19 @@ class Nodes(ClusterTest):
         self.wait_for_totals()
         self.weir("cancel", "totals")
 
+    def test_a_node_that_cannot_compare_says_so(self):
+        self.start_nodes(1)
+        self.weir("submit", self.script("totals.sql", TOTALS))
+        self.sell()
+        self.wait_for_totals()
+        next((self.folder / "n0").rglob(self.job("totals")["bundle"] + "*")).unlink()
+        edited = self.script("edited.sql", FILTERED)
+        self.assertRegex(self.weir("upgrade", "totals", edited, status=2), "does not have the job's bundle.* wants --accept 'unknown'")
+        self.weir("upgrade", "totals", edited, "--accept", "unknown")
+        self.sell(above=5)
+        self.wait_for_totals()
+        self.weir("cancel", "totals")
+
 
 if __name__ == "__main__":
     unittest.main()
