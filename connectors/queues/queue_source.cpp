@@ -3,6 +3,7 @@
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/queues/queue_inbox.hpp>
+#include <weir/queues/queue_taker.hpp>
 
 namespace weir {
 namespace {
@@ -14,8 +15,9 @@ constexpr Duration kAskForCheckpointAgain{500};  // the request was dropped, or 
 /// The only split of a source is never read ahead, so all that this has read is emitted before the next snapshot.
 class QueueSplit::Reader final : public UntypedReader {
  public:
-  Reader(QueueSplit& split, const SplitPosition& from)
+  Reader(QueueSplit& split, const SplitPosition& from, QueueTaker* taker)
       : split_(split),
+        taker_(taker),
         record_(split.reading_.record),
         slot_(slot_of(*record_.value.type)),
         parser_(make_message_parser(split.queue(), *record_.value.type, record_.format)),
@@ -31,12 +33,15 @@ class QueueSplit::Reader final : public UntypedReader {
       *split_.place_ = {*start};
       return ReadResult::store_position();
     }
-    for (; next_ < taken_.messages.size() && max_records > 0; --max_records) add(taken_.messages[next_++], type, records);
+    for (; max_records > 0 && can_add(); --max_records) add(taken_.messages[next_++], type, records);
     bad_rows_.flush();
-    if (const std::string warning = parser_->take_warning(); !warning.empty()) warn(split_.context_->name(), warning);
+    if (const std::string warning = taker_ != nullptr ? taker_->take_warning() : parser_->take_warning(); !warning.empty())
+      warn(split_.context_->name(), warning);
+    const bool taker_waits = max_records > 0 && next_ < taken_.messages.size();
+    if (taker_waits && next_ == 0) return ReadResult::cannot_read();
     if (const auto& place = next_ == 0 ? taken_.end : taken_.messages[next_ - 1].place) *split_.place_ = {*place};
     if (split_.reading_.acknowledging != Acknowledging::No && !split_.acknowledges_late()) split_.inbox_->acknowledge(split_.read_);
-    if (next_ > 0) return ReadResult::more();
+    if (next_ > 0) return taker_waits ? ReadResult::cannot_read() : ReadResult::more();
     if (taken_.silence == QueueSilence::HeldBack) return split_.await_checkpoint();
     return taken_.silence == QueueSilence::AtEnd ? ReadResult::nothing_new() : ReadResult::cannot_read();
   }
@@ -44,17 +49,28 @@ class QueueSplit::Reader final : public UntypedReader {
   SplitPosition position() const override { return {count_, count_ + 1}; }
 
  private:
+  bool can_add() const {
+    if (next_ == taken_.messages.size()) return false;
+    return taker_ == nullptr || !taken_.messages[next_].problem.empty() || taker_->can_take(taken_.messages[next_]);
+  }
+
+  std::optional<FormatError> parse(const QueueMessage& message, const Row& row, const ValueType& type, void* records) {
+    if (!message.problem.empty()) return format_error(split_.queue(), row, 0, message.problem);
+    if (taker_ != nullptr) return taker_->take(message, row);
+    std::optional<FormatError> error;
+    type.add(records, [&](void* record) {
+      if (record_.topic) record_.topic->type->set_text(record_.topic->of(record), message.topic);
+      error = parser_->parse(row, slot_, record_.value.of(record));
+      return !error;
+    });
+    return error;
+  }
+
   void add(const QueueMessage& message, const ValueType& type, void* records) {
     ++split_.read_;
     ++count_;
     const Row row = message_row(message.bytes, message.place ? message.place->offset : static_cast<std::uint64_t>(count_));
-    std::optional<FormatError> error;
-    type.add(records, [&](void* record) {
-      if (record_.topic) record_.topic->type->set_text(record_.topic->of(record), message.topic);
-      if (message.problem.empty()) error = parser_->parse(row, slot_, record_.value.of(record));
-      else error = format_error(split_.queue(), row, 0, message.problem);
-      return !error;
-    });
+    std::optional<FormatError> error = parse(message, row, type, records);
     if (!error) return;
     if (message.place && message.place->sequence)
       error->message.insert(split_.queue().size() + 1 + std::to_string(row.begin.line).size(),
@@ -64,6 +80,7 @@ class QueueSplit::Reader final : public UntypedReader {
   }
 
   QueueSplit& split_;
+  QueueTaker* taker_;  // if any, in the place of the parser
   const QueueRecord& record_;
   const ValueType slot_;
   std::unique_ptr<RowParser> parser_;
@@ -85,11 +102,21 @@ void QueueSplit::begin(OperatorContext& context, std::vector<std::string>) {
 }
 
 std::unique_ptr<UntypedReader> QueueSplit::open_queue(const SplitPosition& from) {
-  auto reader = std::make_unique<Reader>(*this, from);
+  auto reader = std::make_unique<Reader>(*this, from, nullptr);
+  open_inbox();
+  return reader;
+}
+
+std::unique_ptr<UntypedReader> QueueSplit::open_queue(const SplitPosition& from, QueueTaker& taker) {
+  auto reader = std::make_unique<Reader>(*this, from, &taker);
+  open_inbox();
+  return reader;
+}
+
+void QueueSplit::open_inbox() {
   const auto behind = place_->empty() ? std::nullopt : std::optional(place_->front());
   const auto acknowledgements = acknowledges_late() ? QueueInbox::Acknowledgements::Late : QueueInbox::Acknowledgements::Prompt;
   inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, *context_);
-  return reader;
 }
 
 bool QueueSplit::acknowledges_late() const { return reading_.acknowledging == Acknowledging::AfterCheckpoints && context_->checkpointed(); }

@@ -23,6 +23,7 @@ struct QueueReading {
 };
 
 class QueueInbox;
+class QueueTaker;
 
 /// The queue of a source, whatever its records are. Lives in the task's thread.
 class QueueSplit : public LogSplits, public CheckpointListener {
@@ -39,10 +40,13 @@ class QueueSplit : public LogSplits, public CheckpointListener {
  protected:
   const std::string& queue() const { return reading_.queue; }
   std::unique_ptr<UntypedReader> open_queue(const SplitPosition& from);
+  /// The reader gives its messages to the taker, which it borrows, and makes no records.
+  std::unique_ptr<UntypedReader> open_queue(const SplitPosition& from, QueueTaker& taker);
 
  private:
   class Reader;
 
+  void open_inbox();
   bool acknowledges_late() const;
   /// The server sends no more before a checkpoint covers what was read.
   ReadResult await_checkpoint();

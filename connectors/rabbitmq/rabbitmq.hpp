@@ -73,7 +73,7 @@ struct RabbitExchange {
     return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format, {}, notation)));
   }
 
- private:
+  /// A sink that makes its messages by itself replaces the encoder; see queue_output.hpp for what it stages.
   StagingOptions staging(const QueueRecord& record) const;
 };
 

@@ -4,44 +4,14 @@
 
 #include <weir/connectors/staged_fields.hpp>
 #include <weir/connectors/value_texts.hpp>
-#include <weir/redis/script_publisher.hpp>
+#include <weir/redis/staged_commands.hpp>
 
 namespace weir {
 namespace {
 
-constexpr std::size_t kParcelBytes = 256 << 10;  // Redis serves nobody else while it runs a script
-
-struct RedisWriting {
-  redis::Database database;
-  std::string place;
-  std::size_t buffer_bytes;
-  BadRowOptions errors;
-  const ValueType* record = nullptr;
-  std::string stream = {};  // a key that must be one, if any
-};
-
-StagingOptions scripted_staging(const RedisWriting& writing, std::function<void(std::string&, const void*)> encode) {
-  return {
-      .encode = std::move(encode),
-      .connect = [writing](const PublisherContext& context) { return redis::connect_by_script(writing.database, writing.stream, context); },
-      .buffer_bytes = writing.buffer_bytes,
-      .parcel_bytes = kParcelBytes,
-      .errors = writing.errors,
-      .place = writing.place,
-      .record = writing.record,
-      .describe = [](std::string_view rows, const std::string&) { return redis::describe_command(rows); }};
-}
-
-void stage_words(std::string& rows, std::initializer_list<std::string_view> words) {
-  for (const std::string_view word : words) stage_field(rows, word);
-}
-
-void end_command(std::string& rows) { stage_field(rows, std::nullopt); }
-
-void stage_command(std::string& rows, std::initializer_list<std::string_view> words) {
-  stage_words(rows, words);
-  end_command(rows);
-}
+using redis::end_command;
+using redis::stage_command;
+using redis::stage_words;
 
 bool is_absent(const ValuePart& part, const void* row) {
   bool absent = part.type->kind == Kind::Optional;
@@ -92,8 +62,7 @@ std::string expiry_ms(std::optional<Duration> expire_after) {
   return std::to_string(expire_after->count());
 }
 
-/// Makes the keys of rows. In all values but the last a backslash stands before colons and backslashes, so that different rows get
-/// different keys.
+/// Makes the keys of rows.
 class KeyMaker {
  public:
   KeyMaker(std::string prefix, const std::vector<std::string>& names, const ValueType& type) : prefix_(std::move(prefix)) {
@@ -106,9 +75,7 @@ class KeyMaker {
     for (const ValuePart& field : fields_) {
       const std::size_t begin = key.size();
       append_bare(key, *field.type, field.of(row));
-      if (&field == &fields_.back()) break;
-      for (std::size_t at = begin; (at = key.find_first_of(":\\", at)) != std::string::npos; at += 2) key.insert(at, 1, '\\');
-      key += ':';
+      if (&field != &fields_.back()) redis::end_key_part(key, begin);
     }
     if (key == redis::kMarkers)
       throw PermanentFailure("Redis: a record has the key of Weir's own markers, " + key + "; set another .prefix");
@@ -140,10 +107,7 @@ auto keyed_stager(const redis::RowAccess& access, KeyMaker keys, auto stage) {
 StagingOptions RedisStream::staging(const ValueType& record, RowFormat chosen) const {
   if (stream.empty()) throw PermanentFailure("Redis: no stream is named; set .stream");
   if (field.empty()) require_fields(record, "set .field to write them whole");
-  std::string head;
-  stage_words(head, {"XADD", stream});
-  if (keep_entries != 0) stage_words(head, {"MAXLEN", "~", std::to_string(keep_entries)});
-  stage_field(head, "*");
+  std::string head = redis::entry_head(stream, keep_entries);
   if (!field.empty()) stage_field(head, field);
   auto encode = [head, fields = FieldStager(record, notation), whole = !field.empty(),
                  encoder = MessageEncoder(record, {.format = chosen, .notation = notation})](std::string& rows, const void* row) {
@@ -152,7 +116,7 @@ StagingOptions RedisStream::staging(const ValueType& record, RowFormat chosen) c
     else fields.stage_present(rows, row);
     end_command(rows);
   };
-  return scripted_staging({{server, database}, "stream '" + stream + "'", buffer_bytes, errors, &record, stream}, std::move(encode));
+  return redis::scripted_staging({{server, database}, "stream '" + stream + "'", buffer_bytes, errors, &record, stream}, std::move(encode));
 }
 
 StagingOptions RedisChannel::staging(const QueueRecord& record) const {
@@ -162,7 +126,7 @@ StagingOptions RedisChannel::staging(const QueueRecord& record) const {
     stage_message(rows, row);
     end_command(rows);
   };
-  return scripted_staging({{server}, "channel '" + channel + "'", buffer_bytes, errors}, std::move(encode));
+  return redis::scripted_staging({{server}, "channel '" + channel + "'", buffer_bytes, errors}, std::move(encode));
 }
 
 StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
@@ -177,8 +141,8 @@ StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
     }
     if (!expiry.empty()) stage_command(rows, {"PEXPIRE", name, expiry});
   };
-  return scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
-                          keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
+  return redis::scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
+                                 keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
 }
 
 StagingOptions RedisKeys::staging(const redis::RowAccess& access) const {
@@ -193,8 +157,8 @@ StagingOptions RedisKeys::staging(const redis::RowAccess& access) const {
     if (!expiry.empty()) stage_words(rows, {"PX", expiry});
     end_command(rows);
   };
-  return scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
-                          keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
+  return redis::scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
+                                 keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
 }
 
 }  // namespace weir

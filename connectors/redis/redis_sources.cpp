@@ -5,6 +5,7 @@
 #include <weir/base/hash.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/lost_position.hpp>
+#include <weir/connectors/staged_fields.hpp>
 #include <weir/connectors/warning.hpp>
 
 namespace weir::redis {
@@ -147,6 +148,10 @@ class StreamInput final : public QueueInput {
       if (const Reply* value = value_of(options_.field, Kind::Text)) message.bytes = value->text;
       return message;
     }
+    if (!record_) {
+      for (const Reply& word : fields.elements) stage_field(message.bytes, word.text);
+      return message;
+    }
     // Fields are text without types, as the columns of CSV are, so they become a row of CSV.
     for (const ValuePart& part : record_->parts) {
       if (&part != &record_->parts.front()) message.bytes += ',';
@@ -161,7 +166,7 @@ class StreamInput final : public QueueInput {
 
   const StreamOptions options_;
   const std::string source_;
-  const std::shared_ptr<const ValueType> record_;  // with the source's other connections
+  const std::shared_ptr<const ValueType> record_;  // with the source's other connections; null for entry_reader()
   Connection connection_;
   EntryId last_;
   std::uint64_t last_hash_ = 0;  // of that entry; 0: not known
@@ -212,6 +217,10 @@ QueueReading stream_reading(const StreamOptions& options, QueueRecord record, Ba
   }
   auto connect = [options, type](const QueueStart& start) { return std::make_unique<StreamInput>(options, type, start); };
   return {options.stream, std::move(connect), record, std::move(errors)};
+}
+
+ConnectQueueInput entry_reader(StreamOptions options) {
+  return [options = std::move(options)](const QueueStart& start) { return std::make_unique<StreamInput>(options, nullptr, start); };
 }
 
 ConnectQueueInput subscriber(QueueServer server, std::string pattern) {

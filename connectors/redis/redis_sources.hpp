@@ -21,6 +21,8 @@ struct StreamOptions {
 };
 
 QueueReading stream_reading(const StreamOptions& options, QueueRecord record, BadRowOptions errors);
+/// Without a `field`, a message is the names and values of its entry in turn, as staged fields (staged_fields.hpp).
+ConnectQueueInput entry_reader(StreamOptions options);
 ConnectQueueInput subscriber(QueueServer server, std::string pattern);
 
 }  // namespace redis
