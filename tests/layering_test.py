@@ -64,7 +64,8 @@ ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
 ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
 ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
 # A module of SQL has its headers under NAME_tables, and knows the connectors that it is linked with.
-MODULES = {"kafka": {"kafka", "avro"}, "postgres": {"postgres"}, "objects": {"s3", "hdfs"}}
+MODULES = {"messages": {"avro"}, "kafka": {"kafka", "messages_tables"}, "postgres": {"postgres"}, "objects": {"s3", "hdfs"},
+           "queues": {"queues", "redis", "mqtt", "rabbitmq", "messages_tables"}}
 for module, connectors in MODULES.items():
     FOLDERS[f"{module}_tables"] = f"connectors/rows/modules/{module}"
     ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | connectors | {f"{module}_tables"}
@@ -83,7 +84,7 @@ THIRD_PARTY = {
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
     "nlohmann/": {"avro", "connectors", "hdfs", "registry", "s3", "node", "cli"},
-    "openssl/": {"actors", "node", "queues", "rows", "s3", "shell"},
+    "openssl/": {"actors", "kafka_tables", "node", "queues", "rows", "s3", "shell"},
     "curl/": {"objects"},
     "tinyxml2.h": {"s3"},
     "hiredis/": {"redis"},

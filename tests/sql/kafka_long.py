@@ -2,20 +2,19 @@
 """The connectors kafka and upsert-kafka against a real broker."""
 
 import json
+import subprocess
 import unittest
 
-from nodes import free_ports
 from run import SECONDS
 from servers import Broker, Registry, ScriptTest
 
 ALL = "'scan.startup.mode' = 'earliest-offset', 'scan.bounded.mode' = 'latest-offset'"
 broker = None
-login_port = free_ports(1)[0]
 
 
 def setUpModule():
     global broker
-    broker = Broker(login_port=login_port)
+    broker = Broker(guarded=True)
 
 
 def table(name, columns, *options, topic=None, connector="kafka"):
@@ -110,7 +109,8 @@ class Reading(ScriptTest):
         broker.create("old")
         broker.send("old", [{"n": 1}])
         old = f"""CREATE TABLE o (n INT) WITH ('connector.type' = 'kafka', 'connector.version' = 'universal', 'connector.topic' = 'old',
-                  'connector.properties.bootstrap.servers' = '127.0.0.1:{login_port}', 'connector.startup-mode' = 'earliest-offset',
+                  'connector.properties.bootstrap.servers' = '{broker.addresses["SASL_PLAINTEXT"]}',
+                  'connector.startup-mode' = 'earliest-offset',
                   'format.type' = 'json', 'update-mode' = 'append', 'scan.bounded.mode' = 'latest-offset',
                   'properties.security.protocol' = 'SASL_PLAINTEXT', 'properties.sasl.mechanism' = 'PLAIN', 'properties.sasl.jaas.config' =
                   'org.apache.kafka.common.security.plain.PlainLoginModule required username="weir" password = "a=b c";');
@@ -135,7 +135,66 @@ class Reading(ScriptTest):
             self.refused(table("t", columns, options) + "SELECT * FROM t;", message)
 
 
+class Tls(ScriptTest):
+    LOGIN = (
+        'org.apache.flink.kafka.shaded.org.apache.kafka.common.security.plain.PlainLoginModule required username="weir" password="a=b c";'
+    )
+
+    def script(self, topic, protocol, properties):
+        properties = {"security.protocol": protocol, **properties}
+        options = ", ".join(f"'properties.{name}' = '{value}'" for name, value in properties.items())
+        tables = table(topic, "n INT", "'format' = 'csv'", ALL, options).replace(broker.address, broker.addresses[protocol])
+        return f"SET 'table.dml-sync' = 'true'; {tables} INSERT INTO {topic} VALUES (7); SELECT * FROM {topic};"
+
+    def keytool(self, words):
+        subprocess.run(
+            ["keytool", "-J-XX:TieredStopAtLevel=1", "-noprompt", *words.split()], cwd=broker.keys, capture_output=True, check=True
+        )
+
+    def test_a_login_goes_through_tls(self):
+        trust = {"ssl.truststore.type": "PEM", "ssl.truststore.location": broker.keys / "certificate.pem"}
+        for topic, line in [("login", self.LOGIN), ("escaped", self.LOGIN.replace('"', '\\"'))]:
+            login = {"sasl.mechanism": "PLAIN", "sasl.jaas.config": line}
+            self.assertEqual(self.rows(self.script(topic, "SASL_SSL", trust | login)), ["+I[7]"])
+        self.assertIn("certificate verify failed", self.sql(self.script("untrusted", "SASL_SSL", login), status=1))
+        self.refused(self.script("t", "SASL_SSL", {"sasl.mechanism": "GSSAPI"}), "'SCRAM-SHA-512', not 'GSSAPI'")
+
+    def test_certificates_and_keys_come_as_java_takes_them(self):
+        for kind in ("JKS", "PKCS12"):
+            self.keytool(f"-importcert -file certificate.pem -keystore trust.{kind} -storetype {kind} -storepass trusted")
+        self.keytool(
+            "-importkeystore -srckeystore keys.p12 -srcstorepass sesame -srcalias weir "
+            "-destkeystore keys.jks -deststoretype JKS -deststorepass sesame -destkeypass another"
+        )
+        certificate, key = ((broker.keys / name).read_text() for name in ("certificate.pem", "key.pem"))
+        jks = {"ssl.truststore.location": broker.keys / "trust.JKS", "ssl.keystore.location": broker.keys / "keys.jks"}
+        jks |= {"ssl.keystore.password": "sesame", "ssl.key.password": "another"}
+        pkcs12 = {"ssl.truststore.location": broker.keys / "trust.PKCS12", "ssl.truststore.password": "trusted"}
+        pkcs12 |= {"ssl.keystore.type": "PKCS12", "ssl.keystore.location": broker.keys / "keys.p12", "ssl.keystore.password": "sesame"}
+        texts = {"ssl.truststore.type": "PEM", "ssl.truststore.certificates": certificate.replace("\n", " ")}
+        texts |= {"ssl.keystore.type": "PEM", "ssl.keystore.certificate.chain": certificate, "ssl.keystore.key": key}
+        for topic, properties in {"jks": jks, "pkcs12": pkcs12, "texts": texts}.items():
+            self.assertEqual(self.rows(self.script(topic, "SSL", properties)), ["+I[7]"])
+        (self.folder / "cut.jks").write_bytes((broker.keys / "trust.JKS").read_bytes()[:99])
+        for properties, message in [
+            (jks | {"ssl.keystore.password": "hunter2"}, "keys.jks: its password is wrong"),
+            (jks | {"ssl.key.password": "hunter2"}, "the password of its key is wrong"),
+            (jks | {"ssl.truststore.location": "cut.jks"}, "cut.jks: it is damaged"),
+            (jks | {"ssl.truststore.location": broker.keys / "certificate.pem"}, "neither JKS nor PKCS12"),
+            (pkcs12 | {"ssl.truststore.password": "hunter2"}, "trust.PKCS12: its password is wrong"),
+        ]:
+            said = self.sql(self.script("t", "SSL", properties), status=1)
+            self.assertIn(message, said)
+            self.assertNotIn("hunter2", said)
+
+
 class Writing(ScriptTest):
+    def test_a_missing_topic_is_asked_for(self):
+        self.sql(table("fresh", "n INT", "'format' = 'csv'") + "INSERT INTO fresh VALUES (1);")
+        self.assertEqual(broker.read("fresh"), ["1"])
+        unwanted = table("unwanted", "n INT", "'format' = 'csv', 'properties.allow.auto.create.topics' = 'false'")
+        self.assertIn("has no topic 'unwanted'", self.sql(unwanted + "INSERT INTO unwanted VALUES (1);", status=1))
+
     def test_keys_and_headers_go_where_java_sends_them(self):
         broker.create("out", "like-java")
         self.sql(

@@ -101,6 +101,14 @@ class Jdbc(ScriptTest):
             database.run("SELECT n % 7, sum(n) FROM stock GROUP BY 1 HAVING count(*) <> 429 ORDER BY 1"),
         )
 
+    def test_a_refused_row_in_a_checkpoint_can_be_skipped(self):
+        database.run("CREATE TABLE codes (code varchar(2))")
+        script = f"CREATE TABLE codes (code STRING) WITH ({database.options('codes')}); INSERT INTO codes VALUES ('a'), ('long'), ('b');"
+        self.assertIn("give the sink 'sink.errors' = 'skip' and resume", self.sql(script, "--state-dir", "state", status=1))
+        skipping = script.replace("WITH (", "WITH ('sink.errors' = 'skip', ")
+        self.assertIn("value too long", self.sql(skipping, "--state-dir", "state", "--resume"))
+        self.assertCountEqual(database.run("SELECT * FROM codes"), ["a", "b"])
+
     def test_the_url_may_have_user_password_and_schema(self):
         database.run("CREATE SCHEMA shop; CREATE TABLE shop.notes (n int)")
         url = f"jdbc:postgresql://127.0.0.1:{database.port}/postgres?user=weir&password={PASSWORD.replace(' ', '%20')}&currentSchema=shop"
@@ -108,6 +116,25 @@ class Jdbc(ScriptTest):
         self.sql(table + "INSERT INTO notes VALUES (4);")
         self.assertEqual(database.run("SELECT n FROM shop.notes; SELECT count(*) > 0 FROM shop.weir_markers"), ["4", "t"])
         self.assertNotIn("sesame", self.sql(table + "SHOW CREATE TABLE notes; EXPLAIN SELECT * FROM notes;"))
+
+    def test_the_url_says_how_tls_is_used(self):
+        def script(parameters, host="127.0.0.1"):
+            url = f"jdbc:postgresql://{host}:{database.port}/postgres?{parameters}"
+            return f"""CREATE TABLE s (ssl BOOLEAN) WITH ('connector' = 'jdbc', 'url' = '{url}', {database.login()},
+                       'table-name' = '(SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()) t'); SELECT * FROM s;"""
+
+        self.assertIn("does not support SSL", self.sql(script("sslmode=require"), status=1))
+        trusted = f"sslrootcert={database.offer_tls()}"
+        self.wait_until(lambda: database.run("SHOW ssl") == ["on"], "TLS")
+        for parameters in (
+            "sslmode=require&targetServerType=master",
+            "ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory",
+            f"ssl=true&{trusted}",
+        ):
+            self.assertEqual(self.rows(script(parameters)), ["+I[true]"])
+        self.assertEqual(self.rows(script("sslmode=disable")), ["+I[false]"])
+        self.assertIn("does not match host name", self.sql(script(f"sslmode=verify-full&{trusted}", "localhost"), status=1))
+        self.refused(script("sslmode=always"), "has a value of 'sslmode' that is not supported: 'always'")
 
     def test_what_cannot_run_is_named(self):
         def table(options):
@@ -121,6 +148,7 @@ class Jdbc(ScriptTest):
         self.refused(
             table(database.options("t") + ", 'scan.partition.num' = '2'") + "SELECT * FROM t;", "'scan.partition.column' is missing"
         )
+        self.refused(table(database.options("other.public.t")) + "SELECT * FROM t;", "names another database than 'url'")
         self.assertIn("nowhere", self.sql(table(database.options("nowhere")) + "SELECT * FROM t;", status=1))
         self.environment["SHOP_PASSWORD"] = "wrong"
         self.assertIn("password authentication failed", self.sql(table(database.options("t")) + "SELECT * FROM t;", status=1))
@@ -139,7 +167,7 @@ class Jdbc(ScriptTest):
 
 
 class Capture(ScriptTest):
-    def follow(self, name, identity, more):
+    def follow_table(self, name, identity, more):
         database.run(f"""CREATE TABLE {name} (id int PRIMARY KEY, shop text, qty int); ALTER TABLE {name} REPLICA IDENTITY {identity};
                          INSERT INTO {name} SELECT n, 'shop ' || n % 5, n FROM generate_series(1, 2000) n;
                          CREATE TABLE {name}_sums (shop text PRIMARY KEY, qty int);
@@ -168,10 +196,36 @@ class Capture(ScriptTest):
             self.kill(job)
 
     def test_changes_are_followed_through_kills(self):
-        self.follow("orders", "FULL", "")
+        self.follow_table("orders", "FULL", "")
 
     def test_upserts_need_no_old_rows(self):
-        self.follow("keyed", "DEFAULT", ", 'changelog-mode' = 'upsert'")
+        self.follow_table("keyed", "DEFAULT", ", 'changelog-mode' = 'upsert'")
+
+    def test_a_table_is_read_once_for_all_its_uses(self):
+        database.run("""CREATE TABLE staff (id int PRIMARY KEY, boss int, name text, since timestamp(3));
+                        ALTER TABLE staff REPLICA IDENTITY FULL; INSERT INTO staff VALUES (1, NULL, 'a', now()), (2, 1, 'b', now());
+                        CREATE TABLE pairs (id int PRIMARY KEY, boss text); CREATE TABLE names (id int PRIMARY KEY, name text)""")
+        tables = f"""
+            CREATE TABLE staff (id INT PRIMARY KEY NOT ENFORCED, boss INT, name STRING, since TIMESTAMP(3), WATERMARK FOR since AS since)
+            WITH ({database.capture_options("staff")});
+            CREATE TABLE pairs (id INT PRIMARY KEY NOT ENFORCED, boss STRING) WITH ({database.options("pairs")});
+            CREATE TABLE names (id INT PRIMARY KEY NOT ENFORCED, name STRING) WITH ({database.options("names")});
+            INSERT INTO names SELECT id, name FROM staff WHERE id > 1;"""
+        job = self.run_on(tables + "INSERT INTO pairs SELECT s.id, b.name FROM staff s JOIN staff b ON s.boss = b.id;", 2)
+        both = "SELECT * FROM pairs ORDER BY 1; SELECT * FROM names ORDER BY 1"
+        self.wait_for(job, lambda: database.run(both) == ["2|a", "2|b"], "the snapshot")
+        database.run("UPDATE staff SET name = upper(name); INSERT INTO staff VALUES (3, 2, 'c', now())")
+        self.wait_for(job, lambda: database.run(both) == ["2|A", "3|B", "2|B", "3|c"], "the changes")
+        for second in (
+            "INSERT INTO pairs SELECT s.id, b.name FROM staff s JOIN staff FOR SYSTEM_TIME AS OF s.since AS b ON s.boss = b.id;",
+            "CREATE TABLE again LIKE staff; INSERT INTO pairs SELECT id, name FROM again;",
+        ):
+            self.refused(tables + second, f"the slot 'staff' of 127.0.0.1:{database.port} can have only one reader")
+
+    def test_a_table_without_old_rows_is_told_of_upserts(self):
+        database.run("CREATE TABLE bare (id int PRIMARY KEY)")
+        script = f"CREATE TABLE bare (id INT PRIMARY KEY NOT ENFORCED) WITH ({database.capture_options('bare')}); SELECT * FROM bare;"
+        self.assertIn("read upserts by 'changelog-mode' = 'upsert'", self.sql(script, status=1))
 
     def test_metadata_says_where_and_when(self):
         database.run("""CREATE TABLE items (id int PRIMARY KEY); ALTER TABLE items REPLICA IDENTITY FULL; INSERT INTO items VALUES (1);

@@ -12,7 +12,7 @@ import unittest
 import urllib.request
 from pathlib import Path
 
-from harness import WEIR
+from harness import WEIR, printed_by
 from nodes import free_ports
 from run import SECONDS
 from shop import ShopTest
@@ -32,6 +32,15 @@ def require(module, *programs):
     for program in programs:
         if not shutil.which(program):
             skip(f"there is no {program}")
+
+
+def make_certificate(folder):
+    """Writes certificate.pem and key.pem, for 127.0.0.1 and signed by itself."""
+    request = (
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=weir -keyout key.pem -out certificate.pem"
+    )
+    subprocess.run([*request.split(), "-addext", "subjectAltName=IP:127.0.0.1"], cwd=folder, capture_output=True, check=True)
+    return folder / "certificate.pem"
 
 
 class Server:
@@ -72,26 +81,36 @@ class Server:
 
 
 class Broker(Server):
-    """Its topics have three partitions. At `login_port` the user weir logs in with the password "a=b c"."""
+    """Its topics have three partitions, and are created when a client asks for them.
 
-    def __init__(self, login_port=None):
+    `guarded` adds three listeners. At those of SASL_PLAINTEXT and SASL_SSL the user weir logs in with the password "a=b c". That of SSL
+    asks for the broker's own certificate, which is in `self.keys` as PEM and in the store keys.p12, with the password "sesame".
+    """
+
+    def __init__(self, *, guarded=False):
         require("kafka", "kcat")
-        port, controller = free_ports(2)
+        port, controller, *others = free_ports(5)
         self.address = f"127.0.0.1:{port}"
-        listeners = f"listeners=PLAINTEXT://{self.address},SASL_PLAINTEXT://127.0.0.1:{login_port}"
-        settings = (
-            [
-                f"{listeners},CONTROLLER://127.0.0.1:{controller}",
-                f"advertised.{listeners}",
-                "sasl.enabled.mechanisms=PLAIN",
-                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
-                "listener.name.sasl_plaintext.plain.sasl.jaas.config="
-                'org.apache.kafka.common.security.plain.PlainLoginModule required user_weir="a=b c";',
-            ]
-            if login_port
-            else []
-        )
+        self.addresses = {name: f"127.0.0.1:{other}" for name, other in zip(["SASL_PLAINTEXT", "SASL_SSL", "SSL"], others, strict=True)}
+        settings = self.guards(controller) if guarded else []
         self.start("kafka/broker.sh", port, controller, "auto.create.topics.enable=true", "num.partitions=3", *settings)
+
+    def guards(self, controller):
+        self.keys = self.make_folder()
+        certificate = make_certificate(self.keys)
+        export = "openssl pkcs12 -export -in certificate.pem -inkey key.pem -name weir -passout pass:sesame -out keys.p12"
+        subprocess.run(export.split(), cwd=self.keys, check=True)
+        listeners = ",".join(f"{name}://{address}" for name, address in {"PLAINTEXT": self.address, **self.addresses}.items())
+        login = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_weir="a=b c";'
+        return [
+            f"listeners={listeners},CONTROLLER://127.0.0.1:{controller}",
+            f"advertised.listeners={listeners}",
+            "listener.security.protocol.map=CONTROLLER:PLAINTEXT," + ",".join(f"{name}:{name}" for name in ["PLAINTEXT", *self.addresses]),
+            "sasl.enabled.mechanisms=PLAIN",
+            *(f"listener.name.{name}.plain.sasl.jaas.config={login}" for name in ("sasl_plaintext", "sasl_ssl")),
+            *("ssl.keystore.type=PKCS12", f"ssl.keystore.location={self.keys}/keys.p12", "ssl.keystore.password=sesame"),
+            *("ssl.truststore.type=PEM", f"ssl.truststore.location={certificate}", "listener.name.ssl.ssl.client.auth=required"),
+        ]
 
     def kcat(self, *words, stdin=b"", check=True):
         return subprocess.run(["kcat", "-b", self.address, *words], input=stdin, capture_output=True, timeout=SECONDS, check=check).stdout
@@ -157,6 +176,16 @@ class Database(Server):
         self.port = free_ports(1)[0]
         self.start("postgres/server.sh", self.port, ends_by=signal.SIGQUIT, environment={"PGPASSWORD": PASSWORD})
 
+    def offer_tls(self):
+        """Returns the file of the server's certificate."""
+        data = Path(self.run("SHOW data_directory")[0])
+        certificate = make_certificate(data)
+        for file in (certificate, data / "key.pem"):
+            os.chown(file, data.stat().st_uid, -1)
+        self.run("""ALTER SYSTEM SET ssl_cert_file = 'certificate.pem'; ALTER SYSTEM SET ssl_key_file = 'key.pem';
+                    ALTER SYSTEM SET ssl = on; SELECT pg_reload_conf()""")
+        return certificate
+
     def psql(self, statements):
         return subprocess.run(
             ["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", str(self.port), "-U", "weir", "postgres"],
@@ -189,7 +218,17 @@ class Database(Server):
         )
 
 
+def rows_among(text):
+    return [line for line in text.splitlines() if line[:3] in ("+I[", "-U[", "+U[", "-D[")]
+
+
+def rows_printed_by(job):
+    return rows_among(printed_by(job).rpartition("\n")[0])
+
+
 class ScriptTest(ShopTest):
+    checkpoint_interval = "100ms"
+
     def setUp(self):
         super().setUp()
         self.environment["SHOP_PASSWORD"] = PASSWORD
@@ -198,13 +237,33 @@ class ScriptTest(ShopTest):
         return self.weir("sql", "--quiet", "--parallelism", "1", "--max-failures", "1", *words, stdin=script, status=status)
 
     def rows(self, script):
-        return [line for line in self.sql(script).splitlines() if line[:3] in ("+I[", "-U[", "+U[", "-D[")]
+        return rows_among(self.sql(script))
 
     def refused(self, script, message):
         self.assertIn(message, self.sql(script, status=2))
 
+    def follow(self, script):
+        """Starts a script that does not end, without checkpoints."""
+        name = f"script-{len(self.started)}.sql"
+        (self.folder / name).write_text(script)
+        return self.start("sql", name, "--quiet", "--parallelism", "1", "--max-failures", "1")
+
+    def first_rows(self, job, count):
+        """Waits until the job has printed so many rows, and ends it."""
+        self.wait_for(job, lambda: len(rows_printed_by(job)) >= count, f"{count} rows")
+        self.kill(job)
+        return rows_printed_by(job)
+
     def run_on(self, script, parallelism, *words):
         (self.folder / "job.sql").write_text(script)
         return self.start(
-            "sql", "job.sql", "--state-dir", "state", "--checkpoint-interval", "100ms", "--parallelism", str(parallelism), *words
+            "sql",
+            "job.sql",
+            "--state-dir",
+            "state",
+            "--checkpoint-interval",
+            self.checkpoint_interval,
+            "--parallelism",
+            str(parallelism),
+            *words,
         )

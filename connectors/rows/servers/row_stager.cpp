@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include <weir/tables/table_advice.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -10,10 +11,10 @@ namespace {
 
 class StagedRowWriter final : public RowWriter {
  public:
-  explicit StagedRowWriter(std::unique_ptr<RowStager> stager) : stager_(std::move(stager)) {}
+  StagedRowWriter(std::unique_ptr<RowStager> stager, BadRows errors) : stager_(std::move(stager)), errors_(errors) {}
 
   void open(OperatorContext& context) override {
-    StagingOptions options = stager_->open(context);
+    StagingOptions options = stager_->open(context, {errors_});
     options.encode = [this](std::string& staged, const void* row) { stager_->append(staged, *static_cast<const std::size_t*>(row)); };
     options.encode_timed = nullptr;
     options.record = nullptr;
@@ -22,25 +23,42 @@ class StagedRowWriter final : public RowWriter {
   }
   void write(RowBatch& batch) override {
     stager_->bind(batch);
-    for (std::size_t row = 0; row < batch.size(); ++row) sink_->add(&row);
-    sink_->end_batch();
+    with_table_advice([&] {
+      for (std::size_t row = 0; row < batch.size(); ++row) sink_->add(&row);
+      sink_->end_batch();
+    });
   }
-  bool accepts() const override { return sink_->accepts(); }
-  void on_processing_time(ProcessingTime now) override { sink_->on_processing_time(now); }
-  void before_snapshot(CheckpointId checkpoint) override { sink_->before_snapshot(checkpoint); }
-  void on_complete(CheckpointId checkpoint) override { sink_->on_complete(checkpoint); }
-  void finish() override { sink_->finish(); }
-  bool drained() const override { return sink_->drained(); }
+  bool accepts() const override {
+    return with_table_advice([&] { return sink_->accepts(); });
+  }
+  void on_processing_time(ProcessingTime now) override {
+    with_table_advice([&] { sink_->on_processing_time(now); });
+  }
+  void before_snapshot(CheckpointId checkpoint) override {
+    with_table_advice([&] { sink_->before_snapshot(checkpoint); });
+  }
+  void on_complete(CheckpointId checkpoint) override {
+    with_table_advice([&] { sink_->on_complete(checkpoint); });
+  }
+  void finish() override {
+    with_table_advice([&] { sink_->finish(); });
+  }
+  bool drained() const override {
+    return with_table_advice([&] { return sink_->drained(); });
+  }
 
  private:
   std::unique_ptr<RowStager> stager_;
+  BadRows errors_;
   std::unique_ptr<StagedSink> sink_;  // its thread uses the stager
 };
 
 }  // namespace
 
-GraphNode staged_sink_node(std::string name, std::function<std::unique_ptr<RowStager>()> make) {
-  GraphNode node = sink_node(std::move(name), [make = std::move(make)] { return std::make_unique<StagedRowWriter>(make()); });
+GraphNode staged_sink_node(std::string name, const TableOptions& options, std::function<std::unique_ptr<RowStager>()> make) {
+  const BadRows errors = options.choice(kSinkErrors, {"fail", "skip"}) == 1U ? BadRows::Skip : BadRows::Fail;
+  GraphNode node =
+      sink_node(std::move(name), [errors, make = std::move(make)] { return std::make_unique<StagedRowWriter>(make(), errors); });
   node.starts_task = true;
   return node;
 }

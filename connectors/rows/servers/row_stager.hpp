@@ -15,14 +15,17 @@ class RowStager {
  public:
   virtual ~RowStager() = default;
   /// Without an encoder. What it returns may borrow the stager.
-  virtual StagingOptions open(OperatorContext& context) = 0;
+  virtual StagingOptions open(OperatorContext& context, const BadRowOptions& errors) = 0;
   /// The batch that append() is asked for next, borrowed.
   virtual void bind(const RowBatch& batch) = 0;
   /// A PermanentFailure refuses the row.
   virtual void append(std::string& staged, std::size_t row) = 0;
 };
 
+/// The option for the rows that a server refuses: 'fail' or 'skip'. Each connector with such a sink has a rule for it.
+inline constexpr const char* kSinkErrors = "sink.errors";
+
 /// `make` is called once for each task, when it starts.
-GraphNode staged_sink_node(std::string name, std::function<std::unique_ptr<RowStager>()> make);
+GraphNode staged_sink_node(std::string name, const TableOptions& options, std::function<std::unique_ptr<RowStager>()> make);
 
 }  // namespace weir::rows

@@ -97,6 +97,21 @@ bool asks_for_watermark(const Relation& relation) {
   return found;
 }
 
+/// The uses of a table share one Scan, unless hints set them apart or only some take its rows as versions.
+void refuse_second_readers(const Relations& sinks) {
+  std::unordered_map<std::string, const Scan*> readers;
+  for (const RelationPtr& relation : inputs_first(sinks)) {
+    const auto* scan = dynamic_cast<const Scan*>(relation.get());
+    if (scan == nullptr || scan->table().reading.consumes.empty()) continue;
+    const auto [first, is_first] = readers.try_emplace(scan->table().reading.consumes, scan);
+    if (is_first) continue;
+    const std::string why =
+        first->second->spec().as_upserts == scan->spec().as_upserts ? "" : ", since a temporal join reads its versions apart";
+    throw SqlError(scan->place(), first->first + " can have only one reader, and this job would have two" + why +
+                                      "; declare a table with another one for each");
+  }
+}
+
 class Optimiser {
  public:
   explicit Optimiser(LogicalPlan plan) : plan_(std::move(plan)) {}
@@ -114,6 +129,7 @@ class Optimiser {
     share_equals();
     narrow_scans();
     send_upserts();
+    refuse_second_readers(plan_.sinks);
     return std::move(plan_);
   }
 

@@ -1,4 +1,5 @@
 // The connectors kafka and upsert-kafka.
+#include <weir/kafka_tables/client_properties.hpp>
 #include <weir/kafka_tables/message_metadata.hpp>
 #include <weir/kafka_tables/topic_sink.hpp>
 #include <weir/kafka_tables/topic_source.hpp>
@@ -14,7 +15,7 @@ class KafkaConnector final : public TableConnector {
   OptionRules options(const TableSpec& table) const override {
     TableOptions given = table.options;
     if (const auto older = given.text("format.type"); older && !given.has("format")) given.set("format", *older);
-    OptionRules rules = kafka_options(kind_, given);
+    OptionRules rules = kafka_options(kind_);
     for (const char* key : {"format", "key.format", "value.format"}) {
       const OptionRules more = MessageSide::options(given, key);
       rules.insert(rules.end(), more.begin(), more.end());

@@ -7,142 +7,11 @@
 
 #include <weir/base/text.hpp>
 #include <weir/kafka/topic_choice.hpp>
+#include <weir/kafka_tables/client_properties.hpp>
+#include <weir/tables/row_stager.hpp>
 
 namespace weir::rows {
 namespace {
-
-// Properties that librdkafka knows by the same name and meaning.
-constexpr std::initializer_list<const char*> kSharedProperties{"client.id", "client.rack", "metadata.max.age.ms"};
-constexpr std::initializer_list<const char*> kReaderProperties{"isolation.level", "check.crcs", "fetch.min.bytes"};
-constexpr std::initializer_list<const char*> kWriterProperties{"compression.type", "linger.ms"};
-
-constexpr std::initializer_list<const char*> kTuningProperties{"acks",
-                                                               "allow.auto.create.topics",
-                                                               "auto.commit.interval.ms",
-                                                               "batch.size",
-                                                               "buffer.memory",
-                                                               "client.dns.lookup",
-                                                               "client.id.prefix",
-                                                               "connections.max.idle.ms",
-                                                               "default.api.timeout.ms",
-                                                               "delivery.timeout.ms",
-                                                               "enable.auto.commit",
-                                                               "enable.idempotence",
-                                                               "fetch.max.bytes",
-                                                               "fetch.max.wait.ms",
-                                                               "flink.*",
-                                                               "heartbeat.interval.ms",
-                                                               "key.deserializer",
-                                                               "key.serializer",
-                                                               "max.block.ms",
-                                                               "max.in.flight.requests.per.connection",
-                                                               "max.partition.fetch.bytes",
-                                                               "max.poll.interval.ms",
-                                                               "max.poll.records",
-                                                               "partition.assignment.strategy",
-                                                               "receive.buffer.bytes",
-                                                               "reconnect.backoff.max.ms",
-                                                               "reconnect.backoff.ms",
-                                                               "register.consumer.metrics",
-                                                               "request.timeout.ms",
-                                                               "retries",
-                                                               "retry.backoff.ms",
-                                                               "send.buffer.bytes",
-                                                               "session.timeout.ms",
-                                                               "ssl.enabled.protocols",
-                                                               "ssl.protocol",
-                                                               "transaction.timeout.ms",
-                                                               "value.deserializer",
-                                                               "value.serializer",
-                                                               "zookeeper.connect"};
-
-constexpr std::initializer_list<const char*> kOtherProperties{"auto.offset.reset",
-                                                              "commit.offsets.on.checkpoint",
-                                                              "max.request.size",
-                                                              "partition.discovery.interval.ms",
-                                                              "sasl.mechanism",
-                                                              "security.protocol",
-                                                              "ssl.endpoint.identification.algorithm",
-                                                              "ssl.keystore.location",
-                                                              "ssl.keystore.type",
-                                                              "ssl.truststore.location",
-                                                              "ssl.truststore.type"};
-
-constexpr const char* kJaas = "properties.sasl.jaas.config";
-
-std::string property(std::string_view name) { return "properties." + std::string(name); }
-
-/// Of `name="value"` in a JAAS line.
-std::optional<std::string> jaas_value(const std::string& line, const std::string& name) {
-  for (std::size_t at = 0; (at = line.find('=', at)) != std::string::npos && at > 0;) {
-    const std::size_t name_end = line.find_last_not_of(" \t\r\n", at - 1) + 1;
-    const std::size_t name_begin = name_end == 0 ? 0 : line.find_last_of(" \t\r\n", name_end - 1) + 1;
-    at = std::min(line.find_first_not_of(" \t\r\n", at + 1), line.size());
-    const bool is_quoted = line[at] == '"' || line[at] == '\'';
-    const std::string ends = is_quoted ? line.substr(at++, 1) : " \t\r\n;";
-    std::string value;
-    for (; at < line.size() && ends.find(line[at]) == std::string::npos; ++at) {
-      if (is_quoted && line[at] == '\\' && at + 1 < line.size()) ++at;
-      value += line[at];
-    }
-    if (line.compare(name_begin, name_end - name_begin, name) == 0) return value;
-  }
-  return std::nullopt;
-}
-
-void add_stores(const TableOptions& options, KafkaSecurity& security) {
-  const auto pem_file = [&](const std::string& store) {
-    const std::string location = property("ssl." + store + ".location");
-    if (options.has(location) && options.text(property("ssl." + store + ".type")) != "PEM")
-      options.refuse(location,
-                     "is not supported for Java's stores; convert it to PEM, and set 'properties.ssl." + store + ".type' = 'PEM'");
-    return options.text(location).value_or("");
-  };
-  security.authorities = pem_file("truststore");
-  security.certificate = security.key = pem_file("keystore");
-  security.key_password = options.secret(property("ssl.key.password"));
-}
-
-/// Without user and password. The second member says whether they are needed.
-std::pair<KafkaCluster, bool> anonymous_cluster(const TableOptions& options) {
-  KafkaCluster cluster{options.required(property("bootstrap.servers"))};
-  std::ranges::replace(cluster.brokers, ';', ',');
-  const auto protocol = options.choice(property("security.protocol"), {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}).value_or(0);
-  cluster.security.tls = protocol % 2 == 1;
-  if (cluster.security.tls) {
-    add_stores(options, cluster.security);
-    const bool checks_name = options.text(property("ssl.endpoint.identification.algorithm")) != "";
-    cluster.settings["ssl.endpoint.identification.algorithm"] = checks_name ? "https" : "none";
-  }
-  if (protocol < 2) return {cluster, false};
-  options.required(property("sasl.mechanism"));
-  cluster.security.login =
-      static_cast<KafkaLogin>(*options.choice(property("sasl.mechanism"), {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}));
-  if (options.secret(kJaas).empty()) options.required(kJaas);
-  return {cluster, true};
-}
-
-KafkaCluster cluster_with(const TableOptions& options, std::initializer_list<const char*> own) {
-  auto [cluster, logs_in] = anonymous_cluster(options);
-  if (logs_in) {
-    const std::string line = options.secret(kJaas).read("the JAAS line for Kafka");
-    const auto user = jaas_value(line, "username");
-    const auto password = jaas_value(line, "password");
-    if (!user || !password) options.refuse(kJaas, "must have username=\"…\" and password=\"…\"");
-    cluster.security.user = *user;
-    cluster.security.password = Secret::text(*password);
-  }
-  for (const auto& names : {kSharedProperties, own}) {
-    for (const char* name : names) {
-      if (const auto value = options.text(property(name))) cluster.settings[name] = *value;
-    }
-  }
-  return cluster;
-}
-
-std::optional<std::size_t> offset_reset_of(const TableOptions& options) {
-  return options.choice(property("auto.offset.reset"), {"earliest", "latest", "none"});
-}
 
 /// 'partition:0,offset:42;partition:1,offset:300'
 KafkaOffsets specific_offsets(const TableOptions& options, const std::string& key) {
@@ -205,14 +74,12 @@ void choose_end(const TableOptions& options, KafkaReading& reading) {
 
 }  // namespace
 
-OptionRules kafka_options(KafkaTable kind, const TableOptions& options) {
+OptionRules kafka_options(KafkaTable kind) {
   using enum OptionRule::Use;
   OptionRules rules{{.key = "topic", .older = "connector.topic"},
                     {"topic-pattern"},
                     {.key = property("bootstrap.servers"), .older = "connector.properties.bootstrap.servers"},
                     {.key = property("group.id"), .older = "connector.properties.group.id"},
-                    {kJaas, Secret},
-                    {property("ssl.key.password"), Secret},
                     {"key.format"},
                     {"value.format"},
                     {"key.fields-prefix"},
@@ -224,6 +91,7 @@ OptionRules kafka_options(KafkaTable kind, const TableOptions& options) {
                     {.key = "sink.delivery-guarantee", .older = "sink.semantic"},
                     {"sink.transactional-id-prefix"},
                     {"sink.markers-topic"},
+                    {kSinkErrors},
                     {"sink.transaction-naming-strategy", Tuning},
                     {"sink.buffer-flush.max-rows", Tuning},
                     {"sink.buffer-flush.interval", Tuning}};
@@ -238,36 +106,9 @@ OptionRules kafka_options(KafkaTable kind, const TableOptions& options) {
                                {"connector.properties.zookeeper.connect", Tuning},
                                {"format.derive-schema", Tuning}});
   }
-  for (const auto& names : {kSharedProperties, kReaderProperties, kWriterProperties, kOtherProperties}) {
-    for (const char* name : names) rules.push_back({property(name)});
-  }
-  for (const char* name : kTuningProperties) rules.push_back({property(name), Tuning});
-  // These say more than that their passwords are unknown.
-  if (options.has(property("bootstrap.servers"))) anonymous_cluster(options);
+  const OptionRules properties = client_properties();
+  rules.insert(rules.end(), properties.begin(), properties.end());
   return rules;
-}
-
-KafkaCluster cluster_for_reading(const TableOptions& options) {
-  KafkaCluster cluster = cluster_with(options, kReaderProperties);
-  if (const auto reset = offset_reset_of(options); reset && *reset < 2)
-    cluster.settings["auto.offset.reset"] = *reset == 0 ? "earliest" : "latest";
-  return cluster;
-}
-
-KafkaCluster cluster_for_writing(const TableOptions& options) {
-  KafkaCluster cluster = cluster_with(options, kWriterProperties);
-  if (const auto bytes = options.text(property("max.request.size"))) cluster.settings["message.max.bytes"] = *bytes;
-  return cluster;
-}
-
-void check_cluster(const TableOptions& options) {
-  constexpr std::int64_t kLargestRequest = 1'000'000'000;  // bytes; librdkafka's limit
-  anonymous_cluster(options);
-  if (options.has(kJaas)) cluster_with(options, {});
-  offset_reset_of(options);
-  options.choice(property("isolation.level"), {"read_committed", "read_uncommitted"});
-  options.choice(property("compression.type"), {"none", "gzip", "snappy", "lz4", "zstd"});
-  options.integer(property("max.request.size"), 1'000, kLargestRequest);
 }
 
 std::vector<std::string> topics_of(const TableOptions& options) {

@@ -1,4 +1,4 @@
-// The options of Flink's Kafka connectors and of Java's client, as those of Weir's. The functions throw TableError.
+// The options of Flink's Kafka connectors, as those of Weir's. The functions throw TableError.
 #pragma once
 
 #include <weir/kafka/kafka_reading.hpp>
@@ -9,13 +9,7 @@ namespace weir::rows {
 enum class KafkaTable : std::uint8_t { Plain, Upsert };
 
 /// Without those of formats.
-OptionRules kafka_options(KafkaTable kind, const TableOptions& options);
-
-/// Has the settings of either role. With a JAAS line that is not at hand it reads that secret, so call it where the task runs.
-KafkaCluster cluster_for_reading(const TableOptions& options);
-KafkaCluster cluster_for_writing(const TableOptions& options);
-/// What these two would find wrong, without reading a secret.
-void check_cluster(const TableOptions& options);
+OptionRules kafka_options(KafkaTable kind);
 
 /// Those that 'topic' names; none if there is a pattern.
 std::vector<std::string> topics_of(const TableOptions& options);

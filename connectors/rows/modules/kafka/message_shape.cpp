@@ -8,10 +8,6 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::string_view kConfluentAvro = "avro-confluent";
-
-std::string avro_prefix(const std::string& key) { return key.substr(0, key.rfind("format")).append(kConfluentAvro) + "."; }
-
 ColumnList named_key_columns(const TableSpec& table) {
   ColumnList columns;
   for (const std::string& name : table.options.list("key.fields")) {
@@ -36,51 +32,6 @@ MessageSide key_side(const TableSpec& table, const ColumnList& columns) {
 }
 
 }  // namespace
-
-OptionRules MessageSide::options(const TableOptions& options, const std::string& key) {
-  const auto name = options.text(key);
-  if (!name || is_builtin_format(*name)) return format_options(options, key);
-  if (name != kConfluentAvro)
-    throw TableError({.option = key},
-                     "the format '" + *name + "' is not supported; there are json, csv, raw, debezium-json and avro-confluent");
-  OptionRules rules = ConfluentAvro::options();
-  for (OptionRule& rule : rules) {
-    rule.key.insert(0, avro_prefix(key));
-    if (!rule.older.empty()) rule.older.insert(0, avro_prefix(key));
-  }
-  return rules;
-}
-
-MessageSide::MessageSide(const TableOptions& options, const std::string& key, ColumnList columns, Fields fields)
-    : columns_(std::move(columns)), fields_(std::move(fields)), is_raw_(options.required(key) == "raw") {
-  if (options.required(key) == kConfluentAvro) {
-    avro_.emplace(options.under(avro_prefix(key)), key == "key.format" ? MessagePart::Key : MessagePart::Value, fields_);
-  } else {
-    const std::string header = key.substr(0, key.rfind("format")) + "csv.header";
-    if (options.flag(header).value_or(false)) options.refuse(header, "is not supported for messages");
-    format_ = make_format(options, key);
-    facts_ = format_->facts();
-  }
-}
-
-void MessageSide::check_reading(const FormatReading& reading) const {
-  if (format_) format_->decoder({}, reading);
-}
-
-void MessageSide::check_writing(const std::string& topic) const {
-  if (format_) format_->encoder(fields_);
-  else if (topic.empty()) avro_->require_subject();
-}
-
-MakeDecoder MessageSide::decoders(const FormatReading& reading, OperatorContext& context) const {
-  if (avro_) return avro_->decoders(reading.columns, context);
-  return [format = format_, reading](const std::string& place, const std::string&) { return format->decoder(place, reading); };
-}
-
-std::unique_ptr<RowEncoder> MessageSide::encoder(const std::string& topic) const {
-  if (avro_) return avro_->encoder(topic);
-  return format_->encoder(fields_);
-}
 
 MessageShape message_shape_of(KafkaTable kind, const TableSpec& table) {
   const TableOptions& options = table.options;

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/server_wait.hpp>
 #include <weir/kafka/kafka_topic.hpp>
 #include <weir/kafka/staged_message.hpp>
 #include <weir/kafka/topic_choice.hpp>
+#include <weir/kafka_tables/client_properties.hpp>
 #include <weir/tables/row_stager.hpp>
 #include <weir/tables/table_nodes.hpp>
 
@@ -52,40 +54,6 @@ TopicWriting writing_of(const TableSpec& table, const MessageShape& shape) {
   return writing;
 }
 
-/// Encodes keys or values.
-class SideBytes {
- public:
-  SideBytes(const MessageSide& side, const ColumnList& places, const std::string& topic)
-      : places_(places), is_raw_(side.is_raw()), encoder_(side.encoder(topic)), waiting_(dynamic_cast<WaitingEncoder*>(encoder_.get())) {}
-
-  void prepare(const StopSignal& stop) const {
-    if (waiting_ != nullptr) waiting_->prepare(stop);
-  }
-  bool ready() const { return waiting_ == nullptr || waiting_->ready(); }
-  void bind(const RowBatch& batch) {
-    columns_ = batch.columns_at(places_);
-    encoder_->bind(columns_);
-  }
-  void stage(std::string& staged, std::size_t row, Sign sign) {
-    if (is_raw_ && columns_.front()->is_null(row)) return stage_field(staged, std::nullopt);
-    bytes_.clear();
-    encoder_->append(bytes_, row, sign);
-    stage_field(staged, bytes_.view());
-  }
-
- private:
-  const ColumnList& places_;
-  bool is_raw_;
-  std::unique_ptr<RowEncoder> encoder_;
-  WaitingEncoder* waiting_;  // the encoder, if it is one
-  Vectors columns_;
-  RowBytes bytes_;
-};
-
-std::optional<std::string_view> bytes_or_none(const Vector& texts, std::size_t row) {
-  return texts.is_null(row) ? std::nullopt : std::optional(texts.values<Text>()[row].view());
-}
-
 kafka::TopicChoice topic_choice_of(const TableOptions& options) {
   KafkaReading named;
   named.topics = topics_of(options);
@@ -103,16 +71,19 @@ class TopicStager final : public RowStager {
     if (writing_.shape.key) key_.emplace(*writing_.shape.key, writing_.key_places, writing_.topic);
   }
 
-  StagingOptions open(OperatorContext& context) override {
+  StagingOptions open(OperatorContext& context, const BadRowOptions& errors) override {
     KafkaTopic sink{.brokers = cluster_.brokers, .topic = writing_.topic, .security = cluster_.security, .settings = cluster_.settings};
     sink.markers = writing_.options.text("sink.markers-topic").value_or(sink.markers);
     sink.transactional_prefix = writing_.options.text("sink.transactional-id-prefix").value_or("weir") + "-";
+    sink.errors = errors;
     sink.topic_field = writing_.topic.empty() ? "topic" : "";
     sink.delivery = writing_.exactly_once ? KafkaDelivery::ExactlyOnce : KafkaDelivery::AtLeastOnce;
     StagingOptions options = sink.publishing();
+    creates_topics_ = is_first_start(context) && writing_.options.flag(property("allow.auto.create.topics")).value_or(true);
     options.connect = [this, task = context.task(), connect = options.connect](const PublisherContext& publishing) {
       value_.prepare(publishing.stop);
       if (key_) key_->prepare(publishing.stop);
+      if (std::exchange(creates_topics_, false)) ask_for_topics(publishing.stop);
       auto publisher = connect(publishing);
       if (writing_.fixed_partitions && partition_ < 0) partition_ = static_cast<std::int32_t>(task % count_partitions());
       return publisher;
@@ -129,10 +100,9 @@ class TopicStager final : public RowStager {
 
   void append(std::string& staged, std::size_t row) override {
     const Sign sign = batch_->sign(row);
-    if (key_) key_->stage(staged, row, 1);
-    else stage_field(staged, std::nullopt);
-    if (sign < 0 && writing_.shape.kind == KafkaTable::Upsert) stage_field(staged, std::nullopt);
-    else value_.stage(staged, row, sign);
+    const bool deletes = sign < 0 && writing_.shape.kind == KafkaTable::Upsert;
+    stage_field(staged, key_ ? key_->encode(row, 1) : std::nullopt);
+    stage_field(staged, deletes ? std::nullopt : value_.encode(row, sign));
     stage_field_by(staged, [&] { stage_extras(staged, row); });
     if (!writing_.topic_place) return;
     const auto topic = bytes_or_none(batch_->column(*writing_.topic_place), row);
@@ -143,9 +113,24 @@ class TopicStager final : public RowStager {
   }
 
  private:
+  static constexpr Duration kPatience{10'000};  // for an answer of the cluster
+
+  /// For the sink's thread. A broker with auto.create.topics.enable makes a missing topic when a producer asks for it, as Java's does.
+  /// Other brokers answer as if they were still at it, so a topic that does not come is left to the publisher to report.
+  void ask_for_topics(const StopSignal& stop) const {
+    constexpr int kTries = 50;
+    constexpr Duration kBetweenTries{100};
+    KafkaClient client(KafkaClient::Role::Writer, cluster_, {{"allow.auto.create.topics", "true"}});
+    int tries = 0;
+    for (const std::string& topic : topics_of(writing_.options)) {
+      auto count = client.partitions(topic, kPatience);
+      while (count && *count == 0 && ++tries < kTries && stop.sleep(kBetweenTries)) count = client.partitions(topic, kPatience);
+      if (!count && (client.lost() || client.refused())) throw Failure(count.error().message);
+    }
+  }
+
   /// For the sink's thread.
   std::uint32_t count_partitions() const {
-    constexpr Duration kPatience{10'000};  // of a cluster that has just answered
     const auto count = KafkaClient(KafkaClient::Role::Writer, cluster_, {}).partitions(writing_.topic, kPatience);
     if (!count || *count == 0) throw Failure(count ? "Kafka has no topic '" + writing_.topic + "'" : count.error().message);
     return static_cast<std::uint32_t>(*count);
@@ -181,6 +166,7 @@ class TopicStager final : public RowStager {
   std::optional<SideBytes> key_;
   std::set<std::string, std::less<>> allowed_topics_;
   std::atomic<std::int32_t> partition_{-1};  // set by the sink's thread; -1: by key
+  bool creates_topics_ = false;              // at the job's first start: a topic that is deleted later is waited for
   const RowBatch* batch_ = nullptr;
 };
 
@@ -189,7 +175,8 @@ class TopicStager final : public RowStager {
 void check_topic_sink(const TableSpec& table, const MessageShape& shape) { writing_of(table, shape); }
 
 GraphNode topic_sink(const TableSpec& table, const MessageShape& shape, const WritePlan& plan) {
-  return staged_sink_node(plan.name, [writing = writing_of(table, shape)] { return std::make_unique<TopicStager>(writing); });
+  return staged_sink_node(plan.name, table.options,
+                          [writing = writing_of(table, shape)] { return std::make_unique<TopicStager>(writing); });
 }
 
 }  // namespace weir::rows

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include <weir/connectors/message_format.hpp>
+#include <weir/kafka/topic_choice.hpp>
 #include <weir/kafka/topic_reader.hpp>
+#include <weir/kafka_tables/client_properties.hpp>
 #include <weir/kafka_tables/message_metadata.hpp>
 #include <weir/tables/paced_reader.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -34,11 +36,6 @@ struct TopicScan {
   }
 };
 
-std::optional<std::uint32_t> place_in_side(const MessageSide& side, std::uint32_t column) {
-  const auto found = std::ranges::find(side.columns(), column);
-  return found == side.columns().end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - side.columns().begin()));
-}
-
 std::optional<std::size_t> want(FormatReading& reading, FieldPath path, std::optional<std::uint32_t> place) {
   if (!place) return std::nullopt;
   path.front() = *place;
@@ -64,13 +61,10 @@ TopicScan scan_of(const TableSpec& table, const MessageShape& shape, const ReadP
       }
       continue;
     }
-    origin.value = want(scan.value, path, place_in_side(shape.value, path.front()));
-    if (shape.key && (!origin.value || scan.upserts())) origin.key = want(scan.key, path, place_in_side(*shape.key, path.front()));
+    origin.value = want(scan.value, path, shape.value.place_of(path.front()));
+    if (shape.key && (!origin.value || scan.upserts())) origin.key = want(scan.key, path, shape.key->place_of(path.front()));
   }
-  const auto is_in_value = [&](std::uint32_t column) { return place_in_side(shape.value, column).has_value(); };
-  if (plan.as_upserts && !scan.upserts() && std::ranges::all_of(table.primary_key, is_in_value)) {
-    for (const std::uint32_t column : table.primary_key) scan.value.upsert_key.push_back(*place_in_side(shape.value, column));
-  }
+  if (plan.as_upserts && !scan.upserts()) scan.value.upsert_key = shape.value.places_of(table.primary_key);
   shape.value.check_reading(scan.value);
   if (shape.key) shape.key->check_reading(scan.key);
   return scan;
@@ -141,8 +135,8 @@ VectorPtr with_deleted_keys(const Vector& values, const Vector& keys, const std:
 class MessageRows final : public MessageTaker {
  public:
   MessageRows(const TopicScan& scan, std::string partition, const MakeDecoder& values, const MakeDecoder& keys)
-      : scan_(scan), partition_(std::move(partition)), value_(scan.shape.value, values(partition_, partition_)) {
-    if (scan.shape.key) key_.emplace(*scan.shape.key, keys("the key of " + partition_, partition_));
+      : scan_(scan), partition_(std::move(partition)), value_(scan.shape.value, values(partition_, kafka::topic_of(partition_))) {
+    if (scan.shape.key) key_.emplace(*scan.shape.key, keys("the key of " + partition_, kafka::topic_of(partition_)));
     for (const MessageMetadata which : scan.metadata) metadata_.emplace_back(which, partition_);
   }
 

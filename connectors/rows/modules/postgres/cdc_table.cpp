@@ -11,6 +11,7 @@
 #include <weir/tables/paced_reader.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
+#include <weir/tables/table_advice.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -67,7 +68,7 @@ class EventBatches final : public AnySplitReader {
       : scan_(scan), rows_(rows), source_(std::move(source)), records_(scan.events) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    const ReadResult result = rows_.read(scan_.events->list(), records_.list(), max_records);
+    const ReadResult result = with_table_advice([&] { return rows_.read(scan_.events->list(), records_.list(), max_records); });
     const Vectors events = records_.take();
     const EventRows rows = rows_of_events(events);
     const Vectors values = scan_.picked.pick(values_of(*events[kEventChange], rows)->children());
@@ -211,7 +212,9 @@ class CdcConnector final : public TableConnector {
                          {"schema_name", text},
                          {"database_name", text},
                          {"op_ts", DataType::of(TypeId::TimestampLtz, kMillisPrecision).not_null()},
-                         {"row_kind", text}}};
+                         {"row_kind", text}},
+            .consumes = "the slot '" + table.options.required("slot.name") + "' of " + table.options.required("hostname") + ":" +
+                        table.options.text("port").value_or("5432")};
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {

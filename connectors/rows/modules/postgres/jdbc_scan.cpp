@@ -9,6 +9,7 @@
 #include <weir/tables/paced_reader.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
+#include <weir/tables/table_advice.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -73,7 +74,7 @@ class QueryBatches final : public AnySplitReader {
   QueryBatches(const JdbcScan& scan, std::unique_ptr<postgres::Rows> rows) : scan_(scan), records_(scan.layout), rows_(std::move(rows)) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
-    const ReadResult result = rows_->read(scan_.layout->list(), records_.list(), max_records);
+    const ReadResult result = with_table_advice([&] { return rows_->read(scan_.layout->list(), records_.list(), max_records); });
     const std::size_t size = records_.size();
     fill_batch(batch, scan_.picked.pick(records_.take()), size);
     return result;

@@ -16,7 +16,10 @@ class TableStager final : public RowStager {
  public:
   TableStager(PostgresTable table, RowLayoutPtr layout) : table_(std::move(table)), layout_(std::move(layout)), records_(layout_) {}
 
-  StagingOptions open(OperatorContext& /*context*/) override { return table_.staging_of_rows(layout_->record()); }
+  StagingOptions open(OperatorContext& /*context*/, const BadRowOptions& errors) override {
+    table_.errors = errors;
+    return table_.staging_of_rows(layout_->record());
+  }
   void bind(const RowBatch& batch) override {
     batch_ = &batch;
     records_.assign(batch.columns, batch.size());
@@ -27,7 +30,7 @@ class TableStager final : public RowStager {
   }
 
  private:
-  const PostgresTable table_;
+  PostgresTable table_;
   const RowLayoutPtr layout_;
   RowRecords records_;
   const RowBatch* batch_ = nullptr;
@@ -70,7 +73,8 @@ class JdbcConnector final : public TableConnector {
             {"sink.buffer-flush.max-rows", Tuning, "connector.write.flush.max-rows"},
             {"sink.buffer-flush.interval", Tuning, "connector.write.flush.interval"},
             {"sink.max-retries", Tuning, "connector.write.max-retries"},
-            {"sink.markers-table"}};
+            {"sink.markers-table"},
+            {kSinkErrors}};
   }
 
   ReadFacts reading(const TableSpec& table) const override {
@@ -101,7 +105,7 @@ class JdbcConnector final : public TableConnector {
       sink.key.push_back(fields[place].name);
     }
     const RowLayoutPtr layout = std::make_shared<RowLayout>(fields);
-    return staged_sink_node(plan.name, [sink, layout] { return std::make_unique<TableStager>(sink, layout); });
+    return staged_sink_node(plan.name, table.options, [sink, layout] { return std::make_unique<TableStager>(sink, layout); });
   }
 };
 

@@ -19,7 +19,7 @@ constexpr std::string_view kJdbcScheme = "jdbc:postgresql:";
 
 struct UrlParameter {
   std::string_view name;
-  std::string_view keyword;  // empty: it only tunes Java's driver
+  std::string_view keyword;  // empty: it only tunes Java's driver, or is MySQL's and ignored by it
 };
 
 constexpr auto kUrlParameters = std::to_array<UrlParameter>({{"user", "user"},
@@ -30,19 +30,29 @@ constexpr auto kUrlParameters = std::to_array<UrlParameter>({{"user", "user"},
                                                              {"sslrootcert", "sslrootcert"},
                                                              {"sslcert", "sslcert"},
                                                              {"sslkey", "sslkey"},
+                                                             {"sslpassword", "sslpassword"},
+                                                             {"sslfactory", "sslfactory"},
                                                              {"options", "options"},
                                                              {"ApplicationName", "application_name"},
                                                              {"connectTimeout", "connect_timeout"},
                                                              {"targetServerType", "target_session_attrs"},
+                                                             {"assumeMinServerVersion", ""},
+                                                             {"autoReconnect", ""},
                                                              {"binaryTransfer", ""},
                                                              {"characterEncoding", ""},
                                                              {"defaultRowFetchSize", ""},
+                                                             {"hostRecheckSeconds", ""},
+                                                             {"loggerLevel", ""},
                                                              {"loginTimeout", ""},
+                                                             {"preferQueryMode", ""},
                                                              {"prepareThreshold", ""},
                                                              {"reWriteBatchedInserts", ""},
+                                                             {"rewriteBatchedStatements", ""},
+                                                             {"serverTimezone", ""},
                                                              {"socketTimeout", ""},
                                                              {"stringtype", ""},
                                                              {"tcpKeepAlive", ""},
+                                                             {"useSSL", ""},
                                                              {"useUnicode", ""}});
 
 std::vector<std::string_view> pieces_of(std::string_view text, char between) {
@@ -79,6 +89,35 @@ void add_hosts(std::string_view list, Keywords& keywords) {
   }
 }
 
+/// Java's driver has other words for TLS and for the kind of server.
+Keywords with_values_of_libpq(Keywords keywords, const TableOptions& options) {
+  const auto translate = [&](const char* keyword, const char* parameter, const Keywords& words) {
+    const auto given = keywords.find(keyword);
+    if (given == keywords.end()) return;
+    const auto word = words.find(given->second);
+    if (word == words.end())
+      options.refuse("url", "has a value of '" + std::string(parameter) + "' that is not supported: '" + given->second + "'");
+    given->second = word->second;
+  };
+  Keywords modes;
+  for (const char* mode : {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"}) modes[mode] = mode;
+  translate("sslmode", "sslmode", modes);
+  translate("sslfactory", "sslfactory",
+            {{"org.postgresql.ssl.NonValidatingFactory", "trusts"}, {"org.postgresql.ssl.LibPQFactory", "checks"}});
+  translate("target_session_attrs", "targetServerType",
+            {{"any", "any"},
+             {"primary", "primary"},
+             {"master", "primary"},
+             {"secondary", "standby"},
+             {"slave", "standby"},
+             {"preferSecondary", "prefer-standby"},
+             {"preferSlave", "prefer-standby"}});
+  const auto factory = keywords.extract("sslfactory");
+  if (const auto ssl = keywords.extract("ssl"); ssl && ssl.mapped() != "false")
+    keywords.try_emplace("sslmode", factory && factory.mapped() == "trusts" ? "require" : "verify-full");
+  return keywords;
+}
+
 Keywords keywords_of_url(const TableOptions& options) {
   const std::string url = options.required("url");
   if (!url.starts_with("jdbc:")) options.refuse("url", "must be like 'jdbc:postgresql://host:5432/database'");
@@ -107,8 +146,7 @@ Keywords keywords_of_url(const TableOptions& options) {
     if (known == kUrlParameters.end()) options.refuse("url", "has a parameter that is not supported: '" + std::string(name) + "'");
     if (!known->keyword.empty()) keywords[std::string(known->keyword)] = url_decoded(pair.substr(std::min(name.size() + 1, pair.size())));
   }
-  if (const auto ssl = keywords.extract("ssl"); ssl && ssl.mapped() != "false") keywords.try_emplace("sslmode", "verify-full");
-  return keywords;
+  return with_values_of_libpq(std::move(keywords), options);
 }
 
 postgres::Server server_of(Keywords keywords, const TableOptions& options) {
@@ -140,10 +178,14 @@ PostgresAddress jdbc_address(const TableOptions& options) {
   // Only the search path says in which of several schemas a table is. A pooler refuses that setting, so it is avoided.
   const bool by_path = schema && (is_query || schema.mapped().find(',') != std::string::npos);
   if (by_path) keywords["options"] += " -c search_path=" + schema.mapped();
-  PostgresAddress address{server_of(std::move(keywords), options), {}, written};
+  PostgresAddress address{server_of(keywords, options), {}, written};
   if (is_query) return address;
   std::vector<std::string_view> names = pieces_of(written, '.');
-  if (names.size() == 3) names.erase(names.begin());  // the database
+  if (names.size() == 3) {
+    if (keywords.contains("dbname") && server_name_of(names.front()) != keywords["dbname"])
+      options.refuse("table-name", "names another database than 'url'");
+    names.erase(names.begin());
+  }
   if (names.empty() || names.size() > 2) options.refuse("table-name", "must be like 'table' or 'schema.table'");
   if (names.size() == 1 && schema && !by_path) names.insert(names.begin(), schema.mapped());
   address.table = (names.size() == 2 ? server_name_of(names.front()) + "." : "") + server_name_of(names.back());

@@ -21,8 +21,8 @@ class WaitingEncoder : public RowEncoder {
   virtual bool ready() const = 0;
 };
 
-/// Makes the decoders of one task. `partition` is as "bids/3", and `place` is what errors call it.
-using MakeDecoder = std::function<std::unique_ptr<RowDecoder>(const std::string& place, const std::string& partition)>;
+/// Makes the decoders of one task. `place` is what errors call the partition or queue.
+using MakeDecoder = std::function<std::unique_ptr<RowDecoder>(const std::string& place, const std::string& topic)>;
 
 /// A value.
 class ConfluentAvro {

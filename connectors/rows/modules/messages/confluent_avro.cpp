@@ -1,4 +1,4 @@
-#include <weir/kafka_tables/confluent_avro.hpp>
+#include <weir/messages_tables/confluent_avro.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,6 @@
 #include <weir/avro/avro.hpp>
 #include <weir/avro/avro_schema.hpp>
 #include <weir/connectors/json_writing.hpp>
-#include <weir/kafka/topic_choice.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
 
@@ -162,9 +161,7 @@ MakeDecoder ConfluentAvro::decoders(const std::vector<FieldPath>& columns, Opera
   const SharedCodec own = codec();
   const auto reading = std::make_shared<const AvroReading>(
       AvroReading{std::move(picked), std::make_shared<RowLayout>(fields), own, own->parsers({.part = part_}, context)});
-  return [reading](const std::string& place, const std::string& partition) {
-    return std::make_unique<AvroDecoder>(reading, place, kafka::topic_of(partition));
-  };
+  return [reading](const std::string& place, const std::string& topic) { return std::make_unique<AvroDecoder>(reading, place, topic); };
 }
 
 std::unique_ptr<WaitingEncoder> ConfluentAvro::encoder(const std::string& topic) const {

@@ -1,0 +1,248 @@
+#include <weir/kafka_tables/client_properties.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include <weir/kafka_tables/java_store.hpp>
+
+namespace weir::rows {
+namespace {
+
+// Properties that librdkafka knows by the same name and meaning.
+constexpr std::initializer_list<const char*> kSharedProperties{"client.id", "client.rack", "metadata.max.age.ms"};
+constexpr std::initializer_list<const char*> kReaderProperties{"isolation.level", "check.crcs", "fetch.min.bytes"};
+constexpr std::initializer_list<const char*> kWriterProperties{"compression.type", "linger.ms"};
+
+constexpr std::initializer_list<const char*> kTuningProperties{"acks",
+                                                               "auto.commit.interval.ms",
+                                                               "batch.size",
+                                                               "buffer.memory",
+                                                               "client.dns.lookup",
+                                                               "client.id.prefix",
+                                                               "connections.max.idle.ms",
+                                                               "default.api.timeout.ms",
+                                                               "delivery.timeout.ms",
+                                                               "enable.auto.commit",
+                                                               "enable.idempotence",
+                                                               "enable.metrics.push",
+                                                               "fetch.max.bytes",
+                                                               "fetch.max.wait.ms",
+                                                               "flink.*",
+                                                               "group.instance.id",
+                                                               "group.protocol",
+                                                               "heartbeat.interval.ms",
+                                                               "key.deserializer",
+                                                               "key.serializer",
+                                                               "max.block.ms",
+                                                               "max.in.flight.requests.per.connection",
+                                                               "max.partition.fetch.bytes",
+                                                               "max.poll.interval.ms",
+                                                               "max.poll.records",
+                                                               "metadata.max.idle.ms",
+                                                               "metric.reporters",
+                                                               "metrics.*",
+                                                               "partition.assignment.strategy",
+                                                               "receive.buffer.bytes",
+                                                               "reconnect.backoff.max.ms",
+                                                               "reconnect.backoff.ms",
+                                                               "register.consumer.metrics",
+                                                               "request.timeout.ms",
+                                                               "retries",
+                                                               "retry.backoff.max.ms",
+                                                               "retry.backoff.ms",
+                                                               "send.buffer.bytes",
+                                                               "session.timeout.ms",
+                                                               "socket.connection.setup.timeout.*",
+                                                               "ssl.enabled.protocols",
+                                                               "ssl.protocol",
+                                                               "transaction.timeout.ms",
+                                                               "value.deserializer",
+                                                               "value.serializer",
+                                                               "zookeeper.connect"};
+
+constexpr std::initializer_list<const char*> kOtherProperties{"allow.auto.create.topics",
+                                                              "auto.offset.reset",
+                                                              "commit.offsets.on.checkpoint",
+                                                              "max.request.size",
+                                                              "partition.discovery.interval.ms",
+                                                              "sasl.mechanism",
+                                                              "security.protocol",
+                                                              "ssl.endpoint.identification.algorithm",
+                                                              "ssl.keystore.certificate.chain",
+                                                              "ssl.keystore.location",
+                                                              "ssl.keystore.type",
+                                                              "ssl.truststore.certificates",
+                                                              "ssl.truststore.location",
+                                                              "ssl.truststore.type"};
+
+constexpr std::initializer_list<const char*> kSecretProperties{"sasl.jaas.config", "ssl.key.password", "ssl.keystore.key",
+                                                               "ssl.keystore.password", "ssl.truststore.password"};
+// Java's classes, and the logins that Weir lacks.
+constexpr std::initializer_list<const char*> kRefusedProperties{"partitioner.*", "sasl.client.callback.handler.class", "sasl.kerberos.*",
+                                                                "sasl.login.*", "sasl.oauthbearer.*"};
+
+constexpr const char* kJaas = "properties.sasl.jaas.config";
+
+/// Of `name="value"` in a JAAS line.
+std::optional<std::string> jaas_value(const std::string& line, const std::string& name) {
+  for (std::size_t at = 0; (at = line.find('=', at)) != std::string::npos && at > 0;) {
+    const std::size_t name_end = line.find_last_not_of(" \t\r\n", at - 1) + 1;
+    const std::size_t name_begin = name_end == 0 ? 0 : line.find_last_of(" \t\r\n", name_end - 1) + 1;
+    at = std::min(line.find_first_not_of(" \t\r\n", at + 1), line.size());
+    const bool is_quoted = line[at] == '"' || line[at] == '\'';
+    const std::string ends = is_quoted ? line.substr(at++, 1) : " \t\r\n;";
+    std::string value;
+    for (; at < line.size() && ends.find(line[at]) == std::string::npos; ++at) {
+      if (is_quoted && line[at] == '\\' && at + 1 < line.size()) ++at;
+      value += line[at];
+    }
+    if (line.compare(name_begin, name_end - name_begin, name) == 0) return value;
+  }
+  return std::nullopt;
+}
+
+/// The file of the "truststore" or "keystore", if it is PEM.
+std::string pem_file_of(const TableOptions& options, const std::string& store) {
+  const bool is_pem = options.choice(property("ssl." + store + ".type"), {"PEM", "JKS", "PKCS12"}) == 0U;
+  return is_pem ? options.text(property("ssl." + store + ".location")).value_or("") : "";
+}
+
+/// PEM within an option may have blanks for its line ends, as Java's has.
+std::string pem_in_lines(const std::string& text) {
+  constexpr std::string_view kDashes = "-----";
+  std::string lines;
+  bool in_label = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text.compare(at, kDashes.size(), kDashes) == 0) {
+      if (!in_label && !lines.empty() && !lines.ends_with('\n')) lines += '\n';
+      lines.append(kDashes).append(in_label ? "\n" : "");
+      in_label = !in_label;
+      at += kDashes.size() - 1;
+    } else if (in_label || static_cast<unsigned char>(text[at]) > ' ') {
+      lines += text[at];
+    } else if (!lines.empty() && !lines.ends_with('\n')) {
+      lines += '\n';
+    }
+  }
+  return lines;
+}
+
+std::optional<std::string> secret_property(const TableOptions& options, const std::string& name) {
+  const Secret secret = options.secret(property(name));
+  return secret.empty() ? std::nullopt : std::optional(secret.read("'" + property(name) + "' for Kafka"));
+}
+
+/// The certificates and keys that are not in files of PEM.
+void add_stores(const TableOptions& options, KafkaCluster& cluster) {
+  auto& settings = cluster.settings;
+  if (const auto text = options.text(property("ssl.truststore.certificates"))) settings["ssl.ca.pem"] = pem_in_lines(*text);
+  if (const auto text = options.text(property("ssl.keystore.certificate.chain"))) settings["ssl.certificate.pem"] = pem_in_lines(*text);
+  if (const auto text = secret_property(options, "ssl.keystore.key")) settings["ssl.key.pem"] = pem_in_lines(*text);
+  if (const auto file = options.text(property("ssl.truststore.location")); file && cluster.security.authorities.empty())
+    settings["ssl.ca.pem"] = trusted_certificates({*file, secret_property(options, "ssl.truststore.password")});
+  if (const auto file = options.text(property("ssl.keystore.location")); file && cluster.security.key.empty()) {
+    const PemTexts own =
+        key_with_certificates({*file, secret_property(options, "ssl.keystore.password"), secret_property(options, "ssl.key.password")});
+    settings["ssl.certificate.pem"] = own.certificates;
+    settings["ssl.key.pem"] = own.key;
+  }
+}
+
+/// Bit 0 is TLS, and bit 1 a login.
+std::size_t protocol_of(const TableOptions& options) {
+  return options.choice(property("security.protocol"), {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}).value_or(0);
+}
+
+bool logs_in(const TableOptions& options) { return protocol_of(options) >= 2; }
+
+/// Without user, password and Java's stores.
+KafkaCluster anonymous_cluster(const TableOptions& options) {
+  KafkaCluster cluster{options.required(property("bootstrap.servers"))};
+  std::ranges::replace(cluster.brokers, ';', ',');
+  KafkaSecurity& security = cluster.security;
+  security.tls = protocol_of(options) % 2 == 1;
+  if (security.tls) {
+    security.authorities = pem_file_of(options, "truststore");
+    security.certificate = security.key = pem_file_of(options, "keystore");
+    security.key_password = options.secret(property("ssl.key.password"));
+    const bool checks_name = options.text(property("ssl.endpoint.identification.algorithm")) != "";
+    cluster.settings["ssl.endpoint.identification.algorithm"] = checks_name ? "https" : "none";
+  }
+  if (!logs_in(options)) return cluster;
+  options.required(property("sasl.mechanism"));
+  security.login = static_cast<KafkaLogin>(*options.choice(property("sasl.mechanism"), {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}));
+  if (options.secret(kJaas).empty()) options.required(kJaas);
+  return cluster;
+}
+
+/// User and password. Some scripts have a backslash before each quote, as a string of Java would.
+std::pair<std::string, std::string> jaas_login(const TableOptions& options) {
+  std::string line = options.secret(kJaas).read("the JAAS line for Kafka");
+  if (line.find("username=\\\"") != std::string::npos) {
+    for (std::size_t at = 0; (at = line.find("\\\"", at)) != std::string::npos; ++at) line.erase(at, 1);
+  }
+  const auto user = jaas_value(line, "username");
+  const auto password = jaas_value(line, "password");
+  if (!user || !password) options.refuse(kJaas, "must have username=\"…\" and password=\"…\"");
+  if (jaas_value(line, "tokenauth") == "true") options.refuse(kJaas, "is not supported with a delegation token");
+  return {*user, *password};
+}
+
+KafkaCluster cluster_with(const TableOptions& options, std::initializer_list<const char*> own) {
+  KafkaCluster cluster = anonymous_cluster(options);
+  if (cluster.security.tls) add_stores(options, cluster);
+  if (logs_in(options)) {
+    const auto [user, password] = jaas_login(options);
+    cluster.security.user = user;
+    cluster.security.password = Secret::text(password);
+  }
+  for (const auto& names : {kSharedProperties, own}) {
+    for (const char* name : names) {
+      if (const auto value = options.text(property(name))) cluster.settings[name] = *value;
+    }
+  }
+  return cluster;
+}
+
+}  // namespace
+
+OptionRules client_properties() {
+  OptionRules rules;
+  for (const auto& names : {kSharedProperties, kReaderProperties, kWriterProperties, kOtherProperties}) {
+    for (const char* name : names) rules.push_back({property(name)});
+  }
+  for (const char* name : kTuningProperties) rules.push_back({property(name), OptionRule::Use::Tuning});
+  for (const char* name : kSecretProperties) rules.push_back({property(name), OptionRule::Use::Secret});
+  for (const char* name : kRefusedProperties) rules.push_back({property(name), OptionRule::Use::Refused});
+  return rules;
+}
+
+KafkaCluster cluster_for_reading(const TableOptions& options) {
+  KafkaCluster cluster = cluster_with(options, kReaderProperties);
+  if (const auto reset = offset_reset_of(options); reset && *reset < 2)
+    cluster.settings["auto.offset.reset"] = *reset == 0 ? "earliest" : "latest";
+  return cluster;
+}
+
+KafkaCluster cluster_for_writing(const TableOptions& options) {
+  KafkaCluster cluster = cluster_with(options, kWriterProperties);
+  if (const auto bytes = options.text(property("max.request.size"))) cluster.settings["message.max.bytes"] = *bytes;
+  return cluster;
+}
+
+void check_cluster(const TableOptions& options) {
+  constexpr std::int64_t kLargestRequest = 1'000'000'000;  // bytes; librdkafka's limit
+  anonymous_cluster(options);
+  if (options.has(kJaas) && logs_in(options)) jaas_login(options);
+  options.flag(property("allow.auto.create.topics"));
+  offset_reset_of(options);
+  options.choice(property("isolation.level"), {"read_committed", "read_uncommitted"});
+  options.choice(property("compression.type"), {"none", "gzip", "snappy", "lz4", "zstd"});
+  options.integer(property("max.request.size"), 1'000, kLargestRequest);
+}
+
+std::optional<std::size_t> offset_reset_of(const TableOptions& options) {
+  return options.choice(property("auto.offset.reset"), {"earliest", "latest", "none"});
+}
+
+}  // namespace weir::rows

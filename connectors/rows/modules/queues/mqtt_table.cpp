@@ -1,0 +1,64 @@
+// The connector mqtt.
+#include <weir/mqtt/mqtt.hpp>
+#include <weir/queues_tables/queue_scan.hpp>
+#include <weir/queues_tables/queue_sink.hpp>
+#include <weir/queues_tables/queue_table.hpp>
+
+namespace weir::rows {
+namespace {
+
+constexpr UsualPorts kMqttPorts{1883, 8883};
+
+QueueScan mqtt_scan_of(const TableSpec& table) {
+  const TableOptions& options = table.options;
+  const mqtt::Subscription subscription{.server = queue_server_of(options, kMqttPorts),
+                                        .filter = options.required(one_option_of(options, {"topic"})),
+                                        .client_id = options.required(one_option_of(options, {"client-id"})),
+                                        .keep_session = options.duration("keep-session").value_or(Mqtt<std::string>().keep_session)};
+  const bool on_receipt = options.choice("acknowledge", {"after-checkpoint", "on-receipt"}) == 1U;
+  QueueScan scan{.queue = subscription.filter,
+                 .connect = mqtt::subscriber(subscription),
+                 .payload = payload_of(table),
+                 .metadata = {{"topic", QueueMetadata::Part::Topic}},
+                 .acknowledging = on_receipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints,
+                 .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address};
+  refuse_key_of_appends(table, scan.payload);
+  return scan;
+}
+
+MessageSink mqtt_sink_of(const TableSpec& table) {
+  const TableOptions& options = table.options;
+  const bool rows_name_topics = written_metadata(table, "topic").has_value();
+  const std::string topic = rows_name_topics ? options.text("topic").value_or("") : options.required("topic");
+  try {
+    if (!rows_name_topics) mqtt::check_topic(topic);
+  } catch (const PermanentFailure&) {
+    options.refuse("topic", "must be text without + and # to be written to, unless rows have the metadata 'topic'");
+  }
+  const MqttRetain retain = options.flag("retain").value_or(false) ? MqttRetain::Last : MqttRetain::No;
+  const QueueWriting writing{.topic = topic,
+                             .record = queue_record<TopicMessage<std::string>>({}),
+                             .connect = mqtt::publisher(queue_server_of(options, kMqttPorts), retain),
+                             .check_topic = mqtt::check_topic,
+                             .place = "topic '" + topic + "'"};
+  MessageSink sink{payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
+  refuse_key_of_appends(table, sink.payload);
+  return sink;
+}
+
+class MqttConnector final : public TableConnector {
+ public:
+  OptionRules options(const TableSpec& table) const override {
+    return queue_options(table, {{"topic"}, {"client-id"}, {"keep-session"}, {"acknowledge"}, {"retain"}});
+  }
+  ReadFacts reading(const TableSpec& table) const override { return queue_facts(mqtt_scan_of(table)); }
+  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return queue_source(table, mqtt_scan_of(table), plan); }
+  WriteFacts writing(const TableSpec& table) const override { return message_sink_facts(mqtt_sink_of(table)); }
+  GraphNode sink(const TableSpec& table, const WritePlan& plan) const override { return message_sink(table, mqtt_sink_of(table), plan); }
+};
+
+}  // namespace
+
+TableConnectorPtr mqtt_connector() { return std::make_shared<MqttConnector>(); }
+
+}  // namespace weir::rows

@@ -1,0 +1,72 @@
+#include <weir/queues_tables/queue_table.hpp>
+
+#include <weir/base/address.hpp>
+#include <weir/base/text.hpp>
+#include <weir/tables/row_stager.hpp>
+#include <weir/tables/table_modules.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+
+OptionRules queue_options(const TableSpec& table, const OptionRules& own) {
+  OptionRules rules = MessageSide::options(table.options, "format");
+  rules.insert(
+      rules.end(),
+      {{"host"}, {"port"}, {"username"}, {"password", OptionRule::Use::Secret}, {"tls"}, {"tls.authorities"}, {"format"}, {kSinkErrors}});
+  rules.insert(rules.end(), own.begin(), own.end());
+  return rules;
+}
+
+QueueServer queue_server_of(const TableOptions& options, UsualPorts ports) {
+  constexpr std::int64_t kLastPort = 65'535;
+  QueueServer server{.user = options.text("username").value_or(""),
+                     .password = options.secret("password"),
+                     .tls = options.flag("tls").value_or(false),
+                     .authorities = options.text("tls.authorities").value_or("")};
+  if (!server.tls && options.has("tls.authorities")) options.refuse("tls.authorities", "needs 'tls' = 'true'");
+  const std::string host = options.required("host");
+  const bool is_ipv6 = host.find(':') != host.rfind(':') && !host.starts_with('[');
+  const std::int64_t port = options.integer("port", 1, kLastPort).value_or(server.tls ? ports.tls : ports.plain);
+  server.address = (is_ipv6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
+  const bool has_port = !is_ipv6 && host.find(':') != std::string::npos && !host.ends_with(']');
+  // The text is not shown, since it may be a URL with a password.
+  if (has_port || host.find_first_of("/@") != std::string::npos || !parse_address(server.address))
+    options.refuse("host", "must be a name or an address, without a scheme, a user or a port");
+  return server;
+}
+
+std::string one_option_of(const TableOptions& options, const std::vector<std::string>& keys) {
+  std::string found;
+  for (const std::string& key : keys) {
+    if (!options.has(key)) continue;
+    if (!found.empty()) options.refuse(key, "cannot be given with '" + found + "'");
+    if (options.required(key).empty()) options.refuse(key, "must not be empty");
+    found = key;
+  }
+  if (found.empty()) throw TableError("option '" + joined(keys, "' or '") + "' is missing");
+  return found;
+}
+
+void refuse_beside(const TableOptions& options, const std::string& chosen, std::initializer_list<const char*> keys) {
+  for (const char* key : keys) {
+    if (options.has(key)) options.refuse(key, "cannot be given with '" + chosen + "'");
+  }
+}
+
+MessageSide payload_of(const TableSpec& table) {
+  const ColumnList columns = physical_columns(table);
+  return {table.options, "format", columns, fields_of(table, columns)};
+}
+
+void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload) {
+  if (!table.primary_key.empty() && payload.facts().changes == RowChanges::Appends)
+    throw TableError("messages that only append cannot keep a PRIMARY KEY; leave it out, or set 'format' = 'debezium-json'");
+}
+
+}  // namespace weir::rows
+
+void weir_table_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
+  if (name == "redis") connector = weir::rows::redis_connector();
+  else if (name == "mqtt") connector = weir::rows::mqtt_connector();
+  else connector = weir::rows::rabbitmq_connector();
+}

@@ -1,0 +1,39 @@
+#include <weir/tables/table_advice.hpp>
+
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace weir::rows {
+namespace {
+
+struct AdviceWords {
+  std::string_view of_jobs;
+  std::string_view of_tables;
+};
+
+constexpr auto kAdviceWords = std::to_array<AdviceWords>({
+    {".errors = {BadRows::Skip}", "'sink.errors' = 'skip'"},
+    {".identity = PostgresIdentity::Key", "'changelog-mode' = 'upsert'"},
+    {"another .slot", "another 'slot.name'"},
+    {"make its field a std::optional", "declare the column without NOT NULL"},
+    {"make the list's elements std::optional", "declare the elements without NOT NULL"},
+    {"remove or rename its field", "remove or rename it in the script"},
+    {"message.max.bytes in .settings", "'properties.max.request.size'"},
+    {"set .user and .password", "set 'username' and 'password'"},
+});
+
+}  // namespace
+
+void fail_with_table_advice(const Failure& failure) {
+  std::string message = failure.what();
+  for (const AdviceWords& words : kAdviceWords) {
+    if (const std::size_t at = message.rfind(words.of_jobs); at != std::string::npos)
+      message.replace(at, words.of_jobs.size(), words.of_tables);
+  }
+  if (message == failure.what()) throw;
+  if (dynamic_cast<const PermanentFailure*>(&failure) != nullptr) throw PermanentFailure(message);
+  throw Failure(message);
+}
+
+}  // namespace weir::rows
