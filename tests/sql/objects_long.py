@@ -104,6 +104,9 @@ class Hdfs(Server):
             "dfs.datanode.hostname": "127.0.0.1",
             "dfs.replication": 1,
             "dfs.namenode.safemode.extension": 0,
+            "dfs.namenode.edits.noeditlogchannelflush": "true",
+            "dfs.client.block.write.locateFollowingBlock.initial.delay.ms": 20,  # closing a file otherwise often sleeps for 400 ms
+            "dfs.client.block.write.locateFollowingBlock.retries": 12,
         }
         xml = "".join(f"<property><name>{name}</name><value>{value}</value></property>" for name, value in settings.items())
         for name in ("core-site.xml", "hdfs-site.xml"):
@@ -131,6 +134,8 @@ class Hdfs(Server):
 
 
 class Tables:
+    checkpoint_interval = "500ms"  # each checkpoint ends a file of CSV, which takes HDFS a dozen requests
+
     def table(self, name, columns, more="'format' = 'json'", parts=""):
         return f"CREATE TABLE {name} ({columns}) {parts} WITH ('connector' = 'filesystem', {self.store.options(name)}, {more});"
 
@@ -143,13 +148,6 @@ class Tables:
         )
         self.assertCountEqual(self.rows(sales + "SELECT n, dt FROM sales;"), ["+I[1, a]", "+I[2, b:c]", "+I[3, a]", "+I[4, null]"])
         self.assertEqual(self.rows(sales + "SELECT n, name LIKE 'part-%.json' FROM sales WHERE dt = 'b:c';"), ["+I[2, true]"])
-
-
-class InS3(Tables, ScriptTest):
-    @classmethod
-    def setUpClass(cls):
-        require("objects")
-        cls.store = S3()
 
     def test_rows_are_copied_once_through_kills(self):
         numbers = self.table("numbers", "n INT", "'format' = 'json', 'sink.compression' = 'gzip'")
@@ -168,6 +166,13 @@ class InS3(Tables, ScriptTest):
             self.kill(job)
         self.assertEqual(self.run_on(script, 1, "--resume").wait(SECONDS), 0)
         self.assertEqual(sorted(int(row[3:-1]) for row in self.rows(copied + "SELECT n FROM copied;")), list(range(3001)))
+
+
+class InS3(Tables, ScriptTest):
+    @classmethod
+    def setUpClass(cls):
+        require("objects")
+        cls.store = S3()
 
 
 class InHdfs(Tables, ScriptTest):
