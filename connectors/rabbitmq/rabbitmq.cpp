@@ -22,6 +22,7 @@ constexpr std::string_view kOffset = "x-stream-offset";
 constexpr std::string_view kDeliveries = "x-delivery-count";
 constexpr Duration kLastMessageWithin{2'000};     // a stream that has it sends it at once
 constexpr std::size_t kHashedBytes = 256;         // of a stream's message: with its size they tell it from others
+constexpr std::uint64_t kSegmentHead = 1;         // offsets that a stream takes for itself where a segment begins
 constexpr std::uint64_t kHarmlessDeliveries = 2;  // as any job has that is restarted
 
 std::optional<std::uint64_t> header_number(const amqp_basic_properties_t& properties, std::string_view name) {
@@ -118,7 +119,7 @@ class QueueConsumer final : public Consumer {
   std::vector<QueueMessage> receive() override {
     std::vector<QueueMessage> messages = Consumer::receive();
     if (!messages.empty() && messages.front().place)
-      throw PermanentFailure("'" + queue_ + "' of " + server() + " is a stream; read it with RabbitStream");
+      throw PermanentFailure("'" + queue_ + "' of " + server() + " is a stream; read it with RabbitStream, or in SQL as a 'stream'");
     if (!messages.empty()) heed_deliveries();
     return messages;
   }
@@ -145,26 +146,27 @@ class QueueConsumer final : public Consumer {
 class StreamConsumer final : public QueueInput {
  public:
   StreamConsumer(const VirtualHost& host, std::string queue, const QueueStart& start)
-      : consumer_(host, start.stop), queue_(std::move(queue)), source_(start.source) {
+      : host_(host), stop_(start.stop), consumer_(host, start.stop), queue_(std::move(queue)), source_(start.source) {
     // Asks for the last message once more: where the stream lacks an offset, it begins at another one without a word.
-    amqp_table_entry_t offset{bytes_of(kOffset), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}}};
     if (start.behind) {
       last_ = start.behind->offset;
       last_hash_ = start.behind->hash;
-      offset.value = {AMQP_FIELD_KIND_I64, {.i64 = static_cast<std::int64_t>(*last_)}};
     }
-    consumer_.subscribe(queue_, kStreamPrefetch, {1, &offset});
+    subscribe_at_last(consumer_, kStreamPrefetch);
   }
 
   std::vector<QueueMessage> receive() override {
     std::vector<QueueMessage> messages;
     const std::uint64_t before = received_;
+    bool has_looked = false;  // a stream drops its oldest messages first, so one look covers all that have come
     for (QueueMessage& message : consumer_.receive()) {
-      if (!message.place) throw PermanentFailure("'" + queue_ + "' of " + consumer_.server() + " is no stream; read it with RabbitQueue");
+      if (!message.place)
+        throw PermanentFailure("'" + queue_ + "' of " + consumer_.server() + " is no stream; read it with RabbitQueue, or in SQL as a 'queue'");
       const std::uint64_t offset = message.place->offset;
       message.place->hash = hash_join(message.bytes.size(), hash_bytes(std::string_view(message.bytes).substr(0, kHashedBytes)));
-      if (received_++ == 0 && last_) require_same_stream(*message.place);
+      if (received_++ == 0 && last_) require_same_stream(*message.place, last_hash_);
       if (offset <= last_) continue;
+      if (last_ && offset > *last_ + 1 + kSegmentHead && !std::exchange(has_looked, true)) require_nothing_dropped();
       last_ = offset;
       messages.push_back(std::move(message));
     }
@@ -175,6 +177,24 @@ class StreamConsumer final : public QueueInput {
   void keep_alive() override { consumer_.keep_alive(); }
 
  private:
+  void subscribe_at_last(Consumer& consumer, std::uint16_t prefetch) const {
+    amqp_table_entry_t offset{bytes_of(kOffset), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}}};
+    if (last_) offset.value = {AMQP_FIELD_KIND_I64, {.i64 = static_cast<std::int64_t>(*last_)}};
+    consumer.subscribe(queue_, prefetch, {1, &offset});
+  }
+
+  /// Offsets jump where the stream has dropped messages, but also where other clients have stored their positions in it. A second
+  /// connection tells which: in that case the last message is still there.
+  void require_nothing_dropped() const {
+    Consumer look(host_, stop_);
+    subscribe_at_last(look, 1);
+    for (Duration waited{0}; waited < kAnswerLimit; waited += kReceiveLimit) {
+      const std::vector<QueueMessage> found = look.receive();
+      if (!found.empty() && found.front().place) return require_same_stream(*found.front().place, 0);
+    }
+    throw Failure(look.server() + " does not tell where '" + queue_ + "' begins");
+  }
+
   /// A stream that ends before the offset is silent until it has grown that far. So is a slow broker, so this is no failure yet.
   void await_last_message() {
     if (++silent_receives_ != kLastMessageWithin / kReceiveLimit) return;
@@ -187,15 +207,18 @@ class StreamConsumer final : public QueueInput {
             "offset " + std::to_string(*last_) + " was read last, and " + evidence};
   }
 
-  void require_same_stream(const QueuePlace& first) const {
+  /// `hash`: of the last message; 0: not known.
+  void require_same_stream(const QueuePlace& first, std::uint64_t hash) const {
     const std::string found = std::to_string(first.offset);
     if (first.offset < *last_) throw lost_position(lost(PositionLoss::WentBack, "its newest message is at " + found));
     if (first.offset > *last_ + 1)
       throw lost_position(lost(PositionLoss::Expired, "it has no such message any more; its first is at " + found));
-    if (first.offset == *last_ && last_hash_ != 0 && first.hash != last_hash_)
+    if (first.offset == *last_ && hash != 0 && first.hash != hash)
       throw lost_position(lost(PositionLoss::Replaced, "another message is there"));
   }
 
+  const VirtualHost host_;
+  const StopSignal& stop_;
   Consumer consumer_;
   const std::string queue_;
   const std::string source_;
