@@ -1,7 +1,8 @@
 // The strict mode of JSON, for requests and answers rather than rows of data. It differs from the mapping in json_format.hpp so:
 //
 //   writing   absent optionals are left out, members are sorted by name, and a real always has a fraction or an exponent
-//   reading   an absent member keeps its default; null is never a value; 2.0 is no integer; unknown members can be refused
+//   reading   an absent member keeps its default; null is only an absent optional in a list; 2.0 is no integer;
+//             unknown members can be refused
 #pragma once
 
 #include <string>
