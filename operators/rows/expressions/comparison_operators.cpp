@@ -4,10 +4,12 @@
 #include <unordered_set>
 #include <utility>
 
+#include <weir/base/text.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/column_loops.hpp>
 #include <weir/rows/operator_tables.hpp>
 #include <weir/rows/type_rules.hpp>
+#include <weir/rows/value_text.hpp>
 
 namespace weir::rows {
 namespace {
@@ -164,7 +166,26 @@ std::optional<Expression> as_constant_of(const Expression& constant, const DataT
   return narrowed;
 }
 
+/// A constant text with a `T` or an offset from UTC, which CAST refuses, as a time. Dashboards and drivers write their times so.
+std::optional<Expression> as_iso_time(const Expression& value, const DataType& type) {
+  constexpr std::size_t kDateBytes = 10;
+  if (!value.is_constant() || value.is_null() || !value.type().is_text() || !(type.is_timestamp() || type.id == TypeId::Date)) return {};
+  std::string text(value.value().text().view());
+  if (text.size() <= kDateBytes || timestamp_from(text)) return {};
+  if (text[kDateBytes] == 'T') text[kDateBytes] = ' ';
+  const std::size_t zone = std::min(text.find_first_of("Z+-", kDateBytes), text.size());
+  const std::optional<EventTime> epoch = parse_event_time("1970-01-01T00:00:00" + text.substr(zone));
+  const std::optional<Moment> moment = timestamp_from(text.substr(0, text.find_last_not_of(' ', zone - 1) + 1));
+  if (!epoch || !moment) return {};
+  const bool is_instant = zone < text.size() && type.id != TypeId::Date;
+  DataType own = DataType::of(is_instant ? TypeId::TimestampLtz : TypeId::Timestamp);
+  own.precision = 9;
+  const Moment shifted{moment->ms + (is_instant ? epoch->ms : 0), moment->nanos};
+  return Expression::constant(Datum::of_integer(shifted.all_nanos()), own.not_null());
+}
+
 Expression as_compared(const Expression& value, const DataType& type, const Session& session) {
+  if (const std::optional<Expression> time = as_iso_time(value, type)) return with_entries_of(*time, type, session);
   const DataType& own = value.type();
   const bool may_not_fit =
       type.id == TypeId::Decimal && own.is_exact() && as_decimal(own).precision - own.scale + type.scale > kMaxPrecision;
