@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/sql/optimiser.hpp>
+#include <weir/sql/sink.hpp>
 
 namespace weir::sql {
 namespace {
@@ -83,16 +84,21 @@ std::string explain(const Relations& sinks, const GraphBuilder& builder) { retur
 std::string endless_state(const Relations& sinks) {
   std::string listed;
   std::size_t count = 0;
+  std::size_t of_sinks = 0;  // no time to live applies to these
   for (const RelationPtr& relation : inputs_first(sinks)) {
     const auto ends = [](const RelationPtr& input) { return input->facts().bounded; };
     if (relation->inputs().empty() ? relation->facts().bounded : std::ranges::all_of(relation->inputs(), ends)) continue;
     for (const StateNote& state : relation->describe().states) {
-      if (!state.until.empty() || state.grows_by == "one row" || ++count > kMostNamedStates) continue;
+      if (!state.until.empty() || state.grows_by == "one row") continue;
+      if (dynamic_cast<const Sink*>(relation.get()) != nullptr) ++of_sinks;
+      if (++count > kMostNamedStates) continue;
       listed += (listed.empty() ? "" : "; ") + state.grows_by + " (" + relation->place().where() + ")";
     }
   }
   if (count > kMostNamedStates) listed += "; and " + std::to_string(count - kMostNamedStates) + " more";
-  return count == 0 ? "" : "state that is kept for ever: " + listed + ". SET 'table.exec.state.ttl' gives it an end";
+  if (count > of_sinks) listed += ". SET 'table.exec.state.ttl' gives it an end";
+  if (count > of_sinks && of_sinks > 0) listed += ", except the rows that are not taken back";
+  return count == 0 ? "" : "state that is kept for ever: " + listed;
 }
 
 }  // namespace weir::sql
