@@ -1,5 +1,6 @@
 #include <weir/shell/line_editor.hpp>
 
+#include <clocale>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
@@ -24,6 +25,7 @@ LineEditor::LineEditor() {
   struct sigaction action = {};
   action.sa_handler = [](int) { line_interrupted = 1; };
   ::sigaction(SIGINT, &action, nullptr);
+  static_cast<void>(std::setlocale(LC_CTYPE, "C.UTF-8"));  // otherwise libedit drops all that is not ASCII
   rl_readline_name = "weir";
   rl_basic_word_break_characters = " \t\n\"'`.,;()<>=+-*/|";
   rl_completion_entry_function = next_match;
