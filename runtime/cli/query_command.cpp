@@ -14,7 +14,8 @@
 
 namespace weir::cli {
 
-std::string table_text(const api::QueryResult& result) {
+void print_result(const api::QueryResult& result) {
+  for (const std::string& notice : result.notices) std::cerr << "weir: notice: " << printable(notice) << '\n';
   std::vector<TextTable::Column> columns;
   for (const api::QueryColumn& column : result.columns) {
     const std::string word = column.type.substr(0, column.type.find_first_of(" (<"));
@@ -28,18 +29,19 @@ std::string table_text(const api::QueryResult& result) {
     for (const auto& value : row) cells.push_back(printable(value.value_or("NULL")));
     table.add(std::move(cells));
   }
-  return table.text();
+  std::cout << table.text();
 }
 
 void add_query_command(CLI::App& app, Invocation& invocation) {
   const auto request = std::make_shared<api::QueryRequest>();  // owned by the command
   CLI::App* command = app.add_subcommand("query", "Read the materialized views of running jobs");
   command->add_option("statement", request->sql, "a SELECT, SHOW VIEWS, or DESCRIBE and a view")->required();
+  command->add_flag_callback("--live", [request] { request->live = true; }, "read the newest rows, not those of the newest checkpoint");
   add_connection_options(*command, invocation);
   command->callback([request, &invocation] {
     const std::string json = ApiClient(invocation.connection).post("/query", api::to_json(*request));
     if (invocation.json) std::cout << json << '\n';
-    else std::cout << table_text(answer<api::QueryResult>(json));
+    else print_result(answer<api::QueryResult>(json));
   });
 }
 

@@ -1,12 +1,11 @@
 // The answer to a query, for people.
 #pragma once
 
-#include <string>
-
 #include <weir/node/query_types.hpp>
 
 namespace weir::cli {
 
-std::string table_text(const api::QueryResult& result);
+/// The rows as a table on standard output, and notices on standard error.
+void print_result(const api::QueryResult& result);
 
 }  // namespace weir::cli

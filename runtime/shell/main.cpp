@@ -5,6 +5,7 @@
 #include <weir/shell/sql_support.hpp>
 
 int main(int argc, char** argv) {
+  if (argc == 2 && argv[1] == weir::shell::kQueryProcessWord) return weir::shell::run_query_process();
   const auto node = [](const weir::NodeOptions& options, const std::string& program) {
     return weir::run_node_with_queries(options, program, weir::shell::start_queries);
   };

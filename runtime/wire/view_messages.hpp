@@ -1,6 +1,8 @@
 // How the materialized views of running jobs are read. The question goes from the node that was asked to nodes, from these to their
 // workers, and from those to their tasks. Each of them answers once, and says how many more answers it has asked for. Answers go back the
 // way that the question came, so none overtakes its announcement.
+//
+// Nodes ignore a message whose name they do not know. So a record that gets other fields gets another name.
 #pragma once
 
 #include <cstdint>
@@ -11,26 +13,36 @@
 
 namespace weir::wire {
 
-/// Goes to one task, or to all tasks of all jobs that have views. Without a view it is a survey; otherwise a page is wanted.
-struct ReadViews {
+/// From the leader to the workers of a job with views, before Complete: the checkpoint has no rows in flight, so it is a cut through
+/// all views.
+struct CutComplete {
+  std::uint64_t checkpoint = 0;
+};
+WEIR_LAZY_RECORD(CutComplete, checkpoint);
+
+/// Without a view it is a survey of the tasks that keep views; otherwise a page is wanted of one task.
+struct ViewQuestion {
   std::uint64_t request = 0;
   std::uint64_t asker = 0;  // a node
-  std::uint64_t node = 0;   // 0: all nodes, jobs and tasks
-  std::uint64_t job = 0;
+  std::uint64_t node = 0;   // 0: all nodes and tasks
+  std::uint64_t job = 0;    // 0: all jobs
   std::uint64_t attempt = 0;
   std::uint32_t task = 0;
   std::string view = {};
-  std::uint64_t checkpoint = 0;
+  std::uint64_t checkpoint = 0;  // these three as in a PageWanted
   std::uint64_t from = 0;
-  bool wants_checkpoint = false;  // the job has none that can be shown
+  std::string filter = {};
+  bool wants_cut = false;  // the job is to take an aligned checkpoint; no task answers
 };
-WEIR_LAZY_RECORD(ReadViews, request, asker, node, job, attempt, task, view, checkpoint, from, wants_checkpoint);
+WEIR_LAZY_RECORD(ViewQuestion, request, asker, node, job, attempt, task, view, checkpoint, from, filter, wants_cut);
 
 struct ViewOutline {
   std::string name;
   std::string columns;
+  std::uint64_t cut = 0;  // the newest that it can show; 0: none
+  std::uint64_t age_ms = 0;
 };
-WEIR_LAZY_RECORD(ViewOutline, name, columns);
+WEIR_LAZY_RECORD(ViewOutline, name, columns, cut, age_ms);
 
 /// What one task answers.
 struct TaskViews {
@@ -38,22 +50,21 @@ struct TaskViews {
   std::uint64_t job = 0;
   std::uint64_t attempt = 0;
   std::uint32_t task = 0;
-  std::uint32_t tasks = 0;                  // of the job
-  std::uint64_t complete = 0;               // the newest complete checkpoint that it knows of
-  std::vector<std::uint64_t> aligned = {};  // recent checkpoints for which it stored no rows in flight
+  std::uint32_t parallelism = 0;  // of its views
+  std::uint64_t complete = 0;     // the newest complete checkpoint that it knows of, cut or not
   std::vector<ViewOutline> views = {};
   bool has_page = false;
   std::string rows = {};
   std::uint64_t next = 0;
 };
-WEIR_LAZY_RECORD(TaskViews, node, job, attempt, task, tasks, complete, aligned, views, has_page, rows, next);
+WEIR_LAZY_RECORD(TaskViews, node, job, attempt, task, parallelism, complete, views, has_page, rows, next);
 
-struct ViewsRead {
+struct ViewAnswers {
   std::uint64_t request = 0;
   std::uint64_t asker = 0;
   std::uint32_t announced = 0;        // answers that are to follow
-  std::vector<TaskViews> tasks = {};  // at most one
+  std::vector<TaskViews> tasks = {};  // between nodes at most one
 };
-WEIR_LAZY_RECORD(ViewsRead, request, asker, announced, tasks);
+WEIR_LAZY_RECORD(ViewAnswers, request, asker, announced, tasks);
 
 }  // namespace weir::wire

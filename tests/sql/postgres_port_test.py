@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
 """`weir node --postgres`, as psql, psycopg and the JDBC driver use it."""
 
+import contextlib
 import shutil
+import socket
+import struct
 import subprocess
 import unittest
 from pathlib import Path
@@ -9,6 +12,7 @@ from pathlib import Path
 import shop
 from nodes import free_addresses
 from run import SECONDS
+from views_test import query_processes
 
 TOKEN = "aTokenOfEnoughLetters"
 JDBC = Path("/usr/share/java/postgresql.jar")
@@ -20,9 +24,12 @@ CREATE MATERIALIZED VIEW kinds AS SELECT DISTINCT qty > 0 AS yes, CAST(qty * -12
   DATE '1999-12-31' AS `day`, TIMESTAMP '2025-05-06 08:00:26.5' AS moment, TO_TIMESTAMP_LTZ(qty, 0) AS instant, x'00ff' AS raw,
   ARRAY[qty, 2] AS list, NULLIF(qty, 10) AS nothing FROM sales WHERE qty = 10;
 """
+ENDLESS = "SELECT MAX(" + " + ".join(f"{name}.qty" for name in "abcdefgh") + ") FROM " + ", ".join(f"by_shop {name}" for name in "abcdefgh")
 
 PSYCOPG = """
 import sys, psycopg
+from datetime import date, datetime, time, timedelta, timezone
+from decimal import Decimal
 with psycopg.connect(sys.argv[1]) as connection:
     for binary in False, True:
         print(*connection.execute("SELECT * FROM kinds", binary=binary).fetchone(), sep="|")
@@ -35,6 +42,15 @@ with psycopg.connect(sys.argv[1]) as connection:
         found = connection.execute("SELECT qty FROM by_shop WHERE shop IN (%s, %s) AND qty > %s", ["shop 3", "it's $1;", -least]).fetchall()
     print(found)
     print(connection.execute("SELECT table_name FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1").fetchall())
+    instant = datetime(2025, 5, 6, 8, 0, 26, 123456, timezone(timedelta(hours=-7, minutes=-30)))
+    numbers = [Decimal(text) for text in ("0", "-0.00012", "10000", "12345678901234567890.5")]
+    texts = ["it's", "${a} $${b} $1 \\\\ \\x1b[2J größe", ""]
+    times = [date(1, 1, 1), time(8, 0, 1, 500000), instant.replace(tzinfo=None), instant]
+    for value in [None, True, -(2**63), 0.1, *numbers, *texts, b"\\x00'", *times]:
+        for mark in "%t", "%b":
+            with connection.transaction():
+                back = connection.execute(f"SELECT EXPR$0 FROM (SELECT {mark}) LIMIT %s", [value, 1], binary=mark == "%b").fetchone()[0]
+            assert back == value, (mark, value, back)
 """
 
 JAVA = """
@@ -55,6 +71,14 @@ public class Client {
         for (ResultSet r = kinds.executeQuery(); r.next();) seen.add(r.getBigDecimal(1) + " " + r.getDouble(2) + " " + r.getTimestamp(3));
       }
       System.out.println(seen);
+      PreparedStatement typed = connection.prepareStatement("SELECT COUNT(*) FROM kinds WHERE price = ? AND moment = ? AND `day` = ?");
+      typed.setBigDecimal(1, new java.math.BigDecimal("-12345.0"));
+      typed.setTimestamp(2, Timestamp.valueOf("2025-05-06 08:00:26.5"));
+      typed.setDate(3, Date.valueOf("1999-12-31"));
+      for (ResultSet r = typed.executeQuery(); r.next();) System.out.println(r.getInt(1));
+      for (ResultSet r = about.getCatalogs(); r.next();) System.out.println(r.getString("TABLE_CAT"));
+      System.out.println(about.getPrimaryKeys(null, "public", "kinds").next() || about.getImportedKeys(null, "public", "kinds").next()
+          || about.getIndexInfo(null, "public", "kinds", false, true).next() || about.getSQLKeywords() == null);
       connection.setAutoCommit(false);
       Statement all = connection.createStatement();
       all.setFetchSize(5);
@@ -67,6 +91,38 @@ public class Client {
 """
 
 
+def message(kind, *fields):
+    body = b"".join(fields)
+    return kind + struct.pack("!i", len(body) + 4) + body
+
+
+class Session:
+    """A client that says just what a test wants."""
+
+    def __init__(self, address, password=TOKEN):
+        host, port = address.split(":")
+        self.socket = socket.create_connection((host, int(port)), SECONDS)
+        self.stream = self.socket.makefile("rb")
+        if password is not None:
+            self.socket.sendall(message(b"", struct.pack("!i", 3 << 16), b"user\0me\0\0") + message(b"p", password.encode(), b"\0"))
+            self.greeting = self.answers()
+
+    def answers(self):
+        """By their kinds, up to the one that says that the server is ready, or to the end."""
+        found = {}
+        with contextlib.suppress(ConnectionError):
+            while b"Z" not in found and (head := self.stream.read(5)):
+                found[head[:1]] = self.stream.read(struct.unpack("!i", head[1:])[0] - 4)
+        return found
+
+    def ask(self, sql):
+        self.socket.sendall(message(b"Q", sql.encode(), b"\0"))
+
+    def close(self):
+        self.stream.close()
+        self.socket.close()
+
+
 @unittest.skipUnless(shutil.which("psql"), "needs postgresql-client")
 class PostgresPort(shop.ShopTest):
     def start_node(self, *options):
@@ -75,7 +131,7 @@ class PostgresPort(shop.ShopTest):
         (self.folder / "token").chmod(0o600)
         self.environment.update(WEIR_NODE=http, WEIR_TOKEN=TOKEN)
         self.url = f"postgresql://me@{self.address}/weir"
-        self.start(
+        self.node = self.start(
             "node",
             "--data",
             "n",
@@ -131,6 +187,112 @@ class PostgresPort(shop.ShopTest):
         self.assertIn("does not support this SET", self.psql("SET TIME ZONE 'Asia/Tokyo'"))
         self.assertIn("does not support this query of pg_catalog", self.psql(r"\df"))
         self.assertIn("not the node's token", self.psql("SELECT 1", PGPASSWORD=TOKEN[:-1]))
+        self.assertIn("no password supplied", self.psql("SELECT 1", PGPASSWORD=""))
+        self.assertEqual(self.psql(r"\l") + self.psql(r"\dn"), "weir|UTF8\npublic\n")
+        self.assertIn("shop|text||||plain|", self.psql(r"\d+ by_shop"))
+        self.assertEqual(self.psql(r'\d "by\shop"'), 'Did not find any relation named ""by\\shop"".\n')
+        self.assertEqual(self.psql(r"SELECT COUNT(*)::text, E'\';' FROM weir.public.by_shop"), "23|';\n")
+        self.assertEqual(self.psql("SET 'read' = 'live'; SELECT COUNT(*) FROM by_shop; RESET read"), "SET\n23\nRESET\n")
+        self.assertIn("'checkpoint' or 'live'", self.psql("SELECT 1", PGOPTIONS="-c read=soon"))
+
+    def test_queries_in_the_manner_of_grafana(self):
+        self.start_node()
+        in_path = "quote_ident(table_schema) IN (SELECT trim(s) FROM string_to_array(current_setting('search_path'), ',') s)"
+        for sql, rows in [
+            ("SELECT current_setting('server_version_num')::int/100 as version", "1500"),
+            ("SELECT extversion FROM pg_extension WHERE extname = 'timescaledb'", ""),
+            (f"SELECT quote_ident(table_name) FROM information_schema.tables WHERE {in_path}", "by_shop kinds"),
+            (
+                f"SELECT quote_ident(column_name) FROM information_schema.columns WHERE quote_ident(table_name) = 'by_shop' AND {in_path}",
+                "shop|text qty|integer sales|bigint",
+            ),
+            (
+                'SELECT floor(extract(epoch from moment)/300)*300 AS "time", avg(part)::float8 FROM kinds '
+                "WHERE moment BETWEEN '2025-05-06T08:00:26.5Z' AND '2025-05-06T10:00:26.500+02:00' GROUP BY 1 ORDER BY 1",
+                "1746518400|2.5",
+            ),
+            ("SELECT yes FROM kinds WHERE instant > '1970-01-01T00:00:10Z' OR instant < '1970-01-01T01:00:10+01'", ""),
+            ("SELECT yes FROM kinds WHERE moment < now() - interval '120 minutes'", "t"),
+        ]:
+            self.assertEqual(self.psql(sql).split(), rows.split(), sql)
+
+    def session(self, password=TOKEN):
+        return self.enterContext(contextlib.closing(Session(self.address, password)))
+
+    def wait_for_query(self):
+        self.wait_until(lambda: "R" in query_processes(self.node).values(), "the query")
+
+    def test_a_query_ends_by_its_key_its_timeout_or_its_clients_end(self):
+        self.start_node()
+        session = self.session()
+        session.ask("SET statement_timeout = '1500 ms';" + ENDLESS)
+        self.wait_for_query()
+        self.session(None).socket.sendall(message(b"", struct.pack("!i", 80877102), session.greeting[b"K"][:4], bytes(4)))
+        self.assertIn(b"57014\0Mthe query takes longer than the 1500 ms", session.answers()[b"E"])
+        session.ask("RESET ALL;" + ENDLESS)
+        self.wait_for_query()
+        self.session(None).socket.sendall(message(b"", struct.pack("!i", 80877102), session.greeting[b"K"]))
+        self.assertIn(b"57014\0Mthe query was cancelled", session.answers()[b"E"])
+        session.ask("SELECT COUNT(*) FROM by_shop")
+        self.assertTrue(session.answers()[b"D"].endswith(b"23"))
+        session.ask(ENDLESS)
+        self.wait_for_query()
+        session.close()
+        self.wait_until(lambda: "R" not in query_processes(self.node).values(), "the query's end")
+
+    def test_sessions_and_what_they_hold_are_limited(self):
+        self.start_node()
+        self.assertIn(b"28P01", self.session("").greeting[b"E"])
+        sessions = [self.session() for _ in range(65)]
+        self.assertIn(b"64 sessions", sessions.pop().greeting[b"E"])
+        parse = [message(b"P", b"%d\0SELECT 1\0\0\0" % number) for number in range(513)]
+        large = [message(b"P", b"%d\0SELECT '%s'\0\0\0" % (number, b"x" * 100_000)) for number in range(23)]
+        bind = [message(b"B", b"%d\0" % number, b"0\0", bytes(6)) for number in range(9)]
+        for session, (messages, refusal) in zip(
+            sessions,
+            [
+                (parse, b"at most 512 prepared"),
+                (large, b"2 MiB in all"),
+                (parse[:1] + bind, b"at most 8 open portals"),
+                ([message(b"P", b"\0SELECT $65536\0\0\0")], b"at most 65535 parameters"),
+                ([b"Q" + struct.pack("!i", 1 << 30)], b"a message has at most"),
+            ],
+            strict=False,
+        ):
+            session.socket.sendall(b"".join(messages) + message(b"S"))
+            self.assertIn(refusal, session.answers()[b"E"])
+
+    def test_damaged_messages_are_answered_with_errors(self):
+        self.start_node()
+        values = {16: b"\1", 17: b"ab", 20: bytes(8), 25: b"a'b", 701: bytes(8), 1082: bytes(4), 1083: bytes(8), 1184: bytes(8)}
+        values[1700] = struct.pack("!6h", 2, 0, 0, 3, 12, 3450)
+        statements = [
+            b"SELECT $1::text, E'\\'' /* ; */ FROM kinds",
+            b"SET statement_timeout TO '1 s' -- $1",
+            b"SELECT $1, interval '1 day'",
+        ]
+        for _ in range(400):
+            oid, value = self.chance.choice(list(values.items()))
+            bodies = [
+                (b"P", b"s\0" + self.chance.choice(statements) + b"\0" + struct.pack("!hi", 1, oid)),
+                (b"B", b"p\0s\0" + struct.pack("!hhhi", 1, 1, 1, len(value)) + value + struct.pack("!hh", 1, 1)),
+                (b"D", self.chance.choice([b"Ss\0", b"Pp\0"])),
+                (b"E", b"p\0" + struct.pack("!i", 1)),
+                (b"C", b"Ss\0"),
+            ]
+            at = self.chance.choice([0, 0, 1, 1, 1, 2, 3, 4])
+            damaged = bytearray(bodies[at][1])
+            for _ in range(self.chance.randint(1, 3)):
+                place = self.chance.randrange(len(damaged) + 1)
+                size = self.chance.choice([0, 1, 1, 1, 1, 9])
+                damaged[place : place + size] = [self.chance.choice(b"\0\1\x7f\x80\xff'$;-")] * min(size, 1)
+            bodies[at] = (bodies[at][0], bytes(damaged))
+            with contextlib.closing(Session(self.address)) as session:
+                session.socket.sendall(b"".join(message(*body) for body in bodies) + message(b"S"))
+                answers = session.answers()
+            self.assertTrue(b"Z" in answers or b"FATAL" in answers[b"E"], (bodies, answers))
+            self.assertNotRegex(answers.get(b"E", b""), rb"std::|\.[ch]pp|process has ended", bodies)
+        self.assertEqual(self.psql("SELECT COUNT(*) FROM by_shop"), "23\n")
 
     def test_a_node_with_certificates_speaks_only_tls(self):
         self.weir("cert", "ca", "--out", "ca")
@@ -139,6 +301,21 @@ class PostgresPort(shop.ShopTest):
         self.start_node("--tls-certificate", "tls/n.pem", "--tls-key", "tls/n.key", "--tls-ca", "tls/ca.pem")
         self.assertEqual(self.psql("SELECT COUNT(*) FROM by_shop", PGSSLMODE="verify-full", PGSSLROOTCERT="tls/ca.pem"), "23\n")
         self.assertIn("only TLS", self.psql("SELECT 1", PGSSLMODE="disable"))
+        self.assertIn("not the node's token", self.psql("SELECT 1", PGSSLMODE="require", PGPASSWORD="another"))
+        self.weir("cert", "ca", "--out", "other")
+        self.assertIn("certificate verify failed", self.psql("SELECT 1", PGSSLMODE="verify-full", PGSSLROOTCERT="other/ca.pem"))
+
+    def test_without_a_token_it_wants_a_certificate_of_the_cluster(self):
+        for authority in "ca", "other":
+            self.weir("cert", "ca", "--out", authority)
+            self.weir("cert", "node", "--ca", authority, "--name", "n", "--host", "127.0.0.1", "--out", f"{authority}-tls")
+        listen, http, address = free_addresses(3)
+        self.url = f"postgresql://me@{address}/weir?sslmode=verify-full&sslrootcert=ca-tls/ca.pem"
+        files = ["--tls-certificate", "ca-tls/n.pem", "--tls-key", "ca-tls/n.key", "--tls-ca", "ca-tls/ca.pem"]
+        self.start("node", "--data", "n", "--listen", listen, "--http", http, "--postgres", address, *files)
+        self.wait_until(lambda: self.psql("SELECT 6 * 7", PGSSLCERT="ca-tls/n.pem", PGSSLKEY="ca-tls/n.key") == "42\n", "the answer")
+        self.assertIn("psql: error", self.psql("SELECT 6 * 7"))
+        self.assertIn("psql: error", self.psql("SELECT 6 * 7", PGSSLCERT="other-tls/n.pem", PGSSLKEY="other-tls/n.key"))
 
     def test_the_port_is_not_opened_to_other_machines_without_certificates(self):
         self.assertIn("needs certificates", self.weir("node", "--check-config", "--postgres", "0.0.0.0:5432", status=2))
@@ -162,7 +339,8 @@ class PostgresPort(shop.ShopTest):
         )
         self.assertEqual(
             said.splitlines(),
-            ["public", "by_shop", "kinds", "shop text", "qty int4", "sales int8", "[-12345.000 2.5 2025-05-06 08:00:26.5]", "23"],
+            ["public", "by_shop", "kinds", "shop text", "qty int4", "sales int8", "[-12345.000 2.5 2025-05-06 08:00:26.5]"]
+            + ["1", "weir", "false", "23"],
         )
 
 

@@ -38,6 +38,7 @@ class Prompt(views_test.ViewTest):
         self.type("CREATE VIEW numbers AS\n", "  ... ")
         self.type("SELECT 6 AS n;\n", "weir> ")
         self.type("sele\t n * 7 FROM numb\t;\n", "+I[42]", "weir> ")
+        self.type("SELECT UPPER('äö 日本');\n", "+I[ÄÖ 日本]", "weir> ")
         self.type("SELECT m FROM numbers;\n", "error", "weir> ")
         self.type("CREATE TABLE secret (a INT) WITH ('connector' = 'jdbc', 'password' = 'hunter2');\n", "weir> ")
         self.type("CREATE TABLE endless (a INT) WITH ('connector' = 'datagen', 'rows-per-second' = '20');\n", "weir> ")
@@ -59,6 +60,14 @@ class Prompt(views_test.ViewTest):
         self.open_prompt("--node", self.environment["WEIR_NODE"])
         self.type("SELECT nothing FROM sold;\n", "query:1:8", "weir> ")
         self.type("SELECT COUNT(*) * 1000 FROM by_s\t;\n", "23000", "weir> ")
+        self.type("SET 'read' = 'live'; SELECT NULLIF(qty, 10)\nFROM sold WHERE qty = 10 LIMIT 1;\n", "NULL\r\n", "weir> ")
+        self.type(views_test.ENDLESS + "; SELECT 6 * 7;\n")
+        self.wait_until(lambda: "R" in views_test.query_processes(self.nodes[0]).values(), "the query")
+        self.type("\x03", "weir> ")
+        self.wait_until(lambda: "R" not in views_test.query_processes(self.nodes[0]).values(), "the query's end")
+        self.type("SELECT 'never\n", "  ... ")
+        self.type("\x03", "weir> ")
+        self.type("SELECT 8 * 9;\n", "72", "weir> ")
 
 
 if __name__ == "__main__":

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """Materialized views on real nodes, read by `weir query` and over HTTP while their job is fed, rescaled and killed."""
 
+import contextlib
+import http.client
 import json
 import unittest
-import urllib.request
+from pathlib import Path
 
 import cluster_test
+from run import SECONDS
 
 VIEWS = """
 CREATE MATERIALIZED VIEW by_shop AS SELECT shop, SUM(qty) AS qty, COUNT(*) AS sales FROM sales WHERE qty > 0 GROUP BY shop;
@@ -16,6 +19,20 @@ CREATE TABLE numbers (n BIGINT) WITH ('connector' = 'datagen', 'rows-per-second'
 CREATE MATERIALIZED VIEW each_one AS SELECT n FROM numbers;
 CREATE MATERIALIZED VIEW by_rest AS SELECT MOD(n, 97) AS rest, COUNT(*) AS c, SUM(n) AS s FROM numbers GROUP BY MOD(n, 97);
 """
+ENDLESS = "SELECT MAX(a.qty + b.qty + c.qty + d.qty + e.qty) FROM sold a, sold b, sold c, sold d, sold e"
+SAME_TWICE = "SELECT * FROM (SELECT COUNT(*), SUM(n) FROM each_one) a, (SELECT SUM(c), SUM(s) FROM by_rest) b"
+
+
+def query_processes(node):
+    """The state of each, by its number: R while it computes."""
+    found = {}
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            name, _, rest = (process / "stat").read_text().partition(") ")
+            if name.endswith("(weir query") and int(rest.split()[1]) == node.pid:
+                tasks = [(task / "stat").read_text().partition(") ")[2][0] for task in (process / "task").iterdir()]
+                found[int(process.name)] = "R" if "R" in tasks else "S"
+    return found
 
 
 class ViewTest(cluster_test.ClusterTest):
@@ -23,6 +40,18 @@ class ViewTest(cluster_test.ClusterTest):
         """None while the query fails."""
         said = self.weir("query", sql, "--json", status=None)
         return json.loads(said)["rows"] if said.startswith("{") else None
+
+    def send(self, body, **headers):
+        """Returns the connection, without waiting for the answer."""
+        connection = http.client.HTTPConnection(self.environment["WEIR_NODE"].split(",")[0], timeout=SECONDS)
+        self.addCleanup(connection.close)
+        connection.request("POST", "/api/v1/query", json.dumps(body), {"Content-Type": "application/json", **headers})
+        return connection
+
+    def post(self, body, **headers):
+        response = self.send(body, **headers).getresponse()
+        self.assertIsNone(response.getheader("Access-Control-Allow-Origin"))
+        return response.status, json.load(response)
 
     def wait_for_shops(self):
         wanted = [[shop, str(self.qty[shop]), str(self.sales[shop])] for shop in sorted(self.sales)]
@@ -67,7 +96,7 @@ class Reading(ViewTest):
         seen = set()
 
         def look():
-            rows = self.rows("SELECT * FROM (SELECT COUNT(*), SUM(n) FROM each_one) a, (SELECT SUM(c), SUM(s) FROM by_rest) b")
+            rows = self.rows(SAME_TWICE)
             if rows and rows[0][0] != "0":
                 self.assertEqual(rows[0][:2], rows[0][2:])
                 seen.add(rows[0][0])
@@ -81,7 +110,41 @@ class Reading(ViewTest):
         self.weir("submit", self.script("many.sql", "CREATE MATERIALIZED VIEW sold AS SELECT * FROM sales;"), "--parallelism", "1")
         self.wait_until(lambda: self.rows("SELECT COUNT(*), MAX(qty) FROM sold") == [["120000", "120000"]], "all rows")
         self.assertIn("more than 100,000 rows", self.weir("query", "SELECT qty FROM sold", status=2))
-        self.assertRegex(self.weir("query", "SELECT MAX(a.qty + b.qty) FROM sold a, sold b", status=2), "longer than the 10 s")
+        self.assertEqual(len(self.rows("SELECT a.qty FROM sold a, sold b LIMIT 3 OFFSET 1")), 3)
+        self.assertEqual(self.rows("SELECT qty FROM sold ORDER BY qty DESC LIMIT 1"), [["120000"]])
+        self.assertEqual(self.rows("SET 'read' = 'live'; SELECT COUNT(*) FROM sold"), [["120000"]])
+
+    def test_rows_are_found_by_their_values_while_they_change(self):
+        self.start_nodes(1)
+        self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "1")
+        for turn in range(1, 4):
+            shops = [str(shop) for shop in self.chance.sample(range(50_000 * turn), 40_000)]
+            (self.folder / "sales/.next").write_text("".join(f'{{"shop": "{shop}", "qty": {turn}}}\n' for shop in shops))
+            (self.folder / "sales/.next").rename(self.folder / f"sales/{turn}.json")
+            self.qty.update(dict.fromkeys(shops, turn))
+            total = [[str(self.qty.total())]]
+            self.wait_until(lambda total=total: self.rows("SELECT SUM(qty) FROM by_shop") == total, "the sales")
+            asked = sorted(str(shop) for shop in self.chance.sample(range(60_000), 300))
+            found = self.rows(f"SELECT shop, qty FROM by_shop WHERE shop IN {tuple(asked)} ORDER BY shop")
+            self.assertEqual(found, [[shop, str(self.qty[shop])] for shop in asked if shop in self.qty])
+            for qty in 1, 6:  # many rows, and few
+                count = sum(sold == qty for sold in self.qty.values())
+                self.assertEqual(self.rows(f"SELECT COUNT(*) FROM by_shop WHERE qty = {qty}"), [[str(count)]])
+            self.assertEqual(self.rows(f"SELECT qty FROM sold WHERE qty = {turn} AND shop = '{shops[0]}'"), [[str(turn)]])
+            self.assertEqual(self.rows("SELECT * FROM by_shop WHERE shop = CAST(NULL AS STRING)"), [])
+
+    def test_live_rows_need_no_checkpoint(self):
+        self.start_nodes(1)
+        said = self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "2", "--checkpoint-interval", "1h")
+        self.assertIn("SET 'table.exec.state.ttl' gives it an end, except the rows that are not taken back", said)
+        self.wait_until(lambda: self.rows("SELECT COUNT(*) FROM sold") == [["0"]], "the checkpoint that a query asks for")
+        self.sell()
+        count = {"sql": "SELECT COUNT(*) FROM sold"}
+        self.wait_until(lambda: self.post({**count, "live": True})[1]["rows"] == [[str(self.sales.total())]], "the live rows")
+        self.assertEqual(self.weir("query", "--live", count["sql"]).split()[1], str(self.sales.total()))
+        self.assertEqual(self.post({**count, "live": True})[1]["cuts"], [])
+        self.assertIn("'checkpoint' or 'live'", self.weir("query", "SET 'read' = 'now'; SELECT 1", status=2))
+        self.assertNotIn("ttl", self.weir("submit", self.script("kept.sql", "CREATE MATERIALIZED VIEW kept AS SELECT * FROM sales;")))
 
     def test_a_query_reads_views_and_nothing_else(self):
         self.start_nodes(1)
@@ -91,6 +154,7 @@ class Reading(ViewTest):
         self.assertEqual(self.rows("DESCRIBE sold"), [["shop", "STRING"], ["qty", "INT"]])
         self.assertEqual(self.rows("SELECT NULLIF(qty, qty), qty FROM sold ORDER BY qty DESC LIMIT 2"), [[None, "10"]] * 2)
         self.assertEqual(self.weir("query", "SELECT DISTINCT qty FROM sold WHERE qty > 8 ORDER BY qty").split(), ["qty", "9", "10"])
+        self.assertEqual(self.weir("query", "SELECT NULLIF(1, 1) AS a, U&'\\001b[2J' AS b").split(), ["a", "b", "NULL", "?[2J"])
         for sql, refusal in [
             ("SELECT * FROM sales", "query:1:15"),
             ("SELECT qtty FROM sold", "did you mean 'qty'"),
@@ -101,18 +165,66 @@ class Reading(ViewTest):
         ]:
             self.assertIn(refusal, self.weir("query", sql, status=2))
 
-        request = urllib.request.Request(
-            f"http://{self.environment['WEIR_NODE']}/api/v1/query",
-            b'{"sql": "SELECT MAX(qty) AS most FROM sold"}',
-            {"Content-Type": "application/json"},
-        )
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
-            answer = json.load(response)
+        _, answer = self.post({"sql": "SELECT MAX(qty) AS most FROM sold"})
         self.assertEqual((answer["columns"], answer["rows"], answer["cuts"][0]["job"]), ([{"name": "most", "type": "INT"}], [["10"]], 1))
 
         self.weir("submit", self.script("again.sql", VIEWS), "--parallelism", "1")
         self.wait_until(lambda: self.rows("SELECT MAX(qty) FROM job_2.sold") == [["10"]], "the second job")
         self.assertIn("write job_1.sold or job_2.sold", self.weir("query", "SELECT * FROM sold", status=2))
+
+
+class Limits(ViewTest):
+    def start_job(self, *options):
+        self.start_nodes(1, *options)
+        self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "1")
+        self.sell()
+        self.wait_for_shops()
+
+    def computing(self):
+        return [process for process, state in query_processes(self.nodes[0]).items() if state == "R"]
+
+    def test_a_query_that_is_too_large_ends_alone(self):
+        self.start_job()
+        for sql, refusal in [
+            ("SELECT 1" + " " * 65_536, "at most 64 KiB"),
+            ("SELECT " + "(" * 30_000, "query:1:"),
+            ("SELECT REPEAT(shop, 100000) FROM sold", "64 MiB"),
+            ("SELECT " + ", ".join(f"MAX(REPEAT(REPEAT(shop, 1000), {1000 + i}))" for i in range(4)) + " FROM sold", "1 GiB of memory"),
+        ]:
+            status, answer = self.post({"sql": sql})
+            self.assertEqual(status, 400)
+            self.assertIn(refusal, answer["error"])
+        self.wait_for_shops()
+
+    def test_queries_end_when_their_clients_go_and_others_are_told_to_wait(self):
+        self.start_job()
+        clients = [self.send({"sql": ENDLESS}) for _ in range(4)]
+        self.wait_until(lambda: len(self.computing()) == 4, "four queries")
+        busy = set(self.computing())
+        status, answer = self.post({"sql": "SELECT 1"})
+        self.assertEqual((status, answer["error"]), (503, "this node answers 4 queries at once, and does now; try again"))
+        for client in clients[1:]:
+            client.close()
+        self.wait_until(lambda: len(busy & set(query_processes(self.nodes[0]))) == 1, "the end of three queries")
+        self.assertEqual(self.rows("SELECT 1"), [["1"]])
+        self.assertIn("longer than the 10 s", json.load(clients[0].getresponse())["error"])
+
+    def test_a_query_wants_the_token(self):
+        (self.folder / "token").write_text("aTokenOfEnoughLetters")
+        (self.folder / "token").chmod(0o600)
+        self.environment["WEIR_TOKEN"] = "aTokenOfEnoughLetters"
+        self.start_nodes(1, "--token-file", "token")
+        query = {"sql": "SELECT 1"}
+        self.assertEqual(self.post(query)[0], 401)
+        self.assertEqual(self.post(query, Authorization="Bearer aTokenOfEnoughLetter")[0], 401)
+        self.assertEqual(self.post(query, Authorization="Bearer aTokenOfEnoughLetters")[1]["rows"], [["1"]])
+
+    def test_a_page_of_another_origin_reads_nothing(self):
+        self.start_nodes(1)
+        query = {"sql": "SELECT 1"}
+        for headers in {"Origin": "http://other.example"}, {"Origin": "null"}, {"Origin": "http://other.example", "Host": "other.example"}:
+            self.assertEqual(self.post(query, **headers)[0], 403)
+        self.assertEqual(self.post(query, Origin="http://" + self.environment["WEIR_NODE"])[0], 200)
 
 
 if __name__ == "__main__":

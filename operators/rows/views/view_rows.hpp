@@ -2,6 +2,7 @@
 //
 //   state   := key: a packed row; value: its count, 8 bytes. A count of 0 stands for no row
 //   page    := (packed count, packed row)*
+//   filter  := (packed column, packed n, n packed values)*      a row passes if each of these columns has one of its values
 //   columns := packed number of fields, (packed size, name, type)*
 //   type    := packed id, nullable, precision and scale; columns
 #pragma once

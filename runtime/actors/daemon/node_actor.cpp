@@ -394,8 +394,8 @@ class Node {
     if (packet.kind == name_of<wire::BundlePiece>()) return bundles_.on_piece(node, content<wire::BundlePiece>(packet));
     if (packet.kind == name_of<wire::ReadWorkerLogs>()) return logs_.on_wanted(node, packet);
     if (packet.kind == name_of<wire::WorkerLogs>()) return logs_.on_logs(node, packet);
-    if (packet.kind == name_of<wire::ReadViews>()) return views_.on_wanted(packet);
-    if (packet.kind == name_of<wire::ViewsRead>()) return views_.on_read(packet);
+    if (packet.kind == name_of<wire::ViewQuestion>()) return views_.on_wanted(packet);
+    if (packet.kind == name_of<wire::ViewAnswers>()) return views_.on_read(packet);
     if (packet.kind == name_of<wire::AdminRequest>()) return on_admin_request(node, content<wire::AdminRequest>(packet));
     if (packet.kind == name_of<wire::AdminReply>()) return asked_.on_reply(content<wire::AdminReply>(packet));
     if (packet.kind == name_of<wire::Leaving>()) return membership_.leave(node, content<wire::Leaving>(packet).incarnation);
@@ -411,7 +411,7 @@ class Node {
   void from_worker(const Packet& packet, const caf::strong_actor_ptr& sender) {
     if (wire::is_for_store(packet.kind)) return stores_.pass_on(packet, sender);
     if (wire::is_for_leader(packet.kind)) return to_leader(std::make_shared<Packet>(packet));
-    if (packet.kind == name_of<wire::ViewsRead>()) return views_.on_read(packet);
+    if (packet.kind == name_of<wire::ViewAnswers>()) return views_.on_read(packet);
     if (packet.kind != name_of<wire::Retired>() || !workers_.has(packet)) return;
     workers_.on_retired(packet);
     gone(packet);

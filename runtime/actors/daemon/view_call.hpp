@@ -9,7 +9,7 @@
 namespace weir {
 
 struct ViewCall {
-  wire::ReadViews wanted;  // its number and its asker are not used
+  wire::ViewQuestion wanted;  // its number and its asker are not used
   /// Called once, from any thread, with the answers that came in time.
   std::function<void(std::vector<wire::TaskViews>)> answer;
 };

@@ -14,7 +14,7 @@ constexpr Duration kViewPatience{2000};  // a task answers between two batches, 
 }  // namespace
 
 void ViewRelay::gather(const std::shared_ptr<ViewCall>& call) {
-  wire::ReadViews wanted = call->wanted;
+  wire::ViewQuestion wanted = call->wanted;
   wanted.request = ++last_request_;
   wanted.asker = id();
   const message::Packet packet = message::make_packet(0, 0, wanted);
@@ -39,13 +39,13 @@ void ViewRelay::tick(ProcessingTime now) {
 }
 
 void ViewRelay::on_wanted(const message::Packet& packet) {
-  const auto wanted = wire::decode<wire::ReadViews>(packet.bytes).or_throw();
+  const auto wanted = wire::decode<wire::ViewQuestion>(packet.bytes).or_throw();
   pass_back({wanted.request, wanted.asker, options_.workers->tell_running({wanted.job, wanted.attempt, packet.kind, packet.bytes})});
 }
 
-void ViewRelay::on_read(const message::Packet& packet) { pass_back(wire::decode<wire::ViewsRead>(packet.bytes).or_throw()); }
+void ViewRelay::on_read(const message::Packet& packet) { pass_back(wire::decode<wire::ViewAnswers>(packet.bytes).or_throw()); }
 
-void ViewRelay::pass_back(wire::ViewsRead read) {
+void ViewRelay::pass_back(wire::ViewAnswers read) {
   for (wire::TaskViews& task : read.tasks) task.node = task.node == 0 ? id() : task.node;
   if (read.asker != id()) {
     if (const caf::actor* asker = options_.peers->find(read.asker)) node_->send(*asker, message::make_packet(0, 0, read));

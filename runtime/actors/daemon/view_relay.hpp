@@ -47,7 +47,7 @@ class ViewRelay {
   };
 
   ClusterNodeId id() const { return options_.membership->self().node.id; }
-  void pass_back(wire::ViewsRead read);
+  void pass_back(wire::ViewAnswers read);
 
   caf::event_based_actor* node_;
   ViewRelayOptions options_;

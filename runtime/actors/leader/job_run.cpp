@@ -4,11 +4,24 @@
 #include <utility>
 
 #include <weir/base/exception_text.hpp>
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 #include <weir/wire/stored_parts.hpp>
+#include <weir/wire/view_messages.hpp>
 
 namespace weir {
+namespace {
+
+bool is_cut_through_views(const Manifest& manifest) {
+  const auto is_view = [](const OperatorParts& one) { return one.name.starts_with(kViewPrefix); };
+  const auto has_rows_in_flight = [](const OperatorParts& one) {
+    return std::ranges::count(one.parts, ChunkKind::InFlight, &PartReference::kind) > 0;
+  };
+  return std::ranges::any_of(manifest.operators, is_view) && std::ranges::none_of(manifest.operators, has_rows_in_flight);
+}
+
+}  // namespace
 
 JobRun::JobRun(JobId job, JobRunEnvironment& environment) : job_(job, environment, [this] { advance(); }) {}
 
@@ -341,10 +354,12 @@ void JobRun::carry_out(const effect::Trigger& trigger) {
 void JobRun::carry_out(effect::Commit& commit) {
   committing_ = commit.manifest.checkpoint;
   commit.manifest.completed_ms = job_.environment.wall_clock_ms();
+  const bool is_cut = is_cut_through_views(commit.manifest);
   command::CommitCheckpoint command{job_.id, std::move(commit.manifest), commit.afterwards, {}, change_.driver().moved_bytes()};
   if (const auto pause = change_.driver().pause()) command.pause_ms = pause->count();
   // Whatever attempt it is by then: what is complete is to be published.
-  job_.log(std::move(command), [this, checkpoint = committing_](const Logged& applied) {
+  job_.log(std::move(command), [this, checkpoint = committing_, is_cut](const Logged& applied) {
+    if (applied && is_cut) job_.tell_workers(wire::CutComplete{checkpoint});
     if (applied) job_.supervisor.committed(checkpoint, job_.now());
     else job_.supervisor.commit_failed(checkpoint, applied.error().message, job_.now());
   });

@@ -89,21 +89,31 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   void steer(const message::Steer& steer) {
     with_task([&](Task& task) {
       task.limit_source(steer.limit);
-      task.set_alignment_limit(steer.alignment_limit);
+      options_.task.alignment_limit = steer.alignment_limit;
+      limit_alignment(task);
       watch_.want(steer.watched, steer.json);
       const TaskWatcher see = [this](std::uint32_t node, const AnyBatch& batch) { watch_.see(node, batch, now()); };
       task.watch(steer.watched.empty() ? nullptr : see);
     });
   }
 
-  void read_views(const wire::ReadViews& wanted) {
-    wire::ViewsRead read{wanted.request, wanted.asker};
-    if (task_ && running_ && !failed_) {
-      guarded([&] { read.tasks.push_back(views_.answer(wanted)); });
-      if (wanted.wants_checkpoint) request_checkpoint();
-    }
+  void read_views(const wire::ViewQuestion& wanted) {
+    wire::ViewAnswers read{wanted.request, wanted.asker};
+    if (task_ && running_ && !failed_) guarded([&] { read.tasks.push_back(views_.answer(wanted)); });
     for (wire::TaskViews& task : read.tasks) task.task = options_.number;
     self_->send(caf::actor_cast<caf::actor>(self_->current_sender()), message::ViewsRead{std::move(read)});
+  }
+
+  void want_cut() {
+    if (!running_ || !views_.begin_to_wait_for_cut(now())) return;
+    with_task([&](Task& task) {
+      limit_alignment(task);
+      if (options_.number == 0) request_checkpoint();
+    });
+  }
+
+  void cut_complete(CheckpointId checkpoint) {
+    with_task([&](Task&) { views_.on_cut(checkpoint); });
   }
 
   /// Calls `act` with the task unless it has failed, then sees to it that the task runs.
@@ -139,6 +149,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   void complete(CheckpointId checkpoint) {
     with_task([&](Task& task) {
       views_.on_complete(checkpoint);
+      limit_alignment(task);
       if (publish(task, checkpoint)) return publishing_.clear();
       if (publishing_.size() > 1) publishing_.pop_back();
       publishing_.push_back(checkpoint);
@@ -216,14 +227,12 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   }
   void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
     const NodeId id = options_.plan->vertices[wiring().vertex].nodes[node];
-    views_.on_stored(checkpoint, chunk);
     storing_bytes_ += chunk.block.size_bytes();
     self_->send(options_.writer, message::StoreChunk{options_.attempt, options_.number, id, checkpoint,
                                                      std::make_shared<StateChunk>(std::move(chunk))});
   }
   bool may_store() const override { return storing_bytes_ < options_.storing_bytes; }
   void snapshot_done(CheckpointId checkpoint, SnapshotMode mode) override {
-    views_.on_snapshot_done(checkpoint);
     if (options_.writer) {
       self_->send(options_.writer, message::SnapshotDone{options_.attempt, options_.number, checkpoint, mode});
     } else {
@@ -259,6 +268,8 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   const TaskWiring& wiring() const { return options_.plan->tasks[options_.number]; }
   /// All of them while they are opened.
   std::string_view crash_site() const noexcept override { return task_ ? task_->running_operator() : operators_; }
+
+  void limit_alignment(Task& task) { task.set_alignment_limit(views_.alignment_limit(options_.task.alignment_limit, now())); }
 
   /// Whether all is published; only then does the job hear of it.
   bool publish(Task& task, CheckpointId checkpoint) {
@@ -421,6 +432,8 @@ caf::behavior task_actor(caf::event_based_actor* self, TaskActorOptions options)
       [shell](const message::Retire&) { shell->retire(); },
       [shell](const message::Dispose&) { shell->dispose(); },
       [shell](const message::ReadViews& read) { shell->read_views(read.wanted); },
+      [shell](const message::WantCut&) { shell->want_cut(); },
+      [shell](const message::CutComplete& cut) { shell->cut_complete(cut.checkpoint); },
       [shell](const message::Go&) { shell->go(); },
   };
 }

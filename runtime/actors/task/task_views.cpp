@@ -6,7 +6,8 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kAlignedRemembered = 16;  // checkpoints; a reader wants one of the last two that completed
+constexpr Duration kWaitForCut{20'000};         // for which a reader may delay a checkpoint, and with it what sinks publish
+constexpr Duration kRestWithoutCut{300'000};  // so a job whose backlog is longer than that is seldom delayed in vain
 
 }  // namespace
 
@@ -18,25 +19,29 @@ void TaskViewReader::find_views(const std::vector<TaskNode>& nodes) {
   }
 }
 
-void TaskViewReader::on_stored(CheckpointId checkpoint, const StateChunk& chunk) {
-  if (chunk.kind == ChunkKind::InFlight) overtaken_ = std::max(overtaken_, checkpoint);
-}
-
-void TaskViewReader::on_snapshot_done(CheckpointId checkpoint) {
-  if (checkpoint <= overtaken_) return;
-  if (aligned_.size() == kAlignedRemembered) aligned_.erase(aligned_.begin());
-  aligned_.push_back(checkpoint);
+void TaskViewReader::on_cut(CheckpointId checkpoint) {
+  cut_wanted_since_.reset();
+  for (KeptView* view : views_) view->on_cut(checkpoint);
 }
 
 void TaskViewReader::on_complete(CheckpointId checkpoint) { complete_ = std::max(complete_, checkpoint); }
 
-wire::TaskViews TaskViewReader::answer(const wire::ReadViews& wanted) {
-  wire::TaskViews answer{.complete = complete_, .aligned = aligned_};
+bool TaskViewReader::begin_to_wait_for_cut(ProcessingTime now) {
+  if (!cut_wanted_since_ || now - *cut_wanted_since_ > kRestWithoutCut) cut_wanted_since_ = now;
+  return now - *cut_wanted_since_ < kWaitForCut;
+}
+
+Duration TaskViewReader::alignment_limit(Duration of_job, ProcessingTime now) const {
+  return cut_wanted_since_ && now - *cut_wanted_since_ < kWaitForCut ? std::max(of_job, kWaitForCut) : of_job;
+}
+
+wire::TaskViews TaskViewReader::answer(const wire::ViewQuestion& wanted) {
+  wire::TaskViews answer{.complete = complete_};
   for (KeptView* view : views_) {
     if (wanted.view.empty()) {
-      view->hold();
-      answer.views.push_back({view->view_name(), view->view_columns()});
-    } else if (auto page = view->view_name() == wanted.view ? view->read(wanted.checkpoint, wanted.from) : std::nullopt) {
+      const ViewCut cut = view->hold();
+      answer.views.push_back({view->view_name(), view->view_columns(), cut.checkpoint, static_cast<std::uint64_t>(cut.age.count())});
+    } else if (auto page = view->view_name() == wanted.view ? view->read({wanted.checkpoint, wanted.from, wanted.filter}) : std::nullopt) {
       answer.has_page = true;
       answer.rows = std::move(page->rows);
       answer.next = page->next;

@@ -71,7 +71,7 @@ class Worker {
   }
 
   void on_packet(const message::Packet& packet) {
-    if (packet.kind == name_of<wire::ReadViews>() && self_->current_sender() == options_.node) return on_read_views(packet);
+    if (packet.kind == name_of<wire::ViewQuestion>() && self_->current_sender() == options_.node) return on_read_views(packet);
     if (retiring_) return;
     if (packet.kind == name_of<wire::LinkHello>()) return on_link_hello(packet);
     if (packet.job != options_.job || packet.attempt != options_.attempt) return;
@@ -86,6 +86,9 @@ class Worker {
     message::on<wire::Steer>(packet, [&](const auto& m) { attempt_->steer(m, options_.json); });
     message::on<wire::Go>(packet, [&](const auto& m) { on_go(m); });
     message::on<wire::Trigger>(packet, [&](const auto& m) { on_trigger(m); });
+    message::on<wire::CutComplete>(packet, [&](const auto& m) {
+      if (attempt_) attempt_->tell_all(message::CutComplete{m.checkpoint});
+    });
     message::on<wire::Complete>(packet, [&](const auto& m) { attempt_->tell_all(message::Complete{m.checkpoint}); });
     message::on<wire::ReportWorker>(packet, [&](const auto&) { on_report(); });
     message::on<wire::GiveUp>(packet, [&](const auto& m) { on_give_up(m); });
@@ -118,11 +121,11 @@ class Worker {
     end_if_retired();
   }
   void on_views_read(const message::ViewsRead& answer) {
-    wire::ViewsRead read = answer.read;
+    wire::ViewAnswers read = answer.read;
     for (wire::TaskViews& task : read.tasks) {
       task.job = options_.job;
       task.attempt = options_.attempt;
-      task.tasks = static_cast<std::uint32_t>(plan_->tasks.size());
+      task.parallelism = plan_->vertices[plan_->tasks[task.task].vertex].parallelism;
     }
     tell_node(read);
   }
@@ -402,12 +405,17 @@ class Worker {
   }
 
   void on_read_views(const message::Packet& packet) {
-    const auto wanted = wire::decode<wire::ReadViews>(packet.bytes).or_throw();
-    const auto is_view = [](const GraphNode& node) { return node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix); };
-    wire::ViewsRead read{wanted.request, wanted.asker};
-    const bool shows = attempt_ && running_ && !retiring_ && !shadow_ && std::ranges::any_of(plan_->graph.nodes, is_view);
-    for (std::uint32_t task = 0; shows && task < here_.size(); ++task) {
+    const auto wanted = wire::decode<wire::ViewQuestion>(packet.bytes).or_throw();
+    const auto is_view = [&](NodeId id) {
+      const GraphNode& node = plan_->graph.nodes[id];
+      return node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
+    };
+    wire::ViewAnswers read{wanted.request, wanted.asker};
+    const bool shows = attempt_ && running_ && !retiring_ && !shadow_;
+    if (shows && wanted.wants_cut) attempt_->tell_all(message::WantCut{});
+    for (std::uint32_t task = 0; shows && !wanted.wants_cut && task < here_.size(); ++task) {
       if (!attempt_->tasks()[task] || (wanted.node != 0 && wanted.task != task)) continue;
+      if (std::ranges::none_of(plan_->vertices[plan_->tasks[task].vertex].nodes, is_view)) continue;
       self_->send(attempt_->tasks()[task], message::ReadViews{wanted});
       ++read.announced;
     }

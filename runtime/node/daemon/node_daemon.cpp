@@ -150,7 +150,7 @@ void raise_file_limit() {
   ::setrlimit(RLIMIT_NOFILE, &files);  // what stays is the old limit
 }
 
-std::vector<wire::TaskViews> ask_tasks(NodeRuntime& runtime, const wire::ReadViews& wanted) {
+std::vector<wire::TaskViews> ask_tasks(NodeRuntime& runtime, const wire::ViewQuestion& wanted) {
   constexpr std::chrono::seconds kLongest{5};  // the node's actor has less patience
   // Owned by this call and by the answer, which may come when that is over.
   const auto promise = std::make_shared<std::promise<std::vector<wire::TaskViews>>>();
@@ -212,7 +212,7 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.routes.outline = [checking](const auto& bundle, const auto& request) { return outline_job(checking, bundle, request); };
   http_options.routes.ask = [&runtime](std::shared_ptr<AdminCall> call) { runtime->ask(std::move(call)); };
   http_options.routes.gather_logs = [&runtime](std::shared_ptr<LogCall> call) { runtime->gather_logs(std::move(call)); };
-  const AskTasks ask = [&runtime](const wire::ReadViews& wanted) { return ask_tasks(*runtime, wanted); };
+  const AskTasks ask = [&runtime](const wire::ViewQuestion& wanted) { return ask_tasks(*runtime, wanted); };
   const auto queries = start_queries ? start_queries(options, http_options.routes.token, ask) : nullptr;
   http_options.routes.queries = queries.get();
   const auto http = HttpServer::start(std::move(http_options)).or_throw();

@@ -229,9 +229,9 @@ HttpAnswer HttpRoutes::query(const Call& call) {
   const auto request = api::from_json<api::QueryRequest>(call.json, api::UnknownFields::Refuse);
   if (!request) return http_error(http::kBadRequest, request.error().message);
   if (options_.queries == nullptr) return http_error(http::kBadRequest, "this node was built without SQL");
-  const QueryAnswer result = options_.queries->answer(request->sql);
+  const QueryAnswer result = options_.queries->answer(*request, call.socket);
   if (result) return with(http::kOk, *result);
-  if (result.error().fault == QueryError::Fault::Query) return http_error(http::kBadRequest, result.error().message);
+  if (result.error().fault != QueryError::Fault::NotNow) return http_error(http::kBadRequest, result.error().message);
   HttpAnswer later = http_error(http::kUnavailable, result.error().message);
   later.retry_after = std::chrono::seconds(1);
   return later;

@@ -64,6 +64,7 @@ struct HttpRequest {
   std::multimap<std::string, std::string> query;
   HttpHead head;
   BundlePieces body;                         // the pieces of the head's body_bytes
+  int socket = -1;                           // only to see whether the client is still there
 };
 
 struct HttpAnswer {

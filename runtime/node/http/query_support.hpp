@@ -18,6 +18,7 @@ struct QueryError : Error {
   enum class Fault : std::uint8_t {
     Query,   // it is wrong, or beyond a limit
     NotNow,  // it may succeed soon
+    Ended,   // by its client, or by the limit of time
   };
   Fault fault = Fault::Query;
 };
@@ -25,13 +26,13 @@ struct QueryError : Error {
 using QueryAnswer = Result<api::QueryResult, QueryError>;
 
 /// Blocks for some seconds at the most, and returns the answers that came.
-using AskTasks = std::function<std::vector<wire::TaskViews>(const wire::ReadViews&)>;
+using AskTasks = std::function<std::vector<wire::TaskViews>(const wire::ViewQuestion&)>;
 
 class QueryService {
  public:
   virtual ~QueryService() = default;
-  /// Blocks for as long as the query takes.
-  virtual QueryAnswer answer(const std::string& sql) = 0;
+  /// Blocks for as long as the query takes, and looks at the client's socket meanwhile: a query ends when that is closed. -1: there is none.
+  virtual QueryAnswer answer(const api::QueryRequest& request, int client_socket) = 0;
 };
 
 /// Also opens the port of --postgres; an empty token is not asked for. Throws Failure.

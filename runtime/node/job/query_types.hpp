@@ -12,8 +12,9 @@ namespace weir::api {
 
 struct QueryRequest {
   std::string sql;
+  std::optional<bool> live = {};
 };
-WEIR_LAZY_RECORD(QueryRequest, sql);
+WEIR_LAZY_RECORD(QueryRequest, sql, live);
 
 struct QueryColumn {
   std::string name;
@@ -25,14 +26,16 @@ WEIR_LAZY_RECORD(QueryColumn, name, type);
 struct QueryCut {
   std::uint64_t job = 0;
   std::uint64_t checkpoint = 0;
+  std::uint64_t age_ms = 0;
 };
-WEIR_LAZY_RECORD(QueryCut, job, checkpoint);
+WEIR_LAZY_RECORD(QueryCut, job, checkpoint, age_ms);
 
 struct QueryResult {
   std::vector<QueryColumn> columns = {};
   std::vector<std::vector<std::optional<std::string>>> rows = {};  // as CAST(value AS STRING) gives them
   std::vector<QueryCut> cuts = {};
+  std::vector<std::string> notices = {};
 };
-WEIR_LAZY_RECORD(QueryResult, columns, rows, cuts);
+WEIR_LAZY_RECORD(QueryResult, columns, rows, cuts, notices);
 
 }  // namespace weir::api

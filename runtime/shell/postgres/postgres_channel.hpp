@@ -35,6 +35,7 @@ class PostgresFields {
   std::int64_t number(std::size_t size);
   std::size_t count() { return static_cast<std::uint16_t>(number(2)); }
   std::string text();
+  bool empty() const { return rest_.empty(); }
 
  private:
   std::string_view rest_;
@@ -55,6 +56,7 @@ class PostgresChannel {
   std::string read(std::size_t size);
   std::string read_body(std::size_t most_bytes);
   void begin_tls(ssl_ctx_st* context);
+  int socket() const { return socket_; }
   bool has_tls() const { return tls_ != nullptr; }
 
   void send(char kind, const std::string& body = {});

@@ -2,14 +2,16 @@
 
 #include <algorithm>
 #include <cctype>
-#include <functional>
 #include <map>
-#include <set>
+#include <optional>
+#include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/shell/information_schema.hpp>
+#include <weir/shell/postgres_text.hpp>
 #include <weir/shell/postgres_values.hpp>
-#include <weir/sql/place.hpp>
 
 namespace weir::shell {
 namespace {
@@ -17,50 +19,29 @@ namespace {
 constexpr std::size_t kNowhere = std::string_view::npos;
 constexpr const char* kViewId = "MD5(table_schema || '.' || table_name)";  // psql takes any text for an oid
 
-bool is_comment(std::string_view text) { return text.starts_with("--") || text.starts_with("/*"); }
-
-/// The size of the quoted text, comment, parameter or other byte with which a text begins.
-std::size_t piece_size(std::string_view text) {
-  const auto through = [&](std::string_view end, std::size_t from) {
-    const std::size_t at = text.find(end, from);
-    return at == kNowhere ? text.size() : at + end.size();
-  };
-  if (is_comment(text)) return through(text[0] == '-' ? "\n" : "*/", 2);
-  if (text[0] == '\'' || text[0] == '"' || text[0] == '`') return through(text.substr(0, 1), 1);
-  return text[0] == '$' ? std::min({text.find_first_not_of("0123456789", 1), text.size(), std::size_t{6}}) : 1;
-}
-
-void for_each_piece(std::string_view text, const std::function<void(std::string_view)>& visit) {
-  while (!text.empty()) {
-    const std::size_t size = piece_size(text);
-    visit(text.substr(0, size));
-    text.remove_prefix(size);
-  }
-}
-
-std::size_t parameter_number(std::string_view piece) {
-  return piece.size() > 1 && piece[0] == '$' ? std::stoul(std::string(piece.substr(1))) : 0;
-}
-
-/// In capitals, without what is between them.
-std::vector<std::string> first_words(const std::string& statement) {
-  std::vector<std::string> words(1);
-  for (const char c : sql::in_capitals(statement.substr(0, 200))) {
-    if (std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_') words.back() += c;
-    else if (!words.back().empty()) words.emplace_back();
-  }
-  if (words.back().empty()) words.pop_back();
-  return words;
-}
+constexpr const char* kNoText = "CAST(NULL AS STRING)";
 
 /// The text literal that follows a phrase, with its quotes; empty if there is none.
 std::string literal_after(std::string_view query, const std::string& phrase) {
-  const std::size_t at = query.find(phrase + " '");
+  const std::size_t at = query.find(phrase);
   if (at == kNowhere) return "";
-  query.remove_prefix(at + phrase.size() + 1);
-  std::size_t size = 0;
-  while (size < query.size() && query[size] == '\'') size += piece_size(query.substr(size));
-  return std::string(query.substr(0, size));
+  query.remove_prefix(std::min(query.find_first_not_of(' ', at + phrase.size()), query.size()));
+  return query.starts_with('\'') || query.starts_with("E'") ? std::string(pieces_of(query).front()) : "";
+}
+
+/// The columns are separated by blanks.
+std::string without_rows(std::string_view columns) {
+  std::vector<std::string> items;
+  for (const std::string_view piece : pieces_of(columns)) {
+    if (piece != " ") items.push_back(std::string(kNoText) + " AS `" + std::string(piece) + "`");
+  }
+  return "SELECT " + joined(items, ", ") + " FROM information_schema.schemata WHERE FALSE";
+}
+
+/// An expression for a name as a query must write it.
+std::string quoted_where_needed(const std::string& name) {
+  return "CASE WHEN REGEXP(" + name + ", '^[a-z_][a-z0-9_]*$') THEN " + name + " ELSE '\"' || REPLACE(" + name +
+         ", '\"', '\"\"') || '\"' END";
 }
 
 /// A WHERE clause with the patterns that the query has for schemas, tables and columns.
@@ -89,6 +70,12 @@ std::optional<std::string> question_of_psql(const std::string& query) {
     return std::string("SELECT ") + kViewId + ", table_schema, table_name" + views + " ORDER BY 2, 3";
   if (query.starts_with("SELECT c.relchecks, c.relkind,"))
     return "SELECT 0, 'v', 'f', 'f', 'f', 'f', 'f', 'f', 'f', '', 0, '', 'p', 'n', ''";
+  if (query.starts_with("SELECT pg_catalog.pg_get_viewdef(") || has("FROM pg_catalog.pg_rewrite r")) return without_rows("name definition");
+  if (has("d.datname as \"Name\"")) return "SELECT " + text_literal(kCatalogName) + " AS `Name`, 'UTF8' AS `Encoding`";
+  if (query.starts_with("SELECT n.nspname AS \"Name\"")) {
+    return "SELECT table_schema AS `Name` FROM (SELECT schema_name AS table_schema FROM information_schema.schemata)" + name_filter(query) +
+           " ORDER BY 1";
+  }
   if (!query.starts_with("SELECT a.attname,\n") || !has("a.attrelid = '")) return std::nullopt;
   return "SELECT column_name, data_type || COALESCE('(' || CAST(numeric_precision AS STRING) || ',' || CAST(numeric_scale AS STRING) || "
          "')', ''), '', "
@@ -98,7 +85,7 @@ std::optional<std::string> question_of_psql(const std::string& query) {
 
 std::optional<std::string> question_of_jdbc(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
-  const std::string none = "CAST(NULL AS STRING)";
+  const std::string none = kNoText;
   if (has("n.nspname AS TABLE_SCHEM, c.relname AS TABLE_NAME,") && has("AS TABLE_TYPE")) {
     const bool wanted = !has("AND (false") || has("c.relkind = 'v'");
     return "SELECT " + none + " AS table_cat, table_schema AS table_schem, table_name, table_type, " + none +
@@ -114,17 +101,52 @@ std::optional<std::string> question_of_jdbc(const std::string& query) {
            " AS description, 0 AS typbasetype, 'b' AS typtype FROM information_schema.`columns`" + name_filter(query) +
            " ORDER BY 2, 3, 10";
   }
+  if (query.starts_with("SELECT datname AS TABLE_CAT")) return "SELECT " + text_literal(kCatalogName) + " AS table_cat";
+  if (has("pg_catalog.pg_get_keywords()")) return "SELECT '' AS keywords";
   if (!query.starts_with("SELECT nspname AS TABLE_SCHEM,")) return std::nullopt;
   return "SELECT * FROM (SELECT schema_name AS table_schem, " + none +
          " AS table_catalog FROM (SELECT *, schema_name AS table_schema FROM information_schema.schemata)" + name_filter(query) +
          ") ORDER BY 1";
 }
 
+/// A view has no keys and no indexes that a client could use.
+std::optional<std::string> question_about_keys(const std::string& query) {
+  const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
+  if (has("name='max_index_keys'")) return "SELECT 32 AS setting";  // asked first; PostgreSQL's own
+  if (has("AS PKTABLE_CAT")) {
+    return without_rows(
+        "pktable_cat pktable_schem pktable_name pkcolumn_name fktable_cat fktable_schem fktable_name fkcolumn_name key_seq update_rule "
+        "delete_rule fk_name pk_name deferrability");
+  }
+  if (has("AS PK_NAME")) return without_rows("table_cat table_schem table_name column_name key_seq pk_name");
+  if (!has("AS INDEX_QUALIFIER")) return std::nullopt;
+  return without_rows(
+      "table_cat table_schem table_name non_unique index_qualifier index_name type ordinal_position column_name asc_or_desc cardinality "
+      "pages filter_condition");
+}
+
+/// Those of its query editor.
+std::optional<std::string> question_of_grafana(const std::string& query) {
+  const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
+  if (has("current_setting('server_version_num')::int/100")) return "SELECT 1500 AS version";
+  if (has("FROM pg_extension WHERE extname")) return without_rows("extversion");
+  if (!has("quote_ident(table_name)") || !has("current_setting('search_path')")) return std::nullopt;
+  const std::string view = "CASE table_schema WHEN 'public' THEN '' ELSE table_schema || '.' END || " + quoted_where_needed("table_name");
+  if (has("information_schema.tables")) return "SELECT " + view + " AS `table` FROM information_schema.views ORDER BY 1";
+  const std::string name = literal_after(query, has("parse_ident(") ? "parse_ident(" : "quote_ident(table_name) =");
+  if (name.empty()) return std::nullopt;
+  return "SELECT " + quoted_where_needed("column_name") + " AS `column`, data_type AS `type` FROM information_schema.`columns` WHERE " +
+         name + " IN (" + view + ", 'public.' || " + view + ") ORDER BY ordinal_position";
+}
+
 std::optional<std::string> question_of_session(const std::string& query) {
   static const std::map<std::vector<std::string>, std::string> answers = {
       {{"SELECT", "VERSION"}, std::string("PostgreSQL ") + kPostgresVersion + " protocol, Weir " + std::string(kVersion)},
-      {{"SELECT", "CURRENT_SCHEMA"}, "public"},
-      {{"SELECT", "CURRENT_DATABASE"}, "weir"},
+      {{"SELECT", "CURRENT_SCHEMA"}, kPublicSchema},
+      {{"SELECT", "CURRENT_DATABASE"}, kCatalogName},
+      {{"SELECT", "CURRENT_CATALOG"}, kCatalogName},
+      {{"SHOW", "SEARCH_PATH"}, kPublicSchema},
+      {{"SHOW", "SERVER_VERSION_NUM"}, "150000"},
       {{"SHOW", "SERVER_VERSION"}, kPostgresVersion},
       {{"SHOW", "STANDARD_CONFORMING_STRINGS"}, "on"},
       {{"SHOW", "TIMEZONE"}, "UTC"},
@@ -140,59 +162,15 @@ std::optional<std::string> question_of_session(const std::string& query) {
 
 }  // namespace
 
-std::vector<std::string> statements_in(std::string_view text) {
-  std::vector<std::string> statements(1);
-  for_each_piece(text, [&](std::string_view piece) {
-    const bool is_blank = is_comment(piece) || std::isspace(static_cast<unsigned char>(piece[0])) != 0;
-    if (piece == ";") statements.emplace_back();
-    else if (!is_blank || !statements.back().empty()) statements.back() += piece;
-  });
-  std::erase(statements, "");
-  return statements;
-}
-
-std::size_t parameter_count(std::string_view statement) {
-  std::size_t count = 0;
-  for_each_piece(statement, [&](std::string_view piece) { count = std::max(count, parameter_number(piece)); });
-  return count;
-}
-
-std::string with_parameters(std::string_view statement, const std::vector<std::string>& literals) {
-  constexpr std::size_t kLongestFilled = 1 << 20;  // bytes; far more than a query may have
-  std::string filled;
-  for_each_piece(statement, [&](std::string_view piece) {
-    const std::size_t number = parameter_number(piece);
-    if (number > literals.size()) throw Failure("there is no value for " + std::string(piece));
-    filled += number == 0 ? piece : literals[number - 1];
-    if (filled.size() > kLongestFilled) throw Failure("the query is too long with its parameters");
-  });
-  return filled;
-}
-
-std::optional<std::string> session_tag(const std::string& statement) {
-  static const std::map<std::string, std::string> tags = {{"BEGIN", "BEGIN"}, {"START", "BEGIN"},           {"COMMIT", "COMMIT"},
-                                                          {"END", "COMMIT"},  {"ROLLBACK", "ROLLBACK"},     {"SET", "SET"},
-                                                          {"RESET", "RESET"}, {"DEALLOCATE", "DEALLOCATE"}, {"DISCARD", "DISCARD ALL"}};
-  static const std::set<std::string> harmless = {"APPLICATION_NAME", "EXTRA_FLOAT_DIGITS", "CLIENT_MIN_MESSAGES", "STATEMENT_TIMEOUT"};
-  static const std::set<std::string> as_it_is = {"UTC", "UTF8", "ISO", "PUBLIC", "COMMITTED", "ONLY", "WRITE"};
-  const std::vector<std::string> words = first_words(statement);
-  const auto found = words.empty() ? tags.end() : tags.find(words.front());
-  if (found == tags.end()) return std::nullopt;
-  if (std::ranges::count(words, "SERIALIZABLE") + std::ranges::count(words, "REPEATABLE") > 0) {
-    throw Failure("each statement reads the newest checkpoint, so the only isolation level is READ COMMITTED");
-  }
-  const bool is_harmless = std::ranges::any_of(words, [](const std::string& word) { return harmless.contains(word); });
-  if (found->first == "SET" && !is_harmless && !as_it_is.contains(words.back())) {
-    throw Failure("Weir does not support this SET; a session has UTC, UTF8, ISO dates and the schema public");
-  }
-  return found->second;
-}
-
 std::string in_weir_sql(const std::string& query) {
   if (auto known = question_of_session(query)) return *known;
-  std::string unquoted;
-  for_each_piece(query, [&](std::string_view piece) { unquoted += piece.size() == 1 ? piece : " "; });
-  if (unquoted.find("pg_catalog.") == kNowhere) return query;
+  const std::vector<std::string_view> pieces = pieces_of(query);
+  const auto names = [&](std::string_view word) { return std::ranges::count(pieces, word) > 0; };
+  if (names("current_setting") || names("pg_extension")) {
+    if (auto known = question_of_grafana(query)) return *known;
+  }
+  if (!names("pg_catalog")) return respelled(query);
+  if (auto known = question_about_keys(query)) return *known;
   if (auto known = question_of_psql(query)) return *known;
   if (auto known = question_of_jdbc(query)) return *known;
   throw Failure("Weir does not support this query of pg_catalog; information_schema has schemata, tables, views and columns");

@@ -6,6 +6,8 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/crypto.h>
+#include <openssl/rand.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -14,6 +16,7 @@
 #include <weir/node/request_origin.hpp>
 #include <weir/shell/postgres_dialect.hpp>
 #include <weir/shell/postgres_session.hpp>
+#include <weir/shell/postgres_text.hpp>
 
 namespace weir::shell {
 namespace {
@@ -26,6 +29,7 @@ constexpr int kReapEveryMs = 200;
 
 // What a startup message begins with.
 constexpr std::int64_t kProtocolThree = 3 << 16;
+constexpr std::int64_t kAsksToCancel = 80'877'102;
 constexpr std::int64_t kAsksForTls = 80'877'103;
 constexpr std::int64_t kAsksForGss = 80'877'104;
 
@@ -35,7 +39,31 @@ bool turn_away(PostgresChannel& channel, const char* state, const std::string& w
   return false;
 }
 
-void welcome(PostgresChannel& channel) {
+/// What clients take for a process's number, which is positive, and a secret.
+std::string new_session_key() {
+  std::string key(8, '\0');
+  if (RAND_bytes(reinterpret_cast<unsigned char*>(key.data()), static_cast<int>(key.size())) != 1)
+    throw Failure("there are no random numbers");
+  key[0] &= 0x7f;
+  return key;
+}
+
+/// Of the parameter `options`, such as `-c read=live -c statement_timeout=2000`. Other settings there are ignored.
+SessionSettings settings_at_start(const std::string& startup) {
+  SessionSettings settings;
+  PostgresFields fields(startup);
+  fields.number(4);
+  for (std::string name = fields.text(); !name.empty(); name = fields.text()) {
+    const std::vector<std::string> words = first_words(fields.text());
+    for (std::size_t i = 1; name == "options" && i < words.size(); ++i) {
+      if (words[i - 1] != "READ" && words[i - 1] != "STATEMENT_TIMEOUT") continue;
+      settings = settings_after("SET " + words[i - 1] + " " + words[i], settings, {});
+    }
+  }
+  return settings;
+}
+
+void welcome(PostgresChannel& channel, const std::string& key) {
   channel.send('R', big_endian(0, 4));
   for (const auto& [name, value] : {std::pair<const char*, const char*>{"server_version", kPostgresVersion},
                                     {"server_encoding", "UTF8"},
@@ -47,7 +75,7 @@ void welcome(PostgresChannel& channel) {
                                     {"default_transaction_read_only", "on"}}) {
     channel.send('S', terminated(name) + terminated(value));
   }
-  channel.send('K', big_endian(0, 8));  // a query ends by its time limit; none is cancelled
+  channel.send('K', key);
 }
 
 }  // namespace
@@ -67,6 +95,7 @@ PostgresServer::~PostgresServer() {
   stopping_ = true;
   acceptor_.join();
   for (const Client& client : clients_) ::shutdown(client.socket.get(), SHUT_RDWR);
+  for (Client& client : clients_) client.thread = {};  // all end before the list does, which they may look at
 }
 
 void PostgresServer::accept_clients() {
@@ -76,9 +105,11 @@ void PostgresServer::accept_clients() {
   ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);  // OpenSSL would raise it; the clients' threads inherit this
   const auto greets = [](const Client& client) { return client.stage == Stage::Greeting; };
   while (!stopping_) {
-    clients_.remove_if([](const Client& client) { return client.stage == Stage::Over; });
     pollfd watched{listener_.get(), POLLIN, 0};
-    if (::poll(&watched, 1, kReapEveryMs) <= 0) continue;
+    const bool has_client = ::poll(&watched, 1, kReapEveryMs) > 0;
+    const std::lock_guard lock(clients_mutex_);
+    clients_.remove_if([](const Client& client) { return client.stage == Stage::Over; });
+    if (!has_client) continue;
     const int socket = ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (socket < 0) {
       ::poll(nullptr, 0, kReapEveryMs);  // there may be no descriptors left
@@ -103,11 +134,17 @@ void PostgresServer::accept_clients() {
 void PostgresServer::serve(Client& client) {
   PostgresChannel channel(client.socket.get());
   try {
-    if (admit(channel)) {
+    channel.read_until(std::chrono::steady_clock::now() + kGreetWithin);
+    const std::string startup = read_startup(channel);
+    if (PostgresFields(startup).number(4) == kAsksToCancel) {
+      cancel(std::string_view(startup).substr(4));
+    } else if (admit(channel, startup)) {
+      client.key = new_session_key();
       client.stage = Stage::Admitted;
       if (++sessions_ > kMostSessions) throw Failure("the node has " + std::to_string(kMostSessions) + " sessions already");
-      welcome(channel);
-      run_postgres_session(channel, runner_);
+      const SessionStart start{settings_at_start(startup), client.cancelled};
+      welcome(channel, client.key);
+      run_postgres_session(channel, runner_, start);
     }
   } catch (...) {
     try {
@@ -137,11 +174,16 @@ std::string PostgresServer::read_startup(PostgresChannel& channel) {
   return body;
 }
 
-bool PostgresServer::admit(PostgresChannel& channel) {
-  channel.read_until(std::chrono::steady_clock::now() + kGreetWithin);
-  const std::string startup = read_startup(channel);
-  if (PostgresFields(startup).number(4) != kProtocolThree)
-    return turn_away(channel, "0A000", "Weir speaks version 3.0 of the protocol, and cancels no query");
+void PostgresServer::cancel(std::string_view key) {
+  const std::lock_guard lock(clients_mutex_);
+  for (Client& client : clients_) {
+    if (client.stage != Stage::Admitted || key.size() != client.key.size()) continue;
+    if (CRYPTO_memcmp(key.data(), client.key.data(), key.size()) == 0) client.cancelled = true;
+  }
+}
+
+bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup) {
+  if (PostgresFields(startup).number(4) != kProtocolThree) return turn_away(channel, "0A000", "Weir speaks version 3.0 of the protocol");
   if (tls_ && !channel.has_tls()) return turn_away(channel, "28000", "this node speaks only TLS; connect with sslmode=verify-full");
   if (!token_.empty()) {
     channel.send('R', big_endian(3, 4));  // asks for the password as it is

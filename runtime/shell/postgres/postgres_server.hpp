@@ -1,5 +1,6 @@
 // The port of `weir node --postgres`. It lets in whom the HTTP port lets in: a node with certificates speaks only TLS, and wants the token as
-// the password or, without a token, a certificate of the cluster's authority. Each connection has a thread.
+// the password or, without a token, a certificate of the cluster's authority. Each connection has a thread. To cancel a
+// session's query, it takes the random key that only this session was told.
 #pragma once
 
 #include <atomic>
@@ -29,12 +30,15 @@ class PostgresServer {
   struct Client {
     Descriptor socket;
     std::atomic<Stage> stage = Stage::Greeting;
+    std::string key = {};  // set before it is admitted
+    std::atomic<bool> cancelled = false;
     std::jthread thread = {};
   };
 
   void accept_clients();
   void serve(Client& client);
-  bool admit(PostgresChannel& channel);
+  bool admit(PostgresChannel& channel, const std::string& startup);
+  void cancel(std::string_view key);
   std::string read_startup(PostgresChannel& channel);
 
   const std::string token_;
@@ -44,7 +48,8 @@ class PostgresServer {
   Descriptor listener_;
   std::atomic<bool> stopping_ = false;
   std::atomic<std::size_t> sessions_ = 0;
-  std::list<Client> clients_;  // of the thread that accepts; the oldest first
+  std::mutex clients_mutex_;   // the thread that accepts changes the list, and others look for keys in it
+  std::list<Client> clients_;  // the oldest first
   std::jthread acceptor_;
 };
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <utility>
 
-#include <weir/shell/cluster_views.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/postgres_dialect.hpp>
+#include <weir/shell/postgres_text.hpp>
 #include <weir/shell/postgres_values.hpp>
 
 namespace weir::shell {
@@ -14,8 +14,26 @@ namespace {
 
 constexpr std::size_t kLongestClientMessage = 128 << 10;  // bytes; twice a query
 constexpr std::size_t kMostPrepared = 512;                // JDBC keeps 256
+constexpr std::size_t kMostPreparedBytes = 2 << 20;       // of a session
 constexpr std::size_t kMostPortals = 8;                   // each may hold a result
 constexpr std::uint32_t kTextOid = 25;
+
+class QueryFailed final : public Failure {
+ public:
+  explicit QueryFailed(const QueryError& error) : Failure(error.message), fault_(error.fault) {}
+  /// Its SQLSTATE.
+  const char* state() const {
+    return fault_ == QueryError::Fault::NotNow ? "55000" : fault_ == QueryError::Fault::Ended ? "57014" : "42000";
+  }
+
+ private:
+  QueryError::Fault fault_;
+};
+
+std::string error_fields(const PostgresError& error) {
+  const std::string severity = terminated(error.severity);
+  return "S" + severity + "V" + severity + "C" + terminated(error.state) + "M" + terminated(error.message) + '\0';
+}
 
 /// None: all are text; one: it counts for all.
 using Formats = std::vector<PostgresFormat>;
@@ -40,7 +58,8 @@ std::vector<std::uint32_t> oids_of(const rows::Fields& fields) {
 
 class PostgresSession {
  public:
-  PostgresSession(PostgresChannel& channel, QueryRunner& runner) : channel_(channel), runner_(runner) {}
+  PostgresSession(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start)
+      : channel_(channel), runner_(runner), start_(start), settings_(start.settings) {}
 
   void run() {
     ready();
@@ -62,7 +81,7 @@ class PostgresSession {
     Formats formats = {};
     std::string statement = {};
     std::optional<QueryRows> result = {};
-    std::size_t sent = 0;
+    PostgresFields unsent{""};  // of its rows
   };
 
   /// The one catch site of a session. After an error all messages up to the next Sync are skipped.
@@ -71,8 +90,8 @@ class PostgresSession {
       return on_message(kind, fields);
     } catch (const ConnectionOver&) {
       throw;
-    } catch (const ViewUnavailable& failure) {
-      send_error(channel_, {"ERROR", "55000", failure.what()});
+    } catch (const QueryFailed& failure) {
+      send_error(channel_, {"ERROR", failure.state(), failure.what()});
     } catch (const Failure& failure) {
       send_error(channel_, {"ERROR", "42000", failure.what()});
     }
@@ -131,8 +150,13 @@ class PostgresSession {
     Prepared prepared{statements.empty() ? "" : statements.front(), std::vector<std::uint32_t>(fields.count())};
     for (std::uint32_t& type : prepared.parameters) type = static_cast<std::uint32_t>(fields.number(4));
     prepared.parameters.resize(std::max(prepared.parameters.size(), parameter_count(prepared.text)));
-    if (prepared_.size() == kMostPrepared && !prepared_.contains(name)) throw Failure("a session has at most 512 prepared statements");
-    prepared_[name] = std::move(prepared);
+    prepared_.erase(name);
+    std::size_t bytes = 0;
+    for (const auto& [other_name, other] : prepared_) bytes += other_name.size() + other.text.size() + 4 * other.parameters.size();
+    if (prepared_.size() == kMostPrepared || bytes > kMostPreparedBytes) {
+      throw Failure("a session has at most 512 prepared statements, with 2 MiB in all");
+    }
+    prepared_.emplace(name, std::move(prepared));
     channel_.send('1');
   }
 
@@ -156,14 +180,20 @@ class PostgresSession {
 
   static bool has_rows(const std::string& text) { return !text.empty() && !session_tag(text); }
 
-  QueryRows answer(const std::string& text, QueryRunner::Wanted wanted) {
-    auto found = runner_.answer(in_weir_sql(text), wanted);
-    if (!found && found.error().fault == QueryError::Fault::NotNow) throw ViewUnavailable(found.error().message);
-    return std::move(found).or_throw();
+  QueryRows answer(QueryOrder order) {
+    order.sql = in_weir_sql(order.sql);
+    order.live = settings_.reading == sql::Reading::Live;
+    start_.cancelled = false;
+    auto found = runner_.answer(std::move(order), {channel_.socket(), &start_.cancelled, settings_.time_limit});
+    if (!found) throw QueryFailed(found.error());
+    for (const std::string& notice : found->notices) channel_.send('N', error_fields({"WARNING", "01000", notice}));
+    return std::move(*found);
   }
 
   const QueryRows& result_of(Portal& portal) {
-    if (!portal.result) portal.result = answer(portal.text, QueryRunner::Wanted::Rows);
+    if (portal.result) return *portal.result;
+    portal.result = answer({portal.text});
+    portal.unsent = PostgresFields(*portal.result->rows);
     return *portal.result;
   }
 
@@ -172,11 +202,11 @@ class PostgresSession {
     std::vector<std::string> literals;
     for (const std::uint32_t type : prepared.parameters) {
       types += big_endian(type == 0 ? kTextOid : type, 4);
-      literals.push_back(parameter_literal(std::nullopt, type == 0 ? kTextOid : type, PostgresFormat::Text));
+      literals.push_back(sample_literal(type == 0 ? kTextOid : type));
     }
     channel_.send('t', types);
     if (!has_rows(prepared.text)) return channel_.send('n');
-    const rows::Fields fields = answer(with_parameters(prepared.text, literals), QueryRunner::Wanted::Fields).fields;
+    const rows::Fields fields = answer({.sql = with_parameters(prepared.text, literals), .only_plans = true}).fields;
     prepared.described = oids_of(fields);
     send_fields(fields, {});
   }
@@ -208,11 +238,11 @@ class PostgresSession {
       throw Failure("the result has other types than when the statement was described; prepare it again, and CAST its parameters");
     }
     std::int64_t count = 0;
-    for (; portal.sent < result.rows.size(); ++portal.sent, ++count) {
+    for (; !portal.unsent.empty(); ++count) {
       if (count == most && most > 0) return channel_.send('s');
       std::string body = count_field(result.fields.size());
       for (std::size_t i = 0; i < result.fields.size(); ++i) {
-        const std::optional<std::string>& text = result.rows[portal.sent][i];
+        const std::optional<std::string> text = take_text(portal.unsent);
         const std::string value = text ? postgres_value(*text, result.fields[i].type, format_at(portal.formats, i)) : "";
         body.append(big_endian(text ? static_cast<std::int64_t>(value.size()) : -1, 4)).append(value);
       }
@@ -222,7 +252,9 @@ class PostgresSession {
   }
 
   void carry_out(const std::string& tag, const std::string& text) {
-    if (tag == "BEGIN" || tag == "COMMIT" || tag == "ROLLBACK") in_transaction_ = tag == "BEGIN";
+    settings_ = settings_after(text, settings_, start_.settings);
+    const bool to_savepoint = tag == "ROLLBACK" && std::ranges::count(first_words(text), "TO") > 0;
+    if (tag == "BEGIN" || tag == "COMMIT" || tag == "ROLLBACK") in_transaction_ = tag == "BEGIN" || to_savepoint;
     const std::string last_word = text.substr(text.rfind(' ') + 1);
     if (tag == "DEALLOCATE") prepared_.erase(last_word);
     if ((tag == "DEALLOCATE" || tag == "DISCARD ALL") && (last_word == "ALL" || last_word == "all")) prepared_.clear();
@@ -231,6 +263,8 @@ class PostgresSession {
 
   PostgresChannel& channel_;
   QueryRunner& runner_;
+  const SessionStart& start_;
+  SessionSettings settings_;
   std::map<std::string, Prepared> prepared_;
   std::map<std::string, Portal> portals_;
   bool in_transaction_ = false;
@@ -239,11 +273,10 @@ class PostgresSession {
 
 }  // namespace
 
-void run_postgres_session(PostgresChannel& channel, QueryRunner& runner) { PostgresSession(channel, runner).run(); }
-
-void send_error(PostgresChannel& channel, const PostgresError& error) {
-  const std::string severity = terminated(error.severity);
-  channel.send('E', "S" + severity + "V" + severity + "C" + terminated(error.state) + "M" + terminated(error.message) + '\0');
+void run_postgres_session(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start) {
+  PostgresSession(channel, runner, start).run();
 }
+
+void send_error(PostgresChannel& channel, const PostgresError& error) { channel.send('E', error_fields(error)); }
 
 }  // namespace weir::shell

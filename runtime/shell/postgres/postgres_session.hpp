@@ -3,12 +3,18 @@
 #pragma once
 
 #include <weir/shell/postgres_channel.hpp>
+#include <weir/shell/postgres_settings.hpp>
 #include <weir/shell/query_runner.hpp>
 
 namespace weir::shell {
 
+struct SessionStart {
+  SessionSettings settings;
+  std::atomic<bool>& cancelled;  // another connection sets it, to end the query that is running
+};
+
 /// Returns when the client says goodbye. Throws ConnectionOver.
-void run_postgres_session(PostgresChannel& channel, QueryRunner& runner);
+void run_postgres_session(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start);
 
 struct PostgresError {
   const char* severity;

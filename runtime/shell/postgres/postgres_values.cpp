@@ -4,9 +4,12 @@
 #include <bit>
 #include <map>
 
+#include <weir/base/hex.hpp>
+#include <weir/base/text.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/postgres_channel.hpp>
+#include <weir/sql/lexer.hpp>
 
 namespace weir::shell {
 namespace {
@@ -18,6 +21,7 @@ constexpr std::int64_t kEpochMicros = kEpochDays * 86'400'000'000;
 // The numbers of types.
 constexpr std::uint32_t kOpen = 0;
 constexpr std::uint32_t kBool = 16;
+constexpr std::uint32_t kBytea = 17;
 constexpr std::uint32_t kName = 19;
 constexpr std::uint32_t kInt8 = 20;
 constexpr std::uint32_t kInt2 = 21;
@@ -31,6 +35,7 @@ constexpr std::uint32_t kVarChar = 1043;
 constexpr std::uint32_t kDate = 1082;
 constexpr std::uint32_t kTime = 1083;
 constexpr std::uint32_t kTimestamp = 1114;
+constexpr std::uint32_t kTimestampTz = 1184;
 constexpr std::uint32_t kNumeric = 1700;
 
 template <class T>
@@ -78,6 +83,37 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
   }
 }
 
+/// The other way than binary_numeric().
+std::string text_of_numeric(const std::string& bytes) {
+  constexpr std::int64_t kMostGroups = 10;  // of four digits, on either side of the point
+  if (bytes.size() < 8 || bytes.size() != 8 + 2 * PostgresFields(bytes).count()) throw Failure("a parameter is no numeric");
+  PostgresFields fields(std::string_view(bytes).substr(2));
+  const std::int64_t weight = fields.number(2);
+  const std::size_t sign = fields.count();
+  const std::size_t scale = fields.count();
+  if ((sign != 0 && sign != 0x4000) || std::abs(weight) > kMostGroups || scale > 4 * kMostGroups) {
+    throw Failure("a numeric parameter is finite, and has at most 38 digits");
+  }
+  std::string digits(static_cast<std::size_t>(4 * std::max<std::int64_t>(-weight, 0)), '0');
+  while (!fields.empty()) digits += std::to_string(10'000 + fields.count() % 10'000).substr(1);
+  const auto point = static_cast<std::size_t>(4 * (std::max<std::int64_t>(weight, 0) + 1));
+  digits.resize(point + scale, '0');
+  if (scale > 0) digits.insert(point, ".");
+  return (sign == 0 ? "" : "-") + digits.erase(0, std::min(digits.find_first_not_of('0'), point - 1));
+}
+
+/// PostgreSQL writes an instant with its offset from UTC, which CAST does not take. A session has UTC.
+std::string in_utc(const std::string& text) {
+  constexpr std::size_t kDateBytes = 10;
+  const std::size_t zone = std::min(text.find_first_of("Z+-", kDateBytes), text.size());
+  const std::optional<EventTime> epoch = parse_event_time("1970-01-01T00:00:00" + text.substr(zone));
+  const std::optional<rows::Moment> moment = rows::timestamp_from(text.substr(0, zone));
+  if (!epoch || !moment) throw Failure("a parameter is no timestamp: " + text_literal(text));
+  std::string utc;
+  rows::append_timestamp(utc, {moment->ms + epoch->ms, moment->nanos}, 6);
+  return utc;
+}
+
 std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
   const auto number = [&](std::size_t size) {
     if (bytes.size() != size) throw Failure("a parameter has " + std::to_string(bytes.size()) + " bytes, not " + std::to_string(size));
@@ -92,9 +128,13 @@ std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
     case kFloat4: rows::append_real(text, std::bit_cast<float>(static_cast<std::int32_t>(number(4)))); return text;
     case kFloat8: rows::append_real(text, std::bit_cast<double>(number(8))); return text;
     case kDate: rows::append_date(text, number(4) + kEpochDays); return text;
+    case kTimestampTz:
     case kTimestamp: rows::append_timestamp(text, rows::Moment::of_nanos((Int128{number(8)} + kEpochMicros) * 1000), 6); return text;
     case kTime:
-    case kNumeric: throw Failure("send a parameter of the type time or numeric as text");
+      rows::append_time(text, static_cast<std::int32_t>(static_cast<std::uint64_t>(number(8)) / 1000 % 86'400'000), 3);
+      return text;
+    case kNumeric: return text_of_numeric(bytes);
+    case kBytea: return "\\x" + hex_text(bytes);
     default: return bytes;
   }
 }
@@ -110,17 +150,33 @@ std::string postgres_value(const std::string& text, const rows::DataType& type, 
 }
 
 std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format) {
-  static const std::map<std::uint32_t, std::string> names = {
-      {kOpen, "STRING"},     {kUnknown, "STRING"}, {kText, "STRING"},  {kName, "STRING"},
-      {kChar, "STRING"},     {kVarChar, "STRING"}, {kBool, "BOOLEAN"}, {kInt2, "INT"},
-      {kInt4, "INT"},        {kInt8, "BIGINT"},    {kFloat4, "FLOAT"}, {kFloat8, "DOUBLE"},
-      {kNumeric, "DECIMAL"}, {kDate, "DATE"},      {kTime, "TIME(3)"}, {kTimestamp, "TIMESTAMP(6)"}};
+  static const std::map<std::uint32_t, std::string> names = {{kOpen, "STRING"},
+                                                             {kUnknown, "STRING"},
+                                                             {kText, "STRING"},
+                                                             {kName, "STRING"},
+                                                             {kChar, "STRING"},
+                                                             {kVarChar, "STRING"},
+                                                             {kBool, "BOOLEAN"},
+                                                             {kInt2, "INT"},
+                                                             {kInt4, "INT"},
+                                                             {kInt8, "BIGINT"},
+                                                             {kFloat4, "FLOAT"},
+                                                             {kFloat8, "DOUBLE"},
+                                                             {kNumeric, "DECIMAL"},
+                                                             {kDate, "DATE"},
+                                                             {kTime, "TIME(3)"},
+                                                             {kTimestamp, "TIMESTAMP(6)"},
+                                                             {kTimestampTz, "TIMESTAMP_LTZ(6)"},
+                                                             {kBytea, "BYTES"}};
   const auto found = names.find(type);
   if (found == names.end()) throw Failure("Weir takes no parameter of the type " + std::to_string(type) + "; send it as text, and CAST it");
   const std::string& name = found->second;
   if (!value) return type == kOpen ? "NULL" : "CAST(NULL AS " + name + ")";
   const std::string text = format == PostgresFormat::Binary ? text_of_binary(*value, type) : *value;
   if (name == "STRING") return text_literal(text);
+  if (type == kTimestampTz) return "CAST(" + text_literal(in_utc(text)) + " AS " + name + ")";
+  if (type == kBytea && !text.starts_with("\\x")) throw Failure("a parameter of the type bytea is hexadecimal, behind \\x");
+  if (type == kBytea) return " x" + text_literal(text.substr(2));
   if (!name.ends_with("INT") && type != kNumeric) return "CAST(" + text_literal(text) + " AS " + name + ")";
   if (text.empty() || text.find_first_not_of("0123456789.", text.size() > 1 && text[0] == '-' ? 1 : 0) != std::string::npos) {
     throw Failure("a parameter is no plain number: " + text_literal(text));
@@ -128,9 +184,17 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
   return " " + text + " ";
 }
 
+/// LIMIT takes no NULL.
+std::string sample_literal(std::uint32_t type) {
+  if (type == kInt2 || type == kInt4 || type == kInt8) return type == kInt8 ? "CAST(1 AS BIGINT)" : "1";
+  return parameter_literal(std::nullopt, type, PostgresFormat::Text);
+}
+
 std::string text_literal(const std::string& text) {
   std::string literal = "'";
-  for (const char c : text) literal.append(c == '\'' ? 2 : 1, c);
+  for (std::string_view rest = text; !rest.empty(); rest.remove_prefix(1)) {
+    literal.append(rest[0] == '\'' || sql::placeholder_size(rest) > 0 ? 2 : 1, rest[0]);
+  }
   return literal + "'";
 }
 

@@ -17,6 +17,8 @@ std::string postgres_value(const std::string& text, const rows::DataType& type, 
 
 /// Type 0, which the client left open, is taken for text.
 std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format);
+/// For planning a statement whose parameters have no values yet.
+std::string sample_literal(std::uint32_t type);
 
 std::string text_literal(const std::string& text);
 

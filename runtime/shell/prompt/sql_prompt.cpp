@@ -10,11 +10,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <weir/base/exception_text.hpp>
 #include <weir/cli/answer.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/cli/query_text.hpp>
+#include <weir/node/exit_status.hpp>
 #include <weir/shell/line_editor.hpp>
-#include <weir/shell/postgres_dialect.hpp>
+#include <weir/shell/postgres_settings.hpp>
+#include <weir/shell/postgres_text.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/sql/deep_stack.hpp>
 #include <weir/sql/parser.hpp>
@@ -84,13 +87,40 @@ TypedStatement look_at(const std::string& statement) {
   return typed;
 }
 
+bool asks_to_leave(const std::string& input) {
+  const std::vector<std::string> words = first_words(input);
+  return input == "\\q" || (words.size() == 1 && (words[0] == "QUIT" || words[0] == "EXIT"));
+}
+
+/// Ctrl-C ends only the child. Returns what waitpid() tells of it.
+int run_in_child(const std::function<int()>& work) {
+  std::cout.flush();
+  const pid_t child = ::fork();
+  if (child < 0) throw Failure("cannot start a process for the statement");
+  if (child == 0) {
+    static_cast<void>(std::signal(SIGINT, SIG_DFL));
+    int status = kFailed;
+    try {
+      status = work();
+    } catch (...) {
+      std::cerr << cli::printable(current_exception_text()) << '\n';
+    }
+    std::cout.flush();
+    std::_Exit(status);
+  }
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {}
+  if (WIFSIGNALED(status)) std::cout << '\n';
+  return status;
+}
+
 class Prompt {
  public:
   Prompt(const std::vector<std::string>& words, const RunScript& run) : run_(run) {
     for (const char* keyword : kOfferedKeywords) editor_.offer(keyword);
     if (const auto connection = connection_in(words)) cluster_.emplace(*connection);
     if (!cluster_) return;
-    const api::QueryResult names = query(*cluster_, "SELECT table_name, column_name FROM information_schema.`columns`");
+    const api::QueryResult names = query("SELECT table_name, column_name FROM information_schema.`columns`");
     for (const auto& row : names.rows) {
       for (const auto& name : row) editor_.offer(cli::printable(name.value_or("")));
     }
@@ -104,52 +134,62 @@ class Prompt {
       if (line.kind != LineEditor::Line::Kind::Text) std::cout << '\n';
       if (line.kind == LineEditor::Line::Kind::End) return;
       input += (input.empty() ? "" : "\n") + line.text;
+      if (asks_to_leave(input)) return;
       const std::vector<std::string> statements = ended_statements(input);
       if (line.kind == LineEditor::Line::Kind::Interrupted || !statements.empty() || statements_in(input).empty()) input.clear();
       if (line.kind == LineEditor::Line::Kind::Interrupted) continue;
-      for (const std::string& statement : statements) carry_out(statement);
+      for (const std::string& statement : statements) {
+        if (!carry_out(statement)) break;
+      }
     }
   }
 
  private:
-  static api::QueryResult query(cli::ApiClient& cluster, const std::string& statement) {
-    return cli::answer<api::QueryResult>(cluster.post("/query", api::to_json(api::QueryRequest{statement})));
+  api::QueryResult query(const std::string& statement) {
+    api::QueryRequest request{statement};
+    if (settings_.reading == sql::Reading::Live) request.live = true;
+    return cli::answer<api::QueryResult>(cluster_->post("/query", api::to_json(request)));
   }
 
-  /// The one catch site of a statement.
-  void carry_out(const std::string& statement) {
+  /// Returns whether it succeeded: what was typed behind it on the same line counts on that.
+  bool carry_out(const std::string& statement) {
     try {
       const TypedStatement typed = look_at(statement);
       if (!typed.has_password) editor_.remember(statement + ";");
-      if (cluster_) std::cout << cli::table_text(query(*cluster_, statement));
-      else run_here(statement, typed);
+      return cluster_ ? ask_cluster(statement) : run_here(statement, typed);
     } catch (const Failure& failure) {
       std::cerr << cli::printable(failure.what()) << '\n';
+      return false;
     }
   }
 
-  void run_here(const std::string& statement, const TypedStatement& typed) {
+  /// A query ends on its node when the child's connection is closed.
+  bool ask_cluster(const std::string& statement) {
+    const std::vector<std::string> words = first_words(statement);
+    if (words.size() > 1 && (words[0] == "SET" || words[0] == "RESET") && words[1] == "READ") {
+      settings_ = settings_after(statement, settings_, {});
+      return true;
+    }
+    return run_in_child([&] {
+             cli::print_result(query(statement));
+             return kDone;
+           }) == 0;
+  }
+
+  bool run_here(const std::string& statement, const TypedStatement& typed) {
     if (typed.defines_and_runs) throw Failure("CREATE TABLE ... AS and CREATE MATERIALIZED VIEW are for scripts, not for the prompt");
     const std::string script = definitions_ + statement + "\n;";
-    std::cout.flush();
-    const pid_t child = ::fork();
-    if (child < 0) throw Failure("cannot start a process for the statement");
-    if (child == 0) {
-      static_cast<void>(std::signal(SIGINT, SIG_DFL));
-      const int status = run_({"prompt", script, machine_time_zone()});
-      std::cout.flush();
-      std::_Exit(status);
-    }
-    int status = 0;
-    while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {}
-    if (status != 0 || !typed.defines) return;
+    if (run_in_child([&] { return run_({"prompt", script, machine_time_zone()}); }) != 0) return false;
+    if (!typed.defines) return true;
     definitions_ = script + "\n";
     for (const std::string& name : typed.names) editor_.offer(name);
+    return true;
   }
 
   const RunScript& run_;
   LineEditor editor_;
   std::optional<cli::ApiClient> cluster_;
+  SessionSettings settings_;  // of queries
   std::string definitions_;
 };
 

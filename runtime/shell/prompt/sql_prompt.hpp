@@ -1,5 +1,6 @@
 // `weir sql` on a terminal. With --node its statements are queries over that cluster's materialized views. Without, they run here: each
-// as a script of its own behind the definitions so far, in a child process, so that Ctrl-C and failures end only the statement.
+// as a script of its own behind the definitions so far. Either way a statement has a child process, so that
+// Ctrl-C and failures end only the statement.
 #pragma once
 
 #include <functional>

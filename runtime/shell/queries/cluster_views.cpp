@@ -1,6 +1,7 @@
 #include <weir/shell/cluster_views.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
 #include <weir/rows/view_rows.hpp>
@@ -9,19 +10,17 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::size_t kMostViewBytes = std::size_t{256} << 20;  // that one query holds in the node's memory
+constexpr std::uint64_t kOldCutMs = 10'000;  // up to this age, the job is not disturbed for a newer one
 
-wire::ReadViews addressed_to(const wire::TaskViews& task) {
-  return {.node = task.node, .job = task.job, .attempt = task.attempt, .task = task.task};
-}
+std::string job_of(const wire::TaskViews& task) { return "job " + std::to_string(task.job); }
 
 }  // namespace
 
-ClusterViews::ClusterViews(const AskTasks& ask, std::chrono::steady_clock::time_point deadline) : ask_(ask), deadline_(deadline) {
-  for (wire::TaskViews& task : ask({})) {
+ClusterViews::ClusterViews(const std::vector<wire::TaskViews>& survey, const AskTasks& ask) : ask_(ask) {
+  for (const wire::TaskViews& task : survey) {
     Tasks& tasks = jobs_[task.job];
     if (!tasks.empty() && tasks.front().attempt < task.attempt) tasks.clear();
-    if (tasks.empty() || tasks.front().attempt == task.attempt) tasks.push_back(std::move(task));
+    if (tasks.empty() || tasks.front().attempt == task.attempt) tasks.push_back(task);
   }
 }
 
@@ -38,8 +37,10 @@ std::vector<sql::QueriedView> ClusterViews::views() {
     std::string full_names;
     for (const auto& [job, packed] : of_jobs) {
       const std::string database = "job_" + std::to_string(job);
-      views.push_back({database, name, rows::unpacked_columns(packed), [this, job = job, name = name] { return read(job, name); }});
-      listed.push_back({of_jobs.size() == 1 ? kPublicSchema : database, name, job, views.back().fields});
+      const Tasks& tasks = jobs_.at(job);
+      const auto read = [this, &tasks, name = name](const std::string& filter) { return pages(tasks, name, filter); };
+      views.push_back({database, name, rows::unpacked_columns(packed), read});
+      if (tasks.front().parallelism > 0) listed.push_back({of_jobs.size() == 1 ? kPublicSchema : database, name, job, views.back().fields});
       full_names.append(full_names.empty() ? "" : " or ").append(database).append(".").append(name);
     }
     sql::QueriedView plain = views.back();
@@ -47,51 +48,60 @@ std::vector<sql::QueriedView> ClusterViews::views() {
     for (const char* database : {"", kPublicSchema}) views.emplace_back(plain).database = database;
   }
   for (sql::QueriedView& view : information_schema(listed)) views.push_back(std::move(view));
+  for (std::size_t i = 0, count = views.size(); i < count; ++i) {
+    if (!views[i].database.empty()) views.emplace_back(sql::QueriedView(views[i])).catalog = kCatalogName;
+  }
   return views;
 }
 
-std::vector<api::QueryCut> ClusterViews::cuts() const {
-  std::vector<api::QueryCut> cuts;
-  cuts.reserve(cuts_.size());
-  for (const auto& [job, checkpoint] : cuts_) cuts.push_back({job, checkpoint});
-  return cuts;
-}
-
-/// What one task knows to be complete, all have taken.
-CheckpointId ClusterViews::cut_of(const Tasks& tasks) const {
-  const std::string job = "job " + std::to_string(tasks.front().job);
-  if (tasks.size() != tasks.front().tasks) throw ViewUnavailable("not all tasks of " + job + " answer");
-  const CheckpointId newest = std::ranges::max_element(tasks, {}, &wire::TaskViews::complete)->complete;
-  const auto is_aligned = [&](const wire::TaskViews& task) { return std::ranges::count(task.aligned, newest) > 0; };
-  if (std::ranges::all_of(tasks, is_aligned)) return newest;
-  wire::ReadViews hurry = addressed_to(tasks.front());
-  hurry.wants_checkpoint = true;
-  ask_(hurry);
-  throw ViewUnavailable(job + " has not completed a checkpoint since it started, or its newest one is unaligned; under back pressure, " +
-                        "raise its alignment limit with 'weir tune'");
-}
-
-sql::ViewPages ClusterViews::read(std::uint64_t job, const std::string& view) {
-  const Tasks& tasks = jobs_.at(job);
-  const CheckpointId cut = cut_of(tasks);
-  cuts_[job] = cut;
-  sql::ViewPages pages;
+/// What one task knows to be a cut, all have taken.
+CheckpointId ClusterViews::cut_of(const Tasks& tasks) {
+  const wire::TaskViews& any = tasks.front();
+  if (const auto known = std::ranges::find(cuts_, any.job, &api::QueryCut::job); known != cuts_.end()) return known->checkpoint;
+  api::QueryCut cut{any.job};
+  CheckpointId complete = 0;
   for (const wire::TaskViews& task : tasks) {
-    if (std::ranges::count(task.views, view, &wire::ViewOutline::name) == 0) continue;
-    wire::ReadViews wanted = addressed_to(task);
-    wanted.view = view;
-    wanted.checkpoint = cut;
-    do {
-      if (std::chrono::steady_clock::now() > deadline_) throw ViewUnavailable("reading " + view + " takes longer than a query may");
-      Tasks answers = ask_(wanted);
-      if (answers.empty() || !answers.front().has_page) throw ViewUnavailable("a task that keeps " + view + " has stopped answering");
-      read_bytes_ += answers.front().rows.size();
-      if (read_bytes_ > kMostViewBytes) throw Failure("the views that the query reads have more than the 256 MiB that they may have");
-      pages.push_back(std::move(answers.front().rows));
-      wanted.from = answers.front().next;
-    } while (wanted.from != 0);
+    complete = std::max(complete, task.complete);
+    for (const wire::ViewOutline& view : task.views) {
+      if (view.cut > cut.checkpoint) cut = {any.job, view.cut, view.age_ms};
+    }
   }
-  return pages;
+  if (cut.checkpoint != 0 && complete > cut.checkpoint && cut.age_ms > kOldCutMs) {
+    ask_for_cut(any);
+    notices_.push_back("the views of " + job_of(any) + " are " + std::to_string(cut.age_ms / 1000) +
+                       " s old, since back pressure has left its later checkpoints unaligned; SET 'read' = 'live' shows the newest rows");
+  }
+  return cuts_.emplace_back(cut).checkpoint;
+}
+
+void ClusterViews::ask_for_cut(const wire::TaskViews& task) const { ask_({.job = task.job, .attempt = task.attempt, .wants_cut = true}); }
+
+sql::NextPage ClusterViews::pages(const Tasks& tasks, const std::string& view, const std::string& filter) {
+  const CheckpointId cut = reading_ == sql::Reading::Live ? 0 : cut_of(tasks);
+  std::deque<wire::ViewQuestion> questions;
+  std::uint32_t parallelism = 0;
+  for (const wire::TaskViews& task : tasks) {
+    const auto outline = std::ranges::find(task.views, view, &wire::ViewOutline::name);
+    if (outline == task.views.end()) continue;
+    parallelism = task.parallelism;
+    if (parallelism > 0 && reading_ != sql::Reading::Live && outline->cut == 0) {
+      ask_for_cut(task);
+      throw ViewUnavailable(job_of(task) + " has completed no aligned checkpoint since it started or was changed, and is asked for one; " +
+                            "try again, or SET 'read' = 'live'");
+    }
+    questions.push_back({0, 0, task.node, task.job, task.attempt, task.task, view, cut, 0, filter});
+  }
+  if (questions.size() != parallelism) {
+    throw ViewUnavailable("not all tasks that keep " + view + " answer; " + job_of(tasks.front()) + " restarts, or has ended");
+  }
+  return [this, view, questions = std::move(questions)]() mutable -> std::optional<std::string> {
+    if (questions.empty()) return std::nullopt;
+    Tasks answers = ask_(questions.front());
+    if (answers.empty() || !answers.front().has_page) throw ViewUnavailable("a task that keeps " + view + " has stopped answering");
+    questions.front().from = answers.front().next;
+    if (questions.front().from == 0) questions.pop_front();
+    return std::move(answers.front().rows);
+  };
 }
 
 }  // namespace weir::shell

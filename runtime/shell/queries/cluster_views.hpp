@@ -1,14 +1,13 @@
-// The materialized views of a cluster's running jobs, as one query sees them. A survey of all tasks finds the views, and for each job the
-// newest checkpoint that is complete. All pages of the job's views are then read at that one. One thread.
+// The materialized views of a cluster's running jobs, as one query sees them. A survey of the tasks has found the views, and for each job
+// the newest cut: a complete checkpoint without rows in flight. All pages of the job's views are read at that one. One thread.
 #pragma once
 
-#include <chrono>
 #include <map>
-#include <set>
+#include <string>
 #include <vector>
 
 #include <weir/node/query_support.hpp>
-#include <weir/sql/view_tables.hpp>
+#include <weir/sql/view_query.hpp>
 
 namespace weir::shell {
 
@@ -20,27 +19,31 @@ class ViewUnavailable final : public Failure {
 
 class ClusterViews {
  public:
-  /// Takes the survey. `ask` outlives this.
-  ClusterViews(const AskTasks& ask, std::chrono::steady_clock::time_point deadline);
+  /// An answer whose parallelism is 0 stands for views that were there lately. `ask` outlives this.
+  ClusterViews(const std::vector<wire::TaskViews>& survey, const AskTasks& ask);
   ClusterViews(const ClusterViews&) = delete;
   ClusterViews& operator=(const ClusterViews&) = delete;
 
   /// Each under its name, in `public` and in `job_7`; and information_schema. They borrow this, and their pages throw ViewUnavailable.
   std::vector<sql::QueriedView> views();
+  /// Before any page is read.
+  void set_reading(sql::Reading reading) { reading_ = reading; }
   /// Of the jobs whose pages were read.
-  std::vector<api::QueryCut> cuts() const;
+  const std::vector<api::QueryCut>& cuts() const { return cuts_; }
+  const std::vector<std::string>& notices() const { return notices_; }
 
  private:
   using Tasks = std::vector<wire::TaskViews>;  // of one attempt at one job
 
-  CheckpointId cut_of(const Tasks& tasks) const;
-  sql::ViewPages read(std::uint64_t job, const std::string& view);
+  CheckpointId cut_of(const Tasks& tasks);
+  void ask_for_cut(const wire::TaskViews& task) const;
+  sql::NextPage pages(const Tasks& tasks, const std::string& view, const std::string& filter);
 
   const AskTasks& ask_;
-  std::chrono::steady_clock::time_point deadline_;
   std::map<std::uint64_t, Tasks> jobs_;
-  std::map<std::uint64_t, CheckpointId> cuts_;
-  std::size_t read_bytes_ = 0;
+  sql::Reading reading_ = sql::Reading::Checkpoint;
+  std::vector<api::QueryCut> cuts_;
+  std::vector<std::string> notices_;
 };
 
 }  // namespace weir::shell

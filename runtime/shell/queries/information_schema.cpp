@@ -7,8 +7,6 @@
 namespace weir::shell {
 namespace {
 
-constexpr const char* kCatalogName = "weir";
-
 /// A name that begins with '#' is that of a number.
 sql::QueriedView schema_view(const char* name, const std::vector<std::string>& columns, const std::vector<sql::TextRow>& rows) {
   sql::QueriedView view{sql::kInformationSchema, name, {}};

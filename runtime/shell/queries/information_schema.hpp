@@ -9,6 +9,7 @@
 
 namespace weir::shell {
 
+inline constexpr const char* kCatalogName = "weir";
 inline constexpr const char* kPublicSchema = "public";
 
 struct ListedView {

@@ -3,17 +3,49 @@
 #include <thread>
 #include <utility>
 
+#include <poll.h>
+
 #include <weir/base/exception_text.hpp>
-#include <weir/rows/view_rows.hpp>
-#include <weir/shell/cluster_views.hpp>
 #include <weir/shell/postgres_server.hpp>
-#include <weir/sql/view_query.hpp>
 
 namespace weir::shell {
 namespace {
 
+constexpr std::size_t kLongestQueryBytes = 64 << 10;
 constexpr std::chrono::milliseconds kBetweenAttempts{200};
-constexpr std::chrono::seconds kLastAttempt{5};  // after the first, so that it has time to run
+constexpr std::chrono::seconds kLastAttempt{5};               // after the first
+constexpr std::chrono::milliseconds kLookAtClient{50};        // a shorter query is never cancelled
+constexpr std::chrono::seconds kViewRemembered{30};           // a job restarts within this
+constexpr std::size_t kMostHeldResultBytes = 256 << 20;       // that slow clients have not fetched yet
+constexpr std::size_t kSmallResultBytes = 64 << 10;           // such a result is given all the same
+constexpr std::chrono::seconds kShortQuery{1};                // in which a process takes little memory
+constexpr std::size_t kMostHttpQueries = 8;                   // running and waiting: half of the HTTP server's threads
+constexpr std::chrono::milliseconds kHttpWaitsForTurn{1000};  // many short queries get through, and no thread waits for long ones
+
+class QueryEnded final : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+std::optional<QueryError> why_unwanted(const QueryClient& client) {
+  if (client.cancelled != nullptr && *client.cancelled) return QueryError{{"the query was cancelled"}, QueryError::Fault::Ended};
+  pollfd watched{client.socket, POLLRDHUP, 0};
+  if (::poll(&watched, 1, 0) <= 0) return std::nullopt;
+  return QueryError{{"the query was cancelled, since its client has closed the connection"}, QueryError::Fault::Ended};
+}
+
+std::string limit_text(Duration limit) {
+  return limit.count() % 1000 == 0 ? std::to_string(limit.count() / 1000) + " s" : std::to_string(limit.count()) + " ms";
+}
+
+api::QueryResult api_result(QueryRows found) {
+  api::QueryResult result{.cuts = std::move(found.cuts), .notices = std::move(found.notices)};
+  for (const auto& [name, type] : found.fields) result.columns.push_back({name, rows::to_text(type.or_null())});
+  for (PostgresFields values(*found.rows); !values.empty();) {
+    for (std::optional<std::string>& text : result.rows.emplace_back(found.fields.size())) text = take_text(values);
+  }
+  return result;
+}
 
 class NodeQueries final : public QueryService {
  public:
@@ -21,54 +53,110 @@ class NodeQueries final : public QueryService {
     if (options.postgres) postgres_.emplace(options, token, runner_);
   }
 
-  QueryAnswer answer(const std::string& sql) override {
-    auto found = runner_.answer(sql, QueryRunner::Wanted::RowsIfAtOnce);
+  QueryAnswer answer(const api::QueryRequest& request, int client_socket) override {
+    if (!http_places_.try_acquire()) {
+      return QueryError{{"this node has " + std::to_string(kMostHttpQueries) + " queries over HTTP already; try again"},
+                        QueryError::Fault::NotNow};
+    }
+    auto found =
+        runner_.answer({request.sql, request.live.value_or(false)}, {.socket = client_socket, .waits_for_turn = kHttpWaitsForTurn});
+    http_places_.release();
     if (!found) return found.error();
-    api::QueryResult result{.rows = std::move(found->rows), .cuts = std::move(found->cuts)};
-    for (const auto& [name, type] : found->fields) result.columns.push_back({name, rows::to_text(type.or_null())});
-    return result;
+    return api_result(std::move(*found));
   }
 
  private:
   QueryRunner runner_;
+  std::counting_semaphore<kMostHttpQueries> http_places_{kMostHttpQueries};
   std::optional<PostgresServer> postgres_;
 };
 
 }  // namespace
 
-Result<QueryRows, QueryError> QueryRunner::answer(const std::string& sql, Wanted wanted) {
-  if (!(wanted == Wanted::RowsIfAtOnce ? places_.try_acquire() : places_.try_acquire_for(rows::kLongestQuery))) {
-    return QueryError{{"this node answers " + std::to_string(kQueriesAtOnce) + " queries at once, and does now; try again"},
-                      QueryError::Fault::NotNow};
-  }
-  const auto began = std::chrono::steady_clock::now();
-  auto result = attempt(sql, wanted, began + rows::kLongestQuery);
-  while (!result && result.error().fault == QueryError::Fault::NotNow && std::chrono::steady_clock::now() < began + kLastAttempt) {
+/// Between two attempts its place is free for others.
+Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) {
+  if (order.sql.size() > kLongestQueryBytes) return QueryError{{"a query has at most 64 KiB"}};
+  const Clock::time_point began = Clock::now();
+  while (true) {
+    const Clock::time_point turn_by = Clock::now() + client.waits_for_turn;
+    while (!places_.try_acquire_for(kLookAtClient)) {
+      if (std::optional<QueryError> ended = why_unwanted(client)) return *ended;
+      if (Clock::now() < turn_by) continue;
+      return QueryError{{"this node answers " + std::to_string(kQueriesAtOnce) + " queries at once, and does now; try again"},
+                        QueryError::Fault::NotNow};
+    }
+    auto result = attempt(order, client);
+    places_.release();
+    const bool is_last = Clock::now() > began + std::min<Duration>(kLastAttempt, client.time_limit);
+    if (result || result.error().fault != QueryError::Fault::NotNow || is_last) return result;
     std::this_thread::sleep_for(kBetweenAttempts);
-    result = attempt(sql, wanted, began + rows::kLongestQuery);
+    if (std::optional<QueryError> ended = why_unwanted(client)) return *ended;
   }
-  places_.release();
-  return result;
 }
 
-/// The one catch site of a query.
-Result<QueryRows, QueryError> QueryRunner::attempt(const std::string& sql, Wanted wanted,
-                                                   std::chrono::steady_clock::time_point deadline) const {
+/// The one catch site of a query in the node.
+Result<QueryRows, QueryError> QueryRunner::attempt(QueryOrder& order, const QueryClient& client) {
+  using Fault = QueryError::Fault;
   try {
-    ClusterViews cluster(ask_, deadline);
-    sql::ViewQuery query(sql, cluster.views());
-    QueryRows found{query.fields()};
-    if (wanted != Wanted::Fields) found.rows = std::move(query).run(deadline);
-    found.cuts = cluster.cuts();
-    return found;
-  } catch (const ViewUnavailable& unavailable) {
-    return QueryError{{unavailable.what()}, QueryError::Fault::NotNow};
-  } catch (const sql::SqlError& error) {
-    const std::string_view whole = error.what();  // its place outlived the query's text
-    return QueryError{{std::string(whole.substr(0, whole.find('\n')))}};
+    auto [rows, report] = run_in_process(order, client);
+    if (!report.error.empty()) return QueryError{{report.error}, report.may_succeed_later ? Fault::NotNow : Fault::Query};
+    if (rows.size() > kSmallResultBytes && result_bytes_ + rows.size() > kMostHeldResultBytes) {
+      return QueryError{{"this node holds 256 MiB of results that other clients have not fetched yet; try again"}, Fault::NotNow};
+    }
+    return QueryRows{rows::unpacked_columns(report.columns), counted(std::move(rows)), std::move(report.cuts), std::move(report.notices)};
+  } catch (const QueryEnded& ended) {
+    return QueryError{{ended.what()}, Fault::Ended};
   } catch (...) {
     return QueryError{{current_exception_text()}};
   }
+}
+
+/// Only a process that has had little to do is kept for the next query: others may keep much memory.
+QueryProcess::Outcome QueryRunner::run_in_process(QueryOrder& order, const QueryClient& client) {
+  const Clock::time_point began = Clock::now();
+  order.survey = survey();
+  std::unique_ptr<QueryProcess> process = take_process();
+  QueryProcess::Outcome outcome = process->run(order, ask_, [&] {
+    if (Clock::now() < began + kLookAtClient) return;  // some clients close their half of the connection, and wait
+    if (const std::optional<QueryError> ended = why_unwanted(client)) throw QueryEnded(ended->message);
+    if (Clock::now() > began + client.time_limit)
+      throw QueryEnded("the query takes longer than the " + limit_text(client.time_limit) + " that it may");
+  });
+  const std::lock_guard lock(mutex_);
+  if (Clock::now() < began + kShortQuery && outcome.rows.size() < kSmallResultBytes) idle_.push_back(std::move(process));
+  return outcome;
+}
+
+/// The tasks of a job that restarts or is changed do not answer. Its views are still known then, so a query waits instead of being wrong.
+std::vector<wire::TaskViews> QueryRunner::survey() {
+  std::vector<wire::TaskViews> tasks = ask_({});
+  const std::lock_guard lock(mutex_);
+  const Clock::time_point now = Clock::now();
+  for (const wire::TaskViews& task : tasks) {
+    for (const wire::ViewOutline& view : task.views) seen_[view.name] = {task.job, view.columns, now};
+  }
+  std::erase_if(seen_, [&](const auto& entry) { return entry.second.when + kViewRemembered < now; });
+  for (const auto& [name, view] : seen_) {
+    if (view.when != now) tasks.push_back({.job = view.job, .views = {{name, view.columns}}});
+  }
+  return tasks;
+}
+
+std::unique_ptr<QueryProcess> QueryRunner::take_process() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(idle_, [](const std::unique_ptr<QueryProcess>& process) { return process->has_ended(); });
+  if (idle_.empty()) return std::make_unique<QueryProcess>();
+  std::unique_ptr<QueryProcess> process = std::move(idle_.back());
+  idle_.pop_back();
+  return process;
+}
+
+std::shared_ptr<const std::string> QueryRunner::counted(std::string rows) {
+  result_bytes_ += rows.size();
+  return {new std::string(std::move(rows)), [this](const std::string* freed) {
+            result_bytes_ -= freed->size();
+            delete freed;
+          }};
 }
 
 std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const std::string& token, AskTasks ask) {

@@ -1,42 +1,65 @@
-// Answers queries over a cluster's views on the threads of those who ask, a few at a time. While a job has no checkpoint to show, or
-// restarts, it tries again until the query's time is over. Any thread.
+// Answers queries over a cluster's views, a few at a time and each in a process, while the thread that asked waits. While a job has no
+// checkpoint to show, or restarts, it tries again for some seconds. Any thread.
 #pragma once
 
-#include <cstdint>
+#include <atomic>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <semaphore>
 #include <string>
 #include <vector>
 
-#include <weir/node/query_support.hpp>
-#include <weir/sql/view_tables.hpp>
+#include <weir/rows/view_rows.hpp>
+#include <weir/shell/query_process.hpp>
 
 namespace weir::shell {
 
 struct QueryRows {
   rows::Fields fields;
-  std::vector<sql::TextRow> rows = {};
-  std::vector<api::QueryCut> cuts = {};
+  /// As query_process.hpp has them. Owned by those who send them; the runner counts their bytes until they are freed.
+  std::shared_ptr<const std::string> rows;
+  std::vector<api::QueryCut> cuts;
+  std::vector<std::string> notices;
+};
+
+/// Who waits for a query.
+struct QueryClient {
+  int socket = -1;                               // when the other end closes it, the query ends
+  const std::atomic<bool>* cancelled = nullptr;  // and when this is set
+  Duration time_limit = rows::kLongestQuery;
+  Duration waits_for_turn = rows::kLongestQuery;
 };
 
 class QueryRunner {
  public:
-  enum class Wanted : std::uint8_t {
-    Fields,  // the query is planned, and not run
-    Rows,
-    RowsIfAtOnce,  // it does not wait for its turn
-  };
-
   explicit QueryRunner(AskTasks ask) : ask_(std::move(ask)) {}
 
-  Result<QueryRows, QueryError> answer(const std::string& sql, Wanted wanted);
+  /// Takes the order's survey itself. The runner outlives the rows.
+  Result<QueryRows, QueryError> answer(QueryOrder order, const QueryClient& client);
 
  private:
-  static constexpr std::ptrdiff_t kQueriesAtOnce = 4;  // a quarter of the HTTP server's threads
+  using Clock = std::chrono::steady_clock;
+  struct SeenView {
+    std::uint64_t job = 0;
+    std::string columns;
+    Clock::time_point when;
+  };
+  static constexpr std::ptrdiff_t kQueriesAtOnce = 4;
 
-  Result<QueryRows, QueryError> attempt(const std::string& sql, Wanted wanted, std::chrono::steady_clock::time_point deadline) const;
+  Result<QueryRows, QueryError> attempt(QueryOrder& order, const QueryClient& client);
+  QueryProcess::Outcome run_in_process(QueryOrder& order, const QueryClient& client);
+  std::vector<wire::TaskViews> survey();
+  std::unique_ptr<QueryProcess> take_process();
+  std::shared_ptr<const std::string> counted(std::string rows);
 
   AskTasks ask_;
   std::counting_semaphore<kQueriesAtOnce> places_{kQueriesAtOnce};
+  std::atomic<std::size_t> result_bytes_ = 0;
+  std::mutex mutex_;  // for the next two
+  std::vector<std::unique_ptr<QueryProcess>> idle_;
+  std::map<std::string, SeenView> seen_;
 };
 
 /// A StartQueries.

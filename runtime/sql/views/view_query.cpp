@@ -1,5 +1,6 @@
 #include <weir/sql/view_query.hpp>
 
+#include <charconv>
 #include <utility>
 
 #include <weir/base/clock.hpp>
@@ -14,32 +15,29 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kLongestQueryBytes = 64 << 10;  // a node plans it in its own process
-constexpr std::size_t kMostQueryStateBytes = std::size_t{256} << 20;
-constexpr std::size_t kMovesPerStateCheck = 16;
-
-std::string short_enough(const std::string& text) {
-  if (text.size() > kLongestQueryBytes) throw Failure("a query has at most 64 KiB");
-  return text;
+std::optional<std::size_t> written_limit(const syntax::Query& query) {
+  if (!query.limit || query.limit->kind != syntax::Expr::Kind::Number) return std::nullopt;
+  const std::string_view digits = query.limit->text;
+  std::size_t limit = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), limit);
+  return error == std::errc() && end == digits.data() + digits.size() ? std::optional(limit) : std::nullopt;
 }
 
-syntax::Statement one_statement(ScriptText& text) {
-  ParsedScript parsed = parse_script(text, [](const std::string& name) { return "${" + name + "}"; });
-  if (!parsed.errors.empty()) throw SqlError(parsed.errors.front());
-  if (parsed.statements.empty()) throw Failure("a statement is wanted: SELECT, SHOW VIEWS or DESCRIBE");
-  if (parsed.statements.size() > 1) throw SqlError(parsed.statements[1].place, "a query is one statement");
-  return std::move(parsed.statements.front());
-}
-
-std::size_t state_bytes_of(testing::PlanRunner& runner) {
-  std::size_t bytes = 0;
-  for (std::uint32_t task = 0; task < runner.plan().tasks.size(); ++task) bytes += runner.task(task).state_bytes();
-  return bytes;
+Reading reading_set_by(const syntax::Option& option) {
+  if (option.key.text != "read") throw SqlError(option.key.place, "the only setting of a query is 'read'");
+  const std::optional<Reading> reading = reading_named(option.value.text);
+  if (!reading) throw SqlError(option.value.place, "'read' is 'checkpoint' or 'live'");
+  return *reading;
 }
 
 }  // namespace
 
-ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views) : text_("query", short_enough(text)) {
+std::optional<Reading> reading_named(std::string_view name) {
+  if (equal_but_for_case(name, "live")) return Reading::Live;
+  return equal_but_for_case(name, "checkpoint") ? std::optional(Reading::Checkpoint) : std::nullopt;
+}
+
+ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views) : text_("query", text) {
   for (QueriedView& view : views) add(std::move(view));
   run_on_deep_stack([&] { plan(); });
 }
@@ -47,6 +45,7 @@ ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views) : 
 void ViewQuery::add(QueriedView view) {
   CatalogEntry entry{.name = {view.name, {}}};
   if (!view.database.empty()) entry.database.name = view.database;
+  if (!view.catalog.empty()) entry.database.catalog = view.catalog;
   for (const auto& [name, type] : view.fields) entry.table.columns.push_back({.name = {name, {}}, .type = name_of_type(type, {})});
   entry.table.options.push_back({{"connector", {}}, {"view", {}}});
   if (!tables_.views.try_emplace(entry.short_name(), std::move(view)).second) return;
@@ -54,13 +53,25 @@ void ViewQuery::add(QueriedView view) {
   catalog_.add(std::make_shared<const CatalogEntry>(std::move(entry)));
 }
 
+syntax::Statement ViewQuery::statement_in(ScriptText& text) {
+  ParsedScript parsed = parse_script(text, [](const std::string& name) { return "${" + name + "}"; });
+  if (!parsed.errors.empty()) throw SqlError(parsed.errors.front());
+  auto first = parsed.statements.begin();
+  for (; first != parsed.statements.end() && first->kind == syntax::Statement::Kind::Set && !first->table.options.empty(); ++first) {
+    reading_ = reading_set_by(first->table.options.front());
+  }
+  if (first == parsed.statements.end()) throw Failure("a statement is wanted: SELECT, SHOW VIEWS or DESCRIBE");
+  if (first + 1 != parsed.statements.end()) throw SqlError(first[1].place, "a query is one statement");
+  return std::move(*first);
+}
+
 void ViewQuery::plan() {
   using Kind = syntax::Statement::Kind;
   ScriptText listing("SHOW VIEWS", "SELECT table_name AS `view`, job FROM information_schema.views ORDER BY table_name, job");
-  syntax::Statement statement = one_statement(text_);
+  syntax::Statement statement = statement_in(text_);
   const std::string shown = statement.kind == Kind::Show && !statement.body ? statement.argument.text : "";
   if (statement.kind == Kind::Describe || shown == "COLUMNS") return describe(*catalog_.table(statement.name, catalog_.current()));
-  if ((shown == "VIEWS" || shown == "TABLES") && statement.name.empty()) statement = one_statement(listing);
+  if ((shown == "VIEWS" || shown == "TABLES") && statement.name.empty()) statement = statement_in(listing);
   if (statement.kind != Kind::Select) {
     throw SqlError(statement.place, "a query only reads materialized views: SELECT, SHOW VIEWS or DESCRIBE; 'weir submit' takes scripts");
   }
@@ -69,6 +80,7 @@ void ViewQuery::plan() {
   planner.add_select(*statement.query, catalog_, {.batch = true});
   graph_ = planner.plan().graph;
   graph_.name = "query";
+  limit_ = written_limit(*statement.query);
 }
 
 void ViewQuery::describe(const CatalogEntry& view) {
@@ -79,21 +91,14 @@ void ViewQuery::describe(const CatalogEntry& view) {
   for (const auto& [name, type] : described.fields) tables_.result.push_back({name, rows::to_text(type)});
 }
 
-std::vector<TextRow> ViewQuery::run(std::chrono::steady_clock::time_point deadline) && {
+std::vector<TextRow> ViewQuery::run() && {
   if (graph_.nodes.empty()) return std::move(tables_.result);
-  for (auto& [name, pages] : tables_.pages) pages = tables_.views.at(name).pages();
   run_on_deep_stack([&] {
     testing::PlanRunner runner(std::move(graph_), {}, 0, nullptr, CreditOptions{.first_batch = CreditOptions().batch_records});
     runner.hold_clock(SystemClock().now());
-    std::size_t moves = 0;
-    runner.run([&] {
-      if (std::chrono::steady_clock::now() > deadline) throw Failure("the query takes longer than the 10 s that it may");
-      if (++moves % kMovesPerStateCheck == 0 && state_bytes_of(runner) > kMostQueryStateBytes) {
-        throw Failure("the query's joins, groups and sorts need more than the 256 MiB that they may have");
-      }
-      return false;
-    });
-    if (!runner.finished()) throw Failure("the query waits for processing time, which stands still while a query runs");
+    const auto is_whole = [&] { return tables_.result.size() == limit_; };
+    runner.run(is_whole);
+    if (!runner.finished() && !is_whole()) throw Failure("the query waits for processing time, which stands still while a query runs");
   });
   return std::move(tables_.result);
 }
@@ -110,7 +115,9 @@ QueriedView listed_view(QueriedView view, const std::vector<TextRow>& rows) {
       rows::pack_value(value.repeated(type, 1), 0, page);
     }
   }
-  view.pages = [page] { return ViewPages{page}; };
+  view.pages = [page](const std::string& /*filter*/) -> NextPage {
+    return [left = std::optional(page)]() mutable { return std::exchange(left, std::nullopt); };
+  };
   return view;
 }
 

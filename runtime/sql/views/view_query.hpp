@@ -1,12 +1,13 @@
-// One SELECT over tables in memory, planned as a batch job and run to its end in one thread. It can name nothing but those tables.
+// One SELECT over tables that come in pages, planned as a batch job and run to its end in one thread. It can name nothing but those tables.
 // All functions throw Failure: SqlError for what is wrong with the text. One thread.
 #pragma once
 
-#include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include <weir/sql/catalog.hpp>
+#include <weir/sql/statement.hpp>
 #include <weir/sql/view_tables.hpp>
 
 namespace weir::sql {
@@ -14,18 +15,28 @@ namespace weir::sql {
 /// The database of the views that say which views there are: `tables`, `columns` and others.
 inline constexpr const char* kInformationSchema = "information_schema";
 
+/// The setting 'read'.
+enum class Reading : std::uint8_t { Checkpoint, Live };
+/// Empty for a text that is not 'checkpoint' or 'live'.
+std::optional<Reading> reading_named(std::string_view name);
+
 class ViewQuery {
  public:
-  /// Also takes SHOW VIEWS, SHOW TABLES and DESCRIBE, which need `information_schema.views` among the views.
+  /// Also takes SHOW VIEWS, SHOW TABLES and DESCRIBE, which need `information_schema.views` among the views. Before the
+  /// statement there may be `SET 'read' = 'live';`.
   ViewQuery(const std::string& text, std::vector<QueriedView> views);
   ViewQuery(const ViewQuery&) = delete;
   ViewQuery& operator=(const ViewQuery&) = delete;
 
   const rows::Fields& fields() const { return tables_.result_fields; }
-  std::vector<TextRow> run(std::chrono::steady_clock::time_point deadline) &&;
+  /// What the text has set; empty if it has no SET.
+  std::optional<Reading> reading() const { return reading_; }
+  /// Has no limit of time or memory, and is meant for a process that has.
+  std::vector<TextRow> run() &&;
 
  private:
   void add(QueriedView view);
+  syntax::Statement statement_in(ScriptText& text);
   void plan();
   void describe(const CatalogEntry& view);
 
@@ -33,6 +44,8 @@ class ViewQuery {
   QueryTables tables_;
   Catalog catalog_;
   JobGraph graph_;  // without nodes if the result is there already
+  std::optional<Reading> reading_;
+  std::optional<std::size_t> limit_;  // of the outermost SELECT: with these rows the result is whole
 };
 
 /// A table of texts and integers, for those that describe views.

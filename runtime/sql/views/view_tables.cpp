@@ -14,45 +14,63 @@ constexpr std::size_t kMostResultRows = 100'000;
 constexpr std::size_t kMostResultBytes = std::size_t{64} << 20;
 
 struct PagedView {
-  const rows::Fields* fields;
-  const ViewPages* pages;
+  const QueriedView* view;
   rows::ReadPlan plan;
 };
 
+std::string filter_of(const PagedView& paged) {
+  std::string filter;
+  for (const auto& [path, values] : paged.plan.restrictions) {
+    if (path.size() > 1) continue;
+    rows::pack_integer(path.front(), filter);
+    rows::pack_integer(static_cast<Int128>(values.size()), filter);
+    for (const rows::Datum& value : values) rows::pack_value(value.repeated(paged.view->fields[path.front()].type, 1), 0, filter);
+  }
+  return filter;
+}
+
+/// Holds one page at a time.
 class PageReader final : public AnySplitReader {
  public:
-  explicit PageReader(const PagedView& view) : view_(view) {}
+  explicit PageReader(const PagedView& paged) : paged_(paged), next_page_(paged.view->pages(filter_of(paged))) {}
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    while (!has_row()) {
+      std::optional<std::string> page = next_page_();
+      if (!page) break;
+      page_ = std::move(*page);
+      rest_ = page_;
+    }
     std::vector<std::string_view> packed;
     for (; packed.size() < max_records && has_row(); --copies_) packed.push_back(row_);
-    std::vector<rows::Vector> unpacked = rows::vectors_for(*view_.fields);
+    std::vector<rows::Vector> unpacked = rows::vectors_for(paged_.view->fields);
     rows::unpack_rows(packed, unpacked);
     const rows::Vectors all = rows::share(std::move(unpacked));
     rows::Vectors wanted;
-    for (const rows::FieldPath& path : view_.plan.columns) wanted.push_back(rows::field_at(all[path.front()], path));
+    for (const rows::FieldPath& path : paged_.plan.columns) wanted.push_back(rows::field_at(all[path.front()], path));
     rows::fill_batch(batch, std::move(wanted), packed.size());
     read_ += static_cast<std::int64_t>(packed.size());
-    return has_row() ? ReadResult::more() : ReadResult::end();
+    return packed.empty() ? ReadResult::end() : ReadResult::more();
   }
 
   SplitPosition position() const override { return {read_, read_ + 1}; }
 
  private:
+  /// In this page.
   bool has_row() {
     if (copies_ > 0) return true;
-    while (rest_.empty() && next_page_ < view_.pages->size()) rest_ = (*view_.pages)[next_page_++];
     if (rest_.empty()) return false;
     copies_ = static_cast<std::int64_t>(rows::unpack_integer(rest_));
     row_ = rest_;
-    for (const rows::Field& field : *view_.fields) rows::take_value(rest_, field.type);
+    for (const rows::Field& field : paged_.view->fields) rows::take_value(rest_, field.type);
     row_.remove_suffix(rest_.size());
     return true;
   }
 
-  const PagedView& view_;
-  std::size_t next_page_ = 0;
-  std::string_view rest_;  // of the page before that one
+  const PagedView& paged_;
+  NextPage next_page_;
+  std::string page_;
+  std::string_view rest_;
   std::string_view row_;
   std::int64_t copies_ = 0;  // of that row, still to be read
   std::int64_t read_ = 0;
@@ -84,15 +102,13 @@ class PageConnector final : public rows::TableConnector {
     return {.bounded = true};
   }
   GraphNode source(const rows::TableSpec& table, const rows::ReadPlan& plan) const override {
-    const PagedView view{&tables_.views.at(table.name).fields, &tables_.pages[table.name], plan};
+    const PagedView view{&tables_.views.at(table.name), plan};
     return rows::source_node([view] { return std::make_unique<PageSource>(view); });
   }
 
  private:
   QueryTables& tables_;
 };
-
-std::string hex_of_bytes(std::string_view bytes) { return "\\x" + hex_text(bytes); }
 
 class ResultWriter final : public rows::RowWriter {
  public:
@@ -106,7 +122,7 @@ class ResultWriter final : public rows::RowWriter {
         tables_.result_bytes += sizeof(texts[i]);
         if (batch.column(i).is_null(row)) continue;
         std::string& text = texts[i].emplace();
-        if (fields[i].type.id == rows::TypeId::Bytes) text = hex_of_bytes(batch.column(i).values<Text>()[row].view());
+        if (fields[i].type.id == rows::TypeId::Bytes) text = "\\x" + hex_text(batch.column(i).values<Text>()[row].view());
         else rows::append_value(text, batch.column(i), row, fields[i].type, rows::TimeZone());
         tables_.result_bytes += text.size();
       }

@@ -1,4 +1,4 @@
-// The two connectors of a query over views: one reads pages of rows from memory, and the other collects the result as text.
+// The two connectors of a query over views: one asks for pages of rows as the plan reads on, and the other collects the result as text.
 #pragma once
 
 #include <functional>
@@ -11,8 +11,8 @@
 
 namespace weir::sql {
 
-/// As operators/rows/views/view_rows.hpp has them.
-using ViewPages = std::vector<std::string>;
+/// Each call gives a page, as operators/rows/views/view_rows.hpp has them, and nothing after the last. What it throws ends the query.
+using NextPage = std::function<std::optional<std::string>()>;
 using TextRow = std::vector<std::optional<std::string>>;
 
 /// A table that a query may read. A value.
@@ -20,15 +20,15 @@ struct QueriedView {
   std::string database;  // empty: the default one
   std::string name;
   rows::Fields fields;
-  /// Called at most once, when the query runs. What it throws ends the query.
-  std::function<ViewPages()> pages = {};
+  /// Called for each scan, when the query runs. The pages may leave out rows that do not pass the filter.
+  std::function<NextPage(const std::string& filter)> pages = {};
   std::string refusal = {};  // if not empty, why it cannot be read
+  std::string catalog = {};  // empty: the default one
 };
 
 /// What the connectors share with their query, which outlives them. One thread.
 struct QueryTables {
   std::map<std::string, QueriedView> views;  // by the name that messages use
-  std::map<std::string, ViewPages> pages;    // of those that the plan reads
   rows::Fields result_fields;
   std::vector<TextRow> result;
   std::size_t result_bytes = 0;

@@ -3,6 +3,7 @@
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/packet_piece.hpp>
+#include <weir/wire/view_messages.hpp>
 
 namespace weir::wire {
 namespace {
@@ -15,7 +16,7 @@ bool is_one_of(std::string_view kind) {
 }  // namespace
 
 bool is_for_worker(std::string_view kind) {
-  return is_one_of<Deploy, Open, Steer, Go, Trigger, Complete, GiveUp, Follow, Release, Retire>(kind);
+  return is_one_of<Deploy, Open, Steer, Go, Trigger, CutComplete, Complete, GiveUp, Follow, Release, Retire>(kind);
 }
 
 bool is_for_leader(std::string_view kind) {

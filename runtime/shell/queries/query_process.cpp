@@ -1,0 +1,168 @@
+#include <weir/shell/query_process.hpp>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <fstream>
+#include <new>
+
+#include <malloc.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include <weir/base/exception_text.hpp>
+#include <weir/node/exit_status.hpp>
+#include <weir/rows/view_rows.hpp>
+#include <weir/shell/cluster_views.hpp>
+#include <weir/wire/message.hpp>
+
+namespace weir::shell {
+namespace {
+
+constexpr std::uint64_t kQueryMemoryBytes = std::uint64_t{1} << 30;
+constexpr std::size_t kLongestProcessMessage = 512 << 20;  // bytes; a page has at least one row, of up to 256 MiB
+constexpr int kCheckEveryMs = 50;
+constexpr unsigned kOrphanLifeSeconds = rows::kLongestQuery.count() + 5;  // of a query whose node was killed
+
+bool becomes_readable(int socket, int milliseconds) {
+  pollfd watched{socket, POLLIN, 0};
+  return ::poll(&watched, 1, milliseconds) > 0;
+}
+
+/// The limit comes on top of what is mapped already, which is terabytes under a sanitizer.
+void limit_query_memory() {
+  std::array<std::uint64_t, 6> pages{};  // the last is that of data and stack
+  std::ifstream sizes("/proc/self/statm");
+  for (std::uint64_t& count : pages) sizes >> count;
+  const std::uint64_t bytes = pages.back() * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)) + kQueryMemoryBytes;
+  const rlimit memory{bytes, bytes};
+  ::setrlimit(RLIMIT_DATA, &memory);
+  std::ofstream("/proc/self/oom_score_adj") << "1000";  // a machine without memory loses a query first
+}
+
+std::string packed_texts(const std::vector<sql::TextRow>& rows) {
+  std::string bytes;
+  for (const sql::TextRow& row : rows) {
+    for (const std::optional<std::string>& text : row) {
+      bytes += big_endian(text ? static_cast<std::int64_t>(text->size()) : -1, 4);
+      if (text) bytes += *text;
+    }
+  }
+  return bytes;
+}
+
+/// The one catch site of a query in its process.
+QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
+  const auto failed = [](std::string_view error) { return QueryProcess::Outcome{{}, {.error = std::string(error)}}; };
+  try {
+    ClusterViews cluster(order.survey, ask);
+    sql::ViewQuery query(order.sql, cluster.views());
+    cluster.set_reading(query.reading().value_or(order.live ? sql::Reading::Live : sql::Reading::Checkpoint));
+    std::string columns = rows::packed_columns(query.fields());
+    std::string rows = order.only_plans ? "" : packed_texts(std::move(query).run());
+    return {std::move(rows), {std::move(columns), cluster.cuts(), cluster.notices()}};
+  } catch (const ViewUnavailable& unavailable) {
+    return {{}, {.error = unavailable.what(), .may_succeed_later = true}};
+  } catch (const sql::SqlError& error) {
+    const std::string_view whole = error.what();  // its place outlived the query's text
+    return failed(whole.substr(0, whole.find('\n')));
+  } catch (const std::bad_alloc&) {
+    return failed("the query needs more than the 1 GiB of memory that it may have");
+  } catch (...) {
+    return failed(current_exception_text());
+  }
+}
+
+template <class Message>
+Message read_message(PostgresChannel& channel) {
+  return wire::decode<Message>(channel.read_body(kLongestProcessMessage)).or_throw();
+}
+
+}  // namespace
+
+std::optional<std::string> take_text(PostgresFields& rows) {
+  const std::int64_t size = rows.number(4);
+  return size < 0 ? std::nullopt : std::optional(std::string(rows.bytes(static_cast<std::size_t>(size))));
+}
+
+/// /proc/self/exe is the node's own program, also after an update has replaced the file.
+QueryProcess::QueryProcess() {
+  const auto refuse = [](int error) { throw Failure("cannot start a process for the query: " + std::string(std::strerror(error))); };
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()) != 0) refuse(errno);
+  socket_ = Descriptor(ends[0]);
+  const Descriptor theirs(ends[1]);
+  posix_spawn_file_actions_t actions;
+  ::posix_spawn_file_actions_init(&actions);
+  ::posix_spawn_file_actions_adddup2(&actions, theirs.get(), STDIN_FILENO);
+  ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+  std::string program = "weir";
+  std::string word(kQueryProcessWord);
+  const std::array<char*, 3> words{program.data(), word.data(), nullptr};
+  const int error = ::posix_spawn(&process_, "/proc/self/exe", &actions, nullptr, words.data(), environ);
+  ::posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) refuse(error);
+}
+
+QueryProcess::~QueryProcess() {
+  ::kill(process_, SIGKILL);
+  while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {}
+}
+
+bool QueryProcess::has_ended() const { return becomes_readable(socket_.get(), 0); }
+
+QueryProcess::Outcome QueryProcess::run(const QueryOrder& order, const AskTasks& ask, const std::function<void()>& check) {
+  PostgresChannel channel(socket_.get());
+  channel.read_until(std::chrono::steady_clock::now() + std::chrono::seconds(kOrphanLifeSeconds));
+  try {
+    channel.send('Q', wire::encode(order));
+    while (true) {
+      channel.flush();
+      do check();
+      while (!becomes_readable(socket_.get(), kCheckEveryMs));
+      if (channel.read(1) != "A") break;
+      channel.send('T', wire::encode(wire::ViewAnswers{.tasks = ask(read_message<wire::ViewQuestion>(channel))}));
+    }
+    std::string rows = channel.read_body(kLongestProcessMessage);
+    channel.read(1);
+    return {std::move(rows), read_message<QueryReport>(channel)};
+  } catch (const ConnectionOver&) {
+    throw Failure("the query's process has ended without an answer; the machine may be short of memory");
+  }
+}
+
+int run_query_process() {
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::prctl(PR_SET_NAME, "weir query");
+  limit_query_memory();
+  PostgresChannel channel(STDIN_FILENO);
+  const AskTasks ask = [&](const wire::ViewQuestion& question) {
+    channel.send('A', wire::encode(question));
+    channel.flush();
+    channel.read(1);
+    return read_message<wire::ViewAnswers>(channel).tasks;
+  };
+  try {
+    while (channel.read(1) == "Q") {
+      ::alarm(kOrphanLifeSeconds);
+      const QueryProcess::Outcome outcome = outcome_of(read_message<QueryOrder>(channel), ask);
+      channel.send('D', outcome.rows);
+      channel.send('R', wire::encode(outcome.report));
+      channel.flush();
+      ::alarm(0);
+      ::malloc_trim(0);
+    }
+  } catch (const ConnectionOver&) {
+    return kDone;
+  }
+  return kMisused;
+}
+
+}  // namespace weir::shell
