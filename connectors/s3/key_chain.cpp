@@ -106,7 +106,7 @@ AwsKeys S3KeyChain::look_up() const {
   if (roles_.has_container()) return roles_.of_container();
   throw PermanentFailure(
       "the access key for S3 is missing: the environment variable AWS_ACCESS_KEY_ID is not set here, and there is neither a profile nor a "
-      "role; on EC2 set .instance_role = S3InstanceRole::Yes, for a public bucket .access_key = {}");
+      "role; on EC2 set .instance_role = S3InstanceRole::Yes (in SQL: 's3.instance-role' = 'true'), for a public bucket .access_key = {}");
 }
 
 /// They are read until two readings agree, so that all three are of one moment.
