@@ -94,6 +94,7 @@ class Run:
         for name, place in self.places.items():
             said = said.replace(place, name)
         said = re.sub(r"; failed after [\d.]+ s: .*", "", said)
+        said = re.sub(r"(at or after \S+):\d+:", r"\1:N:", said)  # where a batch begins depends on timing
         return said + (f"exit status {status}\n" if status != 0 else "")
 
 
