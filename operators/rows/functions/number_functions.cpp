@@ -7,6 +7,7 @@
 #include <sys/random.h>
 
 #include <weir/rows/calls.hpp>
+#include <weir/rows/column_loops.hpp>
 #include <weir/rows/decimal_digits.hpp>
 #include <weir/rows/function_families.hpp>
 #include <weir/rows/time_rounding.hpp>
@@ -22,16 +23,10 @@ using enum TypeId;
 /// What a function does to a number without leaving its kind of type.
 enum class Change : std::uint8_t { Abs, Sign, Floor, Ceil, Round, Truncate };
 
-constexpr auto kPowersOfTen = [] {
-  std::array<Int128, kMaxPrecision + 1> powers{1};
-  for (std::size_t i = 1; i < powers.size(); ++i) powers[i] = powers[i - 1] * 10;
-  return powers;
-}();
-
 /// Rounding to more places than these changes no number, and to fewer than their negative leaves none.
 constexpr std::int64_t kMostPlaces = 400;
 
-Int128 ten_to(std::int64_t power) { return kPowersOfTen[static_cast<std::size_t>(power)]; }
+Int128 ten_to(std::int64_t power) { return units_of_one(static_cast<int>(power)); }
 
 /// Units without their last `dropped` digits.
 Int128 without_digits(Int128 units, std::int64_t dropped, Change change) {
@@ -45,15 +40,7 @@ Int128 without_digits(Int128 units, std::int64_t dropped, Change change) {
   return whole;
 }
 
-Int128 wrapped(Int128 value, TypeId type) {
-  switch (type) {
-    case TinyInt: return static_cast<std::int8_t>(value);
-    case SmallInt: return static_cast<std::int16_t>(value);
-    case Int:
-    case IntervalMonths: return static_cast<std::int32_t>(value);
-    default: return static_cast<std::int64_t>(value);
-  }
-}
+Int128 wrapped(Int128 value, TypeId type) { return wrapped_to(type == IntervalMonths ? Int : type, static_cast<std::int64_t>(value)); }
 
 std::int64_t places_of(const Operands& in, std::size_t row) {
   return in.count() < 2 ? 0 : std::clamp(in.entries<std::int64_t>(1)[row], -kMostPlaces, kMostPlaces);
