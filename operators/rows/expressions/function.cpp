@@ -77,6 +77,7 @@ Call& Call::takes(std::initializer_list<TypeId> types, std::size_t optional) {
 }
 
 Call& Call::take(std::size_t index, TypeId type) {
+  if (type == TypeId::Row && this->type(index).id == type) return *this;  // a cast would copy all its fields
   const auto wanted = type_as_kind(this->type(index), type);
   if (!wanted) refuse(index, kind_named(type));
   return cast(index, *wanted);

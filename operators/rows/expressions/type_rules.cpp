@@ -74,7 +74,8 @@ std::optional<DataType> common_type(std::span<const DataType> types) {
 std::optional<DataType> merged_type(const DataType& a, const DataType& b) {
   auto type = a.is_nested() && b.is_nested() ? with_joined_fields(a, b, &merged_type) : common_values(a, b);
   if (!type) return std::nullopt;
-  if (type->is_real() || type->is_timestamp()) type->id = std::max(a.id, b.id);
+  const bool decimal_behind_real = a.is_real() && b.id == TypeId::Decimal;
+  if ((type->is_real() && !decimal_behind_real) || type->is_timestamp()) type->id = std::max(a.id, b.id);
   if (a.id == TypeId::Date || b.id == TypeId::Date) type = DataType::of(TypeId::Date);
   type->nullable = a.nullable || b.nullable;
   return type;

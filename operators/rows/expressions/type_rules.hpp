@@ -12,7 +12,8 @@ namespace weir::rows {
 /// and DOUBLE the first wins, and so it does of TIMESTAMP and TIMESTAMP_LTZ of one precision.
 std::optional<DataType> common_type(const DataType& a, const DataType& b);
 std::optional<DataType> common_type(std::span<const DataType> types);
-/// The same for the arguments of COALESCE and other functions, for which Flink has other rules: their order does not count.
+/// The same for the arguments of COALESCE and other functions, for which Flink has other rules: their order counts only in that a
+/// DECIMAL behind a FLOAT makes a DOUBLE, and one before it does not.
 std::optional<DataType> merged_type(const DataType& a, const DataType& b);
 
 /// The type to which both sides of =, or the keys of a join, are cast; empty if they cannot be compared.

@@ -131,9 +131,13 @@ Vector extreme_element(const Operands& in) {
   });
 }
 
-/// Gives the elements of the first argument and the second one type.
+/// Gives the elements of the first argument and the second one type. As in Flink, that is the elements' where the value may become one
+/// without a CAST, even if that cuts or rounds it.
 Call& take_array_and_element(Call& call) {
   const DataType element = take_array(call, 2, 2).type(0).element();
+  const bool becomes_element =
+      !element.is_nested() && casts_implicitly(call.type(1), element) && (element.id != Char || call.type(1).id == Char);
+  if (becomes_element) return call.cast(1, element);
   const std::optional<DataType> common = common_type(element, call.type(1));
   if (!common) call.refuse(1, "a value like those of the array, " + to_text(element.or_null()) + ",");
   return call.cast(0, DataType::array(element.nullable ? common->or_null() : common->not_null())).cast(1, *common);

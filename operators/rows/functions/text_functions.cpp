@@ -240,7 +240,7 @@ Expression bind_test(Call& call) {
   const DataType type = call.count(1, 1).type(0);
   if (!type.is_number()) return call.take(0, VarChar).returns_exactly(DataType::of(Boolean).not_null());
   const std::string_view name = call.function().name;
-  return name == "IS_DECIMAL" || (name == "IS_DIGIT" && type.is_integer()) ? is_not_null(call[0]) : boolean_of(false);
+  return boolean_of(name == "IS_DECIMAL" || (name == "IS_DIGIT" && type.is_integer()));  // in Flink the type decides, also for NULL
 }
 
 constexpr std::array kFunctions{

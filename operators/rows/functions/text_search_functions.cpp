@@ -154,6 +154,7 @@ constexpr std::array kFunctions{
     Function{"ENDSWITH", &bind_affix, &by_row<&ends_with>},
     Function{"REPLACE", &gives<VarChar, VarChar, VarChar, VarChar>, &by_row<&replace>},
     Function{"TRANSLATE", &bind_translate, &by_row<&translate>},
+    Function{"TRANSLATE3", [](Call& call) { return make_call("TRANSLATE", call.arguments(), call.session()); }},
     Function{"SPLIT_INDEX", &bind_split_index, &split_index_kernel},
     Function{"SPLIT", [](Call& call) { return call.takes({VarChar, VarChar}).returns(DataType::array(DataType::of(VarChar))); },
              &by_batch<&split>},

@@ -2,6 +2,7 @@
 #include <array>
 
 #include <weir/rows/calls.hpp>
+#include <weir/rows/column_loops.hpp>
 #include <weir/rows/function_families.hpp>
 #include <weir/rows/time_unit.hpp>
 #include <weir/rows/value_text.hpp>
@@ -123,11 +124,22 @@ Expression bind_add(Call& call) {
   return make_call("+", {call[2], make_call("*", {one, call[1]}, call.session())}, call.session());
 }
 
+/// Two instants stay instants; other times are read on the session's clocks.
+void take_two_times(Call& call, std::size_t first) {
+  const TypeId type = call.type(first).id == TimestampLtz && call.type(first + 1).id == TimestampLtz ? TimestampLtz : Timestamp;
+  cast_to_ms(call, first, type);
+  cast_to_ms(call, first + 1, type);
+}
+
+/// Flink counts no finer than whole seconds, and multiplies those. The kernel does so for MILLISECOND.
 Expression bind_difference(Call& call) {
+  if (is_below_ms(call.count(3, 3).word(0))) {
+    const Expression seconds = make_call("TIMESTAMPDIFF", {text_of("SECOND"), call[1], call[2]}, call.session());
+    const Expression factor = call.word(0) == "NANOSECOND" ? integer_of(1'000'000'000, BigInt) : integer_of(1'000'000, Int);
+    return make_call("*", {seconds, factor}, call.session());
+  }
   unit_of(call);
-  const TypeId type = call.type(1).id == TimestampLtz && call.type(2).id == TimestampLtz ? TimestampLtz : Timestamp;
-  cast_to_ms(call, 1, type);
-  cast_to_ms(call, 2, type);
+  take_two_times(call, 1);
   return call.returns(Int);
 }
 
@@ -143,9 +155,24 @@ std::int64_t flink_months_between(std::int64_t from_ms, std::int64_t to_ms) {
 KernelPtr difference_kernel(const Expression& call) {
   return each_row<std::int32_t, Text, std::int64_t, std::int64_t>(
       [unit = time_unit_named(*constant_text(call, 0))](const Text&, std::int64_t from, std::int64_t to) {
+        if (unit.ms == 1) return static_cast<std::int32_t>((to - from) / kMsPerSecond * kMsPerSecond);
         return static_cast<std::int32_t>(unit.months > 0 ? flink_months_between(from, to) / unit.months : (to - from) / unit.ms);
       });
 }
+
+/// `(to - from) DAY`: the unit only tells whether the interval is of months or of milliseconds.
+Expression bind_span(Call& call) {
+  const TimeUnit unit = time_unit_named(call.count(3, 3).word(2));
+  if (!unit.exists()) call.refuse("Weir has no intervals in units of " + std::string(call.word(2)));
+  if (unit.months > 0) {
+    const Expression months = make_call("TIMESTAMPDIFF", {text_of("MONTH"), call[1], call[0]}, call.session());
+    return cast_to(months, DataType::of(IntervalMonths), call.session());
+  }
+  take_two_times(call, 0);
+  return call.returns(IntervalMillis);
+}
+
+std::int64_t span_between(std::int64_t to_ms, std::int64_t from_ms) { return wrapped_difference(to_ms, from_ms); }
 
 /// Periods include both ends, which may come in either order; the second may be a length.
 Expression bind_overlaps(Call& call) {
@@ -208,6 +235,7 @@ constexpr std::array kFunctions{
     Function{"SECOND", &bind_part},
     Function{"TIMESTAMPADD", &bind_add},
     Function{"TIMESTAMPDIFF", &bind_difference, &difference_kernel},
+    Function{"TIME SPAN", &bind_span, &by_row<&span_between>},
     Function{"OVERLAPS", &bind_overlaps},
     clock_function("NOW"),
     clock_function("PROCTIME"),

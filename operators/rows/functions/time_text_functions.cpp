@@ -5,6 +5,7 @@
 
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/calls.hpp>
+#include <weir/rows/column_loops.hpp>
 #include <weir/rows/date_parser.hpp>
 #include <weir/rows/function_families.hpp>
 #include <weir/rows/prepared.hpp>
@@ -102,8 +103,14 @@ KernelPtr date_format_kernel(const Expression& call) {
 Expression bind_from_unixtime(Call& call) { return or_null(default_text(call.takes({BigInt, VarChar}, 1), 1, kUsualPattern), VarChar); }
 
 KernelPtr from_unixtime_kernel(const Expression& call) {
-  return each_row<Text, std::int64_t, Text>([writers = prepared<TimeWriter, Dialect::Simple>(call, 1),
-                                             clock = ZoneClock(call.session().zone)](std::int64_t seconds, const Text& pattern) mutable {
+  const auto tried_writer = [zone = call.session().zone](std::string_view pattern) {
+    TimeWriter writer(pattern, Dialect::Simple);
+    ZoneClock clock(zone);
+    writer.write(kLastInstantMs, clock);  // refuses `z` in a zone without letters before a row comes
+    return writer;
+  };
+  return each_row<Text, std::int64_t, Text>([writers = Prepared<TimeWriter>(call, 1, tried_writer), clock = ZoneClock(call.session().zone)](
+                                                std::int64_t seconds, const Text& pattern) mutable {
     return writers[pattern].write(static_cast<std::int64_t>(static_cast<std::uint64_t>(seconds) * kMsPerSecond), clock);
   });
 }
@@ -120,7 +127,7 @@ Expression bind_unix_timestamp(Call& call) {
 KernelPtr unix_timestamp_kernel(const Expression& call) {
   return each_row<std::int64_t, Text, Text>([parsers = prepared<DateParser, Dialect::Simple>(call, 1), zone = call.session().zone](
                                                 const Text& text, const Text& pattern) mutable {
-    const std::optional<ParsedDate> date = parsers[pattern].parse(text);
+    const std::optional<ParsedDate> date = parsers[pattern].parse(text, &zone);
     return date ? instant_of(*date, zone) / kMsPerSecond : std::numeric_limits<std::int64_t>::min();
   });
 }
@@ -176,8 +183,8 @@ Expression bind_to_instant(Call& call) {
       for (std::string run = "S"; call.word(1).find(run) != std::string_view::npos && precision < 9; run += 'S') ++precision;
     }
   } else {
-    if (call.type(0).id == Decimal || call.type(0).id == Float) call.cast(0, DataType::of(BigInt));
-    default_integer(call.takes({call.type(0).id == Double ? Double : BigInt, BigInt}, 1), 1, kMillisPrecision);
+    if (call.type(0).id == Decimal) call.cast(0, DataType::of(BigInt));
+    default_integer(call.takes({call.type(0).is_real() ? Double : BigInt, BigInt}, 1), 1, kMillisPrecision);
     if (call[1].is_constant() && !call[1].is_null()) precision = static_cast<std::int64_t>(call[1].value().integer());
     if (precision < 0 || precision > 9) call.refuse("TO_TIMESTAMP_LTZ takes a precision from 0 to 9, not " + std::to_string(precision));
   }
@@ -186,26 +193,21 @@ Expression bind_to_instant(Call& call) {
 
 void push_instant(Vector& out, Moment instant, int precision) {
   if (precision <= kMillisPrecision) return out.push(instant.ms);
-  std::int32_t unit = 1;
-  for (int digits = precision; digits < 9; ++digits) unit *= 10;
-  out.push(instant.all_nanos() - instant.nanos % unit);
+  out.push(instant.all_nanos() - instant.nanos % static_cast<std::int32_t>(units_of_one(9 - precision)));
 }
 
 Vector instants_of_numbers(const Operands& in) {
-  static constexpr std::array<std::int64_t, 10> kNanosPerUnit{1'000'000'000, 100'000'000, 10'000'000, 1'000'000, 100'000,
-                                                              10'000,        1000,        100,        10,        1};
   const bool is_real = in[0].vector().storage() == Storage::Double;
   const int result_precision = in.call().type().precision;
   return built_by_row(in, [&](Vector& out, std::size_t row) {
     const std::int64_t precision = in.entries<std::int64_t>(1)[row];
     if (precision < 0 || precision > 9) throw ValueError("the precision must be from 0 to 9");
-    const std::int64_t unit = kNanosPerUnit[static_cast<std::size_t>(precision)];
+    const std::int64_t unit = static_cast<std::int64_t>(units_of_one(9 - static_cast<int>(precision)));
     Int128 nanos = 0;
     if (is_real) {
-      const std::int64_t grain = std::min<std::int64_t>(unit, 1'000'000);
-      const double grains = in.entries<double>(0)[row] * static_cast<double>(unit) / static_cast<double>(grain);
-      if (!(std::abs(grains) < 1e24)) return out.push_null();
-      nanos = static_cast<Int128>(grains) * grain;
+      const double product = in.entries<double>(0)[row] * static_cast<double>(unit);
+      if (!(std::abs(product) < 1e24)) return out.push_null();
+      nanos = static_cast<Int128>(product);
     } else {
       nanos = Int128{in.entries<std::int64_t>(0)[row]} * unit;
     }

@@ -60,6 +60,23 @@ bool looks_at_many_rows(std::string_view function) {
 /// What the binder calls itself, and a script cannot name.
 bool is_inner_function(std::string_view name) { return name == "FIELD" || name == "NEGATE" || name == "ITEM"; }
 
+bool has_binary(const syntax::TypeName& type) { return type.name == "BINARY" || std::ranges::any_of(type.children, has_binary); }
+
+/// A VARBINARY(n) as a BINARY(n), which is no type of its own.
+rows::Expression padded_with_zeros(const rows::Expression& bytes) {
+  const rows::Expression zeros = rows::make_call("REPEAT", {rows::text_of({"\0", 1}), rows::integer_of(bytes.type().precision)}, {});
+  const rows::Expression longer = rows::make_call("||", {bytes, rows::cast_to(zeros, rows::DataType::of(rows::TypeId::Bytes), {})}, {});
+  return rows::cast_to(longer, bytes.type(), {});
+}
+
+/// Functions of Flink that Weir lacks, and what to say about them.
+std::string_view remark_on_lacking(std::string_view function) {
+  if (function == "SOURCE_WATERMARK") return ": none of its connectors makes watermarks, so write an expression of the time column";
+  if (function.starts_with("BITMAP_")) return ", nor the type BITMAP";
+  if (function.ends_with("PARSE_JSON")) return ", nor the type VARIANT; JSON_VALUE and JSON_QUERY read texts";
+  return function.starts_with("OBJECT_") ? ", nor structured types; a ROW has named fields" : "";
+}
+
 class ExpressionBinder {
  public:
   /// A function whose body is being bound, and those that called it.
@@ -130,7 +147,9 @@ class ExpressionBinder {
     try {
       if (own && own->body) return inline_function(*own, std::move(arguments), call.place);
       const std::optional<rows::DataType> returning = call.type ? std::optional(type_of(*call.type)) : std::nullopt;
-      return rows::make_call(own ? function_of_class(*own, call.place) : call.text, std::move(arguments), context_.session, returning);
+      const std::string name = own ? function_of_class(*own, call.place) : call.text;
+      const rows::Expression value = rows::make_call(name, std::move(arguments), context_.session, returning);
+      return call.type && call.type->name == "BINARY" ? padded_with_zeros(value) : value;
     } catch (const rows::CallError& error) {
       const std::size_t argument = error.argument().value_or(call.arguments.size());
       const bool written = argument < call.arguments.size() && call.arguments[argument].place.script != nullptr;
@@ -144,11 +163,14 @@ class ExpressionBinder {
     if (call.path.empty()) throw SqlError(call.place, call.text + " is not allowed here");
     std::vector<std::string> names = rows::function_names();
     std::erase_if(names, is_inner_function);
-    throw SqlError(place_of(call.path), "Weir has no function " + text_of(call.path) + did_you_mean(call.text, names));
+    const std::string remark(remark_on_lacking(call.text));
+    throw SqlError(place_of(call.path),
+                   "Weir has no function " + text_of(call.path) + (remark.empty() ? did_you_mean(call.text, names) : remark));
   }
 
   static void refuse_clauses(const syntax::Expr& call) {
-    if (call.type && call.type->name == "BINARY") throw SqlError(call.type->place, "Weir does not pad bytes: cast to VARBINARY or BYTES");
+    if (call.type && std::ranges::any_of(call.type->children, has_binary))
+      throw SqlError(call.type->place, "Weir does not pad bytes within nested values: cast to VARBINARY or BYTES");
     const std::string_view clause = call.over           ? "OVER"
                                     : call.filter       ? "FILTER"
                                     : call.distinct     ? "DISTINCT"
@@ -251,13 +273,15 @@ rows::Expression bind_field(const rows::Expression& row, const syntax::Name& nam
   if (row.type().id != rows::TypeId::Row) {
     throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "': it is " + to_text(row.type().or_null()) + ", not a ROW");
   }
+  const rows::Fields& fields = row.type().fields;
+  const auto alike = [&](const rows::Field& other) { return equal_but_for_case(name.text, other.name); };
+  auto found = std::ranges::find(fields, name.text, &rows::Field::name);
+  if (found == fields.end() && std::ranges::count_if(fields, alike) == 1) found = std::ranges::find_if(fields, alike);
+  if (found != fields.end()) return rows::field_of(row, static_cast<std::size_t>(found - fields.begin()));
   std::vector<std::string> names;
-  for (const rows::Field& field : row.type().fields) names.push_back(field.name);
-  const auto alike = [&](const std::string& other) { return equal_but_for_case(name.text, other); };
-  auto found = std::ranges::find(names, name.text);
-  if (found == names.end() && std::ranges::count_if(names, alike) == 1) found = std::ranges::find_if(names, alike);
-  if (found == names.end()) throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
-  return rows::field_of(row, static_cast<std::size_t>(found - names.begin()));
+  names.reserve(fields.size());
+  for (const rows::Field& field : fields) names.push_back(field.name);
+  throw SqlError(name.place, to_text(row) + " has no field '" + name.text + "'" + did_you_mean(name.text, names));
 }
 
 }  // namespace weir::sql

@@ -39,7 +39,8 @@ rows::Expression number_literal(const syntax::Expr& literal) {
 }
 
 /// A time has as many digits as are written.
-rows::Expression typed_literal(const syntax::Expr& literal, const rows::Session& session) {
+rows::Expression typed_literal(const syntax::Expr& literal, rows::Session session) {
+  session.zone = {};
   DataType type = type_of(*literal.type);
   const std::string_view text = rows::characters::trimmed(literal.text);
   if ((type.is_timestamp() || type.id == TypeId::Time) && literal.type->numbers.empty()) {

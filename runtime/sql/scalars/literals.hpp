@@ -8,7 +8,7 @@
 
 namespace weir::sql {
 
-/// Empty for what is no literal. A keyword is a text. A TIMESTAMP_LTZ is written as the session's clocks read it.
+/// Empty for what is no literal. A keyword is a text. A TIMESTAMP_LTZ is written in UTC.
 std::optional<rows::Expression> bind_literal(const syntax::Expr& literal, const rows::Session& session);
 
 }  // namespace weir::sql

@@ -98,8 +98,13 @@ Expr parse_parenthesized(TokenCursor& cursor) {
   row.arguments = parse_expressions(cursor);
   cursor.expect(")");
   const bool qualified = at_unit(cursor, 0) && cursor.at(unit_named(cursor.peek()));
-  if (qualified && row.arguments[0].is_call("-")) cursor.refuse("(a - b) with a unit of time; write TIMESTAMPDIFF, or AS before an alias");
-  return std::move(row.arguments.size() == 1 ? row.arguments.front() : row);
+  if (row.arguments.size() > 1) return row;
+  Expr& inner = row.arguments.front();
+  if (!qualified || !inner.is_call("-") || inner.arguments.size() != 2) return std::move(inner);
+  inner.text = "TIME SPAN";
+  inner.arguments.push_back(parse_interval_unit(cursor));
+  if (at_end_of_range(cursor, inner.arguments.back().text) && cursor.skip("TO")) parse_interval_unit(cursor);
+  return std::move(inner);
 }
 
 /// `{d '2025-05-06'}`, `{fn ABS(x)}`
@@ -125,6 +130,12 @@ Expr parse_decimal_text(TokenCursor& cursor) {
   return {.kind = Expr::Kind::Number, .text = std::move(digits.text)};
 }
 
+Expr parse_bytes(TokenCursor& cursor) {
+  Expr bytes{.kind = Expr::Kind::Bytes, .text = cursor.take().text};
+  if (cursor.at(Token::Kind::Text)) cursor.refuse("bytes that go on in a second literal; join them with ||");
+  return bytes;
+}
+
 Expr parse_collection(TokenCursor& cursor) {
   Expr collection = operation(in_capitals(cursor.take().text), {});
   cursor.take();
@@ -146,7 +157,7 @@ Expr parse_named(TokenCursor& cursor) {
 Expr parse_primary_words(TokenCursor& cursor) {
   using Kind = Expr::Kind;
   if (cursor.at(Token::Kind::Number)) return {.kind = Kind::Number, .text = cursor.take().text};
-  if (cursor.at(Token::Kind::Bytes)) return {.kind = Kind::Bytes, .text = cursor.take().text};
+  if (cursor.at(Token::Kind::Bytes)) return parse_bytes(cursor);
   if (cursor.at(Token::Kind::Text)) return {.kind = Kind::Text, .text = cursor.text("a text").text};
   if (cursor.skip("{")) return parse_jdbc_escape(cursor);
   if (cursor.at("DECIMAL") && cursor.at(Token::Kind::Text, 1)) return parse_decimal_text(cursor);
@@ -175,6 +186,8 @@ Expr parse_primary_words(TokenCursor& cursor) {
       return operation(word, {}, parse_expression(cursor, Binding::Suffix));
     }
   }
+  if (cursor.at("MULTISET [") && cursor.at(",", 3)) cursor.refuse("MULTISET[...]; COLLECT makes a multiset");
+  if (cursor.at("CONVERT (") && cursor.at("USING", 3)) cursor.refuse("CONVERT(... USING ...); ENCODE and DECODE change character sets");
   if (cursor.at("?")) cursor.refuse("parameters written as ?; write ${NAME} and give --NAME VALUE");
   if (!cursor.at_name()) cursor.fail("a value");
   return parse_named(cursor);

@@ -68,7 +68,7 @@ struct Over;
 ///   CAST, TRY_CAST (x) with `type`; also `x::type`   CURRENT_TIMESTAMP and its like, with or without parentheses
 ///   TRIM (<BOTH|LEADING|TRAILING>, characters, text)   SUBSTRING (text, from [, length])   POSITION (part, text [, from])
 ///   OVERLAY (text, part, from [, length])   EXTRACT (<unit>, time)   FLOOR, CEIL (x [, <unit>])
-///   TIMESTAMPDIFF (<unit>, from, to)   TIMESTAMPADD (<unit>, count, time)
+///   TIMESTAMPDIFF (<unit>, from, to)   TIMESTAMPADD (<unit>, count, time)   TIME SPAN (to, from, <unit>), for `(to - from) DAY`
 ///   JSON_EXISTS (json, path, <FALSE|TRUE|UNKNOWN|ERROR>)
 ///   JSON_VALUE (json, path, on empty <NULL|ERROR|DEFAULT>, default, on error <the same>, default); RETURNING is `type`
 ///   JSON_QUERY (json, path, <WITHOUT|CONDITIONAL|UNCONDITIONAL>, on empty <NULL|EMPTY ARRAY|EMPTY OBJECT|ERROR>, on error <the same>), `type`

@@ -18,22 +18,14 @@ namespace {
 constexpr std::size_t kMostFieldDigits = 9;
 
 /// Names of zones in texts, with the hours by which they are ahead of UTC.
-constexpr std::array<std::pair<std::string_view, int>, 16> kZoneLetters{{{"UTC", 0},
-                                                                         {"GMT", 0},
-                                                                         {"Z", 0},
-                                                                         {"EST", -5},
-                                                                         {"EDT", -4},
-                                                                         {"CST", -6},
-                                                                         {"CDT", -5},
-                                                                         {"MST", -7},
-                                                                         {"MDT", -6},
-                                                                         {"PST", -8},
-                                                                         {"PDT", -7},
-                                                                         {"CET", 1},
-                                                                         {"CEST", 2},
-                                                                         {"EET", 2},
-                                                                         {"EEST", 3},
-                                                                         {"JST", 9}}};
+constexpr auto kZoneLetters = std::to_array<std::pair<std::string_view, int>>({
+    {"UTC", 0},   {"GMT", 0}, {"Z", 0},    {"EST", -5}, {"EDT", -4}, {"CST", -6},  {"CDT", -5},  {"MST", -7},  {"MDT", -6}, {"PST", -8},
+    {"PDT", -7},  {"CET", 1}, {"CEST", 2}, {"EET", 2},  {"EEST", 3}, {"JST", 9},   {"KST", 9},   {"HKT", 8},   {"SGT", 8},  {"AEST", 10},
+    {"AEDT", 11}, {"MSK", 3}, {"WET", 0},  {"WEST", 1}, {"BRT", -3}, {"HST", -10}, {"AKST", -9}, {"NZST", 12},
+});
+
+/// A zone has the letters of its winter at one of these instants, and those of its summer at the other.
+constexpr std::array kJanuaryAndJulyMs{days_of({.year = 2025}) * kMsPerDay, days_of({.year = 2025, .month = 7}) * kMsPerDay};
 
 std::int64_t nanos_of_fraction(std::int64_t fraction, std::size_t digits) {
   for (; digits < 9; ++digits) fraction *= 10;
@@ -81,7 +73,8 @@ struct DateText {
 /// The fields of one text so far.
 class DateParser::Reading {
  public:
-  Reading(std::string_view text, DatePattern::Dialect dialect) : text_{text}, is_strict_(dialect == DatePattern::Dialect::Formatter) {}
+  Reading(std::string_view text, DatePattern::Dialect dialect, const TimeZone* home)
+      : text_{text}, is_strict_(dialect == DatePattern::Dialect::Formatter), home_(home) {}
 
   bool read(const DatePattern::Part& part, const Width& width) {
     if (part.letter == 0) return text_.take(part.text);
@@ -172,6 +165,9 @@ class DateParser::Reading {
     const auto end = std::ranges::find_if_not(text_.rest, [](char c) { return characters::is_letter(c) || c == '/' || c == '_'; });
     const std::string_view name(text_.rest.begin(), end);
     text_.rest.remove_prefix(name.size());
+    for (const std::int64_t instant : kJanuaryAndJulyMs) {
+      if (home_ != nullptr && name == home_->abbreviation(instant)) return (offset_ms_ = home_->offset_ms(instant)).has_value();
+    }
     for (const auto& [letters, hours] : kZoneLetters) {
       if (name == letters) return (offset_ms_ = hours * kMsPerHour).has_value() && (is_strict_ || name != "Z");
     }
@@ -216,6 +212,7 @@ class DateParser::Reading {
 
   DateText text_;
   bool is_strict_;
+  const TimeZone* home_;
   std::optional<std::int64_t> year_, week_year_, month_, day_, day_of_year_, weekday_, hour_, hour_of_half_, half_, offset_ms_;
   std::int64_t minute_ = 0;
   std::int64_t second_ = 0;
@@ -249,9 +246,9 @@ DateParser::Width DateParser::width_of(std::size_t index) const {
   return {.least = count, .most = (count == 1 && part.letter != 'S') || part.letter == 'n' ? kMostFieldDigits : count};
 }
 
-std::optional<ParsedDate> DateParser::parse(std::string_view text) const {
+std::optional<ParsedDate> DateParser::parse(std::string_view text, const TimeZone* home) const {
   const std::vector<DatePattern::Part>& parts = pattern_.parts();
-  Reading reading(text, pattern_.dialect());
+  Reading reading(text, pattern_.dialect(), home);
   std::vector<Reading> before_sections;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     if (parts[i].letter == '[') {

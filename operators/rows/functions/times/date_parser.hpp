@@ -23,7 +23,8 @@ class DateParser {
   DateParser(std::string_view pattern, DatePattern::Dialect dialect);
 
   /// Throws ValueError for the name of a zone that Weir does not know.
-  std::optional<ParsedDate> parse(std::string_view text) const;
+  /// Letters that the zone `home` uses mean that zone: in Shanghai CST is not Chicago's time.
+  std::optional<ParsedDate> parse(std::string_view text, const TimeZone* home = nullptr) const;
 
  private:
   class Reading;

@@ -1,0 +1,28 @@
+-- Arguments of other types than a function expects first, and the spans between times.
+-- modes: 1
+CREATE TABLE v (id INT, i INT, j INT, m DECIMAL(10, 2), n DECIMAL(6, 3), f FLOAT, x DOUBLE, s STRING, d DATE, t0 TIMESTAMP(0), t3 TIMESTAMP(3))
+WITH ('connector' = 'filesystem', 'path' = '${HERE}/values.jsonl', 'format' = 'json');
+
+CREATE TABLE results WITH ('connector' = 'filesystem', 'path' = '${OUT}/results', 'format' = 'json') AS SELECT id,
+  CAST((COALESCE(f, m)) AS STRING) AS `COALESCE(f, m)`,
+  CAST((GREATEST(f, 1.5)) AS STRING) AS `GREATEST(f, 1.5)`,
+  CAST((ARRAY_APPEND(ARRAY[m], n * 1e0)) AS STRING) AS `ARRAY_APPEND(ARRAY[m], n * 1e0)`,
+  CAST((ARRAY_PREPEND(ARRAY[f], n)) AS STRING) AS `ARRAY_PREPEND(ARRAY[f], n)`,
+  CAST((ARRAY_APPEND(ARRAY['a', 'bc'], s)) AS STRING) AS `ARRAY_APPEND(ARRAY['a', 'bc'], s)`,
+  CAST((ARRAY_POSITION(ARRAY['x', 'ab'], s)) AS STRING) AS `ARRAY_POSITION(ARRAY['x', 'ab'], s)`,
+  CAST((ARRAY_CONTAINS(ARRAY[10.3, 1.5], m)) AS STRING) AS `ARRAY_CONTAINS(ARRAY[10.3, 1.5], m)`,
+  CAST((TO_TIMESTAMP_LTZ(f, 0)) AS STRING) AS `TO_TIMESTAMP_LTZ(f, 0)`,
+  CAST((TO_TIMESTAMP_LTZ(j - 2.5e0, 3)) AS STRING) AS `TO_TIMESTAMP_LTZ(j - 2.5e0, 3)`,
+  CAST((TO_TIMESTAMP_LTZ(j - 2.5e0, 6)) AS STRING) AS `TO_TIMESTAMP_LTZ(j - 2.5e0, 6)`,
+  CAST((TO_TIMESTAMP_LTZ(1700000000.001e0 + j, 0)) AS STRING) AS `TO_TIMESTAMP_LTZ(1700000000.001e0 + j, 0)`,
+  CAST((IS_DECIMAL(x)) AS STRING) AS `IS_DECIMAL(x)`,
+  CAST((IS_DIGIT(i)) AS STRING) AS `IS_DIGIT(i)`,
+  CAST((TRANSLATE3(s, 'ab', 'x')) AS STRING) AS `TRANSLATE3(s, 'ab', 'x')`,
+  CAST((HEX(DECODE(CAST(s AS BINARY(4)), 'ISO-8859-1'))) AS STRING) AS `HEX(DECODE(CAST(s AS BINARY(4)), 'ISO-8859-1'))`,
+  CAST(((t3 - t0) DAY TO SECOND) AS STRING) AS `(t3 - t0) DAY TO SECOND`,
+  CAST(((t0 - t3) HOUR > INTERVAL '-1' MINUTE) AS STRING) AS `(t0 - t3) HOUR > INTERVAL '-1' MINUTE`,
+  CAST(((t3 - t0) MONTH) AS STRING) AS `(t3 - t0) MONTH`,
+  CAST(((d - DATE '2020-01-31') YEAR) AS STRING) AS `(d - DATE '2020-01-31') YEAR`,
+  CAST(((d - DATE '2020-01-31') DAY) AS STRING) AS `(d - DATE '2020-01-31') DAY`,
+  ARRAY[TIMESTAMPDIFF(MILLISECOND, t0, t3), TIMESTAMPDIFF(MICROSECOND, t3, t0), TIMESTAMPDIFF(NANOSECOND, t0, t3)] AS fine_differences
+FROM v WHERE id <> 5;
