@@ -45,6 +45,21 @@ syntax::Query query_of_expressions(const CatalogEntry& entry) {
   return query;
 }
 
+/// Flink's views keep the order that their `*` had when they were made, and Weir's would follow the table.
+void refuse_moves_below_views(const syntax::Statement& alter, const CatalogEntryPtr& table, const Catalog& catalog) {
+  const auto moved = std::ranges::find_if(alter.table.columns, [](const syntax::Column& column) { return column.after.has_value(); });
+  if (moved == alter.table.columns.end()) return;
+  for (const Database& database : catalog.databases()) {
+    for (const CatalogEntryPtr& view : catalog.entries(database)) {
+      if (!view->query) continue;
+      const syntax::Query reading{.from = syntax::From{.path = {{database.catalog}, {database.name}, view->name}}};
+      if (std::ranges::count(reach_of(reading, catalog), table) == 0) continue;
+      throw SqlError(moved->after->place,
+                     "Weir moves no column of a table that a view reads; make the view '" + view->name.text + "' afterwards");
+    }
+  }
+}
+
 }  // namespace
 
 CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings) {
@@ -63,7 +78,10 @@ CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlan
       catalog_.use(catalog_.database_of({{database.catalog, place}, {database.name, place}, {}}, {}));
       break;
     }
-    default: alter(statement, {planner, settings});
+    default:
+      if (of_entry) alter(statement, {planner, settings});
+      else if (!catalog_.has(database_named(statement)))  // its options mean nothing in memory
+        throw SqlError(place_of(statement.name), "there is no database '" + statement.name.back().text + "'");
   }
   return nullptr;
 }
@@ -106,6 +124,7 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
                      .foreign_class = create.argument};
   const CatalogEntryPtr existing = same_as(entry);
   if (existing && create.if_exists) return nullptr;
+  if (!existing && create.must_replace) throw SqlError(entry.name.place, "there is no table '" + entry.name.text + "' to replace");
   if (existing && !create.or_replace) {
     throw SqlError(entry.name.place, "there is a " + noun_of(existing->kind) + " '" + existing->name.text + "' already (" +
                                          existing->name.place.where() + ")");
@@ -141,6 +160,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
     entry.column_names.clear();
     entry.written_in = catalog_.current();
   } else {
+    refuse_moves_below_views(alter, old, catalog_);
     entry.table = altered_definition(alter, old->table);
   }
   put(std::move(entry), old, checker);
@@ -149,7 +169,9 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
 // A name in another case is not taken here: DROP ... IF EXISTS would then drop what Flink keeps.
 void CatalogEditor::drop(const syntax::Statement& drop) {
   const bool function = drop.object == DefinedObject::Function;
-  if (drop.if_exists && !function && !catalog_.find_table(drop.name, catalog_.current())) return;
+  if (drop.if_exists &&
+      !(function ? catalog_.find_function(drop.name, catalog_.current()) : catalog_.find_table(drop.name, catalog_.current())))
+    return;
   CatalogEntry wanted{.kind = entry_kind_of(drop),
                       .database = catalog_.database_of(drop.name, catalog_.current()),
                       .name = drop.name.back(),

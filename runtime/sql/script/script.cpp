@@ -147,10 +147,20 @@ class ScriptPlanner {
 
   void explain(const syntax::Statement& statement) {
     JobPlanner planner(connectors_);
+    if (statement.kind == StatementKind::CreateTable) return explain_filling(statement, planner);
     for (const syntax::Statement* part : parts_of(statement)) {
       reach_of(*part->query, catalog());
       add_part(planner, *part);
     }
+    print(planner.plan().text);
+    take_notices(planner);
+  }
+
+  /// The table is made in a copy of the catalog.
+  void explain_filling(const syntax::Statement& create, JobPlanner& planner) {
+    CatalogEditor trial = editor_;
+    trial.apply(create, planner, settings_);
+    planner.add_insert(insert_of_create(create, planner.columns_of(*create.query, catalog(), settings_)), trial.catalog(), settings_);
     print(planner.plan().text);
     take_notices(planner);
   }

@@ -105,14 +105,42 @@ void merge_like_options(const syntax::Statement& create, TableDefinition& table)
   }
 }
 
+/// A key without a name is called as in Flink.
+std::string name_of_key(const TableDefinition& table) {
+  if (!table.key_name.text.empty()) return table.key_name.text;
+  std::string name = "PK";
+  for (const syntax::Name& column : table.primary_key) name += "_" + column.text;
+  return name;
+}
+
+/// An expression that names the column is refused when the table is checked.
+void rename_column(TableDefinition& table, const syntax::Name& from, const syntax::Name& to) {
+  const syntax::Name old = std::exchange(defined_column(table, from).name, to);
+  for (syntax::Name& name : table.primary_key) {
+    if (name.text == old.text) name = to;
+  }
+}
+
+/// Where FIRST or AFTER says.
+void insert_column(TableDefinition& table, syntax::Column column) {
+  const syntax::Name after = *std::exchange(column.after, {});
+  const std::ptrdiff_t index = after.text.empty() ? 0 : &defined_column(table, after) - table.columns.data() + 1;
+  table.columns.insert(table.columns.begin() + index, std::move(column));
+}
+
+void erase_column(TableDefinition& table, const syntax::Name& name) {
+  table.columns.erase(table.columns.begin() + (&defined_column(table, name) - table.columns.data()));
+}
+
 void drop_from_definition(const syntax::Statement& alter, TableDefinition& table) {
   if (alter.argument.text == "WATERMARK" && !std::exchange(table.watermark, {}))
     throw SqlError(alter.argument.place, "the table has no watermark");
+  const syntax::Name& key = alter.table.key_name;
+  if (!key.text.empty() && key.text != name_of_key(table)) throw SqlError(key.place, "the table has no constraint '" + key.text + "'");
   if (alter.argument.text == "PRIMARY KEY" && std::exchange(table.primary_key, {}).empty()) {
     throw SqlError(alter.argument.place, "the table has no primary key");
   }
-  for (const syntax::Name& name : alter.columns)
-    table.columns.erase(table.columns.begin() + (&defined_column(table, name) - table.columns.data()));
+  for (const syntax::Name& name : alter.columns) erase_column(table, name);
 }
 
 void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
@@ -120,8 +148,11 @@ void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
   const auto require = [&](bool has, const Place& place, const std::string& what) {
     if (has == adds) throw SqlError(place, adds ? "the table has a " + what + " already; MODIFY changes it" : "the table has no " + what);
   };
+  refuse_too_many_columns(alter.table);
   for (const syntax::Column& column : alter.table.columns) {
-    if (adds) table.columns.push_back(column);
+    if (column.after && !adds) erase_column(table, column.name);
+    if (column.after) insert_column(table, column);
+    else if (adds) table.columns.push_back(column);
     else defined_column(table, column.name) = column;
   }
   if (alter.table.watermark) {
@@ -131,6 +162,7 @@ void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
   if (!alter.table.primary_key.empty()) {
     require(!table.primary_key.empty(), alter.table.primary_key[0].place, "primary key");
     table.primary_key = alter.table.primary_key;
+    table.key_name = alter.table.key_name;
   }
 }
 
@@ -172,6 +204,7 @@ TableDefinition definition_like(const syntax::Statement& create, const TableDefi
     if (!given.empty()) names = given;
   };
   merge_names(table.primary_key, own.primary_key, "CONSTRAINTS", "a primary key");
+  if (!own.primary_key.empty()) table.key_name = own.key_name;
   merge_names(table.partitioned_by, own.partitioned_by, "PARTITIONS", "partitions");
   return table;
 }
@@ -204,6 +237,7 @@ TableDefinition definition_of_query(const syntax::Statement& create, const std::
 TableDefinition altered_definition(const syntax::Statement& alter, TableDefinition table) {
   using Kind = syntax::Statement::Kind;
   if (alter.kind == Kind::SetOptions) table.options.insert(table.options.end(), alter.table.options.begin(), alter.table.options.end());
+  if (alter.kind == Kind::RenameColumn) rename_column(table, alter.columns[0], alter.columns[1]);
   if (alter.kind == Kind::DropFromTable) drop_from_definition(alter, table);
   if (alter.kind == Kind::AddToTable || alter.kind == Kind::ModifyTable) add_or_modify(alter, table);
   if (alter.kind != Kind::ResetOptions) return table;

@@ -106,7 +106,9 @@ Expr parse_call(TokenCursor& cursor, Path name) {
   cursor.expect("(");
   if (call.path.size() > 1 || !parse_special_arguments(cursor, call)) parse_arguments(cursor, call);
   cursor.expect(")");
-  if (cursor.at("WITHIN GROUP")) cursor.refuse("WITHIN GROUP");
+  for (const char* lacking : {"WITHIN GROUP", "WITHIN DISTINCT"}) {
+    if (cursor.at(lacking)) cursor.refuse(lacking);
+  }
   parse_null_treatment(cursor, call);
   if (cursor.skip("FILTER (")) {
     cursor.expect("WHERE");

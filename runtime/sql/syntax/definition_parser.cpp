@@ -9,8 +9,8 @@ namespace {
 std::string parse_comment(TokenCursor& cursor) { return cursor.skip("COMMENT") ? cursor.text("a comment").text : ""; }
 
 /// `[CONSTRAINT name] PRIMARY KEY`
-bool parse_key_words(TokenCursor& cursor, const TableDefinition& table) {
-  if (cursor.at("CONSTRAINT") && (cursor.at("PRIMARY", 2) || cursor.at("UNIQUE", 2))) cursor.go_to(cursor.position() + 2);
+bool parse_key_words(TokenCursor& cursor, TableDefinition& table) {
+  if ((cursor.at("PRIMARY", 2) || cursor.at("UNIQUE", 2)) && cursor.skip("CONSTRAINT")) table.key_name = cursor.any_name("the key's name");
   if (cursor.at("UNIQUE (") || cursor.at("UNIQUE NOT ENFORCED")) cursor.refuse("UNIQUE constraints");
   const Place first = cursor.place();
   if (!cursor.skip("PRIMARY KEY")) return false;
@@ -89,11 +89,11 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
     cursor.expect("AS");
     statement.argument = cursor.text("a class");
     if (cursor.accept("LANGUAGE")) statement.language = {std::string(cursor.one_of({"JAVA", "SCALA", "PYTHON"})), statement.argument.place};
-    if (!cursor.skip("USING")) return;
-    do {
+    for (bool more = cursor.skip("USING"); more; more = cursor.accept(",")) {
       cursor.one_of({"JAR", "ARTIFACT"});
       cursor.text("a path");
-    } while (cursor.accept(","));
+    }
+    if (cursor.skip("WITH")) parse_options(cursor);  // for the class
     return;
   }
   while (!cursor.accept(")")) {
@@ -110,12 +110,30 @@ Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
   statement.temporary = cursor.accept("TEMPORARY");
   if (statement.temporary) cursor.skip("SYSTEM");
   if (cursor.at("MODEL")) cursor.refuse("models");
+  if (cursor.at("CONNECTION")) cursor.refuse("connections; a table has the address among its options");
   if (cursor.at("MATERIALIZED TABLE")) cursor.refuse("materialized tables; write CREATE TABLE ... AS SELECT");
   statement.materialized = cursor.at("MATERIALIZED VIEW") && cursor.skip("MATERIALIZED");
   const std::string_view word = cursor.one_of({"TABLE", "VIEW", "FUNCTION", "DATABASE", "CATALOG"});
   if (word == "TABLE") return Object::Table;
   if (word == "VIEW") return Object::View;
   return word == "FUNCTION" ? Object::Function : word == "DATABASE" ? Object::Database : Object::Catalog;
+}
+
+void parse_dropped_part(TokenCursor& cursor, Statement& statement) {
+  const Place place = cursor.place();
+  const bool named_key = cursor.at_name(1) && cursor.skip("CONSTRAINT");
+  if (named_key) statement.table.key_name = cursor.name("the key's name");
+  if (named_key || cursor.accept("PRIMARY KEY")) statement.argument = {"PRIMARY KEY", place};
+  else if (cursor.accept("WATERMARK")) statement.argument = {"WATERMARK", place};
+  else statement.columns = cursor.at("(") ? cursor.names("a column's name") : std::vector{cursor.name("a column's name")};
+}
+
+void parse_placed_element(TokenCursor& cursor, TableDefinition& table) {
+  const std::size_t columns = table.columns.size();
+  parse_table_element(cursor, table);
+  if (table.columns.size() == columns) return;
+  if (cursor.at("FIRST")) table.columns.back().after = Name{"", cursor.take().place};
+  else if (cursor.skip("AFTER")) table.columns.back().after = cursor.any_name("a column's name");
 }
 
 void parse_table_change(TokenCursor& cursor, Statement& statement) {
@@ -133,18 +151,12 @@ void parse_table_change(TokenCursor& cursor, Statement& statement) {
     cursor.expect(")");
   } else if (verb == "DROP") {
     statement.kind = Kind::DropFromTable;
-    const Place place = cursor.place();
-    if (cursor.at("CONSTRAINT")) cursor.refuse("DROP CONSTRAINT; write DROP PRIMARY KEY");
-    if (cursor.accept("WATERMARK")) statement.argument = {"WATERMARK", place};
-    else if (cursor.accept("PRIMARY KEY")) statement.argument = {"PRIMARY KEY", place};
-    else statement.columns = cursor.at("(") ? cursor.names("a column's name") : std::vector{cursor.name("a column's name")};
+    parse_dropped_part(cursor, statement);
   } else {
     statement.kind = verb == "ADD" ? Kind::AddToTable : Kind::ModifyTable;
     const bool list = cursor.skip("(");
-    do {
-      parse_table_element(cursor, statement.table);
-      if (cursor.at("FIRST") || cursor.at("AFTER")) cursor.refuse("FIRST and AFTER in ALTER TABLE");
-    } while (list && cursor.accept(","));
+    do parse_placed_element(cursor, statement.table);
+    while (list && cursor.accept(","));
     if (list) cursor.expect(")");
   }
 }
@@ -182,7 +194,8 @@ void parse_table_element(TokenCursor& cursor, TableDefinition& table) {
 void parse_create(TokenCursor& cursor, Statement& statement) {
   using Object = Statement::Object;
   using Kind = Statement::Kind;
-  statement.or_replace = cursor.skip("OR REPLACE");
+  statement.or_replace = statement.must_replace || cursor.skip("OR REPLACE");
+  if (cursor.at("MATERIALIZED TABLE", 2)) cursor.skip("OR ALTER");
   statement.object = parse_object(cursor, statement);
   statement.place = cursor.since(statement.place);
   statement.if_exists = cursor.at("IF NOT") && cursor.begin("IF NOT EXISTS");
@@ -199,13 +212,23 @@ void parse_create(TokenCursor& cursor, Statement& statement) {
 }
 
 void parse_alter(TokenCursor& cursor, Statement& statement) {
-  if (cursor.at(Token::Kind::Word) && !cursor.at("TABLE") && !cursor.at("VIEW")) cursor.refuse("ALTER " + in_capitals(cursor.peek().text));
-  statement.object = cursor.one_of({"TABLE", "VIEW"}) == "TABLE" ? Statement::Object::Table : Statement::Object::View;
+  if (cursor.at("CATALOG") || cursor.at("FUNCTION") || cursor.at("TEMPORARY") || cursor.at("MATERIALIZED VIEW")) {
+    cursor.refuse("ALTER of catalogs, functions and materialized views; DROP and CREATE them");
+  }
+  statement.object = parse_object(cursor, statement);
   statement.place = cursor.since(statement.place);
   statement.if_exists = cursor.skip("IF EXISTS");
   statement.name = cursor.path("a name");
-  if (cursor.at("RENAME") && !cursor.at("TO", 1)) cursor.refuse("the renaming of columns");
-  if (cursor.accept("RENAME TO")) {
+  if (statement.object == Statement::Object::Database) {
+    statement.kind = Statement::Kind::SetOptions;
+    cursor.expect("SET");
+    statement.table.options = parse_options(cursor);
+  } else if (statement.object == Statement::Object::Table && !cursor.at("TO", 1) && cursor.skip("RENAME")) {
+    statement.kind = Statement::Kind::RenameColumn;
+    statement.columns.push_back(cursor.any_name("a column's name"));
+    cursor.expect("TO");
+    statement.columns.push_back(cursor.any_name("the new name"));
+  } else if (cursor.accept("RENAME TO")) {
     statement.kind = Statement::Kind::Rename;
     statement.like = cursor.path("the new name");
   } else if (statement.object == Statement::Object::View) {

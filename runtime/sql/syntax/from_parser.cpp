@@ -126,6 +126,15 @@ From parse_table_primary(TokenCursor& cursor) {
   return from;
 }
 
+/// Their words are not reserved: `t pivot (a, b)` is an alias with names for the columns.
+void refuse_table_operators(const TokenCursor& cursor) {
+  const bool may_be_alias = cursor.at("(", 1) ? cursor.at(",", 3) || cursor.at(")", 3) : !cursor.at("NULLS", 2);
+  for (const char* lacking : {"PIVOT", "UNPIVOT", "EXTEND"}) {
+    if (cursor.at(lacking) && !may_be_alias) cursor.refuse(lacking);
+  }
+  if (cursor.at("TABLESAMPLE")) cursor.refuse("TABLESAMPLE");
+}
+
 void parse_table_alias(TokenCursor& cursor, From& from) {
   Name alias = cursor.alias();
   if (alias.text.empty()) return;
@@ -138,8 +147,9 @@ void parse_table_alias(TokenCursor& cursor, From& from) {
 From parse_table_factor(TokenCursor& cursor) {
   const TokenCursor::Level level(cursor);
   From from = parse_table_primary(cursor);
+  refuse_table_operators(cursor);
   parse_table_alias(cursor, from);
-  if (cursor.at("TABLESAMPLE")) cursor.refuse("TABLESAMPLE");
+  refuse_table_operators(cursor);
   if (!cursor.at("MATCH_RECOGNIZE")) return from;
   cursor.add_link();
   From matched{.kind = From::Kind::Match, .place = cursor.place(), .match = std::make_shared<const Match>(parse_match(cursor))};

@@ -103,6 +103,15 @@ std::optional<std::string> bytes_of_hex(std::string_view text) {
   return bytes;
 }
 
+/// What stands before the quote of a literal at the beginning of `text`, in capitals; empty if there is no such literal.
+std::string_view text_prefix(std::string_view text) {
+  for (const std::string_view prefix : {"X", "E", "N", "U&", "_UTF8", "_UTF-8", "_UTF16", "_UTF-16LE", "_LATIN1", "_ISO-8859-1"}) {
+    if (text.size() > prefix.size() && text[prefix.size()] == '\'' && equal_but_for_case(text.substr(0, prefix.size()), prefix))
+      return prefix;
+  }
+  return {};
+}
+
 class Lexer {
  public:
   Lexer(ScriptText& script, const Placeholders& placeholders) : script_(script), text_(script.text()), placeholders_(placeholders) {}
@@ -157,9 +166,10 @@ class Lexer {
     const bool behind_name = !tokens_.empty() && tokens_.back().place.end == at_ && tokens_.back().kind == Token::Kind::QuotedName;
     if (c == '\'') return read_text("");
     if (c == '`' || c == '"') return read_quoted_name();
-    if (equal_but_for_case(rest().substr(0, 3), "U&'")) {
-      at_ += 2;
-      return read_text("U&");
+    if (equal_but_for_case(rest().substr(0, 3), "U&\"")) return read_unicode_name();
+    if (const std::string_view prefix = text_prefix(rest()); !prefix.empty()) {
+      at_ += prefix.size();
+      return read_text(prefix);
     }
     if (is_digit(c) || (c == '.' && !behind_name && at_ + 1 < text_.size() && is_digit(text_[at_ + 1]))) {
       const std::size_t size = number_size(rest());
@@ -190,10 +200,6 @@ class Lexer {
     }
     const std::string_view word = text_.substr(begin_, at_ - begin_);
     if (filled) return add_filled_word(with_values(word));
-    if (rest().starts_with('\'')) {
-      const std::string prefix = in_capitals(word);
-      if (prefix == "X" || prefix == "E" || prefix == "N" || prefix == "_UTF8" || prefix == "_UTF16") return read_text(prefix);
-    }
     const bool first = tokens_.empty() || (tokens_.back().kind == Token::Kind::Symbol && tokens_.back().text == ";");
     add(Token::Kind::Word, std::string(word));
     if (first && (equal_but_for_case(word, "SET") || equal_but_for_case(word, "RESET"))) read_bare_setting();
@@ -257,7 +263,16 @@ class Lexer {
     hide_if_secret(1);
   }
 
-  void read_text(const std::string& prefix) {
+  void read_unicode_name() {
+    at_ += 2;
+    std::optional<std::string> name = read_between_quotes('"');
+    if (!name) return;
+    name = with_unicode_escapes(*name, read_escape_character());
+    if (!name || name->empty()) return add(Token::Kind::Fault, "this name is empty, or an escape in it names no character");
+    add(Token::Kind::QuotedName, std::move(*name));
+  }
+
+  void read_text(std::string_view prefix) {
     std::optional<std::string> text = read_between_quotes(prefix == "E" ? '\\' : '\'');
     if (!text) return;
     if (prefix == "X") {

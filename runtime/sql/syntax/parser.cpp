@@ -60,21 +60,33 @@ std::optional<Statement> parse_job_statement(TokenCursor& cursor) {
   return std::nullopt;
 }
 
+/// CREATE TABLE ... AS, or REPLACE TABLE ... AS.
+Statement parse_filled_table(TokenCursor& cursor) {
+  Statement create{.place = cursor.place()};
+  create.must_replace = cursor.one_of({"CREATE", "REPLACE"}) == "REPLACE";
+  parse_create(cursor, create);
+  if (create.kind != Statement::Kind::CreateTable || !create.query) throw SqlError(create.place, "expected TABLE ... AS and a query here");
+  return create;
+}
+
 void parse_explain(TokenCursor& cursor, Statement& explain) {
   explain.kind = Statement::Kind::Explain;
   cursor.skip("PLAN FOR");
   // Weir's plan always tells how rows change, and has no costs.
   while (cursor.skip("ESTIMATED_COST") || cursor.skip("CHANGELOG_MODE") || cursor.skip("PLAN_ADVICE") || cursor.skip(",")) {}
   if (cursor.at("JSON_EXECUTION_PLAN")) cursor.refuse("EXPLAIN JSON_EXECUTION_PLAN");
-  std::optional<Statement> explained = parse_job_statement(cursor);
-  if (!explained) cursor.fail("a query, INSERT or STATEMENT SET");
+  std::optional<Statement> explained =
+      cursor.at("CREATE") || cursor.at("REPLACE") ? parse_filled_table(cursor) : parse_job_statement(cursor);
+  if (!explained) cursor.fail("a query, INSERT, STATEMENT SET or CREATE TABLE ... AS");
   explain.statements.push_back(std::move(*explained));
 }
 
 void parse_show(TokenCursor& cursor, Statement& show) {
   show.kind = Statement::Kind::Show;
   show.argument.place = cursor.place();
-  for (const char* lacking : {"JOBS", "PARTITIONS", "PROCEDURES", "MODELS", "MODULES", "FULL", "JARS"}) {
+  for (const char* lacking :
+       {"JOBS", "PARTITIONS", "PROCEDURES", "MODELS", "MODULES", "FULL MODULES", "JARS", "MATERIALIZED TABLES", "CONNECTIONS",
+        "CREATE CATALOG", "CREATE MATERIALIZED TABLE", "CREATE OR ALTER MATERIALIZED TABLE", "CREATE MODEL", "CREATE CONNECTION"}) {
     if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking));
   }
   show.argument.text = cursor.one_of({"TABLES", "VIEWS", "COLUMNS", "FUNCTIONS", "USER FUNCTIONS", "DATABASES", "CATALOGS",
@@ -111,9 +123,10 @@ bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
 
 Statement parse_statement(TokenCursor& cursor) {
   if (std::optional<Statement> job = parse_job_statement(cursor)) return std::move(*job);
+  if (cursor.at("REPLACE")) return parse_filled_table(cursor);
   Statement statement{.place = cursor.place()};
   if (parse_jvm_statement(cursor, statement)) return statement;
-  for (const char* lacking : {"UPDATE", "DELETE", "MERGE", "TRUNCATE", "ANALYZE", "CALL", "COMPILE", "STOP", "REPLACE"}) {
+  for (const char* lacking : {"UPDATE", "DELETE", "MERGE", "TRUNCATE", "ANALYZE", "CALL", "COMPILE", "STOP", "HELP", "CLEAR"}) {
     if (cursor.at(lacking)) cursor.refuse("the statement " + std::string(lacking));
   }
   const std::string_view verb =

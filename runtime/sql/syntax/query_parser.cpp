@@ -75,7 +75,9 @@ void parse_select(TokenCursor& cursor, Query& select) {
   if (cursor.accept("WHERE")) select.where = parse_expression(cursor);
   if (const Place first = cursor.place(); cursor.begin("GROUP BY")) {
     select.group_by_place = cursor.since(first);
-    if (cursor.at("DISTINCT") || cursor.at("ALL")) cursor.refuse("GROUP BY " + in_capitals(cursor.peek().text));
+    if (cursor.at("DISTINCT")) cursor.refuse("GROUP BY DISTINCT");
+    if (cursor.at("ALL ;") || cursor.at("ALL )")) cursor.refuse("GROUP BY ALL without keys");
+    cursor.skip("ALL");
     do select.group_by.push_back(parse_grouping(cursor));
     while (cursor.accept(","));
   }
@@ -105,7 +107,7 @@ Query parse_query_core(TokenCursor& cursor) {
     query.items.push_back({{.kind = Expr::Kind::Star, .place = query.place}});
     query.from = From{.path = cursor.path("a table")};
     query.from->place = place_of(query.from->path);
-  } else if (cursor.one_of({"SELECT", "VALUES"}) == "SELECT") {
+  } else if (!cursor.skip("VALUE") && cursor.one_of({"SELECT", "VALUES"}) == "SELECT") {
     parse_select(cursor, query);
   } else {
     query.kind = Query::Kind::Values;

@@ -20,6 +20,7 @@ struct Column {
   Name metadata_key = {};   // FROM 'key', else the column's name
   bool is_virtual = false;  // metadata that is read, never written
   std::string comment = {};
+  std::optional<Name> after = {};  // in ALTER TABLE: AFTER name, or an empty name for FIRST
 };
 
 /// WATERMARK FOR column AS value
@@ -33,6 +34,7 @@ struct TableDefinition {
   std::vector<Column> columns = {};
   std::optional<Watermark> watermark = {};
   std::vector<Name> primary_key = {};
+  Name key_name = {};  // CONSTRAINT name; empty: none
   std::vector<Name> partitioned_by = {};
   std::vector<Option> options = {};
   std::string comment = {};
@@ -57,11 +59,12 @@ struct Statement {
     CreateCatalog,   // the same
     Drop,            // object, name, cascade
     Rename,          // ALTER object name RENAME TO like
-    SetOptions,      // ALTER TABLE name SET (table.options)
+    SetOptions,      // ALTER object name SET (table.options), of a table or a database
     ResetOptions,    // ALTER TABLE name RESET (columns)
     AddToTable,      // ALTER TABLE name ADD table
     ModifyTable,     // ALTER TABLE name MODIFY table
-    DropFromTable,   // ALTER TABLE name DROP columns, or the argument WATERMARK or PRIMARY KEY
+    DropFromTable,   // ALTER TABLE name DROP columns, or the argument WATERMARK or PRIMARY KEY; CONSTRAINT is that with table.key_name
+    RenameColumn,    // ALTER TABLE name RENAME columns[0] TO columns[1]
     AlterView,       // ALTER VIEW name AS query
     Use,             // object, name
     Set,             // table.options: one, or none to list them
@@ -80,6 +83,7 @@ struct Statement {
   bool materialized = false;
   bool if_exists = false;  // IF EXISTS, or IF NOT EXISTS
   bool or_replace = false;
+  bool must_replace = false;  // REPLACE TABLE, which is also or_replace
   bool cascade = false;
   bool overwrite = false;
 

@@ -12,7 +12,8 @@ std::string comment_text(const std::string& comment) { return comment.empty() ? 
 std::string elements_text(const TableDefinition& table) {
   std::string text = clause_of(", ", table.columns);
   if (table.watermark) text += ", WATERMARK FOR " + text_of(table.watermark->column) + " AS " + text_of(table.watermark->value);
-  text += clause_of(", PRIMARY KEY (", table.primary_key, ") NOT ENFORCED");
+  if (!table.primary_key.empty()) text += table.key_name.text.empty() ? "," : ", CONSTRAINT " + text_of(table.key_name);
+  text += clause_of(" PRIMARY KEY (", table.primary_key, ") NOT ENFORCED");
   return text.empty() ? text : " (" + text.substr(2) + ")";
 }
 
@@ -24,7 +25,7 @@ std::string object_text(const Statement& s, const char* condition) {
 }
 
 std::string create_text(const Statement& s) {
-  std::string text = (s.or_replace ? "CREATE OR REPLACE " : "CREATE ") + object_text(s, "IF NOT EXISTS ");
+  std::string text = (s.must_replace ? "REPLACE " : s.or_replace ? "CREATE OR REPLACE " : "CREATE ") + object_text(s, "IF NOT EXISTS ");
   if (s.kind == Statement::Kind::CreateFunction) {
     if (s.body) return text + "(" + list_of(s.table.columns) + ") AS " + text_of(*s.body);
     return text + " AS " + quoted_text(s.argument.text) + (s.language.text.empty() ? "" : " LANGUAGE " + s.language.text);
@@ -61,7 +62,9 @@ std::string text_of(const Column& column) {
   if (column.kind == Column::Kind::Metadata) {
     text += " METADATA" + (column.metadata_key.text == column.name.text ? "" : " FROM " + quoted_text(column.metadata_key.text));
   }
-  return text + (column.is_virtual ? " VIRTUAL" : "") + comment_text(column.comment);
+  text += (column.is_virtual ? " VIRTUAL" : "") + comment_text(column.comment);
+  if (!column.after) return text;
+  return text + (column.after->text.empty() ? " FIRST" : " AFTER " + text_of(*column.after));
 }
 
 std::string text_of(const Statement& statement) {
@@ -89,7 +92,10 @@ std::string text_of(const Statement& statement) {
       return alter + " RESET (" + list + ")";
     case Kind::AddToTable: return alter + " ADD" + elements_text(s.table);
     case Kind::ModifyTable: return alter + " MODIFY" + elements_text(s.table);
-    case Kind::DropFromTable: return alter + " DROP " + s.argument.text + clause_of("(", s.columns, ")");
+    case Kind::DropFromTable:
+      if (!s.table.key_name.text.empty()) return alter + " DROP CONSTRAINT " + text_of(s.table.key_name);
+      return alter + " DROP " + s.argument.text + clause_of("(", s.columns, ")");
+    case Kind::RenameColumn: return alter + " RENAME " + text_of(s.columns[0]) + " TO " + text_of(s.columns[1]);
     case Kind::AlterView: return alter + " AS " + text_of(*s.query);
     case Kind::Use: return (s.object == Statement::Object::Catalog ? "USE CATALOG " : "USE ") + text_of(s.name);
     case Kind::Set: return "SET" + clause_of(" ", s.table.options);

@@ -1,0 +1,13 @@
+CREATE TABLE t (a INT, b AS a + 1, CONSTRAINT k PRIMARY KEY (a) NOT ENFORCED) WITH ('connector' = 'datagen');
+ALTER TABLE t RENAME a TO c;
+ALTER TABLE t RENAME b TO a;
+ALTER TABLE t ADD c INT AFTER d;
+ALTER TABLE t DROP CONSTRAINT PK_a;
+CREATE VIEW w AS SELECT * FROM t;
+ALTER TABLE t ADD c INT FIRST;
+ALTER DATABASE missing SET ('a' = 'b');
+REPLACE TABLE u WITH ('connector' = 'print') AS SELECT 1;
+CREATE TABLE v (ts TIMESTAMP(3), WATERMARK FOR ts AS SOURCE_WATERMARK()) WITH ('connector' = 'datagen');
+SELECT PARSE_JSON('1');
+SET 'table.local-time-zone' = 'America/Sao_Paulo';
+SELECT FROM_UNIXTIME(a, 'HH:mm z') FROM t;
