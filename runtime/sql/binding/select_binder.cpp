@@ -1,79 +1,16 @@
 #include <weir/sql/select_binder.hpp>
 
 #include <algorithm>
-#include <charconv>
-#include <unordered_set>
+#include <unordered_map>
 
 #include <weir/rows/calls.hpp>
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
-#include <weir/sql/join.hpp>
-#include <weir/sql/subquery_join.hpp>
+#include <weir/sql/select_words.hpp>
 #include <weir/sql/values.hpp>
 
 namespace weir::sql {
-namespace {
-
-using ExprKind = syntax::Expr::Kind;
-
-void add_conjuncts(const syntax::Expr& condition, std::vector<const syntax::Expr*>& conjuncts) {
-  if (!condition.is_call("AND")) return conjuncts.push_back(&condition);
-  for (const syntax::Expr& part : condition.arguments) add_conjuncts(part, conjuncts);
-}
-
-bool tests_subquery(const syntax::Expr& conjunct) {
-  return conjunct.is_call("NOT") ? tests_subquery(conjunct.arguments.front())
-                                 : is_subquery(conjunct) && conjunct.kind != ExprKind::Subquery;
-}
-
-bool has_window(const syntax::Expr& expression) {
-  return any_part(expression, [](const syntax::Expr& part) { return part.over != nullptr; });
-}
-
-/// The outermost ones: what is within them is refused when their arguments are bound.
-void add_group_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls) {
-  if (expression.kind == ExprKind::Call && expression.over == nullptr && is_group_call(expression)) return calls.push_back(&expression);
-  for (const syntax::Expr& argument : expression.arguments) add_group_calls(argument, calls);
-  if (expression.over == nullptr) return;
-  if (expression.filter != nullptr) add_group_calls(*expression.filter, calls);
-  for (const syntax::Expr& key : expression.over->partition_by) add_group_calls(key, calls);
-  for (const syntax::SortKey& key : expression.over->order_by) add_group_calls(key.value, calls);
-}
-
-void add_window_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls) {
-  if (expression.over != nullptr) return calls.push_back(&expression);
-  for (const syntax::Expr& argument : expression.arguments) add_window_calls(argument, calls);
-}
-
-/// Of `ORDER BY 2`: the index 1. Empty for anything but a whole number.
-std::optional<std::size_t> listed_position(const syntax::Expr& key, std::size_t count) {
-  if (key.kind != ExprKind::Number || key.text.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
-  std::size_t position = 0;
-  std::from_chars(key.text.data(), key.text.data() + key.text.size(), position);
-  if (position == 0 || position > count)
-    throw SqlError(key.place, "the list has no item " + key.text + "; it has " + std::to_string(count));
-  return position - 1;
-}
-
-/// The second `id` becomes `id0`, as in Flink.
-void number_twins(std::vector<std::string>& names) {
-  std::unordered_set<std::string> taken(names.begin(), names.end());
-  std::unordered_map<std::string, std::size_t> next;  // by name, the number to try
-  for (std::string& name : names) {
-    const auto [entry, first] = next.try_emplace(name, 0);
-    if (first) continue;
-    while (!taken.insert(name + std::to_string(entry->second)).second) ++entry->second;
-    name += std::to_string(entry->second);
-  }
-}
-
-bool is_outer_only(const Expression& value) {
-  const ColumnList columns = rows::columns_of(value);
-  return !columns.empty() && columns.front() >= kOuterColumns;
-}
-
-}  // namespace
 
 BoundQuery BoundQuery::of(RelationPtr relation) {
   BoundQuery query{std::move(relation), {}, {}};
@@ -87,11 +24,11 @@ bool BoundQuery::is_correlated() const { return !correlated.empty() || std::rang
 BoundQuery SelectBinder::bind(const ColumnList& imported) && {
   if (query_.from && query_.from->kind == syntax::From::Kind::Unnest) {
     block_ = {one_row(query_.place), {}, outer_};
-    import_columns(imported);
+    correlation_.import_columns(imported, query_.place);
     block_ = binder_.bind_unnest(*query_.from, block_, nullptr);
   } else {
     bind_source();
-    import_columns(imported);
+    correlation_.import_columns(imported, query_.place);
   }
   bind_where();
   bind_groups();
@@ -107,6 +44,7 @@ BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
   if (rows.is_correlated() && !rows.of_no_rows.empty()) throw SqlError(query_.place, "Weir cannot yet sort a correlated aggregate");
   result_ = std::move(rows);
   result_.of_no_rows.clear();
+  correlation_.waiting() = std::exchange(result_.correlated, {});
   return finish();
 }
 
@@ -126,7 +64,7 @@ void SelectBinder::bind_source() {
   }
   block_ = {inner.relation, QueryBinder::scope_of(from, inner.values, inner.names), outer_};
   for (std::size_t i = 0; from.alias.text.empty() && i < inner.tables.size(); ++i) block_.scope.columns[i].inner_table = inner.tables[i];
-  result_.correlated = std::move(inner.correlated);
+  correlation_.waiting() = std::move(inner.correlated);
 }
 
 void SelectBinder::bind_where() {
@@ -163,61 +101,9 @@ void SelectBinder::filter(const Conjuncts& conjuncts, const ClauseRules& rules) 
 void SelectBinder::apply(const Expression& condition, const Place& place) {
   Expressions own;
   for (const Expression& conjunct : rows::conjuncts_of(rows::simplify_condition(condition))) {
-    (has_outer_columns(conjunct) ? result_.correlated : own).push_back(conjunct);
+    (has_outer_columns(conjunct) ? correlation_.waiting() : own).push_back(conjunct);
   }
   block_.relation = filtered(block_.relation, rows::all_of(std::move(own)), place);
-}
-
-void SelectBinder::settle(const Place& place) {
-  Expressions inner_values;
-  Expressions unequal;
-  for (const Expression& conjunct : std::exchange(result_.correlated, {})) {
-    const std::size_t inner = conjunct.is_call("=") && has_outer_columns(conjunct.argument(0)) ? 1 : 0;
-    if (is_outer_only(conjunct)) {
-      outer_filters_.push_back(conjunct);
-    } else if (conjunct.is_call("=") && !has_outer_columns(conjunct.argument(inner)) && is_outer_only(conjunct.argument(1 - inner))) {
-      inner_values.push_back(conjunct.argument(inner));
-      ties_.push_back({conjunct.argument(1 - inner)});
-    } else {
-      unequal.push_back(conjunct);
-    }
-  }
-  if (!unequal.empty()) {
-    // The equalities give that join its keys.
-    for (std::size_t i = inner_values.size(); i-- > 0; ties_.pop_back()) {
-      unequal.push_back(rows::equals(inner_values[i], ties_.back().outer_value, binder_.session()));
-    }
-    const Expression condition = rows::all_of(std::move(unequal));
-    ColumnList named;
-    for (const std::uint32_t column : rows::columns_of(condition)) {
-      if (column >= kOuterColumns) named.push_back(column - kOuterColumns);
-    }
-    return join_outer_values(named, condition, place);
-  }
-  Extended keyed = extended(block_.relation, inner_values, place);
-  block_.relation = std::move(keyed.relation);
-  block_.correlation.insert(block_.correlation.end(), keyed.columns.begin(), keyed.columns.end());
-}
-
-void SelectBinder::import_columns(const ColumnList& columns) {
-  if (columns.empty()) return;
-  for (std::uint32_t i = 0; i < columns.size(); ++i) block_.imported[columns[i]] = static_cast<std::uint32_t>(block_.relation->width()) + i;
-  join_outer_values(columns, rows::boolean_of(true), query_.place);
-}
-
-void SelectBinder::join_outer_values(const ColumnList& named, const Expression& condition, const Place& place) {
-  const auto width = static_cast<std::uint32_t>(block_.relation->width());
-  for (std::uint32_t i = 0; i < named.size(); ++i) {
-    block_.correlation.push_back(width + i);
-    ties_.push_back({rows::shift_columns(outer_->relation->column(named[i]), kOuterColumns), true});
-  }
-  const ColumnList places = places_among(named, outer_->relation->width());
-  JoinClause clause = cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(outer_->relation, named), place), place);
-  clause.condition = rows::rewrite(condition, [&](const Expression& part) -> std::optional<Expression> {
-    if (!part.is_column() || part.index() < kOuterColumns) return std::nullopt;
-    return Expression::column(width + places[part.index() - kOuterColumns], part.type(), std::string(part.name()));
-  });
-  block_.relation = joined(std::move(clause));
 }
 
 std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
@@ -229,37 +115,13 @@ std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
   return expressions;
 }
 
-std::vector<syntax::Expr> SelectBinder::group_keys() const {
-  std::vector<syntax::Expr> keys = query_.group_by;
-  const std::function<void(syntax::Expr&)> replace_alias = [&](syntax::Expr& key) {
-    if (key.is_call("GROUPING SETS") || key.is_call("ROLLUP") || key.is_call("CUBE") || key.is_call("ROW")) {
-      std::ranges::for_each(key.arguments, replace_alias);
-    } else if (const syntax::Item* item = item_called(key, query_.items); item != nullptr && !block_.scope.find(key.path)) {
-      key = item->value;
-    }
-  };
-  for (syntax::Expr& key : keys) {
-    const std::optional<std::size_t> position = listed_position(key, query_.items.size());
-    if (!position) {
-      replace_alias(key);
-      continue;
-    }
-    const auto before = std::span(query_.items).first(*position + 1);
-    if (std::ranges::any_of(before, [](const syntax::Item& item) { return item.value.kind == ExprKind::Star; })) {
-      throw SqlError(key.place, "GROUP BY cannot count the columns of a '*'; name the column");
-    }
-    key = query_.items[*position].value;
-  }
-  return keys;
-}
-
 void SelectBinder::bind_groups() {
-  GroupClause clause{.place = query_.group_by_place, .keys = group_keys(), .calls = {}};
+  GroupClause clause{.place = query_.group_by_place, .keys = group_keys(query_, block_.scope), .calls = {}};
   for (const syntax::Expr* expression : late_expressions()) add_group_calls(*expression, clause.calls);
   if (query_.having) add_group_calls(*query_.having, clause.calls);
   if (clause.keys.empty() && clause.calls.empty() && !query_.having) return;
   if (clause.keys.empty()) clause.place = clause.calls.empty() ? query_.having->place : clause.calls.front()->place;
-  settle(clause.place);
+  correlation_.settle(clause.place);
   Groups groups = bind_group_by(binder_, clause, block_);
   Grouping grouping;
   for (const Groups::Key& key : groups.keys) grouping.keys.emplace(key.of_rows, key.of_groups);
@@ -285,7 +147,7 @@ void SelectBinder::bind_windows() {
   std::vector<const syntax::Expr*> calls;
   for (const syntax::Expr* expression : late_expressions()) add_window_calls(*expression, calls);
   if (!calls.empty()) {
-    settle(calls.front()->place);
+    correlation_.settle(calls.front()->place);
     const Expressions values = bind_over(binder_, calls, block_);
     for (std::size_t i = 0; i < calls.size(); ++i) windows_.emplace(calls[i], values[i]);
   }
@@ -296,15 +158,15 @@ void SelectBinder::bind_items() {
   BlockScope scope(binder_, block_, {.clause = "the list of a SELECT", .takes_outer = true, .windows = &windows_});
   for (const syntax::Item& item : query_.items) {
     const syntax::Expr& value = item.value;
-    if (value.kind == ExprKind::Star) {
+    if (value.kind == syntax::Expr::Kind::Star) {
       bind_star(value);
       continue;
     }
-    const bool named = value.kind == ExprKind::Name || value.kind == ExprKind::Field;
+    const bool named = value.kind == syntax::Expr::Kind::Name || value.kind == syntax::Expr::Kind::Field;
     const std::string name = named ? value.path.back().text : "EXPR$" + std::to_string(result_.values.size());
     result_.values.push_back(bind_expression(value, scope, binder_.context()));
     result_.names.push_back(item.alias.text.empty() ? name : item.alias.text);
-    result_.tables.push_back(value.kind == ExprKind::Name && value.path.size() == 2 ? value.path.front().text : "");
+    result_.tables.push_back(value.kind == syntax::Expr::Kind::Name && value.path.size() == 2 ? value.path.front().text : "");
   }
   number_twins(result_.names);
 }
@@ -333,7 +195,7 @@ void SelectBinder::bind_star(const syntax::Expr& star) {
 }
 
 void SelectBinder::bind_values_of_no_rows() {
-  const bool correlated = !block_.correlation.empty() || !outer_filters_.empty();
+  const bool correlated = correlation_.has_settled();
   if (no_rows_ == nullptr || outer_ == nullptr) return;
   const auto has_subquery = [](const syntax::Expr* expression) { return any_part(*expression, is_subquery); };
   const bool plain = windows_.empty() && qualifying_.empty() && !query_.limit && !query_.offset &&
@@ -352,7 +214,7 @@ void SelectBinder::bind_values_of_no_rows() {
 
 Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
   if (const std::optional<std::size_t> position = listed_position(key, result_.values.size())) return result_.values[*position];
-  if (key.kind == ExprKind::Name && key.path.size() == 1) {
+  if (key.kind == syntax::Expr::Kind::Name && key.path.size() == 1) {
     const auto named = std::ranges::find(result_.names, key.path.front().text);
     if (named != result_.names.end()) return result_.values[static_cast<std::size_t>(named - result_.names.begin())];
   }
@@ -386,7 +248,7 @@ ColumnList SelectBinder::project(const Expressions& extra) {
     Expression& value = result_.values[i];
     value = has_outer_columns(value) ? carried(value) : Expression::column(add(value, result_.names[i]), value.type(), result_.names[i]);
   }
-  for (Expression& conjunct : result_.correlated) conjunct = carried(conjunct);
+  for (Expression& conjunct : correlation_.waiting()) conjunct = carried(conjunct);
   for (std::uint32_t& column : block_.correlation) column = place_of(block_.relation->column(column));
   ColumnList extra_places;
   for (const Expression& value : extra) extra_places.push_back(place_of(value));
@@ -401,16 +263,11 @@ BoundQuery SelectBinder::finish() {
   if ((query_.distinct && listed_outer) || std::ranges::any_of(sort_keys, has_outer_columns)) {
     throw SqlError(query_.place, "Weir cannot yet use a column of an enclosing query with DISTINCT or ORDER BY");
   }
-  if (query_.distinct || has_order()) settle(query_.place);
+  if (query_.distinct || has_order()) correlation_.settle(query_.place);
   const ColumnList keys = project(sort_keys);
   if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.place);
   if (has_order()) block_.relation = bind_order(binder_, query_, {block_.relation, keys, block_.correlation});
-  for (std::size_t i = 0; i < ties_.size(); ++i) {
-    const Expressions sides = {block_.relation->column(block_.correlation[i]), ties_[i].outer_value};
-    result_.correlated.push_back(ties_[i].null_matches ? rows::negation_of(rows::make_call("IS DISTINCT FROM", sides, binder_.session()))
-                                                       : rows::equals(sides[0], sides[1], binder_.session()));
-  }
-  result_.correlated.insert(result_.correlated.end(), outer_filters_.begin(), outer_filters_.end());
+  result_.correlated = correlation_.condition();
   result_.relation = std::move(block_.relation);
   return std::move(result_);
 }

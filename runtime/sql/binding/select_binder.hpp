@@ -1,14 +1,11 @@
 // Binds one SELECT, clause by clause, as query_binder.hpp has them.
-//
-// The conjuncts of a subquery that name columns of the enclosing query are not applied: they wait, and become the condition of a join. A
-// clause that looks at several rows cannot wait for that. It works for each inner value of a conjunct `inner = outer` by itself; for
-// any other conjunct the enclosing rows' values are joined in, and it works for each of those.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include <weir/sql/block_scope.hpp>
+#include <weir/sql/correlation.hpp>
 
 namespace weir::sql {
 
@@ -37,26 +34,15 @@ class SelectBinder {
 
  private:
   using Conjuncts = std::vector<const syntax::Expr*>;
-  /// What a column of the correlation must equal.
-  struct Tie {
-    Expression outer_value;
-    bool null_matches = false;
-  };
 
   void bind_source();
   void bind_where();
   void filter(const Conjuncts& conjuncts, const ClauseRules& rules);
   void apply(const Expression& condition, const Place& place);
-  /// Turns the waiting conjuncts into the block's correlation.
-  void settle(const Place& place);
-  /// Joins the rows with all values that the enclosing rows have in some columns, by a condition that names no other columns of those.
-  void join_outer_values(const ColumnList& named, const Expression& condition, const Place& place);
-  void import_columns(const ColumnList& columns);
   /// As in Flink, an ORDER BY without a limit counts only in the outermost query.
   bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
   /// The list, QUALIFY and ORDER BY.
   std::vector<const syntax::Expr*> late_expressions() const;
-  std::vector<syntax::Expr> group_keys() const;
   void bind_groups();
   void bind_windows();
   void bind_items();
@@ -71,11 +57,10 @@ class SelectBinder {
   const syntax::Query& query_;
   const Block* outer_;
   Block block_;
+  Correlation correlation_{binder_, block_};
   BoundQuery result_;
   Conjuncts qualifying_;  // of QUALIFY, and those of WHERE that name a window function's alias
   BoundCalls windows_;
-  std::vector<Tie> ties_;                    // for each column of the block's correlation
-  Expressions outer_filters_;                // conjuncts about the enclosing row alone
   std::shared_ptr<const Grouping> no_rows_;  // of an aggregate without keys: its calls' values for no rows
 };
 
