@@ -166,6 +166,21 @@ class Ordered(WeirTest):
             ],
         )
 
+    def test_batch_mode_computes_each_result_at_the_end(self):
+        table = "SET 'execution.runtime-mode' = 'batch';" + self.appending()
+        by_value = partitions(self.rows, lambda row: (row.v, row.id))
+        sums = [(row.id, total) for rows in by_value for total in [sum(row.v for row in rows)] for row in rows]
+        counts = Counter(row.k for row in self.rows)
+        self.check(
+            table,
+            "json",
+            [
+                ("id, SUM(v) OVER (PARTITION BY k) FROM t", sums),
+                ("id, RANK() OVER (PARTITION BY k ORDER BY v, id) FROM t", each(by_value, lambda _, i: i + 1)),
+                ("k, SUM(COUNT(*)) OVER () - COUNT(*) FROM t GROUP BY k", [(k, ROWS - n) for k, n in counts.items()]),
+            ],
+        )
+
     def test_frames_of_rows_that_change(self):
         def total(so_far, row):
             so_far[0] += row.v

@@ -43,6 +43,7 @@ struct OverSpec {
   Partitioning partitioning;
   OverFrame frame = {};
   std::vector<OverCall> calls = {};
+  bool at_end = false;  // of over_sorted: nothing is computed until event time ends, so no result needs to be corrected
 };
 
 /// In order of event time, or without its column of arrival, for input that appends; so does the output. The frame ends at the current row,

@@ -26,6 +26,7 @@ class OverSorted final : public PartitionedOperator {
  public:
   OverSorted(const OverSpec& spec, const RowOrder& order)
       : PartitionedOperator(spec.partitioning),
+        at_end_(spec.at_end),
         frame_(spec.frame),
         calls_(spec.calls),
         aggregates_(aggregates_among(calls_)),
@@ -43,10 +44,15 @@ class OverSorted final : public PartitionedOperator {
     PartitionedOperator::open(context);
     out_.open(context, partitioning().output);
     sorted_.open(context.state(), partitioning(),
-                 {.restored = [this](Slot partition, const SortedPartitions::Head& head) { written(partition, head.time); },
+                 {.restored =
+                      [this](Slot partition, const SortedPartitions::Head& head) {
+                        written(partition, head.time);
+                        if (at_end_) waiting_.set(partition, 0);
+                      },
                   .gone =
                       [this](Slot partition) {
                         cancel_expiry(partition);
+                        waiting_.cancel(partition);
                         prefixes_.erase(partition);
                       }});
   }
@@ -60,13 +66,27 @@ class OverSorted final : public PartitionedOperator {
     std::size_t row = 0;
     do {
       for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
-      correct();
+      correct(at_end_ ? std::vector<Stretch>() : reached_stretches());
     } while (row < in.size() && !context().output_full());
     end_batch();
     if (row < in.size()) context().postpone(std::move(batch), row, input);
   }
 
+  Progress on_watermark(EventTime time) override {
+    if (time != EventTime::max()) return Progress::Done;
+    std::vector<Stretch> whole;
+    for (std::size_t rows = 0; rows < kRowsAtOnce && waiting_.earliest(); rows += whole.back().computed.end) {
+      const Slot partition = waiting_.take_due(0);
+      whole.push_back({partition, {0, sorted_.rows(partition).size()}});
+    }
+    correct(whole);
+    for (const Stretch& stretch : whole) prefixes_.erase(stretch.partition);
+    return waiting_.earliest() ? Progress::More : Progress::Done;
+  }
+
  private:
+  static constexpr std::size_t kRowsAtOnce = 1 << 14;  // that are unpacked, unless one stretch has more
+
   /// Rows of a partition to compute, and those that are unpacked for it.
   struct Stretch {
     Slot partition = kNoSlot;
@@ -84,7 +104,8 @@ class OverSorted final : public PartitionedOperator {
 
   void apply(const RowBatch& in, std::size_t row, std::int64_t now) {
     const Slot partition = sorted_.partition_of(keys_[row]);
-    count_reachable(partition);
+    if (at_end_) waiting_.set(partition, 0);
+    else count_reachable(partition);
     if (in.sign(row) > 0) {
       const std::size_t position = sorted_.place_for(partition, in, row, std::numeric_limits<std::size_t>::max());
       const std::int64_t measure = measured_ ? measure_of(in.column(measured_->column), row, *measured_) : 0;
@@ -103,9 +124,7 @@ class OverSorted final : public PartitionedOperator {
     if (std::exchange(step_of_[partition], step_) != step_ && !changed_.empty()) reachable_ += sorted_.rows(partition).size();
   }
 
-  void correct() {
-    constexpr std::size_t kRowsAtOnce = 1 << 14;  // that are unpacked, unless one stretch has more
-    std::vector<Stretch> stretches = reached_stretches();
+  void correct(std::vector<Stretch> stretches) {
     for (std::size_t first = 0, end = 0; first < stretches.size(); first = end) {
       for (; end < stretches.size() && loaded_.size() < kRowsAtOnce; ++end) load(stretches[end]);
       compute(std::span(stretches).subspan(first, end - first));
@@ -113,6 +132,7 @@ class OverSorted final : public PartitionedOperator {
     }
     out_.flush();
     sorted_.release();
+    changed_.clear();
     ++step_;
     reachable_ = 0;
   }
@@ -125,7 +145,6 @@ class OverSorted final : public PartitionedOperator {
       reached.push_back({partition, OverFrames(sorted_, partition, frame_).reach_of(row, calls_)});
       if (!frame_.from && !aggregates_.empty()) drop_prefixes_beyond(partition, sorted_.position_of(partition, row));
     }
-    changed_.clear();
     std::sort(reached.begin(), reached.end(), [](const Stretch& a, const Stretch& b) {
       return std::pair(a.partition, a.computed.first) < std::pair(b.partition, b.computed.first);
     });
@@ -282,6 +301,8 @@ class OverSorted final : public PartitionedOperator {
   void expire(Slot partition, std::int64_t) override { sorted_.take_all(partition); }
   void expired() override { sorted_.release(); }
 
+  bool at_end_;
+  SlotTimers waiting_;  // for the end: the partitions that have changed
   OverFrame frame_;
   std::optional<SortColumn> measured_;
   std::vector<OverCall> calls_;

@@ -184,11 +184,11 @@ Description OverWindow::describe() const {
 
 RowStream OverWindow::build(GraphBuilder& builder) const {
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
-  step.partitioning.time_to_live = spec_.settings.time_to_live;
+  if (!spec_.settings.batch) step.partitioning.time_to_live = spec_.settings.time_to_live;
   ColumnList results = first_columns(width());
   results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(spec_.calls.size()));
   step.partitioning.stored_values += " with " + stored_columns(*this, results);
-  rows::OverSpec spec{step.partitioning, spec_.frame, calls()};
+  rows::OverSpec spec{step.partitioning, spec_.frame, calls(), spec_.settings.batch};
   if (!goes_by_time(input(), spec_)) return build_sorted(builder, step, std::move(spec));
   return step.add(builder, text_of_window(), rows::over_by_time(std::move(spec), spec_.partitions.time_column(input())));
 }
