@@ -25,6 +25,7 @@ class RowEventTime final : public WatermarkMaker {
       : WatermarkMaker({.idle_after = spec.idle_after, .max_drift = spec.max_drift}),
         name_of_time_(to_text(spec.time)),
         step_(spec.step),
+        grid_ms_(spec.grid.count()),
         evaluator_(Expressions{in_milliseconds(spec.time), in_milliseconds(spec.watermark)}) {}
 
   void open(OperatorContext& context) override {
@@ -46,8 +47,9 @@ class RowEventTime final : public WatermarkMaker {
     EventTime next_step = greatest + step_;
     EventTime highest = EventTime::min();
     std::size_t start = 0;
+    bool passed_grid = false;
     for (std::size_t row = 0; row < times.size(); ++row) {
-      if (times[row] < greatest && advance(split, greatest)) [[unlikely]] {
+      if ((std::exchange(passed_grid, false) || times[row] < greatest) && advance(split, greatest)) [[unlikely]] {
         if (row > start) context().emit(0, in.slice(start, row - start));
         start = row;
         tell();
@@ -55,7 +57,8 @@ class RowEventTime final : public WatermarkMaker {
       if (unmarked != nullptr && unmarked[row] != 0) continue;
       highest.ms = std::max(highest.ms, mark[row]);
       if (mark[row] < next_step.ms) continue;
-      greatest = EventTime{mark[row]} + Duration(1);
+      const EventTime before = std::exchange(greatest, EventTime{mark[row]} + Duration(1));
+      passed_grid = grid_ms_ > 0 && cell_of(before) != cell_of(greatest);
       next_step = greatest + step_;
     }
     const bool rose = advance(split, greatest);
@@ -90,6 +93,8 @@ class RowEventTime final : public WatermarkMaker {
     int looks = 0;  // since its last batch
   };
   using Lags = std::map<std::string, Lag>;
+
+  std::int64_t cell_of(EventTime time) const { return time.ms / grid_ms_ - (time.ms % grid_ms_ < 0 ? 1 : 0); }
 
   void note_lag(SplitTimes::Entry& split, EventTime highest) {
     Lag& lag = lags_[split.first];
@@ -126,6 +131,7 @@ class RowEventTime final : public WatermarkMaker {
 
   std::string name_of_time_;
   Duration step_;
+  std::int64_t grid_ms_;
   mutable Evaluator evaluator_;
   Lags lags_;
   std::optional<ProcessingTime> next_look_;

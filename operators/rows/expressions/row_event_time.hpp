@@ -20,6 +20,9 @@ struct RowEventTimeSpec {
   Duration step{0};
   std::optional<Duration> idle_after = {};
   std::optional<Duration> max_drift = {};
+  /// The watermark is sent before each late row and behind each batch. Unless this is 0, it is also sent before the next row whenever it has
+  /// reached the last millisecond before a multiple of this: for operators further on that send rows with older times than their input's.
+  Duration grid{0};
 };
 
 /// Its output has the type of its input. Give its GraphNode the source's parallelism and Times::Given.

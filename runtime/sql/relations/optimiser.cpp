@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <numeric>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -9,7 +10,9 @@
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/filter_pushdown.hpp>
+#include <weir/sql/group_by.hpp>
 #include <weir/sql/sink.hpp>
+#include <weir/sql/window_table.hpp>
 
 namespace weir::sql {
 namespace {
@@ -110,6 +113,20 @@ void refuse_second_readers(const Relations& sinks) {
     throw SqlError(scan->place(), first->first + " can have only one reader, and this job would have two" + why +
                                       "; declare a table with another one for each");
   }
+}
+
+/// A rank or a table of upserts takes back rows whose windows may have closed since. Whether they have must not depend on how the input is
+/// cut into batches, so the watermark must come at each bound of those windows. Returns a time of which all bounds are multiples, or 0.
+std::int64_t watermark_grid_of(const Relation& relation) {
+  constexpr std::int64_t kZoneStepMs = 900'000;  // zones differ from UTC by quarters of an hour
+  const auto* groups = dynamic_cast<const GroupBy*>(&relation);
+  const auto* table = dynamic_cast<const WindowTable*>(&relation);
+  const Windowing* windowing = table != nullptr && table->has_sessions() ? &table->windowing() : nullptr;
+  if (groups != nullptr && groups->spec().windowing) windowing = &*groups->spec().windowing;
+  if (windowing == nullptr || windowing->batch || relation.input().facts().appends()) return 0;
+  const WindowShape& shape = windowing->shape;
+  if (shape.kind == WindowShape::Kind::Session) return 1;
+  return std::gcd(std::gcd(shape.size_ms, shape.step_ms), std::gcd(shape.offset_ms, windowing->zone.is_utc() ? 0 : kZoneStepMs));
 }
 
 class Optimiser {
@@ -230,7 +247,10 @@ class Optimiser {
     const Readers readers = readers_of(plan_.sinks);
     const Relations order = inputs_first(plan_.sinks);
     std::unordered_set<const Relation*> timed;
+    std::unordered_map<const Relation*, std::int64_t> grids;
     for (auto relation = order.rbegin(); relation != order.rend(); ++relation) {
+      const std::int64_t grid = std::gcd(grids[relation->get()], watermark_grid_of(**relation));
+      for (const RelationPtr& input : (*relation)->inputs()) grids[input.get()] = std::gcd(grids[input.get()], grid);
       if (!timed.contains(relation->get()) && !asks_for_watermark(**relation)) continue;
       timed.insert(relation->get());
       for (const RelationPtr& input : (*relation)->inputs()) timed.insert(input.get());
@@ -239,6 +259,7 @@ class Optimiser {
       if (dynamic_cast<const Scan*>(now.get()) == nullptr) return now;
       Scan::Spec spec = static_cast<const Scan&>(*now).spec();
       spec.timed = timed.contains(&old);
+      spec.watermark_grid = Duration(grids.at(&old));
       const auto scan = std::make_shared<Scan>(std::move(spec), now->place());
       const RelationPtr promised = scan->promising(common_conjuncts(readers.at(&old)));
       return promised != nullptr ? promised : RelationPtr(scan);

@@ -103,7 +103,8 @@ Expression watermark_of_time(const ScannedTable& table) {
                        [&](const Expression& part) { return part == watermark.time ? std::optional(time) : std::nullopt; });
 }
 
-ScannedStream add_event_time(GraphBuilder& builder, const ScannedTable& table, ScannedStream read, const ColumnList& needed) {
+ScannedStream add_event_time(GraphBuilder& builder, const Scan::Spec& spec, ScannedStream read, const ColumnList& needed) {
+  const ScannedTable& table = *spec.table;
   const Expression watermark = watermark_of_time(table);
   const std::uint32_t time = number_of_time(table);
   if (time == table.paths.size()) {
@@ -120,7 +121,8 @@ ScannedStream add_event_time(GraphBuilder& builder, const ScannedTable& table, S
                                     .watermark = rows::renumber(watermark, places),
                                     .step = table.watermark->step,
                                     .idle_after = table.reading.idle_timeout,
-                                    .max_drift = table.reading.max_drift});
+                                    .max_drift = table.reading.max_drift,
+                                    .grid = spec.watermark_grid});
   return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};
 }
 
@@ -271,7 +273,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   ColumnList needed = spec_.columns;
   const ColumnList& primary_key = connected.spec().primary_key;
   if (normalises()) needed.insert(needed.end(), primary_key.begin(), primary_key.end());
-  if (table().watermark && spec_.timed) read = add_event_time(builder, table(), std::move(read), needed);
+  if (table().watermark && spec_.timed) read = add_event_time(builder, spec_, std::move(read), needed);
   if (holds_watermark) {
     GraphNode node;
     node.name = connected.spec().name + "/hold watermark";

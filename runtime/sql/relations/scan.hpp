@@ -59,7 +59,8 @@ class Scan final : public Relation {
     ColumnList columns;
     Expressions promised = {};  // over `paths`: conditions that every reader applies, so the connector may
     bool as_upserts = false;
-    bool timed = true;  // false where no reader looks at the watermark
+    bool timed = true;           // false where no reader looks at the watermark
+    Duration watermark_grid{0};  // see RowEventTimeSpec
   };
 
   Scan(Spec spec, const Place& place);
