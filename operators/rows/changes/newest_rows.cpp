@@ -7,6 +7,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/row_table.hpp>
+#include <weir/rows/slot_timers.hpp>
 
 namespace weir::rows {
 namespace {
@@ -44,27 +45,40 @@ class PendingChanges {
   std::vector<EventTime> times_;
 };
 
-/// What the three have in common: packed rows and keys of each batch, and a table.
+/// What all have in common: packed rows and keys of each batch, and a table.
 class KeyedRows : public ContextOperator {
  public:
-  KeyedRows(RowTypePtr type, KeyColumns key) : type_(std::move(type)), key_(std::move(key)) {}
+  KeyedRows(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live = {})
+      : type_(std::move(type)), key_(std::move(key)), time_to_live_(time_to_live) {}
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    table_ = &RowTable::declare(context.state(), "rows", {});
+    table_ = &RowTable::declare(context.state(), "rows", {.restored = [this](const RowTable&, Slot slot) {
+                                  if (time_to_live_) expiry_.set(slot, (this->context().now() + *time_to_live_).ms);
+                                }});
+    wake_for_expiry();
   }
   bool opens_ahead() const override { return true; }
+  void catch_up() override { wake_for_expiry(); }
+
+  Progress on_processing_time(ProcessingTime now) override {
+    expire(now);
+    wake_for_expiry();
+    return Progress::Done;
+  }
 
   void process(BatchPtr batch, std::uint32_t) final {
     const RowBatch& rows = rows_of(*batch);
     keys_.assign(rows, key_);
     packed_.assign(rows.columns, rows.size());
+    if (time_to_live_) expire(context().now());
     table_->prefetch(keys_.all());
     for (std::size_t row = 0; row < rows.size(); ++row) {
       time_ = rows.times[row];
       if (rows.sign(row) > 0) add(keys_[row], packed_[row]);
       else take_back(keys_[row], packed_[row]);
     }
+    if (time_to_live_) renew_keys(context().now() + *time_to_live_);
     flush();
   }
 
@@ -80,8 +94,25 @@ class KeyedRows : public ContextOperator {
   }
 
  private:
+  void renew_keys(ProcessingTime until) {
+    for (const RowKey& key : keys_.all()) {
+      if (const Slot slot = table_->find(key); slot != kNoSlot) expiry_.set(slot, until.ms);
+    }
+    wake_for_expiry();
+  }
+  void expire(ProcessingTime now) {
+    for (Slot slot = expiry_.take_due(now.ms); slot != kNoSlot; slot = expiry_.take_due(now.ms)) {
+      if (table_->is_live(slot)) table_->erase(slot);
+    }
+  }
+  void wake_for_expiry() {
+    if (const auto next = expiry_.earliest()) context().wake_at({*next});
+  }
+
   RowTypePtr type_;
   KeyColumns key_;
+  std::optional<Duration> time_to_live_;
+  SlotTimers expiry_;  // an erased entry's timer stays until it is due, or its slot is used again
   RowTable* table_ = nullptr;
   RowKeys keys_;
   PackedRows packed_;
@@ -158,21 +189,76 @@ class UpsertsOfChanges final : public KeyedRows {
   }
 };
 
+/// A stack for each key.
+///
+///   "rows":     key -> the number of earlier rows in 8 bytes, the newest row
+///   "earlier":  (number from 0, key) -> row
+class RowsAsTheyCame final : public KeyedRows {
+ public:
+  using KeyedRows::KeyedRows;
+
+  void open(OperatorContext& context) override {
+    KeyedRows::open(context);
+    earlier_ = &RowTable::declare(context.state(), "earlier", {});
+  }
+
+ private:
+  using Count = std::int64_t;
+
+  Count earlier_count(Slot slot) {
+    Count count = 0;
+    std::memcpy(&count, table().value(slot).data(), sizeof count);
+    return count;
+  }
+  std::string_view newest(Slot slot) { return table().value(slot).substr(sizeof(Count)); }
+  void set_newest(Slot slot, Count earlier, std::string_view row) {
+    char* const to = table().resize(slot, sizeof earlier + row.size()).data();
+    std::memcpy(to, &earlier, sizeof earlier);
+    row.copy(to + sizeof earlier, row.size());
+  }
+  RowKey numbered(Count number, const RowKey& key) {
+    numbered_.clear();
+    pack_integer(number, numbered_);
+    return key_in(key.hash, numbered_ += key.bytes);
+  }
+
+  void add(const RowKey& key, std::string_view row) override {
+    const auto [slot, is_new] = table().find_or_add(key, sizeof(Count) + row.size());
+    const Count earlier = is_new ? 0 : earlier_count(slot) + 1;
+    if (!is_new) earlier_->assign(earlier_->find_or_add(numbered(earlier - 1, key)).first, newest(slot));
+    set_newest(slot, earlier, row);
+    send(row, 1);
+  }
+  void take_back(const RowKey& key, std::string_view) override {
+    const Slot slot = table().find(key);
+    if (slot == kNoSlot) return;
+    send(newest(slot), -1);
+    const Count earlier = earlier_count(slot);
+    if (earlier == 0) return table().erase(slot);
+    const Slot before = earlier_->find(numbered(earlier - 1, key));
+    set_newest(slot, earlier - 1, earlier_->value(before));
+    earlier_->erase(before);
+  }
+
+  RowTable* earlier_ = nullptr;
+  std::string numbered_;
+};
+
 ///   entry := row -> how often it is there, in 8 bytes
 class FinalRows final : public KeyedRows {
  public:
   using KeyedRows::KeyedRows;
 
+  /// Each call sends a batch, with or without room: behind another operator of its task, it is called again at once.
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
-    while (next_ < table().slots() && !context().output_full()) {
+    while (next_ < table().slots() && unsent() < context().batch_records()) {
       if (!table().is_live(next_) || count_of(next_) < 0) {
         ++next_;
         continue;
       }
       send(table().key(next_).bytes, 1);
       count(next_, -1);
-      if (unsent() >= context().batch_records()) flush();
     }
     flush();
     if (next_ < table().slots()) return Progress::More;
@@ -180,7 +266,10 @@ class FinalRows final : public KeyedRows {
     return Progress::Done;
   }
   /// Operators before this one may send more while event time ends for them.
-  Progress finish() override { return on_watermark(context().watermark()); }
+  Progress finish() override {
+    while (on_watermark(context().watermark()) == Progress::More) {}
+    return Progress::Done;
+  }
 
  private:
   std::int64_t count_of(Slot slot) {
@@ -201,12 +290,18 @@ class FinalRows final : public KeyedRows {
 
 }  // namespace
 
-OperatorFactory changes_of_upserts(RowTypePtr type, KeyColumns key) {
-  return [type = std::move(type), key = std::move(key)] { return std::make_unique<ChangesOfUpserts>(type, key); };
+OperatorFactory changes_of_upserts(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live) {
+  return
+      [type = std::move(type), key = std::move(key), time_to_live] { return std::make_unique<ChangesOfUpserts>(type, key, time_to_live); };
 }
 
-OperatorFactory upserts_of_changes(RowTypePtr type, KeyColumns key) {
-  return [type = std::move(type), key = std::move(key)] { return std::make_unique<UpsertsOfChanges>(type, key); };
+OperatorFactory upserts_of_changes(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live) {
+  return
+      [type = std::move(type), key = std::move(key), time_to_live] { return std::make_unique<UpsertsOfChanges>(type, key, time_to_live); };
+}
+
+OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key) {
+  return [type = std::move(type), key = std::move(key)] { return std::make_unique<RowsAsTheyCame>(type, key); };
 }
 
 OperatorFactory final_rows(RowTypePtr type, ColumnList dealt_by) {

@@ -21,6 +21,7 @@ std::shared_ptr<WrittenTable> written_table(OpenTable table, const ScriptSetting
   }
   written->writing.only_final = written->writing.only_final || settings.batch;
   written->drops_nulls = settings.drop_nulls;
+  written->time_to_live = settings.state_ttl;
   const rows::TableSpec& spec = written->table.connected.spec();
   ColumnList places;
   for (const rows::TableColumn& column : spec.columns) {

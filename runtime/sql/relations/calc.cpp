@@ -103,11 +103,8 @@ bool may_absorb(const Relation& relation) {
   return !below->inputs().empty();
 }
 
-const Expression* first_nondeterministic(const Calc::Spec& spec) {
-  if (!spec.condition.is_deterministic()) return &spec.condition;
-  const auto found = std::ranges::find_if(spec.results, [](const Expression& result) { return !result.is_deterministic(); });
-  return found == spec.results.end() ? nullptr : &*found;
-}
+/// Whether the old row of a unique key is taken back before its new one comes.
+bool has_ordered_key(const Facts& facts) { return !facts.unique_keys.empty() && facts.keys_in_order; }
 
 }  // namespace
 
@@ -251,7 +248,10 @@ RelationPtr Calc::as_upserts(const ColumnList& key) const {
   return nullptr;
 }
 
-bool Calc::remembers() const { return input().facts().changes == Changes::Retracts && first_nondeterministic(spec_) != nullptr; }
+bool Calc::remembers() const {
+  const bool deterministic = condition().is_deterministic() && std::ranges::all_of(results(), &Expression::is_deterministic);
+  return input().facts().changes == Changes::Retracts && !deterministic;
+}
 
 Description Calc::describe() const {
   std::string text = condition().is_true() ? "" : "where " + input().text_of(condition());
@@ -260,7 +260,8 @@ Description Calc::describe() const {
     if (!result.is_column()) computed += (computed.empty() ? "" : ", ") + input().text_of(result);
   }
   if (!computed.empty()) text += (text.empty() ? "compute " : "; compute ") + computed;
-  if (!remembers() || input().facts().unique_keys.empty()) return {text};
+  if (!remembers()) return {text};
+  if (!has_ordered_key(input().facts())) return {text, {{"all rows that are not taken back"}}};
   const ColumnList& key = input().facts().unique_keys.front();
   return {text, {{key.empty() ? "one row" : "a row per " + input().text_of(key)}}};
 }
@@ -272,12 +273,9 @@ RowStream Calc::build(GraphBuilder& builder) const {
 
 RowStream Calc::build_remembering(GraphBuilder& builder) const {
   const Facts& known = input().facts();
-  if (known.unique_keys.empty() || !known.keys_in_order) {
-    throw SqlError(place(), shortened(input().text_of(*first_nondeterministic(spec_)), 100) +
-                                " would have another value when its row is taken back, and these rows change without a key (" +
-                                known.why_changes + "): compute it before the rows change");
-  }
-  const ColumnList& key = known.unique_keys.front();
+  // Without a key, a row is known by the columns that are read: rows that are equal in those can stand for each other.
+  const bool keyed = has_ordered_key(known);
+  const ColumnList key = keyed ? known.unique_keys.front() : as_set(needs(first_columns(width())).front());
   Expressions values = results();
   values.push_back(condition());
   ColumnList key_places;
@@ -289,10 +287,12 @@ RowStream Calc::build_remembering(GraphBuilder& builder) const {
   for (const Expression& value : values) kept.push_back({value.is_column() ? std::string(value.name()) : "value", value.type()});
   const rows::RowTypePtr type = rows::make_row_type(kept, rows::RowType::Signs::Some);
   const RowInput in = grouped_by(builder.add_calc(builder.stream_of(input()), rows::boolean_of(true), values, type), key_places);
-  const RowStream remembered = builder.add({.name = builder.state_name("computed values", input(), key),
-                                            .make = rows::changes_of_upserts(type, {key_places, in.dealt_by}),
-                                            .inputs = {in},
-                                            .type = type});
+  const rows::KeyColumns dealt{key_places, in.dealt_by};
+  const RowStream remembered =
+      builder.add({.name = builder.state_name(keyed ? "computed values" : "computed " + text_of(first_columns(width())), input(), key),
+                   .make = keyed ? rows::changes_of_upserts(type, dealt) : rows::rows_as_they_came(type, dealt),
+                   .inputs = {in},
+                   .type = type});
   Expressions stored = rows::all_columns(kept);
   const Expression passes = stored[width()];
   stored.resize(width());

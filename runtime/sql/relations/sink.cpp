@@ -8,6 +8,7 @@
 #include <weir/rows/view_rows.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/graph_builder.hpp>
+#include <weir/sql/partitions.hpp>
 
 namespace weir::sql {
 namespace {
@@ -49,7 +50,9 @@ Description Sink::describe() const {
   if (table_->is_view) return {"materialized view " + name(), {{"all rows that are not taken back"}}};
   Description description{table_->prints ? "print" : "insert into " + name()};
   if (keeps_final_rows()) description.states.push_back({"all rows that are not taken back", "until the input ends"});
-  if (keeps_rows_by_key()) description.states.push_back({"all rows that are not taken back, by " + input().text_of(table_->key)});
+  if (keeps_rows_by_key())
+    description.states.push_back(
+        {"all rows that are not taken back, by " + input().text_of(table_->key), until_unused_for(table_->time_to_live)});
   return description;
 }
 
@@ -112,8 +115,9 @@ RowStream Sink::build(GraphBuilder& builder) const {
     then("final rows", in, rows::final_rows(plan.type, in.dealt_by));
   } else if (keeps_rows_by_key()) {
     const RowInput in = grouped_by(stream, key);
-    then("rows by key", in, rows::upserts_of_changes(plan.type, {key, in.dealt_by}));
-    if (!takes_upserts) then("newest rows", grouped_by(stream, key), rows::changes_of_upserts(plan.type, {key, in.dealt_by}));
+    then("rows by key", in, rows::upserts_of_changes(plan.type, {key, in.dealt_by}, table_->time_to_live));
+    if (!takes_upserts)
+      then("newest rows", grouped_by(stream, key), rows::changes_of_upserts(plan.type, {key, in.dealt_by}, table_->time_to_live));
     plan.changes = takes_upserts ? rows::RowChanges::Upserts : rows::RowChanges::Changes;
     plan.key = key;
   } else if (!known.appends()) {

@@ -20,8 +20,9 @@ struct WrittenTable {
   rows::Fields fields = {};  // the columns that are not virtual
   ColumnList key = {};       // the primary key, among those
   bool drops_nulls = false;
-  bool prints = false;   // it stands for a bare SELECT
-  bool is_view = false;  // a materialized one, whose rows stay in the job
+  bool prints = false;                        // it stands for a bare SELECT
+  bool is_view = false;                       // a materialized one, whose rows stay in the job
+  std::optional<Duration> time_to_live = {};  // of the rows that are kept by its key
 };
 
 class Sink final : public Relation {
