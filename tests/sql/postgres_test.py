@@ -79,6 +79,19 @@ class Jdbc(ScriptTest):
                 ["+I[1, 10]", "+I[3, null]", "+I[null, null]", "+I[2, null]", "+I[1, 11]"],
             )
 
+    def test_a_lookup_that_misses_asks_again_as_often_as_its_hint_says(self):
+        database.run("""CREATE SEQUENCE questions; CREATE FUNCTION third() RETURNS boolean AS $$ SELECT nextval('questions') >= 3 $$ LANGUAGE sql;
+                        CREATE VIEW slow AS SELECT 1 AS item WHERE (SELECT third())""")
+        for attempts, wanted, questions in (1, "null", 2), (2, "1", 3), (9, "1", 3):
+            database.run("ALTER SEQUENCE questions RESTART")
+            script = f"""CREATE TABLE slow (item INT) WITH ({database.options("slow")});
+                CREATE VIEW asked AS SELECT *, PROCTIME() AS pt FROM (VALUES (1), (CAST(NULL AS INT))) AS t (item);
+                SELECT /*+ LOOKUP('table' = 's', 'retry-predicate' = 'lookup_miss', 'retry-strategy' = 'fixed_delay',
+                  'fixed-delay' = '10ms', 'max-attempts' = '{attempts}') */ a.item, s.item
+                FROM asked a LEFT JOIN slow FOR SYSTEM_TIME AS OF a.pt AS s ON a.item = s.item;"""
+            self.assertEqual(self.rows(script), [f"+I[1, {wanted}]", "+I[null, null]"])
+            self.assertEqual(database.run("SELECT last_value FROM questions"), [str(questions)])
+
     def test_rows_are_appended_and_upserted_once_through_kills(self):
         database.run("""CREATE TABLE stock AS SELECT generate_series(1, 3000) AS n; CREATE TABLE copied (n int);
                         CREATE TABLE sums (k int PRIMARY KEY, total int)""")

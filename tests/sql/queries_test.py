@@ -9,7 +9,7 @@ from collections import Counter
 from pathlib import Path
 
 import written_rows
-from harness import WEIR, WeirTest
+from harness import WEIR, WeirTest, printed_by
 from run import CASES, SEED, Run
 
 TABLES = """
@@ -45,16 +45,13 @@ FAULTS = [
     ("WITH a AS (VALUES (1)), «a» AS (VALUES (2)) SELECT * FROM a", "WITH defines a twice"),
     ("SELECT * FROM sales AS s («a, b»)", "names for 2 columns, but there are 7"),
     ("SELECT * FROM sales, UNNEST(«qty»)", "UNNEST takes an ARRAY, a MAP or a MULTISET, not INT"),
-    ("SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = 'bag'»", "only ON TRUE"),
+    ("SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = (SELECT 'bag') AND TRUE»", "no subqueries in the ON of a LEFT JOIN with UNNEST"),
+    ("SELECT /*+ «LOOKUP»('table' = 's', 'retry-predicate' = 'lookup_miss') */ id FROM sales s", "needs 'retry-strategy'"),
     ("SELECT * FROM sales, LATERAL TABLE(«split(shop)»)", "Weir has no table function SPLIT"),
     ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock JOIN baskets b ON b.id = «s.id»)", "a column of an enclosing query in ON"),
     ("SELECT /*+ «BRODCAST»(s) */ id FROM sales s", "did you mean 'BROADCAST'?"),
     ("SELECT /*+ STATE_TTL(«'x'» = '1d') */ COUNT(*) FROM sales s", "this SELECT has no table 'x'"),
     ("SELECT id FROM sales /*+ OPTIONS(«'csv.nul'» = 'x') */", "has no option 'csv.nul'"),
-    (
-        "«SELECT» RAND() FROM (SELECT * FROM stock UNION ALL SELECT * FROM stock)",
-        "RAND() would have another value when its row is taken back",
-    ),
     ("INSERT INTO report «SELECT» shop FROM sales", "the query has 1 column, but report takes 2: shop, n"),
     ("INSERT INTO report SELECT shop, «id» FROM sales", "column 'n' of report is INT, but gets BIGINT"),
     ("INSERT INTO report («n») SELECT qty FROM sales", "column 'shop' of report is NOT NULL, and gets no value"),
@@ -192,6 +189,28 @@ class QueriesTest(WeirTest):
         self.assertEqual(set(table), {str(count) for count in counts.values()})
         self.assertTrue(all(counts[customer] == int(count) for count, customer in table.items()))
 
+    def test_the_rows_of_a_key_are_forgotten_when_their_time_to_live_is_over(self):
+        (self.folder / "t").mkdir()
+        job = self.start(
+            "sql",
+            "--parallelism=1",
+            "-e",
+            f"""SET 'table.exec.state.ttl' = '1 ms';
+            CREATE TABLE t (k INT, v INT) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/t', 'format' = 'debezium-json',
+              'source.monitor-interval' = '10 ms');
+            CREATE TABLE newest (k INT PRIMARY KEY NOT ENFORCED, v INT) WITH ('connector' = 'print');
+            INSERT INTO newest SELECT * FROM t""",
+        )
+
+        def change(op, k):
+            return json.dumps({"op": op, "before": None, "after": None, "before" if op == "d" else "after": {"k": k, "v": 0}}) + "\n"
+
+        for k, text in (1, change("c", 1)), (2, change("d", 1) + change("c", 2)):
+            (self.folder / "rows").write_text(text)
+            (self.folder / "rows").rename(self.folder / "t" / str(k))
+            self.wait_for(job, lambda k=k: f"[{k}, 0]" in printed_by(job), f"the key {k}")
+        self.assertEqual(re.findall(r"[+-][IUD]\[.*", printed_by(job)), ["+I[1, 0]", "+I[2, 0]"])
+
     def test_a_random_value_is_taken_back_as_it_came(self):
         for mode in "3", "killed":
             run = self.script(
@@ -203,6 +222,19 @@ class QueriesTest(WeirTest):
             self.assertEqual(set(rows.values()), {1})
             self.assertEqual(sorted(row[0] for row in rows if len(row) == 2), sorted(row[0] for row in rows if len(row) == 1))
 
+    def test_a_random_value_is_taken_back_from_rows_without_a_key(self):
+        for mode in "3", "killed":
+            run = self.script(
+                "CREATE VIEW twice AS SELECT MOD(id, 3) AS k FROM (SELECT * FROM stock UNION ALL SELECT * FROM stock);"
+                "INSERT INTO found SELECT ARRAY[k, RAND_INTEGER(1000000000)] FROM twice;"
+                "INSERT INTO found SELECT ARRAY[k] FROM twice"
+            )
+            self.assertEqual(run.in_mode(WEIR, mode, "1")[0], 0)
+            rows = self.found(run)
+            self.assertGreater(min(rows.values()), 0)
+            keys = [sorted(row[0] for row in rows.elements() if len(row) == width) for width in (1, 2)]
+            self.assertEqual(keys[0], keys[1])
+
     def test_lists_longer_than_a_batch_are_unnested_whole(self):
         lists = [list(range(size)) for size in [0, 3, 9000, 1, 0, 5000] + [7] * 1500]
         (self.folder / "lists").write_text("".join(json.dumps({"id": i, "xs": xs}) + "\n" for i, xs in enumerate(lists)))
@@ -212,6 +244,36 @@ class QueriesTest(WeirTest):
             INSERT INTO found SELECT ARRAY[id, COUNT(x), SUM(place - x)]
             FROM lists LEFT JOIN UNNEST(xs) WITH ORDINALITY AS t (x, place) ON TRUE GROUP BY id""",
             [(i, len(xs), len(xs) or None) for i, xs in enumerate(lists)],
+        )
+
+    def test_a_left_join_with_unnest_keeps_a_row_once_if_no_element_passes(self):
+        lists = [list(range(size)) for size in [0, 3, 9000, 1, 0, 5000] + [7, 2] * 700]
+        (self.folder / "lists").write_text("".join(json.dumps({"id": i, "xs": xs}) + "\n" for i, xs in enumerate(lists)))
+        self.check(
+            f"""CREATE TABLE lists (id INT, xs ARRAY<INT>)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/lists', 'format' = 'json');
+            INSERT INTO found SELECT ARRAY[id, x] FROM lists LEFT JOIN UNNEST(xs) AS t (x) ON x IN (id, 6000)""",
+            [(i, x) for i, xs in enumerate(lists) for x in [x for x in xs if x in (i, 6000)] or [None]],
+        )
+
+    def test_a_subquery_in_the_on_of_an_outer_join_may_name_either_side(self):
+        def most(shop):
+            return max(sale["qty"] or 0 for sale in SALES if sale["shop"] == shop)
+
+        pairs = [
+            (a["id"], b["id"])
+            for a in SALES
+            for b in SALES
+            if a["customer"] and a["customer"] == b["customer"] and a["qty"] == most(a["shop"]) and b["qty"] in range(1, most(b["shop"]))
+        ]
+        alone = [(sale["id"], None) for sale in SALES if all(sale["id"] != a for a, _ in pairs)]
+        alone += [(None, sale["id"]) for sale in SALES if all(sale["id"] != b for _, b in pairs)]
+        self.assertTrue(pairs)
+        self.check(
+            """INSERT INTO found SELECT ARRAY[a.id, b.id] FROM sales a FULL JOIN sales b ON a.customer = b.customer
+            AND a.qty = (SELECT MAX(qty) FROM sales m WHERE m.shop = a.shop)
+            AND EXISTS (SELECT 1 FROM sales m WHERE m.shop = b.shop AND m.qty > b.qty)""",
+            pairs + alone,
         )
 
     def test_views_that_use_a_column_twice_do_not_double_their_expressions(self):

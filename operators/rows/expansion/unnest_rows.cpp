@@ -1,14 +1,23 @@
 #include <weir/rows/unnest_rows.hpp>
 
+#include <utility>
+
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/evaluator.hpp>
 
 namespace weir::rows {
 namespace {
 
 class UnnestRows final : public ContextOperator {
  public:
-  explicit UnnestRows(UnnestSpec spec) : spec_(std::move(spec)) {}
+  explicit UnnestRows(UnnestSpec spec) : spec_(std::move(spec)) {
+    if (spec_.condition) test_.emplace(*spec_.condition, Expressions());
+  }
 
+  void open(OperatorContext& context) override {
+    ContextOperator::open(context);
+    if (test_) test_->open(context);
+  }
   bool opens_ahead() const override { return true; }
 
   void process(BatchPtr batch, std::uint32_t input) override {
@@ -35,7 +44,7 @@ class UnnestRows final : public ContextOperator {
           found = true;
         }
       }
-      if (!found && spec_.keeps_empty) add(row, kNoRow, 0);
+      if (spec_.keeps_empty && (!found || test_)) add(row, kNoRow, 0);
     }
     send(in);
   }
@@ -47,8 +56,8 @@ class UnnestRows final : public ContextOperator {
     if (spec_.ordinal) ordinals_.push_back(ordinal);
   }
 
-  void send(const RowBatch& in) {
-    if (rows_.empty()) return;
+  /// Of the rows that are about to be sent.
+  Vectors columns_of_rows(const RowBatch& in) const {
     const Vector& entries = in.column(spec_.list).child();
     const Vector& values = spec_.list_type.id == TypeId::Multiset ? entries.child(0) : entries;
     Vectors columns = gather(in.columns_at(spec_.kept), rows_);
@@ -56,16 +65,50 @@ class UnnestRows final : public ContextOperator {
       columns.push_back(gather(values.storage() == Storage::Row ? values.child(part) : values, elements_));
     }
     if (spec_.ordinal) columns.push_back(share(ordinal_column()));
-    RowBatchPtr out = make_batch(spec_.output, std::move(columns), rows_.size());
+    return columns;
+  }
+
+  /// Under a condition each list ends in a row of NULLs, which stays only if none of its elements does.
+  void apply_condition(const RowBatch& in) {
+    const RowNumbers rows = std::exchange(rows_, {});
+    const RowNumbers elements = std::exchange(elements_, {});
+    const std::vector<std::int32_t> ordinals = std::exchange(ordinals_, {});
+    const auto add_again = [&](std::size_t i) { add(rows[i], elements[i], spec_.ordinal ? ordinals[i] : 0); };
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (elements[i] != kNoRow) add_again(i);
+    }
+    const RowNumbers passed = rows_.empty() ? RowNumbers() : test_->filter(columns_of_rows(in), rows_.size());
+    clear();
+    auto next = passed.begin();
+    std::uint32_t tested = 0;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (elements[i] == kNoRow) {
+        if (!std::exchange(has_passed_, false)) add_again(i);
+      } else if (next != passed.end() && *next == tested++) {
+        ++next;
+        has_passed_ = true;
+        add_again(i);
+      }
+    }
+  }
+
+  void clear() {
+    rows_.clear();
+    elements_.clear();
+    ordinals_.clear();
+  }
+
+  void send(const RowBatch& in) {
+    if (test_) apply_condition(in);
+    if (rows_.empty()) return;
+    RowBatchPtr out = make_batch(spec_.output, columns_of_rows(in), rows_.size());
     out->origin = in.origin;
     for (std::size_t i = 0; i < rows_.size(); ++i) out->times[i] = in.times[rows_[i]];
     if (!in.signs.empty()) {
       out->signs.resize(rows_.size());
       for (std::size_t i = 0; i < rows_.size(); ++i) out->signs[i] = in.signs[rows_[i]];
     }
-    rows_.clear();
-    elements_.clear();
-    ordinals_.clear();
+    clear();
     context().emit(0, std::move(out));
   }
 
@@ -80,6 +123,8 @@ class UnnestRows final : public ContextOperator {
   }
 
   UnnestSpec spec_;
+  std::optional<Evaluator> test_;
+  bool has_passed_ = false;  // an element of the list that was tested last
   // Of each row that is about to be sent. The row of an empty list has kNoRow and 0.
   RowNumbers rows_;
   RowNumbers elements_;

@@ -1,7 +1,10 @@
 // UNNEST: a row for each element of a column of lists. Rows keep their order, times and signs. It has no state.
 #pragma once
 
+#include <optional>
+
 #include <weir/dataflow/operator.hpp>
+#include <weir/rows/expression.hpp>
 #include <weir/rows/row_batch.hpp>
 
 namespace weir::rows {
@@ -11,9 +14,10 @@ struct UnnestSpec {
   std::uint32_t list = 0;  // the column
   DataType list_type;      // an ARRAY, a MAP or a MULTISET
   ColumnList kept = {};
-  ColumnList parts = {};     // numbers among element_fields()
-  bool ordinal = false;      // the element's place, from 1
-  bool keeps_empty = false;  // a list that gives no row gives one with NULLs, as in a LEFT JOIN
+  ColumnList parts = {};                     // numbers among element_fields()
+  bool ordinal = false;                      // the element's place, from 1
+  bool keeps_empty = false;                  // a list that gives no row gives one with NULLs, as in a LEFT JOIN
+  std::optional<Expression> condition = {};  // of a LEFT JOIN, over the output: an element counts only where it is TRUE
   RowTypePtr output = {};
 };
 

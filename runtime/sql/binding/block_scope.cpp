@@ -11,11 +11,30 @@ bool is_call_of_group(const syntax::Expr& expression) {
   return expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression);
 }
 
+/// As Scope::find(), but in `a.b` a table of an enclosing query comes before a column of this one.
+std::optional<Scope::Found> find_in_block(const Block& block, const syntax::Path& path) {
+  const std::optional<Scope::Found> found = block.scope.find(path);
+  if (!found || found->names > 1 || path.size() == 1) return found;
+  for (const Block* outer = block.outer; outer != nullptr; outer = outer->outer) {
+    if (outer->scope.star({path.front()}).empty()) continue;
+    if (const auto further = outer->scope.find(path); further && further->names > 1) return std::nullopt;
+  }
+  return found;
+}
+
 }  // namespace
 
 bool has_outer_columns(const Expression& expression) {
   const ColumnList columns = rows::columns_of(expression);
   return !columns.empty() && columns.back() >= kOuterColumns;
+}
+
+ColumnList outer_columns_of(const Expression& expression) {
+  ColumnList columns;
+  for (const std::uint32_t column : rows::columns_of(expression)) {
+    if (column >= kOuterColumns) columns.push_back(column - kOuterColumns);
+  }
+  return columns;
 }
 
 bool Grouping::covers(const Expression& value) const {
@@ -56,7 +75,7 @@ const syntax::Item* item_called(const syntax::Expr& name, const std::vector<synt
 ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
   // `t.x` is not looked for further out once t is a table here.
   const bool own_table = path.size() > 1 && !block_.scope.star({path.front()}).empty();
-  if (const std::optional<Scope::Found> found = block_.scope.find(path)) {
+  if (const std::optional<Scope::Found> found = find_in_block(block_, path)) {
     if (found->by_inner_table) {
       binder_.notice(path.front().place, "'" + path.front().text + "' is a table within a subquery, which Flink would not find here");
     }
@@ -80,7 +99,7 @@ std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* blo
   if (block == nullptr) return std::nullopt;
   const Place place = syntax::place_of(path);
   std::optional<Resolved> resolved;
-  if (const std::optional<Scope::Found> found = block->scope.find(path)) {
+  if (const std::optional<Scope::Found> found = find_in_block(*block, path)) {
     resolved = {found->column->value, found->names};
   } else {
     resolved = resolve_in(block->outer, path);
@@ -120,6 +139,7 @@ std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) 
     if (block_.grouping != nullptr && block_.grouping->calls.contains(&expression)) return block_.grouping->calls.at(&expression);
     throw SqlError(expression.place, expression.text + " looks at a group of rows, and is not allowed in " + std::string(rules_.clause));
   }
+  if (rules_.subqueries != nullptr && rules_.subqueries->contains(&expression)) return rules_.subqueries->at(&expression);
   if (is_subquery(expression)) return bind_subquery_value(binder_, expression, block_);
   if (block_.grouping == nullptr) return std::nullopt;
   const bool mixed = any_part(expression, [&](const syntax::Expr& part) {

@@ -48,6 +48,7 @@ struct ClauseRules {
   const BoundCalls* windows = nullptr;                 // calls with OVER
   const std::vector<syntax::Item>* aliases = nullptr;  // the items of the list, where no column has their name
   bool aliases_first = false;                          // also where one has
+  const BoundCalls* subqueries = nullptr;              // those that were bound beforehand
 };
 
 /// The item that has this expression for its alias, if it is a single name; else null.

@@ -38,11 +38,7 @@ void Correlation::settle(const Place& place) {
       unequal.push_back(rows::equals(inner_values[i], ties_.back().outer_value, binder_.session()));
     }
     const Expression condition = rows::all_of(std::move(unequal));
-    ColumnList named;
-    for (const std::uint32_t column : rows::columns_of(condition)) {
-      if (column >= kOuterColumns) named.push_back(column - kOuterColumns);
-    }
-    return join_outer_values(named, condition, place);
+    return join_outer_values(outer_columns_of(condition), condition, place);
   }
   Extended keyed = extended(block_.relation, inner_values, place);
   block_.relation = std::move(keyed.relation);
@@ -62,7 +58,8 @@ void Correlation::join_outer_values(const ColumnList& named, const Expression& c
     ties_.push_back({rows::shift_columns(block_.outer->relation->column(named[i]), kOuterColumns), true});
   }
   const ColumnList places = places_among(named, block_.outer->relation->width());
-  JoinClause clause = cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(block_.outer->relation, named), place), place);
+  JoinClause clause =
+      cross_join_of(binder_, block_.relation, bind_distinct(binder_, with_columns(block_.outer->relation, named), place), place);
   clause.condition = rows::rewrite(condition, [&](const Expression& part) -> std::optional<Expression> {
     if (!part.is_column() || part.index() < kOuterColumns) return std::nullopt;
     return Expression::column(width + places[part.index() - kOuterColumns], part.type(), std::string(part.name()));
@@ -75,7 +72,7 @@ Expressions Correlation::condition() const {
   for (std::size_t i = 0; i < ties_.size(); ++i) {
     const Expressions sides = {block_.relation->column(block_.correlation[i]), ties_[i].outer_value};
     conjuncts.push_back(ties_[i].null_matches ? rows::negation_of(rows::make_call("IS DISTINCT FROM", sides, binder_.session()))
-                                                       : rows::equals(sides[0], sides[1], binder_.session()));
+                                              : rows::equals(sides[0], sides[1], binder_.session()));
   }
   conjuncts.insert(conjuncts.end(), outer_filters_.begin(), outer_filters_.end());
   return conjuncts;

@@ -54,12 +54,6 @@ RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>
   return projected(query.relation, query.values, renamed(query.names, names), place);
 }
 
-void add_table_names(const syntax::From& from, std::vector<std::string>& names) {
-  if (!from.alias.text.empty()) names.push_back(from.alias.text);
-  if (!from.path.empty()) names.push_back(from.path.back().text);
-  for (const syntax::From& input : from.inputs) add_table_names(input, names);
-}
-
 Block named_block(const syntax::From& from, const RelationPtr& relation, const Block* outer) {
   const BoundQuery columns = BoundQuery::of(relation);
   return {relation, QueryBinder::scope_of(from, columns.values, columns.names), outer};
@@ -133,14 +127,15 @@ BoundQuery QueryBinder::bind_any(const syntax::Query& query, const Block* outer)
   With with{with_};
   const Meanwhile in_with(with_, &with);
   const Meanwhile without_hint(settings_.state_ttl, script_ttl_);
-  const Meanwhile without_hints(hinted_ttls_, {});
+  const Meanwhile without_hints(hints_, {});
   for (const syntax::NamedQuery& named : query.with) {
     RelationPtr relation = as_relation(bind_any(*named.query, outer), named.columns, named.name.place);
     if (!with.queries.emplace(named.name.text, std::move(relation)).second) {
       throw SqlError(named.name.place, "WITH defines " + named.name.text + " twice");
     }
   }
-  bind_hints(query);
+  hints_ = SelectHints::of(query, *context_.notices);
+  if (!hints_.state_ttls.empty() && query.from->kind != FromKind::Join) settings_.state_ttl = hints_.state_ttls.begin()->second;
   SelectBinder select(*this, query, outer);
   switch (query.kind) {
     case QueryKind::Select: return bind_select(query, outer);
@@ -155,54 +150,24 @@ BoundQuery QueryBinder::bind_select(const syntax::Query& query, const Block* out
     try {
       return SelectBinder(*this, query, outer).bind(imported);
     } catch (const OuterColumnsWanted& wanted) {
-      if (wanted.outer != outer || std::ranges::includes(imported, wanted.columns) || ++rebindings_ > kMostRebindings) throw;
+      if (wanted.outer != outer || std::ranges::includes(imported, wanted.columns) || !may_bind_again()) throw;
       imported.insert(imported.end(), wanted.columns.begin(), wanted.columns.end());
       imported = as_set(std::move(imported));
     }
   }
 }
 
-void QueryBinder::bind_hints(const syntax::Query& query) {
-  const std::vector<std::string> tuning = {"BROADCAST", "SHUFFLE_HASH", "SHUFFLE_MERGE", "NEST_LOOP", "MULTI_JOIN", "LOOKUP"};
-  for (const syntax::Hint& hint : query.hints) {
-    const syntax::Name& name = hint.name;
-    if (name.text == "STATE_TTL") {
-      bind_state_ttl(hint, query);
-      continue;
-    }
-    if (std::ranges::count(tuning, name.text) == 0) {
-      throw SqlError(name.place, "a SELECT takes no hint " + name.text + did_you_mean(name.text, tuning));
-    }
-    for (const syntax::Option& option : hint.options) {
-      if (option.key.text == "retry-predicate") throw SqlError(option.key.place, "Weir cannot yet repeat a lookup that finds nothing");
-    }
-    notice(name.place, "the hint " + name.text + " only tunes Flink, and is ignored");
-  }
-}
-
-void QueryBinder::bind_state_ttl(const syntax::Hint& hint, const syntax::Query& query) {
-  if (hint.options.empty()) throw SqlError(hint.name.place, "STATE_TTL needs a table and a time, such as STATE_TTL('orders' = '1d')");
-  std::vector<std::string> tables;
-  if (query.from) add_table_names(*query.from, tables);
-  for (const auto& [table, value] : hint.options) {
-    if (std::ranges::count(tables, table.text) == 0) {
-      throw SqlError(table.place, "this SELECT has no table '" + table.text + "'" + did_you_mean(table.text, tables));
-    }
-    try {
-      const rows::TableOptions one(rows::TableOptions::Values{{table.text, value.text}});
-      const auto time = std::chrono::duration_cast<ScriptSettings::Milliseconds>(*one.duration(table.text));
-      hinted_ttls_[table.text] = time.count() == 0 ? StateTtl() : time;
-    } catch (const rows::TableError& error) {
-      throw SqlError(value.place, error.what());
-    }
-    if (query.from->kind != FromKind::Join) settings_.state_ttl = hinted_ttls_[table.text];
-  }
-}
-
 QueryBinder::StateTtl QueryBinder::state_ttl_of(const std::string& table) const {
-  const auto hinted = hinted_ttls_.find(table);
-  return hinted == hinted_ttls_.end() ? script_ttl_ : hinted->second;
+  const auto hinted = hints_.state_ttls.find(table);
+  return hinted == hints_.state_ttls.end() ? script_ttl_ : hinted->second;
 }
+
+LookupRetry QueryBinder::retry_of(const std::string& table) const {
+  const auto hinted = hints_.retries.find(table);
+  return hinted == hints_.retries.end() ? LookupRetry() : hinted->second;
+}
+
+bool QueryBinder::may_bind_again() { return ++rebindings_ <= kMostRebindings; }
 
 BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
   Block nothing{one_row(query.place)};
@@ -352,7 +317,8 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   const Extended listed = extended(left.relation, {list}, from.place);
   const std::size_t width = listed.relation->width();
   Block block = left;
-  block.relation = unnested(listed.relation, {listed.columns.front(), from.with_ordinality, kind == syntax::JoinKind::Left}, from.place);
+  UnnestClause clause{listed.columns.front(), from.with_ordinality, kind == syntax::JoinKind::Left};
+  block.relation = unnested(listed.relation, clause, from.place);
   Expressions values;
   std::vector<std::string> names;
   for (std::size_t i = width; i < block.relation->width(); ++i) {
@@ -362,9 +328,11 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   }
   block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.place);
   if (join == nullptr || !join->on) return block;
-  const Expression condition = bind_condition(*join->on, block, "ON");
-  if (kind == syntax::JoinKind::Left && !condition.is_true()) throw SqlError(join->on->place, "Weir can LEFT JOIN UNNEST only ON TRUE");
-  block.relation = filtered(block.relation, condition, join->on->place);
+  if (clause.keeps_empty && any_part(*join->on, is_subquery))
+    throw SqlError(join->on->place, "Weir has no subqueries in the ON of a LEFT JOIN with UNNEST");
+  clause.condition = bind_condition(*join->on, block, "ON");
+  block.relation =
+      clause.keeps_empty ? unnested(listed.relation, clause, from.place) : filtered(block.relation, *clause.condition, join->on->place);
   return block;
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <weir/sql/scope.hpp>
+#include <weir/sql/select_hints.hpp>
 
 namespace weir::sql {
 
@@ -23,6 +24,8 @@ class NamedRelations;
 /// In what is bound within a subquery, column kOuterColumns + i is column i of the enclosing block's relation.
 inline constexpr std::uint32_t kOuterColumns = 1U << 24U;
 bool has_outer_columns(const Expression& expression);
+/// In the numbers of the enclosing block, ascending.
+ColumnList outer_columns_of(const Expression& expression);
 
 /// A SELECT as far as it is bound.
 struct Block {
@@ -66,6 +69,10 @@ class QueryBinder {
   void notice(const Place& place, std::string message);
   /// How long a join keeps the rows of the table that has this alias or name: by the SELECT's hint STATE_TTL, or else by SET.
   StateTtl state_ttl_of(const std::string& table) const;
+  /// What the SELECT's hint LOOKUP says of the table that has this alias or name.
+  LookupRetry retry_of(const std::string& table) const;
+  /// Counts that a part of the statement is bound once more. False when that has happened too often, since nested parts multiply.
+  bool may_bind_again();
 
   /// A query that names no column of another. The result's columns have the names that it gives them.
   RelationPtr bind_query(const syntax::Query& query);
@@ -94,13 +101,11 @@ class QueryBinder {
   BoundQuery bind_set(const syntax::Query& query, const Block* outer);
   RelationPtr find_with(const syntax::Path& path);
   Block bind_unnest(const syntax::From& from, Block left, const syntax::From* join);
-  void bind_hints(const syntax::Query& query);
-  void bind_state_ttl(const syntax::Hint& hint, const syntax::Query& query);
 
   const Catalog& catalog_;
   ScriptSettings settings_;  // with the hint STATE_TTL of the SELECT that is being bound
   StateTtl script_ttl_;
-  std::map<std::string, StateTtl> hinted_ttls_;  // by table
+  SelectHints hints_;  // of the SELECT that is being bound
   NamedRelations& named_;
   ExpressionContext context_;
   const syntax::Query* outermost_ = nullptr;

@@ -259,9 +259,8 @@ ColumnList SelectBinder::project(const Expressions& extra) {
 BoundQuery SelectBinder::finish() {
   Expressions sort_keys;
   for (const syntax::SortKey& key : query_.order_by) sort_keys.push_back(bind_sort_key(key.value));
-  const bool listed_outer = std::ranges::any_of(result_.values, has_outer_columns);
-  if ((query_.distinct && listed_outer) || std::ranges::any_of(sort_keys, has_outer_columns)) {
-    throw SqlError(query_.place, "Weir cannot yet use a column of an enclosing query with DISTINCT or ORDER BY");
+  for (const Expression& value : query_.distinct ? result_.values : sort_keys) {
+    if (has_outer_columns(value)) throw OuterColumnsWanted(query_.place, "DISTINCT or ORDER BY", outer_, outer_columns_of(value));
   }
   if (query_.distinct || has_order()) correlation_.settle(query_.place);
   const ColumnList keys = project(sort_keys);

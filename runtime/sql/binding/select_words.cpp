@@ -24,7 +24,8 @@ bool has_window(const syntax::Expr& expression) {
 }
 
 void add_group_calls(const syntax::Expr& expression, std::vector<const syntax::Expr*>& calls) {
-  if (expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression)) return calls.push_back(&expression);
+  if (expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression))
+    return calls.push_back(&expression);
   for (const syntax::Expr& argument : expression.arguments) add_group_calls(argument, calls);
   if (expression.over == nullptr) return;
   if (expression.filter != nullptr) add_group_calls(*expression.filter, calls);

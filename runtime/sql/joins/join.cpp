@@ -47,8 +47,9 @@ JoinClause with_filters_first(JoinClause clause) {
   Expressions staying;
   for (const Expression& conjunct : rows::conjuncts_of(clause.condition)) {
     const std::optional<std::uint32_t> side = clause.side_of(conjunct);
-    if (side && conjunct.is_deterministic() && may_filter_first(clause, plan, *side))
-      filters[*side].push_back(clause.within(*side, conjunct));
+    // NOW and its like could not be computed again for a pair that is taken back. A side's filter keeps what it has decided.
+    const bool may_move = conjunct.is_deterministic() || (conjunct.has_columns() && tests_pairs_again(clause, plan));
+    if (side && may_move && may_filter_first(clause, plan, *side)) filters[*side].push_back(clause.within(*side, conjunct));
     else staying.push_back(conjunct);
   }
   clause.condition = rows::all_of(std::move(staying));
@@ -99,6 +100,7 @@ std::string Join::identity() const {
   for (const auto& life : clause_.time_to_live) text += " " + std::to_string(life.value_or(Duration(0)).count());
   if (clause_.reading == Reading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
   if (clause_.reading == Reading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
+  if (clause_.retry.times > 0) text += " again " + std::to_string(clause_.retry.times) + " " + std::to_string(clause_.retry.delay.count());
   return text;
 }
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include <weir/rows/calls.hpp>
+#include <weir/sql/block_scope.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/join.hpp>
@@ -24,6 +25,11 @@ std::string hinted_name_of(const syntax::From& side) {
   return side.alias.text.empty() && side.kind == syntax::From::Kind::Table ? side.path.back().text : side.alias.text;
 }
 
+void add_subqueries(const syntax::Expr& expression, std::vector<const syntax::Expr*>& outermost) {
+  if (is_subquery(expression)) return outermost.push_back(&expression);
+  for (const syntax::Expr& argument : expression.arguments) add_subqueries(argument, outermost);
+}
+
 /// Binds a From of the kind Join.
 class JoinBinder {
  public:
@@ -42,8 +48,10 @@ class JoinBinder {
     clause.type = type_of_join(from_.join);
     if (block.relation == all_pairs) {
       block = block_of(joined(std::move(clause)), right.scope);
+    } else if (clause.type != JoinType::Inner) {
+      if (right_from_.as_of) refuse_subquery_in_outer_join();
+      return bind_with_subqueries_first(right);
     } else {
-      refuse_subquery_in_outer_join();
       block.relation = filtered(block.relation, clause.condition, from_.place);
     }
     merge_common_columns(block.scope, right.scope);
@@ -68,9 +76,42 @@ class JoinBinder {
 
   void refuse_subquery_in_outer_join() const {
     if (type_of_join(from_.join) != JoinType::Inner)
-      throw SqlError(from_.on->place,
-                     "Weir has no subqueries in the ON of an outer join; filter or extend that side in a subquery of its own");
+      throw SqlError(from_.on->place, "Weir has no subqueries in the ON of a LEFT JOIN with LATERAL or FOR SYSTEM_TIME AS OF");
   }
+
+  /// The value of a subquery over a side, which it makes wider. Empty if it names other columns.
+  std::optional<Expression> bind_within(Block& side, const syntax::Expr& subquery) {
+    if (!binder_.may_bind_again()) return std::nullopt;
+    Block alone{side.relation, side.scope};
+    try {
+      Expression value = binder_.bind(subquery, alone, "ON");
+      side.relation = alone.relation;
+      return value;
+    } catch (const SqlError&) {  // it was bound over both sides, so only a name can be missing
+      return std::nullopt;
+    }
+  }
+
+  /// An outer join cannot leave its condition to a filter, so each subquery of its ON becomes a column of a side.
+  Block bind_with_subqueries_first(Block right) {
+    std::vector<const syntax::Expr*> subqueries;
+    add_subqueries(*from_.on, subqueries);
+    BoundCalls values;
+    BoundCalls of_right;
+    for (const syntax::Expr* subquery : subqueries) {
+      if (const auto value = bind_within(left_, *subquery)) values.emplace(subquery, *value);
+      else if (const auto other = bind_within(right, *subquery)) of_right.emplace(subquery, *other);
+      else throw SqlError(subquery->place, "in the ON of an outer join, Weir takes only subqueries that name the columns of one side");
+    }
+    JoinClause clause = all_pairs_with(right.relation);
+    for (const auto& [subquery, value] : of_right) values.emplace(subquery, rows::shift_columns(value, clause.first_column(kRightSide)));
+    Block pairs = block_of(joined(clause), right.scope);
+    BlockScope scope(binder_, pairs, {.clause = "ON", .subqueries = &values});
+    clause.condition = bind_condition(*from_.on, scope, binder_.context(), "ON");
+    clause.type = type_of_join(from_.join);
+    return block_of(joined(std::move(clause)), right.scope);
+  }
+
   void require_inner_or_left(const std::string& what) const {
     if (rows::preserves(type_of_join(from_.join), kRightSide)) throw SqlError(from_.place, what + " needs an inner or a left join");
   }
@@ -144,6 +185,8 @@ class JoinBinder {
                                             "' is neither; join it as of an event time, or without FOR SYSTEM_TIME");
     }
     clause.reading = JoinClause::Reading::Lookup;
+    clause.retry = binder_.retry_of(hinted_name_of(right_from_));
+    if (clause.retry.times == 0) clause.retry = binder_.retry_of(right_from_.path.back().text);
   }
 
   void bind_versions(JoinClause& clause, const Expression& time) const {

@@ -130,9 +130,7 @@ OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpe
 }
 
 void check_join(const JoinClause& clause, const JoinPlan& plan) {
-  const bool changes =
-      !clause.side(kLeftSide).facts().appends() || (plan.way == JoinPlan::Way::Regular && !clause.side(kRightSide).facts().appends());
-  if (changes && !clause.condition.is_deterministic()) {
+  if (tests_pairs_again(clause, plan) && !clause.condition.is_deterministic()) {
     throw SqlError(clause.place,
                    "the condition of this join would have another value when a row is taken back: it has RAND, NOW or the like, "
                    "and its rows change");
@@ -186,7 +184,7 @@ RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
   const Relation& stream = clause.side(kLeftSide);
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
   const RowInput in = stream_of_lookup(clause, {builder.stream_of(stream), first_columns(stream.width()), {}});
-  ServerLookupSpec spec{.table = calc_of_table(clause.side(kRightSide)), .stream_dealt_by = in.dealt_by};
+  ServerLookupSpec spec{.table = calc_of_table(clause.side(kRightSide)), .stream_dealt_by = in.dealt_by, .retry = clause.retry};
   spec.join = {clause.type, {{{in.stream.type, {}}, {spec.table.output, {}}}}, {}, clause.condition, join.results, join.output};
   rows::LookupPlan lookup;
   plan_questions(clause, join.plan, spec, lookup);

@@ -199,6 +199,10 @@ std::vector<TimeDistance> bounded_distances(const JoinClause& clause) {
   return pairs;
 }
 
+bool tests_pairs_again(const JoinClause& clause, const JoinPlan& plan) {
+  return !clause.side(kLeftSide).facts().appends() || (plan.way == Way::Regular && !clause.side(kRightSide).facts().appends());
+}
+
 JoinPlan plan_join(const JoinClause& clause) {
   Expressions conjuncts = rows::conjuncts_of(clause.condition);
   JoinPlan plan;

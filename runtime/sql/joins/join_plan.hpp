@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/rows/regular_join.hpp>
+#include <weir/sql/lookup_retry.hpp>
 #include <weir/sql/relation.hpp>
 
 namespace weir::sql {
@@ -34,6 +35,7 @@ struct JoinClause {
   Reading reading = Reading::Stream;
   std::array<std::uint32_t, 2> times = {};  // of Versions: each side's column
   ColumnList version_key = {};              // of Versions: columns of the right side
+  LookupRetry retry = {};                   // of Lookup
 
   const Relation& side(std::uint32_t number) const { return *sides[number]; }
   std::uint32_t first_column(std::uint32_t number) const { return number == kLeftSide ? 0 : static_cast<std::uint32_t>(sides[0]->width()); }
@@ -80,6 +82,8 @@ struct TimeDistance {
 std::vector<TimeDistance> bounded_distances(const JoinClause& clause);
 
 JoinPlan plan_join(const JoinClause& clause);
+/// Whether the condition is also computed for rows that are taken back.
+bool tests_pairs_again(const JoinClause& clause, const JoinPlan& plan);
 
 /// Of all its columns: both sides, the left one, or the left one and the mark.
 Facts join_facts(const JoinClause& clause, const JoinPlan& plan);

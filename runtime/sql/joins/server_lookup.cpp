@@ -1,5 +1,6 @@
 #include <weir/sql/server_lookup.hpp>
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -59,7 +60,7 @@ class ServerLookup final : public ContextOperator {
     idle_ = false;
     go_on();
     if (drained()) context().emit_watermark(time);
-    else watermarks_.back() = std::max(watermarks_.back().value_or(time), time);
+    else asked_.back().watermark = std::max(asked_.back().watermark.value_or(time), time);
     return Progress::Done;
   }
   void on_idle() override {
@@ -71,6 +72,24 @@ class ServerLookup final : public ContextOperator {
 
  private:
   static constexpr std::size_t kMostQuestions = 4;  // under way: the server works on one while the task works on another
+
+  struct Question {
+    rows::Vectors keys;
+    std::size_t size = 0;
+    std::int64_t retries = 0;                              // that are left
+    std::optional<ProcessingTime> due = {};                // to be asked again
+    std::optional<rows::TableLookup::Answer> answer = {};  // the one that counts
+    std::optional<EventTime> watermark = {};               // the last one that came behind its batch
+
+    /// A key with a NULL is no miss, since it will never find a row.
+    bool is_missed_by(const rows::TableLookup::Answer& given) const {
+      for (std::size_t row = 0; row < size; ++row) {
+        if (given.ends[row] > (row == 0 ? 0 : given.ends[row - 1])) continue;
+        if (std::ranges::none_of(keys, [&](const rows::VectorPtr& key) { return key->is_null(row); })) return true;
+      }
+      return false;
+    }
+  };
 
   void ask_again_soon() {
     if (!drained()) context().wake_at(context().now());
@@ -84,19 +103,42 @@ class ServerLookup final : public ContextOperator {
       server_ = spec_.server();
       server_->open(context());
     }
-    for (; watermarks_.size() < batches.size(); watermarks_.emplace_back()) {
-      const rows::RowBatch& batch = rows::rows_of(*batches[watermarks_.size()]);
-      server_->ask(questions_.evaluate(batch.columns, batch.size()), batch.size());
+    while (asked_.size() < batches.size()) {
+      const rows::RowBatch& batch = rows::rows_of(*batches[asked_.size()]);
+      ask(asked_.emplace_back(Question{questions_.evaluate(batch.columns, batch.size()), batch.size(), spec_.retry.times}));
     }
-    while (!batches.empty()) {
-      const std::optional<rows::TableLookup::Answer> answer = server_->answer();
-      if (!answer) return;
-      join(rows::rows_of(*batches.front()), *answer);
-      if (watermarks_.front()) context().emit_watermark(*watermarks_.front());
-      batches.pop_front();
-      watermarks_.pop_front();
+    do ask_again();
+    while (take_answer());
+    for (; !asked_.empty() && asked_.front().answer; asked_.pop_front(), batches.pop_front()) {
+      join(rows::rows_of(*batches.front()), *asked_.front().answer);
+      if (asked_.front().watermark) context().emit_watermark(*asked_.front().watermark);
     }
-    if (idle_) context().emit_idle();
+    if (idle_ && batches.empty()) context().emit_idle();
+  }
+
+  void ask(Question& question) {
+    question.due.reset();
+    server_->ask(question.keys, question.size);
+    unanswered_.push_back(&question);
+  }
+
+  void ask_again() {
+    for (Question& question : asked_) {
+      if (!question.due) continue;
+      if (*question.due <= context().now()) ask(question);
+      else context().wake_at(*question.due);
+    }
+  }
+
+  /// False if none has come.
+  bool take_answer() {
+    std::optional<rows::TableLookup::Answer> answer = unanswered_.empty() ? std::nullopt : server_->answer();
+    if (!answer) return false;
+    Question& question = *unanswered_.front();
+    unanswered_.pop_front();
+    if (question.retries-- > 0 && question.is_missed_by(*answer)) question.due = context().now() + spec_.retry.delay;
+    else question.answer = std::move(answer);
+    return true;
   }
 
   void join(const rows::RowBatch& batch, const rows::TableLookup::Answer& answer) {
@@ -125,7 +167,8 @@ class ServerLookup final : public ContextOperator {
   rows::JoinOutput output_;
   rows::WaitingRows waiting_;
   std::unique_ptr<rows::TableLookup> server_;
-  std::deque<std::optional<EventTime>> watermarks_;  // for each waiting batch that was asked for, the last one that came behind it
+  std::deque<Question> asked_;        // for the first waiting batches
+  std::deque<Question*> unanswered_;  // of those, in the order in which the server has them
   bool idle_ = false;
 
   rows::PackedRows packed_;

@@ -6,6 +6,7 @@
 
 #include <weir/rows/calc_operator.hpp>
 #include <weir/rows/join_spec.hpp>
+#include <weir/sql/lookup_retry.hpp>
 #include <weir/tables/table_connector.hpp>
 
 namespace weir::sql {
@@ -16,6 +17,7 @@ struct ServerLookupSpec {
   rows::LookupFactory server = {};
   rows::CalcSpec table;                   // makes the right side's rows of those of an answer
   rows::ColumnList stream_dealt_by = {};  // if the stream is dealt by columns
+  LookupRetry retry = {};                 // a batch is asked for again while one of its rows finds nothing
 };
 
 OperatorFactory server_lookup(ServerLookupSpec spec);

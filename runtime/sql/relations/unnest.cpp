@@ -32,12 +32,13 @@ class Unnest final : public Relation {
 
   std::string identity() const override {
     return "unnest " + std::to_string(spec_.list) + ";" + identity_of(spec_.kept) + ";" + identity_of(spec_.parts) +
-           (spec_.ordinal ? " ordinal" : "") + (spec_.keeps_empty ? " left" : "");
+           (spec_.ordinal ? " ordinal" : "") + (spec_.keeps_empty ? " left" : "") +
+           (spec_.condition ? " on " + rows::identity_of(*spec_.condition) : "");
   }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override {
     ColumnList needed{spec_.list};
-    for (const std::uint32_t column : wanted) {
+    for (const std::uint32_t column : with_tested(wanted)) {
       if (column < spec_.kept.size()) needed.push_back(spec_.kept[column]);
     }
     return {needed};
@@ -46,12 +47,15 @@ class Unnest final : public Relation {
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override {
     const ColumnList& places = inputs.front().places;
     rows::UnnestSpec spec{.list = places[spec_.list], .list_type = spec_.list_type, .keeps_empty = spec_.keeps_empty};
-    for (const std::uint32_t column : wanted) {
+    const ColumnList given = with_tested(wanted);
+    const ColumnList moved = places_among(given, width());
+    if (spec_.condition) spec.condition = rows::renumber(*spec_.condition, moved);
+    for (const std::uint32_t column : given) {
       if (column < spec_.kept.size()) spec.kept.push_back(places[spec_.kept[column]]);
       else if (column < spec_.kept.size() + spec_.parts.size()) spec.parts.push_back(spec_.parts[column - spec_.kept.size()]);
       else spec.ordinal = true;
     }
-    return {std::make_shared<Unnest>(inputs.front().relation, std::move(spec), place()), places_among(wanted, width())};
+    return {std::make_shared<Unnest>(inputs.front().relation, std::move(spec), place()), moved};
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
@@ -62,7 +66,8 @@ class Unnest final : public Relation {
   }
 
   Description describe() const override {
-    return {(spec_.keeps_empty ? "left unnest " : "unnest ") + input().columns()[spec_.list].origin};
+    return {(spec_.keeps_empty ? "left unnest " : "unnest ") + input().columns()[spec_.list].origin +
+            (spec_.condition ? " on " + text_of(*spec_.condition) : "")};
   }
 
   RowStream build(GraphBuilder& builder) const override {
@@ -77,6 +82,12 @@ class Unnest final : public Relation {
   }
 
  private:
+  /// The wanted columns and those of the condition.
+  ColumnList with_tested(ColumnList wanted) const {
+    if (spec_.condition) add_columns(wanted, *spec_.condition);
+    return as_set(std::move(wanted));
+  }
+
   rows::UnnestSpec spec_;  // without its output
 };
 
@@ -89,7 +100,10 @@ RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const
                               .kept = first_columns(input->width()),
                               .parts = first_columns(rows::element_fields(type).size()),
                               .ordinal = clause.ordinal,
-                              .keeps_empty = clause.keeps_empty};
+                              .keeps_empty = clause.keeps_empty,
+                              .condition = clause.condition && !clause.condition->is_true() ? clause.condition : std::nullopt};
+  if (spec.condition && !spec.condition->is_deterministic() && !input->facts().appends())
+    throw SqlError(place, "the ON of this UNNEST has RAND, NOW or the like, and would have another value when a row is taken back");
   return std::make_shared<Unnest>(input, spec, place);
 }
 

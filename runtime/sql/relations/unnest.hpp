@@ -6,9 +6,10 @@
 namespace weir::sql {
 
 struct UnnestClause {
-  std::uint32_t list = 0;    // a column that is an ARRAY, a MAP or a MULTISET
-  bool ordinal = false;      // WITH ORDINALITY
-  bool keeps_empty = false;  // LEFT JOIN
+  std::uint32_t list = 0;                    // a column that is an ARRAY, a MAP or a MULTISET
+  bool ordinal = false;                      // WITH ORDINALITY
+  bool keeps_empty = false;                  // LEFT JOIN
+  std::optional<Expression> condition = {};  // its ON, over the result's columns
 };
 
 /// The input's columns, then rows::element_fields(), then the ordinal.

@@ -11,7 +11,7 @@ CREATE TABLE changes (item STRING, cost INT, grade INT, since TIMESTAMP(3), PRIM
   WATERMARK FOR since AS since - INTERVAL '1' HOUR)
 WITH ('connector' = 'filesystem', 'path' = '${HERE}/in/versions.jsonl', 'format' = 'debezium-json');
 
-SELECT s.id FROM sales s LEFT JOIN payments p ON p.sale IN (SELECT id FROM customers);
+SELECT s.id FROM sales s LEFT JOIN payments p ON p.sale IN (SELECT id FROM customers c WHERE c.id = s.customer);
 SELECT s.id FROM sales s JOIN payments p USING (id);
 SELECT s.id FROM sales s RIGHT JOIN changes FOR SYSTEM_TIME AS OF s.ts c ON s.item = c.item;
 SELECT s.id FROM sales s JOIN changes FOR SYSTEM_TIME AS OF s.ts + INTERVAL '1' HOUR c ON s.item = c.item;

@@ -1,0 +1,23 @@
+// What the hints behind the word SELECT say. Tables are called by their alias or their name. A value.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <weir/sql/lookup_retry.hpp>
+#include <weir/sql/syntax.hpp>
+
+namespace weir::sql {
+
+struct SelectHints {
+  std::map<std::string, std::optional<std::chrono::milliseconds>> state_ttls;  // empty: for ever
+  std::map<std::string, LookupRetry> retries;
+
+  /// Adds a notice for each hint that only tunes Flink. Throws SqlError.
+  static SelectHints of(const syntax::Query& query, std::vector<Notice>& notices);
+};
+
+}  // namespace weir::sql
