@@ -80,7 +80,8 @@ class Jdbc(ScriptTest):
             )
 
     def test_a_lookup_that_misses_asks_again_as_often_as_its_hint_says(self):
-        database.run("""CREATE SEQUENCE questions; CREATE FUNCTION third() RETURNS boolean AS $$ SELECT nextval('questions') >= 3 $$ LANGUAGE sql;
+        database.run("""CREATE SEQUENCE questions;
+                        CREATE FUNCTION third() RETURNS boolean AS $$ SELECT nextval('questions') >= 3 $$ LANGUAGE sql;
                         CREATE VIEW slow AS SELECT 1 AS item WHERE (SELECT third())""")
         for attempts, wanted, questions in (1, "null", 2), (2, "1", 3), (9, "1", 3):
             database.run("ALTER SEQUENCE questions RESTART")

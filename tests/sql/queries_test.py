@@ -45,7 +45,10 @@ FAULTS = [
     ("WITH a AS (VALUES (1)), «a» AS (VALUES (2)) SELECT * FROM a", "WITH defines a twice"),
     ("SELECT * FROM sales AS s («a, b»)", "names for 2 columns, but there are 7"),
     ("SELECT * FROM sales, UNNEST(«qty»)", "UNNEST takes an ARRAY, a MAP or a MULTISET, not INT"),
-    ("SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = (SELECT 'bag') AND TRUE»", "no subqueries in the ON of a LEFT JOIN with UNNEST"),
+    (
+        "SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = (SELECT 'bag') AND TRUE»",
+        "no subqueries in the ON of a LEFT JOIN with UNNEST",
+    ),
     ("SELECT /*+ «LOOKUP»('table' = 's', 'retry-predicate' = 'lookup_miss') */ id FROM sales s", "needs 'retry-strategy'"),
     ("SELECT * FROM sales, LATERAL TABLE(«split(shop)»)", "Weir has no table function SPLIT"),
     ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock JOIN baskets b ON b.id = «s.id»)", "a column of an enclosing query in ON"),

@@ -5,6 +5,7 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/former_time.hpp>
 #include <weir/sql/group_planner.hpp>
 
 namespace weir::sql {
@@ -80,7 +81,10 @@ class GroupBinder {
       }
       if (window_) throw SqlError(item.place, "GROUP BY takes only one window");
       window_ = bind_window(item, item.text);
-      request_.windowing = bind_windowing(window_->shape, window_->time, rows_, binder_, item.arguments.front().place);
+      const Place& place = item.arguments.front().place;
+      WindowShape shape = window_->shape;
+      shape.time = present_or_former_time(window_->time, rows_.relation, place, *binder_.context().notices);
+      request_.windowing = bind_windowing(shape, window_->time, rows_, binder_, place);
     }
     request_.sets = grouping_sets_of(items, [&](const syntax::Expr& key) {
       if (key.kind == syntax::Expr::Kind::Call && is_group_window(key.text)) {

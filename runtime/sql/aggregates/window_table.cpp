@@ -110,7 +110,7 @@ RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
 
 RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Block input) {
   const auto width = static_cast<std::uint32_t>(input.relation->width());
-  const WindowShape shape = bind_window_shape(from.call.text, from.call.arguments, binder);
+  WindowShape shape = bind_window_shape(from.call.text, from.call.arguments, binder);
   if (!from.partition_by.empty() && shape.kind != WindowShape::Kind::Session) {
     throw SqlError(from.partition_by.front().place, "only SESSION takes PARTITION BY; name the column in GROUP BY");
   }
@@ -119,7 +119,9 @@ RelationPtr bind_window_table(QueryBinder& binder, const syntax::From& from, Blo
   const Extended keyed = extended(input.relation, keys, from.place);
   input.relation = keyed.relation;
   const syntax::Expr time{.kind = syntax::Expr::Kind::Name, .place = from.time_column.place, .path = {from.time_column}};
-  const Windowing windowing = bind_windowing(shape, binder.bind(time, input, "DESCRIPTOR"), input, binder, time.place);
+  const Expression value = binder.bind(time, input, "DESCRIPTOR");
+  shape.time = value.is_column() ? input.relation->columns()[value.index()].time : TimeKind::None;
+  const Windowing windowing = bind_windowing(shape, value, input, binder, time.place);
 
   ColumnList shown = first_columns(width);
   for (std::uint32_t bound = 0; bound < kWindowColumns; ++bound)

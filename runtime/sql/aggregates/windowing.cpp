@@ -108,8 +108,6 @@ Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block
   const rows::DataType& type = time.type();
   if (!type.is_timestamp()) throw SqlError(place, "a window needs a TIMESTAMP or a TIMESTAMP_LTZ, not " + to_text(type.or_null()));
   const bool batch = binder.settings().batch;
-  shape.time = time.is_column() ? block.relation->columns()[time.index()].time : TimeKind::None;
-  if (time.is_call("PROCTIME")) shape.time = TimeKind::Processing;
   if (shape.time == TimeKind::None && !batch) {
     throw SqlError(place, "a window needs a time attribute, and " + block.relation->text_of(time) +
                               " is none: name a column with a WATERMARK or of PROCTIME(), which has not passed a regular join or GROUP BY");

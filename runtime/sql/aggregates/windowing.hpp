@@ -35,8 +35,8 @@ struct Windowing {
 /// The intervals of TUMBLE, HOP, CUMULATE or SESSION, in the order in which they are written. Throws SqlError.
 WindowShape bind_window_shape(std::string_view function, std::span<const syntax::Expr> intervals, const QueryBinder& binder);
 
-/// Windows of a shape by a time over `block.relation`, which gets a column for it if it needs one. Throws SqlError at `place` unless that
-/// is a time attribute, or in batch mode any timestamp.
+/// Windows of a shape by a time over `block.relation`, which gets a column for it if it needs one. Throws SqlError at `place` unless the
+/// shape has the kind of that time, or in batch mode it is any timestamp.
 Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block, const QueryBinder& binder, const Place& place);
 
 /// "90 s", "2 h".

@@ -4,6 +4,7 @@
 #include <weir/sql/block_scope.hpp>
 #include <weir/sql/calc.hpp>
 #include <weir/sql/clauses.hpp>
+#include <weir/sql/former_time.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/subquery_join.hpp>
@@ -163,11 +164,10 @@ class JoinBinder {
     require_inner_or_left("FOR SYSTEM_TIME AS OF");
     Block stream = left_;
     const Expression time = binder_.bind(*right_from_.as_of, stream, "FOR SYSTEM_TIME AS OF");
-    const bool is_column = time.is_column() && stream.relation == left_.relation;
-    const TimeKind kind = is_column ? left_.relation->columns()[time.index()].time : TimeKind::None;
-    // A lookup does not read the time, so it takes one that a join or an aggregate has made an ordinary column, too.
-    const bool was_clock = time.is_call("PROCTIME") || (is_column && left_.relation->columns()[time.index()].origin == "PROCTIME()");
-    if (kind == TimeKind::Processing || was_clock) return bind_lookup(clause);
+    const bool has_subquery = stream.relation != left_.relation;
+    const TimeKind kind =
+        has_subquery ? TimeKind::None : present_or_former_time(time, left_.relation, right_from_.as_of->place, *binder_.context().notices);
+    if (kind == TimeKind::Processing) return bind_lookup(clause);
     if (kind == TimeKind::None) {
       throw SqlError(
           right_from_.as_of->place,

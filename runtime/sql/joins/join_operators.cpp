@@ -135,8 +135,11 @@ void check_join(const JoinClause& clause, const JoinPlan& plan) {
                    "the condition of this join would have another value when a row is taken back: it has RAND, NOW or the like, "
                    "and its rows change");
   }
-  if (plan.way != JoinPlan::Way::Temporal || std::ranges::includes(as_set(plan.key_columns(kRightSide)), as_set(clause.version_key)))
-    return;
+  if (plan.way != JoinPlan::Way::Temporal) return;
+  if (std::ranges::includes(as_set(plan.key_columns(kRightSide)), as_set(clause.version_key))) return;
+  Expressions compared;  // a cast that keeps all keys apart will do
+  for (const JoinKey& key : plan.keys) compared.push_back(key.values[kRightSide]);
+  if (projected(clause.sides[kRightSide], compared, {}, clause.place)->facts().is_unique(first_columns(compared.size()))) return;
   throw SqlError(clause.place, "the condition of a temporal join needs an equality for each column of the versioned table's primary key (" +
                                    clause.side(kRightSide).text_of(clause.version_key) + ")");
 }

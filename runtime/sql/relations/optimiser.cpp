@@ -115,7 +115,7 @@ void refuse_second_readers(const Relations& sinks) {
   }
 }
 
-/// A rank or a table of upserts takes back rows whose windows may have closed since. Whether they have must not depend on how the input is
+/// A rank, a GROUP BY or a table of upserts sends or takes back rows whose windows may have closed since. Whether they have must not depend on how the input is
 /// cut into batches, so the watermark must come at each bound of those windows. Returns a time of which all bounds are multiples, or 0.
 std::int64_t watermark_grid_of(const Relation& relation) {
   constexpr std::int64_t kZoneStepMs = 900'000;  // zones differ from UTC by quarters of an hour
@@ -123,7 +123,9 @@ std::int64_t watermark_grid_of(const Relation& relation) {
   const auto* table = dynamic_cast<const WindowTable*>(&relation);
   const Windowing* windowing = table != nullptr && table->has_sessions() ? &table->windowing() : nullptr;
   if (groups != nullptr && groups->spec().windowing) windowing = &*groups->spec().windowing;
-  if (windowing == nullptr || windowing->batch || relation.input().facts().appends()) return 0;
+  if (windowing == nullptr || windowing->batch || windowing->time_column == kNoColumn) return 0;
+  const bool is_former_time = !windowing->given && relation.input().columns()[windowing->time_column].time == TimeKind::None;
+  if (relation.input().facts().appends() && !is_former_time) return 0;
   const WindowShape& shape = windowing->shape;
   if (shape.kind == WindowShape::Kind::Session) return 1;
   return std::gcd(std::gcd(shape.size_ms, shape.step_ms), std::gcd(shape.offset_ms, windowing->zone.is_utc() ? 0 : kZoneStepMs));
