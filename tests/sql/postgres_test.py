@@ -83,15 +83,22 @@ class Jdbc(ScriptTest):
         database.run("""CREATE SEQUENCE questions;
                         CREATE FUNCTION third() RETURNS boolean AS $$ SELECT nextval('questions') >= 3 $$ LANGUAGE sql;
                         CREATE VIEW slow AS SELECT 1 AS item WHERE (SELECT third())""")
-        for attempts, wanted, questions in (1, "null", 2), (2, "1", 3), (9, "1", 3):
+
+        def found(key, delay, attempts):
             database.run("ALTER SEQUENCE questions RESTART")
-            script = f"""CREATE TABLE slow (item INT) WITH ({database.options("slow")});
-                CREATE VIEW asked AS SELECT *, PROCTIME() AS pt FROM (VALUES (1), (CAST(NULL AS INT))) AS t (item);
+            return self.rows(f"""CREATE TABLE slow (item INT) WITH ({database.options("slow")});
+                CREATE VIEW asked AS SELECT *, PROCTIME() AS pt FROM (VALUES (CAST({key} AS INT))) AS t (item);
                 SELECT /*+ LOOKUP('table' = 's', 'retry-predicate' = 'lookup_miss', 'retry-strategy' = 'fixed_delay',
-                  'fixed-delay' = '10ms', 'max-attempts' = '{attempts}') */ a.item, s.item
-                FROM asked a LEFT JOIN slow FOR SYSTEM_TIME AS OF a.pt AS s ON a.item = s.item;"""
-            self.assertEqual(self.rows(script), [f"+I[1, {wanted}]", "+I[null, null]"])
-            self.assertEqual(database.run("SELECT last_value FROM questions"), [str(questions)])
+                  'fixed-delay' = '{delay}', 'max-attempts' = '{attempts}') */ s.item
+                FROM asked a LEFT JOIN slow FOR SYSTEM_TIME AS OF a.pt AS s ON a.item = s.item;""")
+
+        self.assertEqual(found(1, "10ms", 1), ["+I[null]"])
+        asked = []
+        for attempts in 2, 9:
+            self.assertEqual(found(1, "10ms", attempts), ["+I[1]"])
+            asked += database.run("SELECT last_value FROM questions")
+        self.assertEqual(asked[0], asked[1], "a key that was found was asked for again")
+        self.assertEqual(found("NULL", "1 h", 1), ["+I[null]"])
 
     def test_rows_are_appended_and_upserted_once_through_kills(self):
         database.run("""CREATE TABLE stock AS SELECT generate_series(1, 3000) AS n; CREATE TABLE copied (n int);

@@ -49,6 +49,7 @@ FAULTS = [
         "SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = (SELECT 'bag') AND TRUE»",
         "no subqueries in the ON of a LEFT JOIN with UNNEST",
     ),
+    ("SELECT 1 FROM sales s JOIN stock USING (id) GROUP BY TUMBLE(«s.ts», INTERVAL '1' HOUR)", "a window needs a time attribute"),
     ("SELECT /*+ «LOOKUP»('table' = 's', 'retry-predicate' = 'lookup_miss') */ id FROM sales s", "needs 'retry-strategy'"),
     ("SELECT * FROM sales, LATERAL TABLE(«split(shop)»)", "Weir has no table function SPLIT"),
     ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock JOIN baskets b ON b.id = «s.id»)", "a column of an enclosing query in ON"),

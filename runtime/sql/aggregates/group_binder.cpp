@@ -7,9 +7,17 @@
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/former_time.hpp>
 #include <weir/sql/group_planner.hpp>
+#include <weir/sql/join.hpp>
+#include <weir/sql/optimiser.hpp>
 
 namespace weir::sql {
 namespace {
+
+/// Whether a column has lost its time attribute above a join. Which of its rows a window would drop depends on which side is read first.
+bool is_late_by_chance(const Expression& time, const RelationPtr& relation) {
+  const auto is_join = [](const RelationPtr& below) { return dynamic_cast<const Join*>(below.get()) != nullptr; };
+  return relation->columns()[time.index()].time == TimeKind::None && std::ranges::any_of(inputs_first({relation}), is_join);
+}
 
 constexpr std::size_t kMostGroupingArguments = 63;  // bits of a BIGINT
 
@@ -84,6 +92,7 @@ class GroupBinder {
       const Place& place = item.arguments.front().place;
       WindowShape shape = window_->shape;
       shape.time = present_or_former_time(window_->time, rows_.relation, place, *binder_.context().notices);
+      if (shape.time == TimeKind::Event && is_late_by_chance(window_->time, rows_.relation)) shape.time = TimeKind::None;
       request_.windowing = bind_windowing(shape, window_->time, rows_, binder_, place);
     }
     request_.sets = grouping_sets_of(items, [&](const syntax::Expr& key) {
