@@ -36,11 +36,12 @@ MessageSink mqtt_sink_of(const TableSpec& table) {
     options.refuse("topic", "must be text without + and # to be written to, unless rows have the metadata 'topic'");
   }
   const MqttRetain retain = options.flag("retain").value_or(false) ? MqttRetain::Last : MqttRetain::No;
-  const QueueWriting writing{.topic = topic,
-                             .record = queue_record<TopicMessage<std::string>>({}),
-                             .connect = mqtt::publisher(queue_server_of(options, kMqttPorts), retain),
-                             .check_topic = mqtt::check_topic,
-                             .place = "topic '" + topic + "'"};
+  QueueWriting writing;
+  writing.topic = topic;
+  writing.record = queue_record<TopicMessage<std::string>>({});
+  writing.connect = mqtt::publisher(queue_server_of(options, kMqttPorts), retain);
+  writing.check_topic = mqtt::check_topic;
+  writing.place = "topic '" + topic + "'";
   MessageSink sink{payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
   refuse_key_of_appends(table, sink.payload);
   return sink;

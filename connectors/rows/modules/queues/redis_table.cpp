@@ -77,7 +77,10 @@ MessageSink redis_channel_sink_of(const TableSpec& table) {
 MessageSink redis_stream_sink_of(const TableSpec& table) {
   const TableOptions& options = table.options;
   const std::string name = options.required("stream");
-  const redis::Writing writing{.database = redis_database_of(options), .place = "stream '" + name + "'", .stream = name};
+  redis::Writing writing;
+  writing.database = redis_database_of(options);
+  writing.place = "stream '" + name + "'";
+  writing.stream = name;
   const auto kept = static_cast<std::uint64_t>(options.integer("keep-entries", 1, std::numeric_limits<std::int64_t>::max()).value_or(0));
   auto stage = [head = redis::entry_head(writing.stream, kept), field = entry_field_of(options)](
                    std::string& staged, std::string_view /*topic*/, std::string_view payload) {
