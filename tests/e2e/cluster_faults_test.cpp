@@ -497,7 +497,8 @@ TEST_CASE("a node of another version is refused, with both versions in the messa
   std::string bytes((std::istreambuf_iterator<char>(program)), {});
   const std::string version = weir::kVersion;
   std::string other = version;
-  other.back() = other.back() == '9' ? '8' : '9';
+  char& minor = other[other.rfind('.') - 1];  // patch releases mix
+  minor = minor == '9' ? '8' : '9';
   for (std::size_t at = bytes.find(version); at != std::string::npos; at = bytes.find(version, at)) bytes.replace(at, version.size(), other);
   const auto changed = directory / "weir";
   std::ofstream(changed, std::ios::binary) << bytes;
