@@ -63,9 +63,10 @@ CsvText csv_unescaped(std::string_view rest, char stop, const CsvSyntax& syntax,
 /// one. The text is in the row, or as csv_unescaped() leaves it.
 template <class Find>
 [[gnu::always_inline]] inline CsvText csv_quoted(std::string_view rest, const CsvSyntax& syntax, std::string& scratch, Find find) {
-  const char* const end = rest.data() + rest.size();
-  const char* const closing = find(rest.data(), end, *syntax.quote);
-  const std::string_view text(rest.data(), closing);
+  const char* const begin = rest.data();
+  const char* const end = begin + rest.size();
+  const char* const closing = find(begin, end, *syntax.quote);
+  const std::string_view text(begin, closing);
   const bool has_escape = syntax.escape && text.find(*syntax.escape) != std::string_view::npos;
   if (has_escape || (end - closing > 1 && closing[1] == *syntax.quote)) return csv_unescaped(rest, *syntax.quote, syntax, scratch);
   return {text, closing};

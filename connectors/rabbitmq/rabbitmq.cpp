@@ -161,7 +161,8 @@ class StreamConsumer final : public QueueInput {
     bool has_looked = false;  // a stream drops its oldest messages first, so one look covers all that have come
     for (QueueMessage& message : consumer_.receive()) {
       if (!message.place)
-        throw PermanentFailure("'" + queue_ + "' of " + consumer_.server() + " is no stream; read it with RabbitQueue, or in SQL as a 'queue'");
+        throw PermanentFailure("'" + queue_ + "' of " + consumer_.server() +
+                               " is no stream; read it with RabbitQueue, or in SQL as a 'queue'");
       const std::uint64_t offset = message.place->offset;
       message.place->hash = hash_join(message.bytes.size(), hash_bytes(std::string_view(message.bytes).substr(0, kHashedBytes)));
       if (received_++ == 0 && last_) require_same_stream(*message.place, last_hash_);

@@ -163,9 +163,10 @@ class CsvDecoder final : public RowDecoder {
 
   /// A scanner leaves LFs in a row only within quotes or escaped. Rows with a quote behind their LF are not scanned once more.
   bool may_have_parts(std::string_view text) const {
-    const char* const end = text.data() + text.size();
-    if (find_padded(text.data(), end, '\r') != end) return true;
-    const char* const feed = find_padded(text.data(), end, '\n');
+    const char* const begin = text.data();
+    const char* const end = begin + text.size();
+    if (find_padded(begin, end, '\r') != end) return true;
+    const char* const feed = find_padded(begin, end, '\n');
     return feed != end && (text.back() == '\n' || !dialect_.quote || find_padded(feed, end, *dialect_.quote) == end);
   }
 

@@ -107,10 +107,10 @@ std::optional<std::int64_t> iso_milliseconds(std::string_view written) {
   double ms = 0;
   const auto add = [&](char letter, double unit_ms) {
     const std::size_t end = text.find_first_not_of(letter == 's' ? "0123456789." : "0123456789");
+    if (end == 0 || end == std::string_view::npos || text[end] != letter) return;
+    const char* const begin = text.data();
     double number = 0;
-    if (end == std::string_view::npos || text[end] != letter || std::from_chars(text.data(), &text[end], number).ptr != &text[end] ||
-        end == 0)
-      return;
+    if (std::from_chars(begin, begin + end, number).ptr != begin + end) return;
     ms += number * unit_ms;
     text.remove_prefix(end + 1);
   };

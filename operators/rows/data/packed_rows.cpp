@@ -72,9 +72,9 @@ void append_entry(const T& entry, std::string& out) {
 [[gnu::always_inline]] inline std::string_view take_bytes(std::string_view& bytes, std::size_t count) {
   if (count > bytes.size()) [[unlikely]]
     fail_packed();
-  const std::string_view taken = {bytes.data(), count};
+  const char* const begin = bytes.data();
   bytes.remove_prefix(count);
-  return taken;
+  return {begin, count};
 }
 
 /// The first number of every value. 0 is NULL.
@@ -104,10 +104,10 @@ template <class T>
     std::conditional_t<std::is_same_v<T, Int128>, UInt128, std::uint64_t> zigzag = 0;
     if (tag - 1 > sizeof zigzag) [[unlikely]]
       fail_packed();
-    const bool has_padding = bytes.size() >= sizeof zigzag;
+    const char* const padded = bytes.size() >= sizeof zigzag ? bytes.data() : nullptr;
     const std::string_view digits = take_bytes(bytes, tag - 1);
-    if (has_padding && digits.size() < sizeof zigzag) {
-      std::memcpy(&zigzag, digits.data(), sizeof zigzag);
+    if (padded != nullptr && digits.size() < sizeof zigzag) {
+      std::memcpy(&zigzag, padded, sizeof zigzag);
       zigzag &= (decltype(zigzag){1} << 8 * digits.size()) - 1;
     } else {
       for (std::size_t i = digits.size(); i-- > 0;) zigzag = zigzag << 8 | static_cast<std::uint8_t>(digits[i]);

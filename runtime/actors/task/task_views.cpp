@@ -6,7 +6,7 @@
 namespace weir {
 namespace {
 
-constexpr Duration kWaitForCut{20'000};         // for which a reader may delay a checkpoint, and with it what sinks publish
+constexpr Duration kWaitForCut{20'000};       // for which a reader may delay a checkpoint, and with it what sinks publish
 constexpr Duration kRestWithoutCut{300'000};  // so a job whose backlog is longer than that is seldom delayed in vain
 
 }  // namespace

@@ -95,8 +95,7 @@ class OutlineComparison {
       else effects_.added.push_back(path_of(label));
     }
     for (const auto& [what, setting] : now.settings) {
-      if (before.settings.contains(what) && what != premises::kTakenBackBy)
-        compare_setting(name, what, before.settings.at(what), setting);
+      if (before.settings.contains(what) && what != premises::kTakenBackBy) compare_setting(name, what, before.settings.at(what), setting);
     }
   }
 

@@ -147,8 +147,12 @@ Then exchange_or_throw(HttpConnection& connection, HttpRoutes& routes, const Htt
   const Library::Answer answer = [&](const httplib::Request& request) {
     probes = is_probe(request.path);
     if (is_upload(request.path)) connection.set_deadline(Clock::now() + options.upload_timeout);
-    HttpAnswer found = routes.answer({request.method, request.path, {request.params.begin(), request.params.end()}, head,
-                                      [&body] { return body.next(); }, connection.socket()});
+    HttpAnswer found = routes.answer({request.method,
+                                      request.path,
+                                      {request.params.begin(), request.params.end()},
+                                      head,
+                                      [&body] { return body.next(); },
+                                      connection.socket()});
     connection.set_deadline(Clock::now() + (probes ? options.probe_timeout : options.body_timeout));
     return found;
   };

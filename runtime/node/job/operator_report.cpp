@@ -54,7 +54,9 @@ std::vector<api::OperatorFiguresInfo> operator_list(const std::vector<OperatorFi
 std::vector<std::string> late_lines(const std::vector<api::OperatorFiguresInfo>& operators, JobLanguage language) {
   const std::string in_cpp = "read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness";
   const std::string in_sql = "to wait longer, subtract a greater INTERVAL in the table's WATERMARK";
-  const std::string advice = language == JobLanguage::Cpp ? in_cpp : language == JobLanguage::Sql ? in_sql : "in SQL, " + in_sql + "; in C++, " + in_cpp;
+  const std::string advice = language == JobLanguage::Cpp   ? in_cpp
+                             : language == JobLanguage::Sql ? in_sql
+                                                            : "in SQL, " + in_sql + "; in C++, " + in_cpp;
   std::vector<std::string> lines;
   for (const api::OperatorFiguresInfo& one : operators) {
     const std::uint64_t late = one.records_late.value_or(0);

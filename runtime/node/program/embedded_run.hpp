@@ -22,7 +22,7 @@ struct RunOptions {
   std::filesystem::path stats;           // where to write figures; empty: nowhere
   bool quiet = false;
   std::optional<Address> admin = {};  // where it takes commands
-  bool is_script = false;  // advice is about SQL, and any job's savepoint will do: an edited script may have another file's name
+  bool is_script = false;             // advice is about SQL, and any job's savepoint will do: an edited script may have another file's name
 };
 
 /// Finished also if it had finished before. Throws Failure when state or output cannot be used, or no savepoint could be written.

@@ -49,7 +49,7 @@ std::vector<sql::QueriedView> ClusterViews::views() {
   }
   for (sql::QueriedView& view : information_schema(listed)) views.push_back(std::move(view));
   for (std::size_t i = 0, count = views.size(); i < count; ++i) {
-    if (!views[i].database.empty()) views.emplace_back(sql::QueriedView(views[i])).catalog = kCatalogName;
+    if (!views[i].database.empty()) views.emplace_back(views[i]).catalog = kCatalogName;
   }
   return views;
 }
