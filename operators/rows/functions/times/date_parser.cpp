@@ -200,7 +200,8 @@ class DateParser::Reading {
     return moment_of_day(days, (hour * 60 + minute_) * 60 + second_, nanos_);
   }
 
-  Moment lenient_result() const {
+  // Inlined, g++ 14 takes the absent fields for uninitialised.
+  [[gnu::noinline]] Moment lenient_result() const {
     const CivilDate new_year{.year = static_cast<std::int32_t>(week_year_.value_or(year_.value_or(1970)) % 100'000'000)};
     std::int64_t days = days_of(new_year);
     if (week_year_) days -= iso_weekday(days) % 7;  // of its first week: months and days do not count then
