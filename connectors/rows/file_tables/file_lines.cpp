@@ -6,14 +6,13 @@
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
-namespace {
 
-bool repeats_row_before(const Vector& column, std::size_t row) {
-  if (column.storage() != Storage::Text || column.has_nulls()) return Datum::at(column, row) == Datum::at(column, row - 1);
-  return column.values<Text>()[row] == column.values<Text>()[row - 1];
+bool repeats_row_before(const Vectors& columns, std::size_t row) {
+  return row > 0 && std::ranges::all_of(columns, [row](const VectorPtr& column) {
+           if (column->storage() != Storage::Text || column->has_nulls()) return Datum::at(*column, row) == Datum::at(*column, row - 1);
+           return column->values<Text>()[row] == column->values<Text>()[row - 1];
+         });
 }
-
-}  // namespace
 
 FileLines::FileLines(FileTable table)
     : table_(std::move(table)),
@@ -27,8 +26,7 @@ void FileLines::write(const RowBatch& batch, const Write& write) {
   encoder_->bind(columns);
   RowBytes* lines = nullptr;
   for (std::size_t row = 0; row < batch.size(); ++row) {
-    const auto repeats = [row](const VectorPtr& key) { return repeats_row_before(*key, row); };
-    if (row == 0 || !std::ranges::all_of(keys, repeats)) lines = &lines_[table_.folder_of(keys, row)];
+    if (!repeats_row_before(keys, row)) lines = &lines_[table_.folder_of(keys, row)];
     encoder_->append(*lines, row, batch.sign(row));
     lines->append('\n');
   }

@@ -10,6 +10,9 @@
 
 namespace weir::rows {
 
+/// Whether a row has the values of the row before it, and so its partition. False for the first row.
+bool repeats_row_before(const Vectors& columns, std::size_t row);
+
 class FileLines {
  public:
   /// Gets whole lines. The folder is empty where the table has no partitions.

@@ -8,6 +8,7 @@
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
 #include <weir/stores_tables/table_store.hpp>
+#include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
 #include <weir/tables/paced_reader.hpp>
 #include <weir/tables/table_modules.hpp>
@@ -130,10 +131,8 @@ GraphNode parquet_sink_node(const FileTable& table, const std::string& name, con
   const ParquetSinkWriter<AnyRow>::Write write = [table, zone](const RowBatch& batch, ParquetParts& parts) {
     const Vector rows = Vector::rows_of(batch.columns_at(written_places(table.spec(), table.stored())), batch.size());
     const Vectors keys = batch.columns_at(written_places(table.spec(), table.spec().partition_keys));
-    parts.write(to_parquet(rows, parts.schema(), zone), [&](std::size_t row) {
-      const auto repeats = [row](const VectorPtr& key) { return Datum::at(*key, row) == Datum::at(*key, row - 1); };
-      return row > 0 && std::ranges::all_of(keys, repeats) ? std::nullopt : std::optional(table.folder_of(keys, row));
-    });
+    parts.write(to_parquet(rows, parts.schema(), zone),
+                [&](std::size_t row) { return repeats_row_before(keys, row) ? std::nullopt : std::optional(table.folder_of(keys, row)); });
   };
   return sink_node(name, [=] { return std::make_unique<ParquetSinkWriter<AnyRow>>(options, store(), write); });
 }
