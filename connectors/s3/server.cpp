@@ -33,11 +33,12 @@ bool refuses_keys(const StoreAnswer& answer) {
   return code.empty() || code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch" || code.find("Token") != std::string::npos;
 }
 
+bool is_busy(long status) { return status == 408 || status == 409 || status == 429 || (status >= 500 && status != 501); }
+
 /// Whether the same request may succeed later.
 bool passes(long status, const std::string& code) {
-  return status == 200 || status == 408 || status == 409 || status == 429 || (status >= 500 && status != 501) || code == "RequestTimeout" ||
-         code == "RequestTimeTooSkewed" || code == "IncompleteBody" || code == "ExpiredToken" || code == "InvalidPart" ||
-         code == "BadDigest" || code.ends_with("QuotaExceeded");
+  return status == 200 || is_busy(status) || code == "RequestTimeout" || code == "RequestTimeTooSkewed" || code == "IncompleteBody" ||
+         code == "ExpiredToken" || code == "InvalidPart" || code == "BadDigest" || code.ends_with("QuotaExceeded");
 }
 
 struct Call {
@@ -66,6 +67,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
  public:
   S3Store(S3Server options, const StopSignal& stop)
       : options_(std::move(options)),
+        stop_(stop),
         key_services_("the service that gives keys for S3", "", stop),
         keys_(options_, AwsEnvironment::of_process(), [this](const StoreRequest& request) { return key_services_.send(request); }),
         origin_(origin_of(options_, keys_.region())),
@@ -197,8 +199,19 @@ class S3Store final : public ObjectStore, public WholeObjects {
     return xml;
   }
 
-  /// Keys that are refused may have been replaced a moment ago. Then the new ones get a try.
+  /// A healthy S3 fails a request now and then, which must not end a job that starts. The uploader repeats a POST itself, since it must
+  /// first find out what the failed one has done.
   StoreAnswer send(const Call& call) {
+    constexpr Duration kFirstPause{50};
+    constexpr Duration kLastPause{400};  // five tries in 750 ms; a longer outage is reported
+    for (Duration pause = kFirstPause;; pause *= 2) {
+      StoreAnswer answer = send_with_keys(call);
+      if (!is_busy(answer.status) || call.method == "POST" || pause > kLastPause || !stop_.sleep(pause)) return answer;
+    }
+  }
+
+  /// Keys that are refused may have been replaced a moment ago. Then the new ones get a try.
+  StoreAnswer send_with_keys(const Call& call) {
     const AwsKeys keys = keys_.keys();
     StoreAnswer answer = send(call, keys);
     if (refuses_keys(answer)) {
@@ -251,6 +264,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
   }
 
   const S3Server options_;
+  const StopSignal& stop_;
   StoreHttpClient key_services_;
   S3KeyChain keys_;
   const HttpOrigin origin_;
