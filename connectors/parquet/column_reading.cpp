@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 #include <cstring>
 
@@ -88,7 +89,7 @@ void convert_times(const ColumnMatch& match, const ReadArrays& arrays, ParquetCo
   const std::int64_t unit_ns =
       kUnitsNs.at(is_time ? static_cast<const arrow::TimeType&>(type).unit() : static_cast<const arrow::TimestampType&>(type).unit());
   if (is_time) require_within(match, column, 0, 86'400 * kUnitsNs[0] / unit_ns + 1);
-  for (Int128& count : column.integers) count = in_unit(count, unit_ns, match.wanted->unit_ns);
+  change_unit(column.integers, unit_ns, match.wanted->unit_ns);
   column.was_int96 = match.is_int96;
   if (!match.is_int96 || match.wanted->unit_ns != 1) return;
   const auto* wrapped = arrays.nanos->data()->GetValues<std::uint64_t>(1);
@@ -97,13 +98,18 @@ void convert_times(const ColumnMatch& match, const ReadArrays& arrays, ParquetCo
   }
 }
 
+bool always_fits(const arrow::IntegerType& stored, const ParquetField& wanted) {
+  return stored.is_signed() == wanted.is_signed && stored.bit_width() <= wanted.bits;
+}
+
 void read_integers(const ColumnMatch& match, const ReadArrays& arrays, ParquetColumn& column) {
   const ParquetField& wanted = *match.wanted;
   column.integers = stored_integers(*arrays.values);
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    if (column.nulls[row] != 0) column.integers[row] = 0;
+  if (column.has_nulls()) {
+    const std::uint8_t* null = column.nulls.data();
+    for (Int128& number : column.integers) number &= Int128{*null++} - 1;  // 0 for a NULL, without a branch
   }
-  if (wanted.type == ParquetType::Integer) {
+  if (wanted.type == ParquetType::Integer && !always_fits(static_cast<const arrow::IntegerType&>(*arrays.values->type()), wanted)) {
     const Int128 beyond = Int128{1} << (wanted.bits - (wanted.is_signed ? 1 : 0));
     require_within(match, column, wanted.is_signed ? -beyond : 0, beyond);
   }
@@ -115,7 +121,8 @@ template <class Array>
 void read_ends(const Array& array, ParquetColumn& column) {
   column.ends.resize(column.size());
   const std::int32_t* const offsets = array.raw_value_offsets();
-  for (std::size_t row = 0; row < column.size(); ++row) column.ends[row] = offsets[row + 1] - offsets[0];
+  std::transform(offsets + 1, offsets + 1 + column.size(), column.ends.begin(),
+                 [first = *offsets](std::int32_t end) { return end - first; });
 }
 
 void read_texts(const ColumnMatch& match, const arrow::Array& array, ParquetColumn& column) {
@@ -165,6 +172,20 @@ void read_lists(const ColumnMatch& match, const ReadArrays& arrays, ParquetColum
   column.children[0] = to_column(match.children[0], inner_arrays(arrays, elements));
 }
 
+/// Adds the array's NULLs to those of the struct around it.
+void read_nulls(const ColumnMatch& match, const arrow::Array& array, std::span<std::uint8_t> nulls) {
+  if (array.null_count() == 0) return;
+  const std::uint8_t* const valid = array.null_bitmap_data();  // the type NA has none
+  unsigned added = 0;
+  for (std::uint64_t bit = array.offset(); std::uint8_t& null : nulls) {
+    const unsigned is_null = valid == nullptr ? 1 : ~(valid[bit / 8] >> bit % 8) & 1;
+    added |= is_null & ~null;
+    null |= is_null;
+    ++bit;
+  }
+  if (added != 0 && !match.wanted->nullable) refuse_stored(match, "a NULL, which its declared type does not allow");
+}
+
 }  // namespace
 
 ParquetColumn to_column(const ColumnMatch& match, const ReadArrays& arrays, std::span<const std::uint8_t> outer_nulls) {
@@ -172,11 +193,7 @@ ParquetColumn to_column(const ColumnMatch& match, const ReadArrays& arrays, std:
   ParquetColumn column(*match.wanted);
   column.nulls.assign(outer_nulls.begin(), outer_nulls.end());
   column.nulls.resize(array.length());
-  for (std::int64_t row = 0, end = array.null_count() > 0 ? array.length() : 0; row < end; ++row) {
-    if (!array.IsNull(row) || column.nulls[row] != 0) continue;
-    if (!match.wanted->nullable) refuse_stored(match, "a NULL, which its declared type does not allow");
-    column.nulls[row] = 1;
-  }
+  read_nulls(match, array, column.nulls);
   if (array.length() == 0 || array.type_id() == arrow::Type::NA) return null_column(*match.wanted, column.size());
   switch (match.wanted->type) {
     case ParquetType::Float:

@@ -55,4 +55,16 @@ Int128 in_unit(Int128 count, std::int64_t from_ns, std::int64_t to_ns) {
   return (count < 0 ? count - (ratio - 1) : count) / ratio;
 }
 
+void change_unit(std::span<Int128> counts, std::int64_t from_ns, std::int64_t to_ns) {
+  if (from_ns == to_ns) return;
+  if (from_ns > to_ns) {
+    for (const std::int64_t ratio = from_ns / to_ns; Int128& count : counts) count *= ratio;
+    return;
+  }
+  for (const std::int64_t ratio = to_ns / from_ns; Int128& count : counts) {
+    const auto narrow = static_cast<std::int64_t>(count);  // dividing 128 bits takes a call
+    count = narrow == count ? narrow / ratio - (narrow % ratio < 0 ? 1 : 0) : in_unit(count, from_ns, to_ns);
+  }
+}
+
 }  // namespace weir

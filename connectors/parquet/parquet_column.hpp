@@ -14,6 +14,8 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,6 +54,7 @@ struct ParquetColumn {
   explicit ParquetColumn(const ParquetField& field);
 
   std::size_t size() const { return nulls.size(); }
+  bool has_nulls() const { return !nulls.empty() && std::memchr(nulls.data(), 1, nulls.size()) != nullptr; }
   std::size_t begin_of(std::size_t row) const { return row == 0 ? 0 : ends[row - 1]; }
   std::string_view text(std::size_t row) const { return {bytes.data() + begin_of(row), ends[row] - begin_of(row)}; }
   /// Leaves `nulls` to the caller.
@@ -72,5 +75,7 @@ struct ParquetColumn {
 
 /// A count of one unit of time in another, rounded down. One unit must be a multiple of the other.
 Int128 in_unit(Int128 count, std::int64_t from_ns, std::int64_t to_ns);
+/// The same for many, and much quicker.
+void change_unit(std::span<Int128> counts, std::int64_t from_ns, std::int64_t to_ns);
 
 }  // namespace weir

@@ -1,6 +1,7 @@
 #include <weir/parquet/parquet_reader.hpp>
 
 #include <algorithm>
+#include <cmath>
 #include <cstring>
 #include <utility>
 
@@ -29,6 +30,18 @@ T value_of(arrow::Result<T> result) {
   require_ok(result.status());
   return std::move(result).ValueUnsafe();
 }
+
+class BytesInput final : public ParquetInput {
+ public:
+  explicit BytesInput(std::string bytes) : bytes_(std::move(bytes)) {}
+
+  std::optional<std::uint64_t> size() override { return bytes_.size(); }
+  bool fetch(const std::vector<Range>& /*ranges*/) override { return true; }
+  std::size_t read(std::uint64_t offset, std::span<char> block) override { return bytes_.copy(block.data(), block.size(), offset); }
+
+ private:
+  const std::string bytes_;
+};
 
 class ArrowInput final : public arrow::io::RandomAccessFile {
  public:
@@ -67,26 +80,36 @@ std::shared_ptr<parquet::FileMetaData> parse_footer(std::string_view bytes) {
   return footer;
 }
 
+/// How many rows are decoded at a time.
+std::int64_t batch_rows(const parquet::RowGroupMetaData& group, const std::vector<int>& leaves) {
+  constexpr double kMostRows = 4096;      // stay in the processor's cache
+  constexpr double kMostBytes = 4 << 20;  // for rows with images or documents
+  double bytes = 1;
+  for (const int leaf : leaves) bytes += std::abs(static_cast<double>(group.ColumnChunk(leaf)->total_uncompressed_size()));
+  return static_cast<std::int64_t>(std::clamp(kMostBytes * static_cast<double>(group.num_rows()) / bytes, 1.0, kMostRows));
+}
+
 class GroupDecoder {
  public:
   GroupDecoder(const std::shared_ptr<ArrowInput>& input, const std::shared_ptr<parquet::FileMetaData>& footer,
                arrow::TimeUnit::type int96) {
     constexpr std::int64_t kBufferBytes = 64 << 10;  // of each column, besides its page
-    constexpr std::int64_t kBatchRows = 4096;        // stay in the processor's cache
     parquet::ReaderProperties pages(arrow::system_memory_pool());
     pages.enable_buffered_stream();
     pages.set_buffer_size(kBufferBytes);
     pages.set_page_checksum_verification(true);
     parquet::ArrowReaderProperties arrays(/*use_threads=*/false);
     arrays.set_pre_buffer(false);
-    arrays.set_batch_size(kBatchRows);
     arrays.set_arrow_extensions_enabled(false);
     arrays.set_coerce_int96_timestamp_unit(int96);
     file_ = value_of(parquet::arrow::FileReader::Make(pages.memory_pool(), parquet::ParquetFileReader::Open(input, pages, footer), arrays));
   }
 
   const parquet::arrow::SchemaManifest& manifest() const { return file_->manifest(); }
-  void open(int group, const std::vector<int>& leaves) { batches_ = value_of(file_->GetRecordBatchReader({group}, leaves)); }
+  void open(int group, const std::vector<int>& leaves) {
+    file_->set_batch_size(batch_rows(*file_->parquet_reader()->metadata()->RowGroup(group), leaves));
+    batches_ = value_of(file_->GetRecordBatchReader({group}, leaves));
+  }
   std::shared_ptr<arrow::Array> next() {
     const auto batch = value_of(batches_->Next());
     if (!batch || batch->num_rows() == 0) throw parquet::ParquetException("a row group has fewer rows than the footer says");
@@ -111,6 +134,8 @@ ParquetInput::Range range_of(const parquet::ColumnChunkMetaData& chunk, std::uin
 }
 
 }  // namespace
+
+std::unique_ptr<ParquetInput> parquet_in_memory(std::string bytes) { return std::make_unique<BytesInput>(std::move(bytes)); }
 
 struct ParquetReader::Decoders {
   std::shared_ptr<parquet::FileMetaData> footer;  // owned with the decoders

@@ -31,6 +31,8 @@ class ParquetInput {
   virtual std::size_t read(std::uint64_t offset, std::span<char> block) = 0;
 };
 
+std::unique_ptr<ParquetInput> parquet_in_memory(std::string bytes);
+
 struct ParquetPosition {
   std::int64_t footer_hash = 0;  // tells the file from another of its name; 0: not known yet
   std::int64_t rows = 0;         // that were read

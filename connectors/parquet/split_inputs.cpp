@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/base/hash.hpp>
 #include <weir/connectors/input_file.hpp>
 #include <weir/objects/object_fetcher.hpp>
 
@@ -14,18 +15,37 @@ class FileInput final : public ParquetInput {
 
   std::optional<std::uint64_t> size() override {
     constexpr std::uint64_t kLeastBytes = 12;  // the magic twice, and a length
-    const std::uint64_t bytes = file_.size();
-    std::string magic(4, '\0');
-    if (bytes >= kLeastBytes) file_.read(bytes - magic.size(), magic);
-    const auto age = std::chrono::system_clock::now() - std::chrono::system_clock::from_time_t(file_.status().st_mtime);
-    return magic != "PAR1" && std::chrono::abs(age) < patience_ ? std::nullopt : std::optional(bytes);
+    seen_ = file_.status();
+    const std::string bytes = tail();
+    tail_hash_ = hash_bytes(bytes);
+    const auto age = std::chrono::system_clock::now() - std::chrono::system_clock::from_time_t(seen_.st_mtime);
+    if ((bytes.size() < kLeastBytes || !bytes.ends_with("PAR1")) && std::chrono::abs(age) < patience_) return std::nullopt;
+    return seen_.st_size;
   }
   bool fetch(const std::vector<Range>& /*ranges*/) override { return true; }
-  std::size_t read(std::uint64_t offset, std::span<char> block) override { return file_.read(offset, block); }
+
+  /// Most writers overwrite a file in place, where the old footer may well fit the new pages.
+  std::size_t read(std::uint64_t offset, std::span<char> block) override {
+    const std::size_t filled = file_.read(offset, block);
+    const struct stat now = file_.status();
+    if (now.st_size == seen_.st_size && now.st_mtime == seen_.st_mtime && now.st_mtim.tv_nsec == seen_.st_mtim.tv_nsec) return filled;
+    if (hash_bytes(tail()) != tail_hash_) throw PermanentFailure("it was replaced while it was read; restore it or start over");
+    seen_.st_mtim = now.st_mtim;  // it was only touched
+    return filled;
+  }
 
  private:
+  std::string tail() const {
+    constexpr std::int64_t kTailBytes = 64 << 10;  // holds most footers
+    std::string bytes(std::min<std::int64_t>(seen_.st_size, kTailBytes), '\0');
+    bytes.resize(file_.read(seen_.st_size - bytes.size(), bytes));
+    return bytes;
+  }
+
   const InputFile file_;
   const Duration patience_;
+  struct stat seen_{};
+  std::uint64_t tail_hash_ = 0;
 };
 
 /// In order, and joined where the bytes between two cost less than a request.

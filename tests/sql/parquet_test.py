@@ -2,7 +2,9 @@
 """Parquet files between Weir, pyarrow and DuckDB."""
 
 import os
+import re
 import shutil
+import signal
 import subprocess
 import unittest
 from decimal import Decimal
@@ -51,6 +53,19 @@ class Parquet(ParquetTest):
         self.assertEqual(self.rows(table + "SELECT a FROM t;"), ["+I[9999-12-31T23:00:00.123456789]"])
         in_utc = "SELECT a FROM t /*+ OPTIONS('parquet.utc-timezone' = 'true') */;"
         self.assertEqual(self.rows(table + in_utc), ["+I[9999-12-31T14:00:00.123456789]"])
+
+    def test_times_before_1970_are_rounded_down(self):
+        self.write("t", {"a": pa.array([-1, None, 1_999_999_999], pa.timestamp("ns"))})
+        for digits, rest in [(0, ""), (2, ".990"), (5, ".999990")]:
+            wanted = [f"+I[1969-12-31T23:59:59{rest}]", "+I[null]", f"+I[1970-01-01T00:00:01{rest}]"]
+            self.assertEqual(self.rows(files("t", f"a TIMESTAMP({digits})") + "SELECT a FROM t;"), wanted)
+
+    def test_large_rows_are_decoded_a_few_at_a_time(self):
+        self.write("t", {"s": ["x" * 200_000] * 1000}, use_dictionary=False, compression="zstd", write_batch_size=1)
+        job = self.follow(files("t", "s STRING", ", 'source.monitor-interval' = '1h'") + "SELECT CHAR_LENGTH(s) FROM t;")
+        self.wait_for(job, lambda: printed_by(job).count("+I[200000]") == 1000, "all rows")
+        if "san.so" not in Path(f"/proc/{job.pid}/maps").read_text():  # a sanitizer keeps freed memory
+            self.assertLess(int(re.search(r"VmHWM:\s*(\d+) kB", Path(f"/proc/{job.pid}/status").read_text())[1]), 200_000)
 
     def test_only_wanted_columns_are_read(self):
         self.write("t", {"r": [{"a": "damaged", "b": 1}, None]}, compression="none", write_page_checksum=True)
@@ -105,6 +120,23 @@ class Parquet(ParquetTest):
         job = self.run_on(script, 1, "--resume")
         self.assertEqual(job.wait(SECONDS), 1)
         self.assertIn("it was replaced while it was read", printed_by(job))
+
+    def test_a_file_may_be_touched_while_it_is_read_but_not_overwritten(self):
+        def write(first):
+            self.write("t", {"n": range(first, first + 10_000)}, row_group_size=10, compression="none")
+
+        write(0)
+        job = self.follow("SET 'weir.source.rows-per-second' = '100';" + files("t", "n INT") + "SELECT n FROM t;")
+        self.wait_for(job, lambda: "+I[0]" in printed_by(job), "a row")
+        os.utime(self.folder / "t", (0, 0))
+        later = f"+I[{printed_by(job).count('+I') + 30}]"
+        self.wait_for(job, lambda: later in printed_by(job), "more rows")
+        job.send_signal(signal.SIGSTOP)
+        write(10_000)
+        job.send_signal(signal.SIGCONT)
+        self.assertEqual(job.wait(SECONDS), 1)
+        self.assertIn("it was replaced while it was read", printed_by(job))
+        self.assertNotRegex(printed_by(job), r"\+I\[\d{5}")
 
     def test_a_followed_file_is_read_when_it_is_whole(self):
         self.write("t/2", {"n": [2]})

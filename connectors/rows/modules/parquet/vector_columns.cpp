@@ -56,20 +56,40 @@ Int128 shifted(Int128 count, std::int64_t unit_ns, Shift shift) {
   return count + in_unit(Int128{shift(ms)} - ms, ParquetField::kMillis, unit_ns);
 }
 
+template <class Wide>
+Vector numbers_from(const std::vector<Wide>& numbers, const DataType& type) {
+  Vector vector(type, numbers.size());
+  with_entries(vector.storage(), [&]<class T>(std::type_identity<T>) {
+    if constexpr (!std::is_same_v<T, Text>)
+      std::ranges::transform(numbers, vector.edit<T>().begin(), [](Wide n) { return static_cast<T>(n); });
+  });
+  return vector;
+}
+
+Vector texts_from(const ParquetColumn& column) {
+  Vector vector(Storage::Text, column.size());
+  const std::string_view bytes = column.bytes;
+  Text* text = vector.edit<Text>().data();
+  for (std::size_t begin = 0; const std::size_t end : column.ends) {
+    const bool is_short = end - begin <= Text::kInside && begin + sizeof(Text) <= bytes.size();
+    *text++ = is_short ? Text::inside(&bytes[begin], end - begin) : Text(std::string_view(bytes.data() + begin, end - begin));
+    begin = end;
+  }
+  return vector;
+}
+
 Vector timestamps_from(const ParquetColumn& column, const DataType& type, const TimeZone& int96_zone) {
   const std::int64_t unit_ns = column_unit(type);
-  const std::int64_t wanted_ns = vector_unit(type.storage());
   std::int64_t precision_ns = 1'000'000'000;
   for (int digit = 0; digit < type.precision; ++digit) precision_ns /= 10;
-  const bool shifts = column.was_int96 && type.id == TypeId::Timestamp && !int96_zone.is_utc();
-  ZoneClock clock(int96_zone);
-  Vector times(type);
-  times.reserve(column.size());
-  for (Int128 count : column.integers) {
-    if (shifts) count = shifted(count, unit_ns, [&](std::int64_t ms) { return clock.to_local(ms); });
-    times.push_integer(in_unit(in_unit(count, unit_ns, precision_ns), precision_ns, wanted_ns));
+  std::vector<Int128> counts = column.integers;
+  if (column.was_int96 && type.id == TypeId::Timestamp && !int96_zone.is_utc()) {
+    ZoneClock clock(int96_zone);
+    for (Int128& count : counts) count = shifted(count, unit_ns, [&](std::int64_t ms) { return clock.to_local(ms); });
   }
-  return times;
+  change_unit(counts, unit_ns, precision_ns);
+  change_unit(counts, precision_ns, vector_unit(type.storage()));
+  return numbers_from(counts, type);
 }
 
 /// Of equal keys the last one stays.
@@ -96,16 +116,8 @@ Vector values_from(const ParquetColumn& column, const DataType& type, const Time
     if (type.id != TypeId::Array) return maps_from(column, *parts[0]);
     return Vector::lists_of(parts[0], std::vector<std::uint32_t>(column.ends.begin(), column.ends.end()));
   }
-  Vector vector(type, column.size());
-  with_entries(vector.storage(), [&]<class T>(std::type_identity<T>) {
-    const std::span<T> entries = vector.edit<T>();
-    for (std::size_t row = 0; row < entries.size(); ++row) {
-      if constexpr (std::is_same_v<T, Text>) entries[row] = column.text(row);
-      else if constexpr (std::is_floating_point_v<T>) entries[row] = static_cast<T>(column.reals[row]);
-      else entries[row] = static_cast<T>(column.integers[row]);
-    }
-  });
-  return vector;
+  if (type.storage() == Storage::Text) return texts_from(column);
+  return column.reals.empty() ? numbers_from(column.integers, type) : numbers_from(column.reals, type);
 }
 
 }  // namespace
@@ -132,19 +144,17 @@ ParquetColumn to_parquet(const Vector& vector, const ParquetField& field, const 
     else column.integers.assign(entries.begin(), entries.end());
   });
   if (field.type != ParquetType::Timestamp) return column;
+  change_unit(column.integers, vector_unit(vector.storage()), field.unit_ns);
+  if (field.is_utc || int96_zone.is_utc()) return column;
   ZoneClock clock(int96_zone);
-  for (Int128& count : column.integers) {
-    count = in_unit(count, vector_unit(vector.storage()), field.unit_ns);
-    if (!field.is_utc && !int96_zone.is_utc()) count = shifted(count, field.unit_ns, [&](std::int64_t ms) { return clock.to_instant(ms); });
-  }
+  for (Int128& count : column.integers) count = shifted(count, field.unit_ns, [&](std::int64_t ms) { return clock.to_instant(ms); });
   return column;
 }
 
 Vector from_parquet(const ParquetColumn& column, const DataType& type, const TimeZone& int96_zone) {
   Vector vector = values_from(column, type, int96_zone);
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    if (column.nulls[row] != 0) vector.set_null(row);
-  }
+  // The fields of a ROW have its NULLs already.
+  if (column.has_nulls()) std::ranges::copy(column.nulls, vector.edit_nulls().begin());
   return vector;
 }
 
