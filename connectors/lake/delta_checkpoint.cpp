@@ -73,23 +73,11 @@ void add_json(ParquetColumn& column, const ParquetField& field, const Json& valu
   }
 }
 
-class BytesInput final : public ParquetInput {
- public:
-  explicit BytesInput(std::string bytes) : bytes_(std::move(bytes)) {}
-
-  std::optional<std::uint64_t> size() override { return bytes_.size(); }
-  bool fetch(const std::vector<Range>& /*ranges*/) override { return true; }
-  std::size_t read(std::uint64_t offset, std::span<char> block) override { return bytes_.copy(block.data(), block.size(), offset); }
-
- private:
-  const std::string bytes_;
-};
-
 }  // namespace
 
 void read_checkpoint(TableFolder& folder, const std::string& name, Actions wanted, const ActionVisitor& visit) {
   const ParquetField schema = checkpoint_schema(wanted);
-  ParquetReader reader({name, std::make_unique<BytesInput>(required_file(folder, name)), schema});
+  ParquetReader reader({name, parquet_in_memory(required_file(folder, name)), schema});
   while (const auto rows = reader.read(kActionsAtOnce)) {
     for (std::size_t row = 0; row < rows->size(); ++row) visit(json_at(*rows, schema, row));
   }

@@ -14,6 +14,7 @@ namespace weir::lake {
 namespace {
 
 constexpr std::size_t kVersionDigits = 20;
+constexpr const char* kLastCheckpoint = "_delta_log/_last_checkpoint";
 
 std::string log_name(std::int64_t version, const std::string& suffix = ".json") {
   const std::string digits = std::to_string(version);
@@ -119,9 +120,10 @@ class DeltaLog final : public TableLog {
   DeltaLog(TableFolder& folder, TableShape shape) : folder_(folder), shape_(std::move(shape)) {}
 
   ParquetField refresh() override {
-    if (version_ < 0 || !folder_.has(log_name(version_))) load();  // old commits are cleaned up
-    for (; const auto commit = folder_.read(log_name(version_ + 1)); ++version_) apply(*commit, Actions::WithoutFiles, actions_);
-    if (version_ < listed_) throw PermanentFailure("its log lacks " + log_name(version_ + 1) + ", and v2Checkpoint is not supported");
+    const bool is_same_log = commit_ && folder_.read(log_name(version_)) == commit_;
+    if (is_same_log) replay();
+    // A cleanup removes the commits before a checkpoint in any order, so there a missing successor proves nothing.
+    if (!is_same_log || version_ < std::max(listed_, last_checkpoint())) load();
     require_supported(actions_.at("protocol").at("protocol"), metadata());
     require_partitions(shape_, metadata().at("partitionColumns"));
     return conformed(LakeFormat::Delta, shape_.schema,
@@ -135,8 +137,10 @@ class DeltaLog final : public TableLog {
 
   void append(const std::string& lane, std::span<const DataFile> files) override {
     constexpr std::int64_t kUsualInterval = 100;  // commits between two log checkpoints, each of which lists all files
-    // Without `lastUpdated` a marker never expires.
-    std::string commit = commit_info("STREAMING UPDATE") + line("txn", {{"appId", "weir-" + lane}, {"version", files.back().number}});
+    // A marker must outlive delta.setTransactionRetentionDuration, under which Spark drops one without a time at once.
+    constexpr std::int64_t kFarFutureMs = 253'370'764'800'000;  // 9999-01-01
+    std::string commit = commit_info("STREAMING UPDATE") +
+                         line("txn", {{"appId", "weir-" + lane}, {"version", files.back().number}, {"lastUpdated", kFarFutureMs}});
     for (const DataFile& file : files) {
       commit += line("add", {{"path", file.name},
                              {"partitionValues", partition_values(file)},
@@ -148,7 +152,12 @@ class DeltaLog final : public TableLog {
     if (!folder_.create(log_name(version_ + 1), commit)) return;
     const Json& settings = member(metadata(), "configuration");
     if (member(settings, "delta.checkpoint.writeStatsAsJson") == "false") return;  // a checkpoint of ours would lose its statistics
-    if ((version_ + 1) % number_setting(settings, "delta.checkpointInterval", kUsualInterval) == 0) checkpoint(version_ + 1);
+    if ((version_ + 1) % number_setting(settings, "delta.checkpointInterval", kUsualInterval) != 0) return;
+    try {
+      checkpoint(version_ + 1);
+    } catch (const MissingFile&) {
+      return;  // another writer has a newer checkpoint, and has cleaned up
+    }
   }
 
  private:
@@ -172,16 +181,42 @@ class DeltaLog final : public TableLog {
 
   const Json& metadata() const { return actions_.at("metaData").at("metaData"); }
 
+  /// -1 if there is no such hint, or its writer is not done.
+  std::int64_t last_checkpoint() {
+    const Json hint = Json::parse(folder_.read(kLastCheckpoint).value_or(""), nullptr, false);
+    return member(hint, "version").is_number() ? hint.at("version").get<std::int64_t>() : -1;
+  }
+
+  void replay() {
+    for (; auto commit = folder_.read(log_name(version_ + 1)); ++version_) {
+      apply(*commit, Actions::WithoutFiles, actions_);
+      commit_.swap(commit);
+    }
+  }
+
   void load() {
-    const LogListing log = list_log(folder_);
+    while (true) {
+      const LogListing log = list_log(folder_);
+      try {
+        return load(log);
+      } catch (const MissingFile&) {
+        if (list_log(folder_).checkpoint == log.checkpoint) throw;
+      }
+    }
+  }
+
+  void load(const LogListing& log) {
     if (log.newest < version_) throw PermanentFailure("it was removed or replaced while the job ran");
     if (log.newest < 0) create();
     Json actions = Json::object();
     for (const std::string& part : log.parts)
       read_checkpoint(folder_, part, Actions::WithoutFiles, [&](const Json& action) { actions[action_key(action)] = action; });
+    commit_ = log.checkpoint < 0 ? std::nullopt : folder_.read(log_name(log.checkpoint));
     actions_ = std::move(actions);
     version_ = log.checkpoint;
     listed_ = log.newest;
+    replay();
+    if (version_ < listed_) throw MissingFile("its log lacks " + log_name(version_ + 1) + ", and v2Checkpoint is not supported");
   }
 
   void create() {
@@ -226,14 +261,15 @@ class DeltaLog final : public TableLog {
         });
       }
     });
-    folder_.replace("_delta_log/_last_checkpoint", Json{{"version", version}, {"size", size}}.dump());
+    folder_.replace(kLastCheckpoint, Json{{"version", version}, {"size", size}}.dump());
   }
 
   TableFolder& folder_;
   const TableShape shape_;
   std::int64_t version_ = -1;
-  std::int64_t listed_ = -1;  // the newest version when the log was listed
-  Json actions_;              // by key, without those of files
+  std::optional<std::string> commit_;  // of that version, to tell the log from another in its place
+  std::int64_t listed_ = -1;           // the newest version when the log was listed
+  Json actions_;                       // by key, without those of files
 };
 
 }  // namespace

@@ -135,7 +135,13 @@ class IcebergLog final : public TableLog {
 
   void append(const std::string& lane, std::span<const DataFile> files) override {
     Json snapshot = next_snapshot(table_, files);
-    const std::vector<std::string> written = write_manifests(table_, snapshot, files);
+    std::vector<std::string> written;
+    try {
+      written = write_manifests(table_, snapshot, files);
+    } catch (const MissingFile&) {
+      if (newest_version() == version_) throw;
+      return;  // the snapshot has expired meanwhile
+    }
     snapshot["manifest-list"] = table_.url_of(written.back());
     Json next = table_.metadata;
     next["properties"]["weir.lane." + lane] = std::to_string(files.back().number);
@@ -178,9 +184,10 @@ class IcebergLog final : public TableLog {
       folder_.create(version_name(1), first_metadata(shape_, folder_.location()).dump());
       newest = newest_version();
     }
-    if (newest == version_) return;
-    const auto text = folder_.read(version_name(newest));
+    auto text = folder_.read(version_name(newest));
+    if (!text && newest_version() > newest) return load();
     if (!text) throw Failure(version_name(newest) + " of " + folder_.location() + " was removed while it was read");
+    if (newest == version_ && text == text_) return;
     table_.metadata = Json::parse(*text);
     if (const Json& format = table_.metadata.at("format-version"); format != 2)
       throw PermanentFailure("it has the format version " + format.dump() + ", and only 2 is supported");
@@ -188,6 +195,7 @@ class IcebergLog final : public TableLog {
     if (const std::string location = table_.metadata.at("location"); plain_url(location) != folder_.location())
       throw PermanentFailure("its metadata says that it is in " + location + "; name it by that path");
     version_ = newest;
+    text_ = std::move(*text);
   }
 
   /// Drops the oldest versions and snapshots as the properties say. Returns the files that only these need.
@@ -213,6 +221,7 @@ class IcebergLog final : public TableLog {
   const TableShape shape_;
   IcebergVersion table_;
   std::int64_t version_ = 0;
+  std::string text_;  // of that version, to tell the table from another in its place
 };
 
 }  // namespace

@@ -79,6 +79,15 @@ Json added_entry(const IcebergVersion& table, const Json& snapshot, const DataFi
           {"data_file", data}};
 }
 
+Json current_manifests(const IcebergVersion& table, const Json& list_schema) {
+  if (table.snapshot().is_null()) return Json::array();
+  const std::string name = table.name_of(table.snapshot().at("manifest-list"));
+  Json list = avro_records(table.folder, name, list_schema);
+  // A file that was cut behind its header is valid Avro, and the next snapshot would drop all rows.
+  if (list.empty() && number_setting(member(table.snapshot(), "summary"), "total-data-files", 0) > 0) refuse_corrupt(name);
+  return list;
+}
+
 /// Readers open every manifest. So when Weir's own small ones are many, they leave the list, and this returns their entries.
 Json take_small_manifests(const IcebergVersion& table, Json::array_t& list) {
   constexpr std::int64_t kUsualCount = 100;
@@ -95,7 +104,10 @@ Json take_small_manifests(const IcebergVersion& table, Json::array_t& list) {
   const Json schema = entry_schema(table);
   for (const Json& manifest : list) {
     if (!is_small(manifest)) continue;
-    for (Json& entry : avro_records(required_file(table.folder, table.name_of(manifest.at("manifest_path"))), schema)) {
+    const std::string name = table.name_of(manifest.at("manifest_path"));
+    Json stored = avro_records(table.folder, name, schema);
+    if (stored.empty()) refuse_corrupt(name);  // it was cut behind its header; Weir writes one block
+    for (Json& entry : stored) {
       entry["status"] = kExisting;
       entries.push_back(std::move(entry));
     }
@@ -123,9 +135,7 @@ Json summary_of(const Json& entries, const Json& snapshot) {
 
 std::vector<std::string> write_manifests(const IcebergVersion& table, const Json& snapshot, std::span<const DataFile> files) {
   const Json list_schema = Json::parse(kListSchema);
-  Json list = Json::array();
-  if (!table.snapshot().is_null())
-    list = avro_records(required_file(table.folder, table.name_of(table.snapshot().at("manifest-list"))), list_schema);
+  Json list = current_manifests(table, list_schema);
   Json entries = take_small_manifests(table, list.get_ref<Json::array_t&>());
   for (const DataFile& file : files) entries.push_back(added_entry(table, snapshot, file));
 

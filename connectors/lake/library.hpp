@@ -16,8 +16,15 @@ const Json& member(const Json& object, std::string_view key);
 std::int64_t number_setting(const Json& settings, const std::string& key, std::int64_t usual);
 std::string random_uuid();
 std::int64_t now_ms();
-/// Throws PermanentFailure if it is not there.
+
+/// The table is damaged, unless another writer has committed and cleaned up since it was read.
+class MissingFile : public PermanentFailure {
+ public:
+  using PermanentFailure::PermanentFailure;
+};
+/// Throws MissingFile.
 std::string required_file(TableFolder& folder, const std::string& name);
+[[noreturn]] void refuse_corrupt(const std::string& name);
 
 // Schemas.
 
@@ -49,7 +56,7 @@ std::int64_t write_checkpoint(TableFolder& folder, const std::string& name, cons
 
 std::string avro_file(const Json& schema, const Json& records, Json notes);
 /// The fields of each record get the names that their `field-id` has in `schema`.
-Json avro_records(std::string_view file, const Json& schema);
+Json avro_records(TableFolder& folder, const std::string& name, const Json& schema);
 
 /// One version of an Iceberg table.
 struct IcebergVersion {

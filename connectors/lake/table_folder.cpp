@@ -23,10 +23,15 @@ class LocalFolder final : public TableFolder {
   bool has(const std::string& name) override { return files_.size(root_ / name).has_value(); }
   std::optional<std::string> read(const std::string& name) override {
     if (!has(name)) return std::nullopt;
-    const InputFile file(root_ / name);
-    std::string bytes(file.size(), '\0');
-    bytes.resize(file.read(0, bytes));
-    return bytes;
+    try {
+      const InputFile file(root_ / name);
+      std::string bytes(file.size(), '\0');
+      bytes.resize(file.read(0, bytes));
+      return bytes;
+    } catch (const Failure&) {
+      if (has(name)) throw;
+      return std::nullopt;  // another writer has just removed it
+    }
   }
 
   bool create(const std::string& name, std::string_view bytes) override {

@@ -1,9 +1,11 @@
 #include <algorithm>
 #include <charconv>
 #include <random>
+#include <set>
 
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
+#include <weir/connectors/ascii.hpp>
 #include <weir/lake/library.hpp>
 
 namespace weir::lake {
@@ -11,7 +13,14 @@ namespace {
 
 void require_types(LakeFormat format, const ParquetField& field) {
   table_type(format, field);
-  for (const ParquetField& child : field.children) require_types(format, child);
+  std::set<std::string> names;
+  for (const ParquetField& child : field.children) {
+    require_types(format, child);
+    std::string name = child.name;
+    std::ranges::transform(name, name.begin(), ascii::lower);
+    if (format == LakeFormat::Delta && !names.insert(name).second)
+      throw PermanentFailure("Delta ignores the case of names, so it would have two columns '" + child.name + "'");
+  }
 }
 
 int bits_of(const std::string& type) {
@@ -47,9 +56,11 @@ std::int64_t now_ms() { return std::chrono::duration_cast<Duration>(std::chrono:
 
 std::string required_file(TableFolder& folder, const std::string& name) {
   auto bytes = folder.read(name);
-  if (!bytes) throw PermanentFailure("its file " + name + " is missing");
+  if (!bytes) throw MissingFile("its file " + name + " is missing");
   return std::move(*bytes);
 }
+
+void refuse_corrupt(const std::string& name) { throw PermanentFailure("its file " + name + " is truncated or corrupt"); }
 
 std::string table_type(LakeFormat format, const ParquetField& field) {
   const bool is_delta = format == LakeFormat::Delta;

@@ -6,6 +6,8 @@
 #include <weir/connectors/server_thread.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/lake/library.hpp>
+#include <weir/parquet/parquet_reader.hpp>
+#include <weir/record/calendar.hpp>
 
 namespace weir::lake {
 
@@ -30,7 +32,7 @@ namespace {
 class TableCommitter {
  public:
   TableCommitter(const LakeWriting& writing, const TableShape& shape, OperatorContext& context)
-      : partitioned_by_(shape.partitioned_by), thread_(context) {
+      : format_(writing.format), partitioned_by_(shape.partitioned_by), thread_(context) {
     try {
       folder_ = writing.server ? stored_table_folder(*writing.server, writing.path, thread_.stop()) : local_table_folder(writing.path);
       location_ = folder_->location();
@@ -47,14 +49,9 @@ class TableCommitter {
 
   void start(std::vector<StagedLane> restored) {
     for (StagedLane& lane : restored) {
+      std::erase_if(lane.files, [marker = log_->marker(lane.lane)](const StagedFile& file) { return file.data.number <= marker; });
+      if (!lane.files.empty()) require_committable(lane);
       for (StagedFile& file : lane.files) {
-        if (file.data.number <= log_->marker(lane.lane)) continue;
-        if (file.unsent.empty() ? !folder_->has(file.data.name) : lane.location != location_) {
-          throw PermanentFailure("the table " + location_ + " lacks rows that the job wrote to " + lane.location + "/" + file.data.name +
-                                 "; go on with that table, restore the file, or start over");
-        }
-        if (lane.partitioned_by != partitioned_by_)
-          throw PermanentFailure("the job has files for the former partitions of " + location_ + "; change them back until it has resumed");
         unsent_bytes_ += file.unsent.size();
         waiting_.push_back({lane.lane, std::move(file), 0});
       }
@@ -113,6 +110,26 @@ class TableCommitter {
     }
   }
 
+  void require_committable(const StagedLane& lane) {
+    for (const StagedFile& file : lane.files) {
+      if (file.unsent.empty() ? folder_->has(file.data.name) : lane.location == location_) continue;
+      throw PermanentFailure("the table " + location_ + " lacks rows that the job wrote to " + lane.location + "/" + file.data.name +
+                             "; go on with that table, restore the file, or start over");
+    }
+    const auto former = [&](const std::string& what) {
+      return "the job has files for the former " + what + " of " + location_ + "; change them back until it has resumed";
+    };
+    if (lane.partitioned_by != partitioned_by_) throw PermanentFailure(former("partitions"));
+    if (format_ == LakeFormat::Iceberg) return;   // its columns have ids, and their types only widen
+    const StagedFile& file = lane.files.front();  // all of a lane have the same columns
+    std::string bytes = file.unsent.empty() ? required_file(*folder_, file.data.name) : file.unsent;
+    try {
+      ParquetReader({file.data.name, parquet_in_memory(std::move(bytes)), schema_}).read(1);
+    } catch (const PermanentFailure& unfit) {
+      throw PermanentFailure(former("columns") + ": " + unfit.what());
+    }
+  }
+
   void serve() {
     const auto is_due = [&] { return !waiting_.empty() && waiting_.front().checkpoint <= released_; };
     for (auto lock = thread_.lock(); thread_.await(lock, [&] { return unsent_bytes_ > 0 || is_due(); }); lock.lock()) {
@@ -131,7 +148,6 @@ class TableCommitter {
     unsent_bytes_ -= std::exchange(file.unsent, std::string()).size();
   }
 
-  /// Files stop waiting only when the table's newest version is seen to have them, which is in the call after their commit.
   void commit_first_lane(ServerThread::Lock& lock) {
     const std::string lane = waiting_.front().lane;
     std::vector<DataFile> files;
@@ -139,13 +155,31 @@ class TableCommitter {
       if (waiting.lane == lane && waiting.checkpoint <= released_) files.push_back(waiting.file.data);
     }
     lock.unlock();
-    if (log_->refresh() != schema_) throw PermanentFailure("a column that the job writes was changed while it ran");
-    const auto committed = std::erase_if(files, [marker = log_->marker(lane)](const DataFile& file) { return file.number <= marker; });
-    if (!files.empty()) log_->append(lane, files);
+    commit(lane, files);
     lock.lock();
-    waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(committed));
+    waiting_.erase(waiting_.begin(), waiting_.begin() + std::ssize(files));
   }
 
+  /// Returns only when the table's newest version is seen to have the files.
+  void commit(const std::string& lane, std::vector<DataFile> files) {
+    // A version that names a missing file breaks every query. Looking first keeps the time short in which another writer can win.
+    std::optional<DataFile> gone;
+    for (const DataFile& file : files) {
+      if (!folder_->has(file.name)) gone = file;
+    }
+    while (thread_.stop().sleep(Duration(0))) {
+      if (log_->refresh() != schema_) throw PermanentFailure("a column that the job writes was changed while it ran");
+      const std::int64_t marker = log_->marker(lane);
+      std::erase_if(files, [&](const DataFile& file) { return file.number <= marker; });
+      if (files.empty()) return;
+      if (gone && gone->number > marker)
+        throw PermanentFailure("its file " + gone->name + " was removed before its commit, perhaps by a vacuum; restore it or start over");
+      log_->append(lane, files);
+    }
+    throw Failure("the task ends");
+  }
+
+  const LakeFormat format_;
   const std::vector<std::string> partitioned_by_;
   std::unique_ptr<TableFolder> folder_;
   std::unique_ptr<TableLog> log_;
@@ -200,6 +234,16 @@ Json partition_value(const ParquetColumn& column, const ParquetField& field, std
   return field.type == ParquetType::Boolean ? Json(column.integers[row] != 0) : Json(static_cast<std::int64_t>(column.integers[row]));
 }
 
+/// Delta keeps the value as a text, and one that readers cannot parse breaks every query.
+void require_delta_partition(const ParquetField& field, const Json& value) {
+  constexpr std::int64_t kFirstDay = -719'162;  // 0001-01-01
+  constexpr std::int64_t kLastDay = 2'932'896;  // 9999-12-31
+  if (!field.nullable && value.is_string() && value.get_ref<const std::string&>().empty())
+    throw PermanentFailure("the partition column '" + field.name + "' cannot be NULL, as which Delta reads an empty text");
+  if (field.type == ParquetType::Date && !value.is_null() && (value < kFirstDay || value > kLastDay))
+    throw PermanentFailure("Delta's partitions hold the years 1 to 9999, but '" + field.name + "' is " + to_text(Date{value.get<int>()}));
+}
+
 bool repeats_value(const ParquetColumn& column, std::size_t row) {
   if (row == 0 || column.nulls[row] != column.nulls[row - 1]) return false;
   return column.ends.empty() ? column.integers[row] == column.integers[row - 1] : column.text(row) == column.text(row - 1);
@@ -221,8 +265,7 @@ void write_table_rows(const ParquetColumn& rows, const LakeWriting& writing, Par
     for (const std::size_t key : keys) {
       const ParquetField& field = parts.schema().children[key];
       values.push_back(lake::partition_value(rows.children[key], field, row));
-      if (writing.format == LakeFormat::Delta && !field.nullable && values.back().is_string() && rows.children[key].text(row).empty())
-        throw PermanentFailure("the partition column '" + field.name + "' cannot be NULL, as which Delta reads an empty text");
+      if (writing.format == LakeFormat::Delta) lake::require_delta_partition(field, values.back());
     }
     return values.dump(-1, ' ', false, lake::Json::error_handler_t::replace);  // the file's writer refuses what is not UTF-8
   });

@@ -4,8 +4,10 @@
 import json
 import os
 import shutil
+import signal
 import unittest
 from datetime import date
+from pathlib import Path
 
 from harness import printed_by
 from parquet_rows import ParquetTest, files, pa, pq
@@ -23,14 +25,27 @@ class Appending:
         super().setUp()
         self.place = self.folder.resolve() / "out/lake/copied"
 
-    def table(self, columns="id BIGINT, k INT", parts=""):
-        return f"CREATE TABLE copied ({columns}) {parts and f'PARTITIONED BY ({parts})'} WITH ({self.options});"
+    def table(self, columns="id BIGINT, k INT", parts="", more=""):
+        return f"CREATE TABLE copied ({columns}) {parts and f'PARTITIONED BY ({parts})'} WITH ({self.options}{more});"
 
     def insert(self, number, **table):
         return self.table(**table) + f"INSERT INTO copied VALUES ({number}, 0);"
 
     def ids(self):
         return sorted(self.read()["id"].to_pylist())
+
+    def follow_ids(self, more=""):
+        """Starts a job that copies the ids which `give` hands to it."""
+        (self.folder / "given").mkdir()
+        given = files("given", "id INT", ", 'source.monitor-interval' = '20ms'")
+        return self.run_on(given + self.table(more=more) + "INSERT INTO copied SELECT id, 0 FROM given;", 1)
+
+    def give(self, number):
+        self.write(f"given/{number}", {"id": [number]})
+
+    def assert_fails(self, job, message):
+        self.assertEqual(job.wait(SECONDS), 1, printed_by(job))
+        self.assertIn(message, printed_by(job))
 
     def test_all_types_are_written(self):
         given, columns = self.write_all_types(200, self.lacks)
@@ -60,7 +75,8 @@ class Appending:
         self.assertEqual(self.ids(), [-1, *ids])
         self.assert_kept_short()
 
-    def test_a_restore_commits_what_its_checkpoint_covers(self):
+    def stop_before_a_commit(self):
+        """Leaves a checkpoint with files that the table lacks. Returns the job's script, and the ids with those of these files."""
         self.sql(self.insert(1))
         shutil.copytree(self.place / self.log, self.folder / "before")
         self.write("given", {"id": range(2, 10_000)})
@@ -76,7 +92,36 @@ class Appending:
         self.assertIn(3, committed)
         shutil.rmtree(self.place / self.log)  # as if the job had died between checkpoint and commit
         shutil.move(self.folder / "before", self.place / self.log)
+        return script, committed
+
+    def test_a_restore_commits_what_its_checkpoint_covers(self):
+        script, committed = self.stop_before_a_commit()
         self.wait_for(self.run_on(script, 2, "--resume"), lambda: self.ids() == committed, "the commit")
+
+    def test_a_file_that_a_vacuum_took_is_not_committed(self):
+        self.sql(self.insert(1))
+        kept = set(self.place.rglob("part-*"))
+        self.checkpoint_interval = "1h"
+        job = self.follow_ids(", 'sink.rolling-policy.file-size' = '1b'")
+        self.give(2)
+        self.wait_for(job, lambda: set(self.place.rglob("part-*")) - kept, "a file")
+        (set(self.place.rglob("part-*")) - kept).pop().unlink()
+        job.terminate()
+        self.assert_fails(job, "was removed before its commit")
+        self.assertEqual(self.ids(), [1])
+
+    def test_another_table_in_its_place_is_noticed(self):
+        self.sql(self.insert(1))
+        job = self.follow_ids()
+        self.give(2)
+        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
+        job.send_signal(signal.SIGSTOP)
+        shutil.rmtree(self.place)
+        self.sql(self.insert("'a'", columns="id STRING, k INT") + "INSERT INTO copied VALUES ('b', 0);")
+        job.send_signal(signal.SIGCONT)
+        self.give(3)
+        self.assert_fails(job, "its column 'id' has the type string")
+        self.assertEqual(self.ids(), ["a", "b"])
 
     def test_weir_and_another_writer_take_turns(self):
         rows = pa.table({"note": ["a", "b"], "k": [0, 0], "id": [1, 2]})
@@ -132,6 +177,41 @@ class Delta(Appending, ParquetTest):
         (self.place / "_delta_log/_last_checkpoint").unlink()
         self.sql(self.insert(-2, parts="k"))
         self.assertEqual(self.ids(), [-2, *ids])
+
+    def test_no_version_is_taken_that_a_cleanup_has_freed(self):
+        self.sql(self.insert(1))
+        job = self.follow_ids()
+        self.give(2)
+        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
+        job.send_signal(signal.SIGSTOP)
+        self.sql(self.insert(3) + "INSERT INTO copied VALUES (4, 0);")
+        self.open().create_checkpoint()
+        (self.place / f"_delta_log/{3:020}.json").unlink()  # a cleanup has begun, in no order
+        job.send_signal(signal.SIGCONT)
+        self.give(5)
+        self.wait_for(job, lambda: self.ids() == [1, 2, 3, 4, 5], "the last row")
+
+    def test_markers_outlive_their_retention(self):
+        """Spark keeps only those whose time is recent enough."""
+        self.sql(self.insert(1))
+        actions = map(json.loads, (self.place / f"_delta_log/{1:020}.json").read_text().splitlines())
+        self.assertEqual(
+            [date.fromtimestamp(action["txn"]["lastUpdated"] / 1000).year > 9000 for action in actions if "txn" in action], [True]
+        )
+
+    def test_a_restore_commits_no_files_with_former_columns(self):
+        script, _ = self.stop_before_a_commit()
+        deltalake.write_deltalake(self.place, pa.table({"id": [1], "k": [False]}), mode="overwrite", schema_mode="overwrite")
+        job = self.run_on(script.replace("k INT", "k BOOLEAN").replace("id, 0", "id, FALSE"), 1, "--resume")
+        self.assert_fails(job, "the job has files for the former columns")
+        self.assertEqual(self.ids(), [1])
+
+    def test_what_would_break_its_readers_is_refused(self):
+        self.refused(self.insert(1, columns="id INT, ID INT"), "two columns 'ID'")
+        self.write("given", {"id": [1], "d": pa.array([-(2**31)], pa.date32())})
+        script = files("given", "id INT, d DATE") + self.table("id INT, d DATE", "d") + "INSERT INTO copied SELECT * FROM given;"
+        self.fails(script, "the years 1 to 9999, but 'd' is ")
+        self.assertEqual(self.ids(), [])
 
     def test_features_are_refused_by_name(self):
         self.sql(self.insert(1))
@@ -196,6 +276,44 @@ class Iceberg(Appending, ParquetTest):
         self.assertLessEqual(len(table.current_snapshot().manifests(table.io)), 3)
         self.assertLessEqual(len(list(self.place.glob("metadata/v*.json"))), 21 + 10)  # a kill may leave one behind
         self.assertTrue(table.scan(snapshot_id=table.snapshots()[0].snapshot_id).plan_files())
+
+    def test_tasks_go_on_when_the_snapshot_they_read_expires(self):
+        self.sql(self.insert(-1))
+        self.configure({"weir.max-snapshots": "1", "write.metadata.previous-versions-max": "1"})
+        for number in range(7):
+            self.write(f"given/{number}", {"id": range(number, 1400, 7)})
+        self.checkpoint_interval = "10ms"
+        script = files("given", "id INT") + self.table() + "INSERT INTO copied SELECT id, 0 FROM given;"
+        job = self.run_on("SET 'weir.source.rows-per-second' = '100';" + script, 7)
+        self.assertEqual(job.wait(SECONDS), 0, printed_by(job))
+        self.assertEqual(self.ids(), list(range(-1, 1400)))
+
+    def test_damaged_manifests_fail_with_their_name(self):
+        self.create(pa.table({"k": [0], "id": [1]}))  # its list is compressed
+        self.fuzz(self.open().current_snapshot().manifest_list)
+        self.sql(self.insert(2))
+        self.configure({"commit.manifest.min-count-to-merge": "1"})
+        table = self.open()
+        manifests = table.current_snapshot().manifests(table.io)
+        self.fuzz(table.current_snapshot().manifest_list)
+        self.fuzz(manifests[-1].manifest_path)
+
+    def fuzz(self, url):
+        file, versions = Path(str(url).removeprefix("file://")), set(self.place.glob("metadata/v*"))
+        whole = file.read_bytes()
+        header = whole.index(whole[-16:]) + 16  # it ends in the sync marker, as each block does
+        for size in (0, header, self.chance.randrange(len(whole))):
+            file.write_bytes(whole[:size])
+            self.fails(self.insert(3), file.name + " is truncated or corrupt")
+        for least in [0, header] * 8:
+            damaged = bytearray(whole)
+            damaged[self.chance.randrange(least, len(whole))] = self.chance.randrange(256)
+            file.write_bytes(damaged)
+            done = self.completed("sql", "--parallelism", "1", "--max-failures", "1", stdin=self.insert(3))
+            self.assertTrue(done.returncode == 0 or (done.returncode == 1 and "cannot append to the table" in done.stderr), done)
+            for version in set(self.place.glob("metadata/v*")) - versions:
+                version.unlink()
+        file.write_bytes(whole)
 
     def test_features_are_refused_by_name(self):
         self.sql(self.insert(1, parts="k"))
