@@ -2,6 +2,8 @@
 
 namespace weir {
 
+KeyedState::KeyedState(OperatorState& state, std::function<ProcessingTime()> clock) : context_(state, std::move(clock)) {}
+
 void KeyedState::opened(const Schema& key) {
   if (cells_.empty()) return;
   const std::string shape = key_shape(key);

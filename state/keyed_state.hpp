@@ -32,7 +32,7 @@ namespace weir {
 class KeyedState {
  public:
   /// `clock` tells processing time, for times to live.
-  KeyedState(OperatorState& state, std::function<ProcessingTime()> clock) : context_(state, std::move(clock)) {}
+  KeyedState(OperatorState& state, std::function<ProcessingTime()> clock);
 
   // For open(). A name is unique within the operator.
   template <class T, bool = RequireRecord<T>::value>

@@ -17,6 +17,8 @@ class Bug : public std::logic_error {
 
 namespace detail {
 
+[[noreturn]] void fail_check(const char* condition, const char* file, int line, const char* text);
+
 template <class... Values>
 [[noreturn]] void fail_check(const char* condition, const char* file, int line, const char* text,
                              const Values&... values) {

@@ -28,6 +28,9 @@ std::string placeholder(const std::string& name, const OptionSpec& spec, Declare
 
 }  // namespace
 
+Options::Options(std::map<std::string, std::string> given, Mode mode)
+    : given_(std::move(given)), mode_(mode), asked_(std::make_shared<Asked>()) {}
+
 template <>
 bool option_as<bool>(const std::string& /*name*/, const std::string& text) {
   return text != "false";  // as flag() has it

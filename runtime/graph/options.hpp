@@ -83,8 +83,7 @@ class Options {
     Run,
   };
 
-  explicit Options(std::map<std::string, std::string> given = {}, Mode mode = Mode::Run)
-      : given_(std::move(given)), mode_(mode), asked_(std::make_shared<Asked>()) {}
+  explicit Options(std::map<std::string, std::string> given = {}, Mode mode = Mode::Run);
 
   /// Text. All of these throw Failure when a required option is missing or a value is not of the kind.
   std::string get(const std::string& name, OptionSpec spec = {}) const;

@@ -29,6 +29,8 @@ TextRun Column::extend_texts(std::size_t count, std::size_t bytes) {
   return {data.extend(bytes), ends.extend(count * sizeof(std::uint32_t)), static_cast<std::uint32_t>(before)};
 }
 
+Columns::Columns(std::size_t column_count) : columns(column_count) {}
+
 Columns Columns::copy() const {
   const auto append = [](ByteBuffer& to, const ByteBuffer& from) {
     to.append(std::string_view(reinterpret_cast<const char*>(from.data()), from.size()));
@@ -164,6 +166,8 @@ Result<Columns> unpack(std::span<const std::byte> bytes) {
   return block;
 }
 
+Cursors::Cursors(const Columns& block, std::vector<Binding> bindings) : Cursors(block.view(), std::move(bindings)) {}
+
 Cursors::Cursors(const ColumnsView& block, std::vector<Binding> bindings) {
   cursors_.reserve(bindings.size());
   for (const Binding& binding : bindings) {
@@ -218,6 +222,24 @@ void Cursors::next_logical(std::size_t column, Kind native, void* value) {
   }
   cursor.data += width;
   cursor.left -= width;
+}
+
+std::int64_t Cursors::next_narrow_integer(std::size_t column) {
+  switch (const Kind stored = cursors_[column].binding.stored) {
+    case Kind::Bool:
+    case Kind::UInt8: return next<std::uint8_t>(column, stored);
+    case Kind::Int8: return next<std::int8_t>(column, stored);
+    case Kind::Int16: return next<std::int16_t>(column, stored);
+    case Kind::Int32: return next<std::int32_t>(column, stored);
+    case Kind::UInt16: return next<std::uint16_t>(column, stored);
+    case Kind::UInt32: return next<std::uint32_t>(column, stored);
+    default: exhausted(column);
+  }
+}
+
+double Cursors::next_narrow_real(std::size_t column) {
+  if (cursors_[column].binding.stored == Kind::Float32) return next<float>(column, Kind::Float32);
+  return static_cast<double>(next_narrow_integer(column));
 }
 
 void Cursors::exhausted(std::size_t column) const {

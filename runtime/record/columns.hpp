@@ -16,6 +16,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -96,7 +97,7 @@ struct ColumnsView {
 
 /// A block of rows. A value; moved, and copied only by name.
 struct Columns {
-  explicit Columns(std::size_t column_count = 0) : columns(column_count) {}
+  explicit Columns(std::size_t column_count = 0);
 
   std::uint32_t rows = 0;
   std::vector<Column> columns;
@@ -122,7 +123,7 @@ Result<ColumnsView> unpack_in_place(std::span<const std::byte> bytes);
 class Cursors {
  public:
   Cursors(const ColumnsView& block, std::vector<Binding> bindings);
-  Cursors(const Columns& block, std::vector<Binding> bindings) : Cursors(block.view(), std::move(bindings)) {}
+  Cursors(const Columns& block, std::vector<Binding> bindings);
 
   bool absent(std::size_t column) const { return cursors_[column].binding.column == Binding::kAbsent; }
   bool always_present(std::size_t column) const { return cursors_[column].binding.column == Binding::kPresent; }
@@ -196,18 +197,12 @@ class Cursors {
 
   template <class Number>
   Number widened(std::size_t column) {
-    switch (cursors_[column].binding.stored) {
-      case Kind::Bool:
-      case Kind::UInt8: return static_cast<Number>(next<std::uint8_t>(column, cursors_[column].binding.stored));
-      case Kind::Int8: return static_cast<Number>(next<std::int8_t>(column, Kind::Int8));
-      case Kind::Int16: return static_cast<Number>(next<std::int16_t>(column, Kind::Int16));
-      case Kind::Int32: return static_cast<Number>(next<std::int32_t>(column, Kind::Int32));
-      case Kind::UInt16: return static_cast<Number>(next<std::uint16_t>(column, Kind::UInt16));
-      case Kind::UInt32: return static_cast<Number>(next<std::uint32_t>(column, Kind::UInt32));
-      case Kind::Float32: return static_cast<Number>(next<float>(column, Kind::Float32));
-      default: exhausted(column);
-    }
+    if constexpr (std::is_floating_point_v<Number>) return static_cast<Number>(next_narrow_real(column));
+    else return static_cast<Number>(next_narrow_integer(column));
   }
+  /// The next entry of a column that has at most 32 bits.
+  std::int64_t next_narrow_integer(std::size_t column);
+  double next_narrow_real(std::size_t column);
 
   [[noreturn]] void exhausted(std::size_t column) const;
 

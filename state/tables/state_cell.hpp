@@ -20,7 +20,7 @@ namespace weir {
 class CellContext {
  public:
   /// `clock` tells processing time.
-  CellContext(OperatorState& state, std::function<ProcessingTime()> clock) : state_(state), clock_(std::move(clock)) {}
+  CellContext(OperatorState& state, std::function<ProcessingTime()> clock);
   CellContext(const CellContext&) = delete;
   CellContext& operator=(const CellContext&) = delete;
 
@@ -54,7 +54,7 @@ class CellContext {
 
  private:
   OperatorState& state_;
-  std::shared_ptr<KeyRows> rows_ = std::make_shared<KeyRows>();  // shared with the tables
+  std::shared_ptr<KeyRows> rows_;  // shared with the tables
   std::function<ProcessingTime()> clock_;
   ProcessingTime latest_;
   int held_ = 0;
