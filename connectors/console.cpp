@@ -106,6 +106,78 @@ TableRow table_row(const ValueType& type, const void* record, TimeStyle times) {
   return row;
 }
 
+namespace {
+
+class TablePrinter final : public ConsolePrinter {
+ public:
+  TablePrinter(const Console& console, const ValueType& type)
+      : screen_(console.screen), type_(type), times_(console.times), names_(column_names(type)) {}
+
+  void add(const void* record) override { rows_.push_back(table_row(type_, record, times_)); }
+  void print() override {
+    screen_->print(names_, rows_);
+    rows_.clear();
+  }
+
+ private:
+  std::shared_ptr<ConsoleScreen> screen_;  // with the description and the printers of all tasks
+  const ValueType& type_;
+  TimeStyle times_;
+  std::vector<std::string> names_;
+  std::vector<TableRow> rows_;
+};
+
+/// `Append` is called as append(lines, record).
+template <class Append>
+class LinePrinter final : public ConsolePrinter {
+ public:
+  LinePrinter(const Console& console, std::string header, Append append)
+      : screen_(console.screen), header_(std::move(header)), append_(std::move(append)) {}
+
+  void add(const void* record) override { append_(lines_, record); }
+  void print() override {
+    screen_->print(header_, lines_);
+    lines_.clear();
+  }
+
+ private:
+  std::shared_ptr<ConsoleScreen> screen_;  // with the description and the printers of all tasks
+  std::string header_;
+  Append append_;
+  std::string lines_;
+};
+
+template <class Append>
+std::unique_ptr<ConsolePrinter> line_printer(const Console& console, std::string header, Append append) {
+  return std::make_unique<LinePrinter<Append>>(console, std::move(header), std::move(append));
+}
+
+std::unique_ptr<ConsolePrinter> csv_printer(const Console& console, const ValueType& record) {
+  const CsvOptions options = with_notation({.times = console.times}, console.notation);
+  const auto type = notated(record, console.notation);
+  return line_printer(console, csv_header(*type, options),
+                      [type, options](std::string& lines, const void* row) { append_csv(lines, *type, row, options); });
+}
+
+std::unique_ptr<ConsolePrinter> json_printer(const Console& console, const ValueType& record) {
+  const TimeStyle times = console.notation.times.value_or(console.times);
+  return line_printer(console, {}, [type = notated(record, console.notation), times](std::string& lines, const void* row) {
+    append_json(lines, *type, row, times);
+    lines += '\n';
+  });
+}
+
+}  // namespace
+
+std::shared_ptr<ConsoleScreen> standard_screen() { return std::make_shared<ConsoleScreen>(); }
+
+std::unique_ptr<ConsolePrinter> console_printer(const Console& console, const ValueType& type, FitsCsv fits) {
+  if (console.style == ConsoleStyle::Table) return std::make_unique<TablePrinter>(console, type);
+  if (console.style == ConsoleStyle::Json) return json_printer(console, type);
+  if (fits == FitsCsv::No) throw Failure("the records cannot be written as csv: CSV has columns for plain fields only; write json");
+  return csv_printer(console, type);
+}
+
 }  // namespace detail
 
 void ConsoleScreen::print(std::string_view header, std::string_view lines) {

@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/base/make_as.hpp>
 #include <weir/connectors/row_format.hpp>
 #include <weir/dataflow/sink_writer.hpp>
 
@@ -67,57 +68,53 @@ TableRow table_row(const ValueType& type, const void* record, TimeStyle times);
 
 }  // namespace detail
 
-template <class T>
-class TableWriter final : public SinkWriter<T> {
+struct Console;
+
+/// Prints records of one type as a Console says. It knows the type by its table, so that a program need not compile it. One thread.
+class ConsolePrinter {
  public:
-  TableWriter(std::shared_ptr<ConsoleScreen> screen, TimeStyle times)
-      : screen_(std::move(screen)), times_(times) {}
-
-  void write(Batch<T>& batch) override {
-    std::vector<TableRow> rows;
-    rows.reserve(batch.records.size());
-    for (const T& record : batch.records) rows.push_back(detail::table_row(value_type<T>(), &record, times_));
-    screen_->print(names_, rows);
-  }
-
- private:
-  std::shared_ptr<ConsoleScreen> screen_;  // with the description and the writers of all tasks
-  TimeStyle times_;
-  std::vector<std::string> names_ = detail::column_names(value_type<T>());
+  virtual ~ConsolePrinter() = default;
+  virtual void add(const void* record) = 0;
+  /// Prints what was added since the last call.
+  virtual void print() = 0;
 };
 
-template <class F>
-class LineWriter final : public SinkWriter<typename F::Record> {
- public:
-  LineWriter(F format, std::shared_ptr<ConsoleScreen> screen)
-      : format_(std::move(format)), screen_(std::move(screen)) {}
+namespace detail {
 
-  void write(Batch<typename F::Record>& batch) override {
-    std::string lines;
-    for (const auto& record : batch.records) format_.append(lines, record);
-    screen_->print(format_.header(), lines);
+/// A new screen on standard output.
+std::shared_ptr<ConsoleScreen> standard_screen();
+
+enum class FitsCsv : std::uint8_t { No, Yes };
+
+/// Throws Failure when the records cannot be written in the console's style.
+std::unique_ptr<ConsolePrinter> console_printer(const Console& console, const ValueType& type, FitsCsv fits);
+
+}  // namespace detail
+
+template <class T>
+class ConsoleWriter final : public SinkWriter<T> {
+ public:
+  explicit ConsoleWriter(const Console& console)
+      : printer_(detail::console_printer(console, value_type<T>(), detail::fits_csv<T>() ? detail::FitsCsv::Yes : detail::FitsCsv::No)) {}
+
+  void write(Batch<T>& batch) override {
+    for (std::size_t i = 0; i < batch.records.size(); ++i) printer_->add(&batch.records[i]);
+    printer_->print();
   }
 
  private:
-  F format_;
-  std::shared_ptr<ConsoleScreen> screen_;  // with the description and the writers of all tasks
+  std::unique_ptr<ConsolePrinter> printer_;
 };
 
 struct Console {
   ConsoleStyle style = ConsoleStyle::Table;
   TimeStyle times = TimeStyle::Iso;
-  std::shared_ptr<ConsoleScreen> screen =
-      std::make_shared<ConsoleScreen>();  // with the writers of all tasks
-  Notation notation = {};                 // of CSV and JSON; see notation.hpp
+  std::shared_ptr<ConsoleScreen> screen = detail::standard_screen();  // with the writers of all tasks
+  Notation notation = {};                                             // of CSV and JSON; see notation.hpp
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    if (style == ConsoleStyle::Table) return std::make_unique<TableWriter<T>>(screen, times);
-    const RowFormat format = style == ConsoleStyle::Csv ? RowFormat::Csv : RowFormat::Json;
-    return with_format<T>(
-        format, times,
-        [&](auto made) -> std::unique_ptr<SinkWriter<T>> { return std::make_unique<LineWriter<decltype(made)>>(std::move(made), screen); },
-        notation);
+    return make_as<SinkWriter<T>, ConsoleWriter<T>>(*this);
   }
 };
 
