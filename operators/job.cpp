@@ -10,4 +10,8 @@ JobDefinition define_job(std::string name, BuildPipeline build) {
           }};
 }
 
+JobDefinition detail::job_of(const char* name, BuildFunction build) { return define_job(name, build); }
+
+void detail::set_job(JobDefinition& job, const char* name, BuildFunction build) { job = job_of(name, build); }
+
 }  // namespace weir

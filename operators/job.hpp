@@ -23,19 +23,22 @@ using BuildPipeline = std::function<void(Pipeline&, const Options&)>;
 /// which stored state is its own.
 JobDefinition define_job(std::string name, BuildPipeline build);
 
+namespace detail {
+
+/// define_job for WEIR_JOB, which thus compiles neither a string nor a std::function.
+JobDefinition job_of(const char* name, BuildFunction build);
+void set_job(JobDefinition& job, const char* name, BuildFunction build);
+
+}  // namespace detail
 }  // namespace weir
 
-#define WEIR_JOB(name)                                                                                                \
-  using namespace std::chrono_literals;                                                                               \
-  static void weir_build_##name(weir::Pipeline& pipeline, const weir::Options& options);                              \
-  extern "C" {                                                                                                        \
-  [[gnu::visibility("default")]] extern const std::array<char, weir::kBundleMarkBytes> weir_bundle_mark;              \
-  [[gnu::used]] constinit const std::array<char, weir::kBundleMarkBytes> weir_bundle_mark = weir::bundle_mark(#name); \
-  [[gnu::visibility("default")]] void weir_bundle_job(weir::JobDefinition& job) {                                     \
-    job = weir::define_job(#name, weir_build_##name);                                                                 \
-  }                                                                                                                   \
-  }                                                                                                                   \
-  int main(int argc, char** argv) {                                                                                   \
-    return weir::run_program(argc, argv, weir::define_job(#name, weir_build_##name));                                 \
-  }                                                                                                                   \
+#define WEIR_JOB(name)                                                                                                                    \
+  using namespace std::chrono_literals;                                                                                                   \
+  static void weir_build_##name(weir::Pipeline& pipeline, const weir::Options& options);                                                  \
+  extern "C" {                                                                                                                            \
+  [[gnu::visibility("default")]] extern const std::array<char, weir::kBundleMarkBytes> weir_bundle_mark;                                  \
+  [[gnu::used]] constinit const std::array<char, weir::kBundleMarkBytes> weir_bundle_mark = weir::bundle_mark(#name);                     \
+  [[gnu::visibility("default")]] void weir_bundle_job(weir::JobDefinition& job) { weir::detail::set_job(job, #name, weir_build_##name); } \
+  }                                                                                                                                       \
+  int main(int argc, char** argv) { return weir::run_program(argc, argv, weir::detail::job_of(#name, weir_build_##name)); }               \
   static void weir_build_##name([[maybe_unused]] weir::Pipeline& pipeline, [[maybe_unused]] const weir::Options& options)

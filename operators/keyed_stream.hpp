@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 
+#include <weir/base/make_as.hpp>
 #include <weir/operators/stream.hpp>
 
 namespace weir {
@@ -121,12 +122,10 @@ auto Stream<T>::key_by(F key_of) const {
   constexpr bool valid = KeyFunction<F, T>;
   static_assert(valid, "key_by: give a member or a function of one record that returns a comparable Record, such as an id or a string");
   if constexpr (valid) {
-    Routing by_key{Routing::Kind::Key, [key_of](const EdgeShape& shape) {
-                     return [key_of, shape](std::uint32_t) {
-                       return std::make_unique<KeyPartitioner<T, F>>(key_of, shape.key_groups, shape.cuts);
-                     };
-                   }};
-    return KeyedStream<T, F>(routed(std::move(by_key)), key_of);
+    const auto partitioner = [key_of](const EdgeShape& shape) {
+      return make_as<Partitioner, KeyPartitioner<T, F>>(key_of, shape.key_groups, shape.cuts);
+    };
+    return KeyedStream<T, F>(routed(routing_by_key(partitioner)), key_of);
   } else {
     const auto nothing = [](const T&) { return 0; };
     return KeyedStream<T, decltype(nothing)>(*this, nothing);

@@ -2,10 +2,14 @@
 // makes, or, in tests and other programs, run().
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <weir/graph/local_run.hpp>
+#include <weir/operators/held_description.hpp>
 #include <weir/operators/source.hpp>
 #include <weir/operators/stream.hpp>
 
@@ -59,7 +63,8 @@ concept RereadableSource = FileReading<S> || requires {
 /// Owns the graph that its streams refer to: neither copied nor moved.
 class Pipeline {
  public:
-  explicit Pipeline(std::string name) { graph_.name = std::move(name); }
+  explicit Pipeline(std::string name);
+  ~Pipeline();
   Pipeline(const Pipeline&) = delete;
   Pipeline& operator=(const Pipeline&) = delete;
 
@@ -73,16 +78,14 @@ class Pipeline {
       return Stream<detail::Assumed<typename S::Record>>(graph_, 0, 0);
     } else {
       using T = typename S::Record;
-      if (name.empty()) throw Failure("a source has no name; name it: pipeline.source(\"name\", source)");
-      options.name = name;
-      const NodeId node =
-          add_node(graph_, GraphNode::Kind::Source, "source", options, [source] { return std::make_unique<ReadSplits>(source.make()); });
-      if constexpr (FileReading<S>) graph_.nodes[node].reads = source.reads();
+      const detail::HeldDescription<S> held(std::move(source));
+      const NodeId node = add_source(name, options, [held]() -> std::unique_ptr<AnySource> { return held.get().make(); });
+      if constexpr (FileReading<S>) set_reads(node, held.get().reads());
       if constexpr (TimelessSource<S>) graph_.nodes[node].times = GraphNode::Times::None;
       graph_.nodes[node].rereadable = RereadableSource<S>;
       if constexpr (RejectingSource<S>) {
         using Made = SourceStream<T, typename S::Rejected>;
-        return Made(Stream<T>(graph_, node, 0), source.emits_rejected() ? Made::Bad::Emitted : Made::Bad::Dropped);
+        return Made(Stream<T>(graph_, node, 0), held.get().emits_rejected() ? Made::Bad::Emitted : Made::Bad::Dropped);
       } else {
         return Stream<T>(graph_, node, 0);
       }
@@ -101,11 +104,16 @@ class Pipeline {
 
   /// Runs the pipeline in this process to its end, once; see local_run.hpp and collect(). Not for use in WEIR_JOB, whose
   /// program runs what was built.
-  void run(const LocalRun& options = {}) { run_locally(std::exchange(graph_, {}), options); }
+  void run(const LocalRun& options = {}) { run_locally(take_graph(), options); }
 
   JobGraph& graph() { return graph_; }
 
  private:
+  /// Throws Failure when the name is empty.
+  NodeId add_source(const std::string& name, const StepOptions& options, std::function<std::unique_ptr<AnySource>()> make);
+  JobGraph take_graph();
+  void set_reads(NodeId source, std::vector<std::string> paths);
+
   JobGraph graph_;
 };
 

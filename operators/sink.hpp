@@ -2,10 +2,13 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <utility>
 
+#include <weir/base/make_as.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/sink_writer.hpp>
+#include <weir/operators/held_description.hpp>
 #include <weir/operators/stream.hpp>
 #include <weir/operators/typed_operator.hpp>
 
@@ -73,22 +76,17 @@ class WriteRejectingSink final : public WriteSink<T>, public RejectingSinkOperat
 
 namespace detail {
 
+/// Adds the node of a sink that `most` tasks may write. Throws Failure when the name is empty, or the options ask for more tasks.
+NodeId add_sink_node(JobGraph& graph, const std::string& name, const StepOptions& options, std::optional<std::uint32_t> most,
+                     OperatorFactory make);
+
 template <class Write, class T, class Sink>
-NodeId add_sink(const Stream<T>& stream, const std::string& name, const Sink& sink, StepOptions options) {
-  if (name.empty()) throw Failure("a sink has no name; name it: .sink(\"name\", sink)");
-  options.name = name;
-  if constexpr (LimitedSink<Sink>) {
-    if (!options.parallelism) options.parallelism = Sink::max_parallelism;
-    if (*options.parallelism > Sink::max_parallelism) {
-      throw Failure("sink '" + name + "' cannot have parallelism " + std::to_string(*options.parallelism) + "; at most " +
-                    std::to_string(Sink::max_parallelism));
-    }
-  }
+NodeId add_sink(const Stream<T>& stream, const std::string& name, const HeldDescription<Sink>& sink, const StepOptions& options) {
+  std::optional<std::uint32_t> most;
+  if constexpr (LimitedSink<Sink>) most = static_cast<std::uint32_t>(Sink::max_parallelism);
   JobGraph& graph = stream.graph();
-  const NodeId node =
-      add_node(graph, GraphNode::Kind::Sink, "sink", options, [sink] { return std::make_unique<Write>(sink.template make<T>()); });
-  if constexpr (LimitedSink<Sink>) graph.nodes[node].most_parallelism = Sink::max_parallelism;
-  if constexpr (FileWriting<Sink>) graph.nodes[node].writes = sink.writes();
+  const NodeId node = add_sink_node(graph, name, options, most, [sink] { return make_as<Operator, Write>(sink.get().template make<T>()); });
+  if constexpr (FileWriting<Sink>) graph.nodes[node].writes = sink.get().writes();
   if constexpr (RefusingSink<Sink>) graph.nodes[node].starts_task = true;
   stream.feed(node, 0);
   return node;
@@ -105,7 +103,7 @@ void Stream<T>::sink(const std::string& name, Sink sink, StepOptions options) co
     if (sink.emits_rejected())
       throw Failure("sink '" + name + "' collects bad rows, which nothing reads; write .sink_with_bad_rows(name, sink).sink(…)");
   }
-  if constexpr (valid) detail::add_sink<WriteSink<T>>(*this, name, sink, std::move(options));
+  if constexpr (valid) detail::add_sink<WriteSink<T>>(*this, name, detail::HeldDescription<Sink>(std::move(sink)), options);
 }
 
 template <class T>
@@ -116,8 +114,8 @@ auto Stream<T>::sink_with_bad_rows(const std::string& name, Sink sink, StepOptio
   if constexpr (valid) {
     if (!sink.emits_rejected()) throw Failure("sink '" + name + "' does not collect bad rows; give it .errors = {BadRows::Collect}");
     // Never fused with the sink: a task that is restored after its end finishes again only if records come through its gate.
-    return Stream<typename Sink::Rejected>(graph(), detail::add_sink<WriteRejectingSink<T>>(*this, name, sink, std::move(options)), 1)
-        .rebalance();
+    const NodeId node = detail::add_sink<WriteRejectingSink<T>>(*this, name, detail::HeldDescription<Sink>(std::move(sink)), options);
+    return Stream<typename Sink::Rejected>(graph(), node, 1).rebalance();
   } else {
     return *this;
   }

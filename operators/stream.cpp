@@ -7,6 +7,15 @@
 
 namespace weir {
 
+StreamBase::StreamBase(JobGraph& graph, NodeId node, std::uint32_t port) : StreamBase(graph, node, port, forward_routing()) {}
+StreamBase::StreamBase(JobGraph& graph, NodeId node, std::uint32_t port, Routing routing)
+    : graph_(&graph), node_(node), port_(port), routing_(std::move(routing)) {}
+StreamBase::StreamBase(const StreamBase& other) = default;
+StreamBase::StreamBase(StreamBase&& other) noexcept = default;
+StreamBase& StreamBase::operator=(const StreamBase& other) = default;
+StreamBase& StreamBase::operator=(StreamBase&& other) noexcept = default;
+StreamBase::~StreamBase() = default;
+
 NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, const StepOptions& options, OperatorFactory make) {
   std::string name = options.name;
   if (name.empty()) {
@@ -19,6 +28,12 @@ NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, 
   }
   graph.nodes.push_back({std::move(name), kind, options.parallelism, options.fuse == Fuse::Yes, std::move(make)});
   return static_cast<NodeId>(graph.nodes.size() - 1);
+}
+
+void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::uint32_t input) {
+  const bool copies = from.routing().kind == Routing::Kind::Broadcast;
+  from.graph().edges.push_back(
+      {from.node(), from.port(), node, input, from.routing(), &type, copies ? InputChannel::Kind::Copies : InputChannel::Kind::Ordinary});
 }
 
 void require_event_time(const StreamBase& stream, const std::string& verb) {

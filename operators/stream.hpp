@@ -33,8 +33,14 @@ struct WindowOptions;
 /// A stream without its type: a port of a node, and how its records are to reach the next operator.
 class StreamBase {
  public:
-  StreamBase(JobGraph& graph, NodeId node, std::uint32_t port, Routing routing = forward_routing())
-      : graph_(&graph), node_(node), port_(port), routing_(std::move(routing)) {}
+  StreamBase(JobGraph& graph, NodeId node, std::uint32_t port);
+  StreamBase(JobGraph& graph, NodeId node, std::uint32_t port, Routing routing);
+  // Not inline: a pipeline copies and drops streams at every step, and would compile these each time.
+  StreamBase(const StreamBase& other);
+  StreamBase(StreamBase&& other) noexcept;
+  StreamBase& operator=(const StreamBase& other);
+  StreamBase& operator=(StreamBase&& other) noexcept;
+  ~StreamBase();
 
   JobGraph& graph() const { return *graph_; }
   NodeId node() const { return node_; }
@@ -50,6 +56,9 @@ class StreamBase {
 
 /// Adds a node with the default name `verb`, numbered when taken, unless the options name it.
 NodeId add_node(JobGraph& graph, GraphNode::Kind kind, const std::string& verb, const StepOptions& options, OperatorFactory make);
+
+/// Adds the edge from a stream of such records to an input of a node.
+void add_edge(const StreamBase& from, const RecordType& type, NodeId node, std::uint32_t input);
 
 /// Throws Failure when the stream's records cannot have event times, which `verb` goes by.
 void require_event_time(const StreamBase& stream, const std::string& verb);
@@ -139,11 +148,7 @@ class Stream : public StreamBase {
   }
 
   /// Adds the edge from this stream to an input of a node.
-  void feed(NodeId node, std::uint32_t input) const {
-    const bool copies = routing().kind == Routing::Kind::Broadcast;
-    graph().edges.push_back({this->node(), port(), node, input, routing(), &record_type<T>(),
-                             copies ? InputChannel::Kind::Copies : InputChannel::Kind::Ordinary});
-  }
+  void feed(NodeId node, std::uint32_t input) const { add_edge(*this, record_type<T>(), node, input); }
 
   // For the operators' own files.
   template <class Out>

@@ -30,6 +30,10 @@ Routing broadcast_routing() {
 Routing global_routing() {
   return {Routing::Kind::Global, [](const EdgeShape&) { return global_partitioner(); }};
 }
+Routing routing_by_key(std::function<std::unique_ptr<Partitioner>(const EdgeShape&)> make) {
+  return {Routing::Kind::Key,
+          [make = std::move(make)](const EdgeShape& shape) { return [make, shape](std::uint32_t) { return make(shape); }; }};
+}
 
 void JobGraph::validate() const {
   if (std::none_of(nodes.begin(), nodes.end(), [](const GraphNode& n) { return n.kind == GraphNode::Kind::Source; })) {

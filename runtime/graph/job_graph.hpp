@@ -39,6 +39,8 @@ Routing rescale_routing();
 Routing shuffle_routing(std::uint64_t seed);
 Routing broadcast_routing();
 Routing global_routing();
+/// `make` makes the partitioner of one sender.
+Routing routing_by_key(std::function<std::unique_ptr<Partitioner>(const EdgeShape&)> make);
 
 /// Where a sink writes: files that are its own while the job runs.
 struct WrittenFiles {
