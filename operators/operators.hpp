@@ -27,5 +27,6 @@
 #include <weir/operators/source.hpp>
 #include <weir/operators/split.hpp>
 #include <weir/operators/top_n.hpp>
+#include <weir/operators/usual_results.hpp>
 #include <weir/operators/window_join.hpp>
 #include <weir/operators/windowed.hpp>

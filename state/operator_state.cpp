@@ -6,6 +6,9 @@
 
 namespace weir {
 
+OperatorState::OperatorState(StateScope scope, std::vector<StateChunk> restored)
+    : scope_(std::move(scope)), restored_(std::move(restored)), has_restored_(!restored_.empty()) {}
+
 void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table) {
   if (name.empty()) throw Failure("operator '" + scope_.operator_name + "' declares state without a name; name it");
   if (tables_.contains(name)) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/base/make_as.hpp>
 #include <weir/state/list_state.hpp>
 #include <weir/state/scoped.hpp>
 #include <weir/state/slot_marks.hpp>
@@ -34,15 +35,20 @@ struct StateScope {
   bool checkpointed = false;
 };
 
+/// Not inline, so that the library can hold the usual tables compiled, with all their code for snapshots; see usual_results.hpp.
+template <class K, class V>
+std::unique_ptr<Table> make_state_table(const std::string& name, KeyOwnership ownership, SlotMarks::Tracking tracking) {
+  return make_as<Table, StateTable<K, V>>(name, ownership, tracking);
+}
+
 class OperatorState {
  public:
-  explicit OperatorState(StateScope scope, std::vector<StateChunk> restored = {})
-      : scope_(std::move(scope)), restored_(std::move(restored)), has_restored_(!restored_.empty()) {}
+  explicit OperatorState(StateScope scope, std::vector<StateChunk> restored = {});
 
   /// Declares keyed state. Throws Failure when the name is taken or the stored state cannot be read.
   template <Key K, Record V>
   StateTable<K, V>& table(const std::string& name) {
-    return add(name, std::make_unique<StateTable<K, V>>(name, scope_.ownership, tracking()));
+    return static_cast<StateTable<K, V>&>(add(name, make_state_table<K, V>(name, scope_.ownership, tracking())));
   }
 
   /// The same for state that comes and goes by the bucket.

@@ -1,6 +1,6 @@
 // Tumbling and sliding event-time windows over an aggregate, as an operator: it adds records to the accumulators that its windows
-// find (sliced_windows.hpp), and makes records of what they came to. The windows of the usual keys and aggregates are compiled in the
-// library (sliced_windows_by_….cpp).
+// find (sliced_windows.hpp), and has records made of what they came to. The library holds the rest compiled for the usual keys and
+// aggregates (usual_windows.hpp).
 //
 // Port 0: results; port 1: records too late for all their windows.
 #pragma once
@@ -18,21 +18,53 @@
 
 namespace weir {
 
-/// `Make` turns (key, window, result) into Out.
-template <class T, class KeyOf, class A, class Make, class Out>
-class SlicedAggregate final : public ContextOperator, SlicedWindows<KeyOfResult<T, KeyOf>, typename A::Accumulator>::Receiver {
+/// Makes records of what windows came to, and emits them on port 0.
+template <class K, class Accumulator>
+class SlicedResults : public SlicedWindows<K, Accumulator>::Receiver {
+ public:
+  virtual void open(OperatorContext& context) = 0;
+  virtual void flush() = 0;
+};
+
+/// A has the result of an accumulator, and `Make` turns (key, window, result) into Out.
+template <class K, class A, class Make, class Out>
+class MadeResults final : public SlicedResults<K, typename A::Accumulator> {
+ public:
+  using Total = typename SlicedWindows<K, typename A::Accumulator>::Total;
+
+  MadeResults(A aggregate, Make make) : aggregate_(std::move(aggregate)), make_(std::move(make)) {}
+
+  void open(OperatorContext& context) override { out_.open(context); }
+  void flush() override { out_.flush(); }
+  void take(std::span<const Total> totals, const Window& window) override {
+    const auto* next = totals.data();
+    out_.emit_some(totals.size(), window.last(), [&] {
+      const auto& total = *next++;
+      return make_(*total.key, window, aggregate_.result(*total.accumulator));
+    });
+  }
+
+ private:
+  A aggregate_;
+  Make make_;
+  Emitter<Out> out_;
+};
+
+template <class T, class KeyOf, class A>
+class SlicedAggregate final : public ContextOperator {
  public:
   using K = KeyOfResult<T, KeyOf>;
   using Accumulator = typename A::Accumulator;
   using Windows = SlicedWindows<K, Accumulator>;
+  using Results = SlicedResults<K, Accumulator>;
 
-  SlicedAggregate(KeyOf key_of, A aggregate, Make make, std::unique_ptr<Windows> windows)
-      : key_of_(std::move(key_of)), aggregate_(std::move(aggregate)), make_(std::move(make)), windows_(std::move(windows)) {}
+  SlicedAggregate(KeyOf key_of, A aggregate, std::unique_ptr<Windows> windows, std::unique_ptr<Results> results)
+      : key_of_(std::move(key_of)), aggregate_(std::move(aggregate)), results_(std::move(results)), windows_(std::move(windows)) {}
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    windows_->open(context, *this);
-    out_.open(context);
+    windows_->open(context, *results_);
+    results_->open(context);
     late_.open_late(context);
   }
 
@@ -53,13 +85,13 @@ class SlicedAggregate final : public ContextOperator, SlicedWindows<KeyOfResult<
         else add_late(records[i], times[i]);
       }
     }
-    out_.flush();
+    results_->flush();
     late_.flush();
   }
 
   Progress on_watermark(EventTime watermark) override {
     const Progress progress = windows_->on_watermark(watermark);
-    out_.flush();
+    results_->flush();
     return progress;
   }
 
@@ -84,32 +116,12 @@ class SlicedAggregate final : public ContextOperator, SlicedWindows<KeyOfResult<
     windows_->fire_late();
   }
 
-  void take(std::span<const typename Windows::Total> totals, const Window& window) override {
-    const auto* next = totals.data();
-    out_.emit_some(totals.size(), window.last(), [&] {
-      const auto& total = *next++;
-      return make_(*total.key, window, aggregate_.result(*total.accumulator));
-    });
-  }
-
   KeyOf key_of_;
   A aggregate_;
-  Make make_;
+  std::unique_ptr<Results> results_;
   std::unique_ptr<Windows> windows_;
   std::array<K, kKeyIsField ? 0 : kLookups> keys_{};
-  Emitter<Out> out_;
   Emitter<T> late_{1};
 };
-
-// What sliced_windows_by_….cpp compile: windows by a key of type K over accumulators that M begins and merges.
-#define WEIR_WINDOWS(linkage, K, M)                                                                                         \
-  linkage template std::unique_ptr<SlicedWindows<K, M::Accumulator>> tumbling_slices<K, M>(M, const WindowGrid&, Duration); \
-  linkage template std::unique_ptr<SlicedWindows<K, M::Accumulator>> sliding_slices<K, M>(M, const WindowGrid&, Duration);
-#define WEIR_USUAL_WINDOWS(linkage, K)           \
-  WEIR_WINDOWS(linkage, K, Adding<std::int64_t>) \
-  WEIR_WINDOWS(linkage, K, Adding<double>)       \
-  WEIR_WINDOWS(linkage, K, Adding<MeanAccumulator>)
-WEIR_USUAL_WINDOWS(extern, std::string)
-WEIR_USUAL_WINDOWS(extern, std::int64_t)
 
 }  // namespace weir

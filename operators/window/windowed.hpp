@@ -12,10 +12,11 @@
 // however many windows it is in (see README.md). All others keep a pane per window.
 #pragma once
 
+#include <weir/base/make_as.hpp>
 #include <weir/operators/flat_map.hpp>
 #include <weir/operators/highest.hpp>
 #include <weir/operators/named_step.hpp>
-#include <weir/operators/sliced_aggregate.hpp>
+#include <weir/operators/usual_windows.hpp>
 #include <weir/operators/window_function.hpp>
 #include <weir/operators/window_operator.hpp>
 
@@ -78,6 +79,20 @@ void require_sound(const char* verb, const std::string& name, const Assigner& as
     if (!assigner.fault.empty()) refuse_windows(verb, name, assigner.fault);
   }
 }
+
+/// What the node of a window operator is made from. Borrows it all.
+struct WindowStep {
+  const char* verb;
+  const std::string& name;
+  const StepOptions& options;
+  const RecordType& input;
+  bool keyed;  // otherwise one task has all records
+  bool by_event_time;
+  bool by_clock;
+};
+
+/// Throws Failure when the name is empty, or the records lack event times that the windows go by.
+NodeId add_windows(const StreamBase& stream, const WindowStep& step, OperatorFactory make);
 
 }  // namespace detail
 
@@ -229,14 +244,19 @@ class Windowed {
  private:
   static constexpr bool kPlain = std::is_same_v<Trigger, AtEnd> && std::is_same_v<Evict, NoEvictor>;
   template <class Kind>
-  static constexpr bool kSliced = kPlain && std::is_same_v<Assigner, Kind>;
+  static constexpr bool kPlainly = kPlain && std::is_same_v<Assigner, Kind>;
 
   template <class Out, class A, class Make>
   OperatorFactory aggregate_operator(const A& aggregate, const Make& make) const {
-    if constexpr (kSliced<TumblingWindows<WindowTime::Event>>) {
+    if constexpr (kPlainly<TumblingWindows<WindowTime::Event>>) {
       return sliced_operator<Out>(aggregate, make, [](auto... with) { return tumbling_slices<K>(with...); });
-    } else if constexpr (kSliced<SlidingWindows<WindowTime::Event>>) {
+    } else if constexpr (kPlainly<SlidingWindows<WindowTime::Event>>) {
       return sliced_operator<Out>(aggregate, make, [](auto... with) { return sliding_slices<K>(with...); });
+    } else if constexpr (kPlainly<SessionWindows<WindowTime::Event, Duration>> && UsualSessions<K, A, Make>) {
+      return [key_of = key_of_, aggregate, gap = assigner_.gap, lateness = lateness()] {
+        using Summands = SummandsOf<T, KeyOf, A>;
+        return summed_sessions(make_as<typename Summands::Reader, Summands>(key_of, aggregate), gap, lateness);
+      };
     } else if constexpr (std::is_same_v<Evict, NoEvictor>) {
       return general_operator<Out>(AggregateBody<T, K, A, Make, Out>(aggregate, make));
     } else {
@@ -246,10 +266,18 @@ class Windowed {
 
   template <class Out, class A, class Make, class Slices>
   OperatorFactory sliced_operator(const A& aggregate, const Make& make, Slices slices) const {
-    return [w = *this, aggregate, make, slices] {
-      return std::make_unique<SlicedAggregate<T, KeyOf, A, Make, Out>>(w.key_of_, aggregate, make,
-                                                                       slices(merging_of(aggregate), w.assigner_.grid, w.lateness()));
+    return [key_of = key_of_, aggregate, make, slices, grid = assigner_.grid, lateness = lateness()] {
+      auto windows = slices(merging_of(aggregate), grid, lateness);
+      auto results = sliced_results<Out>(aggregate, make);
+      return make_as<Operator, SlicedAggregate<T, KeyOf, A>>(key_of, aggregate, std::move(windows), std::move(results));
     };
+  }
+
+  template <class Out, class A, class Make>
+  static auto sliced_results([[maybe_unused]] const A& aggregate, [[maybe_unused]] const Make& make) {
+    using Accumulator = typename A::Accumulator;
+    if constexpr (UsualWindows<K, A, Make>) return summed_results<K, Accumulator>();
+    else return make_as<SlicedResults<K, Accumulator>, MadeResults<K, A, Make, Out>>(aggregate, make);
   }
 
   template <class Out, class WindowState, class Apply>
@@ -259,23 +287,24 @@ class Windowed {
 
   template <class Out, class Body>
   OperatorFactory general_operator(Body body) const {
-    return [w = *this, body] {
-      return std::make_unique<WindowOperator<T, KeyOf, Assigner, Trigger, Body, Out>>(w.key_of_, w.assigner_, w.trigger_, body,
-                                                                                     w.lateness());
+    return [key_of = key_of_, assigner = assigner_, trigger = trigger_, body, lateness = lateness()] {
+      return make_as<Operator, WindowOperator<T, KeyOf, Assigner, Trigger, Body, Out>>(key_of, assigner, trigger, body, lateness);
     };
   }
 
   Duration lateness() const { return options_.allowed_lateness; }
 
   template <class Out>
-  WindowStream<Out, T> add(const char* verb, const std::string& name, StepOptions options, OperatorFactory make) const {
+  WindowStream<Out, T> add(const char* verb, const std::string& name, const StepOptions& options, OperatorFactory make) const {
     detail::require_sound(verb, name, assigner_);
-    if constexpr (std::is_same_v<KeyOf, NoKey>) options.parallelism = 1;
-    if constexpr (kEventWindows<Assigner>) require_event_time(stream_, std::string(verb) + " '" + name + "' in windows");
-    const auto results = stream_.template step<Out>(verb, named(verb, name, options), std::move(make));
-    if constexpr (std::is_same_v<KeyOf, NoKey>) stream_.graph().nodes[results.node()].most_parallelism = 1;
-    if constexpr (Assigner::kTime == WindowTime::Processing) stream_.graph().nodes[results.node()].times = GraphNode::Times::Given;
-    return WindowStream<Out, T>(results);
+    const detail::WindowStep step{.verb = verb,
+                                  .name = name,
+                                  .options = options,
+                                  .input = record_type<T>(),
+                                  .keyed = !std::is_same_v<KeyOf, NoKey>,
+                                  .by_event_time = kEventWindows<Assigner>,
+                                  .by_clock = Assigner::kTime == WindowTime::Processing};
+    return WindowStream<Out, T>(Stream<Out>(stream_.graph(), detail::add_windows(stream_, step, std::move(make)), 0));
   }
 
   /// After a failed check: something that compiles.

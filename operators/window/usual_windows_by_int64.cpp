@@ -1,4 +1,4 @@
-#include <weir/operators/sliced_aggregate.hpp>
+#include <weir/operators/usual_windows.hpp>
 
 namespace weir {
 

@@ -1,0 +1,7 @@
+#include <weir/operators/usual_windows.hpp>
+
+namespace weir {
+
+WEIR_USUAL_WINDOWS(, std::int32_t)
+
+}  // namespace weir
