@@ -34,6 +34,9 @@ function(weir_add_job name)
     # Unique symbols are one for the whole process: two versions of a job in it would share what must be each one's own, and
     # no other may take a function's place, so that they are inlined as in a program.
     target_compile_options(${name} PRIVATE -fno-gnu-unique -fno-semantic-interposition)
+    # g++ collects its garbage from 128 MiB on, which takes a first pipeline a tenth of its time and saves it little memory.
+    # Its inliner may make a source 40 % larger, but a small one as large as a fixed size, which it fills with code that runs once.
+    target_compile_options(${name} BEFORE PRIVATE --param=ggc-min-heapsize=786432 --param=large-unit-insns=5000)
   endif()
 
   add_library(${name}_bundle MODULE $<TARGET_OBJECTS:${name}>)
