@@ -38,6 +38,7 @@ function(weir_add_job name)
     # Its inliner may make a source 40 % larger, but a small one as large as a fixed size, which it fills with code that runs once.
     target_compile_options(${name} BEFORE PRIVATE --param=ggc-min-heapsize=786432 --param=large-unit-insns=5000)
   endif()
+  weir_link_quickly(${name})
 
   add_library(${name}_bundle MODULE $<TARGET_OBJECTS:${name}>)
   target_link_libraries(${name}_bundle PRIVATE
@@ -46,4 +47,15 @@ function(weir_add_job name)
   target_link_options(${name}_bundle PRIVATE LINKER:-Bsymbolic-functions)
   set_target_properties(${name}_bundle PROPERTIES
     PREFIX "" OUTPUT_NAME ${name} SUFFIX .so LINKER_LANGUAGE CXX LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib/jobs")
+endfunction()
+
+# mold links a program in a third of GNU ld's time. It is taken where it is installed, unless the project has chosen a linker.
+function(weir_link_quickly name)
+  find_program(WEIR_MOLD ld.mold)
+  mark_as_advanced(WEIR_MOLD)
+  get_target_property(options ${name} LINK_OPTIONS)
+  if(WEIR_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_LINKER_TYPE
+      AND NOT "${CMAKE_CXX_FLAGS} ${CMAKE_EXE_LINKER_FLAGS} ${options}" MATCHES "-fuse-ld")
+    target_link_options(${name} PRIVATE -fuse-ld=mold)
+  endif()
 endfunction()
