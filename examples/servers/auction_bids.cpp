@@ -3,6 +3,7 @@
 //
 //   build/bin/auction_bids --brokers localhost:9092 --generate 1000000       fills the topic
 //   build/bin/auction_bids --brokers localhost:9092 --database 'host=localhost dbname=site' --state-dir state
+//   build/bin/auction_bids --brokers localhost:9092 --in-euros euros --state-dir state     copies the bids, with their prices converted
 #include <weir/kafka/kafka.hpp>
 #include <weir/postgres/postgres.hpp>
 #include <weir/weir.hpp>
@@ -30,6 +31,11 @@ weir::Generate<nexmark::Bid> generated_bids(std::int64_t count, double per_secon
   return {.record = [=](std::int64_t bid) { return site.at(event_of(bid)).bid.value(); }, .count = count, .records_per_second = per_second};
 }
 
+nexmark::Bid in_euros(nexmark::Bid bid) {
+  bid.price = bid.price * 908 / 1000;
+  return bid;
+}
+
 WEIR_JOB(auction_bids) {
   const auto brokers = options.get("brokers", {.help = "of Kafka, as host:port"});
   const auto topic = options.get("topic", {.help = "that has the bids", .fallback = "bids"});
@@ -38,10 +44,16 @@ WEIR_JOB(auction_bids) {
   const auto end = options.flag("until-now", "end with the bids that are there now") ? weir::KafkaEnd::Now : weir::KafkaEnd::Never;
   const auto database = options.get("database", {.help = "that has the table auction_bids; password in PGPASSWORD", .fallback = ""});
   const auto results = options.get("results", {.help = "topic for the counts", .fallback = ""});
+  const auto euros = options.get("in-euros", {.help = "copy the bids to this topic instead, with prices in euros", .fallback = ""});
 
-  if (generate > 0) {
-    const weir::KafkaTopic bids{.brokers = brokers, .topic = topic, .key = "auction", .times = weir::TimeStyle::Milliseconds};
-    return pipeline.source("site", generated_bids(generate, throttle), {.parallelism = 1}).sink("bids", bids, {.parallelism = 1});
+  const auto bids_in = [&](const std::string& name) {
+    return weir::KafkaTopic{.brokers = brokers, .topic = name, .key = "auction", .times = weir::TimeStyle::Milliseconds};
+  };
+  if (generate > 0)
+    return pipeline.source("site", generated_bids(generate, throttle), {.parallelism = 1}).sink("bids", bids_in(topic), {.parallelism = 1});
+  if (!euros.empty()) {
+    const weir::Kafka<nexmark::Bid> bids{.brokers = brokers, .topic = topic, .end = end};
+    return pipeline.source("bids", bids).map(in_euros).sink("euros", bids_in(euros));
   }
 
   const auto counts = pipeline.source("bids", weir::Kafka<Bid>{.brokers = brokers, .topic = topic, .end = end})

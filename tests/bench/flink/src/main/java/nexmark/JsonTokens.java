@@ -23,7 +23,7 @@ final class JsonTokens {
     return event;
   }
 
-  private static Bid bid(JsonParser in) throws IOException {
+  static Bid bid(JsonParser in) throws IOException {
     long auction = 0;
     long bidder = 0;
     long price = 0;

@@ -6,28 +6,35 @@ import java.io.IOException;
 import java.time.Duration;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.AbstractDeserializationSchema;
+import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.java.tuple.Tuple2;
 import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.windowing.assigners.TumblingEventTimeWindows;
 
-/** Weir's example auction_bids: the bids of a topic, counted per auction and ten seconds. */
+/** Weir's example auction_bids. */
 final class KafkaBids {
   private KafkaBids() {}
 
+  static <T> KafkaSourceBuilder<T> source(
+      String brokers, String topic, DeserializationSchema<T> values) {
+    return KafkaSource.<T>builder()
+        .setBootstrapServers(brokers)
+        .setTopics(topic)
+        .setProperty("isolation.level", "read_committed")
+        .setValueOnlyDeserializer(values);
+  }
+
+  /** The bids of a topic, counted per auction and ten seconds. */
   static DataStream<HotItems.BidCount> counts(
       StreamExecutionEnvironment environment, String brokers, String topic) {
     KafkaSource<Tuple2<Long, Long>> source =
-        KafkaSource.<Tuple2<Long, Long>>builder()
-            .setBootstrapServers(brokers)
-            .setTopics(topic)
+        source(brokers, topic, new AuctionAndTime())
             .setBounded(OffsetsInitializer.latest())
-            .setProperty("isolation.level", "read_committed")
-            .setProperty("check.crcs", "false") // as librdkafka has it
-            .setValueOnlyDeserializer(new AuctionAndTime())
             .build();
     WatermarkStrategy<Tuple2<Long, Long>> eventTime =
         WatermarkStrategy.<Tuple2<Long, Long>>forBoundedOutOfOrderness(Duration.ofSeconds(4))

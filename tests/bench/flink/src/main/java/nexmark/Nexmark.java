@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import org.apache.flink.api.common.JobExecutionResult;
+import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.accumulators.LongCounter;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.OpenContext;
@@ -23,6 +24,8 @@ import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.configuration.RestOptions;
 import org.apache.flink.configuration.StateBackendOptions;
 import org.apache.flink.configuration.TaskManagerOptions;
+import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
@@ -45,7 +48,8 @@ public final class Nexmark {
       files to read, with commas between them. Says after each what it gave and took.
         --state-dir  takes checkpoints, to there
         --output     writes the result as CSV; of rows that replace each other the last
-        --brokers    instead of a query: counts the bids of the Kafka topic that each line names
+        --brokers    instead of a query, each line names a job and topics of Kafka:
+                     count TOPIC, copy FROM TO, or follow FROM TO INTERVAL_MS until the next line
       queries: %s""";
 
   private static final WatermarkStrategy<Event> EVENT_TIME =
@@ -76,8 +80,25 @@ public final class Nexmark {
         StreamExecutionEnvironment environment =
             StreamExecutionEnvironment.createLocalEnvironment(parallelism, configuration);
         if (options.has("brokers")) {
-          count(KafkaBids.counts(environment, options.get("brokers"), line));
-          System.out.println(run(environment, flink));
+          String brokers = options.get("brokers");
+          String[] words = line.split(" ");
+          if (words[0].equals("count")) {
+            count(KafkaBids.counts(environment, brokers, words[1]));
+          } else {
+            KafkaSourceBuilder<Bid> bids = EuroBids.source(brokers, words[1]);
+            if (words[0].equals("copy")) bids.setBounded(OffsetsInitializer.latest());
+            EuroBids.copy(environment, bids.build(), brokers, words[2]);
+          }
+          if (words[0].equals("follow")) {
+            environment.enableCheckpointing(Long.parseLong(words[3]));
+            JobID job = flink.submitJob(environment.getStreamGraph().getJobGraph()).get().getJobID();
+            lines.readLine();
+            flink.cancelJob(job).get();
+            flink.requestJobResult(job).get();
+            System.out.println("{}");
+          } else {
+            System.out.println(run(environment, flink));
+          }
           continue;
         }
         Source<Event, ?, ?> source = source(options.get("events", "generated"), line, parallelism);
