@@ -89,7 +89,7 @@ THIRD_PARTY = {
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
     "nlohmann/": {"avro", "connectors", "hdfs", "lake", "registry", "s3", "node", "cli"},
-    "openssl/": {"actors", "kafka_tables", "node", "queues", "rows", "s3", "shell"},
+    "openssl/": {"actors", "kafka", "kafka_tables", "node", "queues", "rows", "s3", "shell"},
     "curl/": {"objects"},
     "arrow/": {"parquet"},
     "parquet/": {"parquet"},
@@ -105,7 +105,8 @@ THIRD_PARTY = {
     "cctz/": {"connectors", "rows"},
     "pcre2.h": {"rows"},
     "zlib.h": {"connectors", "lake"},
-    "zstd": {"connectors"},
+    "zstd": {"connectors", "kafka"},
+    "lz4": {"kafka"},
 }
 HEADERS_TOO = {"caf/": {"actors"}, "raft.h": {"consensus"}, "openssl/": {"node"}}
 for connector, client in CONNECTORS.items():

@@ -4,7 +4,7 @@
 
 set_property(GLOBAL PROPERTY WEIR_CONNECTORS kafka postgres)
 # Of each its client's pkg-config module, and Debian's package of that.
-set_property(GLOBAL PROPERTY WEIR_CLIENT_kafka rdkafka librdkafka-dev)
+set_property(GLOBAL PROPERTY WEIR_CLIENT_kafka "rdkafka liblz4 libzstd openssl" "librdkafka-dev liblz4-dev libzstd-dev libssl-dev")
 set_property(GLOBAL PROPERTY WEIR_CLIENT_postgres libpq libpq-dev)
 
 # objects and queues are what several connectors share, and come with them. A connector's modules include those of its base.
