@@ -99,6 +99,9 @@ void Outbox::look_for_lost_rows(Publisher& publisher) {
 Parcel Outbox::parcel_of(const std::vector<SharedRows>& due) const {
   const StagedRows& first = *due.front();
   Parcel parcel{first.place.lane, first.place.number - 1, due.back()->place.number, {}, first.layout, options_.errors};
+  std::size_t bytes = 0;
+  for (const SharedRows& staged : due) bytes += staged->rows.size();
+  parcel.rows.reserve(bytes);
   for (const SharedRows& staged : due) parcel.rows += staged->rows;
   const auto lock = thread_.lock();
   for (const Noted& noted : noted_) {
