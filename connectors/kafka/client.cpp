@@ -239,6 +239,24 @@ Result<std::map<std::string, std::int32_t>> KafkaClient::topics(Duration patienc
   return counts;
 }
 
+Result<KafkaClient::Leaders> KafkaClient::leaders(const std::string& topic, Duration patience) {
+  const kafka::Topic handle(rd_kafka_topic_new(handle_.get(), topic.c_str(), nullptr));
+  const struct rd_kafka_metadata* found = nullptr;
+  if (!handle ||
+      rd_kafka_metadata(handle_.get(), 0, handle.get(), &found, static_cast<int>(patience.count())) != RD_KAFKA_RESP_ERR_NO_ERROR)
+    return Error{problem()};
+  const kafka::Metadata owned(found);
+  if (found->topic_cnt != 1 || found->topics[0].err != RD_KAFKA_RESP_ERR_NO_ERROR) return Leaders();
+  const std::span brokers(found->brokers, static_cast<std::size_t>(found->broker_cnt));
+  Leaders leaders(static_cast<std::size_t>(found->topics[0].partition_cnt));
+  for (const rd_kafka_metadata_partition_t& partition : std::span(found->topics[0].partitions, leaders.size())) {
+    const auto broker = std::ranges::find(brokers, partition.leader, &rd_kafka_metadata_broker_t::id);
+    const auto number = static_cast<std::size_t>(partition.id);
+    if (broker != brokers.end() && number < leaders.size()) leaders[number] = {broker->host, static_cast<std::uint16_t>(broker->port)};
+  }
+  return leaders;
+}
+
 Result<std::map<std::string, std::string>> KafkaClient::settings_of(const std::string& topic, Duration patience) {
   const std::unique_ptr<rd_kafka_ConfigResource_t, kafka::Destroyer<rd_kafka_ConfigResource_destroy>> wanted(
       rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));

@@ -13,6 +13,7 @@
 
 #include <weir/base/result.hpp>
 #include <weir/base/time.hpp>
+#include <weir/connectors/tcp_socket.hpp>
 #include <weir/kafka/cluster.hpp>
 
 struct rd_kafka_s;
@@ -29,6 +30,7 @@ class KafkaClient {
  public:
   enum class Role : std::uint8_t { Reader, Writer };
   using Settings = std::vector<std::pair<std::string, std::string>>;
+  using Leaders = std::vector<std::optional<TcpAddress>>;  // by partition
 
   /// `own`: settings of librdkafka that the cluster's own may replace. Throws PermanentFailure on settings that cannot be.
   KafkaClient(Role role, const KafkaCluster& cluster, const Settings& own, KafkaWriterReports reports = {});
@@ -42,6 +44,8 @@ class KafkaClient {
   Result<std::int32_t> partitions(const std::string& topic, Duration patience);
   /// The same of all topics that this client may see; 0: the cluster does not tell that now.
   Result<std::map<std::string, std::int32_t>> topics(Duration patience);
+  /// Where a topic's partitions are led; none if it is missing or hidden. Asks once.
+  Result<Leaders> leaders(const std::string& topic, Duration patience);
   /// A topic's settings by name; none when this client may not see them.
   Result<std::map<std::string, std::string>> settings_of(const std::string& topic, Duration patience);
 

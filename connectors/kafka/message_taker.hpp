@@ -13,7 +13,7 @@ struct rd_kafka_message_s;  // NOLINT(readability-identifier-naming): librdkafka
 
 namespace weir {
 
-/// Borrows the message.
+/// Borrows the message's bytes.
 class FetchedMessage {
  public:
   using Bytes = std::optional<std::string_view>;
@@ -22,17 +22,26 @@ class FetchedMessage {
     std::int64_t ms = -1;
     Clock clock = Clock::None;
   };
+  struct Parts {
+    Bytes key = {};
+    Bytes value = {};
+    std::int64_t offset = -1;
+    Time time = {};
+    std::string_view headers = {};              // as a record has them
+    const rd_kafka_message_s* whole = nullptr;  // has the headers in their place
+  };
+  using VisitHeader = std::function<void(std::string_view name, Bytes value)>;
 
-  explicit FetchedMessage(const rd_kafka_message_s& message) : message_(message) {}
+  explicit FetchedMessage(const Parts& parts) : parts_(parts) {}
 
-  Bytes key() const;
-  Bytes value() const;
-  std::int64_t offset() const;
-  Time time() const;
-  void each_header(const std::function<void(std::string_view name, Bytes value)>& visit) const;
+  Bytes key() const { return parts_.key; }
+  Bytes value() const { return parts_.value; }
+  std::int64_t offset() const { return parts_.offset; }
+  Time time() const { return parts_.time; }
+  void each_header(const VisitHeader& visit) const;
 
  private:
-  const rd_kafka_message_s& message_;
+  Parts parts_;
 };
 
 class MessageTaker : public RowParser {

@@ -1,8 +1,11 @@
 #include <weir/kafka/partition_queue.hpp>
 
 #include <algorithm>
+#include <array>
 #include <span>
 
+#include <weir/kafka/direct_choice.hpp>
+#include <weir/kafka/direct_fetcher.hpp>
 #include <weir/kafka/topic_choice.hpp>
 
 namespace weir::kafka {
@@ -18,15 +21,26 @@ constexpr std::size_t kLargestFetch = 1 << 20;  // bytes; Kafka's default
 /// the partition's share, and the last fetch has the other half.
 std::size_t queue_limit(std::size_t prefetch_bytes) { return std::clamp<std::size_t>(prefetch_bytes / 4, 1'000, 4 * kLargestQueue); }
 
-/// Another thread made the messages, megabytes ago: their bytes are asked for while those before them are read.
-void prefetch(std::span<rd_kafka_message_t* const> coming) {
-  constexpr std::size_t kAhead = 4;  // messages
+/// Another thread made the messages, megabytes ago: their bytes are asked for before they are read.
+void prefetch(const rd_kafka_message_t& message) {
   constexpr std::size_t kLineBytes = 64;
   constexpr std::size_t kMostBytes = 512;  // beyond them the processor sees the pattern
-  if (coming.size() <= kAhead) return;
-  const rd_kafka_message_t& message = *coming[kAhead];
   for (std::size_t at = 0; at < std::min(message.len, kMostBytes); at += kLineBytes)
     __builtin_prefetch(static_cast<const char*>(message.payload) + at);
+}
+
+PartitionQueue::Entry entry_of(const rd_kafka_message_t& message) {
+  if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR)
+    return {FetchedMessage({.value = rd_kafka_message_errstr(&message), .offset = message.offset}), message.err};
+  rd_kafka_timestamp_type_t kind = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
+  FetchedMessage::Time time{rd_kafka_message_timestamp(&message, &kind), FetchedMessage::Clock::None};
+  if (kind == RD_KAFKA_TIMESTAMP_CREATE_TIME) time.clock = FetchedMessage::Clock::Writer;
+  if (kind == RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME) time.clock = FetchedMessage::Clock::Broker;
+  return {FetchedMessage({.key = bytes_if_any(message.key, message.key_len),
+                          .value = bytes_if_any(message.payload, message.len),
+                          .offset = message.offset,
+                          .time = time,
+                          .whole = &message})};
 }
 
 KafkaClient::Settings fetcher_settings(const std::string& group, std::size_t bytes) {
@@ -46,14 +60,31 @@ KafkaClient::Settings fetcher_settings(const std::string& group, std::size_t byt
   };
 }
 
-}  // namespace
+class LibraryQueue final : public PartitionQueue {
+ public:
+  LibraryQueue(const std::shared_ptr<Fetcher>& fetcher, Start start);
+  ~LibraryQueue() override;
+  LibraryQueue(const LibraryQueue&) = delete;
+  LibraryQueue& operator=(const LibraryQueue&) = delete;
 
-Fetcher::Fetcher(const KafkaCluster& cluster, const std::string& group, std::size_t share)
-    : share_bytes(share), client(KafkaClient::Role::Reader, cluster, fetcher_settings(group, share)) {}
+  std::int64_t passed() const override;
 
-PartitionQueue::PartitionQueue(std::shared_ptr<Fetcher> fetcher, Start start)
-    : fetcher_(std::move(fetcher)),
-      client_(fetcher_->client),
+ private:
+  void take(std::vector<Entry>& entries) override;
+  Places place(std::int64_t offset) const;
+
+  KafkaClient& client_;
+  const std::size_t share_bytes_;
+  Start start_;
+  Queue handle_;
+  std::vector<Message> taken_;
+  std::size_t room_bytes_ = 0;  // taken since the client was last told
+};
+
+LibraryQueue::LibraryQueue(const std::shared_ptr<Fetcher>& fetcher, Start start)
+    : PartitionQueue(fetcher),
+      client_(fetcher->client),
+      share_bytes_(fetcher->share_bytes),
       start_(std::move(start)),
       handle_(rd_kafka_queue_get_partition(client_.handle(), topic_of(start_.partition).c_str(), number_in(start_.partition))) {
   rd_kafka_queue_forward(handle_.get(), nullptr);  // not into the client's common queue
@@ -65,8 +96,8 @@ PartitionQueue::PartitionQueue(std::shared_ptr<Fetcher> fetcher, Start start)
   }
 }
 
-PartitionQueue::~PartitionQueue() {
-  for (rd_kafka_message_t* message : std::span(taken_).subspan(next_)) rd_kafka_message_destroy(message);
+LibraryQueue::~LibraryQueue() {
+  taken_.clear();
   rd_kafka_queue_cb_event_enable(handle_.get(), nullptr, nullptr);
   const Fault ignored(rd_kafka_incremental_unassign(client_.handle(), place(RD_KAFKA_OFFSET_INVALID).get()));
   // Stopping leaves events in the queue, which refer to their partition. If that is deleted, librdkafka 2.0 no longer finds them, and its
@@ -77,35 +108,44 @@ PartitionQueue::~PartitionQueue() {
   rd_kafka_queue_forward(handle_.get(), Queue(rd_kafka_queue_new(client_.handle())).get());
 }
 
-Places PartitionQueue::place(std::int64_t offset) const {
+Places LibraryQueue::place(std::int64_t offset) const {
   Places places(rd_kafka_topic_partition_list_new(1));
   rd_kafka_topic_partition_list_add(places.get(), topic_of(start_.partition).c_str(), number_in(start_.partition))->offset = offset;
   return places;
 }
 
-Message PartitionQueue::pop() {
-  prefetch(std::span(taken_).subspan(next_));
-  Message message(taken_[next_++]);
-  room_bytes_ += std::max(message->len, kMessageCost);
-  return message;
-}
-
-bool PartitionQueue::take() {
-  taken_.resize(kTaken);
-  const auto count = rd_kafka_consume_batch_queue(handle_.get(), 0, taken_.data(), kTaken);
-  taken_.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
-  next_ = 0;
-  if (room_bytes_ >= std::min(queue_limit(fetcher_->share_bytes), kLargestQueue) / 4) {
+void LibraryQueue::take(std::vector<Entry>& entries) {
+  taken_.clear();
+  std::array<rd_kafka_message_t*, kTaken> messages{};
+  const auto count = std::max<ssize_t>(0, rd_kafka_consume_batch_queue(handle_.get(), 0, messages.data(), kTaken));
+  for (rd_kafka_message_t* message : std::span(messages).first(static_cast<std::size_t>(count))) {
+    prefetch(*message);
+    entries.push_back(entry_of(*taken_.emplace_back(message)));
+    room_bytes_ += std::max(message->len, kMessageCost);
+  }
+  if (room_bytes_ >= std::min(queue_limit(share_bytes_), kLargestQueue) / 4) {
     room_bytes_ = 0;
     client_.fetch_on();
   }
-  return count > 0;
 }
 
-std::int64_t PartitionQueue::passed() const {
+std::int64_t LibraryQueue::passed() const {
   const Places asked = place(RD_KAFKA_OFFSET_INVALID);
   rd_kafka_position(client_.handle(), asked.get());
   return asked->elems[0].offset;
+}
+
+}  // namespace
+
+Fetcher::Fetcher(const KafkaCluster& cluster, const std::string& group, std::size_t share)
+    : share_bytes(share),
+      client(KafkaClient::Role::Reader, cluster, fetcher_settings(group, share)),
+      direct(suits_direct_path(cluster) ? std::make_unique<DirectFetcher>(cluster, client, share) : nullptr) {}
+
+Fetcher::~Fetcher() = default;
+
+std::unique_ptr<PartitionQueue> open_library_queue(const std::shared_ptr<Fetcher>& fetcher, PartitionQueue::Start start) {
+  return std::make_unique<LibraryQueue>(fetcher, std::move(start));
 }
 
 }  // namespace weir::kafka

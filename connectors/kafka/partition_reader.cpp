@@ -8,6 +8,7 @@
 #include <weir/connectors/ascii.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/kafka/direct_fetcher.hpp>
 #include <weir/kafka/message_taker.hpp>
 #include <weir/kafka/partition_queue.hpp>
 #include <weir/kafka/topic_watch.hpp>
@@ -21,19 +22,18 @@ constexpr std::int64_t kLookBack = 16;      // offsets before a start; those rig
 constexpr Duration kLongestStall{120'000};  // twice the time after which librdkafka gives a fetch up
 constexpr Duration kEndTimeGrace{2'000};    // for messages that are older than the end and still on their way
 
-std::string_view bytes_at(const void* bytes, std::size_t size) { return {static_cast<const char*>(bytes), bytes == nullptr ? 0 : size}; }
-
 /// Checkpoints keep it.
-std::uint64_t hash_of_message(const rd_kafka_message_t& message) {
-  std::uint64_t hash = hash_join(static_cast<std::uint64_t>(rd_kafka_message_timestamp(&message, nullptr)), message.len);
-  hash = hash_join(hash, hash_bytes(bytes_at(message.key, message.key_len).substr(0, kHashedBytes)));
-  return hash_join(hash, hash_bytes(bytes_at(message.payload, message.len).substr(0, kHashedBytes)));
+std::uint64_t hash_of_message(const FetchedMessage& message) {
+  const std::string_view value = message.value().value_or("");
+  std::uint64_t hash = hash_join(static_cast<std::uint64_t>(message.time().ms), value.size());
+  hash = hash_join(hash, hash_bytes(message.key().value_or("").substr(0, kHashedBytes)));
+  return hash_join(hash, hash_bytes(value.substr(0, kHashedBytes)));
 }
 
 /// `headers` is a list of pairs, whose values are text or optional text.
-void add_headers(const rd_kafka_message_t& message, const ValueType& type, void* headers) {
+void add_headers(const FetchedMessage& message, const ValueType& type, void* headers) {
   const std::vector<ValuePart>& sides = type.element->parts;
-  FetchedMessage(message).each_header([&](std::string_view name, FetchedMessage::Bytes value) {
+  message.each_header([&](std::string_view name, FetchedMessage::Bytes value) {
     type.add(headers, [&](void* header) {
       sides[0].type->set_text(sides[0].of(header), name);
       if (sides[1].type->kind != Kind::Optional) sides[1].type->set_text(sides[1].of(header), value.value_or(""));
@@ -43,17 +43,14 @@ void add_headers(const rd_kafka_message_t& message, const ValueType& type, void*
   });
 }
 
-bool is_ready_for(CodecParser* codec, const rd_kafka_message_t& message, const void* bytes, std::size_t size) {
-  if (codec == nullptr || bytes == nullptr) return true;
-  if (const char* name = codec->schema_header()) {
-    rd_kafka_headers_t* headers = nullptr;
-    const void* value = nullptr;
-    std::size_t value_size = 0;
-    const bool has_it = rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR &&
-                        rd_kafka_header_get_last(headers, name, &value, &value_size) == RD_KAFKA_RESP_ERR_NO_ERROR && value != nullptr;
-    codec->set_schema_header(has_it ? std::optional(bytes_at(value, value_size)) : std::nullopt);
+bool is_ready_for(CodecParser* codec, const FetchedMessage& message, FetchedMessage::Bytes bytes) {
+  if (codec == nullptr || !bytes) return true;
+  if (const char* wanted = codec->schema_header()) {
+    FetchedMessage::Bytes last;
+    message.each_header([&](std::string_view name, FetchedMessage::Bytes value) { last = name == wanted ? value : last; });
+    codec->set_schema_header(last);
   }
-  return codec->ready(bytes_at(bytes, size));
+  return codec->ready(*bytes);
 }
 
 /// Whether librdkafka goes on by itself. Whether a topic that it does not find is gone, the watch finds out.
@@ -80,6 +77,7 @@ PartitionReader::PartitionReader(const std::shared_ptr<kafka::Fetcher>& fetcher,
                                  const SplitPosition& from, std::unique_ptr<RowParser> parser, OperatorContext& context)
     : fetcher_(fetcher),
       name_(std::move(name)),
+      number_(kafka::number_in(name_)),
       options_(std::move(options)),
       context_(context),
       parser_(std::move(parser)),
@@ -153,11 +151,16 @@ void PartitionReader::renew_stalled_fetcher() {
 }
 
 ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
-  kafka::Message newest;
+  const FetchedMessage* newest = nullptr;
+  const auto remember_newest = [&] {
+    if (newest != nullptr) remember(*std::exchange(newest, nullptr));
+  };
   const std::int64_t first = next_;
   std::optional<ReadResult> waits;
+  std::size_t messages = 0;
   for (std::size_t taken = 0; taken < max_records && queue_ && !at_end(); ++taken) {
-    const rd_kafka_message_t* front = queue_->front();
+    if (queue_->is_used_up()) remember_newest();
+    const kafka::PartitionQueue::Entry* front = queue_->front();
     if (front == nullptr) {
       if (std::exchange(markers_may_follow_, false)) next_ = std::max(next_, queue_->passed());
       if (taken == 0) waits = wait();
@@ -165,104 +168,116 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
       break;
     }
     stalled_since_.reset();
-    if (passes_over_last(*front)) {
+    const FetchedMessage& message = front->message;
+    if (passes_over_last(message.offset(), front->event)) {
       await_bounds(Stage::LastMissing);
       return ReadResult::cannot_read();
     }
-    const bool is_new = front->err == RD_KAFKA_RESP_ERR_NO_ERROR && front->offset >= next_;
-    if (is_new && lies_behind_end(*front)) {
-      next_ = front->offset;
+    const bool is_new = front->event == 0 && message.offset() >= next_;
+    if (is_new && lies_behind_end(message)) {
+      next_ = message.offset();
       stage_ = Stage::Ended;
       break;
     }
-    if (is_new && !can_parse(*front)) {
+    if (is_new && !can_parse(message)) {
       waits = ReadResult::cannot_read();
       break;
     }
-    kafka::Message message = queue_->pop();
-    markers_may_follow_ = message->err == RD_KAFKA_RESP_ERR_NO_ERROR;  // after an event, passed() of librdkafka 2.8 is one too far
-    if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      take_event(message->err, message->offset, rd_kafka_message_errstr(message.get()));
+    queue_->pop();
+    markers_may_follow_ = front->event == 0;  // after an event, passed() of librdkafka 2.8 is one too far
+    if (front->event != 0) {
+      remember_newest();
+      count(std::exchange(messages, 0));
+      take_event(front->event, message.offset(), std::string(message.value().value_or("")));
       continue;
     }
-    if (!recognize(*message)) return ReadResult::more();
+    if (!recognize(message)) return ReadResult::more();
     unchecked_ = awaits_last_ = false;
     if (is_new) {
-      if (taker_ != nullptr ? next_ == first : batch.size() == 0) batch.origin.position = message->offset;
-      next_ = message->offset + 1;
-      add(*message, type, records);
+      if (taker_ != nullptr ? next_ == first : batch.size() == 0) batch.origin.position = message.offset();
+      next_ = message.offset() + 1;
+      add(message, type, records);
+      ++messages;
     }
-    newest = std::move(message);
+    newest = &message;
   }
-  if (newest) remember(*newest);
+  remember_newest();
+  count(messages);
+  if (messages > 0 && !is_direct_ && fetcher_->direct && direct_retry_.is_due() && queue_ && !at_end()) fetch_again();
   return waits.value_or(ReadResult::more());
 }
 
-bool PartitionReader::lies_behind_end(const rd_kafka_message_t& message) const {
-  if (options_.end && message.offset >= *options_.end) return true;
-  return options_.end_time && rd_kafka_message_timestamp(&message, nullptr) >= options_.end_time->ms;
+void PartitionReader::count(std::size_t messages) {
+  if (messages == 0) return;
+  direct_retry_.count(messages);
+  if (is_direct_) return;
+  if (!library_messages_ && context_.metrics() != nullptr)
+    library_messages_ = context_.metrics()->metric({"librdkafka_messages", MetricKind::Counter, 0, 0, {}, {}, {}});
+  if (library_messages_) library_messages_->add(library_messages_->count, std::uint64_t{messages});
 }
 
-bool PartitionReader::passes_over_last(const rd_kafka_message_t& message) const {
-  const bool has_offset = message.err == RD_KAFKA_RESP_ERR_NO_ERROR || message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
-  return awaits_last_ && has_offset && message.offset > options_.last.offset;
+bool PartitionReader::lies_behind_end(const FetchedMessage& message) const {
+  if (options_.end && message.offset() >= *options_.end) return true;
+  return options_.end_time && message.time().ms >= options_.end_time->ms;
 }
 
-bool PartitionReader::recognize(const rd_kafka_message_t& message) {
-  if (message.offset != options_.last.offset || hash_of_message(message) == options_.last.hash) return true;
-  lose_position(PositionLoss::Replaced, "the message at offset " + std::to_string(message.offset) + " is not the one that was read");
+bool PartitionReader::passes_over_last(std::int64_t offset, int event) const {
+  return awaits_last_ && (event == 0 || event == RD_KAFKA_RESP_ERR__PARTITION_EOF) && offset > options_.last.offset;
+}
+
+bool PartitionReader::recognize(const FetchedMessage& message) {
+  if (message.offset() != options_.last.offset || hash_of_message(message) == options_.last.hash) return true;
+  lose_position(PositionLoss::Replaced, "the message at offset " + std::to_string(message.offset()) + " is not the one that was read");
   await_bounds(Stage::Resetting);
   return false;
 }
 
-void PartitionReader::remember(const rd_kafka_message_t& message) {
-  if (message.offset <= options_.last.offset) return;
-  options_.last.offset = message.offset;
+void PartitionReader::remember(const FetchedMessage& message) {
+  if (message.offset() <= options_.last.offset) return;
+  options_.last.offset = message.offset();
   options_.last.hash = hash_of_message(message);
 }
 
-bool PartitionReader::can_parse(const rd_kafka_message_t& message) {
-  if (taker_ != nullptr) return taker_->can_take(FetchedMessage(message));
-  return is_ready_for(codec_, message, message.payload, message.len) && is_ready_for(key_codec_, message, message.key, message.key_len);
+bool PartitionReader::can_parse(const FetchedMessage& message) {
+  if (taker_ != nullptr) return taker_->can_take(message);
+  return is_ready_for(codec_, message, message.value()) && is_ready_for(key_codec_, message, message.key());
 }
 
-void PartitionReader::add(const rd_kafka_message_t& message, const ValueType& type, void* records) {
-  const bool deletes = message.payload == nullptr;
+void PartitionReader::add(const FetchedMessage& message, const ValueType& type, void* records) {
+  const bool deletes = !message.value();
   if (deletes && !options_.whole_messages && taker_ == nullptr) return;
-  const Row row = message_row({static_cast<const char*>(message.payload), message.len}, static_cast<std::uint64_t>(message.offset));
-  const auto error = taker_ != nullptr         ? taker_->take(FetchedMessage(message))
+  const Row row = message_row(message.value().value_or(std::string_view()), static_cast<std::uint64_t>(message.offset()));
+  const auto error = taker_ != nullptr         ? taker_->take(message)
                      : options_.whole_messages ? read_whole(message, row, type, records)
                                                : parser_->parse(row, type, records);
   if (error) bad_rows_.handle(row, *error);
 }
 
 /// Makes a KafkaMessage of it.
-std::optional<FormatError> PartitionReader::read_whole(const rd_kafka_message_t& message, const Row& row, const ValueType& type,
+std::optional<FormatError> PartitionReader::read_whole(const FetchedMessage& message, const Row& row, const ValueType& type,
                                                        void* records) {
   std::optional<FormatError> error;
   type.add(records, [&](void* record) {
     const std::vector<ValuePart>& parts = type.element->parts;  // in the order in which KafkaMessage names them
-    rd_kafka_timestamp_type_t kind = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
-    const std::int64_t time = rd_kafka_message_timestamp(&message, &kind);
-    if (kind != RD_KAFKA_TIMESTAMP_NOT_AVAILABLE) static_cast<EventTime*>(parts[2].of(record))->ms = time;
+    if (message.time().clock != FetchedMessage::Clock::None) static_cast<EventTime*>(parts[2].of(record))->ms = message.time().ms;
     add_headers(message, *parts[3].type, parts[3].of(record));
-    *static_cast<std::int32_t*>(parts[4].of(record)) = message.partition;
-    *static_cast<std::int64_t*>(parts[5].of(record)) = message.offset;
+    *static_cast<std::int32_t*>(parts[4].of(record)) = number_;
+    *static_cast<std::int64_t*>(parts[5].of(record)) = message.offset();
 
     const ValueType& value = *parts[1].type;
     const bool may_be_absent = value.kind == Kind::Optional;
-    if (message.payload == nullptr && !may_be_absent) return false;
-    if (message.key != nullptr) error = read_key(message, *parts[0].type, parts[0].of(record));
-    if (!error && message.payload != nullptr) error = parser_->parse(row, may_be_absent ? value : slot_of(value), parts[1].of(record));
+    if (!message.value() && !may_be_absent) return false;
+    if (message.key()) error = read_key(message, *parts[0].type, parts[0].of(record));
+    if (!error && message.value()) error = parser_->parse(row, may_be_absent ? value : slot_of(value), parts[1].of(record));
     return !error;
   });
   return error;
 }
 
 /// `type` is that of an optional.
-std::optional<FormatError> PartitionReader::read_key(const rd_kafka_message_t& message, const ValueType& type, void* key) const {
-  const std::string_view bytes = bytes_at(message.key, message.key_len);
-  if (options_.key_parser) return options_.key_parser->parse(message_row(bytes, static_cast<std::uint64_t>(message.offset)), type, key);
+std::optional<FormatError> PartitionReader::read_key(const FetchedMessage& message, const ValueType& type, void* key) const {
+  const std::string_view bytes = *message.key();
+  if (options_.key_parser) return options_.key_parser->parse(message_row(bytes, static_cast<std::uint64_t>(message.offset())), type, key);
   type.add(key, [&](void* text) {
     type.element->set_text(text, bytes);
     return true;
@@ -271,6 +286,10 @@ std::optional<FormatError> PartitionReader::read_key(const rd_kafka_message_t& m
 }
 
 void PartitionReader::take_event(int error, std::int64_t offset, const std::string& text) {
+  if (error == kafka::PartitionQueue::kGaveUp) {
+    direct_retry_.give_up();
+    return options_.last.offset < 0 ? fetch_from(queue_start_) : fetch_again();
+  }
   if (error == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
     next_ = std::max(next_, offset);  // behind markers and aborted messages
     unchecked_ = false;
@@ -312,7 +331,10 @@ void PartitionReader::fetch_from(std::int64_t offset) {
   markers_may_follow_ = false;
   stalled_since_.reset();
   awaits_last_ = offset >= 0 && offset == options_.last.offset;
-  queue_ = std::make_unique<kafka::PartitionQueue>(fetcher_, kafka::PartitionQueue::Start{name_, offset, context_.waker()});
+  queue_start_ = offset;
+  is_direct_ = fetcher_->direct && direct_retry_.is_due() && offset >= 0;
+  kafka::PartitionQueue::Start start{name_, offset, context_.waker(), &options_.view->fetched_end};
+  queue_ = is_direct_ ? fetcher_->direct->open(fetcher_, std::move(start)) : kafka::open_library_queue(fetcher_, std::move(start));
 }
 
 void PartitionReader::fetch_again() { fetch_from(options_.last.offset < 0 ? next_ : std::min(options_.last.offset, next_)); }

@@ -3,7 +3,8 @@
 //
 // An offset does not say which log it is in, and librdkafka has topic ids only from 2.3. So the reader remembers its last message by a hash.
 // When it is opened, and after every outage, it fetches that message again: another one in its place means that the topic was made again,
-// or was truncated and has grown since. So does none in its place, unless the topic is compacted.
+// or was truncated and has grown since. So does none in its place, unless the topic is compacted. The same check covers each change between
+// the direct path (direct_choice.hpp) and librdkafka.
 #pragma once
 
 #include <chrono>
@@ -18,11 +19,11 @@
 #include <weir/connectors/message_codec.hpp>
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/client.hpp>
-
-struct rd_kafka_message_s;
+#include <weir/kafka/direct_choice.hpp>
 
 namespace weir {
 
+class FetchedMessage;
 class MessageTaker;
 
 namespace kafka {
@@ -93,6 +94,7 @@ class PartitionReader {
   void fetch_from(std::int64_t offset);
   /// From the last message, if there is one.
   void fetch_again();
+  void count(std::size_t messages);
   void await_bounds(Stage stage);
   void judge_bounds();
   /// Throws, or warns if the options say where to go on.
@@ -103,21 +105,22 @@ class PartitionReader {
   /// From 2.3 on librdkafka fetches nothing more, without an error, from a topic that was made again. A new client does.
   void renew_stalled_fetcher();
   /// Whether this message or event shows that the offset of the last message has none.
-  bool passes_over_last(const rd_kafka_message_s& message) const;
+  bool passes_over_last(std::int64_t offset, int event) const;
   /// False when the message is not the one that was read at its offset before.
-  bool recognize(const rd_kafka_message_s& message);
-  void remember(const rd_kafka_message_s& message);
-  bool lies_behind_end(const rd_kafka_message_s& message) const;
+  bool recognize(const FetchedMessage& message);
+  void remember(const FetchedMessage& message);
+  bool lies_behind_end(const FetchedMessage& message) const;
   /// False while a codec waits for the message's schema.
-  bool can_parse(const rd_kafka_message_s& message);
+  bool can_parse(const FetchedMessage& message);
   void pass_on_warning(RowParser& parser);
-  void add(const rd_kafka_message_s& message, const ValueType& type, void* records);
-  std::optional<FormatError> read_whole(const rd_kafka_message_s& message, const Row& row, const ValueType& type, void* records);
-  std::optional<FormatError> read_key(const rd_kafka_message_s& message, const ValueType& type, void* key) const;
+  void add(const FetchedMessage& message, const ValueType& type, void* records);
+  std::optional<FormatError> read_whole(const FetchedMessage& message, const Row& row, const ValueType& type, void* records);
+  std::optional<FormatError> read_key(const FetchedMessage& message, const ValueType& type, void* key) const;
   void take_event(int error, std::int64_t offset, const std::string& text);
 
   const std::shared_ptr<kafka::Fetcher>& fetcher_;
   const std::string name_;
+  const std::int32_t number_;  // of the partition
   PartitionOptions options_;
   OperatorContext& context_;
   std::unique_ptr<RowParser> parser_;
@@ -133,6 +136,10 @@ class PartitionReader {
   bool awaits_last_ = false;                      // it is fetched again, and has not come yet
   bool markers_may_follow_ = false;               // the last message
   std::unique_ptr<kafka::PartitionQueue> queue_;  // while it is fetching
+  std::int64_t queue_start_ = -1;
+  bool is_direct_ = false;  // the queue
+  kafka::DirectRetry direct_retry_;
+  std::shared_ptr<MetricCell> library_messages_;  // owned with the operator's metrics; null until there are such messages
   std::optional<std::chrono::steady_clock::time_point> stalled_since_;  // nothing has come, though something should
   Duration stall_patience_{5'000};                                      // doubles, since a fetch may just be slow
 };

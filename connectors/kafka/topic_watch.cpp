@@ -148,8 +148,9 @@ Result<void> TopicWatch::measure(const Views& views, KafkaClient& fetcher) {
   for (const auto& [name, end] : *ends) {
     PartitionView& view = *views.at(name);
     std::int64_t fetched_first = -1;
-    std::int64_t fetched_end = -1;  // as the last fetch has told it
-    rd_kafka_get_watermark_offsets(fetcher.handle(), topic_of(name).c_str(), number_in(name), &fetched_first, &fetched_end);
+    std::int64_t fetched_end = view.fetched_end;  // as the last fetch has told it
+    if (fetched_end < 0)
+      rd_kafka_get_watermark_offsets(fetcher.handle(), topic_of(name).c_str(), number_in(name), &fetched_first, &fetched_end);
     if (view.end.exchange(end) > end) ++view.doubts;
     view.written = std::max(end, fetched_end);
     view.seen = Clock::now();

@@ -58,14 +58,24 @@ kafka::Headers headers_to_send(std::string_view staged) {
 
 }  // namespace
 
+void ThrottleWatch::note(Duration time) {
+  if (time < kNotableThrottle) return;
+  if (!until_) {
+    warn(context_.sink, "Kafka at " + writing_.cluster.brokers + " throttles this sink, which is beyond its quota" +
+                            (writing_.markers.empty() ? "" : "; a transaction must still end within transaction.timeout.ms"));
+  }
+  until_ = std::max(until_.value_or(Clock::time_point()), Clock::now() + time);
+}
+
 void MessageProducer::Release::operator()(rd_kafka_topic_s* topic) const { rd_kafka_topic_destroy(topic); }
 
 MessageProducer::MessageProducer(const KafkaWriting& writing, const ProducerOptions& options, const PublisherContext& context)
     : writing_(writing),
       context_(context),
       id_(options.transactional_id),
+      throttle_(writing, context),
       client_(KafkaClient::Role::Writer, with_batches(writing.cluster, options.batch_bytes), producer_settings(writing, id_),
-              {[this](int code) { note_error(code); }, [this](Duration time) { note_throttle(time); }}) {
+              {[this](int code) { note_error(code); }, [this](Duration time) { throttle_.note(time); }}) {
   if (!writing.by_record) topic_named(writing.topic);
   if (id_.empty()) return;
   topic_named(writing.markers);
@@ -175,16 +185,6 @@ void MessageProducer::note_error(int code) {
   if (error_ == 0 || is_fault_of_messages(code)) error_ = code;
 }
 
-/// The broker ignores a client that is beyond its quota for the time that it names.
-void MessageProducer::note_throttle(Duration time) {
-  if (time < kNotableThrottle) return;
-  if (!throttled_until_) {
-    warn(context_.sink, "Kafka at " + writing_.cluster.brokers + " throttles this sink, which is beyond its quota" +
-                            (id_.empty() ? "" : "; a transaction must still end within transaction.timeout.ms"));
-  }
-  throttled_until_ = std::max(throttled_until_.value_or(Clock::time_point()), Clock::now() + time);
-}
-
 /// Repeats a call of the transaction API, which goes on where it timed out.
 void MessageProducer::complete(rd_kafka_error_t* (*call)(rd_kafka_t*, int)) {
   const auto began = Clock::now();
@@ -197,7 +197,7 @@ void MessageProducer::complete(rd_kafka_error_t* (*call)(rd_kafka_t*, int)) {
 
 void MessageProducer::require_hope(Clock::time_point progress, const std::string& otherwise) {
   const bool lost = client_.lost();  // also hears of throttling
-  if (!context_.stop.sleep(Duration(0)) || Clock::now() > std::max(progress, throttled_until_.value_or(progress)) + kProducerSilence)
+  if (!context_.stop.sleep(Duration(0)) || Clock::now() > std::max(progress, throttle_.until().value_or(progress)) + kProducerSilence)
     fail(writing_.topic, {RD_KAFKA_RESP_ERR__TIMED_OUT, otherwise});
   if (lost) client_.partitions(topics_.begin()->first, kReconnectPatience).or_throw();
 }

@@ -27,6 +27,24 @@ struct SendRefusal {
   RowFault fault;
 };
 
+/// Warns of a quota once. Borrows `writing` and `context`.
+class ThrottleWatch {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  ThrottleWatch(const KafkaWriting& writing, const PublisherContext& context) : writing_(writing), context_(context) {}
+
+  /// The broker ignores a client that is beyond its quota for the time that it names.
+  void note(Duration time);
+  /// Empty while there was no notable throttle.
+  std::optional<Clock::time_point> until() const { return until_; }
+
+ private:
+  const KafkaWriting& writing_;
+  const PublisherContext& context_;
+  std::optional<Clock::time_point> until_;
+};
+
 class MessageProducer {
  public:
   /// Takes the transactional id. Borrows `writing` and `context`.
@@ -61,7 +79,6 @@ class MessageProducer {
   Trouble transaction_trouble();
   void flush();
   void note_error(int code);
-  void note_throttle(Duration time);
   void complete(rd_kafka_error_s* (*call)(rd_kafka_s*, int));
   void require_hope(Clock::time_point progress, const std::string& otherwise);
   std::string about(const std::string& topic) const;
@@ -71,7 +88,7 @@ class MessageProducer {
   const PublisherContext& context_;
   const std::string id_;
   int error_ = 0;  // the most telling one since the last settle()
-  std::optional<Clock::time_point> throttled_until_;
+  ThrottleWatch throttle_;
   KafkaClient client_;
   std::map<std::string, std::unique_ptr<rd_kafka_topic_s, Release>> topics_;
   bool open_ = false;  // a transaction

@@ -5,8 +5,11 @@
 #include <set>
 
 #include <weir/kafka/deferred_heads.hpp>
+#include <weir/kafka/direct_choice.hpp>
+#include <weir/kafka/direct_producer.hpp>
 #include <weir/kafka/marker_topic.hpp>
 #include <weir/kafka/message_producer.hpp>
+#include <weir/kafka/prefetch_ahead.hpp>
 #include <weir/kafka/topic_rules.hpp>
 
 namespace weir {
@@ -38,17 +41,22 @@ class TopicPublisher final : public Publisher {
   std::uint64_t publish(const Parcel& parcel) override {
     client_.hear();
     // Lanes are published one after the other.
-    for (auto& lanes = context_.lanes; lanes.at(0) != parcel.lane; lanes.erase(lanes.begin())) producers_.erase(lanes.front());
+    for (auto& lanes = context_.lanes; lanes.at(0) != parcel.lane; lanes.erase(lanes.begin())) {
+      producers_.erase(lanes.front());
+      direct_.erase(lanes.front());
+    }
+    if (direct_.empty() && may_go_direct()) drop_producers();
     refusals_.clear();
-    StagedMessages messages;
+    messages_.clear();
     const std::string_view rows = heads_.open(parcel);
-    for (std::size_t at = 0; at < rows.size();) at += messages.emplace_back(staged_message_at(rows, at, parcel.layout)).bytes;
+    for (std::size_t at = 0; at < rows.size(); at += messages_.back().bytes)
+      kafka::prefetch_ahead(rows.substr(at), messages_.emplace_back(staged_message_at(rows, at, parcel.layout)).bytes);
     if (!has_markers()) {
-      send_unmarked(parcel, messages);
+      send_unmarked(parcel, messages_);
       return parcel.number;
     }
     while (!is_published(parcel)) {
-      if (transact(parcel, messages)) return markers_.numbers[parcel.lane] = parcel.number;
+      if (transact(parcel, messages_)) return markers_.numbers[parcel.lane] = parcel.number;
     }
     refusals_ = markers_.refusals_of(parcel.lane);
     return markers_.numbers[parcel.lane];
@@ -76,10 +84,41 @@ class TopicPublisher final : public Publisher {
 
   /// All of them before any marker is read, since a transaction that was left open in one would halt the reading.
   void take_lanes() {
-    if (!producers_.empty() || !has_markers()) return;
-    for (const std::string& lane : context_.lanes)
-      producers_.try_emplace(lane, writing_, ProducerOptions{writing_.transactional_prefix + lane, batch_bytes_}, context_);
+    if (has_producers() || !has_markers()) return;
+    const auto take_all = [&](auto& producers, auto&... more) {
+      for (const std::string& lane : context_.lanes)
+        producers.try_emplace(lane, writing_, ProducerOptions{writing_.transactional_prefix + lane, batch_bytes_}, context_, more...);
+    };
+    if (!may_go_direct() || !try_direct([&] { take_all(direct_, client_); })) take_all(producers_);
     markers_ = read_markers(writing_, context_.lanes, context_.stop);
+  }
+
+  bool has_producers() const { return !producers_.empty() || !direct_.empty(); }
+  bool may_go_direct() const { return has_markers() && direct_retry_.is_due() && kafka::DirectProducer::suits(writing_); }
+
+  /// New producers take their ids anew, after which the markers must be read again.
+  void drop_producers() {
+    producers_.clear();
+    direct_.clear();
+  }
+
+  /// False when the direct path has given up. Then librdkafka goes on, and explains the trouble if it meets it too.
+  bool try_direct(const std::function<void()>& step) {
+    try {
+      step();
+      return true;
+    } catch (const Failure& failure) {
+      // Taking the id back at once would shut out a successor again and again.
+      const auto* error = dynamic_cast<const kafka::BrokerError*>(&failure);
+      if (error != nullptr && kafka::says_fenced(*error)) {
+        throw Failure("cannot write topic '" + writing_.topic + "' of Kafka at " + writing_.cluster.brokers +
+                      ": the transaction has timed out, or another producer has taken its id");
+      }
+      if (!context_.stop.sleep(Duration(0))) throw;
+    }
+    direct_retry_.give_up();
+    drop_producers();
+    return false;
   }
 
   bool is_published(const Parcel& parcel) {
@@ -87,11 +126,10 @@ class TopicPublisher final : public Publisher {
     return markers_.numbers[parcel.lane] > parcel.after;
   }
 
-  /// New producers take their ids anew, after which the markers must be read again.
   void limit_batches(std::size_t bytes) {
     if (bytes >= batch_bytes_) return;
     batch_bytes_ = std::max(bytes, kLeastBatchBytes);
-    producers_.clear();
+    drop_producers();
   }
 
   /// `topic`: as a staged message has it.
@@ -130,24 +168,32 @@ class TopicPublisher final : public Publisher {
   /// False when it must be tried again, with fewer messages or smaller batches.
   bool transact(const Parcel& parcel, StagedMessages& messages) {
     apply_rules(parcel, messages);
-    if (producers_.empty()) return false;
-    MessageProducer& producer = producers_.at(parcel.lane);
-    producer.begin();
-    if (const auto refusal = producer.send(messages)) {
-      producer.abort();
-      producers_.clear();
-      find_cause(parcel, messages, *refusal);
-      return false;
-    }
-    // The marker comes last, since other sinks cannot read theirs while it is undecided.
+    if (!has_producers()) return false;
     const bool went_back = markers_.numbers[parcel.lane] < parcel.after && !parcel.layout.ends_with(kLayoutUnmarked);
+    // The marker comes last, since other sinks cannot read theirs while it is undecided. Without a commit the markers are read again.
     const std::vector<MarkerEntry> entries = markers_.advance(parcel, refusals_);
     StagedMessages marks;
     marks.reserve(entries.size());
     for (const MarkerEntry& entry : entries) marks.push_back({.key = entry.key, .value = entry.value, .partition = 0});
+    const bool committed = direct_.empty() ? transact_by_library(parcel, messages, marks)
+                                           : try_direct([&] { direct_.at(parcel.lane).transact(messages, marks); });
+    if (!committed) return false;
+    direct_retry_.count(messages.size());
+    if (went_back) warn_of_lost_rows(context_.sink, "Kafka at " + writing_.cluster.brokers);
+    return true;
+  }
+
+  bool transact_by_library(const Parcel& parcel, StagedMessages& messages, const StagedMessages& marks) {
+    MessageProducer& producer = producers_.at(parcel.lane);
+    producer.begin();
+    if (const auto refusal = producer.send(messages)) {
+      producer.abort();
+      drop_producers();
+      find_cause(parcel, messages, *refusal);
+      return false;
+    }
     producer.send_markers(marks);
     producer.commit();
-    if (went_back) warn_of_lost_rows(context_.sink, "Kafka at " + writing_.cluster.brokers);
     return true;
   }
 
@@ -220,6 +266,9 @@ class TopicPublisher final : public Publisher {
   std::map<std::string, TopicRules, std::less<>> rules_;
   std::size_t batch_bytes_ = kUsualBatchBytes;
   std::map<std::string, MessageProducer> producers_;  // by lane
+  std::map<std::string, kafka::DirectProducer> direct_;  // in their place
+  kafka::DirectRetry direct_retry_;
+  StagedMessages messages_;  // of the parcel; kept for its capacity
   Markers markers_;
   std::vector<Refusal> refusals_;
 };

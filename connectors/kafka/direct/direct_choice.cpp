@@ -1,0 +1,23 @@
+#include <weir/kafka/direct_choice.hpp>
+
+#include <array>
+
+#include <weir/kafka/crc32c.hpp>
+
+namespace weir::kafka {
+
+bool suits_direct_path(const KafkaCluster& cluster) {
+  constexpr std::array<std::string_view, 6> kHeeded = {"batch.size",      "client.id",         "group.id",
+                                                       "isolation.level", "message.max.bytes", "transaction.timeout.ms"};
+  const auto is_heeded = [&](const auto& setting) { return std::ranges::count(kHeeded, setting.first) > 0; };
+  const std::string isolation = setting_of(cluster, "isolation.level", "read_committed");  // librdkafka takes capitals too
+  return has_crc32c() && cluster.security.login == KafkaLogin::Plain && std::ranges::all_of(cluster.settings, is_heeded) &&
+         (isolation == "read_committed" || isolation == "read_uncommitted");
+}
+
+std::string setting_of(const KafkaCluster& cluster, const std::string& name, const std::string& otherwise) {
+  const auto found = cluster.settings.find(name);
+  return found == cluster.settings.end() ? otherwise : found->second;
+}
+
+}  // namespace weir::kafka

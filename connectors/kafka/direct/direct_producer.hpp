@@ -1,0 +1,77 @@
+// Writes transactions on the direct path (direct_choice.hpp): staged messages go straight into batches. It never sends a batch again, so
+// nothing can be doubled or reordered. At any trouble it throws Failure and is of no more use; the next producer that takes the
+// transactional id ends what was left open, and the markers tell the outcome. One thread; all calls block.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <span>
+
+#include <weir/kafka/broker_connection.hpp>
+#include <weir/kafka/client.hpp>
+#include <weir/kafka/message_producer.hpp>
+#include <weir/kafka/record_batch.hpp>
+
+namespace weir::kafka {
+
+/// Another producer has taken the transactional id, or the transaction has timed out.
+bool says_fenced(const BrokerError& error);
+
+class DirectProducer {
+ public:
+  static bool suits(const KafkaWriting& writing);
+
+  /// Takes the transactional id. Borrows `writing`, `context` and `client`, which is asked for leaders.
+  DirectProducer(const KafkaWriting& writing, ProducerOptions options, const PublisherContext& context, KafkaClient& client);
+  /// Aborts an open transaction, which would hold up the topic's readers until it times out.
+  ~DirectProducer();
+  DirectProducer(const DirectProducer&) = delete;
+  DirectProducer& operator=(const DirectProducer&) = delete;
+
+  /// One transaction: the messages, and when the brokers have these, the `marks` to the topic of markers.
+  void transact(std::span<const StagedKafkaMessage> messages, std::span<const StagedKafkaMessage> marks);
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  struct Topic {
+    KafkaClient::Leaders leaders;
+    Clock::time_point asked;
+    std::vector<BatchWriter> writers;  // by partition
+  };
+  /// What a transaction has for one partition.
+  struct Load {
+    std::string_view topic;
+    std::int32_t partition = 0;
+    TcpAddress leader;
+    std::vector<Fields> batches;
+  };
+  using Loads = std::vector<Load>;
+
+  Topic& topic_named(const std::string& name);
+  BrokerConnection& connection_to(const TcpAddress& address);
+  /// `prefix`: of the messages' topics.
+  Loads pack(std::span<const StagedKafkaMessage> messages, const std::string& prefix);
+  void add_to_transaction(const Loads& loads);
+  void produce(const Loads& loads);
+  void hear_produced(BrokerConnection& connection, std::size_t batches);
+  void hear_throttle(BrokerConnection& connection, Answer& answer);
+  /// Asks again while the coordinator is busy with the transaction before. `read` reads the answer behind its throttle time.
+  void ask(const TcpAddress& address, Api api, const Fields& body, const std::function<void(Answer&)>& read);
+  Fields taking_id() const;
+  Fields of_transaction() const;
+
+  const KafkaWriting& writing_;
+  const ProducerOptions options_;
+  const PublisherContext& context_;
+  KafkaClient& client_;
+  ThrottleWatch throttle_;
+  TcpAddress coordinator_;
+  ProducerId producer_;
+  std::map<std::string, Topic> topics_;
+  std::map<std::string, BrokerConnection> connections_;  // by address
+  Clock::time_point used_;                               // the connections
+  std::uint32_t turn_;                                   // of the partition for messages without a key
+  bool open_ = false;                                    // a transaction
+};
+
+}  // namespace weir::kafka

@@ -1,0 +1,219 @@
+// The direct path against a real broker, with librdkafka as the reference. The other tests take that path too wherever it can be taken.
+#include <doctest/doctest.h>
+
+#include <fstream>
+#include <random>
+
+#include <weir/kafka/crc32c.hpp>
+#include <weir/kafka/direct_producer.hpp>
+#include <weir/kafka/kafka.hpp>
+
+#include "contract/driven.hpp"
+#include "kafka/cluster_setup.hpp"
+#include "kafka/topic.hpp"
+#include "kafka/topic_events.hpp"
+#include "support/loopback_port.hpp"
+
+namespace weir::testing::direct_test {
+
+using Texts = std::vector<std::string>;
+using Whole = KafkaMessage<std::optional<std::string>, std::optional<std::string>>;
+
+constexpr const char* kByLibrary = "librdkafka_messages";
+
+/// Its second listener wants TLS, a client's certificate and SASL.
+struct StrictBroker {
+  std::vector<std::string> make_certificate() const {
+    Process openssl("/usr/bin/env",
+                    {"openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=broker", "-addext",
+                     "subjectAltName=IP:127.0.0.1", "-keyout", files / "key", "-out", files / "certificate"},
+                    files / "said");
+    REQUIRE(openssl.wait_for(std::chrono::minutes(2)) == 0);
+    std::ofstream(files / "both") << content_of(files / "key") << content_of(files / "certificate");
+    return {"ssl.keystore.type=PEM", "ssl.keystore.location=" + (files / "both").string(), "ssl.truststore.type=PEM",
+            "ssl.truststore.location=" + (files / "certificate").string(), "listener.name.login.ssl.client.auth=required"};
+  }
+  KafkaCluster secured() const {
+    return {"127.0.0.1:" + std::to_string(port),
+            {.tls = true,
+             .authorities = files / "certificate",
+             .certificate = files / "certificate",
+             .key = files / "key",
+             .user = "weir",
+             .password = Secret::text(kBrokerPassword)}};
+  }
+
+  TemporaryDirectory files;
+  std::uint16_t port = free_port();
+  Broker broker{BrokerOptions{make_certificate(), LoginListener{"SASL_SSL", port, port}}};
+};
+
+StrictBroker& strict() {
+  static StrictBroker running;
+  return running;
+}
+
+Broker& broker() { return strict().broker; }
+
+/// A producer on the direct path, with all that it borrows.
+struct Writer {
+  Writer(const KafkaCluster& cluster, const std::string& topic, const std::string& codec, std::size_t batch_bytes)
+      : writing{cluster, topic, topic + "-markers", codec}, client(KafkaClient::Role::Writer, cluster, {}) {
+    broker().create(writing.markers, 1);
+    producer.emplace(writing, ProducerOptions{topic, batch_bytes}, context, client);
+  }
+
+  void write(const std::vector<StagedKafkaMessage>& messages) {
+    producer->transact(messages, std::array{StagedKafkaMessage{.key = "lane", .value = "1", .partition = 0}});
+  }
+
+  StopSignal stop;
+  KafkaWriting writing;
+  PublisherContext context{stop, "sink", {}};
+  KafkaClient client;
+  std::optional<kafka::DirectProducer> producer;
+};
+
+struct Read {
+  Texts messages;  // sorted
+  double by_library = 0;
+};
+
+Read read(Kafka<Whole> source, std::size_t count) {
+  DrivenSource reader(source);
+  Read all;
+  for (const Whole& message : reader.read(count)) {
+    std::string& text = all.messages.emplace_back(std::to_string(message.partition) + "/" + std::to_string(message.offset));
+    text += " " + message.key.value_or("none") + " " + message.value.value_or("none") + " " + std::to_string(message.time.ms);
+    for (const auto& [name, value] : message.headers) text += " " + name + "=" + value.value_or("none");
+  }
+  std::ranges::sort(all.messages);
+  all.by_library = reader.metric(kByLibrary);
+  return all;
+}
+
+/// Any setting that the direct path does not know leaves all to librdkafka.
+Read read_by_library(Kafka<Whole> source, std::size_t count) {
+  source.settings["fetch.min.bytes"] = "1";
+  return read(source, count);
+}
+
+TEST_CASE("both paths read the same messages, and librdkafka takes over at gzip and Snappy" * doctest::skip(!kafka::has_crc32c())) {
+  WEIR_NEEDS_BROKER();
+  std::vector<TestMessage> messages{{.value = std::nullopt, .key = ""}, {.value = "", .headers = {{"a", ""}, {"a", "b"}}}};
+  for (int n = 0; n < 1'000; ++n) messages.push_back({std::string(n, 'v'), std::to_string(n), 1'700'000'000'000 - n, {}, n % 2});
+  for (const std::string codec : {"uncompressed", "lz4", "zstd", "gzip", "snappy"}) {
+    INFO(codec);
+    broker().create(codec, 2);
+    configure_topic(broker(), codec,
+                    {{"compression.type", codec}, {"message.timestamp.type", codec == "lz4" ? "LogAppendTime" : "CreateTime"}});
+    write_topic(broker().address(), codec, messages);
+    const Kafka<Whole> source{.brokers = broker().address(), .topic = codec};
+    const Read direct = read(source, messages.size());
+    const Read reference = read_by_library(source, messages.size());
+    CHECK(direct.messages == reference.messages);
+    CHECK(reference.by_library == messages.size());
+    CHECK(direct.by_library == (codec == "gzip" || codec == "snappy" ? messages.size() : 0));
+  }
+}
+
+TEST_CASE("aborted messages are read only where the settings ask for them" * doctest::skip(!kafka::has_crc32c())) {
+  WEIR_NEEDS_BROKER();
+  broker().create("aborts", 1);
+  for (const std::string value : {"aborted", "first", "aborted", "second"})
+    write_in_transaction(broker(), "aborts", value, value == "aborted" ? TransactionEnd::Abort : TransactionEnd::Commit);
+  Kafka<std::string> source{.brokers = broker().address(), .topic = "aborts"};
+  DrivenSource committed(source);
+  CHECK(committed.read(2) == Texts{"first", "second"});
+  source.settings["isolation.level"] = "read_uncommitted";
+  DrivenSource all(source);
+  CHECK(all.read(4) == Texts{"aborted", "first", "aborted", "second"});
+  CHECK(committed.metric(kByLibrary) + all.metric(kByLibrary) == 0);
+}
+
+TEST_CASE("a partition goes to librdkafka and back without losing or repeating a message" * doctest::skip(!kafka::has_crc32c())) {
+  WEIR_NEEDS_BROKER();
+  broker().create("mixed", 1);
+  Texts values;
+  for (const auto& [codec, count] : {std::pair("lz4", 1'000), std::pair("gzip", 1'000), std::pair("zstd", 120'000)}) {
+    configure_topic(broker(), "mixed", {{"compression.type", codec}});
+    std::vector<TestMessage> messages(count);
+    for (TestMessage& message : messages) message.value = values.emplace_back(std::to_string(values.size()));
+    write_topic(broker().address(), "mixed", messages);
+  }
+  DrivenSource reader(Kafka<std::string>{.brokers = broker().address(), .topic = "mixed"});
+  CHECK((reader.read(values.size()) == values));
+  CHECK(reader.metric(kByLibrary) >= 100'000);
+  CHECK(reader.metric(kByLibrary) < 115'000);
+}
+
+TEST_CASE("each partition gets its batches although they exceed its share of memory" * doctest::skip(!kafka::has_crc32c())) {
+  WEIR_NEEDS_BROKER();
+  broker().create("large", 12);
+  std::vector<TestMessage> messages;
+  for (int n = 0; n < 12 * 20; ++n) messages.push_back({.value = std::string(100'000, 'x'), .partition = n % 12});
+  write_topic(broker().address(), "large", messages);
+  const Read all = read({.brokers = broker().address(), .topic = "large", .prefetch_bytes = 100'000}, messages.size());
+  CHECK(all.messages.size() == messages.size());
+  CHECK(all.by_library == 0);
+}
+
+TEST_CASE("librdkafka reads what the direct path writes, in order, with any codec and by TLS" * doctest::skip(!kafka::has_crc32c())) {
+  WEIR_NEEDS_BROKER();
+  std::mt19937 random(1);
+  Texts values(3'000);
+  std::string headers;
+  for (const auto* field : {"name", "value"}) stage_field(headers, field);
+  std::vector<StagedKafkaMessage> messages;
+  for (std::string& value : values) {
+    while (value.size() < 200) value += std::to_string(random() % 100);
+    const auto n = std::ssize(messages);
+    messages.push_back({.key = "k", .value = value, .time_ms = 1'700'000'000'000 - n, .partition = n < 2'000 ? 0 : 1, .headers = headers});
+  }
+  for (const std::string codec : {"none", "lz4", "zstd"}) {
+    INFO(codec);
+    const std::string topic = "written-" + codec;
+    broker().create(topic, 2);
+    configure_topic(broker(), topic, {{"max.message.bytes", "5000"}});
+    Writer writer(strict().secured(), topic, codec, 5'000);
+    writer.write({messages.begin(), messages.begin() + 500});
+    writer.write({messages.begin() + 500, messages.end()});
+    const Kafka<Whole> source{.brokers = strict().secured().brokers, .topic = topic, .security = strict().secured().security};
+    const Read direct = read(source, messages.size());
+    CHECK(direct.by_library == 0);
+    CHECK((direct.messages == read_by_library(source, messages.size()).messages));
+    CHECK(std::ranges::equal(read_topic(broker().address(), topic), messages, [](const TestMessage& got, const StagedKafkaMessage& sent) {
+      return got.key == sent.key && got.value == sent.value && got.time_ms == sent.time_ms && got.partition == sent.partition &&
+             got.headers == decltype(got.headers){{"name", "value"}};
+    }));
+  }
+}
+
+TEST_CASE("a producer that ends within a transaction aborts it" * doctest::skip(!kafka::has_crc32c())) {
+  WEIR_NEEDS_BROKER();
+  broker().create("halted", 1);
+  configure_topic(broker(), "halted", {{"max.message.bytes", "1000"}});
+  Writer writer({broker().address(), {}, {{"transaction.timeout.ms", "600000"}}}, "halted", "none", 1'000);
+  CHECK_THROWS_AS(writer.write({{.value = "taken"}, {.value = std::string(2'000, 'x')}}), kafka::BrokerError);
+  writer.producer.reset();
+  write_topic(broker().address(), "halted", {{.value = "later"}});
+  CHECK(DrivenSource(Kafka<std::string>{.brokers = broker().address(), .topic = "halted"}).read(1) == Texts{"later"});
+}
+
+TEST_CASE("a connection needs a broker that it can trust, and the right password") {
+  WEIR_NEEDS_BROKER();
+  const StopSignal stop;
+  const auto connect = [&](const std::string& host, const std::function<void(KafkaSecurity&)>& change) {
+    KafkaCluster cluster = strict().secured();
+    change(cluster.security);
+    const kafka::BrokerConnection connection(cluster, {host, strict().port}, {stop, Duration(60'000)});
+  };
+  CHECK_NOTHROW(connect("127.0.0.1", [](KafkaSecurity&) {}));
+  CHECK_THROWS_WITH_AS(connect("localhost", [](KafkaSecurity&) {}), doctest::Contains("trust"), Failure);
+  CHECK_THROWS_WITH_AS(connect("127.0.0.1", [](KafkaSecurity& security) { security.authorities = ""; }), doctest::Contains("trust"),
+                       Failure);
+  CHECK_THROWS_AS(connect("127.0.0.1", [](KafkaSecurity& security) { security.certificate = security.key = ""; }), Failure);
+  CHECK_THROWS_AS(connect("127.0.0.1", [](KafkaSecurity& security) { security.password = Secret::text("wrong"); }), kafka::BrokerError);
+}
+
+}  // namespace weir::testing::direct_test
