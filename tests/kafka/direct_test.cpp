@@ -4,9 +4,13 @@
 #include <fstream>
 #include <random>
 
+#include <librdkafka/rdkafka.h>
+#include <librdkafka/rdkafka_mock.h>
+
 #include <weir/kafka/crc32c.hpp>
 #include <weir/kafka/direct_producer.hpp>
 #include <weir/kafka/kafka.hpp>
+#include <weir/kafka/library.hpp>
 
 #include "contract/driven.hpp"
 #include "kafka/cluster_setup.hpp"
@@ -59,7 +63,6 @@ Broker& broker() { return strict().broker; }
 struct Writer {
   Writer(const KafkaCluster& cluster, const std::string& topic, const std::string& codec, std::size_t batch_bytes)
       : writing{cluster, topic, topic + "-markers", codec}, client(KafkaClient::Role::Writer, cluster, {}) {
-    broker().create(writing.markers, 1);
     producer.emplace(writing, ProducerOptions{topic, batch_bytes}, context, client);
   }
 
@@ -174,6 +177,7 @@ TEST_CASE("librdkafka reads what the direct path writes, in order, with any code
     INFO(codec);
     const std::string topic = "written-" + codec;
     broker().create(topic, 2);
+    broker().create(topic + "-markers", 1);
     configure_topic(broker(), topic, {{"max.message.bytes", "5000"}});
     Writer writer(strict().secured(), topic, codec, 5'000);
     writer.write({messages.begin(), messages.begin() + 500});
@@ -192,12 +196,44 @@ TEST_CASE("librdkafka reads what the direct path writes, in order, with any code
 TEST_CASE("a producer that ends within a transaction aborts it" * doctest::skip(!kafka::has_crc32c())) {
   WEIR_NEEDS_BROKER();
   broker().create("halted", 1);
+  broker().create("halted-markers", 1);
   configure_topic(broker(), "halted", {{"max.message.bytes", "1000"}});
   Writer writer({broker().address(), {}, {{"transaction.timeout.ms", "600000"}}}, "halted", "none", 1'000);
   CHECK_THROWS_AS(writer.write({{.value = "taken"}, {.value = std::string(2'000, 'x')}}), kafka::BrokerError);
   writer.producer.reset();
   write_topic(broker().address(), "halted", {{.value = "later"}});
   CHECK(DrivenSource(Kafka<std::string>{.brokers = broker().address(), .topic = "halted"}).read(1) == Texts{"later"});
+}
+
+TEST_CASE("each partition is written and read at its leader, and read on when that changes" * doctest::skip(!kafka::has_crc32c())) {
+  constexpr int kPartitions = 6;
+  const KafkaClient host(KafkaClient::Role::Writer, {"127.0.0.1:" + std::to_string(free_port())}, {});
+  const std::unique_ptr<rd_kafka_mock_cluster_t, kafka::Destroyer<rd_kafka_mock_cluster_destroy>> cluster(
+      rd_kafka_mock_cluster_new(host.handle(), 3));
+  rd_kafka_mock_topic_create(cluster.get(), "spread", kPartitions, 3);
+  rd_kafka_mock_topic_create(cluster.get(), "spread-markers", 1, 3);
+  for (int partition = 0; partition < kPartitions; ++partition)
+    rd_kafka_mock_partition_set_leader(cluster.get(), "spread", partition, 1 + partition % 3);
+  const std::string brokers = rd_kafka_mock_cluster_bootstraps(cluster.get());
+  DrivenSource reader(Kafka<std::string>{.brokers = brokers, .topic = "spread"});
+  const auto pass = [&](Writer& writer, int first) {
+    Texts values;
+    for (int n = first; n < first + 100 * kPartitions; ++n) values.push_back(std::to_string(n));
+    std::vector<StagedKafkaMessage> messages;
+    for (const std::string& value : values) messages.push_back({.value = value, .partition = std::stoi(value) % kPartitions});
+    writer.write(messages);
+    CHECK(std::ranges::is_permutation(reader.read(values.size()), values));
+  };
+  Writer before({brokers}, "spread", "lz4", 200);
+  pass(before, 0);
+  CHECK(reader.metric(kByLibrary) == 0);
+
+  rd_kafka_mock_partition_set_leader(cluster.get(), "spread", 0, 2);
+  CHECK_THROWS_AS(before.write({{.value = "astray", .partition = 0}}), kafka::BrokerError);
+  before.producer.reset();
+  Writer after({brokers}, "spread", "lz4", 200);
+  pass(after, 6'000);
+  CHECK(reader.metric(kByLibrary) == 100);
 }
 
 TEST_CASE("a connection needs a broker that it can trust, and the right password") {
