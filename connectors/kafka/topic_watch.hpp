@@ -26,8 +26,8 @@ struct PartitionView {
 
   // Written by the reader.
   std::atomic<std::int64_t> next{-1};
-  std::atomic<bool> bounds_wanted{false};  // the watch clears it when `first` and `end` are newer than the wish
-  std::atomic<bool> policy_wanted{false};  // with them
+  std::atomic<bool> bounds_wanted{false};     // the watch clears it when `first` and `end` are newer than the wish
+  std::atomic<bool> policy_wanted{false};     // with them
   std::atomic<std::int64_t> fetched_end{-1};  // with open transactions, as the direct path last heard it; negative: librdkafka fetches
 
   // Written by the watch.

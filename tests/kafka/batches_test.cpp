@@ -130,7 +130,7 @@ std::string changed(std::string bytes, Random& random) {
 
 TEST_CASE("CRC-32C is that of its definition at every length" * doctest::skip(!has_crc32c())) {
   CHECK(crc32c("123456789") == 0xe3069283);
-  Random random(1);
+  Random random(testing::Seeds(1).first);
   const std::string bytes = noise(random, 20'000);
   std::uint32_t crc = UINT32_MAX;
   for (std::size_t size = 0; size < bytes.size(); ++size) {

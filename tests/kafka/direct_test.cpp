@@ -2,7 +2,6 @@
 #include <doctest/doctest.h>
 
 #include <fstream>
-#include <random>
 
 #include <librdkafka/rdkafka.h>
 #include <librdkafka/rdkafka_mock.h>
@@ -82,7 +81,7 @@ struct Read {
   double by_library = 0;
 };
 
-Read read(Kafka<Whole> source, std::size_t count) {
+Read read(const Kafka<Whole>& source, std::size_t count) {
   DrivenSource reader(source);
   Read all;
   for (const Whole& message : reader.read(count)) {
@@ -153,8 +152,8 @@ TEST_CASE("a partition goes to librdkafka and back without losing or repeating a
 TEST_CASE("each partition gets its batches although they exceed its share of memory" * doctest::skip(!kafka::has_crc32c())) {
   WEIR_NEEDS_BROKER();
   broker().create("large", 12);
-  std::vector<TestMessage> messages;
-  for (int n = 0; n < 12 * 20; ++n) messages.push_back({.value = std::string(100'000, 'x'), .partition = n % 12});
+  std::vector<TestMessage> messages(12 * 20, {.value = std::string(100'000, 'x')});
+  for (int n = 0; TestMessage& message : messages) message.partition = n++ % 12;
   write_topic(broker().address(), "large", messages);
   const Read all = read({.brokers = broker().address(), .topic = "large", .prefetch_bytes = 100'000}, messages.size());
   CHECK(all.messages.size() == messages.size());
@@ -163,13 +162,12 @@ TEST_CASE("each partition gets its batches although they exceed its share of mem
 
 TEST_CASE("librdkafka reads what the direct path writes, in order, with any codec and by TLS" * doctest::skip(!kafka::has_crc32c())) {
   WEIR_NEEDS_BROKER();
-  std::mt19937 random(1);
   Texts values(3'000);
   std::string headers;
   for (const auto* field : {"name", "value"}) stage_field(headers, field);
   std::vector<StagedKafkaMessage> messages;
   for (std::string& value : values) {
-    while (value.size() < 200) value += std::to_string(random() % 100);
+    while (value.size() < 200) value += std::to_string(messages.size() * value.size());
     const auto n = std::ssize(messages);
     messages.push_back({.key = "k", .value = value, .time_ms = 1'700'000'000'000 - n, .partition = n < 2'000 ? 0 : 1, .headers = headers});
   }

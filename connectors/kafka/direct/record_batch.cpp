@@ -58,7 +58,7 @@ inline FetchedMessage::Bytes take_field(std::string_view& bytes) {
   const std::int64_t length = take_varint(bytes);
   if (length == -1) return std::nullopt;
   if (static_cast<std::uint64_t>(length) > bytes.size()) refuse("ends within a message");
-  const std::string_view field(bytes.data(), static_cast<std::size_t>(length));
+  const std::string_view field = bytes.substr(0, static_cast<std::size_t>(length));
   bytes.remove_prefix(field.size());
   return field;
 }

@@ -265,7 +265,7 @@ class TopicPublisher final : public Publisher {
   DeferredHeads heads_;
   std::map<std::string, TopicRules, std::less<>> rules_;
   std::size_t batch_bytes_ = kUsualBatchBytes;
-  std::map<std::string, MessageProducer> producers_;  // by lane
+  std::map<std::string, MessageProducer> producers_;     // by lane
   std::map<std::string, kafka::DirectProducer> direct_;  // in their place
   kafka::DirectRetry direct_retry_;
   StagedMessages messages_;  // of the parcel; kept for its capacity
