@@ -4,6 +4,7 @@
 #include <ostream>
 #include <stdexcept>
 #include <string>
+#include <utility>
 
 namespace weir {
 namespace detail {
@@ -44,6 +45,17 @@ void release_other_chunk(SharedTexts* chunk) noexcept {
   if (thread.released != nullptr) release(thread.released, thread.releases);
   thread.released = chunk;
   thread.releases = 1;
+}
+
+void retain_other_chunk(SharedTexts* chunk) noexcept {
+  constexpr std::int64_t kAhead = 256;  // copies: where two come from one chunk in a row, more will follow
+  TextThread& thread = text_thread;
+  const bool is_again = std::exchange(thread.retained, chunk) == chunk && !thread_over;
+  chunk->owners.fetch_add(is_again ? 1 + kAhead : 1, std::memory_order_relaxed);
+  if (!is_again) return;
+  release_other_chunk(chunk);
+  thread.releases = kAhead;
+  thread.retained = nullptr;
 }
 
 char* make_text_alone(std::size_t size) {

@@ -42,6 +42,7 @@ struct TextThread {
   std::int64_t made = 0;            // texts in that chunk
   SharedTexts* released = nullptr;  // this chunk has `releases` owners less than it says
   std::int64_t releases = 0;
+  SharedTexts* retained = nullptr;  // the chunk that it has told of a copy last; only compared
 };
 extern constinit thread_local TextThread text_thread;  // the runtime's, in bundles too
 
@@ -51,6 +52,7 @@ char* next_text_chunk(std::size_t size);
 char* make_text_alone(std::size_t size);
 void release_text_alone(const char* characters) noexcept;
 void release_other_chunk(SharedTexts* chunk) noexcept;
+void retain_other_chunk(SharedTexts* chunk) noexcept;
 
 inline SharedTexts* chunk_of(const char* characters) {
   return reinterpret_cast<SharedTexts*>(reinterpret_cast<std::uintptr_t>(characters) & ~std::uintptr_t{kTextChunkBytes - 1});
@@ -208,8 +210,9 @@ class Text {
     }
     detail::SharedTexts* const chunk = detail::chunk_of(elsewhere());
     detail::TextThread& thread = detail::text_thread;
-    if (thread.released == chunk && thread.releases > 0) --thread.releases;  // a release of which the chunk does not know yet
-    else chunk->owners.fetch_add(1, std::memory_order_relaxed);
+    // A release of which the chunk does not know yet. The last one stays, so that the chunk lives until the thread tells it.
+    if (thread.released == chunk && thread.releases > 1) --thread.releases;
+    else detail::retain_other_chunk(chunk);
   }
   void release() const noexcept {
     if ((size_ & kAlone) != 0) [[unlikely]]

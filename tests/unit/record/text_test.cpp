@@ -134,6 +134,23 @@ TEST_CASE("a field may change between std::string and Text") {
   CHECK(text == letters(30));
 }
 
+TEST_CASE("a thread that has dropped and copied texts of a chunk may outlive the chunk") {
+  for (const std::size_t copies : {1, 2, 3, 256, 257, 258, 259, 600}) {
+    std::vector<Text> texts;
+    std::thread([&] { texts.assign(2, Text("characters that lie in a chunk")); }).join();
+    texts.pop_back();
+    texts.reserve(1 + copies);
+    for (std::size_t i = 0; i < copies; ++i) texts.push_back(texts.front());
+    std::thread([&] { texts.clear(); }).join();
+    Text other;  // its chunk may lie where the first one did
+    std::thread([&] { other = Text("characters of another chunk"); }).join();
+    const Text kept = other;
+    other = Text();
+    std::thread([] { CHECK(Text("and those of a third one").size() == 24); }).join();
+    CHECK(kept == "characters of another chunk");
+  }
+}
+
 TEST_CASE("threads hand texts to each other, copy and drop them in any order") {
   constexpr int kThreads = 4;
   std::vector<std::vector<Text>> texts(kThreads);
