@@ -10,36 +10,6 @@ using Avro = AvroType::Kind;
 constexpr int kDeepest = 200;               // values within values; bounds the stack
 constexpr std::size_t kValuesPerByte = 16;  // nulls and records take no bytes, so a few bytes could announce any number of them
 
-/// The bytes that are still to be read. Throws Failure.
-struct AvroInput {
-  std::string_view rest;
-
-  std::string_view take(std::int64_t size) {
-    if (size < 0 || size > std::ssize(rest)) throw Failure("the message ends too early");
-    const std::string_view taken = rest.substr(0, static_cast<std::size_t>(size));
-    rest.remove_prefix(taken.size());
-    return taken;
-  }
-
-  std::string_view bytes() { return take(integer()); }
-
-  std::int64_t integer() {
-    std::uint64_t bits = 0;
-    for (int shift = 0; shift < 64; shift += 7) {
-      const std::uint64_t byte = static_cast<unsigned char>(take(1).front());
-      bits |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return static_cast<std::int64_t>((bits >> 1) ^ (0 - (bits & 1)));
-    }
-    throw Failure("a number is too long");
-  }
-
-  std::size_t choice(std::size_t choices) {
-    const auto chosen = static_cast<std::size_t>(integer());
-    if (chosen >= choices) throw Failure("the schema has no such branch or symbol");
-    return chosen;
-  }
-};
-
 /// Whether a whole value of type bytes has its size in front.
 enum class Framing : std::uint8_t { Sized, Message };
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/objects/avro_encoding.hpp>
 #include <weir/registry/field_matching.hpp>
 #include <weir/registry/time_types.hpp>
 
@@ -54,17 +55,6 @@ Result<AvroSchema> parse_avro_schema(std::string_view json, std::span<const Impo
 
 /// Gives the type's full members what only its short ones say.
 void complete_from_short_form(AvroType& type);
-
-inline void append_avro_long(std::string& out, std::int64_t number) {
-  std::uint64_t bits = static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);
-  for (; bits >= 0x80; bits >>= 7) out += static_cast<char>(bits | 0x80);
-  out += static_cast<char>(bits);
-}
-
-inline void append_avro_bytes(std::string& out, std::string_view bytes) {
-  append_avro_long(out, std::ssize(bytes));
-  out += bytes;
-}
 
 template <class Real>
 void append_avro_real(std::string& out, Real number) {
