@@ -68,6 +68,43 @@ TableRow table_row(const ValueType& type, const void* record, TimeStyle times);
 
 }  // namespace detail
 
+// These two print records of one type, for sinks of your own. Console does the same with less to compile.
+template <class T>
+class TableWriter final : public SinkWriter<T> {
+ public:
+  TableWriter(std::shared_ptr<ConsoleScreen> screen, TimeStyle times)
+      : screen_(std::move(screen)), times_(times) {}
+
+  void write(Batch<T>& batch) override {
+    std::vector<TableRow> rows;
+    rows.reserve(batch.records.size());
+    for (const T& record : batch.records) rows.push_back(detail::table_row(value_type<T>(), &record, times_));
+    screen_->print(names_, rows);
+  }
+
+ private:
+  std::shared_ptr<ConsoleScreen> screen_;  // with the description and the writers of all tasks
+  TimeStyle times_;
+  std::vector<std::string> names_ = detail::column_names(value_type<T>());
+};
+
+template <class F>
+class LineWriter final : public SinkWriter<typename F::Record> {
+ public:
+  LineWriter(F format, std::shared_ptr<ConsoleScreen> screen)
+      : format_(std::move(format)), screen_(std::move(screen)) {}
+
+  void write(Batch<typename F::Record>& batch) override {
+    std::string lines;
+    for (const auto& record : batch.records) format_.append(lines, record);
+    screen_->print(format_.header(), lines);
+  }
+
+ private:
+  F format_;
+  std::shared_ptr<ConsoleScreen> screen_;  // with the description and the writers of all tasks
+};
+
 struct Console;
 
 /// Prints records of one type as a Console says. It knows the type by its table, so that a program need not compile it. One thread.
