@@ -88,6 +88,8 @@ class NotatedTables {
 
 }  // namespace
 
+std::shared_ptr<const Notation> shared_copy(const Notation& notation) { return std::make_shared<const Notation>(notation); }
+
 std::shared_ptr<const ValueType> notated(const ValueType& type, const Notation& notation) {
   if (notation.names.empty() && notation.formats.empty() && notation.time_format.empty() && notation.time_zone.empty() &&
       notation.rounding == Rounding::Refuse)

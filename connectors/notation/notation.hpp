@@ -40,6 +40,9 @@ struct Notation {
   std::optional<CsvFormulas> formulas = {};
 };
 
+/// A copy for a format, which owns it with its own copies: so no job compiles the copying of a notation.
+std::shared_ptr<const Notation> shared_copy(const Notation& notation);
+
 /// The table of the same values with the notation's names and formats. Readers and writers share it with their copies. Throws
 /// PermanentFailure on a field, format or zone that does not exist.
 std::shared_ptr<const ValueType> notated(const ValueType& type, const Notation& notation);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include <weir/base/make_as.hpp>
 #include <weir/operators/stream.hpp>
 #include <weir/operators/watermark_maker.hpp>
 
@@ -48,10 +49,11 @@ class AssignEventTime final : public WatermarkMaker {
   static constexpr std::size_t kLine = 64;                            // bytes of a cache line
   static constexpr std::size_t kAhead = sizeof(T) > kLine ? 16 : 64;  // records
 
-  /// The beginning of a large record lies in two lines.
+  /// The beginning of a large record lies in two or three lines.
   [[gnu::always_inline]] static void prefetch(const T* record) {
     __builtin_prefetch(record);
     if constexpr (sizeof(T) > kLine) __builtin_prefetch(reinterpret_cast<const char*>(record) + kLine);
+    if constexpr (sizeof(T) > 2 * kLine) __builtin_prefetch(reinterpret_cast<const char*>(record) + 3 * kLine / 2);
   }
 
   EventTime time_of_first(const AnyBatch& batch) const override {
@@ -77,7 +79,8 @@ Stream<T> Stream<T>::event_time(F time_of, EventTimeOptions options) const {
   if constexpr (valid) {
     // As parallel as what it reads, so that it shares the source's task and sees its splits.
     const StepOptions beside{.name = {}, .parallelism = graph().nodes[node()].parallelism};
-    const auto timed = step<T>("event_time", beside, [time_of, options] { return std::make_unique<AssignEventTime<T, F>>(time_of, options); });
+    const auto timed =
+        step<T>("event_time", beside, [time_of, options] { return make_as<Operator, AssignEventTime<T, F>>(time_of, options); });
     graph().nodes[timed.node()].times = GraphNode::Times::Given;
     return timed;
   } else {

@@ -11,6 +11,9 @@ void read_live(EventTimeOptions& options) {
 
 }  // namespace
 
+WatermarkMaker::WatermarkMaker(const EventTimeOptions& options) : options_(options), splits_(options.idle_after) {}
+WatermarkMaker::~WatermarkMaker() = default;
+
 void WatermarkMaker::open(OperatorContext& context) {
   read_live(options_);
   ContextOperator::open(context);

@@ -44,7 +44,8 @@ WEIR_LAZY_RECORD(SplitProgress, split, greatest);
 /// What assigning event times is for records of any type; AssignEventTime does the rest.
 class WatermarkMaker : public ContextOperator {
  public:
-  explicit WatermarkMaker(const EventTimeOptions& options) : options_(options), splits_(options.idle_after) {}
+  explicit WatermarkMaker(const EventTimeOptions& options);
+  ~WatermarkMaker() override;
 
   void open(OperatorContext& context) override;
   bool makes_watermarks() const override { return true; }

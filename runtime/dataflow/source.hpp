@@ -111,7 +111,7 @@ class Source : public AnySource {
   virtual std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) = 0;
 
   const RecordType& any_type() const final { return record_type<T>(); }
-  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) final {
+  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     return open(split, from, context);
   }
 };

@@ -91,6 +91,7 @@ class StateCell {
 };
 
 namespace detail {
+[[noreturn]] void fail_without_value();
 /// The cell of a handle, which open() must have bound.
 template <class Cell>
 Cell& bound(Cell* cell) {
