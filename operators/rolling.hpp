@@ -1,11 +1,13 @@
 // Rolling values of a key: every record updates the key's accumulator and yields its new result at once.
 #pragma once
 
+#include <weir/base/make_as.hpp>
 #include <weir/operators/aggregate.hpp>
 #include <weir/operators/key_lookups.hpp>
 #include <weir/operators/keyed_stream.hpp>
 #include <weir/operators/named_step.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/record/short_strings.hpp>
 #include <weir/state/state_table.hpp>
 
 namespace weir {
@@ -31,14 +33,16 @@ class RollingAggregate final : public ContextOperator {
     auto out = std::make_unique<Batch<Out>>();
     std::vector<Out>& made = out->records.own();
     made.reserve(in.records.size());
-    std::vector<T>* const owned = in.records.is_shared() ? nullptr : &in.records.own();
+    const bool is_movable = in.records.is_movable();
     for_each_key(*table_, in.records, key_of_, lookups_, [&](std::size_t i, const K& key, const Lookup& lookup) {
       Accumulator& accumulator = table_->edit(key, lookup);
       if (!accumulator) accumulator = aggregate_.create();
       aggregate_.add(*accumulator, in.records[i]);
       auto result = aggregate_.result(*accumulator);
-      if constexpr (kKeyIsField) {
-        if (owned) return made.push_back(Out{std::move((*owned)[i].*key_of_), std::move(result)});
+      if constexpr (kKeyIsField && std::is_same_v<K, std::string>) {
+        if (is_movable) return assign_moved(add_result(made, std::move(result)).key, in.records.to_move(i).*key_of_);
+      } else if constexpr (kKeyIsField) {
+        if (is_movable) return made.push_back(Out{std::move(in.records.to_move(i).*key_of_), std::move(result)});
       }
       made.push_back(Out{key, std::move(result)});
     });
@@ -47,6 +51,12 @@ class RollingAggregate final : public ContextOperator {
   }
 
  private:
+  [[gnu::always_inline]] static Out& add_result(std::vector<Out>& made, typename A::Result result) {
+    Out& out = made.emplace_back();
+    out.value = std::move(result);
+    return out;
+  }
+
   KeyOf key_of_;
   A aggregate_;
   StateTable<K, Accumulator>* table_ = nullptr;
@@ -93,7 +103,8 @@ auto KeyedStream<T, KeyOf>::aggregate(const std::string& name, A aggregate, Step
   if constexpr (valid) {
     using Rolling = RollingAggregate<T, KeyOf, A>;
     return stream_.template step<typename Rolling::Out>(
-        "aggregate", named("aggregate", name, options), [key_of = key_of_, aggregate] { return std::make_unique<Rolling>(key_of, aggregate); });
+        "aggregate", named("aggregate", name, std::move(options)),
+        [key_of = key_of_, aggregate] { return make_as<Operator, Rolling>(key_of, aggregate); });
   } else {
     return stream_;
   }

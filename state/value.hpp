@@ -22,15 +22,7 @@ class ValueCell final : public StateCell {
 
   const T* get() {
     const Kept<T>* kept = table_.find();
-    if (kept == nullptr) return nullptr;
-    if (expiry_.limited()) [[unlikely]] {
-      if (expiry_.expired(kept->expires_ms)) {
-        clear();
-        return nullptr;
-      }
-      if (expiry_.refreshed_by_reading()) table_.edit().expires_ms = expiry_.deadline();
-    }
-    return &kept->value;
+    return kept == nullptr || (expiry_.limited() && !outlives_reading(*kept)) ? nullptr : &kept->value;
   }
 
   T& edit() {
@@ -51,6 +43,16 @@ class ValueCell final : public StateCell {
   }
 
  private:
+  /// Out of line, so that reading a value without a time to live is no call.
+  [[gnu::noinline]] bool outlives_reading(const Kept<T>& kept) {
+    if (expiry_.expired(kept.expires_ms)) {
+      clear();
+      return false;
+    }
+    if (expiry_.refreshed_by_reading()) table_.edit().expires_ms = expiry_.deadline();
+    return true;
+  }
+
   Expiry expiry_;
   ValueTable<Kept<T>>& table_;
   std::uint32_t swept_ = 0;
@@ -68,7 +70,8 @@ class Value {
   explicit operator bool() const { return get() != nullptr; }
   const T& operator*() const {
     const T* value = get();
-    if (value == nullptr) [[unlikely]] throw Failure("state was read that has no value for this key; ask first: if (handle) ...");
+    if (value == nullptr) [[unlikely]]
+      detail::fail_without_value();
     return *value;
   }
   const T* operator->() const { return &**this; }

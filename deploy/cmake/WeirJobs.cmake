@@ -29,7 +29,7 @@ function(weir_add_job name)
       list(APPEND clients PkgConfig::weir_${library}_client)
     endforeach()
   endforeach()
-  target_compile_options(${name} PRIVATE -fPIC)
+  target_compile_options(${name} PRIVATE -fPIC -fno-plt)  # texts make many calls into the C library and the allocator
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # Unique symbols are one for the whole process: two versions of a job in it would share what must be each one's own, and
     # no other may take a function's place, so that they are inlined as in a program.
@@ -37,6 +37,10 @@ function(weir_add_job name)
     # g++ collects its garbage from 128 MiB on, which takes a first pipeline a tenth of its time and saves it little memory.
     # Its inliner may make a source 40 % larger, but a small one as large as a fixed size, which it fills with code that runs once.
     target_compile_options(${name} BEFORE PRIVATE --param=ggc-min-heapsize=786432 --param=large-unit-insns=5000)
+    if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+      # It clears a record of more than some words by `rep stos`, which takes as long to start as memset takes in all.
+      target_compile_options(${name} PRIVATE -mstringop-strategy=libcall)
+    endif()
   endif()
   weir_link_quickly(${name})
 

@@ -11,6 +11,7 @@
 
 #include <weir/dataflow/records.hpp>
 #include <weir/operators/keyed_stream.hpp>
+#include <weir/record/hash_each.hpp>
 #include <weir/state/entry_slots.hpp>
 
 namespace weir {
@@ -33,7 +34,7 @@ void for_each_key(const Table& table, const Records<T>& records, const KeyOf& ke
       for (std::size_t i = 0; i < count; ++i) keys.push_back(std::invoke(key_of, records[first + i]));
     }
     lookups.resize(count);
-    for (std::size_t i = 0; i < count; ++i) lookups[i].hash = hash_of<K>(key(i));
+    hash_each<K>(count, key, [next = lookups.data()](std::size_t i, std::uint64_t hash) { next[i].hash = hash; });
     table.locate(lookups);
     for (std::size_t i = 0; i < count; ++i) use(first + i, key(i), lookups[i]);
   }

@@ -16,6 +16,7 @@
 #include <weir/operators/slice_chunk.hpp>
 #include <weir/operators/sliced_windows.hpp>
 #include <weir/operators/window_grid.hpp>
+#include <weir/record/hash_each.hpp>
 #include <weir/state/bucket_table.hpp>
 
 namespace weir {
@@ -132,10 +133,9 @@ class SliceBuffer {
   template <class Fresh>
   void find_run(const KeyRow<K>& keys, std::size_t begin, std::size_t end, Slice slice, Accumulator** found, Fresh& fresh) {
     Bucket& bucket = table_->bucket(chunk_of(slice));
-    for (std::size_t i = begin; i < end; ++i) {
-      lookups_[i].hash = hash_of<K>(keys[i]);
-      bucket.prefetch(lookups_[i].hash);
-    }
+    hash_each<K>(
+        end - begin, [&](std::size_t i) -> decltype(auto) { return keys[begin + i]; },
+        [&](std::size_t i, std::uint64_t hash) { bucket.prefetch(lookups_[begin + i].hash = hash); });
     bucket.locate(std::span(lookups_).subspan(begin, end - begin));
     for (std::size_t i = begin; i < end; ++i) {
       const Found at = find(bucket, keys[i], lookups_[i], slice);

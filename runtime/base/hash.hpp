@@ -5,12 +5,16 @@
 
 #include <concepts>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace weir {
 
 /// XXH3, 64 bits, seed 0, of the bytes. Source: the xxHash library.
 std::uint64_t hash_bytes(std::string_view bytes);
+
+/// The same of each text, and faster where their lengths differ.
+void hash_texts(std::span<const std::string_view> texts, std::uint64_t* hashes);
 
 /// Mixes all bits of an integer into all others (the finaliser of MurmurHash3; a bijection).
 constexpr std::uint64_t hash_integer(std::uint64_t value) {

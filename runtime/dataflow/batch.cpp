@@ -26,12 +26,45 @@ std::string to_text(const Origin& origin) {
 }
 
 namespace detail {
+namespace {
+
+// A counter or a place for each part lies in memory, where each record waits for the one before it. A pass for each part is quicker.
+constexpr std::size_t kFewParts = 3;
+
+/// Writes `value(i)` for each record of a part; `to` has as many places.
+template <class Value, class ValueOf>
+void gather_part(const std::vector<std::uint32_t>& targets, std::uint32_t part, std::span<Value> to, ValueOf value) {
+  for (std::size_t i = 0, done = 0; done < to.size(); ++i) {
+    to[done] = value(i);
+    done += targets[i] == part ? 1 : 0;
+  }
+}
+
+}  // namespace
+
+void deal_numbers(const std::vector<std::uint32_t>& targets, std::span<const std::span<std::uint32_t>> numbers) {
+  if (numbers.size() <= kFewParts) {
+    for (std::uint32_t part = 0; part < numbers.size(); ++part)
+      gather_part(targets, part, numbers[part], [](std::size_t i) { return static_cast<std::uint32_t>(i); });
+    return;
+  }
+  std::vector<std::uint32_t*> next;
+  next.reserve(numbers.size());
+  for (const std::span<std::uint32_t> part : numbers) next.push_back(part.data());
+  for (std::uint32_t i = 0; i < targets.size(); ++i) *next[targets[i]]++ = i;
+}
 
 void append_times(const AnyBatch& from, AnyBatch& to) { to.times.insert(to.times.end(), from.times.begin(), from.times.end()); }
 
 std::vector<std::uint32_t> prepare_parts(const AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to) {
   std::vector<std::uint32_t> counts(to.size());
-  for (const std::uint32_t target : targets) ++counts[target];
+  if (to.size() <= kFewParts) {
+    for (std::uint32_t part = 0; part < to.size(); ++part) {
+      for (const std::uint32_t target : targets) counts[part] += target == part ? 1 : 0;
+    }
+  } else {
+    for (const std::uint32_t target : targets) ++counts[target];
+  }
   for (std::size_t part = 0; part < to.size(); ++part) {
     if (!to[part]) to[part] = from.type().make();
     if (to[part]->size() == 0) to[part]->origin = from.origin;
@@ -47,7 +80,11 @@ void deal_times(const AnyBatch& from, const std::vector<std::uint32_t>& targets,
     const std::size_t before = times.size();
     times.resize(to[part]->size());  // the records are there already
     next[part] = times.data() + before;
+    if (to.size() <= kFewParts)
+      gather_part(targets, static_cast<std::uint32_t>(part), std::span(times).subspan(before),
+                  [&](std::size_t i) { return from.times[i]; });
   }
+  if (to.size() <= kFewParts) return;
   for (std::size_t i = 0; i < targets.size(); ++i) *next[targets[i]]++ = from.times[i];
 }
 

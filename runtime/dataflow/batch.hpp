@@ -15,6 +15,7 @@
 
 #include <weir/dataflow/records.hpp>
 #include <weir/record/codec.hpp>
+#include <weir/record/keep_texts.hpp>
 
 namespace weir {
 
@@ -69,6 +70,8 @@ class AnyBatch {
   virtual ~AnyBatch() = default;
   virtual std::size_t size() const = 0;
   virtual const RecordType& type() const = 0;
+  /// Keeps the records alive beyond the batch, where it matters which thread frees them; otherwise null. See spent_records.hpp.
+  virtual std::shared_ptr<const void> hold() { return nullptr; }
 
   std::vector<EventTime> times;  // one per record; EventTime::min() until event time is assigned
   Origin origin;
@@ -84,6 +87,10 @@ class Batch final : public AnyBatch {
 
   std::size_t size() const override { return records.size(); }
   const RecordType& type() const override { return record_type<T>(); }
+  std::shared_ptr<const void> hold() override {
+    if constexpr (std::is_trivially_destructible_v<T> || has_texts<T>()) return nullptr;
+    else return records.hold();
+  }
 
   void push(const T& record, EventTime time) { push(T(record), time); }
   [[gnu::always_inline]] void push(T&& record, EventTime time) {
@@ -144,9 +151,10 @@ class BatchOperations final : public RecordType {
 
   void append(AnyBatch& from, AnyBatch& to) const override {
     auto& source = static_cast<Batch<T>&>(from);
-    std::vector<T>& records = static_cast<Batch<T>&>(to).records.own();
-    if constexpr (Records<T>::kPicked) source.records.append_to(records);
-    else records.insert(records.end(), source.records.begin(), source.records.end());
+    Records<T>& records = static_cast<Batch<T>&>(to).records;
+    if (records.empty()) records = std::exchange(source.records, {});
+    else if constexpr (Records<T>::kPicked) source.records.append_to(records.own());
+    else records.own().insert(records.own().end(), source.records.begin(), source.records.end());
     append_times(from, to);
   }
 

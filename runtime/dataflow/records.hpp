@@ -14,11 +14,17 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace weir {
+
+namespace detail {
+/// Fills numbers[p] with those i for which targets[i] is p, in order. Each has as many places.
+void deal_numbers(const std::vector<std::uint32_t>& targets, std::span<const std::span<std::uint32_t>> numbers);
+}  // namespace detail
 
 template <class T>
 class Records {
@@ -52,22 +58,32 @@ class Records {
     return other;
   }
 
+  /// A share in the vector that only keeps it alive: the records can still be moved from. Null for records that others own.
+  std::shared_ptr<const void> hold() {
+    if (!owner_) release();
+    return released_ != nullptr && movable_ != nullptr ? owner_ : nullptr;
+  }
+
   /// Deals the records out: part p gets those i for which targets[i] is p, counts[p] in all. Leaves none behind.
   std::vector<Records> deal(const std::vector<std::uint32_t>& targets, const std::vector<std::uint32_t>& counts) {
     std::vector<Records> dealt(counts.size());
-    std::vector<std::uint32_t*> next(counts.size());  // pick of each part; null: it gets the records themselves
+    std::vector<std::span<std::uint32_t>> numbers(counts.size());
     for (std::size_t part = 0; part < counts.size(); ++part) {
       if (counts[part] == targets.size()) {  // all of them
         dealt[part] = std::exchange(*this, {});
         return dealt;
       }
-      if (few(counts[part])) dealt[part].own_.reserve(counts[part]);
-      else dealt[part].picks_.resize(counts[part]);
-      if (!dealt[part].picks_.empty()) next[part] = dealt[part].picks_.data();
+      dealt[part].picks_.resize(counts[part]);
+      numbers[part] = dealt[part].picks_;
     }
-    for (std::size_t i = 0; i < targets.size(); ++i) {
-      if (std::uint32_t*& pick = next[targets[i]]) *pick++ = place(i);
-      else dealt[targets[i]].own_.push_back(take(i));
+    detail::deal_numbers(targets, numbers);
+    for (Records& part : dealt) {
+      if (few(part.picks_.size())) {
+        part.own_.reserve(part.picks_.size());
+        for (const std::uint32_t i : std::exchange(part.picks_, {})) part.own_.push_back(take(i));
+      } else if (!picks_.empty()) {
+        for (std::uint32_t& pick : part.picks_) pick = picks_[pick];
+      }
     }
     if (!owner_) release();
     for (Records& part : dealt) {
@@ -121,6 +137,10 @@ class Records {
     if (!owner_) return std::move(own_[i]);
     return movable_ ? std::move(movable_[place(i)]) : (*this)[i];
   }
+
+  /// Whether no other batch reads the same records. Then to_move() gives record i to take apart.
+  bool is_movable() const { return !owner_ || movable_ != nullptr; }
+  T& to_move(std::size_t i) { return owner_ ? movable_[place(i)] : own_[i]; }
 
   /// Calls use(record) for each: with a T&& that may be moved from, or with a const T& where others read it too.
   template <class Use>

@@ -52,6 +52,11 @@ struct ValueType {
     /// Of an optional that begins with its element, which exists also while it is absent: the offset of the bool that says it is there.
     /// Readers may then store both by themselves. Otherwise 0.
     std::size_t presence = 0;
+    /// Of a std::optional or a std::vector, for readers that fill elements where they lie; otherwise null. `extend` adds elements that are
+    /// made by default and returns the first, and `shorten` removes the last ones.
+    void* (*extend)(void* container, std::size_t count) = nullptr;
+    void (*shorten)(void* container, std::size_t count) = nullptr;
+    std::size_t stride = 0;  // bytes from one element of a vector to the next
   };
   Elements elements{};
 
@@ -134,6 +139,18 @@ struct ElementsOf {
       return false;
     }
   }
+  static void* extend(void* container, std::size_t count) {
+    T& elements = *static_cast<T*>(container);
+    if constexpr (IsOptional<T>::value) {
+      return &elements.emplace();
+    } else {
+      for (std::size_t i = 0; i < count; ++i) elements.emplace_back();
+      return elements.data() + elements.size() - count;
+    }
+  }
+  static void shorten(void* container, std::size_t count) {
+    for (; count > 0; --count) static_cast<T*>(container)->pop_back();
+  }
   static void visit(const ValueType&, const void* container, void* context, ValueType::Visit visit) {
     const T& elements = *static_cast<const T*>(container);
     if constexpr (IsOptional<T>::value) {
@@ -146,10 +163,12 @@ struct ElementsOf {
   }
 };
 
+void add_part(ValueType& type, const ValuePart& part);
+
 template <class T, class Part>
 void add_part(ValueType& type, std::string_view name, const T& whole, const Part& part) {
   const auto offset = reinterpret_cast<const std::byte*>(&part) - reinterpret_cast<const std::byte*>(&whole);
-  type.parts.push_back({name, static_cast<std::size_t>(offset), &value_type<Part>()});
+  add_part(type, {name, static_cast<std::size_t>(offset), &value_type<Part>()});
 }
 
 template <class T>
@@ -167,6 +186,13 @@ ValueType make_value_type() {
     if constexpr (IsMap<T>::value) type.element = &value_type<std::pair<typename T::key_type, typename T::mapped_type>>();
     else type.element = &value_type<typename T::value_type>();
     type.elements = {ElementsOf<T>::clear, ElementsOf<T>::add, ElementsOf<T>::visit};
+    if constexpr (IsOptional<T>::value) {
+      type.elements.extend = ElementsOf<T>::extend;
+    } else if constexpr (IsVector<T>::value && !std::is_same_v<typename T::value_type, bool>) {
+      type.elements.extend = ElementsOf<T>::extend;
+      type.elements.shorten = ElementsOf<T>::shorten;
+      type.elements.stride = sizeof(typename T::value_type);
+    }
   } else if constexpr (TextType<T>) {
     type.kind = Kind::Text;
     type.is_string = !std::is_same_v<T, Text>;

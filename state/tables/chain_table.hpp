@@ -99,6 +99,7 @@ class ChainTable : public Table {
 
   /// Starts to load the ends of the chains of these keys. Always inline: see SlotIndex::prefetch().
   [[gnu::always_inline]] void prefetch(const std::vector<Lookup>& lookups) const {
+    if (size_ < kCachedEntries) return;
     for (const Lookup& lookup : lookups) {
       if (const Head* const head = find(lookup)) head->entries.prefetch_blocks();
     }
@@ -210,6 +211,7 @@ class ChainTable : public Table {
     return row.has(part_) ? &row.get(part_) : nullptr;
   }
 
+  static constexpr std::size_t kCachedEntries = 1 << 12;  // which a second-level cache holds
   static constexpr std::size_t kLooks = 64;  // at entries that need not be written, in the time of one that does
 
   /// Before a change: keeps what the snapshot in progress needs and notes the entry, and its row, for the next one.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <weir/base/hash.hpp>
+#include <weir/record/hash_each.hpp>
 #include <weir/rows/datum.hpp>
 
 namespace weir::rows {
@@ -35,7 +36,10 @@ void hash_column(const Vector& column, std::span<std::uint64_t> hashes) {
       });
     case Storage::Int32: return join_hashes(column, hashes, [all = column.values<std::int32_t>()](std::size_t row) { return all[row]; });
     case Storage::Int64: return join_hashes(column, hashes, [all = column.values<std::int64_t>()](std::size_t row) { return all[row]; });
-    case Storage::Text: return join_hashes(column, hashes, [all = column.values<Text>()](std::size_t row) { return hash_bytes(all[row]); });
+    case Storage::Text:
+      return hash_each<Text>(
+          hashes.size(), [all = column.values<Text>()](std::size_t row) -> const Text& { return all[row]; },
+          [&](std::size_t row, std::uint64_t hash) { hashes[row] = hash_join(hashes[row], column.is_null(row) ? kHashOfNull : hash); });
     default: return join_hashes(column, hashes, [&](std::size_t row) { return hash_packed(column, row, room); });
   }
 }

@@ -34,6 +34,7 @@ void OutputEdge::accept(BatchPtr batch) {
     collect(count - 1, std::move(batch));
     return;
   }
+  spent_.hold(*batch);
   if (const auto channel = partitioner_->whole(count)) {
     if (keys_wanted_ > 0) look_at_keys(*batch);
     collect(*channel, std::move(batch));
@@ -90,6 +91,7 @@ void OutputEdge::flush_all() {
 }
 
 void OutputEdge::flush() {
+  spent_.free_spent();
   for (std::uint32_t index = 0; index < channels_.size(); ++index) {
     if (channels_[index].credit > 0) flush(index);
   }

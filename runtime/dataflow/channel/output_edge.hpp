@@ -14,6 +14,7 @@
 #include <weir/dataflow/credit.hpp>
 #include <weir/dataflow/element.hpp>
 #include <weir/dataflow/partitioner.hpp>
+#include <weir/dataflow/spent_records.hpp>
 
 namespace weir {
 
@@ -101,6 +102,7 @@ class OutputEdge {
   std::size_t keys_wanted_ = 0;  // records
   std::vector<std::uint32_t> targets_;
   std::vector<BatchPtr> scattered_;
+  SpentRecords spent_;
 };
 
 }  // namespace weir

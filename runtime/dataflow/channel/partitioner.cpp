@@ -67,6 +67,14 @@ class Broadcast final : public Partitioner {
 
 }  // namespace
 
+GroupPartitioner::GroupPartitioner(std::uint32_t groups, std::vector<KeyGroup> cuts) : ranges_{0, groups, std::move(cuts)} {}
+GroupPartitioner::~GroupPartitioner() = default;
+
+std::span<std::uint32_t> GroupPartitioner::extend(std::vector<std::uint32_t>& targets, std::size_t count) {
+  targets.resize(targets.size() + count);
+  return std::span(targets).last(count);
+}
+
 std::optional<std::uint32_t> GroupPartitioner::whole(std::uint32_t channels) {
   return channels == 1 ? std::optional<std::uint32_t>(0) : std::nullopt;
 }

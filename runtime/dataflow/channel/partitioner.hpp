@@ -11,6 +11,7 @@
 
 #include <weir/dataflow/batch.hpp>
 #include <weir/dataflow/frequent_keys.hpp>
+#include <weir/record/hash_each.hpp>
 #include <weir/state/key_ranges.hpp>
 
 namespace weir {
@@ -37,7 +38,8 @@ using PartitionerFactory = std::function<std::unique_ptr<Partitioner>(std::uint3
 class GroupPartitioner : public Partitioner {
  public:
   /// `cuts` as KeyRanges has them.
-  GroupPartitioner(std::uint32_t groups, std::vector<KeyGroup> cuts) : ranges_{0, groups, std::move(cuts)} {}
+  GroupPartitioner(std::uint32_t groups, std::vector<KeyGroup> cuts);
+  ~GroupPartitioner() override;
 
   std::optional<std::uint32_t> whole(std::uint32_t channels) override;
   std::vector<std::uint32_t> take_loads() override;
@@ -46,6 +48,8 @@ class GroupPartitioner : public Partitioner {
  protected:
   std::uint32_t groups() const { return ranges_.groups; }
   FrequentKeys& frequent() { return frequent_; }
+  /// Room for `count` more targets.
+  static std::span<std::uint32_t> extend(std::vector<std::uint32_t>& targets, std::size_t count);
   /// Replaces each key group by the channel of its owner.
   void to_channels(std::span<std::uint32_t> targets, std::uint32_t channels);
 
@@ -64,15 +68,13 @@ class KeyPartitioner final : public GroupPartitioner {
       : GroupPartitioner(groups, std::move(cuts)), key_of_(std::move(key_of)) {}
 
   void route(const AnyBatch& batch, std::uint32_t channels, std::vector<std::uint32_t>& targets) override {
-    targets.resize(targets.size() + batch.size());
-    const std::span<std::uint32_t> added = std::span(targets).last(batch.size());
-    std::uint32_t* next = added.data();
-    for (const T& record : static_cast<const Batch<T>&>(batch).records) {
-      const std::uint64_t hash = hash_of<std::decay_t<std::invoke_result_t<KeyOf&, const T&>>>(std::invoke(key_of_, record));
-      *next++ = key_group_of(hash, groups());
-    }
+    const std::span<std::uint32_t> added = extend(targets, batch.size());
+    const Records<T>& records = static_cast<const Batch<T>&>(batch).records;
+    hash_each<std::decay_t<std::invoke_result_t<KeyOf&, const T&>>>(
+        added.size(), [&](std::size_t i) -> decltype(auto) { return std::invoke(key_of_, records[i]); },
+        [added, groups = groups()](std::size_t i, std::uint64_t hash) { added[i] = key_group_of(hash, groups); });
     to_channels(added, channels);
-    if (!added.empty()) sample(static_cast<const Batch<T>&>(batch).records[frequent().pick(added.size())]);
+    if (!added.empty()) sample(records[frequent().pick(added.size())]);
   }
 
  private:

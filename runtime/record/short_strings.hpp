@@ -1,0 +1,40 @@
+// To copy or move a std::string of a few characters calls memcpy, which branches on the length. In real data the processor cannot guess
+// that, and a wrong guess costs more than all the rest. These functions copy 15 characters, and then set the length.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include <weir/record/text.hpp>
+
+namespace weir {
+
+/// Characters that every standard library holds without allocating, and so without throwing.
+inline constexpr std::size_t kShortStringBytes = 15;
+
+/// These two take a text from whose beginning 16 bytes can be read.
+[[gnu::always_inline, gnu::flatten]] inline void assign_padded(std::string& to, std::string_view text) {
+  if (text.size() > kShortStringBytes) {
+    std::string made(text);
+    std::destroy_at(&to);
+    std::construct_at(&to, std::move(made));
+  } else {
+    std::destroy_at(&to);
+    std::construct_at(&to, text.data(), text.data() + kShortStringBytes)->erase(text.size());
+  }
+}
+[[gnu::always_inline]] inline void assign_padded(Text& to, std::string_view text) {
+  to = text.size() <= Text::kInside ? Text::inside(text.data(), static_cast<std::uint32_t>(text.size())) : Text(text);
+}
+
+/// `to = std::move(from)`.
+template <class T>
+[[gnu::always_inline]] inline void assign_moved(T& to, T& from) {
+  if constexpr (std::is_same_v<T, std::string>) {
+    if (from.capacity() == kShortStringBytes) return assign_padded(to, {from.data(), std::min(from.size(), kShortStringBytes)});
+  }
+  to = std::move(from);
+}
+
+}  // namespace weir
