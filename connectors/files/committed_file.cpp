@@ -13,7 +13,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kCopyBytes = 1 << 20;  // large enough that the calls do not count
+constexpr std::size_t kCopyBytes = 256 << 10;  // so many that the calls do not count, and few enough for a cache
 
 /// What the names of a file's segments begin with.
 std::string segment_prefix(const std::filesystem::path& path) { return "." + path.filename().string() + ".uncommitted-"; }

@@ -17,6 +17,7 @@
 #include <string>
 #include <utility>
 
+#include <weir/base/make_as.hpp>
 #include <weir/connectors/part_files.hpp>
 #include <weir/connectors/partition_name.hpp>
 #include <weir/connectors/row_format.hpp>
@@ -54,12 +55,18 @@ class FilesWriter final : public SinkWriter<typename F::Record> {
 
   void open(OperatorContext& context) override { parts_.open(context); }
   void write(Batch<T>& batch) override {
-    auto at = rows_.end();
-    for (std::size_t i = 0; i < batch.records.size(); ++i) {
-      std::string bucket = bucket_of(batch.records[i], batch.times[i]);
-      if (at == rows_.end() || bucket != at->first) at = rows_.try_emplace(std::move(bucket)).first;
-      format_.append(at->second, batch.records[i]);
-      if (at->second.size() >= kBufferBytes) flush(*at);
+    if constexpr (std::is_same_v<B, OneBucket>) {
+      if (batch.size() == 0) return;
+      auto& rows = *rows_.try_emplace({}).first;
+      append_all(format_, rows.second, {batch.records.data(), batch.size()}, kBufferBytes, [&] { flush(rows); });
+    } else {
+      auto at = rows_.end();
+      for (std::size_t i = 0; i < batch.records.size(); ++i) {
+        std::string bucket = bucket_of(batch.records[i], batch.times[i]);
+        if (at == rows_.end() || bucket != at->first) at = rows_.try_emplace(std::move(bucket)).first;
+        format_.append(at->second, batch.records[i]);
+        if (at->second.size() >= kBufferBytes) flush(*at);
+      }
     }
     for (auto& rows : rows_) flush(rows);
     rows_.clear();
@@ -128,7 +135,7 @@ struct Files {
     return with_format<T>(
         format, times,
         [&](auto made) -> std::unique_ptr<SinkWriter<T>> {
-          return std::make_unique<FilesWriter<decltype(made), B>>(std::move(made), bucket_of, options);
+          return make_as<SinkWriter<T>, FilesWriter<decltype(made), B>>(std::move(made), bucket_of, options);
         },
         notation);
   }

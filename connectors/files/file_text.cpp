@@ -33,6 +33,12 @@ class PlainFileText final : public RowText {
   void start_at(const FilePosition& position) override { begin_ = position; }
   FilePosition stored(const FilePosition& scanned) const override { return {text_->file_offset(scanned.offset), scanned.line}; }
 
+  const InputFile* plain_file() const override {
+    const bool is_plain = text_->encoding() == Encoding::Utf8 && !line_ends_.rewrites() && text_->behind_hole(0) == 0;
+    return is_plain && !start_.last_rows ? &text_->file() : nullptr;
+  }
+  void expect_stop(std::uint64_t offset) override { stop_ = offset; }
+
   TextStep next(const HeldRow& held) override {
     if (begin_) {
       begin_->offset = text_->behind_hole(begin_->offset);
@@ -44,6 +50,8 @@ class PlainFileText final : public RowText {
     if (is_undecided_) return {TextStep::Kind::Pause};
     block_bytes_ = block_bytes_ == 0 ? kFirstBlockBytes : std::min(4 * block_bytes_, kBlockBytes);
     const std::uint64_t offset = text_->read_bytes();
+    if (stop_ > offset) block_bytes_ = std::min<std::uint64_t>(stop_ - offset, kBlockBytes) + kBytesBehindStop;
+    else if (std::exchange(stop_, 0) != 0) block_bytes_ = kFirstBlockBytes;
     const std::string_view text = text_->next(block_bytes_);
     if (text.empty()) return at_end(held);
     // What was read a moment ago has become a hole. The source finds that the file has changed, and begins it anew.
@@ -57,6 +65,7 @@ class PlainFileText final : public RowText {
  private:
   static constexpr std::size_t kFirstBlockBytes = 16 << 10;  // little, since some files are opened for a few rows at a time
   static constexpr std::size_t kBlockBytes = 256 << 10;      // large enough that the calls do not count
+  static constexpr std::size_t kBytesBehindStop = 4 << 10;   // in which most last rows end
 
   TextStep at_end(const HeldRow& held) {
     if (text_->size() < text_->read_bytes()) return emptied();
@@ -77,6 +86,7 @@ class PlainFileText final : public RowText {
   bool is_undecided_ = false;  // too little is written to tell how rows end
   std::string lines_;          // a block whose line ends are rewritten
   std::optional<FilePosition> begin_;
+  std::uint64_t stop_ = 0;  // 0: none is expected
   std::size_t block_bytes_ = 0;
   char last_byte_ = '\0';
 };

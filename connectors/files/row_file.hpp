@@ -28,10 +28,7 @@ class RowFileWriter final : public SinkWriter<typename F::Record> {
 
   void open(OperatorContext& context) override { file_.open(context); }
   void write(Batch<T>& batch) override {
-    for (const T& record : batch.records) {
-      format_.append(rows_, record);
-      if (rows_.size() >= kBufferBytes) flush();
-    }
+    append_all(format_, rows_, {batch.records.data(), batch.size()}, kBufferBytes, [this] { flush(); });
   }
   void before_snapshot(CheckpointId checkpoint) override {
     flush();

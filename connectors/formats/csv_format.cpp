@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include <weir/connectors/csv_formulas.hpp>
-#include <weir/connectors/plain_fields.hpp>
+#include <weir/connectors/plain_rows.hpp>
 #include <weir/connectors/value_texts.hpp>
 
 namespace weir {
@@ -122,6 +122,18 @@ void append_csv(std::string& out, const ValueType& type, const void* record, con
   }
   if (row.flushed().size() == begin) out += "\"\"";
   out += '\n';
+}
+
+void append_csv_rows(std::string& out, const ValueType& type, RecordRun records, const CsvOptions& options) {
+  if (options.decimal_point != '.' || options.formulas != CsvFormulas::Keep || type.parts.size() < 2) {
+    const auto* const first = static_cast<const std::byte*>(records.first);
+    for (std::size_t i = 0; i < records.count; ++i) append_csv(out, type, first + i * records.stride, options);
+    return;
+  }
+  PlainRows rows;
+  for (const ValuePart& field : type.parts) rows.add(field, std::string(&field == type.parts.data() ? 0 : 1, options.delimiter));
+  rows.append(out, records, {options.delimiter, 0}, "\n",
+              [&](std::string& to, const ValueType& its_type, const void* value) { append_field(to, its_type, value, options); });
 }
 
 }  // namespace weir

@@ -26,6 +26,7 @@
 #include <memory>
 #include <vector>
 
+#include <weir/base/make_as.hpp>
 #include <weir/connectors/csv_row.hpp>
 #include <weir/connectors/notation.hpp>
 #include <weir/connectors/time_numbers.hpp>
@@ -71,6 +72,9 @@ std::unique_ptr<AnyScanner> make_csv_scanner(const CsvOptions& options);
 
 std::string csv_header(const ValueType& record, const CsvOptions& options);
 void append_csv(std::string& out, const ValueType& type, const void* record, const CsvOptions& options);
+void append_csv_rows(std::string& out, const ValueType& type, RecordRun records, const CsvOptions& options);
+
+class CsvCells;
 
 /// Reads the rows of one file, whose columns find their fields by the header or by their places.
 class CsvRowParser final : public RowParser {
@@ -83,13 +87,18 @@ class CsvRowParser final : public RowParser {
   std::optional<FormatError> parse(const Row& row, const ValueType& type, void* records) override;
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override;
   std::string take_warning() override;
+  bool reads_rows_apart() const override { return true; }
 
  private:
   /// What can be wrong with the text of one field.
   enum class Fault : std::uint8_t { None, Empty, Malformed, OutOfRange, OtherUnit, NotUtf8, Misread };
 
   bool read(const Row& row, void* record);
-  Fault read_cell(const CsvField& cell, const ValueType& type, void* value);
+  /// These fill records that lie side by side from the rows that `cells_` has split. They return how many are right.
+  std::size_t read_columns(std::byte* records, std::size_t stride, std::size_t rows);
+  template <class Masks>
+  std::size_t read_column(std::size_t index, std::byte* records, std::size_t stride, std::size_t rows);
+  bool read_cell(CsvField cell, const ValueType& type, void* value);
   Fault read(const CsvField& field, const Row& row, const ValueType& type, void* value);
   Fault read_plain(std::string_view text, const char* row_end, const ValueType& type, void* value);
   Fault read_unusual(std::string_view text, const char* row_end, const ValueType& type, void* value);
@@ -111,10 +120,12 @@ class CsvRowParser final : public RowParser {
   std::shared_ptr<const ValueType> record_;  // with its copies
   CsvOptions options_;
   bool may_change_delimiter_;
-  bool is_usual_;                          // no field and no option needs read_unusual()
+  bool is_plain_;                          // no option needs read_unusual()
+  bool is_usual_;                          // nor does a field
   std::vector<const ValuePart*> columns_;  // the field of each column of the file, or null
   std::size_t least_width_ = 0;            // without columns at the end that have no name
   CsvBlanks blanks_ = CsvBlanks::Keep;
+  std::shared_ptr<CsvCells> cells_;  // made when it is needed; with its copies
   std::string scratch_;
   TimeNumbers times_;
   std::optional<FormatError> error_;  // of the row that is read
@@ -136,25 +147,29 @@ class CsvFormat {
   using Record = T;
 
   explicit CsvFormat(const CsvOptions& options = {}, const Notation& notation = {})
-      : options_(with_notation(options, notation)), notation_(notation), type_(notated(value_type<T>(), notation)) {}
+      : options_(with_notation(options, notation)), notation_(shared_copy(notation)), type_(notated(value_type<T>(), notation)) {}
 
   CsvScanner scanner(FilePosition start = {}) const {
     return CsvScanner(CsvRule(options_.delimiter, options_.quotes), start, options_.max_row_bytes);
   }
-  CsvReader<T> reader(std::string file) const { return CsvReader<T>(std::move(file), options_, notation_); }
+  CsvReader<T> reader(std::string file) const { return CsvReader<T>(std::move(file), options_, *notation_); }
   std::string header() const { return csv_header(*type_, options_); }
   void append(std::string& out, const T& record) const { append_csv(out, *type_, &record, options_); }
+  /// The same for each, and faster.
+  void append_all(std::string& out, std::span<const T> records) const {
+    append_csv_rows(out, *type_, {records.data(), sizeof(T), records.size()}, options_);
+  }
 
   // For file sources.
   std::unique_ptr<AnyScanner> make_scanner() const { return make_csv_scanner(options_); }
   std::unique_ptr<RowParser> make_parser(std::string file) const {
-    return std::make_unique<CsvRowParser>(std::move(file), value_type<T>(), options_, notation_);
+    return make_as<RowParser, CsvRowParser>(std::move(file), value_type<T>(), options_, *notation_);
   }
 
  private:
   CsvOptions options_;
-  Notation notation_;
-  std::shared_ptr<const ValueType> type_;  // with its copies
+  std::shared_ptr<const Notation> notation_;  // with its copies
+  std::shared_ptr<const ValueType> type_;     // with its copies
 };
 
 }  // namespace weir

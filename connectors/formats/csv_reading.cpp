@@ -9,10 +9,10 @@
 #include <weir/connectors/csv_numbers.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/json_usual.hpp>
-#include <weir/connectors/padded_text.hpp>
 #include <weir/connectors/text_encoding.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/record/short_strings.hpp>
 
 namespace weir {
 namespace {
@@ -59,17 +59,8 @@ bool holds_rows(std::string_view text, char delimiter, std::size_t width) {
 
 bool is_usual_field(const ValuePart& field) { return !is_spelled(present(field)) && !present(field).is_json; }
 
-/// As json_usual.hpp reads values.
-[[gnu::always_inline]] inline const char* read_usual_cell(std::string_view text, const ValueType& type, void* value) {
-  const char* const at = text.data();
-  if (type.kind == Kind::Float64) return usual_json::read_real(at, *static_cast<double*>(value));
-  if (type.kind == Kind::Int64) return usual_json::read_integer<std::int64_t>(at, value);
-  if (type.kind == Kind::Int32) return usual_json::read_integer<std::int32_t>(at, value);
-  if (type.kind != Kind::Text) return nullptr;
-  if (type.is_string) assign_padded(*static_cast<std::string*>(value), text);
-  else type.set_text(value, text);
-  return at + text.size();
-}
+/// Reading a time may change how later ones are read, or give a warning.
+bool has_times(const ValuePart& field) { return present(field).kind == Kind::Time || is_spelled(present(field)); }
 
 }  // namespace
 
@@ -78,8 +69,8 @@ CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvO
       record_(notated(record, notation)),
       options_(with_notation(options, notation)),
       may_change_delimiter_(options_.delimiter == ',' && !notation.delimiter),
-      is_usual_(options_.decimal_point == '.' && options_.formulas == CsvFormulas::Keep &&
-                std::ranges::all_of(record_->parts, is_usual_field)),
+      is_plain_(options_.decimal_point == '.' && options_.formulas == CsvFormulas::Keep),
+      is_usual_(is_plain_ && std::ranges::all_of(record_->parts, is_usual_field)),
       least_width_(record.parts.size()),
       times_(options.time_unit) {
   if (expects_header()) return;
@@ -105,30 +96,75 @@ std::optional<FormatError> CsvRowParser::parse(const Row& row, const ValueType& 
   return std::exchange(error_, std::nullopt);
 }
 
-[[gnu::always_inline]] inline CsvRowParser::Fault CsvRowParser::read_cell(const CsvField& cell, const ValueType& type, void* value) {
-  const char* const at = cell.text.data();
-  const char* const end = at + cell.text.size();
-  // The copy lets the cell stay in registers on the usual path.
-  return is_usual_ && read_usual_cell(cell.text, type, value) == end ? Fault::None
-                                                                     : read(CsvField(cell), {.text = {at, end + kTextRoom}}, type, value);
+[[gnu::noinline]] bool CsvRowParser::read_cell(CsvField cell, const ValueType& type, void* value) {
+  return read(cell, {.text = {cell.text.data(), cell.text.size() + kTextRoom}}, type, value) == Fault::None;
+}
+
+template <class Masks>
+std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std::size_t stride, std::size_t rows) {
+  const CsvCells::Column cells = cells_->column(index);
+  const ValueType& whole = *columns_[index]->type;
+  const ValueType& type = present(*columns_[index]);
+  const auto extend = whole.kind == Kind::Optional ? whole.elements.extend : nullptr;
+  const auto each = [&, first = records + columns_[index]->offset](auto read_usual) {
+    for (std::size_t row = 0; row < rows; ++row) {
+      const CsvField cell = cells[row];
+      void* const value = first + row * stride;
+      const bool is_read = extend == nullptr ? read_usual(cell.text, value) : !cell.text.empty() && read_usual(cell.text, extend(value, 1));
+      if (!is_read && !read_cell(cell, whole, value)) [[unlikely]]
+        return row;
+    }
+    return rows;
+  };
+  const auto numbers = [&](auto read) {
+    return each([read](std::string_view text, void* value) {
+      const char* const at = text.data();
+      return read(at, value) == at + text.size();
+    });
+  };
+  switch (is_usual_field(*columns_[index]) && is_plain_ && (&whole == &type || extend != nullptr) ? type.kind : Kind::Record) {
+    case Kind::Int32: return numbers([](const char* at, void* value) { return usual_json::read_integer<std::int32_t, Masks>(at, value); });
+    case Kind::Int64: return numbers([](const char* at, void* value) { return usual_json::read_integer<std::int64_t, Masks>(at, value); });
+    case Kind::Float64:
+      return numbers([](const char* at, void* value) { return usual_json::read_real<Masks>(at, *static_cast<double*>(value)); });
+    case Kind::Text:
+      return each([is_string = type.is_string](std::string_view text, void* value) {
+        if (is_string) assign_padded(*static_cast<std::string*>(value), text);
+        else assign_padded(*static_cast<Text*>(value), text);
+        return true;
+      });
+    default: return each([](std::string_view, void*) { return false; });
+  }
+}
+
+std::size_t CsvRowParser::read_columns(std::byte* records, std::size_t stride, std::size_t rows) {
+  std::vector<std::size_t> with_times;
+  for (std::size_t index = 0; index < columns_.size(); ++index) {
+    if (columns_[index] == nullptr) continue;
+    if (has_times(*columns_[index])) with_times.push_back(index);
+    else
+      rows =
+          with_masks(cells_->instruction_set(), [=, this]<class Masks>(Masks) { return read_column<Masks>(index, records, stride, rows); });
+  }
+  for (std::size_t row = 0; row < rows && !with_times.empty(); ++row) {  // in the order of the file
+    for (const std::size_t index : with_times) {
+      if (!read_cell(cells_->column(index)[row], *columns_[index]->type, columns_[index]->of(records + row * stride))) return row;
+    }
+  }
+  return rows;
 }
 
 ParsedRows CsvRowParser::parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) {
-  if (blanks_ == CsvBlanks::Skip) return {};
-  CsvCells cells({options_.delimiter, options_.quotes == CsvQuotes::Enclose ? std::optional('"') : std::nullopt}, columns_.size());
-  std::vector<std::pair<std::size_t, ValuePart>> wanted;
-  for (std::size_t index = 0; index < columns_.size(); ++index) {
-    if (columns_[index] != nullptr) wanted.emplace_back(index, *columns_[index]);
+  if (blanks_ == CsvBlanks::Skip || type.elements.shorten == nullptr) return {};
+  if (!cells_) {
+    const CsvSyntax syntax{options_.delimiter, options_.quotes == CsvQuotes::Enclose ? std::optional('"') : std::nullopt};
+    const auto inner = options_.delimiter == '\t' ? CsvCells::InnerLines::Leave : CsvCells::InnerLines::Take;  // see holds_rows()
+    cells_ = std::make_shared<CsvCells>(syntax, columns_.size(), chosen_instruction_set(), inner);
   }
-  const auto fill = [&](void* record) {
-    for (const auto& [index, part] : wanted) {
-      if (read_cell(cells.cell(index), *part.type, part.of(record)) != Fault::None) return false;
-    }
-    return true;
-  };
-  return cells.for_rows(text.substr(0, options_.max_row_bytes), most, [&] {
-    const bool may_hold_rows = options_.delimiter == '\t' && cells.lines() > 1;
-    return !may_hold_rows && type.add(records, fill);
+  return cells_->for_blocks(text.substr(0, options_.max_row_bytes), most, [&](std::size_t rows) {
+    const std::size_t right = read_columns(static_cast<std::byte*>(type.elements.extend(records, rows)), type.elements.stride, rows);
+    type.elements.shorten(records, rows - right);
+    return right;
   });
 }
 
@@ -248,6 +284,7 @@ CsvRowParser::Fault CsvRowParser::read_exactly(std::string_view text, const char
 
 std::optional<FormatError> CsvRowParser::bind(const Row& header) {
   if (header.cut) return cut_row(header);
+  cells_.reset();
   std::string scratch;
   std::vector<std::string> names;
   blanks_ = is_padded(header.text, options_.delimiter) ? CsvBlanks::Skip : CsvBlanks::Keep;

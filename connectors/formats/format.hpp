@@ -9,11 +9,13 @@
 // Nothing here reads a file, a clock or a lock. One thread per scanner and reader.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <concepts>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -111,6 +113,13 @@ concept RowReader = requires(R reader, const R& seen, const Row& row) {
 /// Rows that are objects of JSON may also stand in an array, or take several lines each: line_ends.hpp.
 enum class RowContent : std::uint8_t { Any, JsonObjects };
 
+/// Records that lie side by side.
+struct RecordRun {
+  const void* first;
+  std::size_t stride;  // bytes
+  std::size_t count;
+};
+
 /// How far RowParser::parse_usual_rows() has come.
 struct ParsedRows {
   std::size_t rows = 0;
@@ -138,6 +147,9 @@ class RowParser {
   virtual ParsedRows parse_usual_rows(std::string_view /*text*/, std::size_t /*most*/, const ValueType& /*type*/, void* /*records*/) {
     return {};
   }
+  /// Whether several parsers should share a file (read_ahead.hpp): no row changes what it makes of later ones, and parsing is more work
+  /// than handing a record to another core.
+  virtual bool reads_rows_apart() const { return false; }
 };
 
 /// What a row parser P reads, as T.
@@ -170,6 +182,21 @@ concept Format = std::copyable<F> && std::same_as<typename F::Record, T> &&
   { format.header() } -> std::same_as<std::string>;
   format.append(out, record);
 };
+
+/// Appends each record, some at a time if the format has `append_all`. Calls `flush()` whenever `out` has `enough_bytes`.
+template <class F, class Flush>
+void append_all(const F& format, std::string& out, std::span<const typename F::Record> records, std::size_t enough_bytes, Flush flush) {
+  constexpr std::size_t kTogether = 256;
+  for (std::size_t count = 1; !records.empty(); records = records.subspan(count)) {
+    if constexpr (requires { format.append_all(out, records); }) {
+      count = std::min(records.size(), kTogether);
+      format.append_all(out, records.first(count));
+    } else {
+      format.append(out, records.front());
+    }
+    if (out.size() >= enough_bytes) flush();
+  }
+}
 
 /// The error of `row` at the byte `at` of its text: prefixed with the place, lines inside the row counted.
 FormatError format_error(std::string_view file, const Row& row, std::size_t at,

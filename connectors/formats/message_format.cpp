@@ -77,9 +77,7 @@ class JsonMessageParser final : public RowParser {
     }
     // Spaces take the place of the schema's id, so that errors name the right byte.
     unframed_.assign(kHeadBytes, ' ').append(row.text.substr(kHeadBytes));
-    Row unframed = row;
-    unframed.text = unframed_;
-    return parse_json(unframed, type, records);
+    return parse_json({.text = unframed_, .begin = row.begin}, type, records);
   }
   std::string take_warning() override { return warning_.empty() ? parser_.take_warning() : std::exchange(warning_, {}); }
   RowContent content() const override { return parser_.content(); }

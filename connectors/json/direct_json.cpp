@@ -4,8 +4,8 @@
 
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/json_document.hpp>
-#include <weir/connectors/json_usual.hpp>
 #include <weir/connectors/json_values.hpp>
+#include <weir/connectors/usual_json_rows.hpp>
 
 namespace weir {
 
@@ -20,6 +20,22 @@ struct DirectJson::Place {
   };
 
   enum class Form : std::uint8_t { Simple, Spelled, Json, Record, List, Map, Tuple };
+
+  /// Which values Following reads by itself.
+  enum class Usual : std::uint8_t { None, Text, String, Int32, Int64, Time, Double, Bool };
+
+  Usual usual() const {
+    if (form != Form::Simple || (optional != nullptr && optional->elements.extend == nullptr)) return Usual::None;
+    switch (type->kind) {
+      case Kind::Text: return type->is_string ? Usual::String : Usual::Text;
+      case Kind::Int32: return Usual::Int32;
+      case Kind::Int64: return Usual::Int64;
+      case Kind::Time: return Usual::Time;
+      case Kind::Float64: return Usual::Double;
+      case Kind::Bool: return Usual::Bool;
+      default: return Usual::None;
+    }
+  }
 
   static Form form_of(const ValueType& type) {
     switch (type.kind) {
@@ -78,53 +94,8 @@ class DirectJson::Reading : private JsonValues {
     return at_ == end_;
   }
 
-  /// Reads a row of a shape that was seen before.
-  bool follow(const JsonStep* const steps) {
-    const char* at = at_;  // in a register
-    const char* const end = end_;
-    for (const JsonStep* step = steps;;) {
-      step = steps + step->next;
-      while (!step->before.begins(at, at + ShortText::kSize)) {
-        if (step->other == 0) return false;
-        step = steps + step->other;
-      }
-      at += step->before.size();
-      if (step->what == JsonStep::What::End) return at == end;
-      if (at > end) return false;
-      const char* const behind = usual_step(*step, at, end);
-      at = behind != nullptr ? behind : any_step(*step, at);
-      if (at == nullptr || at > end) return false;
-    }
-  }
-
- private:
-  static constexpr int kDepth = 64;            // of what no field asks for
-  static constexpr std::size_t kForeign = 64;  // members without a field that are remembered
-
-  /// Reads a step's value as json_usual.hpp does.
-  [[gnu::always_inline]] const char* usual_step(const JsonStep& step, const char* at, const char* end) {
-    if (step.what == JsonStep::What::Skipped) return usual_json::skip(at, end);
-    if (step.what != JsonStep::What::Simple) return step.what == JsonStep::What::More ? at : nullptr;
-    void* const value = record_ + step.offset;
-    const Kind kind = step.type->kind;
-    if (kind == Kind::Text)
-      return step.type->is_string ? usual_json::read_string(at, end, *static_cast<std::string*>(value))
-                                  : usual_json::read_text(at, end, *static_cast<Text*>(value));
-    if (kind != Kind::Int64 && kind != Kind::Time) {
-      if (kind == Kind::Int32) return usual_json::read_integer<std::int32_t>(at, value);
-      return kind == Kind::Float64 ? usual_json::read_real(at, *static_cast<double*>(value)) : nullptr;
-    }
-    const char* const behind = usual_json::skip_number(at);
-    if (behind == nullptr) return nullptr;
-    const std::int64_t number = usual_json::number(at, behind);
-    if (kind == Kind::Time && !times_.is_milliseconds(number)) return nullptr;
-    store(value, number);
-    return behind;
-  }
-
-  /// Returns the end of the step's value, or null to give up.
-  [[gnu::noinline]] const char* any_step(const JsonStep& step, const char* at) {
-    at_ = at;
+  /// Reads the value of a step, with which the text begins. Returns its end, or null to give up.
+  const char* step(const JsonStep& step) {
     void* const value = record_ + step.offset;
     auto* const place = static_cast<Place*>(step.place);
     switch (step.what) {
@@ -134,6 +105,10 @@ class DirectJson::Reading : private JsonValues {
       default: return skip(kDepth) ? at_ : nullptr;
     }
   }
+
+ private:
+  static constexpr int kDepth = 64;            // of what no field asks for
+  static constexpr std::size_t kForeign = 64;  // members without a field that are remembered
 
   [[gnu::always_inline]] bool part(Place& place, void* value) {
     return place.optional == nullptr ? plain(place, value) : maybe(place, value);
@@ -181,7 +156,8 @@ class DirectJson::Reading : private JsonValues {
     const bool is_simple =
         read && place.optional == nullptr && place.form == Place::Form::Simple && !is_converted(place.type->kind, *begin);
     const auto what = is_simple ? JsonStep::What::Simple : JsonStep::What::Value;
-    found_->push_back({begin, at_, what, offset_of(value), place.type, &place});
+    const Place::Usual usual = is_simple || place.optional != nullptr ? place.usual() : Place::Usual::None;
+    found_->push_back({begin, at_, what, offset_of(value), place.type, &place, static_cast<std::uint8_t>(usual)});
     return read;
   }
   static bool is_converted(Kind kind, char first) { return first == '"' ? is_integer(kind) || is_real(kind) : kind == Kind::Text; }
@@ -336,33 +312,121 @@ class DirectJson::Reading : private JsonValues {
   std::byte* const record_;                          // the whole
 };
 
-DirectJson::DirectJson(const ValueType& type)
+/// The values of usual_json_rows.hpp, for records that lie side by side.
+class DirectJson::Following {
+ public:
+  Following(void* first, std::size_t stride, char* room, TimeNumbers& times)
+      : record_(static_cast<std::byte*>(first)), stride_(stride), room_(room), times_(&times) {}
+
+  void begin_row() {}
+  void keep_row() { record_ += stride_; }
+
+  template <class Masks>
+  bool usual(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts) {
+    return read<Masks>(static_cast<Place::Usual>(step.usual), record_ + step.offset, cursor, texts);
+  }
+
+  /// Takes what is optional.
+  template <class Masks>
+  bool other(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts) {
+    const ValueType* const optional = static_cast<const Place*>(step.place)->optional;
+    if (optional == nullptr || optional->elements.extend == nullptr) return false;
+    if (step.what == JsonStep::What::Value && std::memcmp(cursor.at, "null", 4) == 0) {
+      optional->clear(record_ + step.offset);
+      return cursor.pass(cursor.at + 4);
+    }
+    void* const value = optional->elements.extend(record_ + step.offset, 1);
+    return step.what == JsonStep::What::Object || read<Masks>(static_cast<Place::Usual>(step.usual), value, cursor, texts);
+  }
+
+  const char* any(const JsonStep& step, std::string_view rest) const { return read_step(step, rest, *this); }
+
+ private:
+  [[gnu::noinline]] static const char* read_step(const JsonStep& step, std::string_view rest, Following values) {
+    return Reading(rest, values.room_, *values.times_, values.record_).step(step);
+  }
+
+  /// No form of a time has a backslash, so one with an escape is left.
+  [[gnu::noinline]] static bool read_time(std::string_view text, TimeNumbers& times, void* value) {
+    const std::optional<EventTime> time = times.read(text);
+    if (time) store(value, *time);
+    return time.has_value();
+  }
+
+  template <class Masks>
+  bool read(Place::Usual usual, void* value, JsonCursor& cursor, const MarkedTexts& texts) {
+    switch (usual) {
+      case Place::Usual::Text:
+        return cursor.pass_text([&](std::string_view quoted) { return texts.read<Masks>(quoted, *static_cast<Text*>(value)); });
+      case Place::Usual::String:
+        return cursor.pass_text([&](std::string_view quoted) { return texts.read<Masks>(quoted, *static_cast<std::string*>(value)); });
+      case Place::Usual::Int64: return cursor.pass(usual_json::read_integer<std::int64_t, Masks>(cursor.at, value));
+      case Place::Usual::Int32: return cursor.pass(usual_json::read_integer<std::int32_t, Masks>(cursor.at, value));
+      case Place::Usual::Double: return cursor.pass(usual_json::read_real<Masks>(cursor.at, *static_cast<double*>(value)));
+      case Place::Usual::Bool: return cursor.pass(usual_json::read_boolean(cursor.at, value));
+      case Place::Usual::Time: {
+        if (*cursor.at == '"') return cursor.pass_text([&](std::string_view quoted) { return read_time(quoted, *times_, value); });
+        const char* const behind = usual_json::read_integer<std::int64_t, Masks>(cursor.at, value);
+        return times_->is_milliseconds(load<std::int64_t>(value)) && cursor.pass(behind);
+      }
+      case Place::Usual::None: break;
+    }
+    return false;
+  }
+
+  std::byte* record_;
+  std::size_t stride_;
+  char* room_;
+  TimeNumbers* times_;
+};
+
+/// The rows of usual_json_rows.hpp.
+class DirectJson::Target {
+ public:
+  Target(DirectJson& owner, const ValueType& type, void* records, TimeNumbers& times)
+      : owner_(owner), type_(type), records_(records), times_(times) {}
+
+  template <class Follow>
+  std::size_t add(std::size_t most, Follow follow) {
+    constexpr std::size_t kTogether = 32;  // records; a row of a new shape wastes those behind it
+    const auto follow_from = [&](void* first, std::size_t count) {
+      return follow(Following(first, type_.elements.stride, owner_.rows_->room(), times_), count);
+    };
+    if (most == 1 || type_.elements.shorten == nullptr)
+      return type_.add(records_, [&](void* record) { return follow_from(record, 1) == 1; }) ? 1 : 0;
+    const std::size_t begun = std::min(most, kTogether);
+    const std::size_t kept = follow_from(type_.elements.extend(records_, begun), begun);
+    type_.elements.shorten(records_, begun - kept);
+    return kept;
+  }
+
+  JsonLook look(std::string_view row, std::vector<JsonShapes::Found>& found) {
+    const auto fill = [&](void* record) { return Reading(row, owner_.rows_->room(), times_, record).look(*owner_.root_, found); };
+    return type_.add(records_, fill) ? JsonLook::Usual : JsonLook::Refused;
+  }
+
+ private:
+  DirectJson& owner_;
+  const ValueType& type_;
+  void* records_;
+  TimeNumbers& times_;
+};
+
+DirectJson::DirectJson(const ValueType& type, InstructionSet set)
     : root_(std::make_unique<Place>(ValuePart{{}, 0, &type})),
-      projection_([root = root_.get()](auto path) { return root->interest_in(path); }) {}
+      rows_(std::make_unique<UsualJsonRows>([root = root_.get()](auto path) { return root->interest_in(path); }, set)) {}
 DirectJson::~DirectJson() = default;
 DirectJson::DirectJson(DirectJson&&) noexcept = default;
 DirectJson& DirectJson::operator=(DirectJson&&) noexcept = default;
 
 bool DirectJson::read(const Row& row, const ValueType& type, void* records, TimeNumbers& times) {
-  if (row.text.empty()) return false;  // it would fit the tree of shapes while that has none
-  if (room_.size() < row.text.size() + kTextRoom) room_.resize(2 * row.text.size() + kTextRoom);
-  std::string_view text = row.text;
-  if (row.behind < usual_json::kPadding) {
-    if (padded_.size() < text.size() + usual_json::kPadding) padded_.resize(2 * text.size() + usual_json::kPadding);
-    text = {padded_.data(), text.copy(padded_.data(), text.size())};
-  }
-  text = projection_.project(text).value_or(text);
-  if (shapes_.useful()) {
-    if (type.add(records, [&](void* record) { return Reading(text, room_.data(), times, record).follow(shapes_.steps()); })) {
-      shapes_.familiar();
-      return true;
-    }
-    shapes_.strange();
-  }
-  found_.clear();
-  if (!type.add(records, [&](void* record) { return Reading(text, room_.data(), times, record).look(*root_, found_); })) return false;
-  shapes_.learn(text, found_);
-  return true;
+  Target target(*this, type, records, times);
+  return rows_->read(rows_->padded(row), target);
+}
+
+ParsedRows DirectJson::read_lines(std::string_view text, std::size_t most, const ValueType& type, void* records, TimeNumbers& times) {
+  Target target(*this, type, records, times);
+  return rows_->read_lines(text, most, target);
 }
 
 }  // namespace weir

@@ -4,7 +4,6 @@
 
 #include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/text_encoding.hpp>
-#include <weir/connectors/usual_lines.hpp>
 
 namespace weir {
 namespace {
@@ -54,7 +53,7 @@ std::optional<FormatError> JsonRowParser::parse(const Row& row, const ValueType&
 }
 
 ParsedRows JsonRowParser::parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) {
-  return for_usual_lines(text.substr(0, max_row_bytes_), most, [&](const Row& row) { return direct_->read(row, type, records, times_); });
+  return direct_->read_lines(text.substr(0, max_row_bytes_), most, type, records, times_);
 }
 
 std::string JsonRowParser::take_warning() {

@@ -22,6 +22,7 @@
 // Blank lines are no rows. Errors name the file, the line, the column and the field's path: bids[3].price.
 #pragma once
 
+#include <weir/base/make_as.hpp>
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/json_reading.hpp>
 #include <weir/connectors/json_writing.hpp>
@@ -32,9 +33,8 @@ namespace weir {
 
 /// Rows are lines that hold anything but blanks.
 struct JsonLineRule : LineRule {
-  bool blank(std::string_view text) const {
-    return text.find_first_not_of(" \t\r") == std::string_view::npos;
-  }
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): scanners choose by type
+  bool blank(std::string_view text) const { return text.find_first_not_of(" \t\r") == std::string_view::npos; }
 };
 
 using JsonScanner = RowScanner<JsonLineRule>;
@@ -61,6 +61,7 @@ class JsonRowParser final : public RowParser {
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override;
   std::string take_warning() override;
   bool checks_utf8() const override { return true; }
+  bool reads_rows_apart() const override { return true; }
   RowContent content() const override;
 
  private:
@@ -83,28 +84,30 @@ class JsonFormat {
   using Record = T;
 
   explicit JsonFormat(const JsonOptions& options = {}, const Notation& notation = {})
-      : options_(options), notation_(notation), type_(notated(value_type<T>(), notation)) {}
+      : options_(options), notation_(shared_copy(notation)), type_(notated(value_type<T>(), notation)) {}
 
-  JsonScanner scanner(FilePosition start = {}) const {
-    return JsonScanner({}, start, options_.max_row_bytes);
-  }
-  JsonReader<T> reader(std::string file) const { return JsonReader<T>(std::move(file), options_, notation_); }
+  JsonScanner scanner(FilePosition start = {}) const { return JsonScanner({}, start, options_.max_row_bytes); }
+  JsonReader<T> reader(std::string file) const { return JsonReader<T>(std::move(file), options_, *notation_); }
   std::string header() const { return {}; }
   void append(std::string& out, const T& record) const {
-    append_json(out, *type_, &record, notation_.times.value_or(options_.times));
+    append_json(out, *type_, &record, notation_->times.value_or(options_.times));
     out += '\n';
+  }
+  /// The same for each, and faster.
+  void append_all(std::string& out, std::span<const T> records) const {
+    append_json_lines(out, *type_, {records.data(), sizeof(T), records.size()}, notation_->times.value_or(options_.times));
   }
 
   // For file sources.
   std::unique_ptr<AnyScanner> make_scanner() const { return make_json_scanner(options_); }
   std::unique_ptr<RowParser> make_parser(std::string file) const {
-    return std::make_unique<JsonRowParser>(std::move(file), value_type<T>(), options_, notation_);
+    return make_as<RowParser, JsonRowParser>(std::move(file), value_type<T>(), options_, *notation_);
   }
 
  private:
   JsonOptions options_;
-  Notation notation_;
-  std::shared_ptr<const ValueType> type_;  // with its copies
+  std::shared_ptr<const Notation> notation_;  // with its copies
+  std::shared_ptr<const ValueType> type_;     // with its copies
 };
 
 }  // namespace weir

@@ -1,20 +1,25 @@
 #include <weir/connectors/json_shapes.hpp>
 
+#include <weir/connectors/json_marks.hpp>
+
 namespace weir {
 
 void JsonShapes::learn(std::string_view row, const std::vector<Found>& values) {
   const std::size_t most = values.size() + 1 + row.size() / ShortText::kSize;
   if (!useful() || steps_.size() + most > kMostSteps) return;
+  spans_lines_ = spans_lines_ || row.find('\n') != std::string_view::npos;
   std::uint32_t at = 0;
   const char* from = row.data();
   for (const Found& value : values) {
-    at = add(at, {from, value.begin}, {.what = value.what, .offset = value.offset, .type = value.type, .place = value.place});
+    at = add(at, {from, value.begin},
+             {.what = value.what, .usual = value.usual, .offset = value.offset, .type = value.type, .place = value.place});
     from = value.end;
   }
   add(at, {from, row.data() + row.size()}, {.what = JsonStep::What::End});
 }
 
 std::uint32_t JsonShapes::add(std::uint32_t at, std::string_view before, JsonStep step) {
+  step.marks = count_json_marks(before);
   for (; before.size() > ShortText::kSize; before.remove_prefix(ShortText::kSize))
     at = add(at, {.before = ShortText(before.substr(0, ShortText::kSize))});
   step.before = ShortText(before);

@@ -30,6 +30,8 @@ struct JsonStep {
 
   ShortText before{};
   What what = What::More;
+  std::uint8_t usual = 0;    // how the reader takes the value in its usual form; 0: not at all
+  std::uint32_t marks = 0;   // since the value before, in the last step of a stretch; see json_marks.hpp
   std::uint32_t offset = 0;  // bytes from the beginning of the record to the value
   std::uint32_t next = 0;    // the first of the steps that may follow
   std::uint32_t other = 0;   // the step that other rows have instead of this one, or 0
@@ -51,22 +53,26 @@ class JsonShapes {
     std::uint32_t offset;
     const ValueType* type;
     void* place;
+    std::uint8_t usual = 0;
   };
 
   /// Whether following steps is worth trying.
   bool useful() const { return strange_ < kTrial + familiar_; }
   /// A row has been tried, and was of a shape seen before, or not.
-  void familiar() { ++familiar_; }
+  void familiar(std::size_t rows = 1) { familiar_ += rows; }
   void strange() { ++strange_; }
 
   /// A row that no shape fits, with its values in order.
   void learn(std::string_view row, const std::vector<Found>& values);
 
+  bool empty() const { return steps_.size() == 1; }
+  /// Whether a shape has a line feed, so that a row may be more than a line.
+  bool spans_lines() const { return spans_lines_; }
   /// The steps; a row begins with the `next` of the first.
   const JsonStep* steps() const { return steps_.data(); }
 
  private:
-  static constexpr std::size_t kMostSteps = 4096;  // 288 KiB
+  static constexpr std::size_t kMostSteps = 4096;  // 320 KiB
   static constexpr std::uint64_t kTrial = 100;     // rows
 
   std::uint32_t add(std::uint32_t at, std::string_view before, JsonStep step);
@@ -75,6 +81,7 @@ class JsonShapes {
   std::vector<JsonStep> steps_{JsonStep{.what = JsonStep::What::End}};
   std::uint64_t familiar_ = 0;  // rows that a shape fitted
   std::uint64_t strange_ = 0;   // others
+  bool spans_lines_ = false;
 };
 
 }  // namespace weir

@@ -7,9 +7,10 @@
 
 #include <array>
 #include <bit>
+#include <charconv>
 #include <cstring>
 
-#include <weir/connectors/padded_text.hpp>
+#include <weir/connectors/byte_masks.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/record/text.hpp>
 
@@ -17,7 +18,7 @@ namespace weir::usual_json {
 
 inline constexpr std::size_t kBlock = 16;   // bytes that one instruction looks at
 inline constexpr std::size_t kWindow = 64;  // bytes of a long text that one branch decides on
-inline constexpr std::size_t kPadding = kWindow + 2 * kBlock;
+inline constexpr std::size_t kPadding = 2 * kWindow + kBlock;
 
 #ifdef __SSE2__
 inline __m128i block_at(const char* at) { return _mm_loadu_si128(reinterpret_cast<const __m128i*>(at)); }
@@ -30,16 +31,22 @@ inline std::uint64_t stops(const char* at) {
   return static_cast<unsigned>(_mm_movemask_epi8(_mm_or_si128(low, _mm_cmpeq_epi8(bytes, _mm_set1_epi8('\\')))));
 }
 
-/// With how many digits a block begins.
-inline unsigned count_digits(const char* at) {
-  const __m128i bytes = block_at(at);
-  const __m128i digits = _mm_and_si128(_mm_cmpgt_epi8(bytes, _mm_set1_epi8('0' - 1)), _mm_cmplt_epi8(bytes, _mm_set1_epi8('9' + 1)));
-  return static_cast<unsigned>(std::countr_one(static_cast<unsigned>(_mm_movemask_epi8(digits))));
+/// A bit for each byte of a block that is a digit, or that is `c`.
+inline unsigned digit_bits(const char* at) {
+  const __m128i shifted = _mm_xor_si128(block_at(at), _mm_set1_epi8(-128 + '0'));
+  return static_cast<unsigned>(_mm_movemask_epi8(_mm_cmplt_epi8(shifted, _mm_set1_epi8(-128 + 10))));
 }
-#else  // every byte is a stop and none a digit, so JsonValues reads nearly all values
+inline unsigned equal_bits(const char* at, char c) {
+  return static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(block_at(at), _mm_set1_epi8(c))));
+}
+#else  // every byte is a stop, so JsonValues reads the texts
 inline std::uint64_t stops(const char*) { return 1; }
-inline unsigned count_digits(const char*) { return 0; }
+inline unsigned digit_bits(const char* at) { return PortableMasks::half_below(at, -128 + 10, -128 + '0') & 0xffff; }
+inline unsigned equal_bits(const char* at, char c) { return PortableMasks::half_equal(at, c) & 0xffff; }
 #endif
+
+/// With how many digits a block begins.
+inline unsigned count_digits(const char* at) { return static_cast<unsigned>(std::countr_one(digit_bits(at))); }
 
 inline std::uint64_t window_stops(const char* at) { return stops(at) | stops(at + 16) << 16 | stops(at + 32) << 32 | stops(at + 48) << 48; }
 
@@ -53,24 +60,35 @@ inline const char* skip_number(const char* at) {
 
 /// Of what skip_number has found.
 [[gnu::always_inline]] inline std::int64_t number(const char* at, const char* end) {
-  const auto value = [](const char* from, unsigned digits) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, from, sizeof word);
-    return static_cast<std::int64_t>(eight_digits((word ^ kEightZeros) << (64 - 8 * digits)));
-  };
-  const auto digits = static_cast<unsigned>(end - at);
-  return digits <= 8 ? value(at, digits) : value(at, digits - 8) * 100'000'000 + value(end - 8, 8);
+  return PortableMasks::number(at, static_cast<unsigned>(end - at), static_cast<unsigned>(end - at));
 }
 
-template <class Integer>
+inline bool has_exponent(const char* behind) { return (*behind | 0x20) == 'e'; }
+
+/// What read_integer() leaves: a sign, or many digits.
+[[gnu::noinline]] inline const char* read_rare_integer(const char* at, std::int64_t& integer) {
+  constexpr std::size_t kMostBytes = 21;
+  const char* const first = at + int{*at == '-'};
+  const auto [end, error] = std::from_chars(at, at + kMostBytes, integer);
+  return error != std::errc() || (*first == '0' && end > first + 1) ? nullptr : end;
+}
+
+/// A fraction or an exponent may follow: the caller checks that.
+template <class Integer, class Masks = PortableMasks>
 [[gnu::always_inline]] inline const char* read_integer(const char* at, void* integer) {
-  const bool minus = *at == '-';
-  at += int{minus};
-  const char* const end = skip_number(at);
-  if (end == nullptr) return nullptr;
-  const std::int64_t wide = number(at, end) * (1 - 2 * int{minus});
+  const unsigned digits = count_digits(at);
+  const char* end = at + digits;
+  std::int64_t wide = 0;
+  if (digits - 1 < kBlock - 1) [[likely]] {
+    if (*at == '0' && digits > 1) return nullptr;
+    wide = Masks::number(at, digits, digits);
+  } else {
+    std::int64_t rare = 0;
+    end = read_rare_integer(at, rare);
+    wide = rare;
+  }
   const auto narrow = static_cast<Integer>(wide);
-  if (narrow != wide) return nullptr;
+  if (end == nullptr || narrow != wide) return nullptr;
   std::memcpy(integer, &narrow, sizeof narrow);
   return end;
 }
@@ -83,45 +101,62 @@ struct Digits {
   bool minus = false;
 };
 
-/// Up to 15 digits, which a double holds exactly, without an exponent.
+/// Up to 15 characters, whose digits a double holds exactly, without an exponent.
+template <class Masks = PortableMasks>
 [[gnu::always_inline]] inline Digits digits_at(const char* at) {
-  Digits digits{.minus = *at == '-'};
-  at += int{digits.minus};
-  const unsigned whole = count_digits(at);
-  if (whole - 1 > 14 || (*at == '0' && whole > 1)) return {};
-  digits.units = number(at, at + whole);
-  at += whole;
-  if (*at == '.') {
-    digits.scale = count_digits(++at);
-    if (digits.scale == 0 || whole + digits.scale > 15) return {};
-    digits.units = digits.units * static_cast<std::int64_t>(kPowersOfTen[digits.scale]) + number(at, at + digits.scale);
-    at += digits.scale;
-  }
-  digits.end = *at == 'e' || *at == 'E' ? nullptr : at;
-  return digits;
+  const unsigned minus = *at == '-' ? 1 : 0;
+  const unsigned digits = digit_bits(at);
+  const unsigned behind_whole = ((digits | minus) + 1) & ~(digits | minus);
+  const unsigned point = behind_whole & equal_bits(at, '.') & digits >> 1;
+  const auto size = static_cast<unsigned>(std::countr_one(digits | minus | point));
+  const unsigned whole = static_cast<unsigned>(std::countr_zero(behind_whole)) - minus;
+  const char* const end = at + size;
+  if (whole == 0 || size == kBlock || unsigned{at[minus] == '0'} * whole > 1 || *end == '.' || has_exponent(end)) return {};
+  const unsigned count = size - minus - (point != 0 ? 1 : 0);
+  return {end, Masks::number(at + minus, whole, count), count - whole, minus != 0};
 }
 
+/// What digits_at() leaves: up to 15 digits before the point, and up to 31 behind it.
+[[gnu::noinline]] inline const char* read_long_real(const char* at, double& real) {
+  const char* end = at + int{*at == '-'};
+  const unsigned whole = count_digits(end);
+  if (whole == 0 || whole == kBlock || (*end == '0' && whole > 1) || end[whole] != '.') return nullptr;
+  end += whole + 1;
+  unsigned decimals = count_digits(end);
+  if (decimals == kBlock) decimals += count_digits(end + kBlock);
+  end += decimals;
+  if (decimals % (2 * kBlock) == 0 || has_exponent(end)) return nullptr;
+  return std::from_chars(at, end, real).ec == std::errc() ? end : nullptr;
+}
+
+template <class Masks = PortableMasks>
 [[gnu::always_inline]] inline const char* read_real(const char* at, double& real) {
-  const Digits digits = digits_at(at);
-  if (digits.end == nullptr || (digits.units == 0 && digits.minus)) return nullptr;
-  real = static_cast<double>(digits.units * (1 - 2 * int{digits.minus})) / kPowersOfTen[digits.scale];
+  const Digits digits = digits_at<Masks>(at);
+  if (digits.end == nullptr) return read_long_real(at, real);
+  if ((digits.units | int{!digits.minus}) == 0) return nullptr;  // -0 is the integer 0, but -0.0 has its sign
+  real = static_cast<double>((digits.units ^ -std::int64_t{digits.minus}) + int{digits.minus}) / kPowersOfTen[digits.scale];
   return digits.end;
 }
 
-/// What a character behind a backslash stands for; zero unless that is one character.
-inline char unescaped(char escaped) {
-  static constexpr std::array<char, 256> kMeanings = [] {
-    std::array<char, 256> plain{};
-    for (const char c : {'"', '\\', '/'}) plain[static_cast<unsigned char>(c)] = c;
-    plain['b'] = '\b';
-    plain['f'] = '\f';
-    plain['n'] = '\n';
-    plain['r'] = '\r';
-    plain['t'] = '\t';
-    return plain;
-  }();
-  return kMeanings[static_cast<unsigned char>(escaped)];
+[[gnu::always_inline]] inline const char* read_boolean(const char* at, void* boolean) {
+  const bool yes = *at == 't';
+  if ((int{std::memcmp(at, "true", 4) == 0} | int{std::memcmp(at, "false", 5) == 0}) == 0) return nullptr;
+  std::memcpy(boolean, &yes, sizeof yes);
+  return at + 5 - int{yes};
 }
+
+/// What a character behind a backslash stands for; zero unless that is one character.
+inline constexpr std::array<char, 256> kEscapes = [] {
+  std::array<char, 256> plain{};
+  for (const char c : {'"', '\\', '/'}) plain[static_cast<unsigned char>(c)] = c;
+  plain['b'] = '\b';
+  plain['f'] = '\f';
+  plain['n'] = '\n';
+  plain['r'] = '\r';
+  plain['t'] = '\t';
+  return plain;
+}();
+inline char unescaped(char escaped) { return kEscapes[static_cast<unsigned char>(escaped)]; }
 
 /// Goes from within a text behind its closing quote. Calls `plain(from, size)` with up to a window of characters that stand for themselves,
 /// and `escaped(character)` with the others.
@@ -167,18 +202,6 @@ inline const char* skip_real(const char* at) {
   at += 1 + count_plain(at + 1);
   const auto ignore = [](auto...) {};
   return *at == '"' ? at + 1 : walk_text(at, end, ignore, ignore);
-}
-
-/// Without escapes.
-[[gnu::always_inline]] inline const char* read_string(const char* at, const char* end, std::string& text) {
-  if (*at++ != '"') return nullptr;
-  const char* stop = at + count_plain(at);
-  for (unsigned plain = kWindow; *stop != '"'; stop += plain) {
-    if (plain < kWindow || stop >= end) return nullptr;
-    plain = static_cast<unsigned>(std::countr_zero(window_stops(stop)));
-  }
-  assign_padded(text, {at, stop});
-  return stop + 1;
 }
 
 /// Writes the characters at once where they will stay.

@@ -8,7 +8,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/connectors/json_document.hpp>
-#include <weir/connectors/plain_fields.hpp>
+#include <weir/connectors/plain_rows.hpp>
 #include <weir/connectors/strict_json.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/value_texts.hpp>
@@ -173,6 +173,19 @@ void append_styled(std::string& out, const ValueType& type, const void* value, J
 }  // namespace
 
 void append_json(std::string& out, const ValueType& type, const void* value, TimeStyle times) { append_styled(out, type, value, {times}); }
+
+void append_json_lines(std::string& out, const ValueType& type, RecordRun records, TimeStyle times) {
+  const auto general = [times](std::string& to, const ValueType& its_type, const void* value) {
+    append_styled(to, its_type, value, {times});
+  };
+  PlainRows rows;
+  if (type.kind != Kind::Record || type.notation != nullptr || type.parts.empty()) {
+    rows.add({{}, 0, &type}, "");
+    return rows.append(out, records, {'\\', 1}, "\n", general);
+  }
+  for (const ValuePart& part : type.parts) rows.add(part, (&part == type.parts.data() ? "{\"" : ",\"") + std::string(part.name) + "\":");
+  rows.append(out, records, {'\\', 1}, "}\n", general);
+}
 
 std::string strict_json(const ValueType& type, const void* value) {
   std::string out;

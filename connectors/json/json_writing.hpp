@@ -14,6 +14,9 @@ void append_json(std::string& out, const ValueType& type, const void* value, Tim
 /// Appends a text as a JSON string. Bytes that are not UTF-8 are replaced by U+FFFD.
 void append_json_text(std::string& out, std::string_view text);
 
+/// Each value with a line feed behind it.
+void append_json_lines(std::string& out, const ValueType& type, RecordRun records, TimeStyle times);
+
 namespace detail {
 
 template <Record T>

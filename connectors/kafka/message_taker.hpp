@@ -29,6 +29,7 @@ class FetchedMessage {
     Time time = {};
     std::string_view headers = {};              // as a record has them
     const rd_kafka_message_s* whole = nullptr;  // has the headers in their place
+    std::size_t behind_value = 0;               // bytes that can be read there, so that a parser need not copy it
   };
   using VisitHeader = std::function<void(std::string_view name, Bytes value)>;
 
@@ -36,6 +37,7 @@ class FetchedMessage {
 
   Bytes key() const { return parts_.key; }
   Bytes value() const { return parts_.value; }
+  std::size_t behind_value() const { return parts_.behind_value; }
   std::int64_t offset() const { return parts_.offset; }
   Time time() const { return parts_.time; }
   void each_header(const VisitHeader& visit) const;

@@ -246,7 +246,8 @@ bool PartitionReader::can_parse(const FetchedMessage& message) {
 void PartitionReader::add(const FetchedMessage& message, const ValueType& type, void* records) {
   const bool deletes = !message.value();
   if (deletes && !options_.whole_messages && taker_ == nullptr) return;
-  const Row row = message_row(message.value().value_or(std::string_view()), static_cast<std::uint64_t>(message.offset()));
+  Row row = message_row(message.value().value_or(std::string_view()), static_cast<std::uint64_t>(message.offset()));
+  row.behind = message.behind_value();
   const auto error = taker_ != nullptr         ? taker_->take(message)
                      : options_.whole_messages ? read_whole(message, row, type, records)
                                                : parser_->parse(row, type, records);

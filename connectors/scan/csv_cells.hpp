@@ -1,5 +1,5 @@
-// Finds the end of a CSV row and of each of its cells in one pass of masks, so that cells which nobody reads are not visited. Quoted
-// stretches are a prefix XOR of the quotes, as in Langdale and Lemire's simdjson.
+// Finds the ends of all cells of some rows of CSV in one pass of masks, so that cells which nobody reads are not visited, and the others can
+// be read column by column. Quoted stretches are a prefix XOR of the quotes, as in Langdale and Lemire's simdjson.
 //
 // It takes only rows that every dialect reads alike: RFC 4180 in UTF-8, not empty, of the expected width, with LF or CRLF behind them.
 // Any other row is left to a reader that can say what is wrong with it. One thread.
@@ -16,50 +16,106 @@
 
 namespace weir {
 
+class CsvQuoting;
+
 class CsvCells {
  public:
   /// Bytes that can be read behind a row that it takes. A row that ends nearer to the end of the text may be left.
   static constexpr std::size_t kPadding = 96;
 
+  enum class InnerLines : std::uint8_t { Take, Leave };
+
+  /// The cells of one column. Borrowed.
+  class Column {
+   public:
+    /// Valid until the next call, and kPadding bytes behind the text can be read.
+    [[gnu::always_inline]] CsvField operator[](std::size_t row) const {
+      const std::uint32_t begin = ends_[row * width_] + 1;
+      std::string_view text(text_ + begin, ends_[row * width_ + 1] - begin);
+      if (may_have_cr_ && text.ends_with('\r')) text.remove_suffix(1);
+      if (!may_be_quoted_ || text_[begin] != quote_) return {text, begin, false};
+      const std::string_view inner(text.data() + 1, text.size() - 2);
+      return {may_have_doubled_quotes_ ? cells_->undoubled(inner) : inner, begin, true};
+    }
+
+   private:
+    friend CsvCells;
+    Column(CsvCells& cells, std::size_t index)
+        : cells_(&cells),
+          text_(cells.text_),
+          ends_(cells.ends_.data() + index),
+          width_(cells.width_),
+          quote_(cells.syntax_.quote.value_or('"')),
+          may_have_cr_(cells.seen_.quotes_or_returns != 0 && index + 1 == width_),
+          may_be_quoted_(cells.seen_.quotes_or_returns != 0 && cells.syntax_.quote),
+          may_have_doubled_quotes_(cells.seen_.doubled_quotes != 0) {}
+
+    CsvCells* cells_;
+    const char* text_;
+    const std::uint32_t* ends_;
+    std::size_t width_;
+    char quote_;
+    bool may_have_cr_;
+    bool may_be_quoted_;
+    bool may_have_doubled_quotes_;
+  };
+
   static bool takes(const CsvSyntax& syntax) {
     const bool is_ambiguous = syntax.quote == syntax.delimiter || syntax.quote == '\n' || syntax.quote == '\r';
     return !syntax.escape && !syntax.has_comments && !syntax.trims && !is_ambiguous;
   }
-  CsvCells(const CsvSyntax& syntax, std::size_t width, InstructionSet set = chosen_instruction_set());
+  CsvCells(const CsvSyntax& syntax, std::size_t width, InstructionSet set = chosen_instruction_set(), InnerLines inner = InnerLines::Take);
 
-  /// Calls `bool read()` for up to `most` rows from the beginning of the text, until it refuses one.
+  /// Splits up to `most` rows from the beginning of the text, some at a time. `std::size_t read(std::size_t rows)` gets how many these are,
+  /// and returns how many of them it has taken; with fewer, splitting ends.
   template <class Read>
-  ParsedRows for_rows(std::string_view text, std::size_t most, Read read) {
+  ParsedRows for_blocks(std::string_view text, std::size_t most, Read read) {
     ParsedRows done;
-    for (; done.rows < most && split(text.substr(done.bytes)) && read(); ++done.rows) {
-      done.bytes += ends_[width_] + (row_[ends_[width_]] == '\r' ? 2 : 1);
-      done.lines += lines_;
+    for (bool goes_on = true; goes_on && done.rows < most;) {
+      const std::size_t rows = split(text.substr(done.bytes), most - done.rows, done.bytes);
+      const std::size_t taken = rows == 0 ? 0 : read(rows);
+      done.lines += lines_of(taken);
+      done.bytes += bytes_of(taken);
+      done.rows += taken;
+      goes_on = taken == rows && rows > 0;
     }
     return done;
   }
 
-  /// Of the row that is read. The text is valid until the next call, and kPadding bytes behind it can be read.
-  [[gnu::always_inline]] CsvField cell(std::size_t index) {
-    const std::uint32_t begin = ends_[index] + 1;
-    const std::string_view text(row_ + begin, ends_[index + 1] - begin);
-    if (row_[begin] != syntax_.quote) return {text, begin, false};
-    const std::string_view inner(text.data() + 1, text.size() - 2);
-    return {has_doubled_quotes_ ? csv_unescaped(inner, *syntax_.quote, syntax_, scratch_).text : inner, begin, true};
-  }
-  std::size_t lines() const { return lines_; }
+  /// Of the rows that are read.
+  Column column(std::size_t index) { return {*this, index}; }
+  InstructionSet instruction_set() const { return set_; }
 
  private:
-  bool split(std::string_view text);
+  struct Seen {
+    std::size_t bytes = 0;
+    std::size_t cells = 0;
+    std::size_t row_ends = 0;
+    std::size_t inner_lines = 0;
+    std::uint64_t quotes_or_returns = 0;  // these three: whether there are any
+    std::uint64_t doubled_quotes = 0;
+    std::uint64_t beyond_ascii = 0;
+    bool has_fault = false;  // cells and rows end before it
+  };
+
+  /// Returns how many rows it has split. The fewer bytes were taken before, the less it looks at.
+  std::size_t split(std::string_view text, std::size_t most, std::size_t bytes_before);
+  /// Goes on up to the byte `end`, or until it has `most` rows.
   template <class Masks>
-  bool split_by(std::string_view text);
+  void find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting);
+  /// The rows before the first that is empty, or of another width.
+  std::size_t count_usual_rows() const;
+  std::size_t bytes_of(std::size_t rows) const { return ends_[rows * width_] + 1U; }
+  std::size_t lines_of(std::size_t rows) const;
+  [[gnu::noinline]] std::string_view undoubled(std::string_view inner);
 
   const CsvSyntax syntax_;
   const std::size_t width_;
   const InstructionSet set_;
-  const char* row_ = nullptr;
-  std::vector<std::uint32_t> ends_;  // -1, and then the index behind each cell
-  std::size_t lines_ = 0;
-  bool has_doubled_quotes_ = false;
+  const InnerLines inner_lines_;
+  const char* text_ = nullptr;
+  std::vector<std::uint32_t> ends_{~std::uint32_t{0}};  // -1, and then the index of the delimiter or line feed behind each cell
+  Seen seen_;
   std::string scratch_;
 };
 

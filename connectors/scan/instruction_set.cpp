@@ -15,7 +15,8 @@ std::vector<InstructionSet> supported_instruction_sets() {
   if (!__builtin_cpu_supports("avx2") || !__builtin_cpu_supports("bmi2") || !__builtin_cpu_supports("pclmul")) return sets;
   sets.push_back(InstructionSet::Avx2);
   // Processors from before VBMI2 lower their clock for wide vectors.
-  if (__builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512vbmi2")) sets.push_back(InstructionSet::Avx512);
+  if (__builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512vbmi") && __builtin_cpu_supports("avx512vbmi2"))
+    sets.push_back(InstructionSet::Avx512);
 #endif
   return sets;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include <weir/connectors/json_marks.hpp>
 #include <weir/connectors/json_skipping.hpp>
 
 namespace weir {
@@ -36,6 +37,9 @@ class JsonAutomaton::StretchReader {
     made_.to = state_;
     made_.is_kept = state_->interest != JsonInterest::None;
     made_.kept_bytes = made_.kept.size();
+    made_.bytes = static_cast<std::uint16_t>(at_);
+    made_.marks = static_cast<std::uint16_t>(count_json_marks(made_.stretch));
+    made_.is_passed = made_.kept.empty() && !made_.is_kept && !made_.chooses;
     made_.kept.append(Transition::kHeadBytes, '\0');
     return std::move(made_);
   }
@@ -89,12 +93,13 @@ class JsonAutomaton::StretchReader {
       keep("\"");
       return end_before(Value::Text);
     }
-    const char* const last = rest_.data() + std::min(rest_.size(), kMostStretchBytes);
-    bool ascii = true;
-    const char* const end = json_skipping::text<PortableMasks>(rest_.data() + at_, last, ascii);
-    if (end == nullptr || end > last) return Next::Fault;
-    const std::string_view name(rest_.data() + at_, end - 1);
-    if (!ascii && !is_utf8(name)) return Next::Fault;
+    const std::size_t last = std::min(rest_.size(), kMostStretchBytes);
+    std::size_t end = at_;
+    for (; end < last && rest_[end] != '"'; end += rest_[end] == '\\' ? 2 : 1) {
+      if (rest_[end] == '\\' ? !is_json_escape(&rest_[end] + 1) : static_cast<unsigned char>(rest_[end]) < 0x20) return Next::Fault;
+    }
+    if (end >= last) return Next::Fault;
+    const std::string_view name = rest_.substr(at_, end - at_);
     enter(owner_.member(*state_, name));
     keep(rest_.substr(at_ - 1, name.size() + 2));
     at_ += name.size() + 1;
@@ -143,13 +148,14 @@ JsonAutomaton::State& JsonAutomaton::start() {
   return states_.empty() ? states_.emplace_back() : states_.front();
 }
 
-const JsonAutomaton::Transition* JsonAutomaton::learn(State& from, std::string_view rest) {
+JsonAutomaton::Transition* JsonAutomaton::learn(State& from, std::string_view rest) {
   if (is_full()) return nullptr;
   std::size_t branches = 0;
   for (const Transition* known = from.first; known != nullptr; known = known->other) ++branches;
   StretchReader reader(*this, from, rest, branches);
   std::optional<Transition> made = reader.read();
   if (!made) return nullptr;
+  spans_lines_ = spans_lines_ || made->stretch.find('\n') != std::string::npos;
   if (reader.has_found_map() || branches >= kMostBranches) from.first = nullptr;
   Transition** place = &from.first;
   while (*place != nullptr && (*place)->stretch != made->stretch) place = &(*place)->other;

@@ -30,19 +30,26 @@ class JsonAutomaton {
  public:
   struct State;
 
-  struct Transition {
+  struct alignas(64) Transition {
     static constexpr std::size_t kHeadBytes = 32;
     /// What follows the stretch; see json_skipping.hpp.
     enum class Value : std::uint8_t { Text, Count, Word, Scalar, End };
 
+    // What most values need lies in one cache line.
     std::array<char, kHeadBytes> head{};  // of the stretch
     std::uint32_t head_mask = 0;          // a bit for each byte that counts
+    std::uint16_t bytes = 0;              // of the stretch
+    std::uint16_t marks = 0;              // in it; for this and the next see json_marks.hpp
+    std::uint32_t lead = 0;
     Value value = Value::End;
-    bool is_kept = false;  // the value
-    bool chooses = false;  // the value is a name, by which behind_name() finds the next state
-    std::size_t kept_bytes = 0;
-    State* to = nullptr;
+    bool is_passed = false;       // nothing of the stretch or the value is kept, and it does not choose
+    bool is_kept = false;         // the value
+    bool chooses = false;         // the value is a name, by which behind_name() finds the next state
+    Transition* next = nullptr;   // what was the first of `to` when a reader looked last
     Transition* other = nullptr;  // of the same state
+
+    State* to = nullptr;
+    std::size_t kept_bytes = 0;
     std::string stretch;
     /// What stays of the stretch, and kHeadBytes more. A comma at its beginning does not count behind an opening bracket.
     std::string kept;
@@ -68,7 +75,9 @@ class JsonAutomaton {
   /// Before a row. An automaton that has grown too large begins anew here.
   [[gnu::noinline]] State& start();
   /// Adds the transition that the rest of a row begins with. Null if that is no JSON, is rare, or finds no room.
-  [[gnu::noinline]] const Transition* learn(State& from, std::string_view rest);
+  [[gnu::noinline]] Transition* learn(State& from, std::string_view rest);
+  /// Whether a stretch has a line feed, so that a row may be more than a line.
+  bool spans_lines() const { return spans_lines_; }
   /// Null if there is no room.
   [[gnu::noinline]] State* behind_name(const Transition& choosing, std::string_view name);
 
@@ -83,6 +92,7 @@ class JsonAutomaton {
   JsonInterests interests_;
   std::deque<State> states_;
   std::deque<Transition> transitions_;
+  bool spans_lines_ = false;
 };
 
 }  // namespace weir

@@ -17,12 +17,12 @@ namespace weir {
   return type.kind == Kind::Int32 ? write_digits(to, load<std::int32_t>(value)) : nullptr;
 }
 
-/// Printable ASCII without a quote or the byte `special`. Two bytes of the room stay free.
+/// Printable ASCII without a quote or the byte `special`. Half of the room stays free.
 [[gnu::always_inline]] inline char* write_plain_text(char* to, const ValueType& type, const void* value, char special) {
   using Block [[gnu::vector_size(16)]] = signed char;
   constexpr Block kIndexes = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15};
   const std::string_view text = type.text(value);
-  if (type.is_json || text.size() > TextCursor::kRoomBytes - 2) return nullptr;
+  if (type.is_json || text.size() > TextCursor::kRoomBytes / 2) return nullptr;
   const auto copy = [&](const char* from, char* place) {
     Block bytes;
     std::memcpy(&bytes, from, sizeof bytes);

@@ -12,7 +12,7 @@ namespace weir {
 class TextCursor {
  public:
   /// Of what may be written at room().
-  static constexpr std::size_t kRoomBytes = 256;
+  static constexpr std::size_t kRoomBytes = 512;
 
   explicit TextCursor(std::string& text) : text_(text) {}
   TextCursor(const TextCursor&) = delete;

@@ -1,24 +1,47 @@
-// RowParser::parse_usual_rows() for formats whose rows are lines.
+// RowParser::parse_usual_rows() for formats whose rows are lines as they are. Line feeds are found some kilobytes at a time, since a search
+// for each is guessed wrong as often as lines differ in length.
 #pragma once
 
+#include <array>
+#include <span>
+
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/instruction_set.hpp>
 
 namespace weir {
+
+class LineFeeds {
+ public:
+  explicit LineFeeds(InstructionSet set = chosen_instruction_set()) : set_(set) {}
+
+  /// Where the first line feeds of a text are, valid until the next call. There are none only if the text has none before its last 64 bytes.
+  std::span<const std::uint32_t> find(std::string_view text);
+
+ private:
+  static constexpr std::size_t kEnough = 32;
+
+  InstructionSet set_;
+  std::array<std::uint32_t, kEnough + 64> feeds_;
+};
 
 /// Calls `bool read(const Row&)` for up to `most` whole lines from the beginning of the text, until one is empty or refused. The rows
 /// have no position.
 template <class Read>
-ParsedRows for_usual_lines(std::string_view text, std::size_t most, Read read) {
-  std::size_t rows = 0;
-  std::string_view rest = text;
-  for (; rows < most; ++rows) {
-    const std::size_t feed = rest.find('\n');
-    if (feed == std::string_view::npos || feed == 0) break;
-    const std::size_t size = rest[feed - 1] == '\r' ? feed - 1 : feed;
-    if (size == 0 || !read(Row{.text = rest.substr(0, size), .behind = rest.size() - size})) break;
-    rest.remove_prefix(feed + 1);
+ParsedRows for_usual_lines(std::string_view text, std::size_t most, Read read, LineFeeds feeds = LineFeeds()) {
+  ParsedRows done;
+  while (done.rows < most) {
+    const std::string_view rest = text.substr(done.bytes, kMaxRowBytes);
+    std::size_t begin = 0;
+    for (const std::uint32_t feed : feeds.find(rest)) {
+      const std::size_t size = feed - begin - (feed > 0 && rest[feed - 1] == '\r' ? 1 : 0);
+      if (done.rows == most || size == 0 || !read(Row{.text = {rest.data() + begin, size}, .behind = rest.size() - begin - size}))
+        return done;
+      done.lines = ++done.rows;
+      done.bytes += feed + 1 - std::exchange(begin, feed + 1);
+    }
+    if (begin == 0) break;
   }
-  return {rows, rows, text.size() - rest.size()};
+  return done;
 }
 
 }  // namespace weir

@@ -16,6 +16,8 @@
 
 namespace weir {
 
+class InputFile;
+
 /// The text that a scanner has got and that is no whole row yet.
 struct HeldRow {
   FilePosition begin;
@@ -50,6 +52,10 @@ class RowText {
   virtual FilePosition stored(const FilePosition& scanned) const = 0;
   /// Throws if corruption explains a row that cannot be read. The text is not read on afterwards.
   virtual void check_integrity() {}
+  /// The file whose bytes the text is, one for one, and which is not followed; otherwise null.
+  virtual const InputFile* plain_file() const { return nullptr; }
+  /// Of such a file: little will be wanted behind this byte for now.
+  virtual void expect_stop(std::uint64_t /*offset*/) {}
 };
 
 /// The bytes of a file, an object or a pipe, as they are stored.

@@ -6,7 +6,7 @@ import re
 import shlex
 
 BUILD = pathlib.Path("build")
-ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict"}
+ONLY_GXX = {"-fno-gnu-unique", "-Wno-subobject-linkage", "-Wno-restrict", "-mstringop-strategy=libcall"}
 
 
 def options_of(command: str) -> list[str]:

@@ -9,6 +9,7 @@
 #include <weir/base/digits.hpp>
 #include <weir/connectors/csv_cells.hpp>
 #include <weir/connectors/csv_format.hpp>
+#include <weir/connectors/direct_json.hpp>
 #include <weir/connectors/json_format.hpp>
 #include <weir/connectors/json_projection.hpp>
 #include <weir/connectors/json_usual.hpp>
@@ -115,6 +116,34 @@ struct Cells {
 };
 WEIR_RECORD(Cells, name, real, small, large, note, label);
 
+struct Kinds {
+  std::int64_t large = 0;
+  std::int32_t small = 0;
+  double real = 0;
+  bool flag = false;
+  std::string name;
+  Text label;
+  EventTime at;
+  std::optional<double> maybe = 7;
+  std::optional<std::string> note;
+  std::optional<Owner> owner;
+};
+WEIR_RECORD(Kinds, large, small, real, flag, name, label, at, maybe, note, owner);
+
+/// The members of a right row, each behind a comma.
+std::string members_of_kinds(Draw& draw) {
+  const auto text = [&] {
+    return '"' + draw.text({"\\\\", "\\\"", "\\n", "\\b", "\\/", "\\\\\\\\\\\"", "é", draw.below(9) == 0 ? "\\u00e9" : "u"}) + '"';
+  };
+  const auto or_null = [&](const std::string& value) { return draw.below(3) == 0 ? "null" : value; };
+  std::string row = R"(,"large":)" + std::to_string(static_cast<std::int64_t>(draw.bits()) >> draw.below(64));
+  row += R"(,"small":)" + std::to_string(static_cast<std::int32_t>(draw.bits()) >> draw.below(32)) + R"(,"real":)" + draw.number();
+  row +=
+      R"(,"flag":)" + draw.one_of({"true", "false"}) + R"(,"other":)" + draw.json(0) + R"(,"name":)" + text() + R"(, "label": )" + text();
+  row += R"(,"at":)" + draw.one_of({"1713339000000", R"("2024-04-17T09:30:00Z")"}) + R"(,"maybe":)" + or_null(draw.number());
+  return row + R"(,"note":)" + or_null(text()) + R"(,"owner":)" + or_null(R"({"name":)" + text() + "}");
+}
+
 std::string json_of(const auto& value) {
   std::string text;
   weir::detail::append_json(text, value, TimeStyle::Iso);
@@ -132,7 +161,7 @@ TEST_CASE("a projection takes only JSON, and keeps what is wanted") {
       Draw draw(seed);
       std::string row = draw.wide(R"(,"some":)" + draw.json(2) + (seed % 3 == 0 ? R"(, "all" : )" + draw.json(2) : ""));
       if (seed % 2 == 0) row = draw.damaged(row);
-      const std::string block = row + draw.wide("");
+      const std::string block = row + draw.wide(std::string(usual_json::kPadding, ' '));
       if (seed % 20 == 0) row.resize(draw.below(row.size()));  // its rest lies behind it
       CAPTURE(row);
       const std::vector<char> exact(block.data(), block.data() + row.size() + usual_json::kPadding);  // a sanitizer sees a read beyond it
@@ -187,6 +216,66 @@ TEST_CASE("wide rows give the records and the messages of the general reader") {
   }
 }
 
+TEST_CASE("lines of JSON that are read together give the records of the general reader, up to one that it refuses") {
+  using namespace vector_paths_fuzz;
+  for (const InstructionSet set : supported_instruction_sets()) {
+    for (const bool is_wide : {false, true}) {
+      DirectJson direct(value_type<Kinds>(), set);
+      TimeNumbers times(TimeUnit::Milliseconds);
+      for (std::uint64_t seed = 1; seed <= rounds(400); ++seed) {
+        Draw draw(seed);
+        const bool is_damaged = seed % 4 != 0;
+        std::string text;
+        for (int row = 0; row < 10; ++row) {
+          const std::string line = is_wide ? draw.wide(members_of_kinds(draw)) : R"({"n":1)" + members_of_kinds(draw) + '}';
+          text += (is_damaged && draw.below(5) == 0 ? draw.damaged(line) : line) + (seed % 3 == 0 ? "\r\n" : "\n");
+        }
+        CAPTURE(text);
+        std::vector<char> exact(text.begin(), text.end());
+        exact.resize(exact.size() + usual_json::kPadding, draw.one_of({"\"", "\\", "7", "\n"})[0]);
+        std::vector<Kinds> read;
+        const ParsedRows done = direct.read_lines({exact.data(), exact.size()}, 9, value_type<std::vector<Kinds>>(), &read, times);
+        REQUIRE((read.size() == done.rows && done.lines == done.rows && (is_damaged || done.rows == 9)));
+        std::size_t begin = 0;
+        for (const Kinds& record : read) {
+          const std::string_view line = std::string_view(text).substr(begin, text.find('\n', begin) - begin);
+          begin += line.size() + 1;
+          JsonDocument document;
+          Kinds expected;
+          REQUIRE_FALSE(document.parse_leniently(line).has_value());
+          REQUIRE(JsonReading(document, times).read(0, value_type<Kinds>(), &expected));
+          REQUIRE(json_of(record) == json_of(expected));
+        }
+        REQUIRE(done.bytes == begin);
+      }
+    }
+  }
+}
+
+TEST_CASE("every instruction set reads the numbers that from_chars reads") {
+  using namespace vector_paths_fuzz;
+  for (std::uint64_t seed = 1; seed <= rounds(30'000); ++seed) {
+    Draw draw(seed);
+    std::string text = draw.number() + (seed % 3 == 0 ? std::to_string(draw.bits() >> draw.below(64)) : "");
+    text = (seed % 4 == 0 ? draw.damaged(text) : text) + ',' + std::string(CsvCells::kPadding, '7');
+    CAPTURE(text);
+    for (const InstructionSet set : supported_instruction_sets()) {
+      const auto check = [&]<class Number>(Number, auto read) {
+        Number found = 0;
+        Number expected = 0;
+        const char* const end = with_masks(set, [&](auto masks) { return read(masks, found); });
+        if (end == nullptr) return;
+        const auto [their_end, error] = std::from_chars(text.data(), text.data() + text.size(), expected);
+        REQUIRE(
+            (error == std::errc() && their_end == end && std::bit_cast<std::uint64_t>(found) == std::bit_cast<std::uint64_t>(expected)));
+      };
+      check(0.0, [&]<class Masks>(Masks, double& real) { return usual_json::read_real<Masks>(text.data(), real); });
+      check(0L,
+            [&]<class Masks>(Masks, std::int64_t& whole) { return usual_json::read_integer<std::int64_t, Masks>(text.data(), &whole); });
+    }
+  }
+}
+
 TEST_CASE("masks find the rows, lines and cells that the scanner of CSV finds") {
   using namespace vector_paths_fuzz;
   for (std::uint64_t seed = 1; seed <= rounds(10'000); ++seed) {
@@ -206,19 +295,21 @@ TEST_CASE("masks find the rows, lines and cells that the scanner of CSV finds") 
       CsvScanner scanner(CsvRule(delimiter, quotes));
       scanner.feed(text);
       CsvCells cells({delimiter, quotes == CsvQuotes::Plain ? std::nullopt : std::optional('"')}, width, set);
-      const ParsedRows done = cells.for_rows({exact.data(), exact.size()}, 9, [&] {
-        const Row row = scanner.next().value();
-        std::string scratch;
-        CsvFields fields(row.text, delimiter, scratch, quotes);
-        Texts expected;
-        Texts found;
-        while (const auto field = fields.next()) expected.push_back((field->quoted ? "quoted " : "") + std::string(field->text));
-        for (std::size_t i = 0; i < width; ++i) {
-          const CsvField cell = cells.cell(i);
-          found.push_back((cell.quoted ? "quoted " : "") + std::string(cell.text));
+      const ParsedRows done = cells.for_blocks({exact.data(), exact.size()}, 9, [&](std::size_t rows) {
+        for (std::size_t number = 0; number < rows; ++number) {
+          const Row row = scanner.next().value();
+          std::string scratch;
+          CsvFields fields(row.text, delimiter, scratch, quotes);
+          Texts expected;
+          Texts found;
+          while (const auto field = fields.next()) expected.push_back((field->quoted ? "quoted " : "") + std::string(field->text));
+          for (std::size_t i = 0; i < width; ++i) {
+            const CsvField cell = cells.column(i)[number];
+            found.push_back((cell.quoted ? "quoted " : "") + std::string(cell.text));
+          }
+          REQUIRE((found == expected && fields.fault() == CsvRowFault::None && is_utf8(row.text)));
         }
-        REQUIRE((found == expected && fields.fault() == CsvRowFault::None && is_utf8(row.text)));
-        return true;
+        return rows;
       });
       REQUIRE(scanner.position() == FilePosition{done.bytes, done.lines + 1});
       if (seed % 2 == 1) REQUIRE(done.rows == 3);
@@ -237,8 +328,9 @@ TEST_CASE("usual rows of CSV give the records of careful reading, and are writte
     text += ',' + draw.csv_cell(',') + ',' + draw.csv_cell(',') + '\n';
     text = (seed % 2 == 0 ? draw.damaged(text) : text) + std::string(160, '7');
     CAPTURE(text);
-    std::optional<Cells> read;
-    if (parser->parse_usual_rows(text, 1, value_type<std::optional<Cells>>(), &read).rows == 0) continue;
+    std::vector<Cells> all;
+    if (parser->parse_usual_rows(text, 1, value_type<std::vector<Cells>>(), &all).rows == 0) continue;
+    const Cells* const read = &all.at(0);
     ++taken;
     const auto carefully = [&](const std::string& rows) {
       CsvScanner scanner = format.scanner();

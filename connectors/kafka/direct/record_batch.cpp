@@ -203,7 +203,13 @@ FetchedMessage::Parts BatchReader::next() {
   const FetchedMessage::Bytes key = take_field(record);
   const FetchedMessage::Bytes value = take_field(record);
   const std::int64_t time_ms = time_.clock == FetchedMessage::Clock::Writer ? wrapping_sum(time_.ms, time_delta) : time_.ms;
-  return {.key = key, .value = value, .offset = first_offset_ + offset_delta, .time = {time_ms, time_.clock}, .headers = record};
+  return {.key = key,
+          .value = value,
+          .offset = first_offset_ + offset_delta,
+          .time = {time_ms, time_.clock},
+          .headers = record,
+          .whole = nullptr,
+          .behind_value = value ? record.size() + records_.size() : 0};
 }
 
 void each_header_in(std::string_view headers, const FetchedMessage::VisitHeader& visit) {

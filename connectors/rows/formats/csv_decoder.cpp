@@ -5,6 +5,7 @@
 #include <weir/connectors/csv_cells.hpp>
 #include <weir/connectors/csv_columns.hpp>
 #include <weir/connectors/field_names.hpp>
+#include <weir/record/short_strings.hpp>
 #include <weir/tables/csv_dialect.hpp>
 #include <weir/tables/field_reader.hpp>
 #include <weir/tables/row_faults.hpp>
@@ -77,6 +78,7 @@ class CsvDecoder final : public RowDecoder {
         return explained(format_error(place_, header, 0, "the header has no column " + quoted_excerpt(place.name)), header);
     }
     places_ = std::move(named);
+    cells_.reset();
     return std::nullopt;
   }
 
@@ -96,25 +98,23 @@ class CsvDecoder final : public RowDecoder {
 
   ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& /*type*/, void* /*records*/) override {
     if (!CsvCells::takes(dialect_)) return {};
-    CsvCells cells(dialect_, places_.size());
-    std::vector<std::size_t> wanted;
-    for (std::size_t index = 0; index < places_.size(); ++index) {
-      if (places_[index].reader) wanted.push_back(index);
-    }
+    if (!cells_) cells_.emplace(dialect_, places_.size());
     fault_.reset();
-    return cells.for_rows(text, most, [&] {
-      const std::size_t row = columns_.begin_row();
-      for (const std::size_t index : wanted) {
-        if (read_cell(places_[index], cells.cell(index), row) && !fault_) continue;
-        columns_.drop_rows(columns_.size());
-        return false;
+    return cells_->for_blocks(text, most, [this](std::size_t rows) {
+      const std::size_t first = columns_.begin_rows(rows);
+      std::size_t right = rows;
+      for (std::size_t index = 0; index < places_.size(); ++index) {
+        if (!places_[index].reader) continue;
+        right = with_masks(cells_->instruction_set(), [=, this]<class Masks>(Masks) { return read_column<Masks>(index, first, right); });
       }
-      columns_.keep_row();
-      return true;
+      columns_.keep_rows(rows);
+      if (right < rows) columns_.drop_rows(first + right);
+      return right;
     });
   }
 
   bool checks_utf8() const override { return true; }
+  bool reads_rows_apart() const override { return true; }
   std::size_t size() const override { return columns_.size(); }
   DecodedRows take() override {
     const std::size_t rows = size();
@@ -207,7 +207,7 @@ class CsvDecoder final : public RowDecoder {
     for (Place& place : places_) {
       if (at_ > end_) break;
       ++count;
-      if (const char* const behind = usual_value(place, row);
+      if (const char* const behind = place.reader ? usual_value(place, at_, row) : nullptr;
           behind == end_ || (behind != nullptr && behind < end_ && *behind == dialect_.delimiter)) {
         place.reader->column().mark(row);
         at_ = behind + 1;
@@ -220,30 +220,46 @@ class CsvDecoder final : public RowDecoder {
     return (count == places_.size() && at_ > end_) || accepts_count(count);
   }
 
-  [[gnu::always_inline]] bool read_cell(Place& place, const CsvField& cell, std::size_t row) {
-    at_ = cell.text.data();
-    if (*at_ == dialect_.quote || usual_value(place, row) != at_ + cell.text.size()) return read_field(place, cell.text, row, at_);
-    place.reader->column().mark(row);
-    return true;
+  /// Of the rows that `cells_` has split, which begin at row `first`. Returns how many are right.
+  template <class Masks>
+  std::size_t read_column(std::size_t index, std::size_t first, std::size_t rows) {
+    Place& place = places_[index];
+    ReadColumn& column = place.reader->column();
+    const CsvCells::Column cells = cells_->column(index);
+    const bool is_text = place.reader->usual() == FieldReader::Usual::Text && !dialect_.null_literal;
+    for (std::size_t row = 0; row < rows; ++row) {
+      const std::string_view text = cells[row].text;
+      const char* const at = text.data();
+      if (is_text && !text.empty()) {
+        assign_padded(column.entry<Text>(first + row), text);
+      } else if (text.starts_with(dialect_.quote.value_or('"')) || usual_value<Masks>(place, at, first + row) != at + text.size()) {
+        if (!read_cell(place, text, first + row)) return row;
+        continue;
+      }
+      column.mark(first + row);
+    }
+    return rows;
   }
 
-  [[gnu::always_inline]] const char* usual_value(Place& place, std::size_t row) {
+  [[gnu::noinline]] bool read_cell(Place& place, std::string_view text, std::size_t row) {
+    const char* const begin = text.data();
+    const bool is_read = read_field(place, text, row, begin);
+    return !std::exchange(fault_, std::nullopt) && is_read;
+  }
+
+  template <class Masks = PortableMasks>
+  [[gnu::always_inline]] const char* usual_value(Place& place, const char* at, std::size_t row) {
     switch (place.usual) {
-      case FieldReader::Usual::BigInt: return place.reader->usual_integer<std::int64_t>(at_, row);
-      case FieldReader::Usual::Int: return place.reader->usual_integer<std::int32_t>(at_, row);
-      case FieldReader::Usual::Double: return place.reader->usual_double(at_, row);
-      case FieldReader::Usual::Decimal: return place.reader->usual_decimal(at_, row);
-      case FieldReader::Usual::Boolean: return place.reader->usual_boolean(at_, row);
-      case FieldReader::Usual::Date: return place.reader->usual_date(at_, row);
+      case FieldReader::Usual::Date: return place.reader->usual_date(at, row);
       case FieldReader::Usual::Millis:
       case FieldReader::Usual::Nanos: {
-        const bool is_quoted = *at_ == dialect_.quote;
-        const char* const at = at_ + int{is_quoted};
+        const bool is_quoted = *at == dialect_.quote;
+        at += int{is_quoted};
         const char* const behind =
             place.usual == FieldReader::Usual::Millis ? place.reader->usual_millis(at, row) : place.reader->usual_nanos(at, row);
         return !is_quoted || behind == nullptr ? behind : *behind == dialect_.quote ? behind + 1 : nullptr;
       }
-      default: return nullptr;
+      default: return place.reader->usual_unquoted<Masks>(place.usual, at, row);
     }
   }
 
@@ -305,8 +321,8 @@ class CsvDecoder final : public RowDecoder {
     if (is_null(field)) return true;
     if (place.reader->usual() != FieldReader::Usual::Text)
       return place.reader->read(field, row) || refuse(place, *place.reader, field, begin);
-    const bool is_short = field.size() <= Text::kInside;
-    place.reader->column().put(row, is_short ? Text::inside(field.data(), static_cast<std::uint32_t>(field.size())) : Text(field));
+    assign_padded(place.reader->column().entry<Text>(row), field);
+    place.reader->column().mark(row);
     return true;
   }
 
@@ -344,7 +360,8 @@ class CsvDecoder final : public RowDecoder {
   const CsvDialect dialect_;
   ReadColumns columns_;
   std::vector<Place> places_;
-  std::size_t wanted_ = 0;  // of them
+  std::size_t wanted_ = 0;         // of them
+  std::optional<CsvCells> cells_;  // made when it is needed
   const char* at_ = nullptr;
   const char* end_ = nullptr;
   std::optional<Fault> fault_;

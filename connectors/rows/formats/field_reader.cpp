@@ -105,17 +105,6 @@ const char* FieldReader::usual_date(const char* at, std::size_t row) {
   return days ? at + kUsualDateBytes : nullptr;
 }
 
-const char* FieldReader::long_double(const char* at, std::size_t row) {
-  const char* end = at + int{*at == '-'};
-  const unsigned whole = usual_json::count_digits(end);
-  if (whole - 1 > 14 || (*end == '0' && whole > 1) || end[whole] != '.') return nullptr;
-  end += whole + 1;
-  const unsigned first = usual_json::count_digits(end);
-  end += first + (first == usual_json::kBlock ? usual_json::count_digits(end + first) : 0);
-  if (first == 0 || ascii::is_letter_or_digit(*end)) return nullptr;
-  return std::from_chars(at, end, column_->entry<double>(row)).ptr;
-}
-
 bool FieldReader::read_integer(std::string_view text, std::size_t row) {
   if (text.size() > 1 && text.front() == '+' && text[1] != '-') text.remove_prefix(1);
   std::int64_t number = 0;

@@ -34,20 +34,17 @@ class FieldReader {
   // Each of these reads a value in its usual form into the row's entry and returns its end, or else null. The caller checks what follows,
   // and marks the entry. usual_json::kPadding bytes behind the row must be readable.
 
-  template <class Integer>
-  [[gnu::always_inline]] const char* usual_integer(const char* at, std::size_t row) {
-    return usual_json::read_integer<Integer>(at, &column_->entry<Integer>(row));
-  }
-  [[gnu::always_inline]] const char* usual_double(const char* at, std::size_t row) {
-    const char* const end = usual_json::read_real(at, column_->entry<double>(row));
-    return end != nullptr || usual_json::digits_at(at).end != nullptr ? end : long_double(at, row);
-  }
-  [[gnu::always_inline]] const char* usual_decimal(const char* at, std::size_t row) {
-    const usual_json::Digits digits = usual_json::digits_at(at);
-    if (digits.end == nullptr || digits.scale > scale_ || digits.units >= kTens[precision_ - scale_ + digits.scale]) return nullptr;
-    const std::int64_t units = digits.units * kTens[scale_ - digits.scale];
-    column_->entry<std::int64_t>(row) = digits.minus ? -units : units;
-    return digits.end;
+  /// A number or a boolean. `usual` is usual(), or None.
+  template <class Masks>
+  [[gnu::always_inline]] const char* usual_unquoted(Usual usual, const char* at, std::size_t row) {
+    switch (usual) {
+      case Usual::BigInt: return usual_integer<std::int64_t, Masks>(at, row);
+      case Usual::Int: return usual_integer<std::int32_t, Masks>(at, row);
+      case Usual::Double: return usual_json::read_real<Masks>(at, column_->entry<double>(row));
+      case Usual::Decimal: return usual_decimal<Masks>(at, row);
+      case Usual::Boolean: return usual_json::read_boolean(at, &column_->entry<std::uint8_t>(row));
+      default: return nullptr;
+    }
   }
   [[gnu::always_inline]] const char* usual_millis(const char* at, std::size_t row) {
     Moment moment;
@@ -62,11 +59,6 @@ class FieldReader {
     column_->entry<Int128>(row) = moment.all_nanos();
     return at;
   }
-  [[gnu::always_inline]] const char* usual_boolean(const char* at, std::size_t row) {
-    const bool yes = *at == 't';
-    column_->entry<std::uint8_t>(row) = std::uint8_t{yes};
-    return std::memcmp(at, "true", 4) == 0 || std::memcmp(at, "false", 5) == 0 ? at + 5 - int{yes} : nullptr;
-  }
 
  private:
   static constexpr auto kTens = [] {
@@ -75,8 +67,19 @@ class FieldReader {
     return tens;
   }();
 
-  /// With up to 15 digits before the point, and up to 32 behind it.
-  const char* long_double(const char* at, std::size_t row);
+  template <class Integer, class Masks>
+  [[gnu::always_inline]] const char* usual_integer(const char* at, std::size_t row) {
+    const char* const end = usual_json::read_integer<Integer, Masks>(at, &column_->entry<Integer>(row));
+    return end == nullptr || *end == '.' || usual_json::has_exponent(end) ? nullptr : end;
+  }
+  template <class Masks>
+  [[gnu::always_inline]] const char* usual_decimal(const char* at, std::size_t row) {
+    const usual_json::Digits digits = usual_json::digits_at<Masks>(at);
+    if (digits.end == nullptr || digits.scale > scale_ || digits.units >= kTens[precision_ - scale_ + digits.scale]) return nullptr;
+    const std::int64_t units = digits.units * kTens[scale_ - digits.scale];
+    column_->entry<std::int64_t>(row) = digits.minus ? -units : units;
+    return digits.end;
+  }
   bool read_integer(std::string_view text, std::size_t row);
   bool read_decimal(std::string_view text, std::size_t row);
   bool read_time(std::string_view text, std::size_t row);

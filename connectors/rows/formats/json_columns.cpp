@@ -24,6 +24,22 @@ Fields wanted_fields(const Fields& fields, const std::vector<FieldPath>& wanted)
 
 bool is_json_null(const char* at) { return std::memcmp(at, "null", 4) == 0; }
 
+/// A time in its usual form, from behind its quote. Returns its end, or null.
+[[gnu::always_inline]] inline const char* usual_time(FieldReader& reader, const char* at, std::size_t row) {
+  switch (reader.usual()) {
+    case FieldReader::Usual::Millis: return reader.usual_millis(at, row);
+    case FieldReader::Usual::Nanos: return reader.usual_nanos(at, row);
+    case FieldReader::Usual::Date: return reader.usual_date(at, row);
+    default: return nullptr;
+  }
+}
+
+const char* usual_quoted(FieldReader& reader, const char* at, const char* end, std::size_t row) {
+  if (reader.usual() == FieldReader::Usual::Text) return usual_json::read_text(at, end, reader.column().entry<Text>(row));
+  const char* const behind = usual_time(reader, at + 1, row);
+  return behind != nullptr && *behind == '"' ? behind + 1 : nullptr;
+}
+
 }  // namespace
 
 /// Where a value of the row goes. A ROW that nobody wants has a place too, so that shapes go through it.
@@ -71,38 +87,17 @@ struct JsonColumns::Place {
 
 class JsonColumns::Reading : public JsonScan {
  public:
-  /// Whether the text is the row, or begins with it.
-  enum class Ending : std::uint8_t { Given, LineFeed };
-
   struct Fault {
     const char* at;
     std::string message;
   };
 
-  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.room_.data(), owner.times_), owner_(owner) {}
+  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.usual_.room(), owner.times_), owner_(owner) {}
 
-  /// Reads a row of a shape that was seen before, and returns its end; otherwise null. A line's end is behind its line feed.
-  template <Ending kEnding>
-  [[gnu::always_inline]] const char* follow(const JsonStep* const steps, std::size_t row) {
-    const char* at = at_;  // in a register
-    const char* const end = end_;
-    for (const JsonStep* step = steps;;) {
-      for (step = steps + step->next;; step = steps + step->other) {
-        if (step->before.begins(at, at + ShortText::kSize)) [[likely]] {
-          if (step->what != JsonStep::What::End) break;
-          const char* const last = at + step->before.size();
-          if (kEnding == Ending::Given && last == end) return last;
-          if (kEnding == Ending::LineFeed && step != steps && last < end && last[int{*last == '\r'}] == '\n')
-            return last + (*last == '\r' ? 2 : 1);
-        }
-        if (step->other == 0) return nullptr;
-      }
-      at += step->before.size();
-      if (at > end) return nullptr;
-      const char* const behind = usual_step(*step, at, row);
-      at = behind != nullptr ? behind : any_step(*step, at, row, kEnding);
-      if (at == nullptr || at > end) return nullptr;
-    }
+  /// Reads the value of a step, with which the text begins. Returns its end, or null to give up.
+  const char* step(const JsonStep& step, std::size_t row) {
+    const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*static_cast<Place*>(step.place), row);
+    return is_read && (!fault_ || owner_.has_warned_) ? at_ : nullptr;
   }
 
   /// Reads an object member by member. With `found`, notes where its values stand.
@@ -117,44 +112,6 @@ class JsonColumns::Reading : public JsonScan {
   bool is_usual() const { return is_usual_ && at_ == end_; }
 
  private:
-  [[gnu::always_inline]] const char* usual_step(const JsonStep& step, const char* at, std::size_t row) {
-    if (step.what != JsonStep::What::Simple) {
-      if (step.what == JsonStep::What::Skipped) return usual_json::skip(at, end_);
-      if (step.what == JsonStep::What::Object) static_cast<Place*>(step.place)->column->mark(row);
-      return step.what == JsonStep::What::Value ? nullptr : at;
-    }
-    FieldReader& reader = *static_cast<Place*>(step.place)->reader;
-    const char* const behind = usual_value(reader, at, row);
-    if (behind != nullptr) reader.column().mark(row);
-    return behind;
-  }
-
-  [[gnu::always_inline]] const char* usual_value(FieldReader& reader, const char* at, std::size_t row) {
-    const auto closed = [](const char* behind) { return behind != nullptr && *behind == '"' ? behind + 1 : nullptr; };
-    switch (reader.usual()) {
-      case FieldReader::Usual::Text: return usual_json::read_text(at, end_, reader.column().entry<Text>(row));
-      case FieldReader::Usual::BigInt: return reader.usual_integer<std::int64_t>(at, row);
-      case FieldReader::Usual::Int: return reader.usual_integer<std::int32_t>(at, row);
-      case FieldReader::Usual::Double: return reader.usual_double(at, row);
-      case FieldReader::Usual::Decimal: return reader.usual_decimal(at, row);
-      case FieldReader::Usual::Boolean: return reader.usual_boolean(at, row);
-      case FieldReader::Usual::Millis: return *at == '"' ? closed(reader.usual_millis(at + 1, row)) : nullptr;
-      case FieldReader::Usual::Nanos: return *at == '"' ? closed(reader.usual_nanos(at + 1, row)) : nullptr;
-      case FieldReader::Usual::Date: return *at == '"' ? closed(reader.usual_date(at + 1, row)) : nullptr;
-      case FieldReader::Usual::None: break;
-    }
-    return nullptr;
-  }
-
-  /// Returns the end of the step's value, or null to give up.
-  [[gnu::noinline]] const char* any_step(const JsonStep& step, const char* at, std::size_t row, Ending ending) {
-    if (is_json_null(at)) return at + 4;
-    at_ = at;
-    const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*static_cast<Place*>(step.place), row);
-    if (!is_read || (fault_ && !owner_.has_warned_)) return nullptr;
-    return ending == Ending::Given || std::memchr(at, '\n', static_cast<std::size_t>(at_ - at)) == nullptr ? at_ : nullptr;
-  }
-
   bool value(Place& place, std::size_t row) {
     if (take("null")) return true;
     if (place.reader) return plain(place, row);
@@ -176,7 +133,9 @@ class JsonColumns::Reading : public JsonScan {
   bool plain(Place& place, std::size_t row) {
     FieldReader& reader = *place.reader;
     const char* const begin = at_;
-    if (const char* const behind = usual_value(reader, at_, row); behind != nullptr && behind <= end_) {
+    const char* const behind =
+        peek() == '"' ? usual_quoted(reader, at_, end_, row) : reader.usual_unquoted<PortableMasks>(reader.usual(), at_, row);
+    if (behind != nullptr && behind <= end_) {
       reader.column().mark(row);
       at_ = behind;
       return true;
@@ -250,7 +209,8 @@ class JsonColumns::Reading : public JsonScan {
     const bool is_read = member(place, row);
     found_ = found;
     const auto what = !is_wanted ? JsonStep::What::Skipped : place->reader ? JsonStep::What::Simple : JsonStep::What::Value;
-    found_->push_back({begin, at_, what, 0, nullptr, is_wanted ? place : nullptr});
+    const FieldReader::Usual usual = what == JsonStep::What::Simple ? place->reader->usual() : FieldReader::Usual::None;
+    found_->push_back({begin, at_, what, 0, nullptr, is_wanted ? place : nullptr, static_cast<std::uint8_t>(usual)});
     return is_read;
   }
 
@@ -271,90 +231,100 @@ class JsonColumns::Reading : public JsonScan {
   bool is_usual_ = true;
 };
 
+/// The rows of usual_json_rows.hpp, and their values.
+class JsonColumns::Target {
+ public:
+  explicit Target(JsonColumns& owner) : owner_(&owner) {}
+
+  template <class Follow>
+  std::size_t add(std::size_t most, Follow follow) {
+    const std::size_t kept = follow(*this, most);
+    if (kept < most) columns().drop_rows(columns().size());
+    return kept;
+  }
+
+  JsonLook look(std::string_view row, std::vector<JsonShapes::Found>& found) {
+    Reading reading(*owner_, row);
+    reading.blanks();
+    if (!reading.look(columns().begin_row(), &found) || (reading.fault() && !owner_->has_warned_)) {
+      columns().drop_rows(columns().size());
+      return JsonLook::Refused;
+    }
+    columns().keep_row();
+    reading.blanks();
+    return reading.is_usual() ? JsonLook::Usual : JsonLook::Read;
+  }
+
+  void begin_row() { row_ = columns().begin_row(); }
+  void keep_row() { columns().keep_row(); }
+
+  template <class Masks>
+  bool usual(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts) {
+    FieldReader& reader = *static_cast<Place*>(step.place)->reader;
+    const auto usual = static_cast<FieldReader::Usual>(step.usual);
+    const auto text = [&](std::string_view quoted) {
+      if (usual == FieldReader::Usual::Text) return texts.read<Masks>(quoted, reader.column().entry<Text>(row_));
+      return usual_time(reader, cursor.at + 1, row_) == quoted.data() + quoted.size();
+    };
+    const bool is_read = *cursor.at == '"' ? cursor.pass_text(text) : cursor.pass(reader.usual_unquoted<Masks>(usual, cursor.at, row_));
+    if (is_read) reader.column().mark(row_);
+    return is_read;
+  }
+
+  template <class Masks>
+  bool other(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& /*texts*/) {
+    if (step.what != JsonStep::What::Object) return is_json_null(cursor.at) && cursor.pass(cursor.at + 4);
+    static_cast<Place*>(step.place)->column->mark(row_);
+    return true;
+  }
+
+  const char* any(const JsonStep& step, std::string_view rest) const { return read_step(step, rest, *this); }
+
+ private:
+  [[gnu::noinline]] static const char* read_step(const JsonStep& step, std::string_view rest, Target target) {
+    return Reading(*target.owner_, rest).step(step, target.row_);
+  }
+
+  ReadColumns& columns() { return owner_->columns_; }
+
+  JsonColumns* owner_;
+  std::size_t row_ = 0;
+};
+
 JsonColumns::JsonColumns(std::string place, const Fields& fields, const std::vector<FieldPath>& wanted, JsonRules rules)
     : place_(std::move(place)),
       rules_(std::move(rules)),
       fractions_(has_decimal(wanted_fields(fields, wanted)) ? JsonScan::Fractions::Decimals : JsonScan::Fractions::Doubles),
       columns_(fields, wanted),
       root_(std::make_unique<Place>("", columns_.root().type(), &columns_.root(), rules_.times)),
-      projection_([this](auto members) { return root_->interest_in(members); }) {}
+      usual_([this](auto members) { return root_->interest_in(members); }) {}
 
 JsonColumns::~JsonColumns() = default;
 
 std::optional<FormatError> JsonColumns::read(const Row& row) {
   if (row.cut) return row_too_long(place_, row);
   if (row.text.empty()) return std::nullopt;
-  if (room_.size() < row.text.size() + kTextRoom) room_.resize(2 * row.text.size() + kTextRoom);
-  std::string_view text = row.text;
-  if (row.behind < usual_json::kPadding) {
-    if (padded_.size() < text.size() + usual_json::kPadding) padded_.resize(2 * text.size() + usual_json::kPadding);
-    text = {padded_.data(), text.copy(padded_.data(), text.size())};
-  }
-  const std::optional<std::string_view> projected = projection_.project(text);
-  if (read_by_shape(projected.value_or(text)) || (projected && read_faultless(*projected))) return std::nullopt;
-  return read_with_care(row, text);
-}
-
-bool JsonColumns::read_by_shape(std::string_view text) {
-  if (!shapes_.useful()) return false;
-  if (Reading(*this, text).follow<Reading::Ending::Given>(shapes_.steps(), columns_.begin_row()) != nullptr) {
-    shapes_.familiar();
-    columns_.keep_row();
-    return true;
-  }
-  shapes_.strange();
-  columns_.drop_rows(columns_.size());
-  return false;
-}
-
-bool JsonColumns::read_faultless(std::string_view text) {
-  Reading reading(*this, text);
-  found_.clear();
-  if (!reading.look(columns_.begin_row(), &found_) || reading.fault()) {
-    columns_.drop_rows(columns_.size());
-    return false;
-  }
-  columns_.keep_row();
-  if (reading.is_usual()) shapes_.learn(text, found_);
-  return true;
+  const std::string_view text = usual_.padded(row);
+  Target target(*this);
+  return usual_.read(text, target) ? std::nullopt : read_with_care(row, text);
 }
 
 ParsedRows JsonColumns::read_lines(std::string_view text, std::size_t most) {
-  constexpr std::size_t kMostLineBytes = 4096;  // a text asks for room up to the end of what may be its row
-  if (!shapes_.useful() || !projection_.is_resting()) return {};
-  if (room_.size() < kMostLineBytes + kTextRoom) room_.resize(kMostLineBytes + kTextRoom);
-  ParsedRows done;
-  for (; done.lines < most && text.size() > done.bytes + usual_json::kPadding; ++done.lines) {
-    const std::string_view ahead(&text[done.bytes], std::min(text.size() - done.bytes - usual_json::kPadding, kMostLineBytes));
-    const char* const end = Reading(*this, ahead).follow<Reading::Ending::LineFeed>(shapes_.steps(), columns_.begin_row());
-    if (end == nullptr) {
-      columns_.drop_rows(columns_.size());
-      break;
-    }
-    shapes_.familiar();
-    columns_.keep_row();
-    done.bytes = static_cast<std::size_t>(end - text.data());
-  }
-  done.rows = done.lines;
-  projection_.pass(done.rows);
-  return done;
+  Target target(*this);
+  return usual_.read_lines(text, most, target);
 }
 
 std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::string_view text) {
   const std::size_t before = columns_.size();
   Reading reading(*this, text);
-  const auto object = [&](std::vector<JsonShapes::Found>* found) {
-    if (!reading.look(columns_.begin_row(), found)) return false;
+  const auto object = [&] {
+    if (!reading.look(columns_.begin_row(), nullptr)) return false;
     columns_.keep_row();
     return true;
   };
-  found_.clear();
   reading.blanks();
-  const bool is_array = reading.peek() == '[';
-  const bool learns = !is_array && shapes_.useful();
-  const bool is_read = is_array ? reading.elements('[', ']', [&] { return object(nullptr); }) : object(learns ? &found_ : nullptr);
+  const bool is_read = reading.peek() == '[' ? reading.elements('[', ']', object) : object();
   reading.blanks();
-  if (is_read && learns && reading.is_usual()) shapes_.learn(text, found_);
   const auto error_at = [&](const char* at, const std::string& message) {
     return format_error(place_, row, static_cast<std::size_t>(at - text.data()), message);
   };

@@ -1,5 +1,5 @@
 // Reads JSON objects straight into columns, with Flink's conversions. It goes about it as DirectJson does, with the same parts: a row of a
-// shape that was seen before is read by following that (json_shapes.hpp), any other member by member.
+// shape that was seen before is read by following that (usual_json_rows.hpp), any other member by member.
 //
 // A value of null is a step's value like any other, so that sparse rows have one shape; only a ROW that is null makes another. Members
 // that nobody wants are checked for being JSON, not for their types. One thread.
@@ -10,8 +10,7 @@
 #include <string>
 #include <vector>
 
-#include <weir/connectors/json_projection.hpp>
-#include <weir/connectors/json_shapes.hpp>
+#include <weir/connectors/usual_json_rows.hpp>
 #include <weir/tables/json_rules.hpp>
 #include <weir/tables/json_scan.hpp>
 #include <weir/tables/read_columns.hpp>
@@ -39,10 +38,8 @@ class JsonColumns {
  private:
   struct Place;
   class Reading;
+  class Target;
 
-  /// These two add the row, or return false and add nothing.
-  bool read_by_shape(std::string_view text);
-  bool read_faultless(std::string_view text);
   std::optional<FormatError> read_with_care(const Row& row, std::string_view text);
 
   const std::string place_;
@@ -50,12 +47,8 @@ class JsonColumns {
   const JsonScan::Fractions fractions_;
   ReadColumns columns_;
   std::unique_ptr<Place> root_;
-  JsonProjection projection_;
-  JsonShapes shapes_;
-  std::vector<JsonShapes::Found> found_;  // in a row
-  std::vector<char> room_;                // for texts with escapes
-  std::vector<char> padded_;              // for a row behind which too little can be read
-  TimeNumbers times_;                     // that JsonValues asks for; Flink reads no numbers as times
+  UsualJsonRows usual_;
+  TimeNumbers times_;  // that JsonValues asks for; Flink reads no numbers as times
   std::string warning_;
   bool has_warned_ = false;
 };

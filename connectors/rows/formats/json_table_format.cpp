@@ -28,6 +28,7 @@ class JsonDecoder final : public RowDecoder {
   }
   std::string take_warning() override { return json_.take_warning(); }
   bool checks_utf8() const override { return true; }
+  bool reads_rows_apart() const override { return true; }
 
  private:
   /// Flink misses any field of a ROW of which something is read.
