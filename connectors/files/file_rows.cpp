@@ -1,10 +1,13 @@
 #include <weir/connectors/file_rows.hpp>
 
+#include <algorithm>
 #include <cmath>
 #include <filesystem>
 #include <limits>
+#include <thread>
 
 #include <weir/connectors/file_text.hpp>
+#include <weir/connectors/read_ahead.hpp>
 #include <weir/connectors/standard_input.hpp>
 
 namespace weir {
@@ -17,13 +20,17 @@ void require_usable(const FileOptions& options) {
 
 std::string absolute_name(const std::string& file) { return std::filesystem::absolute(file).lexically_normal().string(); }
 
+FileRows::~FileRows() = default;
+
 FileRows::FileRows(FileOptions options)
     : FollowedFiles(options.path), options_(std::move(options)), parked_(std::make_shared<ParkedTexts>()) {
   require_usable(options_);
 }
 
 std::vector<std::string> FileRows::splits() {
-  return options_.path == kStandardInputPath ? std::vector{std::string(kStandardInputName)} : files(options_.follow);
+  if (options_.path == kStandardInputPath) return {std::string(kStandardInputName)};
+  all_bytes_ = 0;
+  return unmeasured_ = files(options_.follow);
 }
 
 std::string FileRows::own_name_of(std::string split) const { return split == kStandardInputName ? std::move(split) : absolute_name(split); }
@@ -40,8 +47,51 @@ SplitLag FileRows::unread_bytes(const std::string& split, const SplitPosition& a
   return {.bytes = size - std::min(size, static_cast<std::uint64_t>(at.offset)), .bounded = !look_every()};
 }
 
+struct FileRows::Opening {
+  std::string split;
+  SplitPosition from;
+  RowReading rows;
+  std::function<void(TextRows::Start&)> adjust = {};
+};
+
 std::unique_ptr<UntypedReader> FileRows::open_rows(const std::string& split, const SplitPosition& from, RowReading rows,
                                                    OperatorContext& context) {
+  return open_rows({split, from, std::move(rows)}, context);
+}
+
+std::unique_ptr<AnySplitReader> FileRows::open_reader(const std::string& split, const SplitPosition& from, MakeReader make,
+                                                      OperatorContext& context) {
+  if (context.parallelism() == 1 || options_.path == kStandardInputPath || look_every())
+    return make([&](RowReading rows) { return open_rows(split, from, std::move(rows), context); });
+  const auto open = [this, split, make = std::move(make), &context](const SplitPosition& at, const auto& adjust) {
+    RowsReader reader;
+    reader.batches = make([&](RowReading rows) {
+      std::unique_ptr<UntypedReader> opened = open_rows({split, at, std::move(rows), adjust}, context);
+      reader.rows = static_cast<TextRows*>(opened.get());
+      return opened;
+    });
+    return reader;
+  };
+  return std::make_unique<ReadAhead>(
+      open(from, nullptr),
+      ReadAhead::Options{.open = [open](const auto& adjust) { return open({}, adjust); },
+                         .threads = [this, &context](std::uint64_t bytes) { return threads_for(bytes, context.parallelism()); }});
+}
+
+std::size_t FileRows::threads_for(std::uint64_t file_bytes, std::uint32_t parallelism) {
+  for (const std::string& file : std::exchange(unmeasured_, {})) {
+    std::error_code gone;
+    const std::uint64_t bytes = std::filesystem::file_size(file, gone);
+    all_bytes_ += gone ? 0 : bytes;
+  }
+  const double share = static_cast<double>(file_bytes) / static_cast<double>(std::max(all_bytes_, file_bytes));
+  return std::min<std::size_t>(static_cast<std::size_t>(std::lround(share * parallelism)), std::thread::hardware_concurrency());
+}
+
+std::unique_ptr<UntypedReader> FileRows::open_rows(Opening opening, OperatorContext& context) {
+  const std::string& split = opening.split;
+  const SplitPosition& from = opening.from;
+  RowReading& rows = opening.rows;
   TextRows::Start start{.name = split,
                         .from = from,
                         .text = nullptr,
@@ -51,6 +101,7 @@ std::unique_ptr<UntypedReader> FileRows::open_rows(const std::string& split, con
                         .max_row_bytes = options_.max_row_bytes.value_or(std::numeric_limits<std::uint64_t>::max()),
                         .rows_per_second = options_.rows_per_second,
                         .may_warn = [this, split](const std::string& advice) { return warned_.insert(split + advice).second; }};
+  if (opening.adjust) opening.adjust(start);
   if (options_.path == kStandardInputPath) {
     if (context.attempt().job != 0) throw PermanentFailure("a job in a cluster has no standard input; name a file in place of '-'");
     return StandardInput::of_process().open(std::move(start), options_.encoding, context);

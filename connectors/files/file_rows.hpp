@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -43,6 +44,7 @@ class ParkedTexts;
 class FileRows : public FollowedFiles {
  public:
   explicit FileRows(FileOptions options);
+  ~FileRows() override;
 
  protected:
   struct RowReading {
@@ -61,8 +63,23 @@ class FileRows : public FollowedFiles {
   /// Positions are those of rows: byte and line.
   std::unique_ptr<UntypedReader> open_rows(const std::string& split, const SplitPosition& from, RowReading rows, OperatorContext& context);
 
+  using OpenRows = std::function<std::unique_ptr<UntypedReader>(RowReading)>;
+  /// Makes a reader of batches around the rows that it opens.
+  using MakeReader = std::function<std::unique_ptr<AnySplitReader>(const OpenRows&)>;
+  /// Such a reader. For a large file `make` is called again later, once for each thread that shares the work: read_ahead.hpp.
+  std::unique_ptr<AnySplitReader> open_reader(const std::string& split, const SplitPosition& from, MakeReader make,
+                                              OperatorContext& context);
+
  private:
+  struct Opening;
+
+  std::unique_ptr<UntypedReader> open_rows(Opening opening, OperatorContext& context);
+  /// A file's share of the source's parallelism.
+  std::size_t threads_for(std::uint64_t file_bytes, std::uint32_t parallelism);
+
   const FileOptions options_;
+  std::vector<std::string> unmeasured_;  // files that were found,
+  std::uint64_t all_bytes_ = 0;          // and the size of the others
   std::shared_ptr<ParkedTexts> parked_;  // owned with the readers
   std::set<std::string> warned_;         // files and the advice that was given on each, since some are opened more than once
 };

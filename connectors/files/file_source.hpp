@@ -2,8 +2,9 @@
 //
 //   pipeline.source("flights", Csv<Flight>{.path = "flights/*.csv"})
 //
-// Which files: file_set.hpp. Every file is a split, read by one task, which its name decides, from beginning to end. Files compressed with
-// gzip or zstd are recognised by their content. The path "-" is standard input: standard_input.hpp.
+// Which files: file_set.hpp. Every file is a split, read by one task, which its name decides, from beginning to end; other threads
+// may parse a large one for it: read_ahead.hpp. Files compressed with gzip or zstd are recognised by their content. The path "-" is
+// standard input: standard_input.hpp.
 //
 // Where event_time() stands directly behind the source, or with only filters between them, a task goes through its files in order of
 // event time: a batch from the one that is furthest behind, then again. So files that follow each other are read one after the other,
@@ -22,6 +23,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/base/make_as.hpp>
 #include <weir/connectors/batch_room.hpp>
 #include <weir/connectors/csv_format.hpp>
 #include <weir/connectors/file_rows.hpp>
@@ -89,16 +91,11 @@ class FileSource final : public Source<typename F::Record>, public FileRows {
   std::vector<std::string> discover() override { return splits(); }
   std::string own_name(std::string file) const override { return own_name_of(std::move(file)); }
   std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    std::unique_ptr<AnyScanner> scanner;
-    std::unique_ptr<RowParser> parser;
-    if constexpr (requires { format_.make_parser(split); }) {
-      scanner = format_.make_scanner();
-      parser = format_.make_parser(split);
-    } else {
-      scanner = any_scanner([format = format_](FilePosition start) { return format.scanner(start); });
-      parser = std::make_unique<detail::ParserOf<F>>(format_, split);
-    }
-    return std::make_unique<FileReader<T>>(open_rows(split, from, {std::move(scanner), std::move(parser)}, context));
+    return make_as<SplitReader<T>, FileReader<T>>(open_rows(split, from, reading(split), context));
+  }
+  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
+    const auto make = [this, split](const OpenRows& open) { return make_as<AnySplitReader, FileReader<T>>(open(reading(split))); };
+    return open_reader(split, from, make, context);
   }
   std::optional<Duration> rediscover() const override { return look_every(); }
   std::size_t concurrent_splits() const override { return options().side_by_side; }
@@ -106,6 +103,15 @@ class FileSource final : public Source<typename F::Record>, public FileRows {
   SplitLag split_lag_at(const std::string& split, const SplitPosition& at) const override { return unread_bytes(split, at); }
 
  private:
+  RowReading reading(const std::string& split) const {
+    if constexpr (requires { format_.make_parser(split); }) {
+      return {format_.make_scanner(), format_.make_parser(split)};
+    } else {
+      return {any_scanner([format = format_](FilePosition start) { return format.scanner(start); }),
+              std::make_unique<detail::ParserOf<F>>(format_, split)};
+    }
+  }
+
   F format_;
 };
 
@@ -139,7 +145,7 @@ struct Csv {
                                .time_unit = time_unit,
                                .decimal_point = decimal_point},
                               notation);
-    return std::make_unique<FileSource<CsvFormat<T>>>(
+    return make_as<Source<T>, FileSource<CsvFormat<T>>>(
         format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding, max_row_bytes});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
@@ -166,7 +172,7 @@ struct JsonLines {
 
   std::unique_ptr<Source<T>> make() const {
     const JsonFormat<T> format({.max_row_bytes = max_row_bytes, .time_unit = time_unit}, notation);
-    return std::make_unique<FileSource<JsonFormat<T>>>(
+    return make_as<Source<T>, FileSource<JsonFormat<T>>>(
         format, FileOptions{path, follow, look_every, errors, side_by_side, rows_per_second, encoding, max_row_bytes});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }

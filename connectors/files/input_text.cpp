@@ -26,8 +26,8 @@ void InputText::start_at(std::uint64_t offset) {
 }
 
 std::string_view InputText::next(std::size_t most) {
-  block_.resize(most);
-  const std::size_t got = file_.read(read_offset_, block_);
+  block_.resize(std::max(block_.size(), most));
+  const std::size_t got = file_.read(read_offset_, std::span(block_).first(most));
   const std::string_view bytes(block_.data(), got);
   if (encoding_ == Encoding::Utf8) {
     read_offset_ += got;

@@ -35,6 +35,7 @@ class InputText {
   /// `offset`, or where the zero bytes end that it lies in, if the file begins with such a hole.
   std::uint64_t behind_hole(std::uint64_t offset) const;
 
+  Encoding encoding() const { return encoding_; }
   const InputFile& file() const { return file_; }
   auto status() const { return file_.status(); }
   std::uint64_t size() const { return file_.size(); }

@@ -38,16 +38,21 @@ TextRows::TextRows(Start start, OperatorContext& context)
 ReadResult TextRows::read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
   allowed_bytes_ = kBytesAtATime;
   if (before_header_ && !bind_header()) return finish_read(stop_);
-  max_records = std::min(max_records, rows_due());
-  if (max_records == 0)
+  const std::size_t due = rows_due();
+  max_records = std::min(max_records, due);
+  if (due == 0)
     return finish_read(ReadResult::cannot_read(std::max(Duration(1), Duration(static_cast<std::int64_t>(1000 / start_.rows_per_second)))));
   RowParser& parser = *start_.parser;
   bool first = batch.size() == 0;
-  for (std::size_t rows = 0; rows < max_records; ++rows) {
+  for (std::size_t rows = 0; rows < max_records && start_.scanner->position().offset < stop_offset_; ++rows) {
     const std::optional<Row> row = next_row();
     if (!row) return finish_read(rows > 0 && stop_.state == ReadResult::State::Wait ? ReadResult::more() : stop_);
     ++rows_read_;
     if (const auto error = parser.parse(*row, type, records)) [[unlikely]] {
+      if (start_.on_bad_row) {
+        start_.on_bad_row(row->begin);
+        break;
+      }
       if (!error->empty) leave_out(*row, *error);
     } else if (std::exchange(first, false)) {
       batch.origin.position = static_cast<std::int64_t>(row->begin.line);
@@ -62,9 +67,9 @@ std::size_t TextRows::read_usual_rows(const ValueType& type, void* records, std:
   constexpr std::size_t kMostCarefulRows = 1024;
   const FilePosition from = start_.scanner->position();
   const std::uint64_t unread = fed_up_to_ - from.offset;
-  if (most < kWorthwhileRows || unread == 0 || unread > block_.size()) return 0;
+  if (most < kWorthwhileRows || unread == 0 || unread > block_.size() || from.offset >= stop_offset_) return 0;
   const std::string_view rest = block_.substr(block_.size() - unread);
-  const ParsedRows done = start_.parser->parse_usual_rows(rest, most, type, records);
+  const ParsedRows done = start_.parser->parse_usual_rows(rest.substr(0, stop_offset_ - from.offset), most, type, records);
   rows_read_ += done.rows;
   careful_rows_ = done.rows >= kWorthwhileRows ? 0 : std::min(2 * careful_rows_ + 1, kMostCarefulRows);
   careful_until_ = rows_read_ + careful_rows_;
@@ -86,6 +91,21 @@ ReadResult TextRows::finish_read(ReadResult result) {
 SplitPosition TextRows::position() const {
   const FilePosition at = before_header_ ? from_ : sought_ ? *sought_ : start_.text->stored(start_.scanner->position());
   return {static_cast<std::int64_t>(at.offset), static_cast<std::int64_t>(at.line)};
+}
+
+const InputFile* TextRows::shareable_file() const {
+  return !before_header_ && start_.rows_per_second <= 0 && start_.parser->reads_rows_apart() ? start_.text->plain_file() : nullptr;
+}
+
+void TextRows::go_to(const FilePosition& position) {
+  start_.text->start_at(position);
+  await_begin(position);
+  careful_until_ = careful_rows_ = 0;
+}
+
+void TextRows::stop_at(std::uint64_t offset) {
+  stop_offset_ = offset;
+  if (offset != kNoStop) start_.text->expect_stop(offset);
 }
 
 std::size_t TextRows::rows_due() const {

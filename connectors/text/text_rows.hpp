@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,8 @@ namespace weir {
 
 class TextRows final : public UntypedReader {
  public:
+  static constexpr std::uint64_t kNoStop = std::numeric_limits<std::uint64_t>::max();
+
   struct Start {
     std::string name;  // for messages
     SplitPosition from;
@@ -29,6 +32,8 @@ class TextRows final : public UntypedReader {
     double rows_per_second = 0;                  // 0: as many as it can
     /// Asked before a warning of the parser is shown, where a text is opened more than once. It gets the part behind the last semicolon.
     std::function<bool(const std::string& advice)> may_warn = {};
+    /// Where it is set, it is told of a bad row in place of `errors`, and the read ends there. Reading goes on only after go_to().
+    std::function<void(const FilePosition& begin)> on_bad_row = {};
   };
 
   /// Reads the header, if it is at hand.
@@ -37,6 +42,12 @@ class TextRows final : public UntypedReader {
   ReadResult read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) override;
   /// That of the next row: byte and line.
   SplitPosition position() const override;
+
+  /// The file, if several readers can share it: see RowText::plain_file() and RowParser::reads_rows_apart(). Null also before the header.
+  const InputFile* shareable_file() const;
+  /// These two are for such a file. A row must begin at `position`; no row is begun from `offset` on.
+  void go_to(const FilePosition& position);
+  void stop_at(std::uint64_t offset);
 
  private:
   std::size_t rows_due() const;
@@ -59,6 +70,7 @@ class TextRows final : public UntypedReader {
   const ProcessingTime began_;
   BadRowHandler bad_rows_;
   std::size_t rows_read_ = 0;
+  std::uint64_t stop_offset_ = kNoStop;
   std::size_t careful_rows_ = 0;   // that go through the scanner before the parser tries again; ever more while it takes few
   std::size_t careful_until_ = 0;  // as rows_read_ counts
 

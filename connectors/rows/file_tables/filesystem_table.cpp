@@ -43,9 +43,10 @@ class TableFileSource final : public AnySource, public FileRows {
   const RecordType& any_type() const override { return *scan_.plan().type; }
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    return scan_.reader(scanned_file(split), [&](std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser) {
-      return open_rows(split, from, {std::move(scanner), std::move(parser)}, context);
-    });
+    const auto make = [this, file = scanned_file(split)](const OpenRows& open) {
+      return scan_.reader(file, [&](auto scanner, auto parser) { return open({std::move(scanner), std::move(parser)}); });
+    };
+    return open_reader(split, from, make, context);
   }
 
  private:

@@ -85,6 +85,12 @@ class ReadColumns {
     return size_;
   }
   void keep_row() { ++size_; }
+  /// The same for several rows, which are filled in any order of columns. Returns the first.
+  std::size_t begin_rows(std::size_t count) {
+    root_->reserve(size_ + count);
+    return size_;
+  }
+  void keep_rows(std::size_t count) { size_ += count; }
   /// Forgets the row that was begun, and those that were kept after the first `size`.
   void drop_rows(std::size_t size);
 
