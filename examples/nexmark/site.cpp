@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include <weir/base/page_allocator.hpp>
+
 namespace nexmark {
 namespace {
 
@@ -42,6 +44,7 @@ weir::Collection<Event> prepared(const GeneratorOptions& options) {
   std::uint64_t last_round = rounds * kSplits;
   std::vector<Event> events;
   events.reserve(options.events);
+  weir::prefer_huge_pages(events.data(), options.events * sizeof(Event));
   for (std::uint64_t split = 0; split < kSplits; ++split) {
     for (std::uint64_t round = 0; round < rounds; ++round) events.push_back(event(static_cast<std::int64_t>(round * kSplits + split)));
     if (events.size() < options.events * (split + 1) / kSplits) events.push_back(event(static_cast<std::int64_t>(last_round++)));

@@ -17,6 +17,10 @@ weir_add_job(overloaded cluster/overloaded.cpp)
 weir_optimize_less(overloaded -O1)
 set_target_properties(overloaded overloaded_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
 
+# A program of peers.py.
+weir_add_job(plain_nexmark feeds/plain_nexmark.cpp)
+set_target_properties(plain_nexmark plain_nexmark_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
+
 # The programs of feed_peers.py.
 weir_add_job(feeds feeds/feeds.cpp)
 set_target_properties(feeds feeds_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)

@@ -99,7 +99,7 @@ class Weir:
 
     @staticmethod
     def build():
-        call([ROOT / "deploy/build", "nexmark"])
+        call([ROOT / "deploy/build", "nexmark", "plain_nexmark"])
 
     def __init__(self, query, source, parallelism, output=None):
         self.source, self.parallelism, self.checkpoints = source, parallelism, not output
@@ -108,10 +108,10 @@ class Weir:
 
     def run(self, events):
         stats = WORK / "stats.json"
-        what = {"generated": [], "memory": ["--in-memory"]}.get(self.source)
+        what = {"generated": ["--events", str(events)], "memory": ["--events", str(events), "--in-memory"]}.get(self.source)
         if what is None:
             what = ["--input", json_files(events, self.parallelism)[0].parent / "*.jsonl"]
-        call([*self.command, "--events", str(events), *what, *state_options(self.name, self.checkpoints), "--stats", stats])
+        call([*self.command, *what, *state_options(self.name, self.checkpoints), "--stats", stats])
         figures = json.loads(stats.read_text())
         return {"rows": figures["records_written"], "seconds": figures["seconds"], "cpu_seconds": figures["job_cpu_seconds"]}
 
@@ -127,6 +127,18 @@ class WeirOnOneCore(Weir):
     def __init__(self, query, source, _parallelism):
         super().__init__(query, source, 1)
         self.command = ["taskset", "--cpu-list", str(max(os.sched_getaffinity(0))), *self.command, "--threads", "1"]
+
+
+class PlainWeir(Weir):
+    """The queries as the README teaches to write them."""
+
+    name = peers_report.PLAIN
+    queries = ("q0", "q2", "q5")
+
+    def __init__(self, query, source, parallelism, output=None):
+        super().__init__(query, source, parallelism, output)
+        self.command = [NEXMARK.with_name("plain_nexmark"), "--query", query, "--parallelism", str(parallelism), "--quiet"]
+        self.command += ["--output", output] if output else ["--checkpoint-interval", "1s"]
 
 
 class Peer:
@@ -284,9 +296,9 @@ def main():
         runs.unlink(missing_ok=True)
     failures = 0
     for query in options.queries:
-        engines = [engine for engine in all_engines if query in engine.queries]
         checked = set()
         for source in options.events:
+            engines = [engine for engine in all_engines + [PlainWeir] * (source == "json") if query in engine.queries]
             made = "json" if source == "json" else "generated"  # those in memory are the generated ones
             try:
                 if made not in checked:

@@ -8,6 +8,7 @@ NAMES = {"memory": "From memory", "json": "From JSON lines", "generated": "Gener
 ENGINES = ["Weir", "Flink", "timely", "Renoir"]
 WITHOUT_CHECKPOINTS = ["timely", "Renoir"]
 ONE_CORE = "Weir on one core"
+PLAIN = "Weir, plain code"
 
 
 def nanoseconds(run):
@@ -70,6 +71,18 @@ def costs(results, source):
     rows.append(["geometric mean", "", *(cell for times in all_times.values() for cell in ("", f"{geometric_mean(times):.1f}" if times else ""))])
     heads = [f"{peer}, ns{' (no checkpoints)' if peer in WITHOUT_CHECKPOINTS else ''}" for peer in peers]
     return markdown([NAMES[source], f"{weir}, ns", *(cell for head in heads for cell in (head, "times"))], rows)
+
+
+def plain_code(results):
+    """The queries of feeds/plain_nexmark.cpp beside Flink's."""
+    rows, all_times = [], []
+    for query in results.queries:
+        plain, flink = (results.cost(query, "json", engine) for engine in (PLAIN, "Flink"))
+        if plain and flink:
+            all_times.append(median(flink) / median(plain))
+            rows.append([query, f"{median(plain):.0f} ({plain[0]:.0f} to {plain[-1]:.0f})", f"{all_times[-1]:.1f}"])
+    head = ["From JSON lines, in plain code", "Weir, ns", "Flink to Weir"]
+    return markdown(head, [*rows, ["geometric mean", "", f"{geometric_mean(all_times):.1f}"]]) if rows else ""
 
 
 def rates(results):
@@ -153,7 +166,7 @@ def chart(results):
 
 def write(runs, directory, measured_with):
     results = Results(runs)
-    tables = "\n".join([*(costs(results, source) for source in results.sources), rates(results), two_cores(results)])
+    tables = "\n".join([*(costs(results, source) for source in results.sources), plain_code(results), rates(results), two_cores(results)])
     (directory / "peers.md").write_text(f"{measured_with}\n\n{tables}")
     (directory / "peers.svg").write_text(chart(results))
     print(f"\n{tables}\nalso in {directory}: peers.md, peers.svg, runs.jsonl")

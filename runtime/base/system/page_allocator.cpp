@@ -28,3 +28,9 @@ void* map_pages(std::size_t bytes) {
 void unmap_pages(void* memory, std::size_t bytes) noexcept { munmap(memory, whole_pages(bytes)); }
 
 }  // namespace weir::detail
+
+void weir::prefer_huge_pages(void* memory, std::size_t bytes) {
+  using namespace detail;
+  const std::size_t before = (kHugePage - reinterpret_cast<std::uintptr_t>(memory) % kHugePage) % kHugePage;
+  if (bytes >= before + kHugePage) madvise(static_cast<char*>(memory) + before, (bytes - before) / kHugePage * kHugePage, MADV_HUGEPAGE);
+}

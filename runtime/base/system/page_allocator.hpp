@@ -9,6 +9,9 @@
 
 namespace weir {
 
+/// Asks for huge pages behind memory from elsewhere that has not been touched yet.
+void prefer_huge_pages(void* memory, std::size_t bytes);
+
 namespace detail {
 constexpr std::size_t kHugePage = 2 * 1024 * 1024;  // bytes, on x86-64 and on ARM with pages of 4 KiB
 
