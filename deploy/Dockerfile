@@ -33,6 +33,7 @@ RUN apt-get update && \
       libfmt9 \
       libhiredis0.14 \
       liblmdb0 \
+      liblz4-1 \
       libpcre2-8-0 \
       libpq5 \
       libprotobuf32 \
@@ -45,7 +46,6 @@ RUN apt-get update && \
       libstdc++6 \
       libtcmalloc-minimal4 \
       libtinyxml2-9 \
-      libxxhash0 \
       libzstd1 \
       tzdata \
       zlib1g && \
