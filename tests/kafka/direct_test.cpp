@@ -1,8 +1,6 @@
 // The direct path against a real broker, with librdkafka as the reference. The other tests take that path too wherever it can be taken.
 #include <doctest/doctest.h>
 
-#include <fstream>
-
 #include <librdkafka/rdkafka.h>
 #include <librdkafka/rdkafka_mock.h>
 
@@ -12,6 +10,7 @@
 #include <weir/kafka/library.hpp>
 
 #include "contract/driven.hpp"
+#include "kafka/broker_certificate.hpp"
 #include "kafka/cluster_setup.hpp"
 #include "kafka/topic.hpp"
 #include "kafka/topic_events.hpp"
@@ -27,14 +26,10 @@ constexpr const char* kByLibrary = "librdkafka_messages";
 /// Its second listener wants TLS, a client's certificate and SASL.
 struct StrictBroker {
   std::vector<std::string> make_certificate() const {
-    Process openssl("/usr/bin/env",
-                    {"openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=broker", "-addext",
-                     "subjectAltName=IP:127.0.0.1", "-keyout", files / "key", "-out", files / "certificate"},
-                    files / "said");
-    REQUIRE(openssl.wait_for(std::chrono::minutes(2)) == 0);
-    std::ofstream(files / "both") << content_of(files / "key") << content_of(files / "certificate");
-    return {"ssl.keystore.type=PEM", "ssl.keystore.location=" + (files / "both").string(), "ssl.truststore.type=PEM",
-            "ssl.truststore.location=" + (files / "certificate").string(), "listener.name.login.ssl.client.auth=required"};
+    std::vector<std::string> settings = make_broker_certificate(files, "broker");
+    settings.insert(settings.end(), {"ssl.truststore.type=PEM", "ssl.truststore.location=" + (files / "certificate").string(),
+                                     "listener.name.login.ssl.client.auth=required"});
+    return settings;
   }
   KafkaCluster secured() const {
     return {"127.0.0.1:" + std::to_string(port),

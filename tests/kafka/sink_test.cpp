@@ -12,6 +12,7 @@
 
 #include "contract/failure_of.hpp"
 #include "kafka/broker.hpp"
+#include "kafka/broker_certificate.hpp"
 #include "kafka/topic.hpp"
 #include "support/loopback_port.hpp"
 
@@ -29,14 +30,8 @@ WEIR_RECORD(Item, name, price);
 /// Has a listener with TLS and SASL, too.
 struct SecuredBroker {
   std::vector<std::string> make_certificate() const {
-    testing::Process openssl("/usr/bin/env",
-                             {"openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=127.0.0.1", "-addext",
-                              "subjectAltName=IP:127.0.0.1", "-keyout", files / "key", "-out", files / "certificate"},
-                             files / "said");
-    REQUIRE(openssl.wait_for(std::chrono::minutes(2)) == 0);
-    std::ofstream(files / "both") << content_of(files / "key") << content_of(files / "certificate");
     std::ofstream(files / "password") << kBrokerPassword;
-    return {"ssl.keystore.type=PEM", "ssl.keystore.location=" + (files / "both").string()};
+    return make_broker_certificate(files, "127.0.0.1");
   }
 
   int topics = 0;

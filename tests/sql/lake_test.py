@@ -43,6 +43,15 @@ class Appending:
     def give(self, number):
         self.write(f"given/{number}", {"id": [number]})
 
+    def paused_after_a_commit(self):
+        """Returns a job that has added id 2 to a table with id 1, and is stopped by SIGSTOP."""
+        self.sql(self.insert(1))
+        job = self.follow_ids()
+        self.give(2)
+        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
+        job.send_signal(signal.SIGSTOP)
+        return job
+
     def assert_fails(self, job, message):
         self.assertEqual(job.wait(SECONDS), 1, printed_by(job))
         self.assertIn(message, printed_by(job))
@@ -111,11 +120,7 @@ class Appending:
         self.assertEqual(self.ids(), [1])
 
     def test_another_table_in_its_place_is_noticed(self):
-        self.sql(self.insert(1))
-        job = self.follow_ids()
-        self.give(2)
-        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
-        job.send_signal(signal.SIGSTOP)
+        job = self.paused_after_a_commit()
         shutil.rmtree(self.place)
         self.sql(self.insert("'a'", columns="id STRING, k INT") + "INSERT INTO copied VALUES ('b', 0);")
         job.send_signal(signal.SIGCONT)
@@ -179,11 +184,7 @@ class Delta(Appending, ParquetTest):
         self.assertEqual(self.ids(), [-2, *ids])
 
     def test_no_version_is_taken_that_a_cleanup_has_freed(self):
-        self.sql(self.insert(1))
-        job = self.follow_ids()
-        self.give(2)
-        self.wait_for(job, lambda: self.ids() == [1, 2], "the commit")
-        job.send_signal(signal.SIGSTOP)
+        job = self.paused_after_a_commit()
         self.sql(self.insert(3) + "INSERT INTO copied VALUES (4, 0);")
         self.open().create_checkpoint()
         (self.place / f"_delta_log/{3:020}.json").unlink()  # a cleanup has begun, in no order
