@@ -19,10 +19,12 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kPieceBytes = 256 << 10;  // written to a snapshot in one step
+constexpr std::size_t kPieceBytes = 512 << 10;  // written to a snapshot in one step, as one chunk
+constexpr std::size_t kSpareBytes = 16 << 10;   // behind a piece, for the row that fills it
 constexpr Duration kBatchPause{20};             // of a full sink: a barrier gets through soon, and memory grows by little until then
 constexpr std::size_t kSlowedBatches = 250;     // five seconds of such pauses are worth a warning
 constexpr Duration kLookEvery{250};             // whether the thread has failed, while neither rows nor checkpoints come
+constexpr Duration kAskAgain{20};               // for a checkpoint: a request is dropped while another one is under way
 constexpr const char* kRowsTable = "staged rows";
 
 std::string random_lane() {
@@ -30,6 +32,12 @@ std::string random_lane() {
   std::string name(32, '0');
   for (char& digit : name) digit = kHexDigits[random() % kHexDigits.size()];
   return name;
+}
+
+std::string room_for_piece() {
+  std::string room;
+  room.reserve(kPieceBytes + kSpareBytes);
+  return room;
 }
 
 /// Staged rows in checkpoints. Unlike a list it is written piece by piece, and at another parallelism a lane goes to one task as a whole.
@@ -114,6 +122,12 @@ class PublishingBacklog {
   std::map<CheckpointId, ProcessingTime> completed_;  // whose rows may be unpublished
 };
 
+/// Whether a sink should not wait for the job's interval. Half of the buffer is left for the rows that come until the checkpoint is complete.
+/// The rows of earlier checkpoints must be nearly gone, since this one would store them again, and the server is busy with them anyway.
+bool needs_checkpoint(std::size_t new_bytes, std::size_t earlier_bytes, std::size_t buffer_bytes) {
+  return new_bytes > buffer_bytes / 2 && earlier_bytes <= new_bytes / 4;
+}
+
 }  // namespace
 
 struct StagedSink::Opened {
@@ -124,6 +138,7 @@ struct StagedSink::Opened {
   RefusedRows refused;
   Outbox outbox;
   PublishingBacklog backlog;
+  ProcessingTime next_request = {};  // for a checkpoint
 };
 
 StagedSink::StagedSink(StagingOptions options) : options_(std::move(options)) {
@@ -193,8 +208,10 @@ std::optional<RefusedRow> StagedSink::stage(const void* record, EventTime time) 
 void StagedSink::cut_piece() {
   if (rows_.empty()) return;
   pieces_bytes_ += rows_.size();
-  pieces_.push_back(rows_);  // the copy has no spare capacity
+  if (rows_.size() >= kPieceBytes) pieces_.push_back(std::exchange(rows_, room_for_piece()));
+  else pieces_.push_back(rows_);  // the copy has no spare capacity
   rows_.clear();
+  if (pieces_.back().capacity() > pieces_.back().size() + 2 * kSpareBytes) pieces_.back().shrink_to_fit();  // after a large row
 }
 
 void StagedSink::hand_over(CheckpointId checkpoint) {
@@ -212,14 +229,17 @@ void StagedSink::end_batch() {
   if (!context_->checkpointed()) return hand_over(0);
   if (options_.publishing == Publishing::AtOnce) return hand_over(newest_ + 1);
   const Outbox::Status status = opened_->outbox.status();
-  if (status.due || status.bytes + pieces_bytes_ + rows_.size() < options_.buffer_bytes) return;
+  const std::size_t new_bytes = pieces_bytes_ + rows_.size();
+  if (needs_checkpoint(new_bytes, status.bytes, options_.buffer_bytes) && context_->now() >= opened_->next_request) {
+    request_checkpoint(*context_);
+    opened_->next_request = context_->now() + kAskAgain;
+  }
+  if (status.due || status.bytes + new_bytes < options_.buffer_bytes) return;
   next_batch_ = context_->now() + kBatchPause;
   context_->wake_at(next_batch_);
   if (++slowed_batches_ != kSlowedBatches) return;
-  warn(context_->name(),
-       "more rows come between two checkpoints than the sink may hold, which slows the job; take checkpoints more often "
-       "or raise .buffer_bytes, now " +
-           bytes_text(options_.buffer_bytes));
+  warn(context_->name(), "more rows come during a checkpoint than the sink may hold, which slows the job; raise .buffer_bytes, now " +
+                             bytes_text(options_.buffer_bytes));
 }
 
 bool StagedSink::accepts() const {
@@ -241,6 +261,7 @@ void StagedSink::before_snapshot(CheckpointId checkpoint) {
   if (!context_->checkpointed()) return;
   hand_over(checkpoint);
   newest_ = checkpoint;
+  opened_->next_request = {};
   stopping_ = context_->last_snapshot();
   const auto* snapshot = dynamic_cast<const SnapshotContext*>(context_);
   if (snapshot != nullptr && snapshot->is_savepoint()) opened_->outbox.keep_refusals();

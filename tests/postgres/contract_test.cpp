@@ -36,13 +36,14 @@ TEST_CASE("a job that is stopped while the server is away ends when its rows are
   run.check();
 }
 
-TEST_CASE("a savepoint gets through a sink that is full of rows which wait for it") {
+// More rows are on their way than the sink may hold, so barriers find it full. It warns when it has taken many batches all the same.
+TEST_CASE("a sink that fills up asks for checkpoints, and a savepoint gets through it when it is full") {
   ContractDatabase server;
   const auto terms = ContractDatabase::sink_terms();
   ContractRun run(server, terms, "flood");
   run.start({"--parallelism", "1", "--state-dir", run.path("state"), "--checkpoint-interval", "1h", "--savepoint", run.path("savepoint")});
   run.await("a warning", [&] { return run.printed().find("raise .buffer_bytes") != std::string::npos; });
-  CHECK(run.arrived().empty());
+  run.await("rows, long before the interval ends", [&] { return !run.arrived().empty(); });
   run.stop();
   CHECK(weir::testing::database().ask("SELECT count(*) = max(n) + 1 FROM " + run.place).at(0) == "t");
 }
