@@ -7,6 +7,7 @@
 #include <weir/kafka/crc32c.hpp>
 #include <weir/kafka/direct_choice.hpp>
 #include <weir/kafka/fetch_request.hpp>
+#include <weir/kafka/produce_answer.hpp>
 
 #include "support/seeds.hpp"
 
@@ -97,16 +98,19 @@ std::string answer_with(const Texts& batches) {
   return std::string(body.view());
 }
 
+/// Borrows the bytes.
+Answer answer_of(std::string_view body) {
+  const auto receive = [body](std::span<char> some) mutable {
+    REQUIRE(some.size() <= body.size());
+    body.remove_prefix(body.copy(some.data(), some.size()));
+  };
+  return {receive, body.size()};
+}
+
 /// Nothing if the answer is refused.
 std::optional<Texts> messages_of(std::string_view body) {
-  const Answer answer(
-      [&](std::span<char> some) {
-        REQUIRE(some.size() <= body.size());
-        body.remove_prefix(body.copy(some.data(), some.size()));
-      },
-      body.size());
   try {
-    const FetchAnswer fetched = read_answer({.partitions = {{"bids", 3, 0}}}, answer);
+    const FetchAnswer fetched = read_answer({.partitions = {{"bids", 3, 0}}}, answer_of(body));
     if (fetched.partitions.empty() || !fetched.partitions[0].is_good) return std::nullopt;
     return messages_in(fetched.partitions[0].committed);
   } catch (const Failure&) {
@@ -127,6 +131,53 @@ std::string changed(std::string bytes, Random& random) {
   }
   return bytes;
 }
+
+/// What a broker says of some partitions, to Produce or to AddPartitionsToTxn.
+struct Verdicts {
+  struct Verdict {
+    std::string topic;
+    std::int32_t partition = 0;
+    std::int16_t error = 0;
+  };
+
+  Verdicts(Random& random, std::size_t most) : is_produced(random() % 2 == 0) {
+    for (auto left = 1 + random() % most; left > 0; --left) asked.emplace(std::string(1 + random() % 3, 't'), random() % most);
+    for (const auto& [topic, partition] : asked) said.push_back({topic, partition});
+    std::ranges::shuffle(said, random);
+  }
+
+  /// Its part for one partition, up to the error code.
+  static std::string head_of(const Verdict& verdict) { return std::string(Fields().i32(verdict.partition).i16(verdict.error).view()); }
+
+  std::string body() const {
+    std::map<std::string, std::vector<Verdict>> topics;
+    for (const Verdict& verdict : said) topics[verdict.topic].push_back(verdict);
+    Fields fields;
+    fields.i32(std::ssize(topics));
+    for (const auto& [topic, verdicts] : topics) {
+      fields.text(topic).i32(std::ssize(verdicts));
+      for (const Verdict& verdict : verdicts) fields.raw(head_of(verdict)).raw(std::string(is_produced ? 24 : 0, '\x7f'));
+    }
+    return std::string(fields.view());
+  }
+
+  /// 0 if the producer goes on, the broker's error code, or nothing for an answer that it cannot use.
+  std::optional<int> outcome_of(std::string_view bytes) const {
+    Answer answer = answer_of(bytes);
+    try {
+      (is_produced ? require_produced : require_added)(answer, asked);
+      return 0;
+    } catch (const BrokerError& error) {
+      return error.code();
+    } catch (const Failure&) {
+      return std::nullopt;
+    }
+  }
+
+  bool is_produced;
+  Partitions asked;
+  std::vector<Verdict> said;
+};
 
 TEST_CASE("CRC-32C is that of its definition at every length" * doctest::skip(!has_crc32c())) {
   CHECK(crc32c("123456789") == 0xe3069283);
@@ -182,6 +233,48 @@ TEST_CASE("a malformed answer gives messages or a failure" * doctest::skip(!has_
     refused += messages_of(answer_with(log.batches)) ? 0 : 1;
   }
   CHECK((seeds.replay || (refused > seeds.count / 2 && refused < 2 * seeds.count)));
+}
+
+TEST_CASE("a producer goes on only if each of its partitions is answered for, once and without an error") {
+  const testing::Seeds seeds(2'000);
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    INFO("WEIR_SEED=", seed);
+    Random random(seed);
+    Verdicts verdicts(random, seed % 50 == 0 ? 1'000 : 6);  // the longer ones are received in several steps
+    const std::string good = verdicts.body();
+    REQUIRE(verdicts.outcome_of(good) == 0);
+    REQUIRE_FALSE(verdicts.outcome_of(good.substr(0, random() % good.size())));
+    Verdicts::Verdict& last = verdicts.said.back();
+    std::optional<int> wanted;
+    switch (random() % 6) {
+      case 0: wanted = last.error = static_cast<std::int16_t>(random() | 1U); break;
+      case 1: last.partition = -1 - last.partition; break;
+      case 2: last.topic += 'x'; break;
+      case 3: verdicts.said.pop_back(); break;
+      case 4: verdicts.said.push_back(verdicts.said.front()); break;
+      default: last = verdicts.said.size() > 1 ? verdicts.said.front() : Verdicts::Verdict{}; break;
+    }
+    REQUIRE(verdicts.outcome_of(verdicts.body()) == wanted);
+  }
+}
+
+TEST_CASE("a malformed answer to a producer is refused, unless it still has all good verdicts") {
+  const testing::Seeds seeds(20'000);
+  std::uint64_t taken = 0;
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    INFO("WEIR_SEED=", seed);
+    Random random(seed);
+    const Verdicts verdicts(random, 6);
+    REQUIRE(verdicts.outcome_of(noise(random, random() % 64, seed % 2 == 0 ? 2 : 256)) != 0);
+    const std::string bytes = changed(verdicts.body(), random);
+    if (verdicts.outcome_of(bytes) != 0) continue;
+    ++taken;
+    for (const Verdicts::Verdict& verdict : verdicts.said) {
+      const std::size_t topic_at = bytes.find(Fields().text(verdict.topic).view());
+      REQUIRE(bytes.find(Verdicts::head_of(verdict), topic_at) != std::string::npos);
+    }
+  }
+  CHECK((seeds.replay || (taken > 0 && taken < seeds.count / 2)));
 }
 
 TEST_CASE("the direct path is tried again later and later, and soon after it has worked for long") {

@@ -25,6 +25,7 @@ constexpr Duration kAbortPatience{1'000};         // and so for the end of the t
 constexpr Duration kLeadersHold{10'000};          // then they are asked for again, which finds new partitions
 constexpr Duration kConnectionsHold{60'000};      // without use; brokers and firewalls close idle ones
 constexpr std::size_t kRoundsInFlight = 5;        // as Kafka's own clients have it
+constexpr std::size_t kMostHeadBytes = 16;        // the numbers before a batch in a request
 constexpr std::size_t kKeylessBytes = 128 << 10;  // go to one partition in a row, so that they compress well
 
 std::optional<Codec> codec_named(const std::string& name) {
@@ -46,18 +47,11 @@ bool says_busy(const BrokerError& error) {
          error.code() == RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE;
 }
 
-/// Reads the error codes of the partitions in an answer, each before `more` numbers of eight bytes. Returns how many there were.
-std::size_t require_partitions(Answer& answer, int more) {
-  std::size_t count = 0;
-  for (std::int32_t topics = answer.count(); topics > 0; --topics) {
-    answer.text();
-    for (std::int32_t partitions = answer.count(); partitions > 0; --partitions, ++count) {
-      answer.i32();
-      answer.require_no_error();
-      for (int left = more; left > 0; --left) answer.i64();
-    }
-  }
-  return count;
+template <class Load>
+Partitions partitions_of(const std::vector<const Load*>& loads) {
+  Partitions partitions;
+  for (const Load* load : loads) partitions.emplace(load->topic, load->partition);
+  return partitions;
 }
 
 /// An array of topics, each with an array of partitions.
@@ -197,9 +191,7 @@ void DirectProducer::add_to_transaction(const Loads& loads) {
   for (const Load& load : loads) all.push_back(&load);
   Fields body = of_transaction();
   add_partitions(body, all, [](Fields&, const Load&) {});
-  ask(coordinator_, kAddPartitionsToTransaction, body, [&](Answer& answer) {
-    if (require_partitions(answer, 0) != all.size()) throw Failure("Kafka does not answer for each partition");
-  });
+  ask(coordinator_, kAddPartitionsToTransaction, body, [&](Answer& answer) { require_added(answer, partitions_of(all)); });
 }
 
 /// A request has at most one batch for a partition, so a round sends each leader the next batch of each of its partitions.
@@ -207,7 +199,7 @@ void DirectProducer::produce(const Loads& loads) {
   struct Awaited {
     std::size_t round;
     BrokerConnection* connection;
-    std::size_t batches;
+    Partitions partitions;
   };
   std::deque<Awaited> awaited;
   for (std::size_t round = 0; round == 0 || !awaited.empty(); ++round) {
@@ -218,19 +210,22 @@ void DirectProducer::produce(const Loads& loads) {
     for (const auto& [address, some] : by_leader) {
       Fields body;
       body.text(options_.transactional_id).i16(-1).i32(kProduceSilence.count());  // all replicas must have them
+      std::size_t bytes = kMostHeadBytes;
+      for (const Load* load : some) bytes += kMostHeadBytes + load->topic.size() + load->batches[round].view().size();
+      body.expect(bytes);
       add_partitions(body, some, [&](Fields& fields, const Load& load) { fields.bytes(load.batches[round].view()); });
       BrokerConnection& connection = connection_to(some.front()->leader);
       connection.send(kProduce, body);
-      awaited.push_back({round, &connection, some.size()});
+      awaited.push_back({round, &connection, partitions_of(some)});
     }
     for (; !awaited.empty() && awaited.front().round + kRoundsInFlight <= round + 1; awaited.pop_front())
-      hear_produced(*awaited.front().connection, awaited.front().batches);
+      hear_produced(*awaited.front().connection, std::move(awaited.front().partitions));
   }
 }
 
-void DirectProducer::hear_produced(BrokerConnection& connection, std::size_t batches) {
+void DirectProducer::hear_produced(BrokerConnection& connection, Partitions partitions) {
   Answer answer = connection.receive();
-  if (require_partitions(answer, 3) != batches) throw Failure("Kafka does not answer for each batch");
+  require_produced(answer, std::move(partitions));
   hear_throttle(connection, answer);
   answer.finish();
 }

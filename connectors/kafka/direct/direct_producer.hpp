@@ -10,6 +10,7 @@
 #include <weir/kafka/broker_connection.hpp>
 #include <weir/kafka/client.hpp>
 #include <weir/kafka/message_producer.hpp>
+#include <weir/kafka/produce_answer.hpp>
 #include <weir/kafka/record_batch.hpp>
 
 namespace weir::kafka {
@@ -53,7 +54,7 @@ class DirectProducer {
   Loads pack(std::span<const StagedKafkaMessage> messages, const std::string& prefix);
   void add_to_transaction(const Loads& loads);
   void produce(const Loads& loads);
-  void hear_produced(BrokerConnection& connection, std::size_t batches);
+  void hear_produced(BrokerConnection& connection, Partitions partitions);
   void hear_throttle(BrokerConnection& connection, Answer& answer);
   /// Asks again while the coordinator is busy with the transaction before. `read` reads the answer behind its throttle time.
   void ask(const TcpAddress& address, Api api, const Fields& body, const std::function<void(Answer&)>& read);

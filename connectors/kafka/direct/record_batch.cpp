@@ -255,12 +255,13 @@ void BatchWriter::close() {
   const std::string_view plain = records_.view().substr(0, std::exchange(used_, 0));
   Block room;
   const std::optional<std::string_view> packed = compress(options_.codec, plain, room);
-  Fields checked;
-  checked.i16(kTransactional | (packed ? static_cast<unsigned>(options_.codec) : 0)).i32(count_ - 1).i64(first_ms_).i64(latest_ms_);
-  checked.i64(options_.producer.id).i16(options_.producer.epoch).i32(sequence_).i32(count_).raw(packed.value_or(plain));
+  const std::string_view records = packed.value_or(plain);
   Fields& batch = closed_.emplace_back();
-  batch.i64(0).i32(static_cast<std::int64_t>(kAttributesAt - kCountedFrom + checked.view().size())).i32(-1).i8(2);
-  batch.i32(crc32c(checked.view())).raw(checked.view());
+  batch.expect(kRecordsAt + records.size());
+  batch.i64(0).i32(static_cast<std::int64_t>(kRecordsAt - kCountedFrom + records.size())).i32(-1).i8(2).i32(0);
+  batch.i16(kTransactional | (packed ? static_cast<unsigned>(options_.codec) : 0)).i32(count_ - 1).i64(first_ms_).i64(latest_ms_);
+  batch.i64(options_.producer.id).i16(options_.producer.epoch).i32(sequence_).i32(count_).raw(records);
+  batch.patch(kCrcAt, Fields().i32(crc32c(batch.view().substr(kAttributesAt))));
   sequence_ = (sequence_ + std::exchange(count_, 0)) % (std::int64_t{INT32_MAX} + 1);
 }
 

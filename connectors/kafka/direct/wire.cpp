@@ -15,11 +15,6 @@ Fields& Fields::raw(std::string_view bytes) {
   return *this;
 }
 
-Fields& Fields::put(std::int64_t number, unsigned width) {
-  while (width-- > 0) bytes_ += static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * width));
-  return *this;
-}
-
 void Answer::require_no_error() {
   if (const std::int16_t code = i16(); code != 0) throw BrokerError(code);
 }

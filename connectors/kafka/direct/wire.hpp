@@ -17,14 +17,14 @@
 #include <string_view>
 
 #include <weir/base/result.hpp>
+#include <weir/state/big_endian.hpp>
 
 namespace weir::kafka {
 
 template <std::integral Number>
 Number big_endian_at(std::string_view bytes, std::size_t at) {
-  std::uint64_t number = 0;
-  for (std::size_t i = 0; i < sizeof(Number); ++i) number = number << 8U | static_cast<std::uint8_t>(bytes[at + i]);
-  return static_cast<Number>(number);
+  bytes.remove_prefix(at);
+  return static_cast<Number>(take_big_endian<std::make_unsigned_t<Number>>(bytes));
 }
 
 /// Bytes that are not initialised, since a socket or a codec fills them.
@@ -41,18 +41,26 @@ struct Block {
 /// Strings fields together. A value.
 class Fields {
  public:
-  Fields& i8(std::int64_t number) { return put(number, 1); }
-  Fields& i16(std::int64_t number) { return put(number, 2); }
-  Fields& i32(std::int64_t number) { return put(number, 4); }
-  Fields& i64(std::int64_t number) { return put(number, 8); }
+  Fields& i8(std::int64_t number) { return put<std::uint8_t>(number); }
+  Fields& i16(std::int64_t number) { return put<std::uint16_t>(number); }
+  Fields& i32(std::int64_t number) { return put<std::uint32_t>(number); }
+  Fields& i64(std::int64_t number) { return put<std::uint64_t>(number); }
   Fields& text(std::string_view text) { return i16(std::ssize(text)).raw(text); }
   Fields& bytes(std::string_view bytes) { return i32(std::ssize(bytes)).raw(bytes); }
   Fields& raw(std::string_view bytes);
+  /// Makes room for so many more bytes, so that those before them are not copied again.
+  void expect(std::size_t bytes) { bytes_.reserve(bytes_.size() + bytes); }
+  /// Overwrites the fields from the byte `at` on.
+  void patch(std::size_t at, const Fields& fields) { bytes_.replace(at, fields.bytes_.size(), fields.bytes_); }
 
   std::string_view view() const { return bytes_; }
 
  private:
-  Fields& put(std::int64_t number, unsigned width);
+  template <class Unsigned>
+  Fields& put(std::int64_t number) {
+    append_big_endian(bytes_, static_cast<Unsigned>(number));
+    return *this;
+  }
 
   std::string bytes_;
 };
