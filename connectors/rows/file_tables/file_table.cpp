@@ -36,12 +36,29 @@ std::string text_of_folder(std::string_view name) {
   return text;
 }
 
+/// Others name folders by numbers such as 20250506 or 2025050608. From here on, a number of days has a plus sign, which Java reads too.
+constexpr std::int32_t kLeastSignedDays = 10'000'000;
+
+std::string days_text(std::int32_t days) { return (days >= kLeastSignedDays ? "+" : "") + std::to_string(days); }
+
+std::optional<std::int32_t> number_in(std::string_view text) {
+  std::int32_t number = 0;
+  const std::from_chars_result read = std::from_chars(text.data(), text.data() + text.size(), number);
+  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
+/// Reads what days_text() writes.
+std::optional<std::int32_t> days_in(std::string_view text) {
+  const auto days = number_in(text.substr(text.starts_with('+') ? 1 : 0));
+  return days && days_text(*days) == text ? days : std::nullopt;
+}
+
 /// Flink names a folder by the value as it keeps it: a DATE by its days since 1970, a TIME by its milliseconds, a TIMESTAMP_LTZ in UTC.
 std::string folder_value(const Vector& key, std::size_t row, const DataType& type) {
   std::string value;
   if (key.is_null(row)) return value;
   switch (type.id) {
-    case TypeId::Date:
+    case TypeId::Date: return days_text(key.values<std::int32_t>()[row]);
     case TypeId::Time: return std::to_string(key.values<std::int32_t>()[row]);
     case TypeId::Bytes: return std::string(key.values<Text>()[row].view());
     case TypeId::Decimal: append_decimal(value, {key.integer(row), type.scale}); break;
@@ -51,22 +68,21 @@ std::string folder_value(const Vector& key, std::size_t row, const DataType& typ
   return value;
 }
 
-/// Spells out a DATE or a TIME that is a number. Other texts stay as they are.
+/// Spells out a TIME, or a DATE of the years 0 to 9999, that is a number. Other texts stay as they are.
 std::string spelled_value(std::string text, const DataType& type) {
   constexpr std::int32_t kFirstDay = -719'528;  // 0000-01-01
   constexpr std::int32_t kLastDay = 2'932'896;  // 9999-12-31
-  std::int32_t number = 0;
-  const char* const end = text.data() + text.size();
-  const std::from_chars_result read = std::from_chars(text.data(), end, number);
-  if (read.ec != std::errc() || read.ptr != end) return text;
+  const auto number = number_in(text);
+  if (!number) return text;
   std::string spelled;
-  if (type.id == TypeId::Date && number >= kFirstDay && number <= kLastDay) append_date(spelled, number);
-  if (type.id == TypeId::Time && number >= 0 && number < kMsPerDay) append_time(spelled, number, kMillisPrecision);
+  if (type.id == TypeId::Date && *number >= kFirstDay && *number <= kLastDay) append_date(spelled, *number);
+  if (type.id == TypeId::Time && *number >= 0 && *number < kMsPerDay) append_time(spelled, *number, kMillisPrecision);
   return spelled.empty() ? text : spelled;
 }
 
 std::optional<Datum> partition_value(const DataType& type, const std::string& text) {
   if (type.id == TypeId::Bytes) return Datum::of_text(text);
+  if (const auto days = type.id == TypeId::Date ? days_in(text) : std::nullopt) return Datum::of_integer(*days);
   for (const TimeStandard standard : {TimeStandard::Iso, TimeStandard::Sql}) {
     ReadColumns columns({{"", type}}, {{0}});
     const std::size_t row = columns.begin_row();
