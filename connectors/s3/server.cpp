@@ -35,6 +35,16 @@ bool refuses_keys(const StoreAnswer& answer) {
 
 bool is_busy(long status) { return status == 408 || status == 409 || status == 429 || (status >= 500 && status != 501); }
 
+/// A healthy service fails a request now and then, which must not end a job that starts.
+StoreAnswer send_again_while_busy(const std::function<StoreAnswer()>& send, const StopSignal& stop) {
+  constexpr Duration kFirstPause{50};
+  constexpr Duration kLastPause{400};  // five tries in 750 ms; a longer outage is reported
+  for (Duration pause = kFirstPause;; pause *= 2) {
+    StoreAnswer answer = send();
+    if (!is_busy(answer.status) || pause > kLastPause || !stop.sleep(pause)) return answer;
+  }
+}
+
 /// Whether the same request may succeed later.
 bool passes(long status, const std::string& code) {
   return status == 200 || is_busy(status) || code == "RequestTimeout" || code == "RequestTimeTooSkewed" || code == "IncompleteBody" ||
@@ -69,7 +79,7 @@ class S3Store final : public ObjectStore, public WholeObjects {
       : options_(std::move(options)),
         stop_(stop),
         key_services_("the service that gives keys for S3", "", stop),
-        keys_(options_, AwsEnvironment::of_process(), [this](const StoreRequest& request) { return key_services_.send(request); }),
+        keys_(options_, AwsEnvironment::of_process(), [this](const StoreRequest& request) { return ask_for_keys(request); }),
         origin_(origin_of(options_, keys_.region())),
         server_("S3 at " + origin_.host),
         http_(server_, options_.authorities, stop) {}
@@ -199,15 +209,13 @@ class S3Store final : public ObjectStore, public WholeObjects {
     return xml;
   }
 
-  /// A healthy S3 fails a request now and then, which must not end a job that starts. The uploader repeats a POST itself, since it must
-  /// first find out what the failed one has done.
+  StoreAnswer ask_for_keys(const StoreRequest& request) {
+    return send_again_while_busy([&] { return key_services_.send(request); }, stop_);
+  }
+
+  /// The uploader repeats a POST itself, since it must first find out what the failed one has done.
   StoreAnswer send(const Call& call) {
-    constexpr Duration kFirstPause{50};
-    constexpr Duration kLastPause{400};  // five tries in 750 ms; a longer outage is reported
-    for (Duration pause = kFirstPause;; pause *= 2) {
-      StoreAnswer answer = send_with_keys(call);
-      if (!is_busy(answer.status) || call.method == "POST" || pause > kLastPause || !stop_.sleep(pause)) return answer;
-    }
+    return call.method == "POST" ? send_with_keys(call) : send_again_while_busy([&] { return send_with_keys(call); }, stop_);
   }
 
   /// Keys that are refused may have been replaced a moment ago. Then the new ones get a try.
