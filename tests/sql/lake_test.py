@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Delta and Iceberg tables that Weir appends to, while deltalake and pyiceberg create, change and read them."""
+"""Delta and Iceberg tables that Weir appends to, while deltalake and pyiceberg create, change and read them, and DuckDB reads their files."""
 
 import json
 import os
@@ -33,6 +33,11 @@ class Appending:
 
     def ids(self):
         return sorted(self.read()["id"].to_pylist())
+
+    def ids_by_duckdb(self):
+        """DuckDB reads the data files that the table names: its extensions for Delta and Iceberg are not in its wheel."""
+        with wheel("duckdb").connect(config={"autoinstall_known_extensions": False}) as duckdb:
+            return [row[0] for row in duckdb.execute("SELECT id FROM read_parquet(?) ORDER BY id", [self.data_files()]).fetchall()]
 
     def follow_ids(self, more=""):
         """Starts a job that copies the ids which `give` hands to it."""
@@ -82,6 +87,7 @@ class Appending:
         self.configure(self.frequent_upkeep)
         ids = self.copy_through_kills(self.table(parts="k"), self.version)
         self.assertEqual(self.ids(), [-1, *ids])
+        self.assertEqual(self.ids_by_duckdb(), [-1, *ids])
         self.assert_kept_short()
 
     def stop_before_a_commit(self):
@@ -162,6 +168,9 @@ class Delta(Appending, ParquetTest):
 
     def read(self, equal=None):
         return self.open().to_pyarrow_table(filters=equal and [(equal[0], "=", equal[1])])
+
+    def data_files(self):
+        return self.open().file_uris()
 
     def create(self, rows):
         deltalake.write_deltalake(self.place, rows)
@@ -256,6 +265,9 @@ class Iceberg(Appending, ParquetTest):
 
     def read(self, equal=None):
         return self.open().scan(wheel("pyiceberg.expressions").EqualTo(*equal) if equal else "true").to_arrow()
+
+    def data_files(self):
+        return [task.file.file_path for task in self.open().scan().plan_files()]
 
     def create(self, rows):
         types = wheel("pyiceberg.types")
