@@ -62,6 +62,19 @@ bool is_usual_field(const ValuePart& field) { return !is_spelled(present(field))
 /// Reading a time may change how later ones are read, or give a warning.
 bool has_times(const ValuePart& field) { return present(field).kind == Kind::Time || is_spelled(present(field)); }
 
+/// The cells of a file's rows, and in which order its columns are read.
+struct BoundCells final : CsvCells {
+  BoundCells(const CsvSyntax& syntax, const std::vector<const ValuePart*>& columns, InnerLines inner)
+      : CsvCells(syntax, columns.size(), chosen_instruction_set(), inner) {
+    for (std::size_t index = 0; index < columns.size(); ++index) {
+      if (columns[index] != nullptr) (has_times(*columns[index]) ? by_row : by_column).push_back(index);
+    }
+  }
+
+  std::vector<std::size_t> by_column;
+  std::vector<std::size_t> by_row;  // those with times, in the order of the file
+};
+
 }  // namespace
 
 CsvRowParser::CsvRowParser(std::string file, const ValueType& record, const CsvOptions& options, const Notation& notation)
@@ -138,16 +151,11 @@ std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std
 }
 
 std::size_t CsvRowParser::read_columns(std::byte* records, std::size_t stride, std::size_t rows) {
-  std::vector<std::size_t> with_times;
-  for (std::size_t index = 0; index < columns_.size(); ++index) {
-    if (columns_[index] == nullptr) continue;
-    if (has_times(*columns_[index])) with_times.push_back(index);
-    else
-      rows =
-          with_masks(cells_->instruction_set(), [=, this]<class Masks>(Masks) { return read_column<Masks>(index, records, stride, rows); });
-  }
-  for (std::size_t row = 0; row < rows && !with_times.empty(); ++row) {  // in the order of the file
-    for (const std::size_t index : with_times) {
+  const auto& bound = static_cast<const BoundCells&>(*cells_);
+  for (const std::size_t index : bound.by_column)
+    rows = with_masks(bound.instruction_set(), [=, this]<class Masks>(Masks) { return read_column<Masks>(index, records, stride, rows); });
+  for (std::size_t row = 0; row < rows && !bound.by_row.empty(); ++row) {
+    for (const std::size_t index : bound.by_row) {
       if (!read_cell(cells_->column(index)[row], *columns_[index]->type, columns_[index]->of(records + row * stride))) return row;
     }
   }
@@ -159,7 +167,7 @@ ParsedRows CsvRowParser::parse_usual_rows(std::string_view text, std::size_t mos
   if (!cells_) {
     const CsvSyntax syntax{options_.delimiter, options_.quotes == CsvQuotes::Enclose ? std::optional('"') : std::nullopt};
     const auto inner = options_.delimiter == '\t' ? CsvCells::InnerLines::Leave : CsvCells::InnerLines::Take;  // see holds_rows()
-    cells_ = std::make_shared<CsvCells>(syntax, columns_.size(), chosen_instruction_set(), inner);
+    cells_ = std::make_shared<BoundCells>(syntax, columns_, inner);
   }
   return cells_->for_blocks(text.substr(0, options_.max_row_bytes), most, [&](std::size_t rows) {
     const std::size_t right = read_columns(static_cast<std::byte*>(type.elements.extend(records, rows)), type.elements.stride, rows);

@@ -42,7 +42,9 @@ std::vector<ValuePart> present_by_name(std::vector<ValuePart> parts, const void*
 }
 
 /// See plain_fields.hpp.
-char* write_plain_json(char* to, const ValueType& type, const void* value) {
+char* write_plain_json(char* to, const ValueType& type, const void* value, TimeStyle times) {
+  if (type.kind == Kind::Time && times == TimeStyle::Milliseconds && type.notation == nullptr)
+    return write_digits(to, load<EventTime>(value).ms);
   if (type.kind != Kind::Text) return write_plain_number(to, type, value);
   char* const end = write_plain_text(to + 1, type, value, '\\');
   if (end == nullptr) return nullptr;
@@ -56,7 +58,7 @@ void append_record(std::string& out, const std::vector<ValuePart>& parts, const 
     object.append({&part == parts.data() ? "{\"" : ",\"", 2});
     object.append(part.name);
     object.append("\":");
-    const char* const end = style.strict ? nullptr : write_plain_json(object.room(), *part.type, part.of(record));
+    const char* const end = style.strict ? nullptr : write_plain_json(object.room(), *part.type, part.of(record), style.times);
     if (end != nullptr) object.end_at(end);
     else append_styled(object.flushed(), *part.type, part.of(record), style);
   }
