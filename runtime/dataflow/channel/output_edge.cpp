@@ -50,7 +50,8 @@ void OutputEdge::accept(BatchPtr batch) {
   for (Channel& channel : channels_) scattered_.push_back(std::move(channel.partial));
   const RecordType& type = batch->type();
   type.scatter(*batch, targets_, scattered_);
-  const std::size_t enough = type.picked ? 2 : 1;  // half a batch that shares its records leaves: to join it with others would move them
+  // From a quarter of a batch on, a part shares its records (Records::deal). It leaves at once: to join it with others would move them.
+  const std::size_t enough = type.picked ? 4 : 1;
   for (std::uint32_t index = 0; index < count; ++index) {
     channels_[index].partial = std::move(scattered_[index]);
     if (channels_[index].partial->size() * enough >= channels_[index].batch_records) flush(index);
