@@ -73,4 +73,9 @@ RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderCla
 /// A From of the kind Match, whose input is bound. The result's columns have the names by which they are called.
 RelationPtr bind_match(QueryBinder& binder, const syntax::From& from, Block input);
 
+// In applied/.
+
+/// A From of the kind Apply. The result's columns have the names by which they are called.
+RelationPtr bind_table_function(QueryBinder& binder, const syntax::From& from, const Block* outer);
+
 }  // namespace weir::sql

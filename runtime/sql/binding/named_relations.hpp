@@ -29,6 +29,8 @@ class NamedRelations {
   /// Borrows both.
   NamedRelations(const rows::TableConnectors& connectors, Owners& owners) : connectors_(connectors), owners_(owners) {}
 
+  const rows::TableConnectors& connectors() const { return connectors_; }
+
   struct Use {
     CatalogEntryPtr table;
     const std::vector<syntax::Hint>& hints;

@@ -89,6 +89,8 @@ QueryBinder::QueryBinder(const Catalog& catalog, const ScriptSettings& settings,
 
 QueryBinder::~QueryBinder() = default;
 
+const rows::TableConnectors& QueryBinder::connectors() const { return named_.connectors(); }
+
 void QueryBinder::notice(const Place& place, std::string message) { context_.notices->push_back({place, std::move(message)}); }
 
 Expression QueryBinder::bind(const syntax::Expr& expression, Block& block, std::string_view clause) {
@@ -255,10 +257,11 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     }
     case FromKind::Window: return named_block(from, bind_window_table(*this, from, bind_from(from.inputs.front(), outer)), outer);
     case FromKind::Match: return named_block(from, bind_match(*this, from, bind_from(from.inputs.front(), outer)), outer);
+    case FromKind::Apply: return named_block(from, bind_table_function(*this, from, outer), outer);
     case FromKind::Unnest: return bind_unnest(from, {one_row(from.place), {}, outer}, nullptr);
     case FromKind::Function: break;
   }
-  throw SqlError(from.call.place, "Weir has no table function " + from.call.text + "; it has TUMBLE, HOP, CUMULATE, SESSION and UNNEST");
+  throw SqlError(from.call.place, "Weir has no table function " + from.call.text + " of values; it has UNNEST, and functions that take a table");
 }
 
 Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {

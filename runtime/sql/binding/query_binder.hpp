@@ -15,6 +15,10 @@
 #include <weir/sql/scope.hpp>
 #include <weir/sql/select_hints.hpp>
 
+namespace weir::rows {
+struct TableConnectors;
+}
+
 namespace weir::sql {
 
 struct BoundQuery;
@@ -64,6 +68,7 @@ class QueryBinder {
   ~QueryBinder();
 
   const ScriptSettings& settings() const { return settings_; }
+  const rows::TableConnectors& connectors() const;
   const ExpressionContext& context() const { return context_; }
   const rows::Session& session() const { return context_.session; }
   void notice(const Place& place, std::string message);

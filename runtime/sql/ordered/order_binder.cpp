@@ -2,54 +2,13 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/rows/time_ordered_operator.hpp>
 #include <weir/sql/clauses.hpp>
 #include <weir/sql/ranked_rows.hpp>
 #include <weir/sql/row_counts.hpp>
+#include <weir/sql/sorted_by_time.hpp>
 
 namespace weir::sql {
 namespace {
-
-class SortedByTime final : public Relation {
- public:
-  SortedByTime(const RelationPtr& input, Partitions order, const Place& place)
-      : Relation({input}, facts_of(*input, order), place), order_(std::move(order)) {}
-
-  std::string identity() const override { return "sort " + order_.identity(); }
-
-  std::vector<ColumnList> needs(const ColumnList& wanted) const override {
-    ColumnList needed = order_.columns();
-    needed.insert(needed.end(), wanted.begin(), wanted.end());
-    return {needed};
-  }
-
-  Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
-    return {std::make_shared<SortedByTime>(inputs.front().relation, order_.renumbered(inputs.front().places), place()),
-            inputs.front().places};
-  }
-
-  Description describe() const override { return {"sort" + order_.text(input()), {{"all rows", "until the watermark has reached them"}}}; }
-
-  RowStream build(GraphBuilder& builder) const override {
-    if (!input().facts().appends())
-      throw SqlError(place(), "ORDER BY time needs rows that only append (" + input().facts().why_changes + ")");
-    const PartitionedStep step = PartitionedStep::of(builder, *this, order_);
-    const std::vector<rows::SortColumn>& sorted = order_.order.columns;
-    return step.add(builder, describe().text,
-                    rows::sort_by_time(step.partitioning, {sorted.front().column, {sorted.begin() + 1, sorted.end()}}));
-  }
-
- private:
-  static Facts facts_of(const Relation& input, const Partitions& order) {
-    Facts facts = input.facts();
-    for (std::uint32_t column = 0; column < input.width(); ++column) {
-      if (column != order.order.columns.front().column) facts.columns[column].after_watermark_ms.reset();
-    }
-    return facts;
-  }
-
-  Partitions order_;
-};
 
 rows::RankRange bind_limits(const syntax::Query& query, const ExpressionContext& context) {
   rows::RankRange ranks;
@@ -75,7 +34,7 @@ RelationPtr bind_order(QueryBinder& binder, const syntax::Query& query, OrderCla
     spec.way = Way::First;
     spec.settings.time_to_live.reset();
   } else if (!limited && !spec.settings.batch && known.appends() && spec.partitions.ascends_in_time(*input)) {
-    return std::make_shared<SortedByTime>(input, std::move(spec.partitions), place);
+    return sorted_by_time(input, std::move(spec.partitions), place);
   } else if (!limited || spec.settings.batch) {
     spec.way = Way::AtEnd;
   }

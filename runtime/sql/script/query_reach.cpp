@@ -97,6 +97,8 @@ class ReachWalk {
     add(extent, from.as_of);
     add(extent, from.on);
     add(extent, from.call.arguments);
+    add(extent, from.partition_by);
+    add(extent, from.order_by);
     add(extent, from.match);
     return extent;
   }

@@ -142,7 +142,8 @@ class ScriptPlanner {
     if (statement.kind == StatementKind::Show && statement.argument.text != "COLUMNS") return print(show_catalog(catalog(), statement));
     const CatalogEntryPtr entry = catalog().table(statement.name, catalog().current());
     if (entry->query) reach_of(*entry->query, catalog());
-    print(describe_columns(*entry, job_->columns_of(entry, catalog(), settings_), statement));
+    const std::vector<DescribedColumn> columns = job_->columns_of(entry, catalog(), settings_);
+    planned_.steps.push_back({.printed = describe_columns(*entry, columns, statement), .described = columns});
   }
 
   void explain(const syntax::Statement& statement) {

@@ -32,6 +32,7 @@ struct ScriptJob {
 struct ScriptStep {
   std::string printed = {};
   std::optional<ScriptJob> job = {};
+  std::vector<DescribedColumn> described = {};  // of DESCRIBE
 };
 
 struct PlannedScript {

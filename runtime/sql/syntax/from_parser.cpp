@@ -23,20 +23,7 @@ std::optional<WindowFunction> window_function_at(const TokenCursor& cursor) {
 }
 
 void parse_window_input(TokenCursor& cursor, From& window) {
-  From input{.place = cursor.place()};
-  if (!cursor.at_subquery() && !cursor.at_query()) cursor.expect("TABLE");
-  cursor.skip("TABLE");
-  const bool name_in_parentheses = cursor.at_name(1) && cursor.skip("(");
-  if (cursor.at("(") || cursor.at_query()) {
-    input.kind = From::Kind::Subquery;
-    input.query = cursor.at("(") ? parse_subquery(cursor) : parse_query(cursor);
-  } else {
-    input.path = cursor.path("a table");
-    input.place = place_of(input.path);
-    input.hints = parse_hints(cursor);
-    if (name_in_parentheses) cursor.expect(")");
-  }
-  window.inputs.push_back(std::move(input));
+  window.inputs.push_back(parse_table_argument(cursor));
   if (!cursor.skip("PARTITION BY")) return;
   const bool parenthesized = cursor.skip("(");
   const auto at_another_key = [&] { return cursor.at(",") && !cursor.at("DESCRIPTOR (", 1) && !cursor.at("=>", 2); };
@@ -88,6 +75,7 @@ From parse_window_function(TokenCursor& cursor, const WindowFunction& function) 
 
 From parse_table_function(TokenCursor& cursor) {
   if (const auto window = window_function_at(cursor)) return parse_window_function(cursor, *window);
+  if (at_applied_function(cursor)) return parse_applied_function(cursor);
   From function{.kind = From::Kind::Function, .call = parse_call(cursor, cursor.path("a function"))};
   function.place = place_of(function.call.path);
   if (function.call.is_call("UNNEST")) function.kind = From::Kind::Unnest;
@@ -174,6 +162,23 @@ std::optional<JoinKind> parse_join_kind(TokenCursor& cursor) {
 }
 
 }  // namespace
+
+From parse_table_argument(TokenCursor& cursor) {
+  From input{.place = cursor.place()};
+  if (!cursor.at_subquery() && !cursor.at_query()) cursor.expect("TABLE");
+  cursor.skip("TABLE");
+  const bool name_in_parentheses = cursor.at_name(1) && cursor.skip("(");
+  if (cursor.at("(") || cursor.at_query()) {
+    input.kind = From::Kind::Subquery;
+    input.query = cursor.at("(") ? parse_subquery(cursor) : parse_query(cursor);
+  } else {
+    input.path = cursor.path("a table");
+    input.place = place_of(input.path);
+    input.hints = parse_hints(cursor);
+    if (name_in_parentheses) cursor.expect(")");
+  }
+  return input;
+}
 
 // As in Flink, a comma binds as tightly as JOIN: the condition in `a, b JOIN c ON ...` sees a.
 From parse_from(TokenCursor& cursor) {

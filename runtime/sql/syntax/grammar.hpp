@@ -37,6 +37,11 @@ std::shared_ptr<const Query> parse_query(TokenCursor& cursor);
 /// `( query )`
 std::shared_ptr<const Query> parse_subquery(TokenCursor& cursor);
 From parse_from(TokenCursor& cursor);
+/// `TABLE t` or `TABLE (query)` among the arguments of a function.
+From parse_table_argument(TokenCursor& cursor);
+/// At the name of a function whose first argument is a table.
+bool at_applied_function(const TokenCursor& cursor);
+From parse_applied_function(TokenCursor& cursor);
 Match parse_match(TokenCursor& cursor);
 /// None if the cursor is at no hint.
 std::vector<Hint> parse_hints(TokenCursor& cursor);

@@ -54,6 +54,21 @@ std::string join_text(const From& join) {
   return join.alias.text.empty() ? text : "(" + text + ")";
 }
 
+std::string applied_text(const From& apply) {
+  std::string text = "TABLE(" + text_of(apply.call.path.front()) + "(TABLE " + text_of(apply.inputs[0]) +
+                     clause_of(" PARTITION BY (", apply.partition_by, ")") + clause_of(" ORDER BY (", apply.order_by, ")");
+  std::size_t tables = 0;
+  for (const Expr& argument : apply.call.arguments) {
+    const std::string label = argument.label.text.empty() ? "" : text_of(argument.label) + " => ";
+    text += ", ";
+    if (argument.kind == Expr::Kind::Symbol) text += label + "TABLE " + text_of(apply.inputs[++tables]);
+    else if (argument.is_call("DESCRIPTOR") && argument.path.empty()) text += label + "DESCRIPTOR(" + list_of(argument.arguments) + ")";
+    else if (argument.is_call("MODEL") && argument.arguments.empty()) text += label + "MODEL " + text_of(argument.path);
+    else text += text_of(argument);
+  }
+  return text + "))";
+}
+
 std::string unaliased_text(const From& from) {
   switch (from.kind) {
     case From::Kind::Table:
@@ -66,6 +81,7 @@ std::string unaliased_text(const From& from) {
     case From::Kind::Unnest: return text_of(from.call) + (from.with_ordinality ? " WITH ORDINALITY" : "");
     case From::Kind::Function: return "TABLE(" + text_of(from.call) + ")";
     case From::Kind::Match: return factor_text(from.inputs[0]) + match_text(*from.match);
+    case From::Kind::Apply: return applied_text(from);
   }
   return "";
 }

@@ -184,6 +184,9 @@ struct From {
     Unnest,    // call: UNNEST and its arguments; with_ordinality
     Function,  // call: any other `[LATERAL] TABLE(f(...))`
     Match,     // inputs[0], match
+    /// A function of inputs[0], with partition_by and order_by; call: its name and its other arguments. Among these each Symbol TABLE
+    /// stands for the next of the inputs, and `MODEL m` is a Call with that path.
+    Apply,
   };
 
   Kind kind = Kind::Table;
@@ -205,6 +208,7 @@ struct From {
 
   Expr call = {};
   std::vector<Expr> partition_by = {};
+  std::vector<SortKey> order_by = {};
   Name time_column = {};
   bool with_ordinality = false;
   std::shared_ptr<const Match> match = {};

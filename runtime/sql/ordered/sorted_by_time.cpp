@@ -1,0 +1,57 @@
+#include <weir/sql/sorted_by_time.hpp>
+
+#include <utility>
+
+#include <weir/rows/time_ordered_operator.hpp>
+
+namespace weir::sql {
+namespace {
+
+class SortedByTime final : public Relation {
+ public:
+  SortedByTime(const RelationPtr& input, Partitions order, const Place& place)
+      : Relation({input}, facts_of(*input, order), place), order_(std::move(order)) {}
+
+  std::string identity() const override { return "sort " + order_.identity(); }
+
+  std::vector<ColumnList> needs(const ColumnList& wanted) const override {
+    ColumnList needed = order_.columns();
+    needed.insert(needed.end(), wanted.begin(), wanted.end());
+    return {needed};
+  }
+
+  Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
+    return {std::make_shared<SortedByTime>(inputs.front().relation, order_.renumbered(inputs.front().places), place()),
+            inputs.front().places};
+  }
+
+  Description describe() const override { return {"sort" + order_.text(input()), {{"all rows", "until the watermark has reached them"}}}; }
+
+  RowStream build(GraphBuilder& builder) const override {
+    if (!input().facts().appends())
+      throw SqlError(place(), "ORDER BY time needs rows that only append (" + input().facts().why_changes + ")");
+    const PartitionedStep step = PartitionedStep::of(builder, *this, order_);
+    const std::vector<rows::SortColumn>& sorted = order_.order.columns;
+    return step.add(builder, describe().text,
+                    rows::sort_by_time(step.partitioning, {sorted.front().column, {sorted.begin() + 1, sorted.end()}}));
+  }
+
+ private:
+  static Facts facts_of(const Relation& input, const Partitions& order) {
+    Facts facts = input.facts();
+    for (std::uint32_t column = 0; column < input.width(); ++column) {
+      if (column != order.order.columns.front().column) facts.columns[column].after_watermark_ms.reset();
+    }
+    return facts;
+  }
+
+  Partitions order_;
+};
+
+}  // namespace
+
+RelationPtr sorted_by_time(const RelationPtr& input, Partitions order, const Place& place) {
+  return std::make_shared<SortedByTime>(input, std::move(order), place);
+}
+
+}  // namespace weir::sql
