@@ -8,10 +8,15 @@
 #include <vector>
 
 #include <weir/base/descriptor.hpp>
-#include <weir/connectors/tls_trust.hpp>
 #include <weir/queues/queue_server.hpp>
 
+struct bio_st;
+struct ssl_ctx_st;
+
 namespace weir {
+
+/// Has OpenSSL refuse a server whose certificate is not for `host`, or is not signed by the `authorities` of a QueueServer.
+void require_trust(ssl_ctx_st& context, const std::string& host, const std::string& authorities);
 
 class QueueSocket {
  public:

@@ -8,10 +8,10 @@
 #include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <poll.h>
 #include <sys/socket.h>
 
-#include <weir/connectors/tls_trust.hpp>
 #include <weir/kafka/direct_choice.hpp>
 #include <weir/kafka/library.hpp>
 
@@ -46,8 +46,11 @@ BrokerConnection::BrokerConnection(const KafkaCluster& cluster, const TcpAddress
 void BrokerConnection::encrypt(const KafkaSecurity& security, const std::string& host) {
   const std::unique_ptr<SSL_CTX, Destroyer<SSL_CTX_free>> owned(SSL_CTX_new(TLS_client_method()));
   SSL_CTX* context = owned.get();
-  require(context != nullptr, "cannot have TLS");
-  require_trust(*context, host, security.authorities);
+  require(context != nullptr && SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION) == 1, "cannot have TLS");
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  require((security.authorities.empty() ? SSL_CTX_set_default_verify_paths(context)
+                                        : SSL_CTX_load_verify_locations(context, security.authorities.c_str(), nullptr)) == 1,
+          "cannot read its authorities");
   std::string password = security.key_password.read("the password of the Kafka client's key");
   SSL_CTX_set_default_passwd_cb_userdata(context, password.data());  // also an empty one, or OpenSSL asks the terminal
   require(security.certificate.empty() || SSL_CTX_use_certificate_chain_file(context, security.certificate.c_str()) == 1,
@@ -57,7 +60,9 @@ void BrokerConnection::encrypt(const KafkaSecurity& security, const std::string&
 
   tls_.reset(SSL_new(context));
   require(tls_ != nullptr, "cannot have TLS");
-  require(is_ip_address(host) || SSL_set_tlsext_host_name(tls_.get(), host.c_str()) == 1, "cannot name its broker");
+  const bool is_number = X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls_.get()), host.c_str()) == 1;
+  require(is_number || (SSL_set1_host(tls_.get(), host.c_str()) == 1 && SSL_set_tlsext_host_name(tls_.get(), host.c_str()) == 1),
+          "cannot check the broker's name");
   // OpenSSL writes to memory, since its own writes to a closed socket would raise SIGPIPE.
   SSL_set_bio(tls_.get(), BIO_new_socket(socket_.descriptor(), BIO_NOCLOSE), BIO_new(BIO_s_mem()));
   SSL_set_read_ahead(tls_.get(), 1);
