@@ -13,6 +13,14 @@ RelationPtr bind_table_function(QueryBinder& binder, const syntax::From& from, c
     RelationPtr (*bind)(FunctionCall&);
   };
   const std::vector<Listed> functions = {
+      {"STANDARD_SCALER", bind_standard_scaler},
+      {"LINEAR_REGRESSION", bind_linear_regression},
+      {"LOGISTIC_REGRESSION", bind_logistic_regression},
+      {"K_MEANS", bind_k_means},
+      {"HOEFFDING_TREE", bind_hoeffding_tree},
+      {"HALF_SPACE_TREES", bind_half_space_trees},
+      {"ADWIN", bind_adwin},
+      {"MATRIX_FACTORIZATION", bind_matrix_factorization},
       {"PYTHON", bind_python},
   };
   const auto found = std::ranges::find(functions, from.call.text, &Listed::name);
