@@ -57,7 +57,7 @@ weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json OpenSSL::SSL ${CMAKE_DL_LIBS}
   CLUSTER api bundle daemon http routes CLUSTER_ON actors_cluster operators)
 weir_embed_page(weir_node_cluster runtime/dashboard)
-weir_add_layer(operators operators ON graph)
+weir_add_layer(operators operators ON graph HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(connectors connectors ON graph PRIVATE Cctz::cctz ZLIB::ZLIB Zstandard::zstd simdjson::simdjson
   HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)

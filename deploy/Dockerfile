@@ -8,6 +8,10 @@ FROM debian:12 AS build
 WORKDIR /src
 COPY deploy/setup deploy/setup
 RUN bash deploy/setup package
+# ONNX Runtime and XGBoost, for jobs that score with models. Their wheels hold libraries that need no Python.
+RUN python3 -m venv /pip && \
+    /pip/bin/pip install --quiet --no-deps --no-compile --target /models onnxruntime==1.32.0 xgboost-cpu==3.2.0 && \
+    find /models -type f \( -name '*.py' -o -name '*pybind*' \) -delete
 COPY . .
 ARG WEIR_JOBS=
 RUN bash deploy/build --without-tests weir \
@@ -60,6 +64,7 @@ RUN groupadd --gid 7070 weir && \
 COPY --from=build /src/build/bin/weir /usr/local/bin/weir
 COPY --from=build /src/build/lib/weir/ /usr/local/lib/weir/
 COPY --from=build /src/build/lib/jobs/ /usr/local/lib/weir/jobs/
+COPY --from=build /models/ /usr/local/lib/python3/site-packages/
 COPY examples/data/ /usr/local/share/weir/data/
 COPY LICENSE /usr/local/share/doc/weir/LICENSE
 

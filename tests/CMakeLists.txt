@@ -162,6 +162,10 @@ if(WEIR_BUILD_TESTS)
   set_tests_properties(manual PROPERTIES LABELS layering TIMEOUT 60)
   # SQL's tests are scripts, one entry for each folder of them, and programs that run the binary.
   add_custom_target(sql DEPENDS weir)
+  add_executable(model_steps sql/model_steps.cpp)  # sql/models_test.py runs it, with the libraries and models that it needs
+  target_link_libraries(model_steps PRIVATE Weir::weir doctest::doctest)
+  weir_optimize_less(model_steps -O0)
+  add_dependencies(sql model_steps)
   if(TARGET Weir::lake)
     weir_add_job(parquet_copy sql/parquet_copy.cpp CONNECTORS lake)
     weir_optimize_less(parquet_copy -O0)

@@ -88,7 +88,7 @@ THIRD_PARTY = {
     "capnp/": {"record", "state", "wire", "consensus"},
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
-    "nlohmann/": {"avro", "connectors", "hdfs", "lake", "registry", "s3", "node", "cli"},
+    "nlohmann/": {"avro", "connectors", "hdfs", "lake", "operators", "registry", "s3", "node", "cli"},
     "openssl/": {"actors", "kafka", "kafka_tables", "node", "queues", "rows", "s3", "shell"},
     "curl/": {"objects"},
     "arrow/": {"parquet"},

@@ -76,6 +76,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) 
     throw Failure(missing_options(described_, line->job_options));
   }
   prepare_jobs(std::filesystem::path(script.name).stem().string());
+  for (Job& job : jobs_) job.plan.live = options.live_options();
 }
 
 std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more) {

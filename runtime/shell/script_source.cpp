@@ -61,7 +61,7 @@ void declare_placeholders(const sql::Script& script, const Options& options) {
 }
 
 sql::PlannedScript plan_with_options(const sql::Script& script, const Options& options, const rows::TableConnectors& connectors) {
-  return sql::plan_script(script, [&](const std::string& name) { return placeholder_value(options, name); }, connectors);
+  return sql::plan_script(script, [&](const std::string& name) { return placeholder_value(options, name); }, connectors, &options);
 }
 
 std::string job_name(const sql::PlannedScript& planned, std::size_t number, const std::string& fallback) {

@@ -10,17 +10,22 @@ from pathlib import Path
 VERSIONS = {"chdb": "4.5.1", "deltalake": "1.7.0", "duckdb": "2.0.1", "pyarrow": "27.0.0", "pyiceberg": "0.12.0"}
 
 
-def wheel(module):
-    """Imports a module, such as pyarrow.parquet."""
-    name = module.partition(".")[0]
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "weir" / f"{name}-{VERSIONS[name]}"
+def installed(name, requirements):
+    """The folder that has these packages."""
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "weir" / name
     cache.parent.mkdir(parents=True, exist_ok=True)
     with open(f"{cache}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not (cache / "complete").exists():
             subprocess.run([sys.executable, "-m", "venv", "--clear", cache], check=True)
             pip = [cache / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--target", cache / "site"]
-            subprocess.run([*pip, f"{name}=={VERSIONS[name]}"], check=True, timeout=600)
+            subprocess.run([*pip, *requirements], check=True, timeout=600)
             (cache / "complete").touch()
-    sys.path.insert(0, str(cache / "site"))
+    return cache / "site"
+
+
+def wheel(module):
+    """Imports a module, such as pyarrow.parquet."""
+    name = module.partition(".")[0]
+    sys.path.insert(0, str(installed(f"{name}-{VERSIONS[name]}", [f"{name}=={VERSIONS[name]}"])))
     return importlib.import_module(module)

@@ -22,8 +22,8 @@ class Apply final : public Relation {
 
   std::string identity() const override {
     const TableFunction& function = spec_.function;
-    return "apply " + function.name + ";" + function.identity + ";" + identity_of(function.arguments) + ";" + identity_of(spec_.keys) + ";" +
-           identity_of(spec_.kept);
+    return "apply " + function.name + ";" + function.identity + ";" + identity_of(function.arguments) + ";" + identity_of(spec_.keys) +
+           ";" + identity_of(spec_.kept);
   }
 
   std::vector<ColumnList> needs(const ColumnList& wanted) const override {
@@ -60,7 +60,10 @@ class Apply final : public Relation {
     const TableFunction& function = spec_.function;
     const RowStream stream = builder.stream_of(input());
     std::vector<RowInput> dealt{function.by_key ? grouped_by(stream, spec_.keys) : forwarded(stream)};
-    for (std::size_t table = 1; table < inputs().size(); ++table) dealt.push_back(broadcast(builder.stream_of(input(table))));
+    for (std::size_t table = 1; table < inputs().size(); ++table) {
+      const RowStream rows = builder.stream_of(input(table));
+      dealt.push_back(function.tables_are_versions ? builder.versions_of(rows) : broadcast(rows));
+    }
     const rows::Applying applying{.partitioning = {.input = input().row_type(),
                                                    .output = row_type(),
                                                    .key = {spec_.keys, dealt.front().dealt_by},

@@ -31,6 +31,7 @@ struct TableFunction {
   bool starts_task = false;    // see GraphNode
   /// Broadcast to its tasks with all their columns, as the operator's inputs from 1 on.
   Relations tables = {};
+  bool tables_are_versions = false;  // they need not end, and all tasks get their rows in one order
   std::function<OperatorFactory(const rows::Applying&)> make = {};
 };
 

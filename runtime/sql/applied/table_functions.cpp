@@ -21,6 +21,7 @@ RelationPtr bind_table_function(QueryBinder& binder, const syntax::From& from, c
       {"HALF_SPACE_TREES", bind_half_space_trees},
       {"ADWIN", bind_adwin},
       {"MATRIX_FACTORIZATION", bind_matrix_factorization},
+      {"ML_PREDICT", bind_ml_predict},
       {"PYTHON", bind_python},
   };
   const auto found = std::ranges::find(functions, from.call.text, &Listed::name);

@@ -15,6 +15,7 @@ RelationPtr bind_half_space_trees(FunctionCall& call);
 RelationPtr bind_adwin(FunctionCall& call);
 RelationPtr bind_matrix_factorization(FunctionCall& call);
 
+RelationPtr bind_ml_predict(FunctionCall& call);
 RelationPtr bind_python(FunctionCall& call);
 
 }  // namespace weir::sql

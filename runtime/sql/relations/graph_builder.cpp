@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/dataflow/kept_view.hpp>
+#include <weir/operators/version_funnel.hpp>
 #include <weir/rows/calc_operator.hpp>
 #include <weir/rows/row_keys.hpp>
 
@@ -88,7 +89,9 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
   const bool fusable = inputs.size() == 1 && !node.starts_task && node.fusable;
   for (std::uint32_t number = 0; number < inputs.size(); ++number) {
     const RowInput& input = inputs[number];
-    const auto channel = input.kind == RowInput::Kind::Broadcast ? InputChannel::Kind::Table : InputChannel::Kind::Ordinary;
+    const auto channel = input.kind == RowInput::Kind::Broadcast  ? InputChannel::Kind::Table
+                         : input.kind == RowInput::Kind::Versions ? InputChannel::Kind::Copies
+                                                                  : InputChannel::Kind::Ordinary;
     graph_.edges.push_back(
         {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
   }
@@ -106,6 +109,15 @@ RowStream GraphBuilder::add_calc(const RowStream& input, const Expression& condi
               .inputs = {forwarded(input)},
               .type = std::move(type),
               .dealt_by = surviving_keys(input.dealt_by, places_among(sources, input.type->fields().size()))});
+}
+
+RowInput GraphBuilder::versions_of(const RowStream& input) {
+  GraphNode node = version_funnel();
+  node.name = state_name("versions");
+  RowStream funnel = add(std::move(node), {to_one_task(input)}, input.type);
+  exchanges_[building_].clear();  // the operator that reads them has any number of tasks
+  funnels_.push_back(funnel.node);
+  return {std::move(funnel), RowInput::Kind::Versions};
 }
 
 void GraphBuilder::set_parallelism(GraphNode& node, const std::vector<RowInput>& inputs) const {
@@ -131,6 +143,7 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
   const bool as_parallel = sender.parallelism == node.parallelism;
   std::vector<std::string>& notes = exchanges_[building_];
   switch (input.kind) {
+    case RowInput::Kind::Versions:
     case RowInput::Kind::Broadcast: notes.emplace_back("broadcast"); return broadcast_routing();
     case RowInput::Kind::OneTask:
       if (notes.empty()) notes.emplace_back("in one task");
@@ -172,6 +185,9 @@ std::vector<std::string> GraphBuilder::exchanges_of(const Relation& relation) co
   return found == exchanges_.end() ? std::vector<std::string>() : found->second;
 }
 
-JobGraph GraphBuilder::finish() && { return std::move(graph_); }
+JobGraph GraphBuilder::finish() && {
+  for (const NodeId funnel : funnels_) narrow_before_funnel(graph_, funnel);
+  return std::move(graph_);
+}
 
 }  // namespace weir::sql

@@ -30,7 +30,7 @@ struct RowStream {
 
 /// A stream, and how it reaches the tasks of an operator.
 struct RowInput {
-  enum class Kind : std::uint8_t { Forward, Dealt, OneTask, Broadcast };
+  enum class Kind : std::uint8_t { Forward, Dealt, OneTask, Broadcast, Versions };
   RowStream stream;
   Kind kind = Kind::Forward;
   ColumnList dealt_by = {};  // for rows::KeyColumns; empty unless Dealt
@@ -72,6 +72,8 @@ class GraphBuilder {
   RowStream add(GraphNode node, const std::vector<RowInput>& inputs, rows::RowTypePtr type);
   /// A filter and a projection between the operators of one relation.
   RowStream add_calc(const RowStream& input, const Expression& condition, const Expressions& results, rows::RowTypePtr type);
+  /// Every task gets all rows, in the same order and at any time; see version_funnel.hpp.
+  RowInput versions_of(const RowStream& input);
   const GraphNode& node(const RowStream& stream) const { return graph_.nodes[stream.node]; }
 
   /// Names state by what it means, so that it is found again when the query has been edited: "report/group by sales.shop". `what` should
@@ -108,6 +110,7 @@ class GraphBuilder {
   std::map<const Relation*, std::vector<NodeId>> states_;
   std::map<std::string, int> names_;  // how often each was asked for
   std::set<const Relation*> in_one_task_;
+  std::vector<NodeId> funnels_;
   const Relation* building_ = nullptr;
   bool watermarks_meet_ = false;
 };

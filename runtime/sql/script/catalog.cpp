@@ -57,7 +57,7 @@ CatalogEntryPtr Catalog::find_table(const syntax::Path& path, const Database& fr
   if (path.size() > 3) return nullptr;
   const Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
   std::vector<CatalogEntryPtr> named = entries_named(database, path.back().text);
-  std::erase_if(named, is_function_entry);
+  std::erase_if(named, [](const CatalogEntryPtr& entry) { return !entry->is_relation(); });
   const auto is_called = [](const std::string& name) { return [&name](const CatalogEntryPtr& entry) { return entry->name.text == name; }; };
   if (const auto exact = std::ranges::find_if(named, is_called(path.back().text)); exact != named.end()) return *exact;
   return !named.empty() && std::ranges::all_of(named, is_called(named[0]->name.text)) ? named[0] : nullptr;
@@ -67,7 +67,7 @@ CatalogEntryPtr Catalog::table(const syntax::Path& path, const Database& from) c
   if (CatalogEntryPtr found = find_table(path, from)) return found;
   std::vector<std::string> names;
   for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
-    if (!is_function_entry(entry)) names.push_back(entry->name.text);
+    if (entry->is_relation()) names.push_back(entry->name.text);
   }
   throw SqlError(path.back().place, "there is no table or view '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
@@ -86,6 +86,24 @@ CatalogEntryPtr Catalog::find_function(const syntax::Path& path, const Database&
     }
   }
   return nullptr;
+}
+
+CatalogEntryPtr Catalog::find_model(const syntax::Path& path, const Database& from) const {
+  if (path.size() > 3) return nullptr;
+  const Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
+  for (const CatalogEntryPtr& entry : entries_named(database, path.back().text)) {
+    if (entry->kind == CatalogEntry::Kind::Model && entry->name.text == path.back().text) return entry;
+  }
+  return nullptr;
+}
+
+CatalogEntryPtr Catalog::model(const syntax::Path& path, const Database& from) const {
+  if (CatalogEntryPtr found = find_model(path, from)) return found;
+  std::vector<std::string> names;
+  for (const CatalogEntryPtr& entry : entries(database_of(path, from))) {
+    if (entry->kind == CatalogEntry::Kind::Model) names.push_back(entry->name.text);
+  }
+  throw SqlError(path.back().place, "there is no model '" + path.back().text + "'" + did_you_mean(path.back().text, names));
 }
 
 void Catalog::add(CatalogEntryPtr entry) {

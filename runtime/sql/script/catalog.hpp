@@ -1,4 +1,4 @@
-// The tables, views and functions that a script has defined so far. A catalog is in memory and begins empty with every run.
+// The tables, views, functions and models that a script has defined so far. A catalog is in memory and begins empty with every run.
 //
 // It keeps definitions as they were written; the binder gives them types where a query names them. Entries are never changed, so a
 // plan that holds one is not touched by a later DROP or ALTER.
@@ -11,6 +11,10 @@
 
 #include <weir/sql/statement.hpp>
 
+namespace weir {
+struct ModelCommands;
+}
+
 namespace weir::sql {
 
 /// Where names without a catalog or a database are looked for.
@@ -20,9 +24,9 @@ struct Database {
   friend auto operator<=>(const Database&, const Database&) = default;
 };
 
-/// A table, a view or a function.
+/// A table, a view, a function or a model.
 struct CatalogEntry {
-  enum class Kind : std::uint8_t { Table, View, MaterializedView, Function };
+  enum class Kind : std::uint8_t { Table, View, MaterializedView, Function, Model };
 
   Kind kind = Kind::Table;
   Database database = {};
@@ -42,6 +46,12 @@ struct CatalogEntry {
   std::optional<syntax::Expr> body = {};
   syntax::Name foreign_class = {};
 
+  /// Of a model, whose outputs and options are in `table`.
+  std::vector<syntax::Column> model_inputs = {};
+  std::shared_ptr<const ModelCommands> model_commands = {};  // shared by all models of its name; null where nothing can be set
+
+  /// Tables and views share their names; functions and models each have their own.
+  bool is_relation() const { return kind != Kind::Function && kind != Kind::Model; }
   /// `sales`, or `other.sales` outside the default database.
   std::string short_name() const;
   /// `default_catalog.default_database.sales`
@@ -64,6 +74,11 @@ class Catalog {
   CatalogEntryPtr find_table(const syntax::Path& path, const Database& from) const;
   /// Null if the script has defined none of that name, in any case.
   CatalogEntryPtr find_function(const syntax::Path& path, const Database& from) const;
+
+  /// Null if there is none of exactly that name.
+  CatalogEntryPtr find_model(const syntax::Path& path, const Database& from) const;
+  /// Throws SqlError with the nearest name.
+  CatalogEntryPtr model(const syntax::Path& path, const Database& from) const;
 
   /// The database in which `path` names something. Throws SqlError if there is no such database.
   Database database_of(const syntax::Path& path, const Database& from) const;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include <weir/sql/model_definition.hpp>
 #include <weir/sql/query_reach.hpp>
 #include <weir/sql/table_definition.hpp>
 #include <weir/sql/type_names.hpp>
@@ -17,10 +18,21 @@ using DefinedObject = syntax::Statement::Object;
 EntryKind entry_kind_of(const syntax::Statement& statement) {
   if (statement.object == DefinedObject::Table) return EntryKind::Table;
   if (statement.object == DefinedObject::Function) return EntryKind::Function;
+  if (statement.object == DefinedObject::Model) return EntryKind::Model;
   return statement.materialized ? EntryKind::MaterializedView : EntryKind::View;
 }
 
-std::string noun_of(EntryKind kind) { return kind == EntryKind::Table ? "table" : kind == EntryKind::Function ? "function" : "view"; }
+std::string noun_of(EntryKind kind) {
+  if (kind == EntryKind::Model) return "model";
+  return kind == EntryKind::Table ? "table" : kind == EntryKind::Function ? "function" : "view";
+}
+
+/// Null if there is none.
+CatalogEntryPtr entry_named_by(const syntax::Statement& statement, const Catalog& catalog) {
+  if (statement.object == DefinedObject::Function) return catalog.find_function(statement.name, catalog.current());
+  if (statement.object == DefinedObject::Model) return catalog.find_model(statement.name, catalog.current());
+  return catalog.find_table(statement.name, catalog.current());
+}
 
 void require_kind(const CatalogEntry& entry, const syntax::Statement& statement) {
   const std::string wanted = noun_of(entry_kind_of(statement));
@@ -68,6 +80,7 @@ CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlan
   switch (statement.kind) {
     case Kind::CreateTable:
     case Kind::CreateView:
+    case Kind::CreateModel:
     case Kind::CreateFunction: return create(statement, {planner, settings});
     case Kind::CreateDatabase: create_database(statement); break;
     case Kind::CreateCatalog: create_catalog(statement); break;
@@ -89,22 +102,33 @@ CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlan
 CatalogEntryPtr CatalogEditor::same_as(const CatalogEntry& entry) const {
   const bool function = entry.kind == EntryKind::Function;
   for (const CatalogEntryPtr& other : catalog_.entries_named(entry.database, entry.name.text)) {
-    if (other->temporary != entry.temporary || (other->kind == EntryKind::Function) != function) continue;
+    if (other->temporary != entry.temporary || (entry.is_relation() ? !other->is_relation() : other->kind != entry.kind)) continue;
     if (function || other->name.text == entry.name.text) return other;
   }
   return nullptr;
+}
+
+std::shared_ptr<const ModelCommands> CatalogEditor::commands_of(const CatalogEntry& model) {
+  std::shared_ptr<const ModelCommands>& commands = commands_[model.short_name()];
+  if (!commands && options_ != nullptr) commands = std::make_shared<ModelCommands>(model_commands(*options_, model.short_name()));
+  return commands;
 }
 
 // The entry is in the catalog while it is checked, so that a view which would name itself is found out.
 CatalogEntryPtr CatalogEditor::put(CatalogEntry entry, const CatalogEntryPtr& replaced, const Checker& checker) {
   if (entry.kind == EntryKind::Table) entry.table = checked_definition(std::move(entry.table));
   if (entry.kind == EntryKind::Function) check_function(entry);
+  if (entry.kind == EntryKind::Model) {
+    entry.table.options = checked_definition({.options = std::move(entry.table.options)}).options;
+    spec_of_model(entry);
+    entry.model_commands = commands_of(entry);
+  }
   auto made = std::make_shared<const CatalogEntry>(std::move(entry));
   if (replaced) catalog_.remove(*replaced);
   catalog_.add(made);
   try {
     reach_of(made->query ? *made->query : query_of_expressions(*made), catalog_);
-    if (made->kind != EntryKind::Function) checker.planner.columns_of(made, catalog_, checker.settings);
+    if (made->is_relation()) checker.planner.columns_of(made, catalog_, checker.settings);
   } catch (const SqlError&) {
     catalog_.remove(*made);
     if (replaced) catalog_.add(replaced);
@@ -121,7 +145,8 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
                      .table = create.table,
                      .written_in = catalog_.current(),
                      .body = create.body,
-                     .foreign_class = create.argument};
+                     .foreign_class = create.argument,
+                     .model_inputs = create.model_inputs};
   const CatalogEntryPtr existing = same_as(entry);
   if (existing && create.if_exists) return nullptr;
   if (!existing && create.must_replace) throw SqlError(entry.name.place, "there is no table '" + entry.name.text + "' to replace");
@@ -147,14 +172,16 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
 }
 
 void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker) {
-  if (alter.if_exists && !catalog_.find_table(alter.name, catalog_.current())) return;
-  const CatalogEntryPtr old = catalog_.table(alter.name, catalog_.current());
+  if (alter.if_exists && !entry_named_by(alter, catalog_)) return;
+  const bool model = alter.object == DefinedObject::Model;
+  const CatalogEntryPtr old = model ? catalog_.model(alter.name, catalog_.current()) : catalog_.table(alter.name, catalog_.current());
   require_kind(*old, alter);
   CatalogEntry entry = *old;
   if (alter.kind == syntax::Statement::Kind::Rename) {
     entry.name = alter.like.back();
     if (alter.like.size() > 1) entry.database = catalog_.database_of(alter.like, catalog_.current());
-    if (same_as(entry)) throw SqlError(entry.name.place, "there is a table or view '" + entry.name.text + "' already");
+    const std::string noun = model ? "model" : "table or view";
+    if (same_as(entry)) throw SqlError(entry.name.place, "there is a " + noun + " '" + entry.name.text + "' already");
   } else if (alter.kind == syntax::Statement::Kind::AlterView) {
     entry.query = alter.query;
     entry.column_names.clear();
@@ -169,9 +196,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
 // A name in another case is not taken here: DROP ... IF EXISTS would then drop what Flink keeps.
 void CatalogEditor::drop(const syntax::Statement& drop) {
   const bool function = drop.object == DefinedObject::Function;
-  if (drop.if_exists &&
-      !(function ? catalog_.find_function(drop.name, catalog_.current()) : catalog_.find_table(drop.name, catalog_.current())))
-    return;
+  if (drop.if_exists && !entry_named_by(drop, catalog_)) return;
   CatalogEntry wanted{.kind = entry_kind_of(drop),
                       .database = catalog_.database_of(drop.name, catalog_.current()),
                       .name = drop.name.back(),

@@ -7,13 +7,20 @@
 
 #include <weir/sql/job_planner.hpp>
 
+namespace weir {
+class Options;
+}
+
 namespace weir::sql {
 
 class CatalogEditor {
  public:
+  /// Models declare their commands among the options, if there are any. Borrows them.
+  explicit CatalogEditor(const Options* options = nullptr) : options_(options) {}
+
   const Catalog& catalog() const { return catalog_; }
 
-  /// Returns the table, view or function that CREATE has made, else null. Throws SqlError.
+  /// Returns the table, view, function or model that CREATE has made, else null. Throws SqlError.
   CatalogEntryPtr apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings);
 
  private:
@@ -35,6 +42,10 @@ class CatalogEditor {
   CatalogEntryPtr same_as(const CatalogEntry& entry) const;
   Database database_named(const syntax::Statement& statement) const;
 
+  std::shared_ptr<const ModelCommands> commands_of(const CatalogEntry& model);
+
+  const Options* options_;
+  std::map<std::string, std::shared_ptr<const ModelCommands>> commands_;  // by the model's short name
   Catalog catalog_;
   std::map<std::string, std::string> default_databases_ = {{Database().catalog, Database().name}};  // by catalog
 };

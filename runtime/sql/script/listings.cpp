@@ -7,6 +7,7 @@
 #include <weir/rows/function.hpp>
 #include <weir/sql/lexer.hpp>
 #include <weir/sql/syntax_text.hpp>
+#include <weir/sql/type_names.hpp>
 
 namespace weir::sql {
 namespace {
@@ -107,6 +108,10 @@ std::string create_statement_of(const CatalogEntry& entry) {
   if (table.watermark) elements.push_back("WATERMARK FOR " + text_of(table.watermark->column) + " AS " + text_of(table.watermark->value));
   if (!table.primary_key.empty()) elements.push_back(clause_of("PRIMARY KEY (", table.primary_key, ") NOT ENFORCED"));
   for (const auto& [key, value] : table.options) options.push_back(text_of(syntax::Option{key, {shown_value(key.text, value.text)}}));
+  if (entry.kind == CatalogEntry::Kind::Model) {
+    return create + "MODEL " + name + clause_of("\nINPUT (", entry.model_inputs, ")") + clause_of("\nOUTPUT (", table.columns, ")") +
+           comment + "\nWITH (\n  " + joined(options, ",\n  ") + "\n)\n";
+  }
   return create + "TABLE " + name + " (\n  " + joined(elements, ",\n  ") + "\n)" + comment +
          clause_of("\nPARTITIONED BY (", table.partitioned_by, ")") +
          (options.empty() ? "" : "\nWITH (\n  " + joined(options, ",\n  ") + "\n)") + "\n";
@@ -118,12 +123,13 @@ std::string show_entries(const Catalog& catalog, const syntax::Statement& show) 
   path.push_back({"", show.argument.place});
   std::set<std::string> names;
   for (const CatalogEntryPtr& entry : catalog.entries(catalog.database_of(path, catalog.current()))) {
-    const bool function = entry->kind == CatalogEntry::Kind::Function;
-    if (what == "TABLES" ? !function : what == "VIEWS" ? entry->query != nullptr : function) names.insert(entry->name.text);
+    const bool of_kind = entry->kind == (what == "MODELS" ? CatalogEntry::Kind::Model : CatalogEntry::Kind::Function);
+    if (what == "TABLES" ? entry->is_relation() : what == "VIEWS" ? entry->query != nullptr : of_kind) names.insert(entry->name.text);
   }
   if (what == "FUNCTIONS") {
     for (const rows::Function& function : rows::named_functions()) names.emplace(function.name);
   }
+  if (what == "MODELS") return boxed_names("model name", names, show);
   return boxed_names(what == "TABLES" ? "table name" : what == "VIEWS" ? "view name" : "function name", names, show);
 }
 
@@ -151,10 +157,24 @@ std::string describe_columns(const CatalogEntry& entry, const std::vector<Descri
   return boxed(heading, listed);
 }
 
+std::string describe_model(const CatalogEntry& model) {
+  std::vector<ListedRow> listed;
+  const auto list = [&](const std::vector<syntax::Column>& columns, const char* is_input) {
+    for (const syntax::Column& column : columns) {
+      const rows::DataType type = type_of(column.type);
+      listed.push_back({column.name.text, to_text(type.or_null()), type.nullable ? "TRUE" : "FALSE", is_input});
+    }
+  };
+  list(model.model_inputs, "TRUE");
+  list(model.table.columns, "FALSE");
+  return boxed({"name", "type", "null", "is input"}, listed);
+}
+
 std::string show_catalog(const Catalog& catalog, const syntax::Statement& show) {
   const std::string& what = show.argument.text;
   if (what == "CURRENT CATALOG") return boxed({"current catalog name"}, {{catalog.current().catalog}});
   if (what == "CURRENT DATABASE") return boxed({"current database name"}, {{catalog.current().name}});
+  if (what == "CREATE MODEL") return create_statement_of(*catalog.model(show.name, catalog.current()));
   if (what.starts_with("CREATE")) return create_statement_of(*catalog.table(show.name, catalog.current()));
   if (what != "CATALOGS" && what != "DATABASES") return show_entries(catalog, show);
   const std::string& chosen = show.name.empty() ? catalog.current().catalog : show.name[0].text;

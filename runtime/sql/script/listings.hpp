@@ -15,4 +15,7 @@ std::string show_catalog(const Catalog& catalog, const syntax::Statement& show);
 
 std::string list_settings(const ScriptSettings& settings);
 
+/// DESCRIBE MODEL.
+std::string describe_model(const CatalogEntry& model);
+
 }  // namespace weir::sql

@@ -52,8 +52,8 @@ syntax::Statement insert_of_create(const syntax::Statement& create, const std::v
 /// Goes through the statements of a script, and keeps what they have defined and set.
 class ScriptPlanner {
  public:
-  ScriptPlanner(const Script& script, const rows::TableConnectors& connectors, PlannedScript& planned)
-      : script_(script), connectors_(connectors), planned_(planned), job_(std::make_unique<JobPlanner>(connectors)) {
+  ScriptPlanner(const Script& script, const rows::TableConnectors& connectors, PlannedScript& planned, const Options* options)
+      : script_(script), connectors_(connectors), planned_(planned), editor_(options), job_(std::make_unique<JobPlanner>(connectors)) {
     settings_.time_zone = script.time_zone;
   }
 
@@ -140,6 +140,8 @@ class ScriptPlanner {
 
   void show(const syntax::Statement& statement) {
     if (statement.kind == StatementKind::Show && statement.argument.text != "COLUMNS") return print(show_catalog(catalog(), statement));
+    if (statement.object == syntax::Statement::Object::Model)
+      return print(describe_model(*catalog().model(statement.name, catalog().current())));
     const CatalogEntryPtr entry = catalog().table(statement.name, catalog().current());
     if (entry->query) reach_of(*entry->query, catalog());
     const std::vector<DescribedColumn> columns = job_->columns_of(entry, catalog(), settings_);
@@ -267,14 +269,15 @@ std::vector<std::string> placeholders_of(const Script& script) {
   return names;
 }
 
-PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors) {
+PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors,
+                          const Options* options) {
   refuse_long_script(script);
   const auto text = std::make_shared<ScriptText>(script.name, script.text);
   PlannedScript planned{text};
   run_on_deep_stack([&] {
     const ParsedScript parsed = parse_script(*text, placeholders);
     const std::vector<SqlError> errors =
-        parsed.errors.empty() ? ScriptPlanner(script, connectors, planned).run(parsed.statements) : parsed.errors;
+        parsed.errors.empty() ? ScriptPlanner(script, connectors, planned, options).run(parsed.statements) : parsed.errors;
     if (!errors.empty()) throw ScriptErrors(errors);
     planned.secrets = parsed.secrets;
   });

@@ -14,6 +14,10 @@
 #include <weir/sql/job_planner.hpp>
 #include <weir/sql/lexer.hpp>
 
+namespace weir {
+class Options;
+}
+
 namespace weir::sql {
 
 /// A value.
@@ -67,7 +71,8 @@ class ScriptErrors final : public PermanentFailure {
 /// The NAME of each `${NAME}`, once, in order. Throws Failure for a script that is too long.
 std::vector<std::string> placeholders_of(const Script& script);
 
-/// Throws ScriptErrors, and what `placeholders` throws. Any thread.
-PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors);
+/// Throws ScriptErrors, and what `placeholders` throws. Models declare their live options in `options`. Any thread.
+PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors,
+                          const Options* options = nullptr);
 
 }  // namespace weir::sql

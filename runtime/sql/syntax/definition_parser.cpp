@@ -105,15 +105,33 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
   statement.body = parse_expression(cursor);
 }
 
+std::vector<Column> parse_model_columns(TokenCursor& cursor) {
+  TableDefinition columns;
+  cursor.expect("(");
+  do parse_column(cursor, columns);
+  while (cursor.accept(","));
+  cursor.expect(")");
+  if (!columns.primary_key.empty()) throw SqlError(columns.primary_key[0].place, "a model has no primary key");
+  return std::move(columns.columns);
+}
+
+void parse_create_model(TokenCursor& cursor, Statement& statement) {
+  if (cursor.accept("INPUT")) statement.model_inputs = parse_model_columns(cursor);
+  if (cursor.accept("OUTPUT")) statement.table.columns = parse_model_columns(cursor);
+  statement.table.comment = parse_comment(cursor);
+  if (cursor.accept("WITH")) statement.table.options = parse_options(cursor);
+  if (cursor.at("AS")) cursor.refuse("CREATE MODEL ... AS, which trains one; name the file of a trained model");
+}
+
 Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
   using Object = Statement::Object;
   statement.temporary = cursor.accept("TEMPORARY");
   if (statement.temporary) cursor.skip("SYSTEM");
-  if (cursor.at("MODEL")) cursor.refuse("models");
   if (cursor.at("CONNECTION")) cursor.refuse("connections; a table has the address among its options");
   if (cursor.at("MATERIALIZED TABLE")) cursor.refuse("materialized tables; write CREATE TABLE ... AS SELECT");
   statement.materialized = cursor.at("MATERIALIZED VIEW") && cursor.skip("MATERIALIZED");
-  const std::string_view word = cursor.one_of({"TABLE", "VIEW", "FUNCTION", "DATABASE", "CATALOG"});
+  const std::string_view word = cursor.one_of({"TABLE", "VIEW", "FUNCTION", "MODEL", "DATABASE", "CATALOG"});
+  if (word == "MODEL") return Object::Model;
   if (word == "TABLE") return Object::Table;
   if (word == "VIEW") return Object::View;
   return word == "FUNCTION" ? Object::Function : word == "DATABASE" ? Object::Database : Object::Catalog;
@@ -138,7 +156,8 @@ void parse_placed_element(TokenCursor& cursor, TableDefinition& table) {
 
 void parse_table_change(TokenCursor& cursor, Statement& statement) {
   using Kind = Statement::Kind;
-  const std::string_view verb = cursor.one_of({"SET", "RESET", "ADD", "MODIFY", "DROP"});
+  const bool of_model = statement.object == Statement::Object::Model;
+  const std::string_view verb = of_model ? cursor.one_of({"SET", "RESET"}) : cursor.one_of({"SET", "RESET", "ADD", "MODIFY", "DROP"});
   if (cursor.at("PARTITION") || cursor.at("IF") || cursor.at("DISTRIBUTION")) cursor.refuse("ALTER TABLE for partitions and buckets");
   if (verb == "SET") {
     statement.kind = Kind::SetOptions;
@@ -204,6 +223,7 @@ void parse_create(TokenCursor& cursor, Statement& statement) {
     case Object::Table: statement.kind = Kind::CreateTable; return parse_create_table(cursor, statement);
     case Object::View: statement.kind = Kind::CreateView; return parse_create_view(cursor, statement);
     case Object::Function: statement.kind = Kind::CreateFunction; return parse_create_function(cursor, statement);
+    case Object::Model: statement.kind = Kind::CreateModel; return parse_create_model(cursor, statement);
     case Object::Database: statement.kind = Kind::CreateDatabase; break;
     case Object::Catalog: statement.kind = Kind::CreateCatalog; break;
   }

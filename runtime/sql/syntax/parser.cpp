@@ -84,13 +84,12 @@ void parse_explain(TokenCursor& cursor, Statement& explain) {
 void parse_show(TokenCursor& cursor, Statement& show) {
   show.kind = Statement::Kind::Show;
   show.argument.place = cursor.place();
-  for (const char* lacking :
-       {"JOBS", "PARTITIONS", "PROCEDURES", "MODELS", "MODULES", "FULL MODULES", "JARS", "MATERIALIZED TABLES", "CONNECTIONS",
-        "CREATE CATALOG", "CREATE MATERIALIZED TABLE", "CREATE OR ALTER MATERIALIZED TABLE", "CREATE MODEL", "CREATE CONNECTION"}) {
+  for (const char* lacking : {"JOBS", "PARTITIONS", "PROCEDURES", "MODULES", "FULL MODULES", "JARS", "MATERIALIZED TABLES", "CONNECTIONS",
+                              "CREATE CATALOG", "CREATE MATERIALIZED TABLE", "CREATE OR ALTER MATERIALIZED TABLE", "CREATE CONNECTION"}) {
     if (cursor.at(lacking)) cursor.refuse("SHOW " + std::string(lacking));
   }
   show.argument.text = cursor.one_of({"TABLES", "VIEWS", "COLUMNS", "FUNCTIONS", "USER FUNCTIONS", "DATABASES", "CATALOGS",
-                                      "CURRENT DATABASE", "CURRENT CATALOG", "CREATE TABLE", "CREATE VIEW"});
+                                      "CURRENT DATABASE", "CURRENT CATALOG", "CREATE TABLE", "CREATE VIEW", "MODELS", "CREATE MODEL"});
   if (show.argument.text == "COLUMNS" && !cursor.at("IN") && !cursor.at("FROM")) cursor.expect("FROM");
   if (show.argument.text.starts_with("CREATE") || cursor.skip("FROM") || cursor.skip("IN")) show.name = cursor.path("a name");
   const bool is_not = cursor.skip("NOT");
@@ -150,8 +149,9 @@ Statement parse_statement(TokenCursor& cursor) {
   }
   if (verb == "DESCRIBE") {
     statement.kind = Statement::Kind::Describe;
+    if (cursor.at_name(1) && cursor.skip("MODEL")) statement.object = Statement::Object::Model;
     if (cursor.at_name(1) && !cursor.skip("EXTENDED") && !cursor.skip("TABLE"))
-      cursor.refuse("DESCRIBE for other things than tables and views");
+      cursor.refuse("DESCRIBE for other things than tables, views and models");
     statement.name = cursor.path("a table");
   }
   return statement;

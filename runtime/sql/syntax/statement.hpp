@@ -55,12 +55,13 @@ struct Statement {
     CreateTable,     // name, table; like and like_rules, or query
     CreateView,      // name, columns, table.comment, materialized, query
     CreateFunction,  // name; the parameters as table.columns and body, or the class as argument and language
+    CreateModel,     // name, model_inputs; the outputs as table.columns, table.options, table.comment
     CreateDatabase,  // name, table.options, table.comment
     CreateCatalog,   // the same
     Drop,            // object, name, cascade
     Rename,          // ALTER object name RENAME TO like
-    SetOptions,      // ALTER object name SET (table.options), of a table or a database
-    ResetOptions,    // ALTER TABLE name RESET (columns)
+    SetOptions,      // ALTER object name SET (table.options), of a table, a model or a database
+    ResetOptions,    // ALTER object name RESET (columns), of a table or a model
     AddToTable,      // ALTER TABLE name ADD table
     ModifyTable,     // ALTER TABLE name MODIFY table
     DropFromTable,   // ALTER TABLE name DROP columns, or the argument WATERMARK or PRIMARY KEY; CONSTRAINT is that with table.key_name
@@ -70,10 +71,10 @@ struct Statement {
     Set,             // table.options: one, or none to list them
     Reset,           // argument: the key, or empty for all
     Show,            // argument: TABLES, CURRENT DATABASE, CREATE TABLE, ...; name; body: NOT or LIKE around a pattern, if any
-    Describe,        // name
+    Describe,        // object, name
     Ignored,         // argument: ADD JAR, LOAD MODULE, ...: what only a JVM needs
   };
-  enum class Object : std::uint8_t { Table, View, Function, Database, Catalog };
+  enum class Object : std::uint8_t { Table, View, Function, Database, Catalog, Model };
 
   Kind kind = Kind::Select;
   Place place = {};  // its first words
@@ -88,6 +89,7 @@ struct Statement {
   bool overwrite = false;
 
   TableDefinition table = {};
+  std::vector<Column> model_inputs = {};
   Path like = {};
   std::vector<LikeRule> like_rules = {};
   std::vector<Hint> hints = {};

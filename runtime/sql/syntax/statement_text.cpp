@@ -19,7 +19,7 @@ std::string elements_text(const TableDefinition& table) {
 
 /// `TEMPORARY TABLE IF EXISTS name`
 std::string object_text(const Statement& s, const char* condition) {
-  constexpr std::array<const char*, 5> kObjects = {"TABLE ", "VIEW ", "FUNCTION ", "DATABASE ", "CATALOG "};
+  constexpr std::array<const char*, 6> kObjects = {"TABLE ", "VIEW ", "FUNCTION ", "DATABASE ", "CATALOG ", "MODEL "};
   return std::string(s.temporary ? "TEMPORARY " : "") + (s.materialized ? "MATERIALIZED " : "") +
          kObjects[static_cast<std::size_t>(s.object)] + (s.if_exists ? condition : "") + text_of(s.name);
 }
@@ -29,6 +29,10 @@ std::string create_text(const Statement& s) {
   if (s.kind == Statement::Kind::CreateFunction) {
     if (s.body) return text + "(" + list_of(s.table.columns) + ") AS " + text_of(*s.body);
     return text + " AS " + quoted_text(s.argument.text) + (s.language.text.empty() ? "" : " LANGUAGE " + s.language.text);
+  }
+  if (s.kind == Statement::Kind::CreateModel) {
+    return text + clause_of(" INPUT (", s.model_inputs, ")") + clause_of(" OUTPUT (", s.table.columns, ")") +
+           comment_text(s.table.comment) + clause_of(" WITH (", s.table.options, ")");
   }
   text += clause_of(" (", s.columns, ")") + elements_text(s.table) + comment_text(s.table.comment) +
           clause_of(" PARTITIONED BY (", s.table.partitioned_by, ")") + clause_of(" WITH (", s.table.options, ")");
@@ -82,6 +86,7 @@ std::string text_of(const Statement& statement) {
     case Kind::CreateTable:
     case Kind::CreateView:
     case Kind::CreateFunction:
+    case Kind::CreateModel:
     case Kind::CreateDatabase:
     case Kind::CreateCatalog: return create_text(s);
     case Kind::Drop: return "DROP " + object_text(s, "IF EXISTS ") + (s.cascade ? " CASCADE" : "");
@@ -101,7 +106,7 @@ std::string text_of(const Statement& statement) {
     case Kind::Set: return "SET" + clause_of(" ", s.table.options);
     case Kind::Reset: return s.argument.text.empty() ? "RESET" : "RESET " + quoted_text(s.argument.text);
     case Kind::Show: return show_text(s);
-    case Kind::Describe: return "DESCRIBE " + text_of(s.name);
+    case Kind::Describe: return (s.object == Statement::Object::Model ? "DESCRIBE MODEL " : "DESCRIBE ") + text_of(s.name);
     case Kind::Ignored: return s.argument.text;
   }
   return "";

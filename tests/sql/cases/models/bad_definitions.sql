@@ -1,0 +1,10 @@
+CREATE MODEL a INPUT (x INT) WITH ('path' = 'm');
+CREATE MODEL b OUTPUT (y DOUBLE);
+CREATE MODEL c OUTPUT (y DOUBLE) WITH ('provider' = 'openai', 'endpoint' = 'e');
+CREATE MODEL d OUTPUT (y DOUBLE) WITH ('path' = 'm', 'verison' = '2');
+CREATE MODEL e OUTPUT (y DOUBLE) WITH ('path' = 's3://bucket/m');
+CREATE MODEL f INPUT (x DATE) OUTPUT (y DOUBLE) WITH ('path' = 'm');
+CREATE MODEL g OUTPUT (y DECIMAL(5, 2)) WITH ('path' = 'm');
+CREATE MODEL h OUTPUT (y DOUBLE, y INT) WITH ('path' = 'm');
+CREATE MODEL i OUTPUT (y DOUBLE, v INT METADATA FROM 'version') WITH ('path' = 'm');
+CREATE MODEL j OUTPUT (y DOUBLE) WITH ('path' = 'm', 'shadow.tolerance' = '-1');
