@@ -11,11 +11,11 @@
 namespace weir::learning {
 namespace {
 
-constexpr double kUncutEdge = 0.15;    // of a range, at either end, so that no part is a sliver
-constexpr double kSparseShare = 0.1;   // of a window: a part with fewer records is not looked into (the paper's size limit)
-constexpr double kTailShare = 0.05;    // of a window, at either end: left out when it is measured, since anomalies lie there
-constexpr double kRangePerBulk = 3;    // leaves empty space on both sides, for anomalies to fall into
-constexpr double kMostNodes = 1 << 22;  // of all trees: 50 MB
+constexpr double kUncutEdge = 0.15;             // of a range, at either end, so that no part is a sliver
+constexpr double kSparseShare = 0.1;            // of a window: a part with fewer records is not looked into (the paper's size limit)
+constexpr double kTailShare = 0.05;             // of a window, at either end: left out when it is measured, since anomalies lie there
+constexpr double kRangePerBulk = 3;             // leaves empty space on both sides, for anomalies to fall into
+constexpr double kMostNodes = 1 << 22;          // of all trees: 50 MB
 constexpr double kMostWindowNumbers = 1 << 23;  // 67 MB
 
 /// Draws the cuts of a node and of all below it. A feature is chosen in proportion to the width that is left of it.
@@ -119,7 +119,8 @@ void HalfSpaceTrees::plant() {
   ranges.resize(count.numbers);
   SeededRandom random(options.seed);
   cuts.resize(options.trees * branches());
-  for (std::size_t tree = 0; tree < options.trees; ++tree) draw_cuts(std::span(cuts).subspan(tree * branches(), branches()), 0, ranges, random);
+  for (std::size_t tree = 0; tree < options.trees; ++tree)
+    draw_cuts(std::span(cuts).subspan(tree * branches(), branches()), 0, ranges, random);
   placements.resize(count.numbers);
 }
 

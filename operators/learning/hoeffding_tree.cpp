@@ -20,7 +20,9 @@ std::span<double> bayes_scores(const TreeNode& leaf, const Features& features, s
 }
 
 /// Of equal ones, the class that was met first.
-std::size_t best_class(std::span<const double> scores) { return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin()); }
+std::size_t best_class(std::span<const double> scores) {
+  return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
+}
 
 void stop_growing(TreeNode& leaf) {
   leaf.growing = false;
@@ -86,8 +88,9 @@ Classification HoeffdingTree::predict(const Features& features) const {
 std::size_t HoeffdingTree::class_number(std::string_view label) {
   const auto number = static_cast<std::size_t>(std::ranges::find(classes, label) - classes.begin());
   if (number == kMostClasses) {
-    throw PermanentFailure("a Hoeffding tree has met too many different labels; to predict a number, use a linear regression. The limit is " +
-                           std::to_string(kMostClasses));
+    throw PermanentFailure(
+        "a Hoeffding tree has met too many different labels; to predict a number, use a linear regression. The limit is " +
+        std::to_string(kMostClasses));
   }
   if (number == classes.size()) classes.emplace_back(label);
   return number;

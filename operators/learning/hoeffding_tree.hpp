@@ -31,7 +31,7 @@ struct TreeOptions {
   double max_share_to_split = 0.99;  // a leaf stops growing for good when one class has a greater share. For rare classes, set 1
   std::uint32_t max_depth = 100;
   std::uint32_t max_nodes = 10'000;  // then no leaf splits any more, and all go on learning
-  bool restart_on_drift = false;  // whether the tree begins anew when ADWIN finds that its share of errors has risen
+  bool restart_on_drift = false;     // whether the tree begins anew when ADWIN finds that its share of errors has risen
 
   friend bool operator==(const TreeOptions&, const TreeOptions&) = default;
 };

@@ -16,7 +16,7 @@ namespace weir::learning {
 struct KMeansOptions {
   std::uint32_t clusters = 5;
   double rate = 0.05;  // the part of the way that a centre moves
-  bool scale = true;            // whether numbers are standardised first
+  bool scale = true;   // whether numbers are standardised first
   std::uint32_t seed = 0;
 
   friend bool operator==(const KMeansOptions&, const KMeansOptions&) = default;

@@ -107,9 +107,10 @@ template <class T, class KeyOf, Learner L, class Inputs, class Label>
 auto learn(const KeyedStream<T, KeyOf>& stream, const std::string& name, Learning<L, Inputs, Label> learning, StepOptions options = {}) {
   using Out = Predicted<T, typename L::Prediction>;
   constexpr bool features_suit = requires { requires Inputs::template suit<L, T>(); };
-  static_assert(features_suit,
-                "learn: give features(...) of members or computed(\"name\", function): numbers, and for regressions and Hoeffding trees also "
-                "texts; for ADWIN one number; for a matrix factorisation the ids of a user and of an item");
+  static_assert(
+      features_suit,
+      "learn: give features(...) of members or computed(\"name\", function): numbers, and for regressions and Hoeffding trees also "
+      "texts; for ADWIN one number; for a matrix factorisation the ids of a user and of an item");
   constexpr bool label_suits = Supervised<L> ? LabelFor<Label, L, T> : std::is_same_v<Label, NoLabel>;
   static_assert(label_suits,
                 "learn: the label is a member or computed(\"name\", function): a number for a linear regression or a matrix factorisation, "

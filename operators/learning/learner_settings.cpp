@@ -10,7 +10,8 @@ namespace weir::learning {
 std::string setting_text(double value) {
   std::array<char, 32> room{};
   const bool is_whole = std::abs(value) < 1e15 && value == std::floor(value);
-  return {room.data(), std::to_chars(room.begin(), room.end(), value, is_whole ? std::chars_format::fixed : std::chars_format::general).ptr};
+  return {room.data(),
+          std::to_chars(room.begin(), room.end(), value, is_whole ? std::chars_format::fixed : std::chars_format::general).ptr};
 }
 
 void require_between(const char* setting, double value, double least, double most) {

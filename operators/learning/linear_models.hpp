@@ -14,7 +14,7 @@
 namespace weir::learning {
 
 struct LinearOptions {
-  double rate = 0.01;  // the learning rate
+  double rate = 0.01;                      // the learning rate
   double intercept_rate = 0.01;            // the intercept's learning rate
   double l2 = 0;                           // how strongly the weights of a record's features are drawn to 0
   bool scale = true;                       // whether numbers are standardised first, without which large ones make the descent diverge

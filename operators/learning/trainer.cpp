@@ -41,8 +41,9 @@ std::vector<OptionText> options_of(const L& learner) {
 }
 
 [[noreturn]] void refuse_change(const std::string& learner, const std::string& before, const std::string& now) {
-  throw PermanentFailure(learner + " cannot go on from what it has learned; to begin anew, give it another name or drop its state. It had " +
-                         before + ", and now has " + now);
+  throw PermanentFailure(learner +
+                         " cannot go on from what it has learned; to begin anew, give it another name or drop its state. It had " + before +
+                         ", and now has " + now);
 }
 
 void require_same_shape(const std::vector<OptionText>& before, const std::vector<OptionText>& now) {
@@ -185,7 +186,10 @@ struct Lesson<MatrixFactorization> {
 template <Learner L>
 struct Trainer<L>::Metrics {
   Metrics(const std::string& prefix, const L& first)
-      : lesson(prefix, first), learned(prefix + "learned"), only_predicted(prefix + "only_predicted"), missing(prefix + "missing_features") {}
+      : lesson(prefix, first),
+        learned(prefix + "learned"),
+        only_predicted(prefix + "only_predicted"),
+        missing(prefix + "missing_features") {}
 
   Lesson<L> lesson;
   metric::Counter learned;

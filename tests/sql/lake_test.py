@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Delta and Iceberg tables that Weir appends to, while deltalake and pyiceberg create, change and read them, and DuckDB reads their files."""
+"""Delta and Iceberg tables that Weir appends to, while deltalake and pyiceberg create, change and read them, and DuckDB reads the files."""
 
 import json
 import os

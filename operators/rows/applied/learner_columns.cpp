@@ -133,7 +133,9 @@ void push_prediction(const learning::HoeffdingTree&, const learning::Classificat
 }
 
 Fields fields_added_by(const learning::HalfSpaceTrees&, const std::vector<DataType>&) { return {{"score", maybe(TypeId::Double)}}; }
-void push_prediction(const learning::HalfSpaceTrees&, const std::optional<double>& score, std::span<Vector> out) { push_number(score, out[0]); }
+void push_prediction(const learning::HalfSpaceTrees&, const std::optional<double>& score, std::span<Vector> out) {
+  push_number(score, out[0]);
+}
 
 Fields fields_added_by(const learning::Adwin&, const std::vector<DataType>&) {
   return {{"drift", always(TypeId::Boolean)}, {"window_mean", maybe(TypeId::Double)}, {"window_width", always(TypeId::BigInt)}};

@@ -84,7 +84,9 @@ class LearnerOperatorOf final : public LearnerOperator {
 
 OperatorFactory learner_operator(Applying applying, LearnerSpec spec) {
   return [applying = std::move(applying), spec = std::move(spec)] {
-    const auto make = [&]<class L>(const L&) -> std::unique_ptr<Operator> { return std::make_unique<LearnerOperatorOf<L>>(applying, spec); };
+    const auto make = [&]<class L>(const L&) -> std::unique_ptr<Operator> {
+      return std::make_unique<LearnerOperatorOf<L>>(applying, spec);
+    };
     return std::visit(make, spec.learner);
   };
 }

@@ -25,7 +25,9 @@ ColumnList columns_read_as(FunctionCall& call, const std::string& parameter, Rea
     const DataType& type = value.type();
     if (type.id == TypeId::Boolean || (type.is_text() && reads != Reads::Number) || (type.is_integer() && reads == Reads::Id)) return type;
     if (type.is_number() && reads != Reads::Id) return DataType::of(TypeId::Double);
-    const char* wanted = reads == Reads::Number ? "numbers and booleans" : reads == Reads::Id ? "texts, integers and booleans" : "numbers, booleans and texts";
+    const char* wanted = reads == Reads::Number ? "numbers and booleans"
+                         : reads == Reads::Id   ? "texts, integers and booleans"
+                                                : "numbers, booleans and texts";
     throw SqlError(place, "'" + parameter + "' of " + call.name() + " takes " + wanted + "; found " + rows::to_text(type.or_null()));
   });
 }
@@ -33,7 +35,8 @@ ColumnList columns_read_as(FunctionCall& call, const std::string& parameter, Rea
 ColumnList one_column_read_as(FunctionCall& call, const std::string& parameter, Reads reads) {
   ColumnList columns = columns_read_as(call, parameter, reads);
   if (columns.size() == 1) return columns;
-  throw SqlError(call.required(parameter).place, "'" + parameter + "' of " + call.name() + " takes one column; found " + std::to_string(columns.size()));
+  throw SqlError(call.required(parameter).place,
+                 "'" + parameter + "' of " + call.name() + " takes one column; found " + std::to_string(columns.size()));
 }
 
 template <class L>
@@ -64,7 +67,8 @@ std::string read_option(FunctionCall& call, const std::string& name, bool& optio
 std::string read_option(FunctionCall& call, const std::string& name, std::uint32_t& option) {
   const std::int64_t value = call.integer(name).value_or(option);
   if (!std::in_range<std::uint32_t>(value)) {
-    throw SqlError(call.required(name).place, "'" + name + (value < 0 ? "' must not be negative" : "' is too large") + "; found " + std::to_string(value));
+    throw SqlError(call.required(name).place,
+                   "'" + name + (value < 0 ? "' must not be negative" : "' is too large") + "; found " + std::to_string(value));
   }
   option = static_cast<std::uint32_t>(value);
   return std::to_string(option);
@@ -152,7 +156,8 @@ RelationPtr apply_learner(FunctionCall& call, const BoundLearner& bound) {
       .identity = bound.options + (spec.time_to_live ? to_text(*spec.time_to_live) : ""),
       .arguments = arguments,
       .adds = std::visit([&](const auto& learner) { return rows::fields_added_by(learner, types); }, bound.learner),
-      .state = is_shared ? StateNote{"one learner"} : StateNote{"a learner per " + call.input().text_of(call.keys()), until_unused_for(spec.time_to_live)},
+      .state = is_shared ? StateNote{"one learner"}
+                         : StateNote{"a learner per " + call.input().text_of(call.keys()), until_unused_for(spec.time_to_live)},
       .by_key = true,
       .make = [spec](const rows::Applying& applying) { return rows::learner_operator(applying, spec); },
   });

@@ -261,7 +261,8 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     case FromKind::Unnest: return bind_unnest(from, {one_row(from.place), {}, outer}, nullptr);
     case FromKind::Function: break;
   }
-  throw SqlError(from.call.place, "Weir has no table function " + from.call.text + " of values; it has UNNEST, and functions that take a table");
+  throw SqlError(from.call.place,
+                 "Weir has no table function " + from.call.text + " of values; it has UNNEST, and functions that take a table");
 }
 
 Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {

@@ -8,7 +8,8 @@ namespace {
 
 Expr parse_argument(TokenCursor& cursor) {
   if (cursor.at("*")) return {.kind = Expr::Kind::Star, .place = cursor.take().place};
-  if (cursor.at("TABLE") || cursor.at("=> TABLE", 1)) cursor.refuse("tables as arguments, except as the first argument of a function behind FROM");
+  if (cursor.at("TABLE") || cursor.at("=> TABLE", 1))
+    cursor.refuse("tables as arguments, except as the first argument of a function behind FROM");
   Name label;
   if (cursor.at("=>", 1)) {
     label = cursor.any_name("an argument's name");
