@@ -12,9 +12,10 @@ namespace {
 std::string outputs_text(const std::vector<ModelOutput>& outputs) {
   std::vector<std::string> texts;
   for (const ModelOutput& output : outputs) {
-    const std::string count = output.width.value_or(1) > 1 ? std::to_string(*output.width) + " " : "";
-    const std::string kind = output.kind ? plural_of(*output.kind) : "a type that no column has";
-    texts.push_back(output.name + " (" + count + kind + (output.class_kind ? " by class" : "") + ")");
+    std::string& text = texts.emplace_back(output.name + " (");
+    if (output.width.value_or(1) > 1) text += std::to_string(*output.width) + " ";
+    text += output.kind ? plural_of(*output.kind) : "a type that no column has";
+    text += output.class_kind ? " by class)" : ")";
   }
   return joined(texts, ", ");
 }
