@@ -117,7 +117,7 @@ void HalfSpaceTrees::learn(const Features& features) {
 void HalfSpaceTrees::plant() {
   std::vector<FeatureRange> ranges = options.ranges;
   ranges.resize(count.numbers);
-  SeededRandom random(options.seed);
+  SeededRandom random = SeededRandom::as_in_python(options.seed);
   cuts.resize(options.trees * branches());
   for (std::size_t tree = 0; tree < options.trees; ++tree)
     draw_cuts(std::span(cuts).subspan(tree * branches(), branches()), 0, ranges, random);

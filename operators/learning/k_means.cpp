@@ -9,7 +9,7 @@ namespace weir::learning {
 namespace {
 
 std::vector<double> first_centres(const KMeansOptions& options, std::size_t dimensions) {
-  SeededRandom random(options.seed);
+  SeededRandom random = SeededRandom::as_in_python(options.seed);
   std::vector<double> centres(options.clusters * dimensions);
   for (double& coordinate : centres) coordinate = random.normal();
   return centres;

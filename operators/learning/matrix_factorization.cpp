@@ -1,7 +1,6 @@
 #include <weir/operators/matrix_factorization.hpp>
 
 #include <algorithm>
-#include <numbers>
 #include <utility>
 
 #include <weir/base/hash.hpp>
@@ -10,10 +9,14 @@
 namespace weir::learning {
 namespace {
 
-/// Factors start evenly spread within this distance of 0, which is a deviation of 0.1.
-constexpr double kFirstFactors = 0.1 * std::numbers::sqrt3;
+constexpr double kFirstDeviation = 0.1;  // of factors, around 0
 /// Of the users, and of the items: 256 MB. A checkpoint writes a model as a whole.
 constexpr double kMostWeights = 1 << 25;
+
+/// Leaves the bias, which comes first.
+void draw_factors(std::span<double> row, SeededRandom& random) {
+  for (double& factor : row.subspan(1)) factor = kFirstDeviation * random.polar_normal();
+}
 
 bool has_seen(std::span<const Category> seen, const std::string& item) {
   return !seen.empty() && std::ranges::find(seen, category_of(item)) != seen.end();
@@ -44,9 +47,22 @@ double MatrixFactorization::rating_of(std::span<const double> user, std::span<co
   return mean + (user.empty() ? 0 : user[0]) + (item.empty() ? 0 : item[0]) + product;
 }
 
+double MatrixFactorization::first_rating(std::span<const double> user, std::span<const double> item) const {
+  SeededRandom ahead = random;
+  std::vector<double> new_user(width());
+  std::vector<double> new_item(width());
+  if (user.empty()) draw_factors(new_user, ahead);
+  if (item.empty()) draw_factors(new_item, ahead);
+  return rating_of(user.empty() ? new_user : user, item.empty() ? new_item : item);
+}
+
 Recommendation MatrixFactorization::predict(const Interaction& interaction) const {
   Recommendation result;
-  if (interaction.item) result.rating = rating_of(row_of(users, interaction.user), row_of(items, interaction.item));
+  if (interaction.item) {
+    const std::span<const double> user = row_of(users, interaction.user);
+    const std::span<const double> item = row_of(items, interaction.item);
+    result.rating = interaction.user && (user.empty() || item.empty()) ? first_rating(user, item) : rating_of(user, item);
+  }
   result.top = recommend(interaction.user, options.top_n);
   return result;
 }
@@ -81,7 +97,7 @@ std::size_t MatrixFactorization::admit(FactorTable& table, const std::string& id
   if (!member) {
     forgotten += static_cast<std::int64_t>(table.make_room(most));
     member = table.add(id, width());
-    for (double& factor : table.row(*member, width()).subspan(1)) factor = (2 * draw() - 1) * kFirstFactors;
+    draw_factors(table.row(*member, width()), random);
   }
   table.members[*member].used_at = learned;
   return *member;

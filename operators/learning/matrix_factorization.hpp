@@ -5,7 +5,7 @@
 // Clicks have no bad ratings to learn from. Learn each as a rating of 1 and set `negatives`: so many other items, drawn at random, are then
 // learned as rated 0.
 //
-//   stored := version options learned draws ratings mean forgotten users items
+//   stored := version options learned draws ratings mean forgotten users items random
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,7 @@
 
 #include <weir/operators/factor_table.hpp>
 #include <weir/operators/learner_settings.hpp>
+#include <weir/operators/seeded_random.hpp>
 
 namespace weir::learning {
 
@@ -68,9 +69,9 @@ struct MatrixFactorization {
   MatrixFactorization() = default;
   explicit MatrixFactorization(const FactorizationOptions& settings);
 
-  /// A user or item that is unknown counts as an average one.
+  /// A user or item that is new has the random factors that it would begin with. A missing user counts as an average one.
   Recommendation predict(const Interaction& interaction) const;
-  /// The `n` items with the highest ratings for a user.
+  /// The `n` items with the highest ratings for a user; for a new one, those of an average user.
   std::vector<RatedItem> recommend(const std::optional<std::string>& user, std::size_t n) const;
   /// A rating that is missing, as a feature may be, teaches nothing.
   void learn(const Interaction& interaction, double rating);
@@ -78,12 +79,13 @@ struct MatrixFactorization {
   std::uint8_t version = kStoredVersion;
   FactorizationOptions options;
   std::int64_t learned = 0;  // records
-  std::uint64_t draws = 0;   // of random numbers; number k is made of hash_join(seed, k)
+  std::uint64_t draws = 0;   // of negatives; number k is made of hash_join(seed, k)
   double ratings = 0;        // how many, with the negatives
   double mean = 0;
   std::int64_t forgotten = 0;  // users and items
   FactorTable users;
   FactorTable items;
+  SeededRandom random = SeededRandom::as_in_numpy(options.seed);  // for the factors of new users and items
 
   friend bool operator==(const MatrixFactorization&, const MatrixFactorization&) = default;
 
@@ -91,10 +93,11 @@ struct MatrixFactorization {
   std::size_t width() const { return options.factors + std::size_t{1}; }
   std::span<const double> row_of(const FactorTable& table, const std::optional<std::string>& id) const;
   double rating_of(std::span<const double> user, std::span<const double> item) const;
+  double first_rating(std::span<const double> user, std::span<const double> item) const;
   double draw();
   std::size_t admit(FactorTable& table, const std::string& id, std::size_t most);
   void descend(std::size_t user, std::size_t item, double rating);
 };
-WEIR_LAZY_RECORD(MatrixFactorization, version, options, learned, draws, ratings, mean, forgotten, users, items);
+WEIR_LAZY_RECORD(MatrixFactorization, version, options, learned, draws, ratings, mean, forgotten, users, items, random);
 
 }  // namespace weir::learning
