@@ -13,6 +13,7 @@ REQUIREMENTS = [
     "onnx==1.24.0",
     "onnxruntime==1.32.0",
     "pandas==3.1.2",
+    "river==0.27.0",
     "scikit-learn==1.9.1",
     "skl2onnx==1.20.0",
     "xgboost-cpu==3.2.0",
