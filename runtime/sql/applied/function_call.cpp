@@ -36,7 +36,8 @@ void FunctionCall::bind_partitions() {
   Partitions order = Partitions::of(input(), keys_, from_.order_by, columns);
   const Place& first = from_.order_by.front().value.place;
   if (!order.ascends_in_time(input())) {
-    throw SqlError(first, "the ORDER BY of " + name() + " must begin with a time attribute, ascending: a column with a WATERMARK, or PROCTIME()");
+    throw SqlError(first,
+                   "the ORDER BY of " + name() + " must begin with a time attribute, ascending: a column with a WATERMARK, or PROCTIME()");
   }
   if (!order.order.columns.empty()) input_.relation = sorted_by_time(input_.relation, std::move(order), first);
 }
