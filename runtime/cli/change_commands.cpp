@@ -144,10 +144,10 @@ void tune(api::ChangeRequest& request, const std::vector<std::string>& words) {
 /// A script is planned here first, with the options that the job will have, so that errors come with their lines. Of several jobs in
 /// it, the last one is the one that runs on.
 std::string upload_script(const api::ChangeRequest& request, const ChangeLine& line, ChangeClient& client) {
-  const ScriptBundle script = line.scripts->read(line.bundle);
   std::map<std::string, std::string> options = request.options;
   options.merge(client.job_info(client.find_job(line.job)).options);
   for (const std::string& name : line.unset) options.erase(name);
+  const ScriptBundle script = line.scripts->read(line.bundle, options);
   return client.upload_bytes(to_bytes(line.scripts->pack(script, options).back().bundle));
 }
 
@@ -241,7 +241,7 @@ class Commands {
 void add_upgrade(Commands& commands) {
   const auto& line = commands.line();
   CLI::App* command = commands.add("upgrade", "Replace a running or failed job's code or options and keep its state", upgrade);
-  command->add_option("BUNDLE", line->bundle, "shared object or .sql script with the new code; omit it to keep the current code");
+  command->add_option("BUNDLE", line->bundle, "shared object, .sql script or .py file with the new code; omit it to keep the current code");
   command->add_option("--set", line->settings, "set a job option; the others keep their values; may be repeated")
       ->option_text("NAME=VALUE")
       ->expected(1)

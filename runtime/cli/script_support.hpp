@@ -35,8 +35,9 @@ class ScriptRefused final : public Failure {
 struct ScriptSupport {
   /// `weir sql`, whose word is argv[0]. Returns the exit status.
   std::function<int(int argc, char** argv)> run;
-  /// Reads a script without planning it. Throws Failure.
-  std::function<ScriptBundle(const std::filesystem::path& file)> read;
+  /// Reads a script without planning it. A file of Python is run with the options, or without any only to learn which it takes. Throws
+  /// Failure.
+  std::function<ScriptBundle(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options)> read;
   /// Plans it with these options and prints its notices. Its jobs, at least one, run in this order. Throws ScriptRefused and Failure.
   std::function<std::vector<PackedJob>(const ScriptBundle& script, const std::map<std::string, std::string>& options)> pack;
   ScriptLoader load;
@@ -46,6 +47,6 @@ struct ScriptSupport {
   std::function<void(const std::vector<std::string>& notes, const std::vector<std::string>& accepted)> check_upgrade;
 };
 
-inline bool is_script(const std::filesystem::path& file) { return file.extension() == ".sql"; }
+inline bool is_script(const std::filesystem::path& file) { return file.extension() == ".sql" || file.extension() == ".py"; }
 
 }  // namespace weir::cli

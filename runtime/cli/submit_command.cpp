@@ -59,8 +59,9 @@ auto or_misuse(const Work& work) {
 /// What --set takes; the bundle tells it here, without a node.
 void print_options(const Invocation& invocation, const SubmitLine& line) {
   const ScriptSupport& scripts = invocation.scripts;
-  const JobDefinition job = or_misuse(
-      [&] { return is_script(line.bundle) ? scripts.load(scripts.read(line.bundle)) : LoadedBundle::load(line.bundle).or_throw().job(); });
+  const JobDefinition job = or_misuse([&] {
+    return is_script(line.bundle) ? scripts.load(scripts.read(line.bundle, {})) : LoadedBundle::load(line.bundle).or_throw().job();
+  });
   std::cout << describe_options(job) << '\n';
 }
 
@@ -109,7 +110,8 @@ std::string send_job(Invocation& invocation, ApiClient& client, api::SubmitReque
 /// the others have run already.
 void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiting) {
   const api::SubmitRequest given = request_of(line);
-  std::vector<PackedJob> jobs = or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle), given.options); });
+  std::vector<PackedJob> jobs =
+      or_misuse([&] { return invocation.scripts.pack(invocation.scripts.read(line.bundle, given.options), given.options); });
   if (given.from_savepoint || jobs.back().savepoint) jobs.erase(jobs.begin(), jobs.end() - 1);
   ApiClient client(invocation.connection);
   for (const PackedJob& job : jobs) {
@@ -147,7 +149,7 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
   const auto line = std::make_shared<SubmitLine>();  // owned by the command
   api::SubmitRequest& request = line->request;
   CLI::App* command = app.add_subcommand("submit", "Submit a job bundle to the cluster");
-  command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so, or a .sql script")
+  command->add_option("BUNDLE", line->bundle, "the job's shared object, such as build/lib/jobs/word_count.so, a .sql script or a .py file")
       ->required();
   command->add_option("--set", line->settings, "set a job option (see --options), a flag by NAME=true; may be repeated")
       ->option_text("NAME=VALUE")

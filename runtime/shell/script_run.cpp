@@ -54,12 +54,14 @@ std::shared_ptr<QueryService> queries_of_run(EmbeddedJob& job, const RunOptions&
 
 }  // namespace
 
-ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) : words_(std::move(words)) {
+ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, const PythonJob& python)
+    : python_file_(python.connectors().by_name.contains("python") ? script.name : ""), words_(std::move(words)) {
   accepted_ = take_accepted(words_);
   words_.insert(words_.begin(), "sql");
   given_ = scan_command_line(static_cast<int>(words_.size()), arguments_of(words_).data());
   described_ = Options(given_, Options::Mode::Describe);
   declare_placeholders(script, described_);
+  python.declare(described_);
   described_.get("accept", {.help = "let restored state go on under another filter or aggregate; may be repeated", .fallback = ""});
   described_.get(kRowsTo, {.help = "write what each sink would get into a folder below this one, and nothing to the sink", .fallback = ""});
 
@@ -68,7 +70,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) 
   if (!line) return;
   explains_ = line->wanted == CommandLine::Wanted::Explain;
   const Options options(line->job_options, explains_ ? Options::Mode::Explain : Options::Mode::Run);
-  rows::TableConnectors connectors = table_connectors();
+  rows::TableConnectors connectors = python.connectors();
   connectors.rows_to = options.get(kRowsTo, {.fallback = ""});
   try {
     planned_ = plan_with_options(script, options, connectors);
@@ -82,8 +84,9 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words) 
 std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more) {
   std::vector<std::string> words = words_;
   words.insert(words.begin() + 1, more.begin(), more.end());
-  auto said =
-      parse_command_line(static_cast<int>(words.size()), arguments_of(words).data(), {"weir sql SCRIPT", kSqlSummary, {}}, described_);
+  const JobDefinition program = python_file_.empty() ? JobDefinition{"weir sql SCRIPT", kSqlSummary, {}}
+                                                     : JobDefinition{"python " + python_file_, "Run the job on this machine.", {}};
+  auto said = parse_command_line(static_cast<int>(words.size()), arguments_of(words).data(), program, described_);
   if (auto* line = std::get_if<CommandLine>(&said)) return std::move(*line);
   help_ = std::get<std::string>(said);
   return std::nullopt;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <weir/node/command_line.hpp>
+#include <weir/shell/python_job.hpp>
 #include <weir/sql/script.hpp>
 
 namespace weir::shell {
@@ -18,7 +19,7 @@ namespace weir::shell {
 class ScriptRun {
  public:
   /// Checks and plans everything, and changes nothing. Throws ScriptErrors and Failure.
-  ScriptRun(const sql::Script& script, std::vector<std::string> words);
+  ScriptRun(const sql::Script& script, std::vector<std::string> words, const PythonJob& python);
 
   /// Returns the exit status. Throws ScriptRefused for state that wants --accept, and Failure when state or output cannot be used.
   int run() &&;
@@ -38,6 +39,7 @@ class ScriptRun {
   void begin_anew_where_due();
   void explain() const;
 
+  std::string python_file_;  // empty for a script in SQL
   std::vector<std::string> words_;
   std::map<std::string, std::string> given_;  // the same as names and values
   std::vector<std::string> accepted_;

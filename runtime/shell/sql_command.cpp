@@ -45,15 +45,15 @@ int sql_ended(int status, const std::string& message) {
 }
 
 /// The one catch site. Without a script it is taken from the words.
-int run_script(std::vector<std::string> words, std::optional<sql::Script> script) {
+int run_script(std::vector<std::string> words, std::optional<sql::Script> script, const PythonJob& python) {
   int status_of_failure = kMisused;
   try {
     if (!script) script = take_script(words);
     if (!script) {
-      run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed); });
+      run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed, python); });
       return kDone;
     }
-    ScriptRun run(*script, std::move(words));
+    ScriptRun run(*script, std::move(words), python);
     status_of_failure = kFailed;
     return std::move(run).run();
   } catch (const sql::ScriptErrors& errors) {
@@ -71,6 +71,10 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
 
 }  // namespace
 
-int run_sql(int argc, char** argv) { return run_script({argv + 1, argv + argc}, std::nullopt); }
+int run_sql(int argc, char** argv) { return run_script({argv + 1, argv + argc}, std::nullopt, PythonJob("")); }
+
+int run_python_script(std::vector<std::string> words, const sql::Script& script, const PythonJob& python) {
+  return run_script(std::move(words), script, python);
+}
 
 }  // namespace weir::shell

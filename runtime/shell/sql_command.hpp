@@ -1,9 +1,15 @@
 // `weir sql SCRIPT [OPTIONS]`: runs a script in this process, with all the options that a job's program has.
 #pragma once
 
+#include <weir/shell/python_job.hpp>
+#include <weir/sql/script.hpp>
+
 namespace weir::shell {
 
 /// argv[0] is the word `sql`. Returns the exit status: 0 finished or stopped, 1 failed, 2 the script or the command line is wrong.
 int run_sql(int argc, char** argv);
+
+/// The same for the script of a job in Python, with the words of its command line.
+int run_python_script(std::vector<std::string> words, const sql::Script& script, const PythonJob& python);
 
 }  // namespace weir::shell

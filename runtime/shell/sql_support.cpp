@@ -5,6 +5,7 @@
 
 #include <weir/cli/printable.hpp>
 #include <weir/node/api_types.hpp>
+#include <weir/shell/python_job.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
 #include <weir/shell/state_changes.hpp>
@@ -14,7 +15,8 @@ namespace {
 
 sql::Script script_in(const ScriptBundle& bundle) { return {bundle.file, bundle.text, bundle.time_zone}; }
 
-ScriptBundle read_for_cluster(const std::filesystem::path& file) {
+ScriptBundle read_for_cluster(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options) {
+  if (file.extension() == ".py") return read_python_job(file, options);
   sql::Script script = read_script(file);
   return {.job = file.stem().string(), .file = std::move(script.name), .time_zone = script.time_zone, .text = std::move(script.text)};
 }
@@ -36,7 +38,7 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
 
 std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const std::map<std::string, std::string>& options) {
   try {
-    const sql::PlannedScript planned = plan_with_options(script_in(bundle), Options(options), table_connectors());
+    const sql::PlannedScript planned = plan_with_options(script_in(bundle), Options(options), PythonJob(bundle.python).connectors());
     refuse_secrets(planned);
     print_notices(planned);
     std::vector<cli::PackedJob> jobs;
@@ -59,10 +61,12 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
 }
 
 JobDefinition job_of_bundle(const ScriptBundle& bundle) {
-  const auto build = [bundle](const Options& options) {
+  const auto build = [bundle, python = PythonJob(bundle.python)](const Options& options) {
     try {
-      const sql::PlannedScript planned = plan_with_options(script_in(bundle), options, table_connectors());
+      python.declare(options);
+      const sql::PlannedScript planned = plan_with_options(script_in(bundle), options, python.connectors());
       refuse_secrets(planned);
+      python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));
       JobGraph graph = planned.jobs()[bundle.number]->planned.graph;
       graph.name = bundle.job;
@@ -71,7 +75,7 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
       throw PermanentFailure(errors.in_one_line());
     }
   };
-  return {bundle.job, "The SQL script " + bundle.file, build};
+  return {bundle.job, (bundle.python.empty() ? "The SQL script " : "The Python job ") + bundle.file, build};
 }
 
 void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted) {

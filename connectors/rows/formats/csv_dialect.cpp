@@ -47,7 +47,7 @@ CsvDialect csv_dialect_of(const TableOptions& options) {
   dialect.between_elements = options.text("array-element-delimiter").value_or(";");
   if (dialect.between_elements.empty()) options.refuse("array-element-delimiter", "must not be empty");
   dialect.null_literal = options.text("null-literal");
-  dialect.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601"}).value_or(0));
+  dialect.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601", "ANY"}).value_or(0));
   dialect.has_header = options.flag("header").value_or(false);
   dialect.has_comments = options.flag("allow-comments").value_or(false);
   dialect.ignores_errors = options.flag("ignore-parse-errors").value_or(false);

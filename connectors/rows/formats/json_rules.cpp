@@ -19,7 +19,7 @@ OptionRules shared_json_options() {
 
 JsonRules json_rules_of(const TableOptions& options) {
   JsonRules rules;
-  rules.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601"}).value_or(0));
+  rules.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601", "ANY"}).value_or(0));
   rules.ignores_errors = options.flag("ignore-parse-errors").value_or(false);
   rules.needs_all_fields = options.flag("fail-on-missing-field").value_or(false);
   rules.as_tree = !options.flag("decode.json-parser.enabled").value_or(true);

@@ -41,6 +41,27 @@ std::optional<std::int64_t> take_clock(TimeScan& scan, TimeStandard standard) {
   return nanos <= latest ? std::optional(nanos) : std::nullopt;
 }
 
+/// Z, +02, +0200, +02:00 or nothing, as milliseconds ahead of UTC.
+std::optional<std::int64_t> take_utc_offset(TimeScan& scan) {
+  if (scan.rest.empty() || scan.take_one_of("Zz")) return 0;
+  const bool behind = scan.take('-');
+  const auto hours = behind || scan.take('+') ? scan.number(2, 2) : std::nullopt;
+  const auto minutes = scan.take(':') || !scan.rest.empty() ? scan.number(2, 2) : std::optional(0);
+  if (!hours || !minutes || *hours > 23 || *minutes > 59) return std::nullopt;
+  return (behind ? -1 : 1) * (*hours * kMsPerHour + *minutes * kMsPerMinute);
+}
+
+std::optional<Moment> read_any_timestamp(std::string_view text) {
+  TimeScan scan{text};
+  const auto date = take_civil_date(scan);
+  if (!date || !is_valid(*date)) return std::nullopt;
+  if (scan.rest.empty()) return Moment{days_of(*date) * kMsPerDay};
+  const auto nanos = scan.take_one_of(" Tt") ? take_clock(scan, TimeStandard::Iso) : std::nullopt;
+  const auto offset = nanos ? take_utc_offset(scan) : std::nullopt;
+  if (!nanos || !offset || !scan.rest.empty()) return std::nullopt;
+  return Moment{days_of(*date) * kMsPerDay + *nanos / kNanosPerMs - *offset, static_cast<std::int32_t>(*nanos % kNanosPerMs)};
+}
+
 /// Above 99 unless both are digits.
 int two_digits_at(const char* at) {
   const auto tens = static_cast<unsigned char>(at[0] - '0');
@@ -126,6 +147,7 @@ char* write_time_of_day(char* to, std::int32_t ms) {
 }
 
 std::optional<Moment> TimestampTexts::read(std::string_view text) const {
+  if (standard_ == TimeStandard::Any) return read_any_timestamp(text);
   TimeScan scan{text};
   auto date = take_civil_date(scan);
   if (!date || !scan.take_one_of(standard_ == TimeStandard::Sql ? " " : "Tt")) return std::nullopt;
@@ -139,7 +161,8 @@ bool TimestampTexts::learn_minute(const char* at) {
   const auto days = read_usual_date(at);
   const int hour = two_digits_at(at + 11);
   const int minute = two_digits_at(at + 14);
-  if (!days || at[10] != separator() || at[13] != ':' || hour > 23 || minute > 59) return false;
+  const bool separated = at[10] == separator() || (at[10] == ' ' && standard_ == TimeStandard::Any);
+  if (!days || !separated || at[13] != ':' || hour > 23 || minute > 59) return false;
   minute_ms_ = *days * kMsPerDay + hour * kMsPerHour + minute * kMsPerMinute;
   std::memcpy(minute_.data(), at, minute_.size());
   return true;

@@ -2,6 +2,7 @@
 //
 //   SQL        2025-05-06 08:00:26.5       as Java's lenient formatters: 30 February is the month's last day, 24:00:00 the next day
 //   ISO-8601   2025-05-06T08:00:26.5       seconds may be left out when it is read
+//   ANY        written as ISO-8601         read with a T or a blank, without a time of day, and with a Z or an offset, which makes it UTC
 //
 // A fraction is written without zeros at its end.
 #pragma once
@@ -18,7 +19,7 @@
 
 namespace weir::rows {
 
-enum class TimeStandard : std::uint8_t { Sql, Iso };
+enum class TimeStandard : std::uint8_t { Sql, Iso, Any };
 
 /// Days since 1970.
 std::optional<std::int32_t> read_iso_date(std::string_view text);
@@ -58,6 +59,7 @@ class TimestampTexts {
       moment = {moment.ms + nanos / 1'000'000, static_cast<std::int32_t>(nanos % 1'000'000)};
       at += digits;
     }
+    if (standard_ == TimeStandard::Any) return *at == 'Z' ? at + 1 : at;
     return !has_zone_ || *at++ == 'Z' ? at : nullptr;
   }
 

@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::string_view kScriptMagic = "-- weir script ";
 constexpr std::string_view kScriptFormat = "1";
+constexpr std::string_view kPythonScriptFormat = "2";
 
 std::string script_field(const std::string& name, std::string value) {
   std::ranges::replace_if(value, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
@@ -17,8 +18,11 @@ std::string script_field(const std::string& name, std::string value) {
 }  // namespace
 
 std::string to_bytes(const ScriptBundle& bundle) {
-  return std::string(kScriptMagic).append(kScriptFormat) + "\n" + script_field("job", bundle.job) + script_field("file", bundle.file) +
-         script_field("time zone", bundle.time_zone) + script_field("number", std::to_string(bundle.number)) + "\n" + bundle.text;
+  const bool in_python = !bundle.python.empty();
+  return std::string(kScriptMagic).append(in_python ? kPythonScriptFormat : kScriptFormat) + "\n" + script_field("job", bundle.job) +
+         script_field("file", bundle.file) + script_field("time zone", bundle.time_zone) +
+         script_field("number", std::to_string(bundle.number)) +
+         (in_python ? script_field("text bytes", std::to_string(bundle.text.size())) : "") + "\n" + bundle.text + bundle.python;
 }
 
 bool is_script_bundle(std::string_view bytes) { return bytes.starts_with(kScriptMagic); }
@@ -28,7 +32,8 @@ Result<ScriptBundle> script_bundle_of(std::string_view bytes) {
   const std::size_t head_end = bytes.find("\n\n");
   if (!is_script_bundle(bytes) || head_end == std::string_view::npos) return damaged;
   const std::string_view head = bytes.substr(0, head_end + 1);
-  if (head.substr(kScriptMagic.size(), head.find('\n') - kScriptMagic.size()) != kScriptFormat) {
+  const std::string_view format = head.substr(kScriptMagic.size(), head.find('\n') - kScriptMagic.size());
+  if (format != kScriptFormat && format != kPythonScriptFormat) {
     return Error{"is a script that a newer Weir has packed; submit it with the node's Weir"};
   }
   const auto field = [&](const std::string& name) {
@@ -41,7 +46,15 @@ Result<ScriptBundle> script_bundle_of(std::string_view bytes) {
   const std::string number = field("number");
   const bool counted = std::from_chars(number.data(), number.data() + number.size(), bundle.number).ec == std::errc{};
   if (!counted || bundle.job.empty() || bundle.time_zone.empty()) return damaged;
-  bundle.text = bytes.substr(head_end + 2);
+  const std::string_view body = bytes.substr(head_end + 2);
+  std::size_t text_bytes = body.size();
+  if (format == kPythonScriptFormat) {
+    const std::string given = field("text bytes");
+    if (std::from_chars(given.data(), given.data() + given.size(), text_bytes).ec != std::errc{} || text_bytes > body.size())
+      return damaged;
+  }
+  bundle.text = body.substr(0, text_bytes);
+  bundle.python = body.substr(text_bytes);
   return bundle;
 }
 

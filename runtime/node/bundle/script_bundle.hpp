@@ -3,7 +3,8 @@
 // hands it a ScriptLoader.
 //
 //   bundle := "-- weir script 1\n" field* "\n" text
-//   field  := "-- " ("job" | "file" | "time zone" | "number") ": " value "\n"        no value has a line end
+//           | "-- weir script 2\n" field* "\n" text python                            with the field "text bytes"
+//   field  := "-- " ("job" | "file" | "time zone" | "number" | "text bytes") ": " value "\n"        no value has a line end
 #pragma once
 
 #include <cstdint>
@@ -23,6 +24,7 @@ struct ScriptBundle {
   std::string time_zone;
   std::uint32_t number = 0;  // which of the script's jobs, from 0
   std::string text = {};
+  std::string python = {};  // what a job that was written in Python has beside its script; see runtime/shell/python
 };
 
 /// The job's `build` throws Failure for what is wrong with the script.

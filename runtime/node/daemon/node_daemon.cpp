@@ -251,6 +251,7 @@ int run_node_with_queries(const NodeOptions& options, const std::string& program
       std::cerr << "weir node: error: " << checked.error().message << '\n';
       return kMisused;
     }
+    if (!options.worker.python.empty()) ::setenv("WEIR_PYTHON", options.worker.python.c_str(), 1);  // no thread runs yet
     return run(options, program, queries);
   } catch (...) {
     std::cerr << "weir node: error: " << current_exception_text() << '\n';

@@ -38,6 +38,7 @@ struct WorkerLimits {
   std::uint64_t memory_bytes = 0;  // 0: no limit
   Duration hang_timeout{30'000};   // a worker in which a call of the job's code takes longer is killed; 0: none
   std::uint32_t threads = 0;       // 0: one per core
+  std::filesystem::path python = {};  // runs the functions of jobs in Python; empty: WEIR_PYTHON, or else python3
 
   friend bool operator==(const WorkerLimits&, const WorkerLimits&) = default;
 };

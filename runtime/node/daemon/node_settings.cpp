@@ -169,6 +169,8 @@ std::vector<NodeSetting> make_settings() {
           [](O& o) -> auto& { return o.worker.hang_timeout; }, Duration(0)),
       number(
           "worker.threads", "threads of a job's process; 0: one per core", [](O& o) -> auto& { return o.worker.threads; }, 0),
+      path("worker.python", "FILE", "the interpreter for jobs with Python functions; unless set, WEIR_PYTHON or python3",
+           [](O& o) -> auto& { return o.worker.python; }),
       time("checkpoint.interval", "default time between a job's checkpoints", [](O& o) -> auto& { return o.checkpoint.interval; }),
       number(
           "checkpoint.retained", "completed checkpoints to keep per job", [](O& o) -> auto& { return o.checkpoint.retained; }, 1,

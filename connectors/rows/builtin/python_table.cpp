@@ -1,0 +1,100 @@
+//   of a source:  question := first row, most rows;  answer := size, columns.  No rows: the table has ended
+//   of a sink:    question := size, columns;         answer := nothing
+#include <weir/tables/python_table.hpp>
+
+#include <utility>
+
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+class PythonReader final : public AnySplitReader {
+ public:
+  struct Spec {
+    PythonCode code;
+    Fields fields;
+    std::vector<FieldPath> wanted;
+  };
+
+  PythonReader(Spec spec, const SplitPosition& from, OperatorContext& context)
+      : spec_(std::move(spec)),
+        next_(from.offset),
+        context_(context),
+        channel_(spec_.code, "source", std::vector<Fields>(1, spec_.fields)) {}
+
+  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    MessageReader answer = channel_.ask(MessageWriter().add_number(next_).add_number(static_cast<std::int64_t>(max_records)), context_);
+    const std::size_t size = answer.take_count();
+    const Vectors all = read_columns(answer, spec_.fields, size);
+    Vectors columns;
+    for (const FieldPath& path : spec_.wanted) columns.push_back(field_at(all[path.front()], path));
+    fill_batch(batch, std::move(columns), size);
+    next_ += static_cast<std::int64_t>(size);
+    return size == 0 ? ReadResult::end() : ReadResult::more();
+  }
+  SplitPosition position() const override { return {next_, next_ + 1}; }
+
+ private:
+  Spec spec_;
+  std::int64_t next_;
+  OperatorContext& context_;
+  PythonChannel channel_;
+};
+
+/// Its one split has the table's name, which messages show before a row's number.
+class PythonSource final : public AnySource {
+ public:
+  PythonSource(std::string name, RowTypePtr type, PythonReader::Spec spec)
+      : name_(std::move(name)), type_(std::move(type)), spec_(std::move(spec)) {}
+
+  std::vector<std::string> discover() override { return {name_}; }
+  const RecordType& any_type() const override { return *type_; }
+  std::unique_ptr<AnySplitReader> open_any(const std::string& /*split*/, const SplitPosition& from, OperatorContext& context) override {
+    return std::make_unique<PythonReader>(spec_, from, context);
+  }
+
+ private:
+  std::string name_;
+  RowTypePtr type_;
+  PythonReader::Spec spec_;
+};
+
+class PythonWriter final : public RowWriter {
+ public:
+  PythonWriter(PythonCode code, const Fields& fields) : channel_(std::move(code), "sink", std::vector<Fields>(1, fields)) {}
+
+  void open(OperatorContext& context) override { context_ = &context; }
+  void write(RowBatch& batch) override {
+    MessageWriter question;
+    write_columns(question.add_number(static_cast<std::int64_t>(batch.size())), batch.columns, batch.row_type->fields());
+    channel_.ask(question, *context_);
+  }
+
+ private:
+  PythonChannel channel_;
+  OperatorContext* context_ = nullptr;
+};
+
+}  // namespace
+
+PythonConnector::PythonConnector(std::shared_ptr<PythonHost> functions, std::shared_ptr<PythonHost> program)
+    : functions_(std::move(functions)), program_(std::move(program)) {}
+
+OptionRules PythonConnector::options(const TableSpec& /*table*/) const { return {{"code"}}; }
+ReadFacts PythonConnector::reading(const TableSpec& /*table*/) const { return {.bounded = true}; }
+WriteFacts PythonConnector::writing(const TableSpec& /*table*/) const { return {}; }
+
+GraphNode PythonConnector::source(const TableSpec& table, const ReadPlan& plan) const {
+  const PythonReader::Spec spec{{program_, table.options.required("code")}, fields_of(table, physical_columns(table)), plan.columns};
+  GraphNode node = source_node([name = table.name, type = plan.type, spec] { return std::make_unique<PythonSource>(name, type, spec); });
+  node.rereadable = true;
+  return node;
+}
+
+GraphNode PythonConnector::sink(const TableSpec& table, const WritePlan& plan) const {
+  const PythonCode code{program_, table.options.required("code")};
+  return sink_node(plan.name, [code, fields = plan.type->fields()] { return std::make_unique<PythonWriter>(code, fields); });
+}
+
+}  // namespace weir::rows

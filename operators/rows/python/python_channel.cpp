@@ -1,0 +1,33 @@
+#include <weir/rows/python_channel.hpp>
+
+#include <utility>
+
+namespace weir::rows {
+
+PythonChannel::PythonChannel(PythonCode code, std::string kind, std::vector<Fields> fields)
+    : code_(std::move(code)), kind_(std::move(kind)), fields_(std::move(fields)) {}
+
+MessageReader PythonChannel::ask(const MessageWriter& question, const OperatorContext& context) {
+  if (!socket_.valid()) {
+    socket_ = code_.host->connect(context.task());
+    MessageWriter first;
+    first.add(kind_).add(code_.name).add_number(context.task()).add_number(context.parallelism());
+    for (const Fields& fields : fields_) write_fields(first, fields);
+    send_message(socket_.get(), first);
+    receive_answer(socket_.get());
+  }
+  send_message(socket_.get(), question);  // a process that is gone gives no answer either
+  return receive_answer(socket_.get());
+}
+
+MessageReader receive_answer(int socket) {
+  std::optional<MessageReader> answer = receive_message(socket);
+  if (!answer) throw Failure("the Python process has ended without an answer: it was killed, has crashed, or lacks the package weir");
+  const std::string_view verdict = answer->take();
+  if (verdict == "ok") return std::move(*answer);
+  const std::string why(answer->take());
+  if (verdict == "raised") throw Failure(why);
+  throw PermanentFailure(why);
+}
+
+}  // namespace weir::rows

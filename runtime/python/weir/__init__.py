@@ -1,0 +1,76 @@
+"""Stream processing: pipelines are written in Python, and their operators run in C++.
+
+    readings = weir.source("readings", weir.Csv("readings.csv", host=str, cpu=float, at=weir.Time))
+    load = readings.event_time("at", "5s").key_by("host").window(weir.tumbling("10min")).aggregate("load", cpu=weir.mean("cpu"))
+    weir.main(load.filter(weir.col.cpu > 0.9).sink("alerts", weir.JsonFile("alerts")))
+
+help() tells more of
+    weir.Stream, weir.KeyedStream    the steps, and results as lists or data frames
+    weir.connectors, weir.sources    files, topics, servers, rows in memory, and SQL
+    weir.functions, weir.state       functions of your own, with state and timers
+    weir.expressions, weir.aggregates, weir.windows, weir.column_types
+    weir.running                     options, checkpoints and clusters
+"""
+
+from weir.aggregates import count, count_distinct, max, mean, min, stddev, sum, values
+from weir.batches import Batch
+from weir.column_types import Decimal, Float32, Instant, Int32, Time
+from weir.connectors import Console, Csv, JsonFile, Kafka, Parquet, Table
+from weir.errors import JobFailed, PipelineError
+from weir.expressions import Expression, call, col, expr
+from weir.functions import batch, row
+from weir.keyed import KeyedStream
+from weir.running import Output, main, option, run
+from weir.sources import from_rows, source, sql
+from weir.state import Context, List, Map, Pickled, Value
+from weir.stream import Source, Stream
+from weir.windows import session, sliding, tumbling
+
+__all__ = [
+    "Batch",
+    "Console",
+    "Context",
+    "Csv",
+    "Decimal",
+    "Expression",
+    "Float32",
+    "Instant",
+    "Int32",
+    "JobFailed",
+    "JsonFile",
+    "Kafka",
+    "KeyedStream",
+    "List",
+    "Map",
+    "Output",
+    "Parquet",
+    "Pickled",
+    "PipelineError",
+    "Source",
+    "Stream",
+    "Table",
+    "Time",
+    "Value",
+    "batch",
+    "call",
+    "col",
+    "count",
+    "count_distinct",
+    "expr",
+    "from_rows",
+    "main",
+    "max",
+    "mean",
+    "min",
+    "option",
+    "row",
+    "run",
+    "session",
+    "sliding",
+    "source",
+    "sql",
+    "stddev",
+    "sum",
+    "tumbling",
+    "values",
+]

@@ -1,0 +1,139 @@
+"""Between Weir's types and Arrow's. Importing pyarrow takes a tenth of a second, so this module is imported only where it is needed."""
+
+import dataclasses
+from typing import Any
+
+import numpy as np
+import pyarrow as pa
+
+from weir import column_types
+from weir._wire import Part
+from weir.column_types import ColumnType
+from weir.errors import PipelineError
+
+_PLAIN = {
+    "BOOLEAN": pa.bool_(),
+    "TINYINT": pa.int8(),
+    "SMALLINT": pa.int16(),
+    "INT": pa.int32(),
+    "BIGINT": pa.int64(),
+    "FLOAT": pa.float32(),
+    "DOUBLE": pa.float64(),
+    "STRING": pa.string(),
+    "BYTES": pa.binary(),
+    "DATE": pa.date32(),
+    "TIME": pa.time32("ms"),
+    "INTERVAL": pa.duration("ms"),
+}
+_STORED_AS = {"BOOLEAN": pa.uint8(), "TINYINT": pa.int32(), "SMALLINT": pa.int32()}
+MISFITS = (pa.ArrowException, TypeError, ValueError, OverflowError)
+
+
+def arrow_type(type_: ColumnType) -> Any:
+    match type_.kind:
+        case "TIMESTAMP" | "TIMESTAMP_LTZ":
+            return pa.timestamp("ms" if type_.precision <= 3 else "us", "UTC" if type_.kind == "TIMESTAMP_LTZ" else None)
+        case "DECIMAL":
+            return pa.decimal128(type_.precision, type_.scale)
+        case "ROW":
+            return pa.struct([(name, arrow_type(each)) for name, each in type_.fields.items()])
+        case "ARRAY":
+            return pa.list_(arrow_type(type_.element))
+        case "MAP":
+            return pa.map_(*map(arrow_type, type_.element.fields.values()))
+    return _PLAIN[type_.kind]
+
+
+def column_type(name: str, given: Any) -> ColumnType:
+    is_a = pa.types
+    if is_a.is_dictionary(given):
+        return column_type(name, given.value_type)
+    if is_a.is_timestamp(given):
+        return ColumnType(("TIMESTAMP_LTZ" if given.tz else "TIMESTAMP") + "(6)", 6)
+    if is_a.is_decimal(given):
+        return column_types.Decimal(given.precision, given.scale)
+    if is_a.is_struct(given):
+        return column_types.row_of({field.name: column_type(name, field.type) for field in given})
+    if is_a.is_map(given):
+        return column_types.map_of(column_type(name, given.key_type), column_type(name, given.item_type))
+    if is_a.is_list(given) or is_a.is_large_list(given) or is_a.is_fixed_size_list(given):
+        return column_types.array_of(column_type(name, given.value_type))
+    if is_a.is_unsigned_integer(given):
+        return ColumnType("BIGINT")
+    if is_a.is_time(given):
+        return ColumnType("TIME(3)", 3)
+    if is_a.is_null(given) or is_a.is_large_string(given) or is_a.is_string_view(given):
+        return ColumnType("STRING")
+    if is_a.is_large_binary(given) or is_a.is_binary_view(given):
+        return ColumnType("BYTES")
+    for kind, plain in _PLAIN.items():
+        if given == plain and kind != "INTERVAL":
+            return ColumnType(kind)
+    raise PipelineError(f"Weir has no type for the column '{name}', which is {given}")
+
+
+def array_from(type_: ColumnType, size: int, nulls: memoryview, buffers: list[memoryview], children: list[Any]) -> Any:
+    """Shares the numbers of a message."""
+    wanted = arrow_type(type_)
+    valid = pa.py_buffer(np.packbits(np.frombuffer(nulls, np.uint8) == 0, bitorder="little")) if nulls else None
+    if type_.kind == "MAP":  # its entries are never NULL, and Arrow wants them declared so
+        children = [pa.StructArray.from_arrays(children[0].flatten(), fields=[wanted.key_field, wanted.item_field])]
+    stored = _STORED_AS.get(type_.kind, wanted)
+    array = pa.Array.from_buffers(stored, size, [valid, *map(pa.py_buffer, buffers)], children=children or None)
+    return array.cast(wanted) if type_.kind in _STORED_AS else array
+
+
+def _as_plain(value: Any, type_: ColumnType) -> Any:
+    """pyarrow takes a dict or a tuple for a row, but no dataclass."""
+    if type_.kind == "ROW" and dataclasses.is_dataclass(value):
+        value = {name: getattr(value, name) for name in type_.fields}
+    if type_.kind == "ARRAY" and isinstance(value, list):
+        return [_as_plain(each, type_.element) for each in value]
+    if type_.kind == "MAP" and isinstance(value, dict):
+        return {key: _as_plain(each, type_.element.fields["value"]) for key, each in value.items()}
+    if type_.kind == "ROW" and isinstance(value, dict | tuple):
+        named = value if isinstance(value, dict) else dict(zip(type_.fields, value, strict=True))
+        return {name: _as_plain(named.get(name), each) for name, each in type_.fields.items()}
+    return value
+
+
+def array_of(values: Any, type_: ColumnType) -> Any:
+    """Raises one of MISFITS unless the type holds the values. Only times lose digits."""
+    wanted = arrow_type(type_)
+    if isinstance(values, list | tuple):
+        if "ROW<" in type_.sql:
+            values = [_as_plain(each, type_) for each in values]
+        if pa.types.is_integer(wanted):  # told the type, pyarrow would cut 1.5 to 1
+            return _cast(pa.array(values), wanted)
+        return pa.array(values, wanted)
+    if isinstance(values, np.ndarray) and (values.ndim > 1 or values.dtype == object):
+        return array_of(values.tolist(), type_)
+    if not isinstance(values, pa.Array | pa.ChunkedArray):
+        values = values.to_arrow() if hasattr(values, "to_arrow") else pa.array(values)
+    return _cast(values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values, wanted)
+
+
+def _cast(array: Any, wanted: Any) -> Any:
+    if array.type == wanted:
+        return array
+    rounds = pa.types.is_floating(wanted) or (pa.types.is_temporal(wanted) and pa.types.is_temporal(array.type))
+    return array.cast(wanted, safe=not rounds)
+
+
+def write_array(parts: list[Part], array: Any, type_: ColumnType) -> None:
+    parts.append(array.is_null().to_numpy(zero_copy_only=False) if array.null_count else b"")
+    if type_.kind == "ROW":
+        for child, each in zip(array.flatten(), type_.fields.values(), strict=True):
+            write_array(parts, child, each)
+    elif type_.kind in ("STRING", "BYTES", "ARRAY", "MAP"):
+        offsets = np.frombuffer(array.buffers()[1], np.int32, len(array) + 1, 4 * array.offset) if len(array) else np.zeros(1, np.int32)
+        first, end = int(offsets[0]), int(offsets[-1])
+        parts.append(offsets - first)
+        if type_.fields:
+            write_array(parts, array.values[first:end], type_.element)
+        else:
+            parts.append(array.buffers()[2][first:end] if end > first else b"")
+    else:
+        array = array.cast(_STORED_AS[type_.kind]) if type_.kind in _STORED_AS else array
+        width = array.type.byte_width
+        parts.append(array.buffers()[1][array.offset * width : (array.offset + len(array)) * width] if len(array) else b"")

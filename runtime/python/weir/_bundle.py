@@ -1,0 +1,127 @@
+"""A job's functions on their way to the processes that run them.
+
+    bundle := JSON, a line end, a pickle
+
+The JSON has what must fit before anything is unpickled, the sources of the user's own modules, and the lines for tracebacks. What the
+job's file or notebook defines is pickled by value.
+"""
+
+import importlib
+import importlib.abc
+import importlib.util
+import io
+import json
+import linecache
+import marshal
+import os
+import pickle
+import site
+import sys
+import sysconfig
+import types
+from typing import Any
+
+from weir.errors import PipelineError
+
+_FORMAT = 1
+_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
+
+
+def _own_modules() -> dict[str, str]:
+    """The files of the imported modules that are not installed, by their names."""
+    folders = [sysconfig.get_path("stdlib"), *site.getsitepackages(), site.getusersitepackages(), os.path.dirname(__file__)]
+    installed = tuple(folder + os.sep for folder in folders)
+    files = {name: getattr(module, "__dict__", {}).get("__file__") for name, module in list(sys.modules.items()) if name != "__main__"}
+    own = {name: file for name, file in files.items() if isinstance(file, str) and not file.startswith(installed)}
+    foreign = {name.partition(".")[0] for name, file in own.items() if not file.endswith(".py") or "site-packages" in file}
+    return {name: file for name, file in own.items() if name.partition(".")[0] not in foreign}
+
+
+def _major(package: str) -> str:
+    return str(getattr(sys.modules.get(package), "__version__", "")).partition(".")[0]
+
+
+def pack(codes: dict[str, Any], *, here: bool) -> bytes:
+    """Processes `here`, on this machine, import modules from where this one does."""
+    import cloudpickle
+
+    modules: set[str] = set()
+    files: set[str] = set()
+    classes: list[Any] = []
+
+    class Noting(cloudpickle.Pickler):  # type: ignore[misc]
+        def reducer_override(self, value: Any) -> Any:
+            if isinstance(value, types.CodeType):  # cloudpickle would drop the file's name
+                return marshal.loads, (marshal.dumps(value),)
+            if isinstance(value, types.ModuleType):
+                modules.add(value.__name__)
+            elif isinstance(value, type | types.FunctionType):
+                modules.add(str(value.__module__))
+                files.add(value.__code__.co_filename if isinstance(value, types.FunctionType) else "")
+                if value.__module__ == "__main__" and value.__qualname__.isidentifier():
+                    classes.append(value)
+            return super().reducer_override(value)
+
+    pickled = io.BytesIO()
+    try:
+        pickler = Noting(pickled)
+        pickler.dump(codes)
+        pickler.dump(list(classes))
+    except (TypeError, pickle.PicklingError) as error:
+        raise PipelineError(f"a function uses what cannot go to another process; make it in the open() of a class: {error}") from None
+    own = _own_modules()
+    packages = {name.partition(".")[0] for name in modules - own.keys() if name in sys.modules} - {"__main__", "weir"}
+    mark = {
+        "format": _FORMAT,
+        "python": _PYTHON,
+        "packages": {name: _major(name) for name in sorted(packages - sys.stdlib_module_names)},
+        "path": [os.path.abspath(folder) for folder in sys.path] if here else [],
+        "modules": {} if here else own,
+        "lines": {file: linecache.getlines(file) for file in sorted(files | set(() if here else own.values()))},
+    }
+    return json.dumps(mark).encode() + b"\n" + pickled.getvalue()
+
+
+class _Shipped(importlib.abc.MetaPathFinder, importlib.abc.Loader):
+    """Imports the user's own modules from the bundle."""
+
+    def __init__(self, files: dict[str, str], lines: dict[str, list[str]]) -> None:
+        self._files, self._lines = files, lines
+
+    def find_spec(self, name: str, path: object = None, target: object = None) -> Any:
+        is_package = any(other.startswith(name + ".") for other in self._files) or self._files.get(name, "").endswith("__init__.py")
+        return importlib.util.spec_from_loader(name, self, is_package=is_package) if is_package or name in self._files else None
+
+    def exec_module(self, module: types.ModuleType) -> None:
+        if file := self._files.get(module.__name__):
+            module.__file__ = file
+            exec(compile("".join(self._lines[file]), file, "exec"), vars(module))
+
+
+def _require_packages(packages: dict[str, str]) -> None:
+    for name, major in packages.items():
+        try:
+            importlib.import_module(name)
+        except ImportError:
+            raise PipelineError(f"the job needs the package {name}; install it for {sys.executable}") from None
+        if _major(name) != major:
+            raise PipelineError(f"the job was packed with {name} {major}, but {sys.executable} has {name} {_major(name)}")
+
+
+def unpack(bundle: bytes) -> dict[str, Any]:
+    head, _, pickled = bundle.partition(b"\n")
+    mark = json.loads(head)
+    if mark["format"] != _FORMAT:
+        raise PipelineError(f"a newer Weir has packed the job; upgrade the package weir of {sys.executable}")
+    if mark["python"] != _PYTHON:
+        raise PipelineError(f"the job was packed by Python {mark['python']}, but {sys.executable} is Python {_PYTHON}")
+    sys.path[:0] = mark["path"]
+    sys.meta_path.insert(0, _Shipped(mark["modules"], mark["lines"]))
+    for file, lines in mark["lines"].items():
+        linecache.cache[file] = (0, None, lines, file)
+    _require_packages(mark["packages"])
+    unpickler = pickle.Unpickler(io.BytesIO(pickled))
+    codes: dict[str, Any] = unpickler.load()
+    for each in unpickler.load():  # where pickle looks for the classes of weir.Pickled
+        setattr(sys.modules["__main__"], each.__qualname__, each)
+    return codes

@@ -1,0 +1,68 @@
+"""Columns in messages. operators/rows/python/python_columns.hpp has the grammar."""
+
+from typing import Any
+
+import numpy as np
+
+from weir._wire import Part, Reader
+from weir.column_types import Columns, ColumnType
+
+_NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
+
+
+class Misfit(Exception):
+    """A function has given what it has not declared. Trying again is of no use."""
+
+
+class Column:
+    """Nothing is converted until it is asked for."""
+
+    __slots__ = ("_buffers", "_children", "_nulls", "_size", "_type")
+
+    def __init__(self, message: Reader, type_: ColumnType, size: int) -> None:
+        self._type, self._size, self._nulls = type_, size, message.take()
+        self._buffers = [] if type_.kind == "ROW" else [message.take()]
+        self._children: list[Column] = []
+        if type_.kind in ("STRING", "BYTES"):
+            self._buffers.append(message.take())
+        elif type_.fields:
+            inner = self._buffers[0].cast("i")[-1] if self._buffers else size
+            self._children = [Column(message, each, inner) for each in type_.fields.values()]
+
+    def arrow(self) -> Any:
+        from weir import _arrow
+
+        return _arrow.array_from(self._type, self._size, self._nulls, self._buffers, [child.arrow() for child in self._children])
+
+    def numpy(self) -> Any:
+        if self._type.kind in _NUMBERS and not self._nulls:
+            return np.frombuffer(self._buffers[0], _NUMBERS[self._type.kind])
+        return self.arrow().to_numpy(zero_copy_only=False)
+
+    def values(self) -> list[Any]:
+        kind = self._type.kind
+        by_numpy = kind in ("STRING", "BYTES") or (not self._nulls and (kind in _NUMBERS or kind == "TIMESTAMP"))  # which is faster
+        found: list[Any] = self.numpy().tolist() if by_numpy else self.arrow().to_pylist(maps_as_pydicts="strict")
+        return found
+
+
+def read_columns(message: Reader, fields: Columns, size: int) -> dict[str, Column]:
+    return {name: Column(message, each, size) for name, each in fields.items()}
+
+
+def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, size: int) -> None:
+    """Raises Misfit."""
+    if isinstance(values, str | bytes | dict) or not hasattr(values, "__len__"):
+        raise Misfit(f"the column '{name}' must be an array or a list, not {type(values).__name__}")
+    if len(values) != size:
+        raise Misfit(f"the column '{name}' must have {size} values, but has {len(values)}")
+    if type(values) is np.ndarray and values.ndim == 1 and type_.kind in _NUMBERS and values.dtype == _NUMBERS[type_.kind]:
+        parts += (b"", np.ascontiguousarray(values))
+        return
+    from weir import _arrow
+
+    try:
+        array = _arrow.array_of(values, type_)
+    except _arrow.MISFITS as error:
+        raise Misfit(f"the column '{name}' is {type_}, and a value does not fit: {error}") from None
+    _arrow.write_array(parts, array, type_)

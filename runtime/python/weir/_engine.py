@@ -1,0 +1,60 @@
+"""Finds the binary `weir`, and asks it to plan."""
+
+import functools
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import threading
+from typing import Any, NamedTuple
+
+from weir._wire import encode, receive
+from weir.column_types import Columns, read_fields
+from weir.errors import PipelineError
+
+
+@functools.cache
+def binary() -> str:
+    here = os.path.dirname(os.path.abspath(__file__))
+    places = [f"{here}/engine/bin/weir", f"{here}/../../../build/bin/weir"]
+    found = os.environ.get("WEIR_ENGINE") or next(filter(os.path.isfile, places), None)
+    if not found or not shutil.which(found):
+        raise PipelineError("the package has no engine; install it by `pip install ./runtime/python`, or name the binary by WEIR_ENGINE")
+    return found
+
+
+def start(word: str, options: list[str], **how: Any) -> tuple[subprocess.Popen[bytes], socket.socket]:
+    ours, theirs = socket.socketpair()
+    with theirs:
+        words = [binary(), word, str(theirs.fileno()), *options]
+        environment = os.environ | {"WEIR_PYTHON": sys.executable}
+        return subprocess.Popen(words, pass_fds=[theirs.fileno()], stdin=subprocess.DEVNULL, env=environment, **how), ours
+
+
+class Planned(NamedTuple):
+    printed: str
+    columns: Columns
+    time: str
+
+
+_planners: dict[int, tuple[subprocess.Popen[bytes], socket.socket]] = {}  # by process, since a fork must not share one
+_planning = threading.Lock()
+
+
+def plan(script: str) -> Planned:
+    """Raises PipelineError."""
+    with _planning:
+        planner = _planners.pop(os.getpid(), None) or start("python-plan", [], start_new_session=True)
+        planner[1].sendall(encode([script]))
+        answer = receive(planner[1])
+        _planners[os.getpid()] = planner  # not after Ctrl-C, when an answer may be on its way
+    if answer.text() != "ok":
+        raise PipelineError(answer.text())
+    return Planned(answer.text(), read_fields(answer), answer.text())
+
+
+def command() -> None:
+    """The command `weir`, with this interpreter for Python's functions."""
+    os.environ.setdefault("WEIR_PYTHON", sys.executable)
+    os.execv(binary(), [binary(), *sys.argv[1:]])

@@ -1,0 +1,67 @@
+"""Answers to the operators without state. operators/rows/python/python_function.cpp has the questions."""
+
+import array
+from collections.abc import Callable
+from typing import Any
+
+from weir._columns import Misfit, read_columns, write_column
+from weir._rows import rows_of, write_results
+from weir._wire import Part, Reader
+from weir.batches import Batch
+from weir.column_types import Columns
+
+Server = Callable[[Reader], list[Part]]
+
+
+def _named_columns(result: Any, adds: Columns) -> Any:
+    if isinstance(result, Batch):
+        result = result.to_arrow()
+    names = result if isinstance(result, dict) else getattr(result, "column_names", getattr(result, "columns", None))
+    if names is None and len(adds) == 1:
+        return dict.fromkeys(adds, result)
+    if names is None:
+        raise Misfit(f"the result must be a dict of columns, a table or a data frame, not {type(result).__name__}")
+    for name in adds:
+        if name not in names:
+            raise Misfit(f"the result lacks the column '{name}'")
+    return result
+
+
+def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Server:
+    convert = None if form == "numpy" else getattr(Batch, f"to_{form}")
+
+    def answer(question: Reader) -> list[Part]:
+        size = question.number()
+        batch = Batch(read_columns(question, reads, size), size)
+        result = _named_columns(function(convert(batch) if convert else batch), adds)
+        if kind == "transform":
+            size = len(result[next(iter(adds))])
+        parts: list[Part] = ["ok", size]
+        for name, type_ in adds.items():
+            write_column(parts, name, type_, result[name], size)
+        return parts
+
+    return answer
+
+
+def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Server:
+    def answer(question: Reader) -> list[Part]:
+        size = question.number()
+        rows = rows_of(read_columns(question, reads, size), size)
+        results: list[Any] = []
+        sources = array.array("I")
+        for number, row in enumerate(rows):
+            try:
+                if kind == "map":
+                    results.append(function(row))
+                elif (given := function(row)) is not None:
+                    results.extend(given)
+                    sources.extend([number] * (len(results) - len(sources)))
+            except Exception as error:
+                error.add_note(f"The row is {row!r:.500}")
+                raise
+        parts: list[Part] = ["ok", len(results)] if kind == "map" else ["ok", len(results), sources]
+        write_results(parts, results, adds)
+        return parts
+
+    return answer

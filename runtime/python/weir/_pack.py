@@ -1,0 +1,35 @@
+"""Runs a job's file for `weir submit`, up to its weir.main(). See runtime/shell/python/python_job.cpp."""
+
+import os
+import runpy
+import socket
+import sys
+
+from weir import running
+from weir._serving import users_traceback
+from weir._wire import Part, encode, receive
+
+
+def _packed(file: str, *, describes: bool) -> list[Part]:
+    try:
+        runpy.run_path(file, run_name="__main__")
+    except running._Packed as packed:
+        return ["ok", *packed.args]
+    except BaseException as error:
+        if describes and running._asked:  # it may have stumbled over an option's stand-in
+            return ["ok", "", running._python_part(b"")]
+        return ["refused", users_traceback(error) if os.path.isfile(file) else "there is no such file"]
+    return ["refused", "the file does not call weir.main(), so there is no job"]
+
+
+def main() -> None:
+    control = socket.socket(fileno=3)
+    question = receive(control)
+    file, describes = question.text(), question.text() == "describe"
+    sys.argv = [file, "--help"] if describes else [file]
+    while not question.at_end():
+        sys.argv.append(f"--{question.text()}={question.text()}")
+    sys.path.insert(0, os.path.dirname(os.path.abspath(file)))
+    sys.stdout = sys.stderr
+    running._packing = True
+    control.sendall(encode(_packed(file, describes=describes)))

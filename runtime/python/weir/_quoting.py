@@ -1,0 +1,38 @@
+"""The only place where users' names and texts become SQL."""
+
+import datetime
+import re
+
+from weir.errors import PipelineError
+
+Duration = str | datetime.timedelta
+_UNITS_MS = {"ms": 1, "s": 1000, "min": 60_000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
+
+
+def literally(sql: str) -> str:
+    """So that ${NAME} in it is not taken for an option."""
+    return re.sub(r"\$\{[A-Za-z_][A-Za-z0-9_-]*\}", r"$\g<0>", sql)
+
+
+def name(word: str) -> str:
+    return "`" + literally(word).replace("`", "``") + "`"
+
+
+def text(value: str) -> str:
+    return "'" + literally(value).replace("'", "''") + "'"
+
+
+def milliseconds(duration: Duration) -> int:
+    if isinstance(duration, datetime.timedelta):
+        return duration // datetime.timedelta(milliseconds=1)
+    found = re.fullmatch(r"(\d+(?:\.\d+)?) ?(ms|s|min|m|h|d)", duration) if isinstance(duration, str) else None
+    if not found:
+        raise PipelineError(f"a duration is a timedelta, or a text such as '500ms', '5s', '10min', '2h' or '1d', not {duration!r}")
+    return round(float(found[1]) * _UNITS_MS[found[2]])
+
+
+def interval(duration: Duration) -> str:
+    ms = milliseconds(duration)
+    days, rest = divmod(abs(ms), 86_400_000)
+    clock = f"{rest // 3_600_000:02}:{rest // 60_000 % 60:02}:{rest // 1000 % 60:02}.{rest % 1000:03}"
+    return f"INTERVAL '{'-' if ms < 0 else ''}{days} {clock}' DAY(6) TO SECOND(3)"

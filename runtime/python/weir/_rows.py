@@ -1,0 +1,68 @@
+"""Between columns and the rows that users' functions take and give."""
+
+import collections
+import dataclasses
+import functools
+import itertools
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from weir._columns import Column, Misfit, write_column
+from weir._wire import Part
+from weir.column_types import Columns
+
+
+@functools.cache
+def _row_class(names: tuple[str, ...]) -> Any:
+    places = {name: place for place, name in enumerate(names)}
+
+    def item(self: Any, key: Any) -> Any:
+        return tuple.__getitem__(self, places[key] if isinstance(key, str) else key)
+
+    base = collections.namedtuple("Row", names, rename=True)  # type: ignore[misc]
+    return type("Row", (base,), {"__slots__": (), "__getitem__": item, "__reduce__": lambda self: (_row, (names, tuple(self)))})
+
+
+def _row(names: tuple[str, ...], values: tuple[Any, ...]) -> Any:
+    return _row_class(names)(*values)
+
+
+def rows_of(columns: dict[str, Column], size: int) -> Iterator[Any]:
+    values = zip(*(column.values() for column in columns.values()), strict=True) if columns else itertools.repeat((), size)
+    return map(tuple.__new__, itertools.repeat(_row_class(tuple(columns))), values)
+
+
+def _values_of(result: Any, fields: Columns) -> Iterable[Any]:
+    if len(fields) == 1:
+        ((name, type_),) = fields.items()
+        is_whole = isinstance(result, dict | tuple) or dataclasses.is_dataclass(result)
+        if not is_whole or (type_.fields and not (isinstance(result, dict) and result.keys() == {name})):
+            return (result,)
+    if dataclasses.is_dataclass(result):
+        result = {field.name: getattr(result, field.name) for field in dataclasses.fields(result)}
+    elif hasattr(result, "_asdict"):
+        result = result._asdict()
+    if isinstance(result, Mapping) and result.keys() <= fields.keys():
+        return [result.get(name) for name in fields]
+    if isinstance(result, tuple | list) and len(result) == len(fields):
+        return result
+    if result is None:
+        return [None] * len(fields)
+    raise Misfit(f"a result must have the columns {', '.join(fields)}, but is {result!r:.200}")
+
+
+def columns_from(results: list[Any], fields: Columns) -> list[Any]:
+    """Raises Misfit."""
+    if not results:
+        return [[] for _ in fields]
+    kinds = set(map(type, results))
+    if len(fields) == 1 and kinds <= {int, float, str, bool, type(None)}:
+        return [results]
+    if len(fields) == 1 or kinds != {tuple} or set(map(len, results)) != {len(fields)}:
+        results = [_values_of(result, fields) for result in results]
+    return list(zip(*results, strict=True))
+
+
+def write_results(parts: list[Part], results: list[Any], fields: Columns) -> None:
+    for (name, type_), values in zip(fields.items(), columns_from(results, fields), strict=True):
+        write_column(parts, name, type_, values, len(results))

@@ -1,0 +1,40 @@
+"""Puts the definitions that steps need together to a script."""
+
+import itertools
+from collections.abc import Iterable
+from typing import Any, NamedTuple
+
+from weir.errors import PipelineError
+
+_numbers = itertools.count(1)
+
+
+class Definition(NamedTuple):
+    """A statement that makes a table or a view; or code, whose name no user sees."""
+
+    name: str
+    sql: str = ""
+    code: Any = None
+    replaces: str = ""  # the statement of the same table without its event time
+
+
+Needs = tuple[Definition, ...]
+
+
+def code_of(value: Any) -> Definition:
+    return Definition(f"weir$code{next(_numbers)}", code=value)
+
+
+def merged(*lists: Iterable[Definition]) -> Needs:
+    found: dict[str, Definition] = {}
+    for each in itertools.chain(*lists):
+        known = found.setdefault(each.name, each)
+        if known.sql == each.replaces and each.replaces:
+            found[each.name] = each
+        elif each.sql not in (known.sql, known.replaces):
+            raise PipelineError(f"two steps of the job are called '{each.name}'; give one of them another name")
+    return tuple(found.values())
+
+
+def script_of(needs: Needs, *statements: str) -> str:
+    return "".join(f"{statement};\n" for statement in (*(each.sql for each in needs if each.sql), *statements))

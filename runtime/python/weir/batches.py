@@ -1,0 +1,42 @@
+"""What a function of batches is given."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+
+class Batch(Mapping[str, Any]):
+    """Some hundred rows. `batch["cpu"]` is a column as a NumPy array; where numbers have a NULL they are floats, and it is NaN."""
+
+    def __init__(self, columns: Mapping[str, Any], size: int) -> None:
+        self._columns = columns
+        self.size = size
+        """The number of rows."""
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._columns:
+            raise KeyError(f"the batch has no column {name!r}; it has {', '.join(self._columns)}")
+        return self._columns[name].numpy()
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._columns)
+
+    def __len__(self) -> int:
+        """The number of columns, as of any mapping. `size` counts the rows."""
+        return len(self._columns)
+
+    def __arrow_c_array__(self, requested_schema: object = None) -> Any:
+        return self.to_arrow().__arrow_c_array__(requested_schema)
+
+    def to_arrow(self) -> Any:
+        """As a pyarrow.RecordBatch."""
+        import pyarrow
+
+        return pyarrow.record_batch({name: column.arrow() for name, column in self._columns.items()})
+
+    def to_pandas(self) -> Any:
+        return self.to_arrow().to_pandas()
+
+    def to_polars(self) -> Any:
+        import polars
+
+        return polars.from_arrow(self.to_arrow())

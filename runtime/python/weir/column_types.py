@@ -1,0 +1,102 @@
+"""The types of columns. Wherever one is wanted, Python's own will do:
+
+bool, int, float, str, bytes, datetime.date, datetime.time, datetime.datetime, list[T], dict[K, V], and a dataclass, a NamedTuple or a
+TypedDict for a nested row. Every column may hold None.
+"""
+
+import datetime
+import re
+import types
+import typing
+from collections.abc import Mapping
+from typing import Any
+
+from weir import _quoting
+from weir._wire import Reader
+from weir.errors import PipelineError
+
+_SAME = {"VARCHAR": "STRING", "CHAR": "STRING", "VARBINARY": "BYTES", "BINARY": "BYTES", "MULTISET": "MAP", "NULL": "BOOLEAN"}
+
+
+class ColumnType:
+    """A type of Weir's SQL."""
+
+    def __init__(self, sql: str, precision: int = 0, scale: int = 0, fields: "Columns | None" = None) -> None:
+        self.sql, self.precision, self.scale, self.fields = sql, precision, scale, fields or {}
+        word = re.split(r"[^A-Z_]", sql, maxsplit=1)[0]
+        if word == "INTERVAL":
+            word = "INTERVAL" if re.search("DAY|HOUR|MINUTE|SECOND", sql) else "INT"  # months are a number
+        self.kind = _SAME.get(word, word)
+
+    def __repr__(self) -> str:
+        return self.sql
+
+    @property
+    def element(self) -> "ColumnType":
+        """Of an ARRAY; of a MAP, a row of key and value."""
+        return next(iter(self.fields.values()))
+
+
+Columns = dict[str, ColumnType]
+
+Time = ColumnType("TIMESTAMP(3)", 3)
+"""A datetime in milliseconds, without a zone. Weir takes it for UTC."""
+Instant = ColumnType("TIMESTAMP_LTZ(3)", 3)
+"""A datetime in milliseconds that has the zone UTC."""
+Int32 = ColumnType("INT")
+Float32 = ColumnType("FLOAT")
+
+
+def Decimal(precision: int, scale: int) -> ColumnType:
+    """A decimal.Decimal of `precision` digits, of which `scale` lie behind the point."""
+    return ColumnType(f"DECIMAL({precision:d}, {scale:d})", precision, scale)
+
+
+_PLAIN = {
+    bool: ColumnType("BOOLEAN"),
+    int: ColumnType("BIGINT"),
+    float: ColumnType("DOUBLE"),
+    str: ColumnType("STRING"),
+    bytes: ColumnType("BYTES"),
+    datetime.date: ColumnType("DATE"),
+    datetime.time: ColumnType("TIME(3)", 3),
+    datetime.datetime: ColumnType("TIMESTAMP(6)", 6),
+}
+
+
+def row_of(fields: Columns) -> ColumnType:
+    return ColumnType("ROW<" + ", ".join(f"{_quoting.name(name)} {each.sql}" for name, each in fields.items()) + ">", fields=fields)
+
+
+def array_of(element: ColumnType) -> ColumnType:
+    return ColumnType(f"ARRAY<{element.sql}>", fields={"element": element})
+
+
+def map_of(key: ColumnType, value: ColumnType) -> ColumnType:
+    return ColumnType(f"MAP<{key.sql}, {value.sql}>", fields={"element": row_of({"key": key, "value": value})})
+
+
+def type_of(given: Any) -> ColumnType:
+    if isinstance(given, ColumnType):
+        return given
+    origin, parts = typing.get_origin(given), [part for part in typing.get_args(given) if part is not type(None)]
+    if origin in (typing.Union, types.UnionType) and len(parts) == 1:
+        return type_of(parts[0])
+    if origin is list and len(parts) == 1:
+        return array_of(type_of(parts[0]))
+    if origin is dict and len(parts) == 2:
+        return map_of(type_of(parts[0]), type_of(parts[1]))
+    if isinstance(given, type) and given in _PLAIN:
+        return _PLAIN[given]
+    if isinstance(given, type) and (fields := typing.get_type_hints(given)):
+        return row_of(columns_of(fields))
+    raise PipelineError(f"{given!r} is no type of a column; see help(weir.column_types)")
+
+
+def columns_of(given: Mapping[str, Any]) -> Columns:
+    return {name: type_of(each) for name, each in given.items()}
+
+
+def read_fields(message: Reader) -> Columns:
+    count = message.number()
+    return {message.text(): ColumnType(message.text(), message.number(), message.number(), read_fields(message)) for _ in range(count)}

@@ -1,0 +1,78 @@
+"""Where rows come from and go to. A source names its columns, as in `weir.Csv("in.csv", host=str)`; a sink takes those of its stream."""
+
+import os
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from weir import _quoting
+from weir.column_types import Columns, columns_of
+
+Options = Mapping[str, str | int | float | bool]
+Path = str | os.PathLike[str]
+
+
+class Table:
+    """Any connector of Weir's SQL, by the options of its WITH clause:
+
+    weir.Table({"connector": "mqtt", "host": "localhost", "topic": "sensors/#", "client-id": "weir", "format": "json"}, degrees=float)
+    """
+
+    def __init__(self, options: Options, /, **columns: Any) -> None:
+        self.options = dict(options)
+        self.columns = columns_of(columns)
+        self.key: Sequence[str] = ()
+
+    def with_options(self, options: Options) -> "Table":
+        """The same table with further options of SQL, or other values for them."""
+        table = Table({**self.options, **options}, **self.columns)
+        table.key = self.key
+        return table
+
+    def with_key(self, *columns: str) -> "Table":
+        """The same table with a primary key, by which a sink upserts."""
+        table = self.with_options({})
+        table.key = columns
+        return table
+
+    def _definition(self, name: str, columns: Columns, *more: str) -> str:
+        lines = [f"{_quoting.name(column)} {type_.sql}" for column, type_ in columns.items()]
+        if self.key:
+            lines.append(f"PRIMARY KEY ({', '.join(map(_quoting.name, self.key))}) NOT ENFORCED")
+        texts = {key: str(value).lower() if isinstance(value, bool) else str(value) for key, value in self.options.items()}
+        options = ", ".join(f"{_quoting.text(key)} = {_quoting.text(value)}" for key, value in texts.items())
+        return f"CREATE TABLE {_quoting.name(name)} ({', '.join([*lines, *more])}) WITH ({options})"
+
+
+def _files(path: Path, format_: str) -> dict[str, str]:
+    place = os.fspath(path)
+    return {"connector": "filesystem", "path": place if "://" in place else os.path.abspath(place), "format": format_}
+
+
+_JSON = {"json.timestamp-format.standard": "ANY", "json.encode.decimal-as-plain-number": "true"}
+
+
+def Csv(path: Path, /, **columns: Any) -> Table:
+    """A file with a header, a folder or a pattern of them, also in S3 or HDFS; as a sink, a folder. An empty field is None."""
+    options = {"csv.header": "true", "csv.null-literal": "", "csv.timestamp-format.standard": "ANY"}
+    return Table(_files(path, "csv") | options | {"csv.write-bigdecimal-in-scientific-notation": "false"}, **columns)
+
+
+def JsonFile(path: Path, /, **columns: Any) -> Table:
+    """JSON lines in a file, a folder or a pattern; as a sink, a folder."""
+    return Table(_files(path, "json") | _JSON, **columns)
+
+
+def Parquet(path: Path, /, **columns: Any) -> Table:
+    """A Parquet file, a folder or a pattern; as a sink, a folder."""
+    return Table(_files(path, "parquet") | {"parquet.write.int64.timestamp": "true"}, **columns)
+
+
+def Kafka(servers: str, topic: str, /, **columns: Any) -> Table:
+    """A topic of JSON, read from its beginning."""
+    options = {"connector": "kafka", "properties.bootstrap.servers": servers, "topic": topic, "scan.startup.mode": "earliest-offset"}
+    return Table(options | {"format": "json"} | _JSON, **columns)
+
+
+def Console() -> Table:
+    """Prints rows."""
+    return Table({"connector": "print"})

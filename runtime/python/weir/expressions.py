@@ -1,0 +1,141 @@
+"""Expressions over columns, which the engine computes without Python.
+
+    (weir.col.cpu > 0.9) & weir.col["host name"].is_not_null()
+    weir.call("UPPER", weir.col.host)
+    weir.expr("cpu * 100")
+
+Any other value is a constant. As in SQL, a comparison with NULL is not true.
+"""
+
+import datetime
+import decimal
+import math
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from weir import _quoting
+from weir.column_types import type_of
+from weir.errors import PipelineError
+
+
+def _operator(form: str) -> Callable[["Expression", Any], "Expression"]:
+    return lambda self, other: Expression(form.format(self.sql, sql_of(other)))
+
+
+class Expression:
+    """Has Python's operators, with & | ~ for and, or, not. `/` gives a float; `%` has the sign of its left side, as in SQL."""
+
+    def __init__(self, sql: str) -> None:
+        self.sql = sql
+
+    __add__, __radd__ = _operator("({} + {})"), _operator("({1} + {0})")
+    __sub__, __rsub__ = _operator("({} - {})"), _operator("({1} - {0})")
+    __mul__, __rmul__ = _operator("({} * {})"), _operator("({1} * {0})")
+    __truediv__, __rtruediv__ = _operator("(CAST({} AS DOUBLE) / {})"), _operator("(CAST({1} AS DOUBLE) / {0})")
+    __mod__, __pow__ = _operator("({} % {})"), _operator("POWER({}, {})")
+    __lt__, __le__, __gt__, __ge__ = _operator("({} < {})"), _operator("({} <= {})"), _operator("({} > {})"), _operator("({} >= {})")
+    __and__, __or__ = _operator("({} AND {})"), _operator("({} OR {})")
+
+    def __eq__(self, other: object) -> "Expression":  # type: ignore[override]
+        return self.is_null() if other is None else Expression(f"({self.sql} = {sql_of(other)})")
+
+    def __ne__(self, other: object) -> "Expression":  # type: ignore[override]
+        return ~(self == other)
+
+    def __invert__(self) -> "Expression":
+        return Expression(f"(NOT {self.sql})")
+
+    def __neg__(self) -> "Expression":
+        return Expression(f"(- {self.sql})")
+
+    def __abs__(self) -> "Expression":
+        return call("ABS", self)
+
+    def __bool__(self) -> bool:
+        raise PipelineError("write (a > 1) & (b < 2) for and, | for or, and ~ for not")
+
+    def __repr__(self) -> str:
+        return self.sql
+
+    def field(self, name: str) -> "Expression":
+        """Of a nested row."""
+        return Expression(f"{self.sql}.{_quoting.name(name)}")
+
+    def is_null(self) -> "Expression":
+        return Expression(f"({self.sql} IS NULL)")
+
+    def is_not_null(self) -> "Expression":
+        return Expression(f"({self.sql} IS NOT NULL)")
+
+    def is_in(self, values: Iterable[Any]) -> "Expression":
+        listed = ", ".join(map(sql_of, values))
+        return Expression(f"({self.sql} IN ({listed}))" if listed else "FALSE")
+
+    def cast(self, type_: Any) -> "Expression":
+        return Expression(f"CAST({self.sql} AS {type_of(type_).sql})")
+
+
+def sql_of(value: Any) -> str:
+    match value:
+        case Expression():
+            return value.sql
+        case None:
+            return "NULL"
+        case bool() | int():
+            return f"({value})" if value < 0 else str(value).upper()
+        case float():
+            return (
+                f"({value:.17e})" if math.isfinite(value) else f"CAST('{value}' AS DOUBLE)".replace("inf", "Infinity").replace("nan", "NaN")
+            )
+        case decimal.Decimal():
+            return f"({value:f})"
+        case str():
+            return f"CAST({_quoting.text(value)} AS STRING)"
+        case bytes():
+            return f"x'{value.hex()}'"
+        case datetime.datetime() if value.tzinfo:
+            return f"TIMESTAMP WITH LOCAL TIME ZONE '{value.astimezone(datetime.UTC).replace(tzinfo=None)}'"
+        case datetime.datetime():
+            return f"TIMESTAMP '{value.isoformat(' ')}'"
+        case datetime.date():
+            return f"DATE '{value}'"
+        case datetime.timedelta():
+            return _quoting.interval(value)
+        case list() | tuple():
+            return f"ARRAY[{', '.join(map(sql_of, value))}]"
+    if hasattr(value, "tolist"):  # of NumPy
+        return sql_of(value.tolist())
+    raise PipelineError(f"{value!r} cannot be a constant of an expression")
+
+
+class _Columns:
+    """`weir.col.cpu`, or `weir.col["any name"]`, is a column."""
+
+    def __getitem__(self, name: str) -> Expression:
+        return Expression(_quoting.name(name))
+
+    def __getattr__(self, name: str) -> Expression:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return self[name]
+
+
+col = _Columns()
+Value = str | Expression
+
+
+def column(given: Value) -> Expression:
+    """Where a column is wanted, a text is its name."""
+    return col[given] if isinstance(given, str) else Expression(sql_of(given))
+
+
+def expr(sql: str) -> Expression:
+    """An expression in Weir's SQL."""
+    return Expression(f"({_quoting.literally(sql)})")
+
+
+def call(function: str, *arguments: Any) -> Expression:
+    """Any function of Weir's SQL, also an aggregate."""
+    if not function.isidentifier():
+        raise PipelineError(f"{function!r} is no name of a function")
+    return Expression(f"{function}({', '.join(map(sql_of, arguments))})")

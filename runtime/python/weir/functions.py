@@ -1,0 +1,47 @@
+"""Functions of one's own. They run in Python processes beside the engine, one for each task."""
+
+from collections.abc import Callable
+from typing import Any, Literal, TypeVar
+
+from weir.column_types import columns_of
+from weir.errors import PipelineError
+
+F = TypeVar("F", bound=Callable[..., Any])
+Form = Literal["numpy", "arrow", "pandas", "polars"]
+
+
+def _declaring(form: str, adds: dict[str, Any]) -> Callable[[F], F]:
+    columns_of(adds)
+
+    def declare(function: F) -> F:
+        function.weir_form, function.weir_adds = form, adds  # type: ignore[attr-defined]
+        return function
+
+    return declare
+
+
+def batch(form: Form = "numpy", /, **adds: Any) -> Callable[[F], F]:
+    """Declares a function that takes a batch, and the columns that it gives.
+
+        @weir.batch(risk=float)
+        def score(batch):
+            return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
+
+    It gets a weir.Batch of NumPy arrays, or with `form` a pyarrow RecordBatch or a data frame. It returns a dict of arrays, a table or a
+    data frame; for one column also just the array.
+    """
+    if form not in ("numpy", "arrow", "pandas", "polars"):
+        raise PipelineError("weir.batch takes 'numpy', 'arrow', 'pandas' or 'polars', and the columns that the function gives")
+    return _declaring(form, adds)
+
+
+def row(**adds: Any) -> Callable[[F], F]:
+    """Declares a function that takes a row, or a class for KeyedStream.process, and the columns that it gives.
+
+        @weir.row(domain=str)
+        def domain(row):
+            return row.email.partition("@")[2]
+
+    A row has its columns as `row.name` and `row["name"]`. A result is a dict, a tuple or a dataclass; for one column also just the value.
+    """
+    return _declaring("row", adds)

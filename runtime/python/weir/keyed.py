@@ -1,0 +1,76 @@
+"""Steps that keep state for each key."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from weir import _quoting
+from weir.column_types import row_of
+from weir.errors import PipelineError
+from weir.expressions import Expression
+from weir.state import declared_in
+from weir.stream import TIME, Step, Stream, name_and_function, names
+from weir.windows import Window
+
+
+def _listed(aggregates: dict[str, Expression]) -> list[str]:
+    if not all(isinstance(each, Expression) for each in aggregates.values()):
+        raise PipelineError("aggregate takes columns such as total=weir.sum('amount')")
+    return [f"{each.sql} AS {_quoting.name(name)}" for name, each in aggregates.items()]
+
+
+class KeyedStream:
+    """What Stream.key_by returns."""
+
+    def __init__(self, stream: Stream, keys: Sequence[str]) -> None:
+        self._stream, self._keys = stream, keys
+        self._partitions = f" PARTITION BY ({names(keys)})"
+
+    def window(self, window: Window) -> "WindowedStream":
+        return WindowedStream(self._stream, self._keys, window)
+
+    def aggregate(self, name: str | None = None, /, **aggregates: Expression) -> Stream:
+        """A row for each key, which changes with every row of that key."""
+        listed = ", ".join([names(self._keys), *_listed(aggregates)])
+        return Stream(f"SELECT {listed} FROM ({self._stream._query}) GROUP BY {names(self._keys)}", self._stream._needs, name)
+
+    def process(self, *function: Any, reads: Sequence[str] | None = None, in_order: bool = False, **adds: Any) -> Stream:
+        """Calls `process(row, context)` of a class or an object for each row; see help(weir.state).
+
+        It yields its results, or returns one or None. They have the key, the event time and the declared columns. With `in_order`, rows
+        wait for the watermark and come in order of event time.
+        """
+        name, given = name_and_function(function)
+        called = given() if isinstance(given, type) else given
+        if not hasattr(called, "process"):
+            raise PipelineError("process takes a class or an object that has a method process(self, row, context)")
+        if in_order and not self._stream._time:
+            raise PipelineError("in_order needs event time; call event_time() on the source")
+        values = {attribute: value.type for attribute, value in declared_in(called).items()}
+        state = f", state => CAST(NULL AS {row_of(values).sql})" if values else ""
+        order = f" ORDER BY ({_quoting.name(self._stream._time)})" if in_order else ""
+        return self._stream._call(Step("process", name, called, adds, reads, state), self._partitions + order)
+
+    def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> Stream:
+        """As Stream.apply, with a learner for each key."""
+        return self._stream._apply(function, name, arguments, self._partitions)
+
+
+class WindowedStream:
+    """What window() returns."""
+
+    def __init__(self, stream: Stream, keys: Sequence[str], window: Window) -> None:
+        if not stream._time:
+            raise PipelineError("windows need event time; call event_time() on the source")
+        self._stream, self._keys, self._window = stream, keys, window
+
+    def aggregate(self, name: str | None = None, /, **aggregates: Expression) -> Stream:
+        """A row for each key and window when it has ended: the keys, window_start, window_end and the aggregates."""
+        stream, bounds = self._stream, ("window_start", "window_end")
+        if stream.columns.keys() & {*bounds, "window_time"}:
+            stream = stream.drop(*stream.columns.keys() & {*bounds, "window_time"})
+        partitions = f" PARTITION BY ({names(self._keys)})" if self._keys and self._window.function == "SESSION" else ""
+        time = f"DESCRIPTOR({_quoting.name(stream._time)})"
+        windows = f"{self._window.function}(TABLE ({stream._query}){partitions}, {time}, {self._window.lengths})"
+        keys = names([*self._keys, *bounds])
+        listed = ", ".join([keys, *_listed(aggregates), f"window_time AS `{TIME}`"])
+        return Stream(f"SELECT {listed} FROM {windows} GROUP BY {keys}, window_time", stream._needs, name)

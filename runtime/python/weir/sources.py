@@ -1,0 +1,59 @@
+"""Where a pipeline begins."""
+
+from typing import Any
+
+from weir import _quoting
+from weir._script import Needs, code_of, merged
+from weir.connectors import Table
+from weir.errors import PipelineError
+from weir.stream import Source, Stream
+
+
+def source(name: str, table: Table) -> Source:
+    """The rows of a connector. Checkpoints know its positions by `name`."""
+    if not table.columns:
+        raise PipelineError(f"the source '{name}' needs columns, as in weir.Csv(path, host=str, cpu=float)")
+    return Source(name, table, ())
+
+
+def from_rows(rows: Any, name: str = "rows", /, **columns: Any) -> Source:
+    """Rows that are in memory: a list of dicts, tuples or dataclasses, a data frame, or anything with Arrow's interface.
+
+    Without `columns` the types follow from the data; tuples need them.
+    """
+    import pyarrow as pa
+
+    from weir import _arrow, _rows
+    from weir._columns import Misfit
+    from weir.column_types import columns_of
+
+    types = columns_of(columns)
+    try:
+        if hasattr(rows, "columns") and hasattr(rows, "index"):
+            data = pa.Table.from_pandas(rows, preserve_index=False)
+        elif isinstance(rows, dict) or hasattr(rows, "__arrow_c_stream__") or hasattr(rows, "__arrow_c_array__"):
+            data = pa.table(rows)
+        elif types:
+            data = dict(zip(types, _rows.columns_from(list(rows), types), strict=True))
+        else:
+            named = [row if isinstance(row, dict) else row._asdict() if hasattr(row, "_asdict") else vars(row) for row in rows]
+            data = pa.Table.from_struct_array(pa.array(named)) if named else pa.table({})
+        types = types or {field.name: _arrow.column_type(field.name, field.type) for field in data.schema}
+        data = pa.table({column: _arrow.array_of(data[column], type_) for column, type_ in types.items()})
+    except (*_arrow.MISFITS, Misfit, KeyError) as error:
+        raise PipelineError(f"these rows make no table; give their columns, as in from_rows(rows, host=str): {error}") from None
+    if not types:
+        raise PipelineError("without rows the columns must be given, as in from_rows([], host=str)")
+    code = code_of(data)
+    return Source(name, Table({"connector": "python", "code": code.name}, **types), (code,))
+
+
+def sql(query: str, /, **streams: Stream) -> Stream:
+    """The result of a query in Weir's SQL, which knows the streams by their keywords:
+
+    weir.sql("SELECT host, MAX(cpu) AS peak FROM r GROUP BY host", r=readings)
+    """
+    needs: Needs = merged(*(stream._needs for stream in streams.values()))
+    views = ", ".join(f"{_quoting.name(name)} AS ({stream._visible()})" for name, stream in streams.items())
+    query = _quoting.literally(query).strip().rstrip(";")
+    return Stream(f"WITH {views} SELECT * FROM (\n{query}\n)" if views else f"SELECT * FROM (\n{query}\n)", needs)

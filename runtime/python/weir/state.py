@@ -1,0 +1,130 @@
+"""State and timers of the classes that KeyedStream.process takes.
+
+    @weir.row(jump=float)
+    class Jumps:
+        last = weir.Value(float)
+
+        def process(self, row, context):
+            if self.last is not None:
+                yield row.cpu - self.last
+            self.last = row.cpu
+
+Within `process` and `on_timer` a declared attribute holds the value of the current key. The engine keeps it, so it is checkpointed and
+rescaled. An entry whose value is its default is removed. Other attributes are set in `__init__` or `open`, and are the same for all keys.
+"""
+
+import copy
+import datetime
+import pickle
+from typing import Any
+
+from weir import _quoting
+from weir.column_types import array_of, map_of, type_of
+
+
+class Value:
+    """One value for each key."""
+
+    def __init__(self, type_: Any, default: Any = None) -> None:
+        self.type, self.default = type_of(type_), default
+
+    def _load(self, present: memoryview, stored: list[Any]) -> list[Any]:
+        if isinstance(self.default, int | float | str | None):
+            return [value if has else self.default for has, value in zip(present, stored, strict=True)]
+        return [value if has else copy.deepcopy(self.default) for has, value in zip(present, stored, strict=True)]
+
+    def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
+        return bytes([value != self.default for value in values]), values
+
+
+class List(Value):
+    """A list for each key. It is copied to Python and back with every batch that has the key, so keep it short."""
+
+    def __init__(self, element: Any) -> None:
+        super().__init__(array_of(type_of(element)), [])
+
+
+class Map(Value):
+    """A dict for each key. It is copied whole, as a List is."""
+
+    def __init__(self, key: Any, value: Any) -> None:
+        super().__init__(map_of(type_of(key), type_of(value)), {})
+
+
+class Pickled(Value):
+    """Any object that pickle takes, for each key; at first None. Later versions of the job need its class under the same name."""
+
+    def __init__(self) -> None:
+        super().__init__(bytes)
+
+    def _load(self, present: memoryview, stored: list[Any]) -> list[Any]:
+        return [None if value is None else pickle.loads(value) for value in stored]
+
+    def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
+        return bytes([value is not None for value in values]), [None if value is None else pickle.dumps(value) for value in values]
+
+
+def declared_in(function: object) -> dict[str, Value]:
+    found = {name: getattr(type(function), name, None) for name in dir(type(function))}
+    return {name: value for name, value in found.items() if isinstance(value, Value)}
+
+
+_SETS, _OF_CLOCK = 1, 2  # bits of a change; see operators/rows/python/keyed_python.cpp
+_MILLISECOND = datetime.timedelta(milliseconds=1)
+_EPOCH = datetime.datetime(1970, 1, 1)
+_ZONED_EPOCH = _EPOCH.replace(tzinfo=datetime.UTC)
+
+
+class Context:
+    """The key, the time and the timers of a call. A key has one timer for each time; it calls `on_timer(self, time, context)`."""
+
+    def __init__(self, time_kind: str | None) -> None:
+        self._timed = time_kind is not None
+        self._epoch = _ZONED_EPOCH if time_kind == "TIMESTAMP_LTZ" else _EPOCH
+        self._keys: list[Any] = []
+        self._key = self._time_ms = self._clock_ms = 0
+        self._changes: dict[tuple[int, int, int], int] = {}  # by key, time and clock
+        self.by_clock = False
+        """In on_timer: whether the timer is one of the clock."""
+
+    @property
+    def key(self) -> Any:
+        """A tuple where the key has several columns."""
+        return self._keys[self._key]
+
+    @property
+    def time(self) -> datetime.datetime:
+        """The event time of the row or the timer, which its results have too. Those of a clock's timer lie just behind the watermark."""
+        self._require_event_time()
+        return self._epoch + self._time_ms * _MILLISECOND
+
+    @property
+    def now(self) -> datetime.datetime:
+        """By the clock, in UTC."""
+        return self._epoch + self._clock_ms * _MILLISECOND
+
+    def timer_at(self, time: datetime.datetime) -> None:
+        """Fires when the watermark reaches the time, or when the input ends."""
+        self._require_event_time()
+        self._change(time, _SETS)
+
+    def timer_after(self, duration: _quoting.Duration) -> None:
+        self.timer_at(self.time + _quoting.milliseconds(duration) * _MILLISECOND)
+
+    def cancel_timer(self, time: datetime.datetime) -> None:
+        self._change(time, 0)
+
+    def clock_timer_at(self, time: datetime.datetime) -> None:
+        """Fires when the clock reaches the time, unless the input has ended."""
+        self._change(time, _SETS | _OF_CLOCK)
+
+    def cancel_clock_timer(self, time: datetime.datetime) -> None:
+        self._change(time, _OF_CLOCK)
+
+    def _change(self, time: datetime.datetime, change: int) -> None:
+        ms = (time - (_ZONED_EPOCH if time.tzinfo else _EPOCH)) // _MILLISECOND
+        self._changes[self._key, ms, change & _OF_CLOCK] = change
+
+    def _require_event_time(self) -> None:
+        if not self._timed:
+            raise RuntimeError("the stream has no event time; call event_time() on its source")

@@ -1,0 +1,232 @@
+"""Streams and their steps. Each step is planned at once, so a mistake raises at its line; nothing runs before a sink or collect().
+
+A step may have a name as its first argument. State is stored under the nearest name, so name the steps of a job that will be upgraded.
+"""
+
+import dataclasses
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, Literal
+
+from weir import _engine, _quoting, running
+from weir._script import Definition, Needs, code_of, merged, script_of
+from weir.column_types import Columns, ColumnType, columns_of, row_of
+from weir.connectors import Table
+from weir.errors import PipelineError
+from weir.expressions import Expression, Value, column, sql_of
+from weir.windows import Window
+
+if TYPE_CHECKING:
+    from weir.keyed import KeyedStream, WindowedStream
+
+_HIDDEN = "weir$"  # begins the names of columns that users do not see
+TIME = _HIDDEN + "time"
+
+
+def names(columns: Sequence[str] | Columns) -> str:
+    return ", ".join(map(_quoting.name, columns))
+
+
+def name_and_function(given: tuple[Any, ...]) -> tuple[str | None, Any]:
+    if len(given) not in (1, 2) or isinstance(given[-1], str) or (len(given) == 2 and not isinstance(given[0], str)):
+        raise PipelineError("this step takes a function, or a name and a function")
+    return (given[0] if len(given) == 2 else None), given[-1]
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    """A call of a function of the user's."""
+
+    kind: str
+    name: str | None
+    function: Any
+    adds: dict[str, Any]
+    reads: Sequence[str] | None
+    more: str = ""  # further arguments of PYTHON
+
+
+class Stream:
+    """Rows with named columns. A stream never changes, and any number of steps may read it."""
+
+    def __init__(self, query: str, needs: Needs, name: str | None = None) -> None:
+        if name is not None:
+            needs = merged(needs, [Definition(name, f"CREATE VIEW {_quoting.name(name)} AS {query}")])
+            query = f"SELECT * FROM {_quoting.name(name)}"
+        planned = _engine.plan(script_of(needs, f"CREATE VIEW `weir$step` AS {query}", "DESCRIBE `weir$step`"))
+        self._query, self._needs, self._time = query, needs, planned.time
+        self.columns = {name: type_ for name, type_ in planned.columns.items() if not name.startswith(_HIDDEN)}
+        """Their types, by name."""
+
+    def __repr__(self) -> str:
+        return f"Stream({', '.join(f'{name}: {type_}' for name, type_ in self.columns.items())})"
+
+    def select(self, *kept: str, **computed: Any) -> "Stream":
+        """Only these columns. A text is a column's name here, so `select(machine="host")` renames one."""
+        return self._selected({name: column(name) for name in kept} | {name: column(value) for name, value in computed.items()})
+
+    def with_columns(self, **computed: Any) -> "Stream":
+        """All columns, and these beside them or in their place."""
+        return self.select(*self.columns, **computed)
+
+    def drop(self, *dropped: str) -> "Stream":
+        self.select(*dropped)
+        return self.select(*(name for name in self.columns if name not in dropped))
+
+    def filter(self, condition: Any, *, reads: Sequence[str] | None = None) -> "Stream":
+        """The rows for which an expression, or a function of a row or a batch, is true."""
+        if isinstance(condition, Expression):
+            return Stream(f"SELECT * FROM ({self._query}) WHERE {condition.sql}", self._needs)
+        if not callable(condition):
+            raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
+        test = condition if getattr(condition, "weir_form", "row") != "row" else lambda row: bool(condition(row))
+        tested = self._call(Step("map", None, test, {_HIDDEN + "keep": bool}, reads))
+        return tested.filter(column(_HIDDEN + "keep")).select(*self.columns)
+
+    def map(self, *function: Any, reads: Sequence[str] | None = None, deterministic: bool = False, **adds: Any) -> "Stream":
+        """Adds the columns that a function gives; see weir.row and weir.batch. They may also be declared here:
+
+            readings.map(lambda row: row.cpu * 100, percent=float)
+
+        Only the columns in `reads` go to Python. A function that is `deterministic` may also get rows that change.
+        """
+        return self._call(Step("map", *name_and_function(function), adds, reads, ", deterministic => TRUE" if deterministic else ""))
+
+    def flat_map(self, *function: Any, reads: Sequence[str] | None = None, **adds: Any) -> "Stream":
+        """A function of a row yields any number of results, and each is added to a copy of the row.
+
+        A function of a batch returns any number of rows, which have only its own columns and no event time.
+        """
+        name, called = name_and_function(function)
+        return self._call(Step("flat map" if getattr(called, "weir_form", "row") == "row" else "transform", name, called, adds, reads))
+
+    def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> "Stream":
+        """Calls a table function of SQL, such as a learner, in one task. A list of names or expressions gives it columns:
+
+        payments.apply("LOGISTIC_REGRESSION", features=["amount", "distance"], label=["fraud"], rate=0.05)
+        """
+        return self._apply(function, name, arguments, "")
+
+    def union(self, *others: "Stream") -> "Stream":
+        """The rows of all these streams, which have the same columns."""
+        streams = (self, *others)
+        if any(stream.columns.keys() != self.columns.keys() for stream in others):
+            raise PipelineError(f"the streams of a union must all have the columns {', '.join(self.columns)}")
+        timed = all(stream._time for stream in streams)
+        times = [f", {_quoting.name(stream._time)} AS `{TIME}`" if timed else "" for stream in streams]
+        queries = [f"SELECT {names(self.columns)}{time} FROM ({stream._query})" for stream, time in zip(streams, times, strict=True)]
+        return Stream(" UNION ALL ".join(queries), merged(*(stream._needs for stream in streams)))
+
+    def join(self, other: "Stream", *on: str, how: Literal["inner", "left"] = "inner") -> "Stream":
+        """Pairs of rows that are equal in the columns `on`. Both sides stay in state; weir.sql() has the joins that go by time."""
+        if how not in ("inner", "left") or not on:
+            raise PipelineError("join takes the columns that must be equal, and how='inner' or how='left'")
+        added = [name for name in other.columns if name not in on]
+        for name in self.columns.keys() & added:
+            raise PipelineError(f"both sides of the join have a column '{name}'; rename or drop one")
+        listed = [f"a.{_quoting.name(name)}" for name in self.columns] + [f"b.{_quoting.name(name)}" for name in added]
+        equal = " AND ".join(f"a.{name} = b.{name}" for name in map(_quoting.name, on))
+        query = f"SELECT {', '.join(listed)} FROM ({self._query}) a {how} JOIN ({other._query}) b ON {equal}"
+        return Stream(query, merged(self._needs, other._needs))
+
+    def key_by(self, *keys: str) -> "KeyedStream":
+        from weir.keyed import KeyedStream
+
+        self.select(*keys)
+        return KeyedStream(self, keys)
+
+    def window(self, window: Window) -> "WindowedStream":
+        """Windows of all rows."""
+        from weir.keyed import WindowedStream
+
+        return WindowedStream(self, (), window)
+
+    def sink(self, name: str, table: Table) -> running.Output:
+        """Writes the rows, once the result is given to weir.main() or weir.run()."""
+        return running.Output(name, table, self.columns, self._visible(), self._needs)
+
+    def to_arrow(self, **options: Any) -> Any:
+        """Runs the job to its end, and returns a pyarrow.Table. Of rows that change it has the last. Options are those of weir.run()."""
+        import pyarrow
+
+        from weir import _arrow
+
+        batches: list[Any] = []
+        code = code_of(batches)
+        table = Table({"connector": "python", "code": code.name, "changes": "final"})
+        output = running.Output("weir$result", table, self.columns, self._visible(), (*self._needs, code))
+        running._run_here([output], {"quiet": True, **options, "max_failures": 1})  # a restart would give rows twice
+        return pyarrow.Table.from_batches(batches, pyarrow.schema({name: _arrow.arrow_type(each) for name, each in self.columns.items()}))
+
+    def collect(self, **options: Any) -> list[dict[str, Any]]:
+        """The same as a list of dicts."""
+        return list(self.to_arrow(**options).to_pylist(maps_as_pydicts="strict"))
+
+    def to_pandas(self, **options: Any) -> Any:
+        return self.to_arrow(**options).to_pandas()
+
+    def to_polars(self, **options: Any) -> Any:
+        import polars
+
+        return polars.from_arrow(self.to_arrow(**options))
+
+    def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
+        return self.to_arrow().__arrow_c_stream__(requested_schema)
+
+    def explain(self) -> str:
+        """The plan, with the state that each step keeps."""
+        return _engine.plan(script_of(self._needs, f"EXPLAIN {self._visible()}")).printed
+
+    def _visible(self) -> str:
+        return f"SELECT {names(self.columns)} FROM ({self._query})"
+
+    def _selected(self, values: dict[str, Expression]) -> "Stream":
+        """Event time stays, if need be out of sight."""
+        if not values:
+            raise PipelineError("a stream needs at least one column")
+        if self._time and all(value.sql != _quoting.name(self._time) for value in values.values()):
+            values = values | {TIME: column(self._time)}
+        listed = ", ".join(f"{value.sql} AS {_quoting.name(name)}" for name, value in values.items())
+        return Stream(f"SELECT {listed} FROM ({self._query})", self._needs)
+
+    def _apply(self, function: str, name: str | None, arguments: dict[str, Any], partitions: str) -> "Stream":
+        def argument(value: Any) -> str:
+            lists_columns = isinstance(value, list | tuple) and all(isinstance(each, Value) for each in value)
+            return f"DESCRIPTOR({', '.join(column(each).sql for each in value)})" if lists_columns else sql_of(value)
+
+        if not function.isidentifier():
+            raise PipelineError(f"{function!r} is no name of a function")
+        listed = "".join(f", {_quoting.name(key)} => {argument(value)}" for key, value in arguments.items())
+        return Stream(f"SELECT * FROM {function}(TABLE ({self._query}){partitions}{listed})", self._needs, name)
+
+    def _call(self, step: Step, partitions: str = "") -> "Stream":
+        adds = columns_of(step.adds or getattr(step.function, "weir_adds", {}))
+        if not adds:
+            raise PipelineError("declare the columns that the function gives, as in @weir.row(risk=float) or map(function, risk=float)")
+        code = code_of({"function": step.function, "form": getattr(step.function, "weir_form", "row")})
+        name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
+        call = (
+            f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
+            f"reads => DESCRIPTOR({names(self.columns if step.reads is None else step.reads)}), "
+            f"adds => CAST(NULL AS {row_of(adds).sql}){step.more})"
+        )
+        return Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
+
+
+class Source(Stream):
+    """A stream as a connector gives it."""
+
+    def __init__(self, name: str, table: Table, codes: Needs) -> None:
+        self._name, self._table, self._codes = name, table, codes
+        self._plain = table._definition(name, table.columns)
+        super().__init__(f"SELECT * FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
+
+    def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s") -> Stream:
+        """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds."""
+        self.select(column)
+        type_ = self.columns[column]
+        if not type_.kind.startswith("TIMESTAMP"):
+            raise PipelineError(f"event time is a column of weir.Time, weir.Instant or datetime, but '{column}' is {type_}")
+        columns = self._table.columns | {column: ColumnType(f"{type_.kind}(3)", 3)}
+        behind = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
+        watermark = f"WATERMARK FOR {_quoting.name(column)} AS {_quoting.name(column)} - {behind}"
+        timed = Definition(self._name, self._table._definition(self._name, columns, watermark), replaces=self._plain)
+        return Stream(self._query, (*self._codes, timed))

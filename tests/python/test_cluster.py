@@ -1,0 +1,67 @@
+"""A file of Python on three real nodes."""
+
+import json
+import os
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "sql"))
+from nodes import ClusterTest  # noqa: E402
+
+JOB = """
+import weir
+from steps import step
+
+@weir.row(x=int, total=int, version=int)
+class Total:
+    total = weir.Value(int, 0)
+
+    def process(self, row, context):
+        self.total += step(row.x)
+        yield row.x, self.total, version
+
+version = weir.option("version", type=int)
+rows = weir.source("numbers", weir.JsonFile("in", key=int, x=int).with_options({"source.monitor-interval": "100 ms"}))
+out = weir.JsonFile("out").with_options({"auto-compaction": True})
+weir.main(rows.key_by("key").process("totals", Total).sink("out", out))
+"""
+
+
+def children_of(process):
+    return [int(word) for file in pathlib.Path(f"/proc/{process}/task").glob("*/children") for word in file.read_text().split()]
+
+
+class TestPythonOnNodes(ClusterTest):
+    def results(self):
+        return [json.loads(line) for file in (self.folder / "out").glob("[!._]*") for line in file.read_text().splitlines()]
+
+    def feed(self, number):
+        rows = "".join(json.dumps({"key": x % 50, "x": x}) + "\n" for x in range(1000 * number, 1000 * (number + 1)))
+        (self.folder / "new").write_text(rows)
+        (self.folder / "new").rename(self.folder / f"in/{number}.json")
+
+    def await_rows(self, count):
+        self.wait_for(self.nodes[0], lambda: len(self.results()) >= count, "the rows")
+
+    def test_state_survives_kills_a_rescale_and_an_upgrade(self):
+        (self.folder / "in").mkdir()
+        (self.folder / "job").mkdir()
+        (self.folder / "job/totals.py").write_text(JOB)
+        (self.folder / "job/steps.py").write_text("def step(x): return 2 * x")
+        self.environment["WEIR_PYTHON"] = sys.executable
+        self.start_nodes(3)
+        self.feed(0)
+        self.weir("submit", "job/totals.py", "--set", "version=1", "--parallelism", "3")
+        self.await_rows(1000)
+        self.feed(1)
+        workers = [worker for node in self.nodes for worker in children_of(node.pid)]
+        os.kill(workers[0], 9)
+        self.await_rows(2000)
+        self.weir("rescale", "totals", "5")
+        self.feed(2)
+        self.await_rows(3000)
+        self.weir("upgrade", "totals", "job/totals.py", "--set", "version=2")
+        self.feed(3)
+        self.await_rows(4000)
+        wanted = [{"key": x % 50, "x": x, "total": 2 * sum(range(x % 50, x + 1, 50)), "version": 1 + x // 3000} for x in range(4000)]
+        assert sorted(self.results(), key=lambda row: row["x"]) == wanted

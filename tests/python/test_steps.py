@@ -1,0 +1,88 @@
+"""Steps that the engine computes, on plain lists."""
+
+import datetime
+import decimal
+import json
+
+import pandas
+import polars
+import pytest
+
+import weir
+
+START = datetime.datetime(2025, 5, 6)
+READINGS = [{"host": "ab"[i % 2], "cpu": i / 10, "at": START + datetime.timedelta(minutes=i)} for i in range(20)]
+
+
+def in_order(rows):
+    return sorted(tuple(row.values()) for row in rows)
+
+
+def test_windows_aggregate_by_key_also_when_the_time_is_not_selected():
+    readings = weir.from_rows(READINGS).event_time("at").select("host", "cpu")
+    load = readings.key_by("host").window(weir.tumbling("10min")).aggregate("load", n=weir.count(), top=weir.max("cpu"))
+    assert in_order(load.select("host", "n", "top").collect(parallelism=2)) == [("a", 5, 0.8), ("a", 5, 1.8), ("b", 5, 0.9), ("b", 5, 1.9)]
+    assert [row["n"] for row in load.window(weir.tumbling("1h")).aggregate(n=weir.sum("n")).collect()] == [20]
+
+
+def test_sliding_and_session_windows():
+    keyed = weir.from_rows(READINGS).event_time("at").key_by("host")
+    assert sum(row["n"] for row in keyed.window(weir.sliding("10min", "5min")).aggregate(n=weir.count()).collect()) == 40
+    assert [row["n"] for row in keyed.window(weir.session("3min")).aggregate(n=weir.count()).collect()] == [10, 10]
+
+
+def test_rows_that_change_are_collected_as_they_end():
+    totals = weir.from_rows(READINGS).filter(weir.col.cpu > 1.5).key_by("host").aggregate(n=weir.count())
+    names = weir.from_rows([("a", "alder")], "names", host=str, name=str)
+    assert in_order(totals.join(names, "host", how="left").collect()) == [("a", 2, "alder"), ("b", 2, None)]
+
+
+def test_sql_mixes_with_steps():
+    rows = weir.from_rows(READINGS)
+    both = weir.sql("SELECT host, COUNT(*) AS n FROM r GROUP BY host;", r=rows.union(rows))
+    assert in_order(both.with_columns(n=weir.col.n / 8).collect()) == [("a", 2.5), ("b", 2.5)]
+
+
+def test_a_learner_is_a_table_function():
+    rows = weir.from_rows([{"x": float(i % 2), "y": i % 2} for i in range(200)])
+    learned = rows.apply("LOGISTIC_REGRESSION", features=["x"], label=["y"], rate=0.5).collect()
+    assert [row["prediction"] for row in learned[-2:]] == [False, True]
+
+
+@pytest.mark.parametrize("text", ["it's", "a`b", "${HOME}", "$${x}", "x'); DROP TABLE t; --", "ü\n\\"])
+def test_names_and_texts_stay_text(text):
+    rows = weir.from_rows([{text: text}, {text: "other"}], text)
+    assert rows.filter(weir.col[text] == text).collect() == [{text: text}]
+
+
+def test_a_wrong_column_raises_at_its_step():
+    with pytest.raises(weir.PipelineError, match="cpo"):
+        weir.from_rows(READINGS).filter(weir.col.cpo > 1)
+
+
+def test_every_type_comes_back_through_a_function():
+    types = {"b": bool, "i": int, "n": weir.Int32, "f": float, "s": str, "y": bytes, "d": datetime.date, "t": datetime.datetime}
+    types |= {"z": weir.Instant, "c": weir.Decimal(7, 2), "l": list[list[int]], "m": dict[str, float]}
+    values = (True, -(2**63), 7, 0.5, "ü" * 20, b"\0", START.date(), START.replace(year=1950, microsecond=1))
+    values += (START.replace(tzinfo=datetime.UTC), decimal.Decimal("-4.90"), [[1, None], None, []], {"a": 1.0})
+    rows = [dict(zip(types, values, strict=True)), dict.fromkeys(types)]
+    assert weir.from_rows(rows, **types).map(lambda row: row, **types).collect() == rows
+
+
+def test_data_frames_go_in_and_come_out():
+    frame = pandas.DataFrame({"a": [1, 2], "b": ["x", None]})
+    assert weir.from_rows(frame).to_polars().rows() == [(1, "x"), (2, None)]
+    assert weir.from_rows(polars.DataFrame({"b": ["x"]})).to_pandas()["b"].tolist() == ["x"]
+    assert weir.from_rows([], a=int).collect() == []
+
+
+def test_files_have_times_in_any_usual_form(tmp_path):
+    times = ["2025-05-06 08:00:00", "2025-05-06T08:00:00Z", "2025-05-06T10:00:00+02:00", "2025-05-06T08:00", "2025-05-06 03:00:00.0-0500"]
+    (tmp_path / "in.csv").write_text("at\n" + "\n".join(times * 20) + "\n")
+    (tmp_path / "in.json").write_text("".join(json.dumps({"at": time}) + "\n" for time in times * 20))
+    both = weir.source("a", weir.Csv(tmp_path / "in.csv", at=weir.Time)).union(
+        weir.source("b", weir.JsonFile(tmp_path / "in.json", at=weir.Time))
+    )
+    weir.run(both.sink("out", weir.JsonFile(tmp_path / "out")))
+    lines = [line for file in (tmp_path / "out").glob("[!.]*") for line in file.read_text().splitlines()]
+    assert lines == ['{"at":"2025-05-06T08:00:00"}'] * 200
