@@ -37,5 +37,5 @@ class EngineHook(BuildHookInterface):  # type: ignore[misc]
         engine = engine_for(Path(self.root).resolve().parent.parent, self.metadata.version).resolve()
         build_data.update(pure_python=False, infer_tag=True)
         build_data["force_include"][str(engine)] = "weir/engine/bin/weir"
-        for module in (engine.parent.parent / "lib/weir").glob("*.so*"):
+        for module in (engine.parent.parent / "lib/weir").glob("*"):
             build_data["force_include"][str(module)] = f"weir/engine/lib/weir/{module.name}"

@@ -18,7 +18,7 @@ from weir.column_types import Columns
 from weir.connectors import Table
 from weir.errors import JobFailed, PipelineError
 
-_asked: dict[str, tuple[str, str]] = {}  # the options' help and values
+_asked: dict[str, tuple[str, str, int]] = {}  # the options' help and values, and whether they are required
 _packing = False  # for a cluster; see _pack.py
 
 
@@ -44,13 +44,13 @@ def option(name: str, default: Any = None, help: str = "", type: Callable[[str],
         value = "0" if default is None else str(default)
     else:
         raise SystemExit(f"the option --{name} is required" + (f": {help}" if help else ""))
-    _asked[name] = (help, value)
+    _asked[name] = (help, value, int(default is None))
     return type(value)
 
 
 def _python_part(code: bytes) -> bytes:
     """See runtime/shell/python/python_job.hpp."""
-    return encode([code, *(part for name, (help, value) in _asked.items() for part in (name, help, value))])
+    return encode([code, *(part for name, asked in _asked.items() for part in (name, *asked))])
 
 
 def _job_of(outputs: Sequence[Output]) -> tuple[str, dict[str, Any]]:

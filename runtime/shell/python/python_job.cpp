@@ -27,13 +27,16 @@ PythonJob::PythonJob(const std::string& python, const std::shared_ptr<rows::Pyth
   if (python.empty()) return;
   rows::MessageReader parts(python);
   if (const std::string_view code = parts.take(); !code.empty()) pool_ = std::make_shared<PythonPool>(std::string(code));
-  while (!parts.at_end()) asked_.push_back({std::string(parts.take()), std::string(parts.take()), std::string(parts.take())});
+  while (!parts.at_end())
+    asked_.push_back({std::string(parts.take()), std::string(parts.take()), std::string(parts.take()), parts.take_number() != 0});
   if (pool_ || program) connectors_.by_name["python"] = std::make_shared<rows::PythonConnector>(pool_, program ? program : pool_);
 }
 
 void PythonJob::declare(const Options& options) const {
   for (const Asked& option : asked_) {
-    if (options.get(option.name, {.help = option.help, .fallback = option.value}) == option.value) continue;
+    const std::string value =
+        options.get(option.name, {.help = option.help, .fallback = option.required ? std::nullopt : std::optional(option.value)});
+    if (!options.has(option.name) || value == option.value) continue;
     throw PermanentFailure("a job in Python takes another option only with its file: weir upgrade JOB FILE.py --set " + option.name +
                            "=VALUE");
   }

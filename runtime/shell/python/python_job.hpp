@@ -1,6 +1,6 @@
 // A job that is written in Python is a script and what ScriptBundle::python has, in the parts of a message (python_message.hpp):
 //
-//   python := code, (name, help, value)*        the pickled functions, or nothing; and the options that the file has asked for
+//   python := code, (name, help, value, required)*     the pickled functions, or nothing; and the options that the file has asked for
 //
 // Functions throw Failure.
 #pragma once
@@ -36,6 +36,7 @@ class PythonJob {
     std::string name;
     std::string help;
     std::string value;
+    bool required = false;
   };
 
   std::vector<Asked> asked_;
