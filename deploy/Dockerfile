@@ -16,7 +16,7 @@ COPY . .
 ARG WEIR_JOBS=
 RUN bash deploy/build --without-tests weir \
       auction_bids_bundle order_changes_bundle \
-      cpu_average_bundle flights_bundle fraud_bundle harness_bundle learning_bundle monitoring_bundle nexmark_bundle orders_bundle \
+      card_patterns_bundle cpu_average_bundle flights_bundle fraud_bundle harness_bundle learning_bundle monitoring_bundle nexmark_bundle orders_bundle \
       testing_bundle word_count_bundle
 
 FROM debian:12-slim

@@ -21,6 +21,10 @@ set_target_properties(overloaded overloaded_bundle PROPERTIES EXCLUDE_FROM_ALL T
 weir_add_job(plain_nexmark feeds/plain_nexmark.cpp)
 set_target_properties(plain_nexmark plain_nexmark_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
 
+# The job of patterns/patterns.py.
+weir_add_job(pattern_speed patterns/pattern_speed.cpp)
+set_target_properties(pattern_speed pattern_speed_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
+
 # The programs of feed_peers.py.
 weir_add_job(feeds feeds/feeds.cpp)
 set_target_properties(feeds feeds_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)

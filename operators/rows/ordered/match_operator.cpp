@@ -8,18 +8,34 @@
 #include <bit>
 #include <utility>
 
+#include <weir/operators/earliest_match.hpp>
+#include <weir/operators/pattern_automaton.hpp>
 #include <weir/rows/match_formulas.hpp>
 #include <weir/rows/packed_emitter.hpp>
 
 namespace weir::rows {
 namespace {
 
+std::vector<patterns::Step> steps_of(const std::vector<PatternVariable>& variables) {
+  std::vector<patterns::Step> steps;
+  steps.reserve(variables.size());
+  for (const PatternVariable& variable : variables) {
+    steps.push_back({.condition = static_cast<std::uint32_t>(steps.size()),
+                     .inner_link = patterns::Contiguity::Next,
+                     .least = std::max<std::int64_t>(variable.least, 1),
+                     .most = variable.most,
+                     .is_optional = variable.least == 0,
+                     .greed = variable.is_greedy() ? patterns::Greed::Always : patterns::Greed::Never});
+  }
+  return steps;
+}
+
 class MatchRows final : public TimeOrderedOperator {
  public:
   MatchRows(Partitioning given, TimeOrder order, RowPattern pattern)
       : TimeOrderedOperator(std::move(given), std::move(order)),
         pattern_(std::move(pattern)),
-        automaton_(pattern_.variables),
+        automaton_(steps_of(pattern_.variables)),
         measures_(pattern_, std::nullopt, partitioning().input->fields()),
         asking_(pattern_.variables.size()),
         last_in_state_(automaton_.size()) {
@@ -63,9 +79,10 @@ class MatchRows final : public TimeOrderedOperator {
   }
 
  private:
-  using Variables = PatternAutomaton::Variables;
+  using Variables = patterns::Conditions;
+  using Move = patterns::Automaton::Move;
 
-  // Are all kept, since even those that cannot win take part in deciding between matches of one start: see PartialMatches::complete.
+  // Are all kept, since even those that cannot win take part in deciding between matches of one start: see earliest_match.hpp.
   static constexpr std::size_t kFewMatches = 32;
 
   struct Partition {
@@ -153,17 +170,17 @@ class MatchRows final : public TimeOrderedOperator {
   void advance(PartialMatches& matches, const MatchedRows& rows) {
     before_.swap(matches.open);
     for (PartialMatch& match : before_) {
-      automaton_.steps(match.state, match.holding, steps_);
-      if (steps_.empty()) {
+      automaton_.moves(match.state, match.holding, moves_);
+      if (moves_.empty()) {
         retire(std::move(match));
         continue;
       }
-      for (const PatternAutomaton::Step& step : std::span(steps_).first(steps_.size() - 1)) {
+      for (const Move& move : std::span(moves_).first(moves_.size() - 1)) {
         PartialMatch branch = spare_match();
         branch = match;
-        take_row(matches, std::move(branch), step);
+        take_row(matches, std::move(branch), move);
       }
-      take_row(matches, std::move(match), steps_.back());
+      take_row(matches, std::move(match), moves_.back());
     }
     before_.clear();
     ++matches.next;
@@ -177,10 +194,10 @@ class MatchRows final : public TimeOrderedOperator {
     }
   }
 
-  static void take_row(PartialMatches& matches, PartialMatch match, const PatternAutomaton::Step& step) {
-    match.state = step.to;
-    std::fill(match.bounds.begin() + step.variable + 1, match.bounds.end(), matches.next + 1);
-    if (step.to == PatternAutomaton::kComplete) matches.add_complete(std::move(match));
+  static void take_row(PartialMatches& matches, PartialMatch match, const Move& move) {
+    match.state = move.to;
+    std::fill(match.bounds.begin() + move.step + 1, match.bounds.end(), matches.next + 1);
+    if (move.to == patterns::kComplete) patterns::add_complete(matches.complete, std::move(match));
     else matches.open.push_back(std::move(match));
   }
 
@@ -204,9 +221,9 @@ class MatchRows final : public TimeOrderedOperator {
   std::int64_t deadline_of(const PartialMatch& match) const { return (EventTime{match.start_time} + *pattern_.within).ms; }
 
   void send_winners(PartialMatches& matches, const MatchedRows& rows) {
-    while (matches.has_winner()) {
-      PartialMatch winner = matches.take_winner();
-      matches.drop_before(next_start_after(winner));
+    while (patterns::has_winner(matches.open, matches.complete)) {
+      PartialMatch winner = patterns::take_winner(matches.complete);
+      patterns::drop_before(matches.open, matches.complete, next_start_after(winner));
       measures_.add(winner, rows);
       std::string_view partition = rows.partition.bytes;
       unpack_row(partition, partition_columns_);
@@ -280,7 +297,7 @@ class MatchRows final : public TimeOrderedOperator {
   }
 
   RowPattern pattern_;
-  PatternAutomaton automaton_;
+  patterns::Automaton automaton_;
   std::vector<MatchFormulas> conditions_;
   MatchFormulas measures_;
   std::vector<Vector> partition_columns_;  // of the matches in measures_
@@ -301,7 +318,7 @@ class MatchRows final : public TimeOrderedOperator {
   std::vector<RowNumbers> rounds_;
   std::vector<std::vector<PartialMatch*>> asking_;  // by variable
   std::vector<std::int64_t> last_in_state_;         // the start of a match
-  std::vector<PatternAutomaton::Step> steps_;
+  std::vector<Move> moves_;
   std::vector<PartialMatch> before_;
   std::vector<PartialMatch> spare_;  // lend their memory
 };

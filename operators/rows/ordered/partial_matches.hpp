@@ -11,8 +11,9 @@
 #include <string_view>
 #include <vector>
 
+#include <weir/operators/pattern_places.hpp>
 #include <weir/rows/accumulator.hpp>
-#include <weir/rows/pattern_automaton.hpp>
+#include <weir/rows/match_operator.hpp>
 
 namespace weir::rows {
 
@@ -24,12 +25,12 @@ struct RunningAggregate {
 };
 
 struct PartialMatch {
-  PatternAutomaton::State state = PatternAutomaton::kComplete;
+  patterns::State state = patterns::kComplete;
   std::int64_t start_time = 0;
   std::vector<std::int64_t> bounds;  // the rows of variable i are those from bounds[i] up to bounds[i + 1]
 
   // Not stored.
-  PatternAutomaton::Variables holding = 0;                 // for the row that is being tried
+  patterns::Conditions holding = 0;                        // for the row that is being tried
   std::vector<std::shared_ptr<RunningAggregate>> running;  // shared with the matches that branched off this one
 
   std::int64_t start() const { return bounds.front(); }
@@ -39,13 +40,8 @@ struct PartialMatches {
   std::int64_t oldest = 0;  // of the rows that are kept
   std::int64_t next = 0;
   std::vector<PartialMatch> open;      // by their starts
-  std::vector<PartialMatch> complete;  // a binary heap by their starts; its order decides among those of one start, as it does in Flink
+  std::vector<PartialMatch> complete;  // see earliest_match.hpp
 
-  void add_complete(PartialMatch match);
-  /// Whether the first of `complete` began no later than any open one.
-  bool has_winner() const { return !complete.empty() && (open.empty() || complete.front().start() <= open.front().start()); }
-  PartialMatch take_winner();
-  void drop_before(std::int64_t start);
   /// Of the first row that a match has, or else `next`.
   std::int64_t earliest_start() const;
 
