@@ -29,7 +29,8 @@ import numpy as np, weir
 @weir.batch(risk=float)
 def score(batch):
     return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
-rows = weir.source("rows", weir.Table({"connector": "datagen", "number-of-rows": %d, "rows-per-second": 10**12, "fields.cpu.max": 1}, cpu=float))
+options = {"connector": "datagen", "number-of-rows": %d, "rows-per-second": 10**12, "fields.cpu.max": 1}
+rows = weir.source("rows", weir.Table(options, cpu=float))
 weir.run(rows.map(score).sink("out", weir.Table({"connector": "blackhole"})), parallelism=1, quiet=True)
 """
 KEYED = """
