@@ -29,8 +29,11 @@ def test_rows_are_filtered_and_multiplied():
 
 
 def test_an_exception_shows_the_traceback_and_the_row():
+    fails = numbers(9).map(lambda row: 1 / (row.x - 5), y=float)
     with pytest.raises(weir.JobFailed, match=r"(?s)at rows:6.*1 / \(row.x - 5\).*ZeroDivisionError.*x=5"):
-        numbers(9).map(lambda row: 1 / (row.x - 5), y=float).collect()
+        weir.run(fails.sink("out", weir.Table({"connector": "blackhole"})))
+    with pytest.raises(weir.JobFailed, match=r"(?s)at or after rows:.*x=5"):
+        fails.collect()
 
 
 @pytest.mark.parametrize(

@@ -116,6 +116,8 @@ def _run_here(outputs: Sequence[Output], options: dict[str, Any]) -> None:
     if engine.returncode != 0:
         messages = re.split(rf"^(?:{re.escape(name)}|weir): error: ", said[0], flags=re.MULTILINE)
         message = messages[-1].strip() if len(messages) > 1 else f"the engine has ended with status {engine.returncode}"
+        if options.get("max_failures") == 1:  # only a second attempt goes row by row, and finds the one at fault
+            message = re.sub(r" failed at (?!or after)", " failed at or after ", message, count=1)
         raise (PipelineError if engine.returncode == 2 else JobFailed)(message)
 
 
