@@ -28,11 +28,17 @@ def test_rows_are_filtered_and_multiplied():
     assert numbers(5).flat_map(odd).collect() == [{"x": 1}, {"x": 3}]
 
 
+def test_a_function_knows_columns_by_their_aliases():
+    counts = numbers(14).select(a="key", b="key").key_by("a", "b").aggregate(n=weir.count())
+    added = counts.map(lambda row: row.a + row.b + row.n, y=int, deterministic=True)
+    assert sorted(row["y"] for row in added.collect()) == [2 * key + 2 for key in range(7)]
+
+
 def test_an_exception_shows_the_traceback_and_the_row():
     fails = numbers(9).map(lambda row: 1 / (row.x - 5), y=float)
-    with pytest.raises(weir.JobFailed, match=r"(?s)at rows:6.*1 / \(row.x - 5\).*ZeroDivisionError.*x=5"):
+    with pytest.raises(weir.JobFailed, match=r"(?s)at rows-\d+:6.*1 / \(row.x - 5\).*ZeroDivisionError.*x=5"):
         weir.run(fails.sink("out", weir.Table({"connector": "blackhole"})))
-    with pytest.raises(weir.JobFailed, match=r"(?s)at or after rows:.*x=5"):
+    with pytest.raises(weir.JobFailed, match=r"(?s)at or after rows-.*x=5"):
         fails.collect()
 
 
@@ -40,6 +46,7 @@ def test_an_exception_shows_the_traceback_and_the_row():
     ("function", "message"),
     [
         (lambda row: 1.5, "'y' is BIGINT"),
+        (lambda row: "5", "a text is no number"),
         (lambda row: {"z": 1}, "must have the columns y"),
         (weir.batch()(lambda batch: []), r"must have \d values, but has 0"),
         (lambda row: os._exit(1), "Python process has ended"),

@@ -39,7 +39,7 @@ def test_rows_that_change_are_collected_as_they_end():
 
 def test_sql_mixes_with_steps():
     rows = weir.from_rows(READINGS)
-    both = weir.sql("SELECT host, COUNT(*) AS n FROM r GROUP BY host;", r=rows.union(rows))
+    both = weir.sql("SELECT host, COUNT(*) AS n FROM r GROUP BY host;", r=rows.union(weir.from_rows(READINGS)))
     assert in_order(both.with_columns(n=weir.col.n / 8).collect()) == [("a", 2.5), ("b", 2.5)]
 
 

@@ -116,6 +116,8 @@ def array_of(values: Any, type_: ColumnType) -> Any:
 def _cast(array: Any, wanted: Any) -> Any:
     if array.type == wanted:
         return array
+    if pa.types.is_string(array.type) and (pa.types.is_integer(wanted) or pa.types.is_floating(wanted)):
+        raise TypeError("a text is no number")
     rounds = pa.types.is_floating(wanted) or (pa.types.is_temporal(wanted) and pa.types.is_temporal(array.type))
     return array.cast(wanted, safe=not rounds)
 

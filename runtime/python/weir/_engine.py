@@ -51,7 +51,7 @@ def plan(script: str) -> Planned:
         _planners[os.getpid()] = planner  # not after Ctrl-C, when an answer may be on its way
     if answer.text() != "ok":
         raise PipelineError(answer.text())
-    return Planned(answer.text(), read_fields(answer), answer.text())
+    return Planned(answer.text(), dict(read_fields(answer)), answer.text())
 
 
 def command() -> None:

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from weir._wire import Part, Reader, encode, receive
-from weir.column_types import Columns, read_fields
+from weir.column_types import Columns, ColumnType, read_fields
 
 
 def users_traceback(error: BaseException) -> str:
@@ -40,17 +40,21 @@ def _table_server(kind: str, table: Any, fields: Columns) -> Any:
     return read if kind == "source" else write
 
 
-def _server_for(kind: str, code: Any, fields: list[Columns]) -> Any:
+def _server_for(kind: str, code: Any, listed: list[list[tuple[str, ColumnType]]]) -> Any:
+    fields = [dict(each) for each in listed]
     if kind in ("source", "sink"):
         return _table_server(kind, code, fields[0])
     from weir import _function_servers
     from weir._keyed_server import KeyedServer
 
+    # The planner has looked through aliases, so its names for the input's columns are others, and may come twice.
+    fields[0] = {name: type_ for name, (_, type_) in zip(code["reads"], listed[0], strict=True)}
     function = code["function"]
     if hasattr(function, "open"):
         function = copy.copy(function)
         function.open()
     if kind == "process":
+        fields[2] = {str(number): type_ for number, (_, type_) in enumerate(listed[2])}
         return KeyedServer(function, *fields)
     if code["form"] == "row":
         return _function_servers.serve_rows(kind, function, *fields)

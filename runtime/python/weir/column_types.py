@@ -97,6 +97,8 @@ def columns_of(given: Mapping[str, Any]) -> Columns:
     return {name: type_of(each) for name, each in given.items()}
 
 
-def read_fields(message: Reader) -> Columns:
+def read_fields(message: Reader) -> list[tuple[str, ColumnType]]:
     count = message.number()
-    return {message.text(): ColumnType(message.text(), message.number(), message.number(), read_fields(message)) for _ in range(count)}
+    return [
+        (message.text(), ColumnType(message.text(), message.number(), message.number(), dict(read_fields(message)))) for _ in range(count)
+    ]

@@ -1,5 +1,6 @@
 """Where a pipeline begins."""
 
+import itertools
 from typing import Any
 
 from weir import _quoting
@@ -7,6 +8,8 @@ from weir._script import Needs, code_of, merged
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.stream import Source, Stream
+
+_numbers = itertools.count(1)
 
 
 def source(name: str, table: Table) -> Source:
@@ -16,10 +19,10 @@ def source(name: str, table: Table) -> Source:
     return Source(name, table, ())
 
 
-def from_rows(rows: Any, name: str = "rows", /, **columns: Any) -> Source:
+def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     """Rows that are in memory: a list of dicts, tuples or dataclasses, a data frame, or anything with Arrow's interface.
 
-    Without `columns` the types follow from the data; tuples need them.
+    Without `columns` the types follow from the data; tuples need them. Without a `name` the sources are numbered.
     """
     import pyarrow as pa
 
@@ -45,7 +48,7 @@ def from_rows(rows: Any, name: str = "rows", /, **columns: Any) -> Source:
     if not types:
         raise PipelineError("without rows the columns must be given, as in from_rows([], host=str)")
     code = code_of(data)
-    return Source(name, Table({"connector": "python", "code": code.name}, **types), (code,))
+    return Source(name or f"rows-{next(_numbers)}", Table({"connector": "python", "code": code.name}, **types), (code,))
 
 
 def sql(query: str, /, **streams: Stream) -> Stream:

@@ -201,11 +201,12 @@ class Stream:
         adds = columns_of(step.adds or getattr(step.function, "weir_adds", {}))
         if not adds:
             raise PipelineError("declare the columns that the function gives, as in @weir.row(risk=float) or map(function, risk=float)")
-        code = code_of({"function": step.function, "form": getattr(step.function, "weir_form", "row")})
+        reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
+        code = code_of({"function": step.function, "reads": reads, "form": getattr(step.function, "weir_form", "row")})
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
         call = (
             f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
-            f"reads => DESCRIPTOR({names(self.columns if step.reads is None else step.reads)}), "
+            f"reads => DESCRIPTOR({names(reads)}), "
             f"adds => CAST(NULL AS {row_of(adds).sql}){step.more})"
         )
         return Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
