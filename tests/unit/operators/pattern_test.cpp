@@ -19,7 +19,7 @@ std::int64_t whose(const Match<Move>& match) { return match.first("a").first; }
 /// Matches on port 0, late records on 1, timeouts on 2.
 OperatorFactory finder(const Moves& pattern, const PatternOptions<Move>& options = {}) {
   return operator_of<Move>(
-      [&](auto moves) { return find_pattern(moves.key_by(&Move::first), "find", pattern, &whose, options).timed_out(&whose); });
+      [&](const auto& moves) { return find_pattern(moves.key_by(&Move::first), "find", pattern, &whose, options).timed_out(&whose); });
 }
 
 std::size_t stored_bytes(const Snapshot& snapshot) {
