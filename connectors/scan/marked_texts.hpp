@@ -95,7 +95,7 @@ class MarkedTexts {
       to += plain;
       quoted.remove_prefix(plain);
       if (plain == kStepBytes) continue;
-      if (quoted[1] == 'u') return nullptr;
+      if (quoted.size() < 2 || quoted[1] == 'u') return nullptr;  // a row that was cut off may end in a backslash
       *to++ = usual_json::unescaped(quoted[1]);
       quoted.remove_prefix(2);
     }
