@@ -23,6 +23,16 @@ def entry_of(path: str) -> str:
     return f"{digest.hexdigest()[:16]} {path}"
 
 
+def path_of(entry: str) -> str:
+    return entry.partition(" ")[2]
+
+
+def still_passed() -> set[str]:
+    """The entries of the files that are as they were when they passed."""
+    entries = PASSED.read_text(encoding="utf-8").splitlines() if PASSED.exists() else []
+    return {entry for entry in entries if os.path.exists(path := path_of(entry)) and entry == entry_of(path)}
+
+
 def included_as(header: str) -> set[str]:
     """The ends of the paths by which a header may be included: runtime/actors/task/attempt.hpp is weir/actors/attempt.hpp."""
     path = pathlib.PurePath(header)
@@ -52,7 +62,7 @@ def run(path: str, changes: list[Change], options: list[str]) -> bool:
 def check(changes: list[Change]) -> bool:
     changes = [change for change in changes if not all(NO_CODE.fullmatch(line) for line in change.added_lines())]
     entries = {change.path: entry_of(change.path) for change in changes}
-    known = set(PASSED.read_text(encoding="utf-8").splitlines()) if PASSED.exists() else set()
+    known = still_passed()
     runs = plan_runs([change for change in changes if entries[change.path] not in known])
     sources = commands.of_sources() if runs else {}
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("WEIR_JOBS") or os.cpu_count() or 1)) as pool:
@@ -61,5 +71,5 @@ def check(changes: list[Change]) -> bool:
             print(f"[{count}/{len(runs)}] clang-tidy {started[future]}", flush=True)
             if future.result():
                 known.update(entries[change.path] for change in runs[started[future]])
-                PASSED.write_text("".join(f"{entry}\n" for _, entry in sorted(entries.items()) if entry in known), encoding="utf-8")
+                PASSED.write_text("".join(f"{entry}\n" for entry in sorted(known, key=path_of)), encoding="utf-8")
     return known.issuperset(entries.values())
