@@ -41,25 +41,15 @@ std::optional<std::int64_t> take_clock(TimeScan& scan, TimeStandard standard) {
   return nanos <= latest ? std::optional(nanos) : std::nullopt;
 }
 
-/// Z, +02, +0200, +02:00 or nothing, as milliseconds ahead of UTC.
-std::optional<std::int64_t> take_utc_offset(TimeScan& scan) {
-  if (scan.rest.empty() || scan.take_one_of("Zz")) return 0;
-  const bool behind = scan.take('-');
-  const auto hours = behind || scan.take('+') ? scan.number(2, 2) : std::nullopt;
-  const auto minutes = scan.take(':') || !scan.rest.empty() ? scan.number(2, 2) : std::optional(0);
-  if (!hours || !minutes || *hours > 23 || *minutes > 59) return std::nullopt;
-  return (behind ? -1 : 1) * (*hours * kMsPerHour + *minutes * kMsPerMinute);
-}
-
 std::optional<Moment> read_any_timestamp(std::string_view text) {
   TimeScan scan{text};
   const auto date = take_civil_date(scan);
   if (!date || !is_valid(*date)) return std::nullopt;
   if (scan.rest.empty()) return Moment{days_of(*date) * kMsPerDay};
   const auto nanos = scan.take_one_of(" Tt") ? take_clock(scan, TimeStandard::Iso) : std::nullopt;
-  const auto offset = nanos ? take_utc_offset(scan) : std::nullopt;
-  if (!nanos || !offset || !scan.rest.empty()) return std::nullopt;
-  return Moment{days_of(*date) * kMsPerDay + *nanos / kNanosPerMs - *offset, static_cast<std::int32_t>(*nanos % kNanosPerMs)};
+  if (!nanos || (!scan.rest.empty() && !scan.offset()) || !scan.rest.empty()) return std::nullopt;
+  const std::int64_t offset_ms = scan.time.offset_seconds.value_or(0) * kMsPerSecond;
+  return Moment{days_of(*date) * kMsPerDay + *nanos / kNanosPerMs - offset_ms, static_cast<std::int32_t>(*nanos % kNanosPerMs)};
 }
 
 /// Above 99 unless both are digits.
