@@ -144,7 +144,8 @@ function options({ job }) {
 
 /** @param {Api.Metric} metric */
 function metric_value({ kind, count: total, value, sum, buckets = [] }) {
-  if (kind !== 'histogram') return kind === 'gauge' ? (value === undefined ? NONE : String(value)) : exact(total);
+  if (kind === 'gauge') return value === undefined ? NONE : String(Math.abs(value) < 1000 ? Number(value.toPrecision(6)) : value);
+  if (kind !== 'histogram') return exact(total);
   const most = Math.max(...buckets.map((bucket) => bucket.count));
   return [`${exact(total)} values`, sum !== undefined && Number(total) > 0 && `, mean ${number(sum / Number(total))}`,
     pairs(buckets.map(({ up_to, count: n }) => [up_to === undefined ? 'above' : `≤ ${up_to}`, meter(n / most, exact(n))]), 'buckets')];
