@@ -128,7 +128,7 @@ class Operator {
   /// Every channel of one input has ended; called before finish() for each. The last of them had got as far as `reached`: to
   /// the end of time, unless the job was stopped.
   virtual void on_input_end(std::uint32_t, EventTime /*reached*/) {}
-  /// No input is active for now. Only for operators that make watermarks; others' idleness is passed on for them.
+  /// No input is active for now. Only for operators that make watermarks or are not drained(); for all but the former it is passed on.
   virtual void on_idle() {}
   virtual void on_split(const SplitEvent&) = 0;
   /// Whether the source that this operator is fused with should read on in one of the splits it was told of. Asked before

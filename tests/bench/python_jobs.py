@@ -3,9 +3,12 @@
 
 usage: python_jobs.py [ROUNDS]
 
-With bytewax installed, the keyed function runs there too.
+With bytewax installed, the keyed function runs there too; and in PyFlink, if PYFLINK names a Python that has apache-flink. Each job also
+runs on a hundredth of its rows, and the difference gives the cost of a row without that of the start.
 """
 
+import contextlib
+import ctypes
 import importlib.util
 import os
 import resource
@@ -22,14 +25,16 @@ import pyarrow.csv
 from weir._engine import binary
 
 ROOT = Path(__file__).resolve().parents[2]
-FLIGHTS, NUMBERS, READINGS = 20_000_000, 40_000_000, 2_000_000
+FLIGHTS, NUMBERS, READINGS = 10_000_000, 100_000_000, 2_000_000
+SHORT = 100  # times fewer rows
+PR_SET_CHILD_SUBREAPER = 36
 
 NUMPY = """
 import numpy as np, weir
 @weir.batch(risk=float)
 def score(batch):
     return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
-options = {"connector": "datagen", "number-of-rows": %d, "rows-per-second": 10**12, "fields.cpu.max": 1}
+options = {"connector": "datagen", "number-of-rows": open("numbers").read(), "rows-per-second": 10**12, "fields.cpu.max": 1}
 rows = weir.source("rows", weir.Table(options, cpu=float))
 weir.run(rows.map(score).sink("out", weir.Table({"connector": "blackhole"})), parallelism=1, quiet=True)
 """
@@ -59,46 +64,91 @@ rows = op.key_on("key", op.input("rows", flow, CSVSource("readings.csv")), lambd
 op.output("out", op.stateful_flat_map("jumps", rows, jumps), StdOutSink())
 run_main(flow)
 """
+PYFLINK = """
+import os, sys
+from pyflink.common import Configuration, Types, WatermarkStrategy
+from pyflink.datastream import KeyedProcessFunction, StreamExecutionEnvironment
+from pyflink.datastream.state import ValueStateDescriptor
+from pyflink.datastream.connectors.file_system import FileSource, StreamFormat
+class Jumps(KeyedProcessFunction):
+    def open(self, runtime):
+        self.last = runtime.get_state(ValueStateDescriptor("last", Types.DOUBLE()))
+    def process_element(self, line, context):
+        if line != "host,cpu":
+            cpu, last = float(line.partition(",")[2]), self.last.value()
+            self.last.update(cpu)
+            if last is not None and cpu - last > 0.9:
+                yield cpu - last
+settings = Configuration()
+settings.set_string("python.execution-mode", sys.argv[1])
+settings.set_string("python.state.cache-size", "10000")
+settings.set_string("python.fn-execution.bundle.size", "100000")
+flink = StreamExecutionEnvironment.get_execution_environment(settings).set_parallelism(1)
+flink.set_python_executable(sys.executable)
+source = FileSource.for_record_stream_format(StreamFormat.text_line_format(), os.path.abspath("readings.csv")).build()
+lines = flink.from_source(source, WatermarkStrategy.no_watermarks(), "rows", Types.STRING())
+lines.key_by(lambda line: line.partition(",")[0], Types.STRING()).process(Jumps(), Types.DOUBLE()).print()
+flink.execute()
+"""
 
 
-def write_data(folder):
+def write_data(folder, fewer):
+    folder.mkdir()
+    (folder / "numbers").write_text(str(NUMBERS // fewer))
     chance = np.random.default_rng(1)
-    plain = pyarrow.csv.WriteOptions(quoting_style="none")
-    hosts = pa.array([f"host{i}" for i in range(1000)]).take(chance.integers(0, 1000, READINGS))
-    pyarrow.csv.write_csv(pa.table({"host": hosts, "cpu": chance.random(READINGS).round(4)}), folder / "readings.csv", plain)
+    plain = pyarrow.csv.WriteOptions(quoting_style="none", quoting_header="none")
+    hosts = pa.array([f"host{i}" for i in range(1000)]).take(chance.integers(0, 1000, READINGS // fewer))
+    pyarrow.csv.write_csv(pa.table({"host": hosts, "cpu": chance.random(len(hosts)).round(4)}), folder / "readings.csv", plain)
     (folder / "airports.csv").write_bytes((ROOT / "examples/data/airports.csv").read_bytes())
     head, _, year = (ROOT / "examples/data/flights.csv").read_text().partition("\n")
-    days = {}
+    hours = {}
     for line in year.splitlines(keepends=True):
-        days.setdefault(line[:13], []).append(line)
+        hours.setdefault(line[:13], []).append(line)
     with open(folder / "flights.csv", "w") as file:
         file.write(head + "\n")
-        file.writelines("".join(lines) * (FLIGHTS // year.count("\n")) for lines in days.values())
+        file.writelines("".join(lines) * (FLIGHTS // fewer // year.count("\n")) for lines in hours.values())
 
 
 def seconds_and_lines(words, folder):
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    printed = subprocess.run(words, cwd=folder, check=True, stdout=subprocess.PIPE, env=os.environ | {"TZ": "UTC"}).stdout
+    environment = os.environ | {"TZ": "UTC", "PATH": f"{Path(words[0]).parent}{os.pathsep}{os.environ['PATH']}"}
+    printed = subprocess.run(words, cwd=folder, check=True, stdout=subprocess.PIPE, env=environment).stdout
+    with contextlib.suppress(ChildProcessError):
+        while True:
+            os.wait()
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, printed.count(b"\n")
 
 
+def spread(values, digits):
+    return f"{statistics.median(values):.{digits}f} ({min(values):.{digits}f} to {max(values):.{digits}f})"
+
+
 def main():
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # PyFlink's JVM outlives its Python, and its time must count
     one_task = ["--parallelism", "1", "--quiet"]
     jobs = {
-        "flights, SQL": [binary(), "sql", ROOT / "examples/flights.sql", "--DATA", ".", "--OUT", "a", *one_task],
-        "flights, Python": [sys.executable, ROOT / "examples/python/flights.py", "--data", ".", "--out", "b", *one_task],
-        "NumPy": [sys.executable, "-c", NUMPY % NUMBERS],
-        "keyed, Weir": [sys.executable, "-c", KEYED],
+        "flights, SQL": (FLIGHTS, [binary(), "sql", ROOT / "examples/flights.sql", "--DATA", ".", "--OUT", "a", *one_task]),
+        "flights, Python": (FLIGHTS, [sys.executable, ROOT / "examples/python/flights.py", "--data", ".", "--out", "b", *one_task]),
+        "NumPy": (NUMBERS, [sys.executable, "-c", NUMPY]),
+        "keyed, Weir": (READINGS, [sys.executable, "-c", KEYED]),
     }
     if importlib.util.find_spec("bytewax"):
-        jobs["keyed, Bytewax"] = [sys.executable, "-c", BYTEWAX]
-    with tempfile.TemporaryDirectory() as folder:
-        write_data(Path(folder))
-        rounds = [{name: seconds_and_lines(words, folder) for name, words in jobs.items()} for _ in range(int((*sys.argv, 3)[1]))]
-    for name in jobs:
-        times = [each[name][0] for each in rounds]
-        print(f"{name:16} {statistics.median(times):6.2f} s ({min(times):.2f} to {max(times):.2f}), {rounds[0][name][1]} lines")
+        jobs["keyed, Bytewax"] = READINGS, [sys.executable, "-c", BYTEWAX]
+    if python := os.environ.get("PYFLINK"):
+        jobs |= {f"keyed, PyFlink {mode}": (READINGS, [python, "-c", PYFLINK, mode]) for mode in ("process", "thread")}
+    with tempfile.TemporaryDirectory() as scratch:
+        sizes = {Path(scratch, "long"): 1, Path(scratch, "short"): SHORT}
+        for folder, fewer in sizes.items():
+            write_data(folder, fewer)
+        rounds = [
+            {name: [seconds_and_lines(words, folder) for folder in sizes] for name, (_, words) in jobs.items()}
+            for _ in range(int((*sys.argv, 3)[1]))
+        ]
+    for name, (rows, _) in jobs.items():
+        runs = [each[name] for each in rounds]
+        each_ns = [(long - short) / (rows - rows // SHORT) * 1e9 for (long, _), (short, _) in runs]
+        print(f"{name:22} {spread([run[0][0] for run in runs], 2)} s, {spread(each_ns, 0)} ns a row, {runs[0][0][1]} lines")
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "sql"))
+from model_libraries import LIBRARIES, times  # noqa: E402
 from nodes import ClusterTest  # noqa: E402
 
 JOB = """
@@ -25,6 +26,13 @@ rows = weir.source("numbers", weir.JsonFile("in", key=int, x=int).with_options({
 out = weir.JsonFile("out").with_options({"auto-compaction": True})
 weir.main(rows.key_by("key").process("totals", Total).sink("out", out))
 """
+SCORING = """
+import weir
+
+model = weir.Model("times", "{version}.onnx", outputs={"y": float})
+rows = weir.source("numbers", weir.JsonFile("in", x=float).with_options({"source.monitor-interval": "100 ms"}))
+weir.main(rows.predict(model, "x").sink("out", weir.JsonFile("out").with_options({"auto-compaction": True})))
+"""
 
 
 def children_of(process):
@@ -41,7 +49,7 @@ class TestPythonOnNodes(ClusterTest):
         (self.folder / "new").rename(self.folder / f"in/{number}.json")
 
     def await_rows(self, count):
-        self.wait_for(self.nodes[0], lambda: len(self.results()) >= count, "the rows")
+        self.wait_until(lambda: len(self.results()) >= count, "the rows")
 
     def test_state_survives_kills_a_rescale_and_an_upgrade(self):
         (self.folder / "in").mkdir()
@@ -57,11 +65,30 @@ class TestPythonOnNodes(ClusterTest):
         workers = [worker for node in self.nodes for worker in children_of(node.pid)]
         os.kill(workers[0], 9)
         self.await_rows(2000)
-        self.weir("rescale", "totals", "5")
+        self.weir("rescale", "totals", "4")
         self.feed(2)
         self.await_rows(3000)
         self.weir("upgrade", "totals", "job/totals.py", "--set", "version=2")
         self.feed(3)
         self.await_rows(4000)
-        wanted = [{"key": x % 50, "x": x, "total": 2 * sum(range(x % 50, x + 1, 50)), "version": 1 + x // 3000} for x in range(4000)]
+        self.feed(4)
+        self.kill(next(node for node in reversed(self.nodes) if children_of(node.pid)))
+        self.await_rows(5000)
+        wanted = [{"key": x % 50, "x": x, "total": 2 * sum(range(x % 50, x + 1, 50)), "version": 1 + (x >= 3000)} for x in range(5000)]
         assert sorted(self.results(), key=lambda row: row["x"]) == wanted
+
+    def test_a_command_brings_a_version_of_a_model_and_the_nodes_need_no_python(self):
+        (self.folder / "in").mkdir()
+        (self.folder / "scoring.py").write_text(SCORING)
+        for version in 1, 2:
+            (self.folder / f"{version}.onnx").write_bytes(times(version))
+        self.environment.update(LIBRARIES, WEIR_PYTHON="/nowhere")
+        self.start_nodes(1)
+        self.environment["WEIR_PYTHON"] = sys.executable
+        self.weir("submit", "scoring.py")
+        for version in 1, 2:
+            self.weir("set", "scoring", f"times-version={version}")
+            while not any(row["y"] == version * row["x"] != 0 for row in self.results()):
+                files = len(self.results()) // 1000
+                self.feed(files)
+                self.await_rows(1000 * (files + 1))

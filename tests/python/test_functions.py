@@ -2,7 +2,9 @@
 
 import collections
 import datetime
+import heapq
 import os
+import random
 
 import pytest
 
@@ -38,7 +40,7 @@ def test_an_exception_shows_the_traceback_and_the_row():
     fails = numbers(9).map(lambda row: 1 / (row.x - 5), y=float)
     with pytest.raises(weir.JobFailed, match=r"(?s)at rows-\d+:6.*1 / \(row.x - 5\).*ZeroDivisionError.*x=5"):
         weir.run(fails.sink("out", weir.Table({"connector": "blackhole"})))
-    with pytest.raises(weir.JobFailed, match=r"(?s)at or after rows-.*x=5"):
+    with pytest.raises(weir.JobFailed, match=r"(?s)near rows-.*x=5"):
         fails.collect()
 
 
@@ -104,3 +106,95 @@ def test_timers_fire_unless_they_are_cancelled_and_the_job_ends():
     assert sorted(fired, key=lambda row: row["at"]) == [
         {"key": key, "at": START + datetime.timedelta(seconds=7053 + key), "is_due": True} for key in range(7)
     ]
+
+
+class Alarms:
+    """A row sets a timer or cancels one, and a timer may set the next."""
+
+    calls = weir.Value(int, 0)
+
+    def process(self, row, context):
+        self.calls += 1
+        (context.cancel_timer if row.cancels else context.timer_at)(context.time + datetime.timedelta(seconds=row.ahead))
+        return "row", self.calls
+
+    def on_timer(self, time, context):
+        self.calls += 1
+        if self.calls % 3 == 0:
+            context.timer_after("2s")
+        return "timer", self.calls
+
+
+def alarms_of(rows):
+    """What Alarms gives for the rows of one key, before the time of the last."""
+    timers, results = [], []
+    for row in rows:
+        while timers and timers[0] < row["at"]:
+            time = heapq.heappop(timers)
+            results.append((time, "timer"))
+            if len(results) % 3 == 0 and time + datetime.timedelta(seconds=2) not in timers:
+                heapq.heappush(timers, time + datetime.timedelta(seconds=2))
+        results.append((row["at"], "row"))
+        time = row["at"] + datetime.timedelta(seconds=row["ahead"])
+        timers = sorted(set(timers) - {time} if row["cancels"] else {*timers, time})
+    return results
+
+
+@pytest.mark.parametrize(("keys", "spread", "parallelism"), [(1, 9000, 1), (40, 300, 3), (3000, 4, 1)])
+def test_timers_fire_between_rows_that_are_in_order(keys, spread, parallelism):
+    chance = random.Random(keys)
+    times = sorted(START + datetime.timedelta(seconds=chance.randrange(spread)) for _ in range(12_000))
+    rows = [
+        {"id": i, "key": chance.randrange(keys), "at": at, "ahead": chance.randrange(4), "cancels": chance.random() < 0.3}
+        for i, at in enumerate(times)
+    ]
+    alarms = weir.from_rows(rows).event_time("at", "3s").key_by("key").process(Alarms, in_order=["id"], kind=str, calls=int)
+    given, got = collections.defaultdict(list), collections.defaultdict(list)
+    for row in rows:
+        given[row["key"]].append(row)
+    for row in alarms.collect(parallelism=parallelism):
+        got[row["key"]].append((row["at"], row["kind"]))
+    for key, own in given.items():
+        wanted = alarms_of(own)
+        assert got[key][: len(wanted)] == wanted
+
+
+def test_a_timer_may_tick_very_often_between_two_rows():
+    class Ticks:
+        ticks = weir.Value(int, 0)
+
+        def process(self, row, context):
+            context.timer_after("1ms")
+            return self.ticks
+
+        def on_timer(self, time, context):
+            self.ticks += 1
+            context.timer_after("1ms")
+
+    ticked = numbers(15).event_time("at").filter(weir.col.key == 0).key_by("key").process(Ticks, in_order=True, ticks=int)
+    assert [row["ticks"] for row in ticked.collect()] == [0, 6999, 13_999]
+
+
+def test_a_timer_of_the_clock_fires_while_no_rows_come(tmp_path):
+    class Reminds:
+        def process(self, row, context):
+            context.clock_timer_at(context.now + datetime.timedelta(milliseconds=row.x))
+            context.clock_timer_at(context.now + datetime.timedelta(milliseconds=1))
+            context.cancel_clock_timer(context.now + datetime.timedelta(milliseconds=1))
+
+        def on_timer(self, time, context):
+            return context.by_clock and context.now >= time
+
+    (tmp_path / "a.json").write_text('{"x": 20}\n{"x": 30}\n')
+    followed = weir.source("in", weir.JsonFile(tmp_path, x=int).with_options({"source.monitor-interval": "1 s"}))
+    rows = followed.key_by("x").process(Reminds, is_due=bool).rows(parallelism=1)
+    assert [next(rows), next(rows)] == [{"x": 20, "is_due": True}, {"x": 30, "is_due": True}]
+    rows.close()
+
+
+def test_gathered_batches_keep_their_order_and_are_not_late(tmp_path):
+    sized = numbers(60_000).map(weir.batch(size=int)(lambda batch: [batch.size] * batch.size)).to_arrow(parallelism=1)
+    assert sized["x"].to_pylist() == list(range(60_000))
+    doubled = numbers(60_000).event_time("at").map(weir.batch(y=int)(lambda batch: 2 * batch["x"]))
+    sums = doubled.window(weir.tumbling("10s")).aggregate(y=weir.sum("y")).collect(parallelism=2, state_dir=tmp_path, checkpoint_interval="10ms")
+    assert sorted(row["y"] for row in sums) == [2 * sum(range(first, first + 10)) for first in range(0, 60_000, 10)]

@@ -10,8 +10,8 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
-def output_of(*words):
-    return subprocess.run(words, cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout
+def output_of(*words, folder=ROOT):
+    return subprocess.run(words, cwd=folder, check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout
 
 
 def test_the_flights_job_gives_the_rows_of_its_sql(tmp_path):
@@ -26,7 +26,13 @@ def test_the_flights_job_gives_the_rows_of_its_sql(tmp_path):
 
 def test_the_first_pipeline_of_the_manual_runs(tmp_path):
     (tmp_path / "first.py").write_text(re.search(r"```python\n(.*?)```", (ROOT / "runtime/python/README.md").read_text(), re.DOTALL)[1])
-    assert "risk" in output_of(sys.executable, tmp_path / "first.py")
+    assert output_of(sys.executable, "first.py", folder=tmp_path) == "a 2024-01-01 00:10:00 0.35\n"
+
+
+def test_the_pipeline_of_the_front_page_runs(tmp_path):
+    program = re.search(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
+    printed = output_of(sys.executable, "-c", program, folder=tmp_path)
+    assert sorted(re.findall(r"'host': '(.)'", printed)) == ["a", "b"]
 
 
 def test_an_interrupt_stops_the_job_and_not_the_program():
@@ -42,3 +48,10 @@ def test_an_interrupt_stops_the_job_and_not_the_program():
         assert "+I[" in process.stdout.readline()
         process.send_signal(signal.SIGINT)
         assert process.stdout.read().endswith("[{'goes': 'on'}]\n")
+
+
+def test_flights_that_the_learner_warns_of_are_late_more_often(tmp_path):
+    printed = output_of(sys.executable, "examples/python/late_flights.py", "--data", "examples/data", "--picture", tmp_path / "a.png")
+    warned, others = map(float, re.findall(r"([\d.]+) % late", printed))
+    assert warned > 1.5 * others
+    assert (tmp_path / "a.png").read_bytes().startswith(b"\x89PNG")

@@ -2,7 +2,9 @@
 
 import datetime
 import decimal
+import itertools
 import json
+import pathlib
 
 import pandas
 import polars
@@ -43,10 +45,24 @@ def test_sql_mixes_with_steps():
     assert in_order(both.with_columns(n=weir.col.n / 8).collect()) == [("a", 2.5), ("b", 2.5)]
 
 
-def test_a_learner_is_a_table_function():
-    rows = weir.from_rows([{"x": float(i % 2), "y": i % 2} for i in range(200)])
-    learned = rows.apply("LOGISTIC_REGRESSION", features=["x"], label=["y"], rate=0.5).collect()
-    assert [row["prediction"] for row in learned[-2:]] == [False, True]
+def test_event_time_is_computed_from_other_columns():
+    clicks = weir.from_rows([{"ms": 1_746_518_400_000 + 400 * i} for i in range(5)])
+    timed = clicks.event_time("at", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.ms, 3))
+    assert [row["n"] for row in timed.window(weir.tumbling("1s")).aggregate(n=weir.count()).collect()] == [3, 2]
+    assert len(clicks.union(timed.drop("at")).collect()) == 10
+
+
+def test_results_come_while_an_endless_job_runs_and_leaving_the_loop_stops_it():
+    options = {"connector": "datagen", "rows-per-second": 10**9, "fields.x.kind": "sequence", "fields.x.start": 0, "fields.x.end": 10**15}
+    endless = weir.source("endless", weir.Table(options, x=int))
+    assert len({row["x"] for row in itertools.islice(endless.rows(parallelism=2), 50_000)}) == 50_000
+    children = [file.read_bytes() for file in pathlib.Path("/proc/self/task").glob("*/children") if file.exists()]
+    assert len(b" ".join(children).split()) == 1  # the planner
+
+
+def test_an_option_of_zero_is_not_ignored():
+    with pytest.raises(weir.PipelineError, match="parallelism"):
+        weir.from_rows(READINGS).collect(parallelism=0)
 
 
 @pytest.mark.parametrize("text", ["it's", "a`b", "${HOME}", "$${x}", "x'); DROP TABLE t; --", "ü\n\\"])

@@ -1,16 +1,18 @@
-// A call is about the rows of a batch, or about timers that are due. Python gets the state of their keys, and gives it back.
+// A call is about timers that are due, the rows of a batch, or both. Python gets the state of their keys, and gives it back.
 //
-//   question := "rows" | "event timers" | "clock timers", watermark, clock, keys, the key's columns, value*, size, key[], time[],
-//               [of rows: the arguments' columns]
-//   answer   := done, value*, size, key[], time[], the added columns, changes, key[], time[], change[]
+//   question := by the clock (0 or 1), until, watermark, clock, keys, the key's columns, value*, timers, rows, [the arguments' columns]
+//   answer   := done, value*, results, the added columns, changes, change[]
+//   timers, rows, results, changes := size, key[], time[]
 //   value    := for each key a byte that says whether it has one, and a column
 //
-// A key is its number in the call, of 4 bytes. Timers from `done` on have not fired, since an earlier one has come up. A change is a byte:
-// bit 0 sets the timer, else it is cancelled; bit 1 means the clock's.
+// A key is its number in the call, of 4 bytes. Python fires the timers, and those that are set meanwhile for `until` or before, each
+// before the first row that is later. It may stop early: then only `done` rows are done, and the other timers are among the changes.
+// A change is a byte: bit 0 sets the timer, else it is cancelled; bit 1 means the clock's.
 #include <weir/rows/python_function.hpp>
 
 #include <algorithm>
 #include <deque>
+#include <limits>
 #include <unordered_map>
 #include <utility>
 
@@ -21,9 +23,10 @@ namespace {
 
 class KeyedPython final : public ContextOperator {
  public:
-  KeyedPython(Applying applying, const PythonCode& code, Fields values)
+  KeyedPython(Applying applying, const PythonCode& code, Fields values, TimerFiring firing)
       : applying_(std::move(applying)),
         values_(std::move(values)),
+        firing_(firing),
         key_fields_(output_fields(0, applying_.partitioning.key.key.size())),
         time_fields_(output_fields(key_fields_.size(), applying_.kept.size())),
         arguments_(applying_.argument_fields()),
@@ -44,42 +47,50 @@ class KeyedPython final : public ContextOperator {
   }
   void catch_up() override { await_clock(); }
 
-  void process(BatchPtr batch, std::uint32_t) override {
+  void process(BatchPtr batch, std::uint32_t input) override {
     const RowBatch& in = rows_of(*batch);
-    row_keys_.assign(in, applying_.partitioning.key);
-    Call call;
-    for (const RowKey& key : row_keys_.all()) call.add(key);
-    call.times.assign(in.size(), 0);
-    if (!time_fields_.empty()) std::ranges::copy(in.column(applying_.kept.back()).values<std::int64_t>(), call.times.begin());
-    MessageWriter question = question_of("rows", call);
-    write_columns(question, in.columns_at(applying_.arguments), arguments_);
-    MessageReader answer = channel_.ask(question, context());
-    answer.take_count();
-    take_answer(answer, call);
+    std::size_t done = process_some(in);
+    while (done < in.size() && !context().output_full()) done += process_some(*in.slice(done, in.size() - done));
+    if (done < in.size()) context().postpone(std::move(batch), done, input);
   }
 
   Progress on_watermark(EventTime time) override {
     watermark_ = time;
-    return fire(event_timers_, "event timers", time.ms);
+    return fire(event_timers_, time.ms);
   }
-  Progress on_processing_time(ProcessingTime time) override { return fire(clock_timers_, "clock timers", time.ms); }
+  Progress on_processing_time(ProcessingTime time) override { return fire(clock_timers_, time.ms); }
 
  private:
   static constexpr std::uint8_t kSets = 1;
   static constexpr std::uint8_t kOfClock = 2;
+  static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::min();
 
-  /// Borrows the bytes of its keys.
+  /// Rows or timers.
+  struct Moments {
+    RowNumbers keys;
+    std::vector<std::int64_t> times;
+
+    void write(MessageWriter& question) const {
+      question.add_number(static_cast<std::int64_t>(keys.size())).add_entries<std::uint32_t>(keys).add_entries<std::int64_t>(times);
+    }
+  };
+
+  /// Borrows the bytes of the rows' keys.
   struct Call {
+    std::deque<KeyTimers::Due> due;
     std::unordered_map<std::string_view, std::uint32_t> numbers;
     std::vector<RowKey> keys;  // each once
     Vectors key_columns;
-    RowNumbers key_of;  // for each row or timer
-    std::vector<std::int64_t> times;
+    Moments timers;
+    Moments rows;
+    bool by_clock = false;
+    std::int64_t until = kNever;
 
-    void add(const RowKey& key) {
+    void add(Moments& moments, const RowKey& key, std::int64_t time) {
       const auto [found, is_new] = numbers.try_emplace(key.bytes, static_cast<std::uint32_t>(keys.size()));
       if (is_new) keys.push_back(key);
-      key_of.push_back(found->second);
+      moments.keys.push_back(found->second);
+      moments.times.push_back(time);
     }
   };
 
@@ -92,35 +103,59 @@ class KeyedPython final : public ContextOperator {
     if (const auto next = clock_timers_.earliest()) context().wake_at({*next});
   }
 
-  Progress fire(KeyTimers& timers, std::string_view kind, std::int64_t until) {
-    std::deque<KeyTimers::Due> due;
-    Call call;
-    while (due.size() < context().batch_records()) {
+  /// Where more are due than a batch has records, the call ends at the time of the first that is left.
+  void take_due(KeyTimers& timers, std::int64_t until, Call& call) {
+    call.by_clock = &timers == &clock_timers_;
+    while (call.due.size() < context().batch_records()) {
       auto timer = timers.take_due(until);
       if (!timer) break;
-      call.times.push_back(due.emplace_back(std::move(*timer)).time);
-      call.add(key_in(due.back().dealt, due.back().key));
+      const KeyTimers::Due& due = call.due.emplace_back(std::move(*timer));
+      call.add(call.timers, key_in(due.dealt, due.key), due.time);
     }
-    if (!due.empty()) {
-      MessageReader answer = channel_.ask(question_of(kind, call), context());
-      for (std::size_t i = answer.take_count(); i < due.size(); ++i) timers.set(call.keys[call.key_of[i]], call.times[i]);
-      take_answer(answer, call);
+    call.until = std::min(until, timers.earliest().value_or(until));
+  }
+
+  /// Returns how many of the first rows are done.
+  std::size_t process_some(const RowBatch& in) {
+    const auto times = time_fields_.empty() ? std::span<const std::int64_t>() : in.column(applying_.kept.back()).values<std::int64_t>();
+    Call call;
+    std::size_t size = in.size();
+    if (firing_ == TimerFiring::BetweenRows) {
+      take_due(event_timers_, times.back() - 1, call);
+      const auto is_later = [&](std::int64_t time) { return time > call.until; };
+      if (call.until < times.back() - 1) size = static_cast<std::size_t>(std::ranges::find_if(times, is_later) - times.begin());
     }
+    row_keys_.assign(in, applying_.partitioning.key);
+    for (std::size_t row = 0; row < size; ++row) call.add(call.rows, row_keys_.all()[row], times.empty() ? 0 : times[row]);
+    MessageWriter question = question_of(call);
+    const RowBatchPtr part = size < in.size() ? in.slice(0, size) : nullptr;
+    write_columns(question, (part ? *part : in).columns_at(applying_.arguments), arguments_);
+    return ask(question, call);
+  }
+
+  Progress fire(KeyTimers& timers, std::int64_t until) {
+    Call call;
+    take_due(timers, until, call);
+    if (has_ended() && !call.by_clock) call.until = kNever;
+    if (!call.due.empty()) ask(question_of(call), call);
     await_clock();
     const auto next = timers.earliest();
     return next && *next <= until ? Progress::More : Progress::Done;
   }
 
-  MessageWriter question_of(std::string_view kind, Call& call) const {
+  /// From then on no timer of event time is set: one that sets itself again would keep the job from ending.
+  bool has_ended() const { return watermark_ == EventTime::max(); }
+
+  MessageWriter question_of(Call& call) const {
     std::vector<Vector> key_columns = vectors_for(key_fields_);
     for (RowKey key : call.keys) unpack_row(key.bytes, key_columns);
     call.key_columns = share(std::move(key_columns));
     MessageWriter question;
-    question.add(kind).add_number(watermark_.ms).add_number(context().now().ms).add_number(static_cast<std::int64_t>(call.keys.size()));
-    write_columns(question, call.key_columns, key_fields_);
+    question.add_number(call.by_clock ? 1 : 0).add_number(call.until).add_number(watermark_.ms).add_number(context().now().ms);
+    write_columns(question.add_number(static_cast<std::int64_t>(call.keys.size())), call.key_columns, key_fields_);
     for (std::size_t i = 0; i < values_.size(); ++i) write_value(question, *tables_[i], values_[i].type, call);
-    question.add_number(static_cast<std::int64_t>(call.key_of.size())).add_entries<std::uint32_t>(call.key_of);
-    question.add_entries<std::int64_t>(call.times);
+    call.timers.write(question);
+    call.rows.write(question);
     return question;
   }
 
@@ -160,7 +195,11 @@ class KeyedPython final : public ContextOperator {
     return keys;
   }
 
-  void take_answer(MessageReader& answer, const Call& call) {
+  /// Returns how many rows are done.
+  std::size_t ask(const MessageWriter& question, const Call& call) {
+    MessageReader answer = channel_.ask(question, context());
+    const std::size_t done = answer.take_count();
+    if (done > call.rows.keys.size()) fail_python_message();
     for (std::size_t i = 0; i < values_.size(); ++i) store_value(answer, *tables_[i], values_[i].type, call);
     RowBatchPtr results = take_results(answer, call);
     const auto keys = take_keys(answer, call);
@@ -168,12 +207,12 @@ class KeyedPython final : public ContextOperator {
     const auto changes = answer.take_entries<std::uint8_t>(keys.size());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       KeyTimers& timers = (changes[i] & kOfClock) != 0 ? clock_timers_ : event_timers_;
-      // Once the input has ended, a timer that sets itself again would keep the job from ending.
       if ((changes[i] & kSets) == 0) timers.cancel(call.keys[keys[i]], times[i]);
-      else if (watermark_ != EventTime::max() || &timers == &clock_timers_) timers.set(call.keys[keys[i]], times[i]);
+      else if (!has_ended() || &timers == &clock_timers_) timers.set(call.keys[keys[i]], times[i]);
     }
     await_clock();
     context().emit(0, std::move(results));
+    return done;
   }
 
   RowBatchPtr take_results(MessageReader& answer, const Call& call) const {
@@ -191,6 +230,7 @@ class KeyedPython final : public ContextOperator {
 
   Applying applying_;
   Fields values_;
+  TimerFiring firing_;
   Fields key_fields_;
   Fields time_fields_;  // one, or none without event time
   Fields arguments_;
@@ -205,9 +245,9 @@ class KeyedPython final : public ContextOperator {
 
 }  // namespace
 
-OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values) {
-  return [applying = std::move(applying), code = std::move(code), values = std::move(values)] {
-    return std::make_unique<KeyedPython>(applying, code, values);
+OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values, TimerFiring firing) {
+  return [applying = std::move(applying), code = std::move(code), values = std::move(values), firing] {
+    return std::make_unique<KeyedPython>(applying, code, values, firing);
   };
 }
 

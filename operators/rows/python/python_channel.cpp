@@ -11,7 +11,7 @@ MessageReader PythonChannel::ask(const MessageWriter& question, const OperatorCo
   if (!socket_.valid()) {
     socket_ = code_.host->connect(context.task());
     MessageWriter first;
-    first.add(kind_).add(code_.name).add_number(context.task()).add_number(context.parallelism());
+    first.add(kind_).add(code_.name);
     for (const Fields& fields : fields_) write_fields(first, fields);
     send_message(socket_.get(), first);
     receive_answer(socket_.get());

@@ -1,6 +1,6 @@
 // Python's functions run in processes of their own. An operator has a channel to one of them, and asks it once for each batch.
 //
-//   first question := the kind of operator, the function's name in the job, task, parallelism, fields*
+//   first question := the kind of operator, the function's name in the job, fields*
 //   answer         := "ok", what was asked for  |  "raised", a traceback  |  "refused", why trying again is of no use
 #pragma once
 

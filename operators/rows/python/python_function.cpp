@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/rows/gathering_operator.hpp>
+
 namespace weir::rows {
 namespace {
 
-class PythonFunction final : public ContextOperator {
+class PythonFunction final : public GatheringOperator {
  public:
   PythonFunction(Applying applying, const PythonCode& code, std::string kind)
       : applying_(std::move(applying)),
@@ -19,16 +21,11 @@ class PythonFunction final : public ContextOperator {
 
   bool opens_ahead() const override { return true; }
 
-  void process(BatchPtr batch, std::uint32_t) override {
-    const RowBatch& in = rows_of(*batch);
+ private:
+  RowBatchPtr results_of(const RowBatch& in) override {
     MessageWriter question;
     write_columns(question.add_number(static_cast<std::int64_t>(in.size())), in.columns_at(applying_.arguments), arguments_);
     MessageReader answer = channel_.ask(question, context());
-    context().emit(0, results_of(in, answer));
-  }
-
- private:
-  RowBatchPtr results_of(const RowBatch& in, MessageReader& answer) const {
     const std::size_t size = answer.take_count();
     if (kind_ == "transform") return make_batch(applying_.partitioning.output, read_columns(answer, added_, size), size);
     if (kind_ == "map") return applying_.extend(in, read_columns(answer, added_, in.size()));

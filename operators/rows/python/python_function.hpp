@@ -10,8 +10,11 @@ namespace weir::rows {
 /// whose rows are its own.
 OperatorFactory python_function(Applying applying, PythonCode code, std::string kind);
 
+/// Timers of event time can fire between rows only if these come in order of time.
+enum class TimerFiring : std::uint8_t { AtWatermarks, BetweenRows };
+
 /// A function with state and timers by key. It keeps the key's columns, and then the event time if there is one. Each of the `values`
 /// has a table of its own, so one can be added or dropped without the others.
-OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values);
+OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values, TimerFiring firing);
 
 }  // namespace weir::rows

@@ -181,8 +181,10 @@ void Task::forward_idle(std::uint32_t node) {
 void Task::idle_reached(std::uint32_t node) {
   if (is_postponed(node)) return postponed_.push_back({node, 0, nullptr, [=, this] { idle_reached(node); }});
   activate(node);
-  if (nodes_[node].op->makes_watermarks()) nodes_[node].op->on_idle();
-  else forward_idle(node);
+  Operator& op = *nodes_[node].op;
+  if (op.makes_watermarks()) return op.on_idle();
+  if (!op.drained()) op.on_idle();
+  forward_idle(node);
 }
 
 void Task::forward_split(std::uint32_t node, const SplitEvent& event) {

@@ -8,6 +8,7 @@ help() tells more of
     weir.Stream, weir.KeyedStream    the steps, and results as lists or data frames
     weir.connectors, weir.sources    files, topics, servers, rows in memory, and SQL
     weir.functions, weir.state       functions of your own, with state and timers
+    weir.learning, weir.models       online learners, and models of ONNX and XGBoost
     weir.expressions, weir.aggregates, weir.windows, weir.column_types
     weir.running                     options, checkpoints and clusters
 """
@@ -20,6 +21,8 @@ from weir.errors import JobFailed, PipelineError
 from weir.expressions import Expression, call, col, expr
 from weir.functions import batch, row
 from weir.keyed import KeyedStream
+from weir.learning import Adwin, HalfSpaceTrees, HoeffdingTree, KMeans, LinearRegression, LogisticRegression, MatrixFactorization, StandardScaler
+from weir.models import Model
 from weir.running import Output, main, option, run
 from weir.sources import from_rows, source, sql
 from weir.state import Context, List, Map, Pickled, Value
@@ -27,6 +30,7 @@ from weir.stream import Source, Stream
 from weir.windows import session, sliding, tumbling
 
 __all__ = [
+    "Adwin",
     "Batch",
     "Console",
     "Context",
@@ -34,19 +38,27 @@ __all__ = [
     "Decimal",
     "Expression",
     "Float32",
+    "HalfSpaceTrees",
+    "HoeffdingTree",
     "Instant",
     "Int32",
     "JobFailed",
     "JsonFile",
+    "KMeans",
     "Kafka",
     "KeyedStream",
+    "LinearRegression",
     "List",
+    "LogisticRegression",
     "Map",
+    "MatrixFactorization",
+    "Model",
     "Output",
     "Parquet",
     "Pickled",
     "PipelineError",
     "Source",
+    "StandardScaler",
     "Stream",
     "Table",
     "Time",

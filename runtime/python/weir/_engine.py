@@ -13,6 +13,9 @@ from weir._wire import encode, receive
 from weir.column_types import Columns, read_fields
 from weir.errors import PipelineError
 
+# The engine finds the interpreter for functions, and the libraries for models, also where the environment was not activated.
+_OF_THIS_PYTHON = {"WEIR_PYTHON": sys.executable} | ({"VIRTUAL_ENV": sys.prefix} if sys.prefix != sys.base_prefix else {})
+
 
 @functools.cache
 def binary() -> str:
@@ -28,7 +31,7 @@ def start(word: str, options: list[str], **how: Any) -> tuple[subprocess.Popen[b
     ours, theirs = socket.socketpair()
     with theirs:
         words = [binary(), word, str(theirs.fileno()), *options]
-        environment = os.environ | {"WEIR_PYTHON": sys.executable}
+        environment = os.environ | _OF_THIS_PYTHON
         return subprocess.Popen(words, pass_fds=[theirs.fileno()], stdin=subprocess.DEVNULL, env=environment, **how), ours
 
 
@@ -56,5 +59,4 @@ def plan(script: str) -> Planned:
 
 def command() -> None:
     """The command `weir`, with this interpreter for Python's functions."""
-    os.environ.setdefault("WEIR_PYTHON", sys.executable)
-    os.execv(binary(), [binary(), *sys.argv[1:]])
+    os.execve(binary(), [binary(), *sys.argv[1:]], _OF_THIS_PYTHON | os.environ)

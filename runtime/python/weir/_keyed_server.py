@@ -4,6 +4,7 @@ The function's `__dict__` is swapped for that of each row's key, so declared att
 """
 
 import array
+import heapq
 import inspect
 from typing import Any
 
@@ -11,9 +12,19 @@ from weir._columns import Column, Misfit, read_columns, write_column
 from weir._rows import rows_of, write_results
 from weir._wire import Part, Reader
 from weir.column_types import Columns
-from weir.state import _MILLISECOND, _OF_CLOCK, _SETS, Context, declared_in
+from weir.state import _MILLISECOND, Context, declared_in
 
 _NO_WATERMARK = -(2**63)
+_MOST_NEW_TIMERS = 4096  # that fire in one call, so that a timer which sets itself again cannot keep a barrier waiting
+
+
+def _read_moments(question: Reader) -> tuple[list[int], list[int]]:
+    question.number()
+    return question.take().cast("I").tolist(), question.take().cast("q").tolist()
+
+
+def _moments(keys: list[int], times: list[int]) -> list[Part]:
+    return [len(keys), array.array("I", keys), array.array("q", times)]
 
 
 class KeyedServer:
@@ -27,30 +38,32 @@ class KeyedServer:
         self._states: list[dict[str, Any]] = []
         self._results: list[Any] = []
         self._sources: list[int] = []  # for each result, the number of its row or timer
-        self._latest_ms = 0
+        self._keys_of: list[int] = []  # of the rows, and then of the timers that have fired
+        self._times: list[int] = []
+        self._may_fire = 0
+        self._time_of_clock_ms = 0  # the event time of what the clock's timers give
 
     def __call__(self, question: Reader) -> list[Part]:
         context = self._context
-        kind, watermark_ms, context._clock_ms = question.text(), question.number(), question.number()
-        context.by_clock, context._changes, self._results, self._sources = kind == "clock timers", {}, [], []
+        by_clock, until_ms, watermark_ms, context._clock_ms = (question.number() for _ in range(4))
         self._load(question)
-        size = question.number()
-        keys, times = question.take().cast("I").tolist(), question.take().cast("q").tolist()
-        if kind == "rows":
-            done = self._process(rows_of(read_columns(question, self._reads, size), size), keys, times)
-            self._latest_ms = times[-1]
-        elif kind == "event timers":
-            done = self._fire(keys, times, times)
-        else:
-            due, times = times, [self._latest_ms if watermark_ms == _NO_WATERMARK else watermark_ms + 1] * size
-            done = self._fire(keys, due, times)
+        context._begin(*_read_moments(question), until_ms, by_clock=bool(by_clock))
+        self._may_fire = len(context._due) + _MOST_NEW_TIMERS
+        self._keys_of, self._times = _read_moments(question)
+        self._results, self._sources = [], []
+        if watermark_ms != _NO_WATERMARK:
+            self._time_of_clock_ms = watermark_ms + 1
+        elif self._times:
+            self._time_of_clock_ms = self._times[-1]
+        size = len(self._times)
+        done = self._process(rows_of(read_columns(question, self._reads, size), size)) if size else 0
+        self._fire_before(2**63)
         parts: list[Part] = ["ok", done]
         self._store(parts)
-        sources, changes = self._sources, context._changes
-        parts += (len(sources), array.array("I", [keys[i] for i in sources]), array.array("q", [times[i] for i in sources]))
+        parts += _moments([self._keys_of[i] for i in self._sources], [self._times[i] for i in self._sources])
         write_results(parts, self._results, self._adds)
-        parts += (len(changes), array.array("I", [each[0] for each in changes]), array.array("q", [each[1] for each in changes]))
-        return [*parts, bytes(changes.values())]
+        changes = context._changes
+        return [*parts, *_moments([each[0] for each in changes], [each[1] for each in changes]), bytes(changes.values())]
 
     def _load(self, question: Reader) -> None:
         count = question.number()
@@ -75,11 +88,14 @@ class KeyedServer:
             self._results.append(result)
             self._sources.append(number)
 
-    def _process(self, rows: Any, keys: list[int], times: list[int]) -> int:
-        function, context, states = self._function, self._context, self._states
+    def _process(self, rows: Any) -> int:
+        """Returns how many are done."""
+        function, context, states, due = self._function, self._context, self._states, self._context._due
         process, add_result, add_source = function.process, self._results.append, self._sources.append
         yields = inspect.isgeneratorfunction(process)
-        for number, (row, key, time) in enumerate(zip(rows, keys, times, strict=True)):
+        for number, (row, key, time) in enumerate(zip(rows, self._keys_of, self._times, strict=False)):
+            if due and not self._fire_before(time):
+                return number
             function.__dict__ = states[key]
             context._key, context._time_ms = key, time
             try:
@@ -92,25 +108,29 @@ class KeyedServer:
             except Exception as error:
                 error.add_note(f"The row is {row!r:.500}")
                 raise
-        return len(keys)
+        return number + 1
 
-    def _fire(self, keys: list[int], due: list[int], times: list[int]) -> int:
-        """Returns how many are done. It stops where one has set a timer that comes before the next."""
+    def _fire_before(self, end_ms: int) -> bool:
+        """Whether all have fired."""
         context = self._context
-        clock = _OF_CLOCK if context.by_clock else 0
-        changes: dict[tuple[int, int, int], int] = {}
-        until = due[-1]
-        for number, (key, time) in enumerate(zip(keys, due, strict=True)):
-            if time > until:
-                context._changes = changes
-                return number
-            if not changes.pop((key, time, clock), _SETS) & _SETS:
-                continue
-            self._function.__dict__ = self._states[key]
-            context._key, context._time_ms, context._changes = key, times[number], {}
+        while context._due and context._due[0][0] < end_ms:
+            if self._may_fire == 0:
+                return False
+            time, key = heapq.heappop(context._due)
+            if context._take_timer(key, time):
+                self._may_fire -= 1
+                self._fire(key, time)
+        return True
+
+    def _fire(self, key: int, time: int) -> None:
+        context = self._context
+        self._function.__dict__ = self._states[key]
+        context._key, context._time_ms = key, self._time_of_clock_ms if context.by_clock else time
+        self._keys_of.append(key)
+        self._times.append(context._time_ms)
+        try:
             if (given := self._function.on_timer(context._epoch + time * _MILLISECOND, context)) is not None:
-                self._take(given, number)
-            changes |= context._changes
-            until = min([until, *(at for (_, at, _), change in context._changes.items() if change == _SETS | clock)])
-        context._changes = changes
-        return len(keys)
+                self._take(given, len(self._times) - 1)
+        except Exception as error:
+            error.add_note(f"The timer is one of the key {context.key!r:.500}")
+            raise

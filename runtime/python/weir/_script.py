@@ -10,12 +10,20 @@ _numbers = itertools.count(1)
 
 
 class Definition(NamedTuple):
-    """A statement that makes a table or a view; or code, whose name no user sees."""
+    """A statement that makes a table, a view or a model; or code, whose name no user sees."""
 
     name: str
     sql: str = ""
     code: Any = None
     replaces: str = ""  # the statement of the same table without its event time
+
+
+class Function(NamedTuple):
+    """Code that goes to the processes which run functions. All other code is a table that stays in the program."""
+
+    call: Any
+    reads: list[str]
+    form: str
 
 
 Needs = tuple[Definition, ...]

@@ -34,7 +34,7 @@ def _table_server(kind: str, table: Any, fields: Columns) -> Any:
         return parts
 
     def write(question: Reader) -> list[Part]:
-        table.append(pyarrow.record_batch({name: each.arrow() for name, each in read_columns(question, fields, question.number()).items()}))
+        table.put(pyarrow.record_batch({name: each.arrow() for name, each in read_columns(question, fields, question.number()).items()}))
         return ["ok"]
 
     return read if kind == "source" else write
@@ -48,17 +48,17 @@ def _server_for(kind: str, code: Any, listed: list[list[tuple[str, ColumnType]]]
     from weir._keyed_server import KeyedServer
 
     # The planner has looked through aliases, so its names for the input's columns are others, and may come twice.
-    fields[0] = {name: type_ for name, (_, type_) in zip(code["reads"], listed[0], strict=True)}
-    function = code["function"]
+    fields[0] = {name: type_ for name, (_, type_) in zip(code.reads, listed[0], strict=True)}
+    function = code.call
     if hasattr(function, "open"):
         function = copy.copy(function)
         function.open()
     if kind == "process":
         fields[2] = {str(number): type_ for number, (_, type_) in enumerate(listed[2])}
         return KeyedServer(function, *fields)
-    if code["form"] == "row":
+    if code.form == "row":
         return _function_servers.serve_rows(kind, function, *fields)
-    return _function_servers.serve_batches(kind, function, code["form"], *fields)
+    return _function_servers.serve_batches(kind, function, code.form, *fields)
 
 
 def _serve(channel: socket.socket, codes: Mapping[str, Any]) -> None:
@@ -66,7 +66,7 @@ def _serve(channel: socket.socket, codes: Mapping[str, Any]) -> None:
 
     with channel, contextlib.suppress(EOFError, OSError):
         first = receive(channel)
-        kind, name, _task, _parallelism = first.text(), first.text(), first.number(), first.number()
+        kind, name = first.text(), first.text()
         fields = []
         while not first.at_end():
             fields.append(read_fields(first))

@@ -5,7 +5,7 @@ from typing import Any
 
 
 class Batch(Mapping[str, Any]):
-    """Some hundred rows. `batch["cpu"]` is a column as a NumPy array; where numbers have a NULL they are floats, and it is NaN."""
+    """Up to some thousand rows. `batch["cpu"]` is a column as a NumPy array; where numbers have a NULL they are floats, and it is NaN."""
 
     def __init__(self, columns: Mapping[str, Any], size: int) -> None:
         self._columns = columns

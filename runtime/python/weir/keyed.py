@@ -7,8 +7,9 @@ from weir import _quoting
 from weir.column_types import row_of
 from weir.errors import PipelineError
 from weir.expressions import Expression
+from weir.learning import Learner
 from weir.state import declared_in
-from weir.stream import TIME, Step, Stream, name_and_function, names
+from weir.stream import TIME, Order, Step, Stream, name_and_function, names
 from weir.windows import Window
 
 
@@ -33,25 +34,27 @@ class KeyedStream:
         listed = ", ".join([names(self._keys), *_listed(aggregates)])
         return Stream(f"SELECT {listed} FROM ({self._stream._query}) GROUP BY {names(self._keys)}", self._stream._needs, name)
 
-    def process(self, *function: Any, reads: Sequence[str] | None = None, in_order: bool = False, **adds: Any) -> Stream:
+    def process(self, *function: Any, reads: Sequence[str] | None = None, in_order: Order = False, **adds: Any) -> Stream:
         """Calls `process(row, context)` of a class or an object for each row; see help(weir.state).
 
         It yields its results, or returns one or None. They have the key, the event time and the declared columns. With `in_order`, rows
-        wait for the watermark and come in order of event time.
+        wait for the watermark and come in order of event time, and each timer fires before the first row that is later. A list of
+        columns in the place of True breaks the ties of equal times.
         """
         name, given = name_and_function(function)
         called = given() if isinstance(given, type) else given
         if not hasattr(called, "process"):
             raise PipelineError("process takes a class or an object that has a method process(self, row, context)")
-        if in_order and not self._stream._time:
-            raise PipelineError("in_order needs event time; call event_time() on the source")
         values = {attribute: value.type for attribute, value in declared_in(called).items()}
         state = f", state => CAST(NULL AS {row_of(values).sql})" if values else ""
-        order = f" ORDER BY ({_quoting.name(self._stream._time)})" if in_order else ""
-        return self._stream._call(Step("process", name, called, adds, reads, state), self._partitions + order)
+        return self._stream._call(Step("process", name, called, adds, reads, state), self._partitions + self._stream._order(in_order))
+
+    def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> Stream:
+        """As Stream.learn, with a learner for each key."""
+        return self._stream._apply(learner._FUNCTION, name, learner._arguments(), self._partitions + self._stream._order(in_order))
 
     def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> Stream:
-        """As Stream.apply, with a learner for each key."""
+        """As Stream.apply, for each key."""
         return self._stream._apply(function, name, arguments, self._partitions)
 
 

@@ -1,22 +1,18 @@
 """Running a job: in a process beside this one, or by `weir submit FILE.py` on a cluster."""
 
-import codecs
 import os
-import re
 import signal
-import subprocess
 import sys
-import threading
 from collections.abc import Callable, Sequence
-from typing import IO, Any, TextIO
+from typing import Any
 
 from weir import _engine, _quoting
-from weir._script import Definition, Needs, merged, script_of
-from weir._serving import serve_all
+from weir._embedded import EmbeddedRun, Job
+from weir._script import Definition, Function, Needs, merged, script_of
 from weir._wire import encode
 from weir.column_types import Columns
 from weir.connectors import Table
-from weir.errors import JobFailed, PipelineError
+from weir.errors import PipelineError
 
 _asked: dict[str, tuple[str, str, int]] = {}  # the options' help and values, and whether they are required
 _packing = False  # for a cluster; see _pack.py
@@ -69,56 +65,16 @@ def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
     return _bundle.pack(codes, here=here)
 
 
-def _start(outputs: Sequence[Output], name: str, words: list[str], **how: Any) -> subprocess.Popen[bytes]:
+def _job_here(outputs: Sequence[Output], name: str, wrap: Callable[[bytes], bytes]) -> Job:
     script, codes = _job_of(outputs)
-    code = _pickled({key: each for key, each in codes.items() if isinstance(each, dict)}, here=True)
-    engine, control = _engine.start("python-run", words, **how)
-    control.sendall(encode([name, script, encode([code]) if how else _python_part(code)]))
-
-    def serve() -> None:
-        with control:
-            serve_all(control, codes)
-
-    threading.Thread(target=serve, daemon=True).start()
-    return engine
+    functions = {key: each for key, each in codes.items() if isinstance(each, Function)}
+    return Job(name, script, wrap(_pickled(functions, here=True)), codes)
 
 
-def _relay(source: IO[bytes], target: TextIO, last: list[str]) -> None:
-    """Through sys.stdout, so that a notebook shows it."""
-    decoder = codecs.getincrementaldecoder("utf-8")("replace")
-    with source:
-        while piece := os.read(source.fileno(), 1 << 16):
-            text = decoder.decode(piece)
-            last[0] = (last[0] + text)[-(1 << 16) :]
-            target.write(text)
-            target.flush()
-
-
-def _run_here(outputs: Sequence[Output], options: dict[str, Any]) -> None:
-    name = options.pop("name", "job")
-    words = [f"--{key.replace('_', '-')}" + ("" if value is True else f"={value}") for key, value in options.items() if value]
-    engine = _start(outputs, name, words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
-    said = [""]
-    relays = [threading.Thread(target=_relay, args=each) for each in ((engine.stdout, sys.stdout, [""]), (engine.stderr, sys.stderr, said))]
-    for relay in relays:
-        relay.start()
-    try:
-        engine.wait()
-    except KeyboardInterrupt:
-        engine.send_signal(signal.SIGINT)
-        engine.wait()
-        raise
-    finally:
-        engine.kill()
-        engine.wait()
-        for relay in relays:
-            relay.join()
-    if engine.returncode != 0:
-        messages = re.split(rf"^(?:{re.escape(name)}|weir): error: ", said[0], flags=re.MULTILINE)
-        message = messages[-1].strip() if len(messages) > 1 else f"the engine has ended with status {engine.returncode}"
-        if options.get("max_failures") == 1:  # only a second attempt goes row by row, and finds the one at fault
-            message = re.sub(r" failed at (?!or after)", " failed at or after ", message, count=1)
-        raise (PipelineError if engine.returncode == 2 else JobFailed)(message)
+def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun:
+    given = {key.replace("_", "-"): value for key, value in options.items() if value is not None and value is not False}
+    job = _job_here(outputs, given.pop("name", "job"), lambda code: encode([code]))
+    return EmbeddedRun(job, [f"--{key}" if value is True else f"--{key}={value}" for key, value in given.items()])
 
 
 def run(*outputs: Output, **options: Any) -> None:
@@ -129,15 +85,22 @@ def run(*outputs: Output, **options: Any) -> None:
     """
     if _packing:
         raise PipelineError("a file that is submitted gives its job to weir.main(), not to weir.run()")
-    _run_here(outputs, options)
+    _embedded(outputs, options).wait()
 
 
 def main(*outputs: Output) -> None:
-    """Runs a job with the options of the command line, and exits if it fails. `weir submit FILE.py` runs the same job on a cluster."""
+    """Runs a job with the options of the command line, and exits if it fails. `weir submit FILE.py` runs the same job on a cluster.
+
+    In a notebook it is weir.run(), with the options of `%run FILE.py` if there are any.
+    """
     if _packing:
         script, codes = _job_of(outputs)
         raise _Packed(script, _python_part(_pickled(codes, here=False)))
-    engine = _start(outputs, sys.argv[0], sys.argv[1:])
+    if "ipykernel" in sys.modules:
+        in_cell = "ipykernel" in sys.argv[0] or not os.path.isfile(sys.argv[0]) or sys.argv[1:2] == ["-f"]
+        name, *words = ["job"] if in_cell else sys.argv
+        return EmbeddedRun(_job_here(outputs, name, _python_part), words).wait()
+    engine = _job_here(outputs, sys.argv[0], _python_part).start(sys.argv[1:])
     forwarded = (signal.SIGINT, signal.SIGTERM, signal.SIGUSR1)
     handlers = [signal.signal(number, lambda number, _: engine.send_signal(number)) for number in forwarded]
     status = engine.wait()

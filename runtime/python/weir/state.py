@@ -15,6 +15,7 @@ rescaled. An entry whose value is its default is removed. Other attributes are s
 
 import copy
 import datetime
+import heapq
 import pickle
 from typing import Any
 
@@ -83,7 +84,9 @@ class Context:
         self._epoch = _ZONED_EPOCH if time_kind == "TIMESTAMP_LTZ" else _EPOCH
         self._keys: list[Any] = []
         self._key = self._time_ms = self._clock_ms = 0
-        self._changes: dict[tuple[int, int, int], int] = {}  # by key, time and clock
+        self._changes: dict[tuple[int, int, int], int] = {}  # for the engine, by key, time and clock
+        self._due: list[tuple[int, int]] = []  # a heap of the times and keys of the timers that fire in this call, unless cancelled
+        self._until_ms = self._clock = 0
         self.by_clock = False
         """In on_timer: whether the timer is one of the clock."""
 
@@ -124,6 +127,25 @@ class Context:
     def _change(self, time: datetime.datetime, change: int) -> None:
         ms = (time - (_ZONED_EPOCH if time.tzinfo else _EPOCH)) // _MILLISECOND
         self._changes[self._key, ms, change & _OF_CLOCK] = change
+        if ms <= self._until_ms and change == _SETS | self._clock:
+            heapq.heappush(self._due, (ms, self._key))
+
+    def _begin(self, keys: list[int], times: list[int], until_ms: int, *, by_clock: bool) -> None:
+        """The engine has handed these timers over. Those that do not fire go back as changes."""
+        self.by_clock, self._clock, self._until_ms = by_clock, _OF_CLOCK if by_clock else 0, until_ms
+        self._due = sorted(zip(times, keys, strict=True))
+        self._changes = {(key, ms, self._clock): _SETS | self._clock for ms, key in self._due}
+
+    def _take_timer(self, key: int, ms: int) -> bool:
+        """Whether it is still set."""
+        timer = key, ms, self._clock
+        if not self._changes.get(timer, 0) & _SETS:
+            return False
+        if ms < self._until_ms:
+            del self._changes[timer]
+        else:  # of this time the engine may have kept some
+            self._changes[timer] = self._clock
+        return True
 
     def _require_event_time(self) -> None:
         if not self._timed:

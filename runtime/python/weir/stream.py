@@ -4,15 +4,17 @@ A step may have a name as its first argument. State is stored under the nearest 
 """
 
 import dataclasses
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
-from weir import _engine, _quoting, running
-from weir._script import Definition, Needs, code_of, merged, script_of
+from weir import _engine, _quoting, _results, running
+from weir._script import Definition, Function, Needs, code_of, merged, script_of
 from weir.column_types import Columns, ColumnType, columns_of, row_of
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.expressions import Expression, Value, column, sql_of
+from weir.learning import Learner
+from weir.models import Model
 from weir.windows import Window
 
 if TYPE_CHECKING:
@@ -20,6 +22,7 @@ if TYPE_CHECKING:
 
 _HIDDEN = "weir$"  # begins the names of columns that users do not see
 TIME = _HIDDEN + "time"
+Order = bool | Sequence[str]  # whether rows go by event time; or the columns that break its ties
 
 
 def names(columns: Sequence[str] | Columns) -> str:
@@ -68,7 +71,7 @@ class Stream:
         return self.select(*self.columns, **computed)
 
     def drop(self, *dropped: str) -> "Stream":
-        self.select(*dropped)
+        self._require(dropped)
         return self.select(*(name for name in self.columns if name not in dropped))
 
     def filter(self, condition: Any, *, reads: Sequence[str] | None = None) -> "Stream":
@@ -79,7 +82,7 @@ class Stream:
             raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
         test = condition if getattr(condition, "weir_form", "row") != "row" else lambda row: bool(condition(row))
         tested = self._call(Step("map", None, test, {_HIDDEN + "keep": bool}, reads))
-        return tested.filter(column(_HIDDEN + "keep")).select(*self.columns)
+        return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
 
     def map(self, *function: Any, reads: Sequence[str] | None = None, deterministic: bool = False, **adds: Any) -> "Stream":
         """Adds the columns that a function gives; see weir.row and weir.batch. They may also be declared here:
@@ -98,11 +101,29 @@ class Stream:
         name, called = name_and_function(function)
         return self._call(Step("flat map" if getattr(called, "weir_form", "row") == "row" else "transform", name, called, adds, reads))
 
-    def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> "Stream":
-        """Calls a table function of SQL, such as a learner, in one task. A list of names or expressions gives it columns:
+    def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> "Stream":
+        """Adds the predictions of a learner that all rows share, in one task; see help(weir.learning).
 
-        payments.apply("LOGISTIC_REGRESSION", features=["amount", "distance"], label=["fraud"], rate=0.05)
+        With `in_order` rows wait for the watermark and are learned in order of event time. A list of columns in the place of True breaks
+        the ties of equal times; then the results are the same at any parallelism.
         """
+        return self._apply(learner._FUNCTION, name, learner._arguments(), self._order(in_order))
+
+    def predict(self, model: Model, *features: Value, versions: "Stream | None" = None) -> "Stream":
+        """Adds the outputs of a model; see help(weir.models). Without `features` it reads the columns that its `inputs` name.
+
+        The rows of `versions` bring new versions. They have any of the columns version, path, model (bytes) and action, which is "serve",
+        "shadow", "discard" or "rollback".
+        """
+        if not features and not model._inputs:
+            raise PipelineError("predict takes a model and the columns that it reads, as in predict(model, 'amount', 'distance')")
+        listed = ", ".join(column(each).sql for each in features or model._inputs)
+        more = f", VERSIONS => TABLE ({versions._visible()})" if versions else ""
+        call = f"ML_PREDICT(TABLE ({self._query}), MODEL {_quoting.name(model.name)}, DESCRIPTOR({listed}){more})"
+        return Stream(f"SELECT * FROM {call}", merged(self._needs, [model._definition], versions._needs if versions else ()))
+
+    def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> "Stream":
+        """Calls any table function of SQL. A list of names or expressions gives it columns."""
         return self._apply(function, name, arguments, "")
 
     def union(self, *others: "Stream") -> "Stream":
@@ -130,7 +151,7 @@ class Stream:
     def key_by(self, *keys: str) -> "KeyedStream":
         from weir.keyed import KeyedStream
 
-        self.select(*keys)
+        self._require(keys)
         return KeyedStream(self, keys)
 
     def window(self, window: Window) -> "WindowedStream":
@@ -149,12 +170,8 @@ class Stream:
 
         from weir import _arrow
 
-        batches: list[Any] = []
-        code = code_of(batches)
-        table = Table({"connector": "python", "code": code.name, "changes": "final"})
-        output = running.Output("weir$result", table, self.columns, self._visible(), (*self._needs, code))
-        running._run_here([output], {"quiet": True, **options, "max_failures": 1})  # a restart would give rows twice
-        return pyarrow.Table.from_batches(batches, pyarrow.schema({name: _arrow.arrow_type(each) for name, each in self.columns.items()}))
+        schema = pyarrow.schema({name: _arrow.arrow_type(each) for name, each in self.columns.items()})
+        return pyarrow.Table.from_batches(list(self._batches({"changes": "final"}, options)), schema)
 
     def collect(self, **options: Any) -> list[dict[str, Any]]:
         """The same as a list of dicts."""
@@ -168,6 +185,17 @@ class Stream:
 
         return polars.from_arrow(self.to_arrow(**options))
 
+    def batches(self, **options: Any) -> Iterator[Any]:
+        """Yields a pyarrow.RecordBatch whenever the job has results, so the input may be endless. The rows must only append.
+
+        The job waits for the loop, and stops when the loop is left.
+        """
+        return self._batches({}, options)
+
+    def rows(self, **options: Any) -> Iterator[dict[str, Any]]:
+        """The same as dicts."""
+        return (row for batch in self.batches(**options) for row in batch.to_pylist(maps_as_pydicts="strict"))
+
     def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
         return self.to_arrow().__arrow_c_stream__(requested_schema)
 
@@ -175,17 +203,36 @@ class Stream:
         """The plan, with the state that each step keeps."""
         return _engine.plan(script_of(self._needs, f"EXPLAIN {self._visible()}")).printed
 
+    def _batches(self, table_options: dict[str, str], options: dict[str, Any]) -> Iterator[Any]:
+        results = _results.Results()
+        code = code_of(results)
+        table = Table({"connector": "python", "code": code.name, **table_options})
+        output = running.Output("weir$result", table, self.columns, self._visible(), (*self._needs, code))
+        return results.of(lambda: running._embedded([output], {"quiet": True, **options, "max_failures": 1}))
+
+    def _require(self, columns: Sequence[str]) -> None:
+        if not columns or not self.columns.keys() >= set(columns):
+            self.select(*columns)  # for the planner's message
+
+    def _order(self, in_order: Order) -> str:
+        if in_order is False:
+            return ""
+        if not self._time:
+            raise PipelineError("in_order needs event time; call event_time() on the source")
+        ties = [] if in_order is True else [in_order] if isinstance(in_order, str) else in_order
+        return f" ORDER BY ({names([self._time, *ties])})"
+
     def _visible(self) -> str:
         return f"SELECT {names(self.columns)} FROM ({self._query})"
 
-    def _selected(self, values: dict[str, Expression]) -> "Stream":
+    def _selected(self, values: dict[str, Expression], where: str = "") -> "Stream":
         """Event time stays, if need be out of sight."""
         if not values:
             raise PipelineError("a stream needs at least one column")
         if self._time and all(value.sql != _quoting.name(self._time) for value in values.values()):
             values = values | {TIME: column(self._time)}
         listed = ", ".join(f"{value.sql} AS {_quoting.name(name)}" for name, value in values.items())
-        return Stream(f"SELECT {listed} FROM ({self._query})", self._needs)
+        return Stream(f"SELECT {listed} FROM ({self._query}){where}", self._needs)
 
     def _apply(self, function: str, name: str | None, arguments: dict[str, Any], partitions: str) -> "Stream":
         def argument(value: Any) -> str:
@@ -202,7 +249,7 @@ class Stream:
         if not adds:
             raise PipelineError("declare the columns that the function gives, as in @weir.row(risk=float) or map(function, risk=float)")
         reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
-        code = code_of({"function": step.function, "reads": reads, "form": getattr(step.function, "weir_form", "row")})
+        code = code_of(Function(step.function, reads, getattr(step.function, "weir_form", "row")))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
         call = (
             f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
@@ -218,16 +265,28 @@ class Source(Stream):
     def __init__(self, name: str, table: Table, codes: Needs) -> None:
         self._name, self._table, self._codes = name, table, codes
         self._plain = table._definition(name, table.columns)
-        super().__init__(f"SELECT * FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
+        super().__init__(f"SELECT {names(table.columns)} FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
 
-    def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s") -> Stream:
-        """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds."""
-        self.select(column)
-        type_ = self.columns[column]
+    def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s", *, value: Expression | None = None) -> Stream:
+        """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds.
+
+        With `value` the column is a new one, which is computed from the others:
+
+            clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
+        """
+        if value is not None and column in self.columns:
+            raise PipelineError(f"the source has a column '{column}' already; give the computed event time another name")
+        type_ = (self.select(column) if value is None else self.select(**{column: value})).columns[column]
         if not type_.kind.startswith("TIMESTAMP"):
-            raise PipelineError(f"event time is a column of weir.Time, weir.Instant or datetime, but '{column}' is {type_}")
-        columns = self._table.columns | {column: ColumnType(f"{type_.kind}(3)", 3)}
+            raise PipelineError(
+                f"event time is a column of weir.Time, weir.Instant or datetime, but '{column}' is {type_}; compute one by value=..."
+            )
+        name, in_ms = _quoting.name(column), ColumnType(f"{type_.kind}(3)", 3)
+        columns = self._table.columns | ({column: in_ms} if value is None else {})
+        computed = [] if value is None else [f"{name} AS {value.cast(in_ms).sql}"]
         behind = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
-        watermark = f"WATERMARK FOR {_quoting.name(column)} AS {_quoting.name(column)} - {behind}"
-        timed = Definition(self._name, self._table._definition(self._name, columns, watermark), replaces=self._plain)
-        return Stream(self._query, (*self._codes, timed))
+        timed = self._table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {behind}")
+        listed = names([*self.columns, *([column] if computed else [])])
+        return Stream(
+            f"SELECT {listed} FROM {_quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
+        )

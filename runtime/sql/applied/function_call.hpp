@@ -31,6 +31,7 @@ class FunctionCall {
   const Relation& input() const { return *input_.relation; }
   /// Of PARTITION BY.
   const ColumnList& keys() const { return keys_; }
+  bool is_ordered() const { return !from_.order_by.empty(); }
 
   /// The parameters behind the first table, in lower case. Call it first.
   void takes(const std::vector<std::string>& parameters);

@@ -1,6 +1,6 @@
 // PYTHON, by which the package `weir` calls the functions of a job:
 //
-//   PYTHON(TABLE t [PARTITION BY k], name => 'score', code => '3', kind => 'map', reads => DESCRIPTOR(a, b)
+//   PYTHON(TABLE t [PARTITION BY k [ORDER BY time]], name => 'score', code => '3', kind => 'map', reads => DESCRIPTOR(a, b)
 //          [, adds => CAST(NULL AS ROW<...>)] [, state => CAST(NULL AS ROW<...>)] [, deterministic => TRUE])
 #include <weir/sql/table_functions.hpp>
 
@@ -48,8 +48,10 @@ RelationPtr bind_python(FunctionCall& call) {
   if (function.gives == Gives::OfKeys) {
     function.by_key = true;
     function.state = StateNote{"the values and timers of each key", "until the function clears them"};
-    function.make = [code, values = python_fields(call, "state")](const rows::Applying& applying) {
-      return rows::keyed_python(applying, code, values);
+    const auto firing =
+        call.is_ordered() && event_time_column(call.input()) ? rows::TimerFiring::BetweenRows : rows::TimerFiring::AtWatermarks;
+    function.make = [code, firing, values = python_fields(call, "state")](const rows::Applying& applying) {
+      return rows::keyed_python(applying, code, values, firing);
     };
   }
   return call.apply(std::move(function));

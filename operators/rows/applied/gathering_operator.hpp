@@ -1,0 +1,50 @@
+// For an operator whose every call has a high price, such as a round trip to another process. While batches come full, it joins several
+// before it works on them. A small batch says that the stream is thin, or the work slow, and goes through at once. No row is held
+// across a watermark, idleness or a barrier, so nothing of this is state. One thread.
+#pragma once
+
+#include <utility>
+
+#include <weir/operators/typed_operator.hpp>
+#include <weir/rows/row_batch.hpp>
+
+namespace weir::rows {
+
+class GatheringOperator : public ContextOperator {
+ public:
+  void process(BatchPtr batch, std::uint32_t) final {
+    const bool is_full = batch->size() >= kFullRows;
+    if (held_) batch->type().append(*batch, *held_);
+    else held_ = std::move(batch);
+    if (is_full && held_->size() < kGatheredRows) context().wake_at(context().now() + kLongestWait);
+    else release();
+  }
+
+  Progress on_watermark(EventTime) final { return release(); }
+  Progress on_processing_time(ProcessingTime) final { return release(); }
+  void on_idle() final { release(); }
+  void before_snapshot(CheckpointId) final { release(); }
+  Progress finish() final { return release(); }
+  bool drained() const final { return held_ == nullptr; }
+
+ protected:
+  virtual RowBatchPtr results_of(const RowBatch& in) = 0;
+
+ private:
+  static constexpr std::size_t kFullRows = 256;       // a quarter of the engine's largest batch, since a filter may lie between
+  static constexpr std::size_t kGatheredRows = 8192;  // more gain nothing
+  static constexpr Duration kLongestWait{5};
+
+  Progress release() {
+    if (const BatchPtr in = std::exchange(held_, nullptr)) {
+      RowBatchPtr out = results_of(rows_of(*in));
+      out->origin = in->origin;
+      context().emit(0, std::move(out));
+    }
+    return Progress::Done;
+  }
+
+  BatchPtr held_;
+};
+
+}  // namespace weir::rows

@@ -1,0 +1,85 @@
+"""A job that runs in a process beside this one."""
+
+import codecs
+import os
+import re
+import signal
+import subprocess
+import sys
+import threading
+from collections.abc import Mapping
+from typing import IO, Any, NamedTuple, TextIO
+
+from weir import _engine
+from weir._serving import serve_all
+from weir._wire import encode
+from weir.errors import JobFailed, PipelineError
+
+_KEPT_CHARACTERS = 1 << 16  # of what the engine has said last, for the message of a failure
+
+
+class Job(NamedTuple):
+    """See runtime/shell/python/python_commands.hpp."""
+
+    name: str
+    script: str
+    python: bytes
+    codes: Mapping[str, Any]
+
+    def start(self, words: list[str], **how: Any) -> subprocess.Popen[bytes]:
+        engine, control = _engine.start("python-run", words, **how)
+        control.sendall(encode([self.name, self.script, self.python]))
+
+        def serve() -> None:
+            with control:
+                serve_all(control, self.codes)
+
+        threading.Thread(target=serve, daemon=True).start()
+        return engine
+
+
+class EmbeddedRun:
+    """What the job prints goes through sys.stdout and sys.stderr, so that a notebook shows it."""
+
+    def __init__(self, job: Job, words: list[str]) -> None:
+        self._name, self._said = job.name, ""
+        self._engine = job.start(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
+        pipes = (self._engine.stdout, sys.stdout), (self._engine.stderr, sys.stderr)
+        self._relays = [threading.Thread(target=self._relay, args=each, daemon=True) for each in pipes]
+        for relay in self._relays:
+            relay.start()
+
+    def has_ended(self) -> bool:
+        return self._engine.poll() is not None
+
+    def stop(self) -> None:
+        """With a last checkpoint; after Ctrl-C at once."""
+        try:
+            self._engine.send_signal(signal.SIGINT)
+            self._engine.wait()
+        finally:
+            self._engine.kill()
+            self._engine.wait()
+            for relay in self._relays:
+                relay.join()
+
+    def wait(self) -> None:
+        """Raises JobFailed, or PipelineError for a wrong option."""
+        try:
+            status = self._engine.wait()
+        finally:
+            self.stop()
+        if status != 0:
+            messages = re.split(rf"^(?:{re.escape(self._name)}|weir): error: ", self._said, flags=re.MULTILINE)
+            message = messages[-1].strip() if len(messages) > 1 else f"the engine has ended with status {status}"
+            raise (PipelineError if status == 2 else JobFailed)(message)
+
+    def _relay(self, source: IO[bytes], target: TextIO) -> None:
+        decoder = codecs.getincrementaldecoder("utf-8")("replace")
+        with source:
+            while piece := os.read(source.fileno(), 1 << 16):
+                text = decoder.decode(piece)
+                if source is self._engine.stderr:
+                    self._said = (self._said + text)[-_KEPT_CHARACTERS:]
+                target.write(text)
+                target.flush()

@@ -1,0 +1,131 @@
+"""Online learners. Each predicts a row and then learns from it. It is state, so it outlasts a crash, a rescale and an upgrade.
+
+    learner = weir.LogisticRegression(features=["distance", "origin"], label=weir.col.delay > 15)
+    flights.learn("lateness", learner, in_order=True)
+
+Features and labels are names of columns, or expressions. A row whose label is None is only predicted, and a feature that is None is left
+out. The dashboard shows each learner's accuracy or error. operators/learning/README.md has the rules and the limits.
+"""
+
+import dataclasses
+from collections.abc import Sequence
+from typing import Any, ClassVar
+
+from weir.expressions import Value
+
+_COLUMNS = ("features", "label", "users", "items")
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Learner:
+    """What Stream.learn takes."""
+
+    _FUNCTION: ClassVar[str]
+
+    def _arguments(self) -> dict[str, Any]:
+        given = {name: value for name, value in vars(self).items() if value is not None}
+        return given | {name: [given[name]] for name in _COLUMNS if isinstance(given.get(name), Value)}
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class _Regression(Learner):
+    features: Sequence[Value]
+    label: Value
+    rate: float = 0.01
+    intercept_rate: float = 0.01
+    l2: float = 0
+    scale: bool = True
+    max_categories: int = 100_000
+
+
+class LinearRegression(_Regression):
+    """Adds the `prediction` of a number. A feature that is a text is a category."""
+
+    _FUNCTION = "LINEAR_REGRESSION"
+
+
+class LogisticRegression(_Regression):
+    """Adds the `prediction` of a label that is a bool, or 0 and 1, and the `probability` of True. A text is a category."""
+
+    _FUNCTION = "LOGISTIC_REGRESSION"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class HoeffdingTree(Learner):
+    """Adds the `prediction` of a class, its `probability`, and a dict of all `probabilities`."""
+
+    _FUNCTION = "HOEFFDING_TREE"
+    features: Sequence[Value]
+    label: Value
+    grace_period: int = 200
+    delta: float = 1e-7
+    tau: float = 0.05
+    max_share_to_split: float = 0.99
+    max_depth: int = 100
+    max_nodes: int = 10_000
+    restart_on_drift: bool = False
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class KMeans(Learner):
+    """Adds the nearest `cluster`, counted from 0, and the `distance` to it."""
+
+    _FUNCTION = "K_MEANS"
+    features: Sequence[Value]
+    clusters: int = 5
+    rate: float = 0.05
+    scale: bool = True
+    seed: int = 0
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class HalfSpaceTrees(Learner):
+    """Adds an anomaly `score` from 0 to 1, which is None until the first window is full. Without `ranges` these are measured."""
+
+    _FUNCTION = "HALF_SPACE_TREES"
+    features: Sequence[Value]
+    trees: int = 10
+    height: int = 8
+    window_size: int = 250
+    ranges: Sequence[tuple[float, float]] | None = None
+    seed: int = 0
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Adwin(Learner):
+    """Watches one number. Adds whether its mean has just had a `drift`, and the `window_mean` and `window_width` since the last."""
+
+    _FUNCTION = "ADWIN"
+    features: Sequence[Value]
+    delta: float = 0.002
+    clock: int = 32
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class MatrixFactorization(Learner):
+    """Adds the `prediction` of a rating, and with `top_n` a list of `recommended` items.
+
+    Without a label each row is a click, and `negatives` is 3 unless told.
+    """
+
+    _FUNCTION = "MATRIX_FACTORIZATION"
+    users: Value
+    items: Value
+    label: Value | None = None
+    factors: int = 10
+    rate: float = 0.01
+    l2: float = 0
+    negatives: int | None = None
+    top_n: int = 0
+    skip_seen: int = 20
+    max_users: int = 100_000
+    max_items: int = 100_000
+    seed: int = 0
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class StandardScaler(Learner):
+    """Adds the list `scaled`: the features at mean 0 and deviation 1."""
+
+    _FUNCTION = "STANDARD_SCALER"
+    features: Sequence[Value]
