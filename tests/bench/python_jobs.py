@@ -25,18 +25,18 @@ import pyarrow.csv
 from weir._engine import binary
 
 ROOT = Path(__file__).resolve().parents[2]
-FLIGHTS, NUMBERS, READINGS = 10_000_000, 100_000_000, 2_000_000
+FLIGHTS, NUMBERS, READINGS = 10_000_000, 100_000_000, 500_000
 SHORT = 100  # times fewer rows
 PR_SET_CHILD_SUBREAPER = 36
 
 NUMPY = """
-import numpy as np, weir
+import numpy as np, sys, weir
 @weir.batch(risk=float)
 def score(batch):
     return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
 options = {"connector": "datagen", "number-of-rows": open("numbers").read(), "rows-per-second": 10**12, "fields.cpu.max": 1}
 rows = weir.source("rows", weir.Table(options, cpu=float))
-weir.run(rows.map(score).sink("out", weir.Table({"connector": "blackhole"})), parallelism=1, quiet=True)
+weir.run((rows if sys.argv[1:] else rows.map(score)).sink("out", weir.Table({"connector": "blackhole"})), parallelism=1, quiet=True)
 """
 KEYED = """
 import weir
@@ -80,7 +80,6 @@ class Jumps(KeyedProcessFunction):
             if last is not None and cpu - last > 0.9:
                 yield cpu - last
 settings = Configuration()
-settings.set_string("python.execution-mode", sys.argv[1])
 settings.set_string("python.state.cache-size", "10000")
 settings.set_string("python.fn-execution.bundle.size", "100000")
 flink = StreamExecutionEnvironment.get_execution_environment(settings).set_parallelism(1)
@@ -131,12 +130,13 @@ def main():
         "flights, SQL": (FLIGHTS, [binary(), "sql", ROOT / "examples/flights.sql", "--DATA", ".", "--OUT", "a", *one_task]),
         "flights, Python": (FLIGHTS, [sys.executable, ROOT / "examples/python/flights.py", "--data", ".", "--out", "b", *one_task]),
         "NumPy": (NUMBERS, [sys.executable, "-c", NUMPY]),
+        "NumPy's source alone": (NUMBERS, [sys.executable, "-c", NUMPY, "alone"]),
         "keyed, Weir": (READINGS, [sys.executable, "-c", KEYED]),
     }
     if importlib.util.find_spec("bytewax"):
         jobs["keyed, Bytewax"] = READINGS, [sys.executable, "-c", BYTEWAX]
     if python := os.environ.get("PYFLINK"):
-        jobs |= {f"keyed, PyFlink {mode}": (READINGS, [python, "-c", PYFLINK, mode]) for mode in ("process", "thread")}
+        jobs["keyed, PyFlink"] = READINGS, [python, "-c", PYFLINK]
     with tempfile.TemporaryDirectory() as scratch:
         sizes = {Path(scratch, "long"): 1, Path(scratch, "short"): SHORT}
         for folder, fewer in sizes.items():

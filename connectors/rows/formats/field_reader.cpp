@@ -59,7 +59,9 @@ FieldReader::FieldReader(ReadColumn& column, Dialect dialect, TimeStandard stand
       usual_(usual_form_of(column.type())),
       precision_(static_cast<unsigned>(column.type().precision)),
       scale_(static_cast<unsigned>(column.type().scale)),
-      timestamps_(standard, column.type()) {}
+      timestamps_(standard, column.type()) {
+  if (dialect == Dialect::Csv) timestamps_.allow_zone();  // ISO 8601 is Weir's own option there
+}
 
 template <class T>
 bool FieldReader::put_found(const std::optional<T>& value, std::size_t row) {
@@ -88,10 +90,7 @@ bool FieldReader::read(std::string_view text, std::size_t row) {
     case TypeId::Time: return read_time(text, row);
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: {
-      auto moment = timestamps_.read(is_csv ? trimmed(text) : text);
-      // In ISO 8601, which is Weir's own option of CSV, a TIMESTAMP may be in UTC.
-      if (!moment && is_csv && text.ends_with('Z') && text.find('T') != std::string_view::npos)
-        moment = timestamps_.read(text.substr(0, text.size() - 1));
+      const auto moment = timestamps_.read(is_csv ? trimmed(text) : text);
       if (moment) column_->put_integer(row, usual_ == Usual::Millis ? Int128{moment->ms} : moment->all_nanos());
       return moment.has_value();
     }

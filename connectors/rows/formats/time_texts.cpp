@@ -143,7 +143,8 @@ std::optional<Moment> TimestampTexts::read(std::string_view text) const {
   if (!date || !scan.take_one_of(standard_ == TimeStandard::Sql ? " " : "Tt")) return std::nullopt;
   if (standard_ == TimeStandard::Sql) date->day = std::min(date->day, days_in_month(date->year, date->month));
   const auto nanos = take_clock(scan, standard_);
-  if (!nanos || !is_valid(*date) || (has_zone_ && !scan.take('Z')) || !scan.rest.empty()) return std::nullopt;
+  const bool is_zoned = (has_zone_ || may_have_zone_) && scan.take('Z');
+  if (!nanos || !is_valid(*date) || (has_zone_ && !is_zoned) || !scan.rest.empty()) return std::nullopt;
   return Moment{days_of(*date) * kMsPerDay + *nanos / kNanosPerMs, static_cast<std::int32_t>(*nanos % kNanosPerMs)};
 }
 

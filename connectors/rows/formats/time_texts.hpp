@@ -42,6 +42,9 @@ class TimestampTexts {
   /// A TIMESTAMP_LTZ has a Z.
   TimestampTexts(TimeStandard standard, const DataType& type) : standard_(standard), has_zone_(type.id == TypeId::TimestampLtz) {}
 
+  /// In ISO 8601, also a TIMESTAMP may have a Z when it is read.
+  void allow_zone() { may_have_zone_ = standard_ != TimeStandard::Sql; }
+
   std::optional<Moment> read(std::string_view text) const;
 
   /// Reads a timestamp with seconds and a year of four digits, and returns its end; otherwise null. 48 bytes must be readable.
@@ -59,8 +62,8 @@ class TimestampTexts {
       moment = {moment.ms + nanos / 1'000'000, static_cast<std::int32_t>(nanos % 1'000'000)};
       at += digits;
     }
-    if (standard_ == TimeStandard::Any) return *at == 'Z' ? at + 1 : at;
-    return !has_zone_ || *at++ == 'Z' ? at : nullptr;
+    if (*at == 'Z' && (has_zone_ || may_have_zone_)) return at + 1;
+    return has_zone_ && standard_ != TimeStandard::Any ? nullptr : at;
   }
 
   char* write(char* to, Moment moment);
@@ -76,6 +79,7 @@ class TimestampTexts {
 
   TimeStandard standard_;
   bool has_zone_;
+  bool may_have_zone_ = standard_ == TimeStandard::Any;
   std::array<char, 16> minute_{'1', '9', '7', '0', '-', '0', '1', '-', '0', '1', separator(), '0', '0', ':', '0', '0'};
   std::int64_t minute_ms_ = 0;
 };
