@@ -41,7 +41,8 @@ class CsvDecoder final : public RowDecoder {
   CsvDecoder(std::string place, const FormatReading& reading, CsvDialect dialect)
       : place_(std::move(place)), dialect_(std::move(dialect)), columns_(reading.fields, reading.columns) {
     const auto reader_of = [this](ReadColumn* column) {
-      return column == nullptr ? std::nullopt : std::optional(FieldReader(*column, FieldReader::Dialect::Csv, dialect_.times));
+      return column == nullptr ? std::nullopt
+                               : std::optional(FieldReader(*column, FieldReader::Dialect::Csv, dialect_.times, dialect_.values));
     };
     for (std::size_t i = 0; i < reading.fields.size(); ++i) {
       ReadColumn* const column = columns_.root().part(i);

@@ -48,6 +48,7 @@ CsvDialect csv_dialect_of(const TableOptions& options) {
   if (dialect.between_elements.empty()) options.refuse("array-element-delimiter", "must not be empty");
   dialect.null_literal = options.text("null-literal");
   dialect.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601", "ANY"}).value_or(0));
+  if (options.flag("exact-values").value_or(false)) dialect.values = FieldValues::Exact;
   dialect.has_header = options.flag("header").value_or(false);
   dialect.has_comments = options.flag("allow-comments").value_or(false);
   dialect.ignores_errors = options.flag("ignore-parse-errors").value_or(false);
@@ -122,6 +123,7 @@ OptionRules csv_format_options() {
           {"fail-on-missing-columns"},
           {"empty-string-as-null"},
           {"timestamp-format.standard"},
+          {"exact-values"},
           {"header"}};
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include <weir/connectors/csv_syntax.hpp>
+#include <weir/tables/field_reader.hpp>
 #include <weir/tables/field_writer.hpp>
 #include <weir/tables/table_format.hpp>
 
@@ -17,6 +18,7 @@ struct CsvDialect : CsvSyntax {
   std::optional<std::string> null_literal = {};
 
   TimeStandard times = TimeStandard::Sql;
+  FieldValues values = FieldValues::AsFlink;
   bool has_header = false;  // the first row of a file names the fields
 
   bool ignores_errors = false;   // a bad field is NULL, as are those that a row lacks

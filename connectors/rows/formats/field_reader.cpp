@@ -53,9 +53,10 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
-FieldReader::FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard)
+FieldReader::FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard, FieldValues values)
     : column_(&column),
       dialect_(dialect),
+      is_exact_(values == FieldValues::Exact),
       usual_(usual_form_of(column.type())),
       precision_(static_cast<unsigned>(column.type().precision)),
       scale_(static_cast<unsigned>(column.type().scale)),
@@ -75,18 +76,16 @@ bool FieldReader::read(std::string_view text, std::size_t row) {
     case TypeId::Null: return true;
     case TypeId::Char:
     case TypeId::VarChar: column_->put(row, Text(text)); return true;
-    case TypeId::Boolean:
-      column_->put(row, std::uint8_t{std::ranges::equal(trimmed(text), std::string_view("true"), {}, ascii::lower)});
-      return true;
+    case TypeId::Boolean: return read_boolean(trimmed(text), row);
     case TypeId::Bytes: {
       const auto bytes = text.size() % 4 == 0 ? bytes_from_base64(text) : std::nullopt;
       if (bytes) column_->put(row, Text(*bytes));
       return bytes.has_value();
     }
-    case TypeId::Float: return put_found(float_from(text), row);
-    case TypeId::Double: return put_found(double_from(text), row);
+    case TypeId::Float: return put_found(float_from(spelled_real(text)), row);
+    case TypeId::Double: return put_found(double_from(spelled_real(text)), row);
     case TypeId::Decimal: return read_decimal(is_csv ? text : trimmed(text), row);
-    case TypeId::Date: return put_found(is_csv ? read_lenient_date(text) : read_iso_date(text), row);
+    case TypeId::Date: return put_found(is_csv && !is_exact_ ? read_lenient_date(text) : read_iso_date(text), row);
     case TypeId::Time: return read_time(text, row);
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: {
@@ -104,7 +103,24 @@ const char* FieldReader::usual_date(const char* at, std::size_t row) {
   return days ? at + kUsualDateBytes : nullptr;
 }
 
+bool FieldReader::read_boolean(std::string_view text, std::size_t row) {
+  const std::optional<bool> truth = is_exact_ ? boolean_from(text) : std::ranges::equal(text, std::string_view("true"), {}, ascii::lower);
+  if (truth) column_->put(row, std::uint8_t{*truth});
+  return truth.has_value();
+}
+
+/// Java's spelling of what C and Python write as inf and nan.
+std::string_view FieldReader::spelled_real(std::string_view text) const {
+  const auto is = [text](std::string_view word) { return std::ranges::equal(text, word, {}, ascii::lower); };
+  if (!is_exact_) return text;
+  if (is("nan")) return "NaN";
+  if (is("inf")) return "Infinity";
+  return is("-inf") ? "-Infinity" : text;
+}
+
 bool FieldReader::read_integer(std::string_view text, std::size_t row) {
+  const std::size_t last = is_exact_ ? text.find_last_not_of('0') : std::string_view::npos;
+  if (last != std::string_view::npos && text[last] == '.') text = text.substr(0, last);  // pandas writes 1.0 in a column with gaps
   if (text.size() > 1 && text.front() == '+' && text[1] != '-') text.remove_prefix(1);
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -119,7 +135,7 @@ bool FieldReader::read_integer(std::string_view text, std::size_t row) {
 bool FieldReader::read_decimal(std::string_view text, std::size_t row) {
   const Result<Int128> units = parse_decimal(text, column_->type().digits(), Rounding::HalfAwayFromZero);
   if (units) column_->put_integer(row, *units);
-  return units || is_decimal_number(text);
+  return units || (!is_exact_ && is_decimal_number(text));
 }
 
 bool FieldReader::read_time(std::string_view text, std::size_t row) {

@@ -15,18 +15,21 @@ namespace weir::rows {
 /// As Java's trim().
 std::string_view trimmed(std::string_view text);
 
+/// Flink reads 1 as FALSE, and 1.7 in JSON as the integer 1. Exact: a value is what its text means, or an error.
+enum class FieldValues : std::uint8_t { AsFlink, Exact };
+
 class FieldReader {
  public:
   enum class Dialect : std::uint8_t { Json, Csv };
   /// Which of the functions for usual values there is.
   enum class Usual : std::uint8_t { None, Text, Int, BigInt, Double, Decimal, Date, Millis, Nanos, Boolean };
 
-  FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard);
+  FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard, FieldValues values = FieldValues::AsFlink);
 
   ReadColumn& column() const { return *column_; }
   Usual usual() const { return usual_; }
 
-  /// False if the text is no value of the type. A decimal with too many digits is NULL, and no fault.
+  /// False if the text is no value of the type. In Flink a decimal with too many digits is NULL, and no fault.
   bool read(std::string_view text, std::size_t row);
   /// About a text that read() did not take: "'x' is no INT".
   std::string complaint(std::string_view text) const;
@@ -80,6 +83,8 @@ class FieldReader {
     column_->entry<std::int64_t>(row) = digits.minus ? -units : units;
     return digits.end;
   }
+  bool read_boolean(std::string_view text, std::size_t row);
+  std::string_view spelled_real(std::string_view text) const;
   bool read_integer(std::string_view text, std::size_t row);
   bool read_decimal(std::string_view text, std::size_t row);
   bool read_time(std::string_view text, std::size_t row);
@@ -88,6 +93,7 @@ class FieldReader {
 
   ReadColumn* column_;
   Dialect dialect_;
+  bool is_exact_;
   Usual usual_;
   unsigned precision_;
   unsigned scale_;

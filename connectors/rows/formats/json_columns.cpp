@@ -44,15 +44,15 @@ const char* usual_quoted(FieldReader& reader, const char* at, const char* end, s
 
 /// Where a value of the row goes. A ROW that nobody wants has a place too, so that shapes go through it.
 struct JsonColumns::Place {
-  Place(std::string its_path, const DataType& type, ReadColumn* its_column, TimeStandard times)
+  Place(std::string its_path, const DataType& type, ReadColumn* its_column, const JsonRules& rules)
       : path(std::move(its_path)), id(type.id), column(its_column) {
-    if (column != nullptr && !type.is_nested()) reader.emplace(*column, FieldReader::Dialect::Json, times);
+    if (column != nullptr && !type.is_nested()) reader.emplace(*column, FieldReader::Dialect::Json, rules.times, rules.values);
     if (column == nullptr && id != TypeId::Row) return;
     parts.reserve(type.fields.size());
     for (std::size_t i = 0; i < type.fields.size(); ++i) {
       const Field& field = type.fields[i];
       const std::string inner = id != TypeId::Row ? path : path.empty() ? field.name : path + "." + field.name;
-      parts.emplace_back(inner, field.type, column != nullptr ? column->part(i) : nullptr, times).name = field.name;
+      parts.emplace_back(inner, field.type, column != nullptr ? column->part(i) : nullptr, rules).name = field.name;
       if (parts.back().column != nullptr) ++wanted;
     }
     for (Place& part : parts) by_name.emplace(part.name, &part);
@@ -110,6 +110,11 @@ class JsonColumns::Reading : public JsonScan {
   const std::optional<Fault>& fault() const { return fault_; }
   /// Whether another row of this shape may be read by following it.
   bool is_usual() const { return is_usual_ && at_ == end_; }
+  /// Goes behind the blanks that follow the row's value. Flink passes over whatever else follows.
+  bool ends() {
+    blanks();
+    return at_ == end_ || owner_.rules_.values == FieldValues::AsFlink;
+  }
 
  private:
   bool value(Place& place, std::size_t row) {
@@ -155,11 +160,12 @@ class JsonColumns::Reading : public JsonScan {
     return (!is_bare_bytes && !is_padded_decimal && reader.read(found, row)) || refuse(begin, place, reader.complaint(found));
   }
 
-  /// An INT or a BIGINT takes a number with a fraction, and cuts that off.
+  /// An INT or a BIGINT takes a number with a fraction, and cuts that off, unless values are exact.
   bool rewrite_number(std::string_view number, const Place& place, std::string& out) const {
     if ((place.id == TypeId::Int || place.id == TypeId::BigInt) && is_json_fraction(number)) {
       const double whole = std::trunc(double_from(number).value_or(0));
-      if (std::abs(whole) < 0x1p63) out = std::to_string(static_cast<std::int64_t>(whole));
+      const bool fits = owner_.rules_.values == FieldValues::AsFlink || double_from(number) == whole;
+      if (fits && std::abs(whole) < 0x1p63) out = std::to_string(static_cast<std::int64_t>(whole));
     } else if (owner_.rules_.as_tree && (number == "-0" || place.reader->usual() == FieldReader::Usual::Text)) {
       append_tree_number(out, number, owner_.fractions_);
     }
@@ -246,12 +252,11 @@ class JsonColumns::Target {
   JsonLook look(std::string_view row, std::vector<JsonShapes::Found>& found) {
     Reading reading(*owner_, row);
     reading.blanks();
-    if (!reading.look(columns().begin_row(), &found) || (reading.fault() && !owner_->has_warned_)) {
+    if (!reading.look(columns().begin_row(), &found) || !reading.ends() || (reading.fault() && !owner_->has_warned_)) {
       columns().drop_rows(columns().size());
       return JsonLook::Refused;
     }
     columns().keep_row();
-    reading.blanks();
     return reading.is_usual() ? JsonLook::Usual : JsonLook::Read;
   }
 
@@ -296,7 +301,7 @@ JsonColumns::JsonColumns(std::string place, const Fields& fields, const std::vec
       rules_(std::move(rules)),
       fractions_(has_decimal(wanted_fields(fields, wanted)) ? JsonScan::Fractions::Decimals : JsonScan::Fractions::Doubles),
       columns_(fields, wanted),
-      root_(std::make_unique<Place>("", columns_.root().type(), &columns_.root(), rules_.times)),
+      root_(std::make_unique<Place>("", columns_.root().type(), &columns_.root(), rules_)),
       usual_([this](auto members) { return root_->interest_in(members); }) {}
 
 JsonColumns::~JsonColumns() = default;
@@ -323,7 +328,7 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
     return true;
   };
   reading.blanks();
-  const bool is_read = reading.peek() == '[' ? reading.elements('[', ']', object) : object();
+  const bool is_read = (reading.peek() == '[' ? reading.elements('[', ']', object) : object()) && reading.ends();
   reading.blanks();
   const auto error_at = [&](const char* at, const std::string& message) {
     return format_error(place_, row, static_cast<std::size_t>(at - text.data()), message);

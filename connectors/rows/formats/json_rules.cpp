@@ -14,12 +14,14 @@ bool has_odd_keys(const DataType& type) {
 
 OptionRules shared_json_options() {
   return {{"ignore-parse-errors"},  {"timestamp-format.standard"},      {"map-null-key.mode"},
-          {"map-null-key.literal"}, {"encode.decimal-as-plain-number"}, {"encode.ignore-null-fields"}};
+          {"map-null-key.literal"}, {"encode.decimal-as-plain-number"}, {"encode.ignore-null-fields"},
+          {"exact-values"}};
 }
 
 JsonRules json_rules_of(const TableOptions& options) {
   JsonRules rules;
   rules.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601", "ANY"}).value_or(0));
+  if (options.flag("exact-values").value_or(false)) rules.values = FieldValues::Exact;
   rules.ignores_errors = options.flag("ignore-parse-errors").value_or(false);
   rules.needs_all_fields = options.flag("fail-on-missing-field").value_or(false);
   rules.as_tree = !options.flag("decode.json-parser.enabled").value_or(true);

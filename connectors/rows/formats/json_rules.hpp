@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include <weir/tables/field_reader.hpp>
 #include <weir/tables/field_writer.hpp>
 #include <weir/tables/table_options.hpp>
 
@@ -13,6 +14,7 @@ struct JsonRules {
   enum class NullKeys : std::uint8_t { Fail, Drop, Literal };
 
   TimeStandard times = TimeStandard::Sql;
+  FieldValues values = FieldValues::AsFlink;
 
   bool ignores_errors = false;  // a bad field is NULL
   bool needs_all_fields = false;
