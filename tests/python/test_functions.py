@@ -198,3 +198,68 @@ def test_gathered_batches_keep_their_order_and_are_not_late(tmp_path):
     doubled = numbers(60_000).event_time("at").map(weir.batch(y=int)(lambda batch: 2 * batch["x"]))
     sums = doubled.window(weir.tumbling("10s")).aggregate(y=weir.sum("y")).collect(parallelism=2, state_dir=tmp_path, checkpoint_interval="10ms")
     assert sorted(row["y"] for row in sums) == [2 * sum(range(first, first + 10)) for first in range(0, 60_000, 10)]
+
+
+def test_a_result_is_what_it_was_when_it_was_given():
+    class Pairs:
+        held = weir.List(int)
+
+        def process(self, row, context):
+            self.held.append(row.x)
+            if len(self.held) == 2:
+                yield self.held
+                self.held.clear()
+
+    def counts(row):
+        result = {}
+        for result["y"] in range(2):
+            yield result
+
+    pairs = numbers(70).filter(weir.col.key == 0).key_by("key").process(Pairs, pair=list[int])
+    assert [row["pair"] for row in pairs.collect()] == [[x, x + 7] for x in range(0, 70, 14)]
+    assert [row["y"] for row in numbers(9).flat_map(counts, y=int).collect()] == [0, 1] * 9
+
+
+@pytest.mark.parametrize("given", ["ab", {"y": "ab"}, ["ab"]])
+def test_a_text_or_a_dict_is_one_result_of_a_flat_map(given):
+    assert numbers(1).flat_map(lambda row: given, y=str).select("y").collect() == [{"y": "ab"}]
+
+
+@pytest.mark.parametrize(
+    "function",
+    [lambda frame: frame.sort_values("x", ascending=False).x, lambda frame: frame.groupby("key").x.rolling(1).mean()],
+)
+def test_values_of_pandas_go_to_their_rows_by_the_index(function):
+    assert [row["y"] for row in numbers(500).map(weir.batch("pandas", y=int)(function)).collect()] == list(range(500))
+
+
+@pytest.mark.parametrize("form", ["numpy", "pandas"])
+@pytest.mark.parametrize("value", [1, 2**53 + 1, 0.5])
+def test_a_null_comes_back_from_arrays_of_numbers(form, value):
+    copy = weir.batch(form, y=type(value))(lambda batch: batch["x"])
+    assert [row["y"] for row in weir.from_rows([{"x": value}, {"x": None}] * 20).map(copy).collect()] == [value, None] * 20
+
+
+def test_a_time_in_state_keeps_its_microseconds():
+    class Changes:
+        last = weir.Value(weir.Time)
+
+        def process(self, row, context):
+            if row.at != self.last:
+                yield 1
+            self.last = row.at
+
+    rows = weir.from_rows([{"key": 1, "at": START.replace(microsecond=123_456)}] * 5000)
+    assert len(rows.key_by("key").process(Changes, one=int).collect()) == 1
+
+
+def test_what_would_be_taken_for_something_else_is_refused():
+    async def later(row):
+        return False
+
+    with pytest.raises(weir.PipelineError, match="async"):
+        numbers(1).filter(later)
+    with pytest.raises(weir.PipelineError, match="async"):
+        numbers(1).map(later, y=bool)
+    with pytest.raises(weir.JobFailed, match="a text is no list"):
+        numbers(1).map(lambda row: "abc", y=list[str]).collect()

@@ -55,3 +55,12 @@ def test_flights_that_the_learner_warns_of_are_late_more_often(tmp_path):
     warned, others = map(float, re.findall(r"([\d.]+) % late", printed))
     assert warned > 1.5 * others
     assert (tmp_path / "a.png").read_bytes().startswith(b"\x89PNG")
+
+
+def test_a_program_ends_although_it_has_not_taken_all_rows():
+    program = """if True:
+        import weir
+        rows = weir.source("endless", weir.Table({"connector": "datagen", "rows-per-second": 10**8}, x=int)).rows()
+        print(list(next(rows)))
+    """
+    assert output_of(sys.executable, "-c", program) == "['x']\n"

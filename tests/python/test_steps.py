@@ -4,6 +4,7 @@ import datetime
 import decimal
 import itertools
 import json
+import math
 import pathlib
 
 import pandas
@@ -102,3 +103,39 @@ def test_files_have_times_in_any_usual_form(tmp_path):
     weir.run(both.sink("out", weir.JsonFile(tmp_path / "out")))
     lines = [line for file in (tmp_path / "out").glob("[!.]*") for line in file.read_text().splitlines()]
     assert lines == ['{"at":"2025-05-06T08:00:00"}'] * 200
+
+
+def test_an_int_has_64_bits_in_arithmetic():
+    rows = weir.from_rows([{"ms": 1_704_110_400_000, "small": 7}], ms=int, small=weir.Int32)
+    assert in_order(rows.select(a=weir.col.ms % 86_400_000 * 1000, b=10**9 * weir.col.small).collect()) == [(43_200_000_000, 7 * 10**9)]
+
+
+def test_a_named_index_of_pandas_is_a_column():
+    assert weir.from_rows(pandas.DataFrame({"at": [START], "v": [1]}).set_index("at")).collect() == [{"at": START, "v": 1}]
+
+
+def test_values_in_files_are_what_they_mean(tmp_path):
+    pandas.DataFrame({"b": [1, 0], "c": [True, False], "i": [10, None], "f": [-math.inf, 1]}).to_csv(tmp_path / "in.csv")
+    (tmp_path / "in.json").write_text('{"b": 1, "c": "yes", "i": 1e1, "f": "-inf"}\n{"b": 0, "c": false, "f": 1}\n')
+    for table in weir.Csv, weir.JsonFile:
+        file = tmp_path / ("in.csv" if table is weir.Csv else "in.json")
+        rows = weir.source("in", table(file, b=bool, c=bool, i=int, f=float))
+        assert in_order(rows.collect()) == [(False, False, None, 1.0), (True, True, 10, -math.inf)]
+
+
+@pytest.mark.parametrize(
+    ("table", "text", "type_", "message"),
+    [
+        (weir.Csv, "a\nbanana", bool, "'banana' is no BOOLEAN"),
+        (weir.Csv, "a\n1.50", int, "'1.50' is no BIGINT"),
+        (weir.Csv, "a\n2025-02-30", datetime.date, "is no DATE"),
+        (weir.Csv, "a\n1000", weir.Decimal(3, 1), "is no DECIMAL"),
+        (weir.JsonFile, '{"a": 1.7}', int, "'1.7' is no BIGINT"),
+        (weir.JsonFile, '{"a":1}\n' * 50 + '{"a":1}{"a":2}' + '\n{"a":1}' * 50, int, "in:51:8"),
+    ],
+    ids=range(6),
+)
+def test_a_value_that_would_be_changed_is_refused(tmp_path, table, text, type_, message):
+    (tmp_path / "in").write_text(text + "\n")
+    with pytest.raises(weir.JobFailed, match=message):
+        weir.source("in", table(tmp_path / "in", a=type_)).collect()

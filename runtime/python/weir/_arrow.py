@@ -101,6 +101,8 @@ def array_of(values: Any, type_: ColumnType) -> Any:
     """Raises one of MISFITS unless the type holds the values. Only times lose digits."""
     wanted = arrow_type(type_)
     if isinstance(values, list | tuple):
+        if type_.kind == "ARRAY" and any(isinstance(each, str | bytes) for each in values):
+            raise TypeError("a text is no list")
         if "ROW<" in type_.sql:
             values = [_as_plain(each, type_) for each in values]
         if pa.types.is_integer(wanted):  # told the type, pyarrow would cut 1.5 to 1
@@ -109,7 +111,7 @@ def array_of(values: Any, type_: ColumnType) -> Any:
     if isinstance(values, np.ndarray) and (values.ndim > 1 or values.dtype == object):
         return array_of(values.tolist(), type_)
     if not isinstance(values, pa.Array | pa.ChunkedArray):
-        values = values.to_arrow() if hasattr(values, "to_arrow") else pa.array(values)
+        values = values.to_arrow() if hasattr(values, "to_arrow") else pa.array(values, from_pandas=True)
     return _cast(values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values, wanted)
 
 

@@ -8,6 +8,7 @@ from weir._wire import Part, Reader
 from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
+_EXACT_IN_FLOATS = 2**53
 
 
 class Misfit(Exception):
@@ -37,7 +38,16 @@ class Column:
     def numpy(self) -> Any:
         if self._type.kind in _NUMBERS and not self._nulls:
             return np.frombuffer(self._buffers[0], _NUMBERS[self._type.kind])
+        if self.loses_digits():
+            return np.array(self.arrow().to_pylist(), object)
         return self.arrow().to_numpy(zero_copy_only=False)
+
+    def loses_digits(self) -> bool:
+        """Whether integers would, if they became floats for the sake of a NULL."""
+        if self._type.kind != "BIGINT" or not self._nulls:
+            return False
+        numbers = np.frombuffer(self._buffers[0], np.int64)[np.frombuffer(self._nulls, np.uint8) == 0]
+        return bool(((numbers > _EXACT_IN_FLOATS) | (numbers < -_EXACT_IN_FLOATS)).any())
 
     def values(self) -> list[Any]:
         kind = self._type.kind
@@ -57,7 +67,8 @@ def write_column(parts: list[Part], name: str, type_: ColumnType, values: Any, s
     if len(values) != size:
         raise Misfit(f"the column '{name}' must have {size} values, but has {len(values)}")
     if type(values) is np.ndarray and values.ndim == 1 and type_.kind in _NUMBERS and values.dtype == _NUMBERS[type_.kind]:
-        parts += (b"", np.ascontiguousarray(values))
+        nulls = np.isnan(values) if values.dtype.kind == "f" else None
+        parts += (nulls if nulls is not None and nulls.any() else b"", np.ascontiguousarray(values))
         return
     from weir import _arrow
 

@@ -16,6 +16,7 @@ from weir._wire import encode
 from weir.errors import JobFailed, PipelineError
 
 _KEPT_CHARACTERS = 1 << 16  # of what the engine has said last, for the message of a failure
+_SILENT_SECONDS = 2  # of a stop
 
 
 class Job(NamedTuple):
@@ -42,7 +43,8 @@ class EmbeddedRun:
     """What the job prints goes through sys.stdout and sys.stderr, so that a notebook shows it."""
 
     def __init__(self, job: Job, words: list[str]) -> None:
-        self._name, self._said = job.name, ""
+        self._error_begins = re.compile(rf"^(?:{re.escape(job.name)}|weir): error: ", re.MULTILINE)
+        self._said = ""
         self._engine = job.start(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
         pipes = (self._engine.stdout, sys.stdout), (self._engine.stderr, sys.stderr)
         self._relays = [threading.Thread(target=self._relay, args=each, daemon=True) for each in pipes]
@@ -56,6 +58,9 @@ class EmbeddedRun:
         """With a last checkpoint; after Ctrl-C at once."""
         try:
             self._engine.send_signal(signal.SIGINT)
+            self._engine.wait(_SILENT_SECONDS)
+        except subprocess.TimeoutExpired:
+            print("The job is stopping, and waits for its functions and sinks. Ctrl-C ends it at once.", file=sys.stderr, flush=True)
             self._engine.wait()
         finally:
             self._engine.kill()
@@ -70,7 +75,7 @@ class EmbeddedRun:
         finally:
             self.stop()
         if status != 0:
-            messages = re.split(rf"^(?:{re.escape(self._name)}|weir): error: ", self._said, flags=re.MULTILINE)
+            messages = self._error_begins.split(self._said)
             message = messages[-1].strip() if len(messages) > 1 else f"the engine has ended with status {status}"
             raise (PipelineError if status == 2 else JobFailed)(message)
 
@@ -81,5 +86,6 @@ class EmbeddedRun:
                 text = decoder.decode(piece)
                 if source is self._engine.stderr:
                     self._said = (self._said + text)[-_KEPT_CHARACTERS:]
+                    text = self._error_begins.split(text)[0]  # wait() raises the rest
                 target.write(text)
                 target.flush()

@@ -4,8 +4,10 @@ import array
 from collections.abc import Callable
 from typing import Any
 
+import numpy as np
+
 from weir._columns import Misfit, read_columns, write_column
-from weir._rows import rows_of, write_results
+from weir._rows import as_it_is_now, is_one_result, rows_of, write_results
 from weir._wire import Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
@@ -27,6 +29,17 @@ def _named_columns(result: Any, adds: Columns) -> Any:
     return result
 
 
+def _by_index(values: Any) -> Any:
+    """After a sort or a groupby of pandas, the index still has the number of each value's row."""
+    if not hasattr(values, "iloc"):
+        return values
+    numbers = values.index.get_level_values(-1).to_numpy()
+    if numbers.dtype.kind != "i":
+        return values
+    order = np.argsort(numbers)
+    return values.iloc[order] if np.array_equal(numbers[order], np.arange(len(order))) else values
+
+
 def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Server:
     convert = None if form == "numpy" else getattr(Batch, f"to_{form}")
 
@@ -38,7 +51,7 @@ def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Col
             size = len(result[next(iter(adds))])
         parts: list[Part] = ["ok", size]
         for name, type_ in adds.items():
-            write_column(parts, name, type_, result[name], size)
+            write_column(parts, name, type_, _by_index(result[name]) if kind == "map" else result[name], size)
         return parts
 
     return answer
@@ -53,9 +66,9 @@ def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Serve
         for number, row in enumerate(rows):
             try:
                 if kind == "map":
-                    results.append(function(row))
+                    results.append(as_it_is_now(function(row)))
                 elif (given := function(row)) is not None:
-                    results.extend(given)
+                    results.extend(map(as_it_is_now, (given,) if is_one_result(given) else given))
                     sources.extend([number] * (len(results) - len(sources)))
             except Exception as error:
                 error.add_note(f"The row is {row!r:.500}")

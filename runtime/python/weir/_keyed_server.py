@@ -9,7 +9,7 @@ import inspect
 from typing import Any
 
 from weir._columns import Column, Misfit, read_columns, write_column
-from weir._rows import rows_of, write_results
+from weir._rows import as_it_is_now, rows_of, write_results
 from weir._wire import Part, Reader
 from weir.column_types import Columns
 from weir.state import _MILLISECOND, Context, declared_in
@@ -85,7 +85,7 @@ class KeyedServer:
 
     def _take(self, given: Any, number: int) -> None:
         for result in given if inspect.isgenerator(given) else (given,):
-            self._results.append(result)
+            self._results.append(as_it_is_now(result))
             self._sources.append(number)
 
     def _process(self, rows: Any) -> int:
@@ -101,7 +101,7 @@ class KeyedServer:
             try:
                 if yields:
                     for result in process(row, context):
-                        add_result(result)
+                        add_result(as_it_is_now(result))
                         add_source(number)
                 elif (given := process(row, context)) is not None:
                     self._take(given, number)

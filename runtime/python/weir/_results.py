@@ -2,6 +2,7 @@
 
 import collections
 import re
+import sys
 import threading
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -37,10 +38,14 @@ class Results:
         except JobFailed as failure:  # only a second attempt would go row by row, and find the one at fault
             raise JobFailed(re.sub(r" failed at (or after )?", " failed near ", str(failure), count=1)) from None
         finally:
-            with self._changed:
-                self._closed = True
-                self._changed.notify_all()
-            run.stop()
+            if not sys.is_finalizing():  # then no thread serves the sink any more, and the engine ends with the program
+                self._close()
+                run.stop()
+
+    def _close(self) -> None:
+        with self._changed:
+            self._closed = True
+            self._changed.notify_all()
 
     def _take(self) -> list[Any]:
         with self._changed:

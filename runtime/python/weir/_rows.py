@@ -1,7 +1,10 @@
 """Between columns and the rows that users' functions take and give."""
 
 import collections
+import copy
 import dataclasses
+import datetime
+import decimal
 import functools
 import itertools
 from collections.abc import Iterable, Iterator, Mapping
@@ -10,6 +13,8 @@ from typing import Any
 from weir._columns import Column, Misfit, write_column
 from weir._wire import Part
 from weir.column_types import Columns
+
+_UNCHANGING = frozenset({int, float, str, bytes, bool, type(None), datetime.datetime, datetime.date, datetime.time, decimal.Decimal})
 
 
 @functools.cache
@@ -30,6 +35,23 @@ def _row(names: tuple[str, ...], values: tuple[Any, ...]) -> Any:
 def rows_of(columns: dict[str, Column], size: int) -> Iterator[Any]:
     values = zip(*(column.values() for column in columns.values()), strict=True) if columns else itertools.repeat((), size)
     return map(tuple.__new__, itertools.repeat(_row_class(tuple(columns))), values)
+
+
+def as_it_is_now(result: Any) -> Any:
+    """A copy, unless it cannot change. Results are converted when the batch is done, and a function may go on to change what it gave."""
+    kind = type(result)
+    if kind in _UNCHANGING or (kind is tuple and _UNCHANGING.issuperset(map(type, result))):
+        return result
+    if kind is dict:
+        return {key: each if type(each) in _UNCHANGING else as_it_is_now(each) for key, each in result.items()}
+    if kind is list or kind is tuple:
+        return kind([each if type(each) in _UNCHANGING else as_it_is_now(each) for each in result])
+    return copy.deepcopy(result)
+
+
+def is_one_result(given: Any) -> bool:
+    """Of what a function returns that may give several."""
+    return isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable)
 
 
 def _values_of(result: Any, fields: Columns) -> Iterable[Any]:

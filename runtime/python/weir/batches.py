@@ -5,7 +5,11 @@ from typing import Any
 
 
 class Batch(Mapping[str, Any]):
-    """Up to some thousand rows. `batch["cpu"]` is a column as a NumPy array; where numbers have a NULL they are floats, and it is NaN."""
+    """Up to some thousand rows. `batch["cpu"]` is a column as a NumPy array.
+
+    As in pandas, numbers with a NULL among them are floats, and it is NaN; and NaN in a result's array is NULL. Integers that floats cannot
+    hold are objects then.
+    """
 
     def __init__(self, columns: Mapping[str, Any], size: int) -> None:
         self._columns = columns
@@ -34,7 +38,7 @@ class Batch(Mapping[str, Any]):
         return pyarrow.record_batch({name: column.arrow() for name, column in self._columns.items()})
 
     def to_pandas(self) -> Any:
-        return self.to_arrow().to_pandas()
+        return self.to_arrow().to_pandas(integer_object_nulls=any(column.loses_digits() for column in self._columns.values()))
 
     def to_polars(self) -> Any:
         import polars

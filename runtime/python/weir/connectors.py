@@ -48,12 +48,15 @@ def _files(path: Path, format_: str) -> dict[str, str]:
     return {"connector": "filesystem", "path": place if "://" in place else os.path.abspath(place), "format": format_}
 
 
-_JSON = {"json.timestamp-format.standard": "ANY", "json.encode.decimal-as-plain-number": "true"}
+_JSON = {"json.timestamp-format.standard": "ANY", "json.exact-values": "true", "json.encode.decimal-as-plain-number": "true"}
 
 
 def Csv(path: Path, /, **columns: Any) -> Table:
-    """A file with a header, a folder or a pattern of them, also in S3 or HDFS; as a sink, a folder. An empty field is None."""
-    options = {"csv.header": "true", "csv.null-literal": "", "csv.timestamp-format.standard": "ANY"}
+    """A file with a header, a folder or a pattern of them, also in S3 or HDFS; as a sink, a folder. An empty field is None.
+
+    Where a message says to set an option, that is done as in `weir.Csv(...).with_options({"csv.field-delimiter": ";"})`.
+    """
+    options = {"csv.header": "true", "csv.null-literal": "", "csv.timestamp-format.standard": "ANY", "csv.exact-values": "true"}
     return Table(_files(path, "csv") | options | {"csv.write-bigdecimal-in-scientific-notation": "false"}, **columns)
 
 

@@ -22,17 +22,25 @@ def _operator(form: str) -> Callable[["Expression", Any], "Expression"]:
     return lambda self, other: Expression(form.format(self.sql, sql_of(other)))
 
 
+def _arithmetic(form: str) -> Callable[["Expression", Any], "Expression"]:
+    """An int has 64 bits. In SQL a small one has 32, and so would the result of `%` by it."""
+    return lambda self, other: Expression(form.format(self.sql, f"CAST({other} AS BIGINT)" if type(other) is int else sql_of(other)))
+
+
 class Expression:
-    """Has Python's operators, with & | ~ for and, or, not. `/` gives a float; `%` has the sign of its left side, as in SQL."""
+    """Has Python's operators, with & | ~ for and, or, not. `/` gives a float.
+
+    As in SQL, `%` has the sign of its left side and the type of its right side. Integers wrap round when they overflow, as in NumPy.
+    """
 
     def __init__(self, sql: str) -> None:
         self.sql = sql
 
-    __add__, __radd__ = _operator("({} + {})"), _operator("({1} + {0})")
-    __sub__, __rsub__ = _operator("({} - {})"), _operator("({1} - {0})")
-    __mul__, __rmul__ = _operator("({} * {})"), _operator("({1} * {0})")
+    __add__, __radd__ = _arithmetic("({} + {})"), _arithmetic("({1} + {0})")
+    __sub__, __rsub__ = _arithmetic("({} - {})"), _arithmetic("({1} - {0})")
+    __mul__, __rmul__ = _arithmetic("({} * {})"), _arithmetic("({1} * {0})")
     __truediv__, __rtruediv__ = _operator("(CAST({} AS DOUBLE) / {})"), _operator("(CAST({1} AS DOUBLE) / {0})")
-    __mod__, __pow__ = _operator("({} % {})"), _operator("POWER({}, {})")
+    __mod__, __pow__ = _arithmetic("({} % {})"), _operator("POWER({}, {})")
     __lt__, __le__, __gt__, __ge__ = _operator("({} < {})"), _operator("({} <= {})"), _operator("({} > {})"), _operator("({} >= {})")
     __and__, __or__ = _operator("({} AND {})"), _operator("({} OR {})")
 

@@ -28,7 +28,7 @@ def batch(form: Form = "numpy", /, **adds: Any) -> Callable[[F], F]:
             return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
 
     It gets a weir.Batch of NumPy arrays, or with `form` a pyarrow RecordBatch or a data frame. It returns a dict of arrays, a table or a
-    data frame; for one column also just the array.
+    data frame; for one column also just the array. Values go to the rows in order, or by the index of pandas.
     """
     if form not in ("numpy", "arrow", "pandas", "polars"):
         raise PipelineError("weir.batch takes 'numpy', 'arrow', 'pandas' or 'polars', and the columns that the function gives")

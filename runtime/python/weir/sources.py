@@ -33,7 +33,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     types = columns_of(columns)
     try:
         if hasattr(rows, "columns") and hasattr(rows, "index"):
-            data = pa.Table.from_pandas(rows, preserve_index=False)
+            data = pa.Table.from_pandas(rows, preserve_index=any(each is not None for each in rows.index.names))
         elif isinstance(rows, dict) or hasattr(rows, "__arrow_c_stream__") or hasattr(rows, "__arrow_c_array__"):
             data = pa.table(rows)
         elif types:
@@ -44,7 +44,8 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
         types = types or {field.name: _arrow.column_type(field.name, field.type) for field in data.schema}
         data = pa.table({column: _arrow.array_of(data[column], type_) for column, type_ in types.items()})
     except (*_arrow.MISFITS, Misfit, KeyError) as error:
-        raise PipelineError(f"these rows make no table; give their columns, as in from_rows(rows, host=str): {error}") from None
+        advice = "" if columns else "; give their columns, as in from_rows(rows, host=str)"
+        raise PipelineError(f"these rows make no table{advice}: {error}") from None
     if not types:
         raise PipelineError("without rows the columns must be given, as in from_rows([], host=str)")
     code = code_of(data)

@@ -20,14 +20,25 @@ import pickle
 from typing import Any
 
 from weir import _quoting
-from weir.column_types import array_of, map_of, type_of
+from weir.column_types import ColumnType, array_of, map_of, row_of, type_of
+
+
+def _in_microseconds(type_: ColumnType) -> ColumnType:
+    """So that a datetime is the same before and after the engine has kept it."""
+    if type_.kind.startswith("TIMESTAMP"):
+        return ColumnType(f"{type_.kind}(6)", 6)
+    if type_.kind == "ARRAY":
+        return array_of(_in_microseconds(type_.element))
+    if type_.kind == "MAP":
+        return map_of(*map(_in_microseconds, type_.element.fields.values()))
+    return row_of({name: _in_microseconds(each) for name, each in type_.fields.items()}) if type_.kind == "ROW" else type_
 
 
 class Value:
     """One value for each key."""
 
     def __init__(self, type_: Any, default: Any = None) -> None:
-        self.type, self.default = type_of(type_), default
+        self.type, self.default = _in_microseconds(type_of(type_)), default
 
     def _load(self, present: memoryview, stored: list[Any]) -> list[Any]:
         if isinstance(self.default, int | float | str | None):

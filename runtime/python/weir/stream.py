@@ -4,6 +4,7 @@ A step may have a name as its first argument. State is stored under the nearest 
 """
 
 import dataclasses
+import inspect
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -80,6 +81,8 @@ class Stream:
             return Stream(f"SELECT * FROM ({self._query}) WHERE {condition.sql}", self._needs)
         if not callable(condition):
             raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
+        if inspect.isgeneratorfunction(condition) or inspect.iscoroutinefunction(condition):
+            raise PipelineError("the function of a filter returns True or False; it cannot yield, or be async")
         test = condition if getattr(condition, "weir_form", "row") != "row" else lambda row: bool(condition(row))
         tested = self._call(Step("map", None, test, {_HIDDEN + "keep": bool}, reads))
         return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
@@ -245,6 +248,9 @@ class Stream:
         return Stream(f"SELECT * FROM {function}(TABLE ({self._query}){partitions}{listed})", self._needs, name)
 
     def _call(self, step: Step, partitions: str = "") -> "Stream":
+        called = getattr(step.function, "process", step.function)
+        if inspect.iscoroutinefunction(called) or inspect.isasyncgenfunction(called):
+            raise PipelineError("a function cannot be async; a function of batches can await many calls at once by asyncio.run()")
         adds = columns_of(step.adds or getattr(step.function, "weir_adds", {}))
         if not adds:
             raise PipelineError("declare the columns that the function gives, as in @weir.row(risk=float) or map(function, risk=float)")
@@ -269,6 +275,8 @@ class Source(Stream):
 
     def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s", *, value: Expression | None = None) -> Stream:
         """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds.
+
+        This is SQL's WATERMARK, and `out_of_orderness` is the INTERVAL that messages about late rows speak of.
 
         With `value` the column is a new one, which is computed from the others:
 
