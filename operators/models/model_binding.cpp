@@ -51,7 +51,8 @@ std::vector<std::size_t> bind_model_outputs(const std::vector<ModelColumn>& colu
   }
   for (std::size_t column = 0; column < columns.size(); ++column) {
     for (std::size_t output = 0; output < outputs.size() && bound[column] == unbound; ++output) {
-      if (outputs[output].kind == columns[column].kind && std::ranges::count(bound, output) == 0) bound[column] = output;
+      const bool misleads = outputs[output].name == "prediction" && ::strcasecmp(columns[column].name.c_str(), "probabilities") == 0;
+      if (!misleads && outputs[output].kind == columns[column].kind && std::ranges::count(bound, output) == 0) bound[column] = output;
     }
     if (bound[column] == unbound) {
       throw Failure("the model has no output for the column '" + columns[column].name + "', which is for " +

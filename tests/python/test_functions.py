@@ -1,11 +1,15 @@
 """Functions of one's own, with and without state."""
 
 import collections
+import dataclasses
 import datetime
 import heapq
 import os
 import random
+import typing
 
+import numpy
+import pandas
 import pytest
 
 import weir
@@ -263,3 +267,53 @@ def test_what_would_be_taken_for_something_else_is_refused():
         numbers(1).map(later, y=bool)
     with pytest.raises(weir.JobFailed, match="a text is no list"):
         numbers(1).map(lambda row: "abc", y=list[str]).collect()
+
+
+def test_state_comes_back_as_what_it_was():
+    class Span(typing.NamedTuple):
+        first: int
+        last: int
+
+    @dataclasses.dataclass(frozen=True)
+    class Seen:
+        count: int
+        spans: list[Span]
+
+    class Keeps:
+        seen = weir.Value(Seen, Seen(0, [Span(0, 0)]))
+        sums = weir.List(float)
+
+        def process(self, row, context):
+            self.seen = Seen(self.seen.count + 1, [self.seen.spans[0]._replace(last=row.x)])
+            self.sums = numpy.add(self.sums if len(self.sums) else [0, 0], [1, 0.5])
+            return self.seen, self.sums
+
+    last = numbers(7000).drop("at").key_by("key").process(Keeps, seen=Seen, sums=list[float]).collect(parallelism=1)[-1]
+    assert last == {"key": 6, "seen": {"count": 1000, "spans": [{"first": 0, "last": 6999}]}, "sums": [1000, 500]}
+
+
+@pytest.mark.parametrize(
+    ("type_", "value", "message"),
+    [
+        (list[int], [1.5], "1.5 is no integer"),
+        (dict[str, int], {"a": 1.5}, "1.5 is no integer"),
+        (list[typing.TypedDict("Point", {"x": int})], [{"y": 1}], "there is no field 'y'"),
+    ],
+)
+def test_a_nested_value_that_does_not_fit_fails_the_job(type_, value, message):
+    with pytest.raises(weir.JobFailed, match=message):
+        numbers(1).map(lambda row: value, y=type_).collect()
+
+
+@pytest.mark.parametrize(
+    ("type_", "function", "wanted"),
+    [
+        (int, lambda row: pandas.NA, None),
+        (weir.Time, lambda row: pandas.NaT, None),
+        (weir.Time, lambda row: numpy.datetime64("2025-05-06"), START),
+        (int, lambda row: pandas.Series({"y": 3}), 3),
+        (int, weir.batch()(lambda batch: batch["x"].reshape(-1, 1)), 0),
+    ],
+)
+def test_values_of_numpy_and_pandas_are_results(type_, function, wanted):
+    assert numbers(1).map(function, y=type_).select("y").collect() == [{"y": wanted}]

@@ -43,7 +43,7 @@ def test_a_learner_has_the_defaults_of_the_engine(learner):
     told = {name: value for name, value in learner._arguments().items() if value != defaults[name] or isinstance(value, list)}
     rows = stream()
     learned = rows.learn("learner", learner)
-    assert learned.columns.keys() > rows.columns.keys()
+    assert set(learner._ADDS.split()) - {"recommended"} == learned.columns.keys() - rows.columns.keys()
     assert learned.collect() == rows.apply(learner._FUNCTION, **told).collect()
 
 
@@ -80,3 +80,17 @@ def test_a_stream_brings_a_version_of_a_model(libraries, tmp_path):
         assert row["y"] == row["x"] * int(row["made_by"])
         if row["made_by"] == "3":
             break
+
+
+def test_no_column_is_replaced_or_renamed_without_a_word():
+    rows = weir.from_rows([{"distance": 1.0, "label": 1}])
+    with pytest.raises(weir.PipelineError, match="adds a column 'distance'"):
+        rows.learn("clusters", weir.KMeans(features=rows.to_pandas().columns))
+    with pytest.raises(weir.PipelineError, match="adds a column 'label'"):
+        rows.predict(weir.Model("m", "m.onnx", outputs={"label": int}), ["distance"])
+
+
+def test_a_class_is_not_taken_for_probabilities(libraries, tmp_path):
+    library("xgboost").XGBClassifier(objective="multi:softmax", n_estimators=1).fit([[0], [1], [2]], [0, 1, 2]).save_model(tmp_path / "m.ubj")
+    with pytest.raises(weir.JobFailed, match="no output for the column 'probabilities'"):
+        stream(1).predict(weir.Model("m", tmp_path / "m.ubj", outputs={"probabilities": list[float]}), ["a"]).collect()

@@ -83,31 +83,61 @@ def array_from(type_: ColumnType, size: int, nulls: memoryview, buffers: list[me
     return array.cast(wanted) if type_.kind in _STORED_AS else array
 
 
+def _plain_scalar(value: Any) -> Any:
+    """In place of those of NumPy and pandas that pyarrow does not take."""
+    if isinstance(value, np.datetime64):
+        return value.astype("datetime64[us]").item()
+    return None if type(value).__name__ in ("NAType", "NaTType") else value
+
+
 def _as_plain(value: Any, type_: ColumnType) -> Any:
-    """pyarrow takes a dict or a tuple for a row, but no dataclass."""
-    if type_.kind == "ROW" and dataclasses.is_dataclass(value):
-        value = {name: getattr(value, name) for name in type_.fields}
-    if type_.kind == "ARRAY" and isinstance(value, list):
+    """Within lists and rows pyarrow takes no dataclass, splits a text, cuts 1.5 to 1, and passes over a field that it does not know."""
+    value = value.tolist() if isinstance(value, np.ndarray) else _plain_scalar(value)
+    if value is None:
+        return None
+    if type_.kind == "ARRAY":
+        if isinstance(value, str | bytes | dict):
+            raise TypeError(f"a {'dict' if isinstance(value, dict) else 'text'} is no list")
         return [_as_plain(each, type_.element) for each in value]
-    if type_.kind == "MAP" and isinstance(value, dict):
-        return {key: _as_plain(each, type_.element.fields["value"]) for key, each in value.items()}
-    if type_.kind == "ROW" and isinstance(value, dict | tuple):
-        named = value if isinstance(value, dict) else dict(zip(type_.fields, value, strict=True))
-        return {name: _as_plain(named.get(name), each) for name, each in type_.fields.items()}
+    if type_.kind == "MAP":
+        keys, values = type_.element.fields.values()
+        return {_as_plain(key, keys): _as_plain(each, values) for key, each in dict(value).items()}
+    if type_.kind == "ROW":
+        return _plain_row(value, type_)
+    if type_.kind.endswith("INT") and isinstance(value, float | np.floating) and not value.is_integer():
+        raise ValueError(f"{value} is no integer")
     return value
+
+
+def _plain_row(value: Any, type_: ColumnType) -> dict[str, Any]:
+    if isinstance(value, tuple | list):
+        value = dict(zip(type_.fields, value, strict=True))
+    elif dataclasses.is_dataclass(value):
+        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    value = dict(value)
+    for name in value.keys() - type_.fields.keys():
+        raise ValueError(f"there is no field {name!r}")
+    return {name: _as_plain(value.get(name), each) for name, each in type_.fields.items()}
+
+
+def _array_of_list(values: Any, wanted: Any) -> Any:
+    if pa.types.is_integer(wanted):  # told the type, pyarrow would cut 1.5 to 1
+        return _cast(pa.array(values), wanted)
+    return pa.array(values, wanted)
 
 
 def array_of(values: Any, type_: ColumnType) -> Any:
     """Raises one of MISFITS unless the type holds the values. Only times lose digits."""
     wanted = arrow_type(type_)
     if isinstance(values, list | tuple):
-        if type_.kind == "ARRAY" and any(isinstance(each, str | bytes) for each in values):
-            raise TypeError("a text is no list")
-        if "ROW<" in type_.sql:
-            values = [_as_plain(each, type_) for each in values]
-        if pa.types.is_integer(wanted):  # told the type, pyarrow would cut 1.5 to 1
-            return _cast(pa.array(values), wanted)
-        return pa.array(values, wanted)
+        if type_.fields:
+            return pa.array([_as_plain(each, type_) for each in values], wanted)
+        try:
+            return _array_of_list(values, wanted)
+        except MISFITS:
+            return _array_of_list([_plain_scalar(each) for each in values], wanted)
+    if isinstance(values, np.ndarray) and values.shape[1:] == (1,) and not type_.fields:
+        values = values.ravel()
     if isinstance(values, np.ndarray) and (values.ndim > 1 or values.dtype == object):
         return array_of(values.tolist(), type_)
     if not isinstance(values, pa.Array | pa.ChunkedArray):

@@ -55,6 +55,8 @@ def is_one_result(given: Any) -> bool:
 
 
 def _values_of(result: Any, fields: Columns) -> Iterable[Any]:
+    if hasattr(result, "iloc") and set(result.index) <= fields.keys():  # a Series of pandas
+        result = result.to_dict()
     if len(fields) == 1:
         ((name, type_),) = fields.items()
         is_whole = isinstance(result, dict | tuple) or dataclasses.is_dataclass(result)

@@ -4,6 +4,7 @@ bool, int, float, str, bytes, datetime.date, datetime.time, datetime.datetime, l
 TypedDict for a nested row. Every column may hold None.
 """
 
+import dataclasses
 import datetime
 import re
 import types
@@ -27,6 +28,7 @@ class ColumnType:
         if word == "INTERVAL":
             word = "INTERVAL" if re.search("DAY|HOUR|MINUTE|SECOND", sql) else "INT"  # months are a number
         self.kind = _SAME.get(word, word)
+        self.made_by: Any = None  # of a ROW: its dataclass or NamedTuple
 
     def __repr__(self) -> str:
         return self.sql
@@ -64,8 +66,10 @@ _PLAIN = {
 }
 
 
-def row_of(fields: Columns) -> ColumnType:
-    return ColumnType("ROW<" + ", ".join(f"{_quoting.name(name)} {each.sql}" for name, each in fields.items()) + ">", fields=fields)
+def row_of(fields: Columns, made_by: Any = None) -> ColumnType:
+    row = ColumnType("ROW<" + ", ".join(f"{_quoting.name(name)} {each.sql}" for name, each in fields.items()) + ">", fields=fields)
+    row.made_by = made_by
+    return row
 
 
 def array_of(element: ColumnType) -> ColumnType:
@@ -89,7 +93,7 @@ def type_of(given: Any) -> ColumnType:
     if isinstance(given, type) and given in _PLAIN:
         return _PLAIN[given]
     if isinstance(given, type) and (fields := typing.get_type_hints(given)):
-        return row_of(columns_of(fields))
+        return row_of(columns_of(fields), given if dataclasses.is_dataclass(given) or issubclass(given, tuple) else None)
     raise PipelineError(f"{given!r} is no type of a column; see help(weir.column_types)")
 
 

@@ -51,7 +51,7 @@ class KeyedStream:
 
     def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> Stream:
         """As Stream.learn, with a learner for each key."""
-        return self._stream._apply(learner._FUNCTION, name, learner._arguments(), self._partitions + self._stream._order(in_order))
+        return self._stream._learn(name, learner, self._partitions + self._stream._order(in_order))
 
     def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> Stream:
         """As Stream.apply, for each key."""

@@ -21,10 +21,11 @@ class Learner:
     """What Stream.learn takes."""
 
     _FUNCTION: ClassVar[str]
+    _ADDS: ClassVar[str]  # the names of columns
 
     def _arguments(self) -> dict[str, Any]:
         given = {name: value for name, value in vars(self).items() if value is not None}
-        return given | {name: [given[name]] for name in _COLUMNS if isinstance(given.get(name), Value)}
+        return given | {name: [each] if isinstance(each, Value) else list(each) for name, each in given.items() if name in _COLUMNS}
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -42,12 +43,14 @@ class LinearRegression(_Regression):
     """Adds the `prediction` of a number. A feature that is a text is a category."""
 
     _FUNCTION = "LINEAR_REGRESSION"
+    _ADDS = "prediction"
 
 
 class LogisticRegression(_Regression):
     """Adds the `prediction` of a label that is a bool, or 0 and 1, and the `probability` of True. A text is a category."""
 
     _FUNCTION = "LOGISTIC_REGRESSION"
+    _ADDS = "prediction probability"
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -55,6 +58,7 @@ class HoeffdingTree(Learner):
     """Adds the `prediction` of a class, its `probability`, and a dict of all `probabilities`."""
 
     _FUNCTION = "HOEFFDING_TREE"
+    _ADDS = "prediction probability probabilities"
     features: Sequence[Value]
     label: Value
     grace_period: int = 200
@@ -71,6 +75,7 @@ class KMeans(Learner):
     """Adds the nearest `cluster`, counted from 0, and the `distance` to it."""
 
     _FUNCTION = "K_MEANS"
+    _ADDS = "cluster distance"
     features: Sequence[Value]
     clusters: int = 5
     rate: float = 0.05
@@ -83,6 +88,7 @@ class HalfSpaceTrees(Learner):
     """Adds an anomaly `score` from 0 to 1, which is None until the first window is full. Without `ranges` these are measured."""
 
     _FUNCTION = "HALF_SPACE_TREES"
+    _ADDS = "score"
     features: Sequence[Value]
     trees: int = 10
     height: int = 8
@@ -96,6 +102,7 @@ class Adwin(Learner):
     """Watches one number. Adds whether its mean has just had a `drift`, and the `window_mean` and `window_width` since the last."""
 
     _FUNCTION = "ADWIN"
+    _ADDS = "drift window_mean window_width"
     features: Sequence[Value]
     delta: float = 0.002
     clock: int = 32
@@ -109,6 +116,7 @@ class MatrixFactorization(Learner):
     """
 
     _FUNCTION = "MATRIX_FACTORIZATION"
+    _ADDS = "prediction recommended"
     users: Value
     items: Value
     label: Value | None = None
@@ -128,4 +136,5 @@ class StandardScaler(Learner):
     """Adds the list `scaled`: the features at mean 0 and deviation 1."""
 
     _FUNCTION = "STANDARD_SCALER"
+    _ADDS = "scaled"
     features: Sequence[Value]

@@ -50,4 +50,5 @@ class Model:
         taken = f" INPUT ({', '.join(_listed(inputs))})" if inputs else ""
         self.name = name
         self._inputs = list(inputs or ())
+        self._adds = [*outputs, *([version_column] if version_column else [])]
         self._definition = Definition(name, f"CREATE MODEL {_quoting.name(name)}{taken} OUTPUT ({', '.join(added)}) WITH ({options})")

@@ -31,7 +31,28 @@ def _in_microseconds(type_: ColumnType) -> ColumnType:
         return array_of(_in_microseconds(type_.element))
     if type_.kind == "MAP":
         return map_of(*map(_in_microseconds, type_.element.fields.values()))
-    return row_of({name: _in_microseconds(each) for name, each in type_.fields.items()}) if type_.kind == "ROW" else type_
+    if type_.kind == "ROW":
+        return row_of({name: _in_microseconds(each) for name, each in type_.fields.items()}, type_.made_by)
+    return type_
+
+
+def _revived(value: Any, type_: ColumnType) -> Any:
+    """With an object of its class for each nested row, as pickle would make it."""
+    if value is None or not type_.fields:
+        return value
+    if type_.kind == "ARRAY":
+        return [_revived(each, type_.element) for each in value]
+    if type_.kind == "MAP":
+        return {key: _revived(each, type_.element.fields["value"]) for key, each in value.items()}
+    fields = {name: _revived(value[name], each) for name, each in type_.fields.items()}
+    if type_.made_by is None:
+        return fields
+    if issubclass(type_.made_by, tuple):
+        return type_.made_by(**fields)
+    made = object.__new__(type_.made_by)
+    for name, each in fields.items():
+        object.__setattr__(made, name, each)
+    return made
 
 
 class Value:
@@ -41,12 +62,16 @@ class Value:
         self.type, self.default = _in_microseconds(type_of(type_)), default
 
     def _load(self, present: memoryview, stored: list[Any]) -> list[Any]:
+        if "ROW<" in self.type.sql:
+            stored = [_revived(value, self.type) for value in stored]
         if isinstance(self.default, int | float | str | None):
             return [value if has else self.default for has, value in zip(present, stored, strict=True)]
         return [value if has else copy.deepcopy(self.default) for has, value in zip(present, stored, strict=True)]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
-        return bytes([value != self.default for value in values]), values
+        if self.type.fields:
+            values = [value.tolist() if hasattr(value, "tolist") else value for value in values]  # of NumPy
+        return bytes([bool(value != self.default) for value in values]), values
 
 
 class List(Value):

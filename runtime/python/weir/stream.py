@@ -110,9 +110,9 @@ class Stream:
         With `in_order` rows wait for the watermark and are learned in order of event time. A list of columns in the place of True breaks
         the ties of equal times; then the results are the same at any parallelism.
         """
-        return self._apply(learner._FUNCTION, name, learner._arguments(), self._order(in_order))
+        return self._learn(name, learner, self._order(in_order))
 
-    def predict(self, model: Model, *features: Value, versions: "Stream | None" = None) -> "Stream":
+    def predict(self, model: Model, *features: Value | Sequence[Value], versions: "Stream | None" = None) -> "Stream":
         """Adds the outputs of a model; see help(weir.models). Without `features` it reads the columns that its `inputs` name.
 
         The rows of `versions` bring new versions. They have any of the columns version, path, model (bytes) and action, which is "serve",
@@ -120,7 +120,9 @@ class Stream:
         """
         if not features and not model._inputs:
             raise PipelineError("predict takes a model and the columns that it reads, as in predict(model, 'amount', 'distance')")
-        listed = ", ".join(column(each).sql for each in features or model._inputs)
+        self._require_free(model._adds)
+        flat = [one for each in features for one in ([each] if isinstance(each, Value) else each)]
+        listed = ", ".join(column(each).sql for each in flat or model._inputs)
         more = f", VERSIONS => TABLE ({versions._visible()})" if versions else ""
         call = f"ML_PREDICT(TABLE ({self._query}), MODEL {_quoting.name(model.name)}, DESCRIPTOR({listed}){more})"
         return Stream(f"SELECT * FROM {call}", merged(self._needs, [model._definition], versions._needs if versions else ()))
@@ -212,6 +214,16 @@ class Stream:
         table = Table({"connector": "python", "code": code.name, **table_options})
         output = running.Output("weir$result", table, self.columns, self._visible(), (*self._needs, code))
         return results.of(lambda: running._embedded([output], {"quiet": True, **options, "max_failures": 1}))
+
+    def _learn(self, name: str, learner: Learner, partitions: str) -> "Stream":
+        if not isinstance(learner, Learner):
+            raise PipelineError("learn takes a name and a learner, as in learn('clusters', weir.KMeans(features=['a', 'b']))")
+        self._require_free(learner._ADDS.split())
+        return self._apply(learner._FUNCTION, name, learner._arguments(), partitions)
+
+    def _require_free(self, added: Sequence[str]) -> None:
+        for name in self.columns.keys() & added:
+            raise PipelineError(f"this step adds a column '{name}', and the stream has one already; rename or drop that before")
 
     def _require(self, columns: Sequence[str]) -> None:
         if not columns or not self.columns.keys() >= set(columns):
