@@ -200,7 +200,11 @@ def test_gathered_batches_keep_their_order_and_are_not_late(tmp_path):
     sized = numbers(60_000).map(weir.batch(size=int)(lambda batch: [batch.size] * batch.size)).to_arrow(parallelism=1)
     assert sized["x"].to_pylist() == list(range(60_000))
     doubled = numbers(60_000).event_time("at").map(weir.batch(y=int)(lambda batch: 2 * batch["x"]))
-    sums = doubled.window(weir.tumbling("10s")).aggregate(y=weir.sum("y")).collect(parallelism=2, state_dir=tmp_path, checkpoint_interval="10ms")
+    sums = (
+        doubled.window(weir.tumbling("10s"))
+        .aggregate(y=weir.sum("y"))
+        .collect(parallelism=2, state_dir=tmp_path, checkpoint_interval="10ms")
+    )
     assert sorted(row["y"] for row in sums) == [2 * sum(range(first, first + 10)) for first in range(0, 60_000, 10)]
 
 

@@ -91,6 +91,8 @@ def test_no_column_is_replaced_or_renamed_without_a_word():
 
 
 def test_a_class_is_not_taken_for_probabilities(libraries, tmp_path):
-    library("xgboost").XGBClassifier(objective="multi:softmax", n_estimators=1).fit([[0], [1], [2]], [0, 1, 2]).save_model(tmp_path / "m.ubj")
+    library("xgboost").XGBClassifier(objective="multi:softmax", n_estimators=1).fit([[0], [1], [2]], [0, 1, 2]).save_model(
+        tmp_path / "m.ubj"
+    )
     with pytest.raises(weir.JobFailed, match="no output for the column 'probabilities'"):
         stream(1).predict(weir.Model("m", tmp_path / "m.ubj", outputs={"probabilities": list[float]}), ["a"]).collect()

@@ -21,7 +21,16 @@ from weir.errors import JobFailed, PipelineError
 from weir.expressions import Expression, call, col, expr
 from weir.functions import batch, row
 from weir.keyed import KeyedStream
-from weir.learning import Adwin, HalfSpaceTrees, HoeffdingTree, KMeans, LinearRegression, LogisticRegression, MatrixFactorization, StandardScaler
+from weir.learning import (
+    Adwin,
+    HalfSpaceTrees,
+    HoeffdingTree,
+    KMeans,
+    LinearRegression,
+    LogisticRegression,
+    MatrixFactorization,
+    StandardScaler,
+)
 from weir.models import Model
 from weir.running import Output, main, option, run
 from weir.sources import from_rows, source, sql
