@@ -1,6 +1,5 @@
 #include <weir/rows/python_message.hpp>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -43,11 +42,14 @@ MessageWriter& MessageWriter::add(std::string_view bytes) {
   return *this;
 }
 
-std::string MessageWriter::head() const {
+std::string MessageWriter::bytes() const {
   const std::array<std::uint64_t, 2> head{sizes_.size(), sizes_.size() * kWordBytes + parts_.size()};
   if (head[1] >= kLongestMessageBytes) throw PermanentFailure("a batch for Python, with the state of its keys, must be smaller than 2 GiB");
-  std::string bytes(reinterpret_cast<const char*>(head.data()), kMessageHeadBytes);
-  return bytes.append(reinterpret_cast<const char*>(sizes_.data()), sizes_.size() * kWordBytes);
+  std::string message;
+  message.reserve(kMessageHeadBytes + head[1]);
+  message.append(reinterpret_cast<const char*>(head.data()), kMessageHeadBytes);
+  message.append(reinterpret_cast<const char*>(sizes_.data()), sizes_.size() * kWordBytes).append(parts_);
+  return message;
 }
 
 MessageReader::MessageReader(std::string message) : message_(std::move(message)) {
@@ -79,19 +81,12 @@ std::size_t MessageReader::take_count() {
 void fail_python_message() { throw PermanentFailure("Python has sent what Weir cannot read; install the package weir of this release"); }
 
 bool send_message(int socket, const MessageWriter& message) {
-  const std::string head = message.head();
-  for (std::array<std::string_view, 2> rest{head, message.parts()}; !rest[0].empty() || !rest[1].empty();) {
-    std::array<iovec, 2> pieces{};
-    std::ranges::transform(rest, pieces.begin(), [](std::string_view each) { return iovec{const_cast<char*>(each.data()), each.size()}; });
-    msghdr gathered{};
-    gathered.msg_iov = pieces.data();
-    gathered.msg_iovlen = pieces.size();
-    const ssize_t count = ::sendmsg(socket, &gathered, MSG_NOSIGNAL);
+  const std::string bytes = message.bytes();
+  for (std::string_view rest = bytes; !rest.empty();) {
+    const ssize_t count = ::send(socket, rest.data(), rest.size(), MSG_NOSIGNAL);
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return false;
-    const std::size_t of_head = std::min(static_cast<std::size_t>(count), rest[0].size());
-    rest[0].remove_prefix(of_head);
-    rest[1].remove_prefix(static_cast<std::size_t>(count) - of_head);
+    rest.remove_prefix(static_cast<std::size_t>(count));
   }
   return true;
 }

@@ -24,10 +24,7 @@ class MessageWriter {
   MessageWriter& add_entries(std::span<const T> entries) {
     return add({reinterpret_cast<const char*>(entries.data()), entries.size_bytes()});
   }
-  /// What comes before the parts.
-  std::string head() const;
-  std::string_view parts() const { return parts_; }
-  std::string bytes() const { return head().append(parts_); }
+  std::string bytes() const;
 
  private:
   std::vector<std::uint64_t> sizes_;
