@@ -18,6 +18,7 @@ struct Trail {
   const std::vector<Link>& links;
   std::uint32_t newest = kNoLink;
   EventTime time;
+  std::vector<Stretch>* stretches = nullptr;  // of the links, as in Runs
 
   std::vector<std::uint32_t> records_of(std::string_view step) const;
   std::size_t count_of(std::string_view step) const;

@@ -31,10 +31,11 @@ Conditions Matcher::ask(Conditions asked, const Trail& run, MatcherClient& clien
 
 bool Matcher::feed(Runs& runs, std::uint32_t record, EventTime time, MatcherClient& client) {
   const std::size_t links_before = runs.links.size();
+  ++runs.tried;
   Conditions known = 0;  // of the conditions that name the record alone
   Conditions holding = 0;
   const auto advance = [&](const Run& run) {
-    const Trail trail{outline_.names(), runs.links, run.link, time};
+    const Trail trail{outline_.names(), runs.links, run.link, time, &runs.stretches};
     const Conditions asked = automaton_.asked_in(run.state);
     holding |= ask(asked & ~looking_back_ & ~known, trail, client);
     known |= asked;

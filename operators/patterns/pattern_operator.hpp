@@ -110,6 +110,10 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
   Progress on_processing_time(ProcessingTime now) override { return by_clock() && !ended_ ? fire(EventTime{now.ms}) : Progress::Done; }
   Progress finish() override {
     ended_ = true;
+    if (context().watermark() != EventTime::max() || search_.matcher.outline().skip().how == Skip::None) return Progress::Done;
+    std::size_t held = 0;
+    entries_->for_each([&](const K&, const KeyEntry<T>& entry) { held += entry.runs.complete.size(); });
+    warn_of_held_matches(context().name(), held);
     return Progress::Done;
   }
 
@@ -150,7 +154,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
       const std::uint64_t hash = hash_of(key);
       entry_ = &entries_->edit(key, hash);
       const EventTime due = entry_->due();
-      while (entry_->runs.deadline <= now) search_.matcher.lapse(entry_->runs, *this);
+      while (entry_->runs.deadline <= now) lapse();
       T record = in.records.take(i);
       keep_texts(record);
       try_record(key, std::move(record), now);
@@ -184,7 +188,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
   void move_on(const K& key) {
     std::vector<Waiting<T>>& waiting = entry_->waiting;
     const EventTime deadline = entry_->runs.deadline;
-    if (deadline != EventTime::max() && deadline == entry_->due()) return search_.matcher.lapse(entry_->runs, *this);
+    if (deadline != EventTime::max() && deadline == entry_->due()) return lapse();
     std::pop_heap(waiting.begin(), waiting.end(), comes_later());
     last_tried_ = std::max(last_tried_, waiting.back().time);
     try_record(key, std::move(waiting.back().record), waiting.back().time);
@@ -198,8 +202,18 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     if (!search_.matcher.feed(runs, static_cast<std::uint32_t>(records.size() - 1), time, *this)) records.pop_back();
     const std::size_t most = search_.options.most_partial_matches;
     if (runs.size() > most) fail_too_many(context().name(), key_text(key), most);
-    if (!runs.is_untidy()) return;
-    const std::vector<std::uint32_t> kept = runs.compact();
+    tidy();
+  }
+
+  void lapse() {
+    search_.matcher.lapse(entry_->runs, *this);
+    tidy();
+  }
+
+  void tidy() {
+    if (!entry_->runs.is_untidy()) return;
+    std::vector<T>& records = entry_->records;
+    const std::vector<std::uint32_t> kept = entry_->runs.compact();
     for (std::size_t i = 0; i < kept.size(); ++i) {
       if (kept[i] != i) records[i] = std::move(records[kept[i]]);
     }

@@ -25,6 +25,7 @@ namespace patterns {
 /// Throws Failure when the state holds the runs of another pattern.
 void declare_pattern(OperatorContext& context, const Outline& outline, TimeDomain time);
 [[noreturn]] void fail_too_many(const std::string& operator_name, const std::string& key, std::size_t most);
+void warn_of_held_matches(const std::string& operator_name, std::size_t matches);
 
 }  // namespace patterns
 }  // namespace weir

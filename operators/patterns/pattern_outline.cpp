@@ -122,7 +122,7 @@ void Outline::make_optional() {
   require_a_record(step);
   require(!step.is_optional, step, "is optional already; leave one optional() out");
   require(steps_.size() == 1 || steps_[steps_.size() - 2].greed == Greed::Never, step,
-          "is optional and follows a greedy step; leave optional() or greedy() out");
+          "may be absent and follows a greedy step; leave optional() or greedy() out, or let it come at least once");
   step.is_optional = true;
 }
 

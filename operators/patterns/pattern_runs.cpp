@@ -24,6 +24,8 @@ std::vector<std::uint32_t> Runs::compact() {
     links[live_links++] = link;
   }
   links.resize(live_links);
+  tried = 0;
+  stretches.clear();
   for (auto* runs : {&open, &complete}) {
     for (Run& run : *runs) {
       run.link = moved_to[run.link];

@@ -19,6 +19,12 @@ struct Link {
 };
 WEIR_LAZY_RECORD(Link, before, record, step);
 
+/// A link, and those of the same step that come directly before it.
+struct Stretch {
+  std::uint32_t first = 0;
+  std::uint32_t links = 1;
+};
+
 struct Run {
   std::uint32_t state = 0;
   std::uint32_t link = kNoLink;
@@ -36,10 +42,13 @@ struct Runs {
   std::vector<Link> links;
   std::uint32_t live_links = 0;           // at the last compact()
   EventTime deadline = EventTime::max();  // the first of the open runs'
+  // Not stored.
+  std::size_t tried = 0;           // records since the last compact()
+  std::vector<Stretch> stretches;  // by link; made only once a long trail is walked
 
   std::size_t size() const { return open.size() + complete.size(); }
-  /// Whether enough links were added to pay for compact().
-  bool is_untidy() const { return links.size() > 2 * std::size_t{live_links} + 16; }
+  /// Whether enough has happened to pay for compact().
+  bool is_untidy() const { return size() == 0 ? !links.empty() : links.size() + tried > 2 * std::size_t{live_links} + 16; }
   /// Drops the links and records that no run needs. Returns the old numbers of the records that stay, ascending.
   std::vector<std::uint32_t> compact();
 };

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "support/printed_errors.hpp"
 #include "support/task_harness.hpp"
 
 namespace weir::testing {
@@ -86,6 +87,50 @@ TEST_CASE("a changed pattern refuses the old partial matches") {
   const Snapshot snapshot = before.snapshot();
   CHECK_THROWS_WITH_AS(TaskHarness(finder(a_then_b().times(2)), {.ports = 3}, {&snapshot}).run(),
                        doctest::Contains("the pattern 'a' followed_by 'b', and now it is 'a' followed_by 'b'{2,2}"), Failure);
+}
+
+TEST_CASE("the records of a long match are gone after it, also while later ones wait") {
+  const Moves pattern = Moves::begin("a").where(is("a")).next("x").where(is("x")).one_or_more().consecutive().next("b").where(is("b"));
+  TaskHarness task(finder(pattern), {.ports = 3});
+  task.push<Move>({{{1, "a"}, 0}, {{1, "a"}, 9000}});
+  for (std::int64_t time = 1; time < 5000; ++time) task.push<Move>({{{1, "x"}, time}});
+  task.push<Move>({{{1, "b"}, 5000}});
+  task.watermark(5000);
+  CHECK(task.take<std::int64_t>().size() == 1);
+  CHECK(stored_bytes(task.snapshot()) < 1000);
+}
+
+TEST_CASE("a condition sees the count, the first and the last of steps far back in a long match") {
+  std::size_t wrong = 0;
+  std::size_t asked = 0;
+  const auto looks_back = [&](const Move& move, const Match<Move>& so_far) {
+    ++asked;
+    for (const char* step : {"a", "y", "x"}) {
+      const std::vector<Move> all = so_far.all(step);
+      if (so_far.count(step) != all.size() || (!all.empty() && (so_far.first(step) != all.front() || so_far.last(step) != all.back())))
+        ++wrong;
+    }
+    return move.second[0] == 'x';
+  };
+  const auto is_y = [](const Move& move) { return move.second[0] == 'y'; };
+  const Moves round = Moves::begin("y").where(is_y).times(3).consecutive().next("x").where(looks_back).times(50).consecutive();
+  TaskHarness task(finder(Moves::begin("a").where(is("a")).next(round).times(4).consecutive()), {.ports = 3});
+  task.push<Move>({{{1, "a"}, 0}});
+  for (std::int64_t i = 0; i < 4 * 53; ++i) task.push<Move>({{{1, (i % 53 < 3 ? "y" : "x") + std::to_string(i)}, i + 1}});
+  task.end_of_input();
+  CHECK(task.take<std::int64_t>().size() == 1);
+  CHECK(asked >= 200);
+  CHECK(wrong == 0);
+}
+
+TEST_CASE("matches that a skip strategy holds back at the end of the input are counted in a warning") {
+  const Moves pattern = Moves::begin("s").where(is("s")).times(2).optional().followed_by(a_then_b()).skip_past_last();
+  const PrintedErrors printed;
+  TaskHarness task(finder(pattern), {.ports = 3});
+  task.push<Move>({{{1, "s"}, 1}, {{1, "a"}, 2}, {{1, "b"}, 3}, {{1, "a"}, 4}, {{1, "b"}, 5}});
+  task.end_of_input();
+  CHECK(task.take<std::int64_t>().empty());
+  CHECK(printed.has("holds back 2 complete matches"));
 }
 
 TEST_CASE("a step that is missing is named") {
