@@ -25,7 +25,7 @@ using Labels = std::map<std::string, std::string>;
 namespace {
 
 constexpr std::chrono::seconds kPatience(120);  // bounds a hung run; no test waits for it to pass
-const std::string kHint = "read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness";
+const std::string kHint = "read its .late, or wait longer, with a window's .allowed_lateness or event_time's .out_of_orderness";
 
 /// The sum of all samples that have these labels.
 double sum_of(const std::map<std::string, MetricFamily>& families, const std::string& family, const std::string& name,

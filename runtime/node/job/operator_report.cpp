@@ -52,7 +52,7 @@ std::vector<api::OperatorFiguresInfo> operator_list(const std::vector<OperatorFi
 }
 
 std::vector<std::string> late_lines(const std::vector<api::OperatorFiguresInfo>& operators, JobLanguage language) {
-  const std::string in_cpp = "read its .late, or wait longer, with .allowed_lateness or event_time's .out_of_orderness";
+  const std::string in_cpp = "read its .late, or wait longer, with a window's .allowed_lateness or event_time's .out_of_orderness";
   const std::string in_sql = "to wait longer, subtract a greater INTERVAL in the table's WATERMARK";
   const std::string advice = language == JobLanguage::Cpp   ? in_cpp
                              : language == JobLanguage::Sql ? in_sql
