@@ -321,3 +321,10 @@ def test_a_nested_value_that_does_not_fit_fails_the_job(type_, value, message):
 )
 def test_values_of_numpy_and_pandas_are_results(type_, function, wanted):
     assert numbers(1).map(function, y=type_).select("y").collect() == [{"y": wanted}]
+
+
+def test_a_dense_stream_comes_in_larger_batches_than_the_engines():
+    sizes = weir.batch(size=int)(lambda batch: numpy.full(len(batch["x"]), len(batch["x"])))
+    seen = weir.from_rows({"x": numpy.arange(500_000)}).map(sizes).to_arrow(parallelism=1)
+    assert seen["x"].to_pylist() == list(range(500_000))
+    assert max(seen["size"].to_pylist()) > 1024

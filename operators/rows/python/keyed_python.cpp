@@ -125,11 +125,12 @@ class KeyedPython final : public ContextOperator {
       const auto is_later = [&](std::int64_t time) { return time > call.until; };
       if (call.until < times.back() - 1) size = static_cast<std::size_t>(std::ranges::find_if(times, is_later) - times.begin());
     }
-    row_keys_.assign(in, applying_.partitioning.key);
+    const RowBatchPtr part = size < in.size() ? in.slice(0, size) : nullptr;
+    const RowBatch& taken = part ? *part : in;
+    row_keys_.assign(taken, applying_.partitioning.key);
     for (std::size_t row = 0; row < size; ++row) call.add(call.rows, row_keys_.all()[row], times.empty() ? 0 : times[row]);
     MessageWriter question = question_of(call);
-    const RowBatchPtr part = size < in.size() ? in.slice(0, size) : nullptr;
-    write_columns(question, (part ? *part : in).columns_at(applying_.arguments), arguments_);
+    write_columns(question, taken.columns_at(applying_.arguments), arguments_);
     return ask(question, call);
   }
 
