@@ -33,9 +33,9 @@ from weir.learning import (
 )
 from weir.models import Model
 from weir.running import Output, main, option, run
-from weir.sources import Source, from_rows, source, sql
+from weir.sources import from_rows, source, sql
 from weir.state import Context, List, Map, Pickled, Value
-from weir.stream import Stream
+from weir.stream import Source, Stream
 from weir.windows import session, sliding, tumbling
 
 __all__ = [

@@ -4,49 +4,12 @@ import itertools
 from typing import Any
 
 from weir import _quoting
-from weir._script import Definition, Needs, code_of, merged
-from weir.column_types import ColumnType, columns_of
+from weir._script import Needs, code_of, merged
 from weir.connectors import Table
 from weir.errors import PipelineError
-from weir.expressions import Expression
-from weir.stream import Stream, names
+from weir.stream import Source, Stream
 
 _numbers = itertools.count(1)
-
-
-class Source(Stream):
-    """A stream as a connector gives it."""
-
-    def __init__(self, name: str, table: Table, codes: Needs) -> None:
-        self._name, self._table, self._codes = name, table, codes
-        self._plain = table._definition(name, table.columns)
-        super().__init__(f"SELECT {names(table.columns)} FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
-
-    def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s", *, value: Expression | None = None) -> Stream:
-        """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds.
-
-        This is SQL's WATERMARK, and `out_of_orderness` is the INTERVAL that messages about late rows speak of.
-
-        With `value` the column is a new one, which is computed from the others:
-
-            clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
-        """
-        if value is not None and column in self.columns:
-            raise PipelineError(f"the source has a column '{column}' already; give the computed event time another name")
-        type_ = (self.select(column) if value is None else self.select(**{column: value})).columns[column]
-        if not type_.kind.startswith("TIMESTAMP"):
-            raise PipelineError(
-                f"event time is a column of weir.Time, weir.Instant or datetime, but '{column}' is {type_}; compute one by value=..."
-            )
-        name, in_ms = _quoting.name(column), ColumnType(f"{type_.kind}(3)", 3)
-        columns = self._table.columns | ({column: in_ms} if value is None else {})
-        computed = [] if value is None else [f"{name} AS {value.cast(in_ms).sql}"]
-        behind = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
-        timed = self._table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {behind}")
-        listed = names([*self.columns, *([column] if computed else [])])
-        return Stream(
-            f"SELECT {listed} FROM {_quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
-        )
 
 
 def source(name: str, table: Table) -> Source:
@@ -65,6 +28,7 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
 
     from weir import _arrow, _rows
     from weir._columns import Misfit
+    from weir.column_types import columns_of
 
     types = columns_of(columns)
     try:

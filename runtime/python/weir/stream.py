@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from weir import _engine, _quoting, _results, running
 from weir._script import Definition, Function, Needs, code_of, merged, script_of
-from weir.column_types import Columns, columns_of, row_of
+from weir.column_types import Columns, ColumnType, columns_of, row_of
 from weir.connectors import Table
 from weir.errors import PipelineError
 from weir.expressions import Expression, Value, column, sql_of
@@ -275,3 +275,38 @@ class Stream:
             f"adds => CAST(NULL AS {row_of(adds).sql}){step.more})"
         )
         return Stream(f"SELECT * FROM {call}", (*self._needs, code), step.name)
+
+
+class Source(Stream):
+    """A stream as a connector gives it."""
+
+    def __init__(self, name: str, table: Table, codes: Needs) -> None:
+        self._name, self._table, self._codes = name, table, codes
+        self._plain = table._definition(name, table.columns)
+        super().__init__(f"SELECT {names(table.columns)} FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
+
+    def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s", *, value: Expression | None = None) -> Stream:
+        """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds.
+
+        This is SQL's WATERMARK, and `out_of_orderness` is the INTERVAL that messages about late rows speak of.
+
+        With `value` the column is a new one, which is computed from the others:
+
+            clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
+        """
+        if value is not None and column in self.columns:
+            raise PipelineError(f"the source has a column '{column}' already; give the computed event time another name")
+        type_ = (self.select(column) if value is None else self.select(**{column: value})).columns[column]
+        if not type_.kind.startswith("TIMESTAMP"):
+            raise PipelineError(
+                f"event time is a column of weir.Time, weir.Instant or datetime, but '{column}' is {type_}; compute one by value=..."
+            )
+        name, in_ms = _quoting.name(column), ColumnType(f"{type_.kind}(3)", 3)
+        columns = self._table.columns | ({column: in_ms} if value is None else {})
+        computed = [] if value is None else [f"{name} AS {value.cast(in_ms).sql}"]
+        behind = _quoting.interval(f"{_quoting.milliseconds(out_of_orderness) + 1}ms")  # rows of equal times are not late
+        timed = self._table._definition(self._name, columns, *computed, f"WATERMARK FOR {name} AS {name} - {behind}")
+        listed = names([*self.columns, *([column] if computed else [])])
+        return Stream(
+            f"SELECT {listed} FROM {_quoting.name(self._name)}", (*self._codes, Definition(self._name, timed, replaces=self._plain))
+        )
