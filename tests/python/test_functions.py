@@ -197,8 +197,10 @@ def test_a_timer_of_the_clock_fires_while_no_rows_come(tmp_path):
 
 
 def test_gathered_batches_keep_their_order_and_are_not_late(tmp_path):
-    sized = numbers(60_000).map(weir.batch(size=int)(lambda batch: [batch.size] * batch.size)).to_arrow(parallelism=1)
-    assert sized["x"].to_pylist() == list(range(60_000))
+    dense = weir.from_rows({"x": numpy.arange(500_000)})
+    sized = dense.map(weir.batch(size=int)(lambda batch: [batch.size] * batch.size)).to_arrow(parallelism=1)
+    assert sized["x"].to_pylist() == list(range(500_000))
+    assert max(sized["size"].to_pylist()) > 1024
     doubled = numbers(60_000).event_time("at").map(weir.batch(y=int)(lambda batch: 2 * batch["x"]))
     sums = (
         doubled.window(weir.tumbling("10s"))
@@ -321,10 +323,3 @@ def test_a_nested_value_that_does_not_fit_fails_the_job(type_, value, message):
 )
 def test_values_of_numpy_and_pandas_are_results(type_, function, wanted):
     assert numbers(1).map(function, y=type_).select("y").collect() == [{"y": wanted}]
-
-
-def test_a_dense_stream_comes_in_larger_batches_than_the_engines():
-    sizes = weir.batch(size=int)(lambda batch: numpy.full(len(batch["x"]), len(batch["x"])))
-    seen = weir.from_rows({"x": numpy.arange(500_000)}).map(sizes).to_arrow(parallelism=1)
-    assert seen["x"].to_pylist() == list(range(500_000))
-    assert max(seen["size"].to_pylist()) > 1024
