@@ -1,8 +1,9 @@
 // For an operator whose every call has a high price, such as a round trip to another process. While batches come full, it joins several
-// before it works on them. A small batch says that the stream is thin, or the work slow, and goes through at once. No row is held
-// across a watermark, idleness or a barrier, so nothing of this is state. One thread.
+// before it works on them, and the more the quicker its calls are. A small batch says that the stream is thin, or the work slow, and goes
+// through at once. No row is held across a watermark, idleness or a barrier, so nothing of this is state. One thread.
 #pragma once
 
+#include <algorithm>
 #include <utility>
 
 #include <weir/operators/typed_operator.hpp>
@@ -16,7 +17,7 @@ class GatheringOperator : public ContextOperator {
     const bool is_full = batch->size() >= kFullRows;
     if (held_) batch->type().append(*batch, *held_);
     else held_ = std::move(batch);
-    if (is_full && held_->size() < kGatheredRows) context().wake_at(context().now() + kLongestWait);
+    if (is_full && held_->size() < wanted_rows_) context().wake_at(context().now() + kLongestWait);
     else release();
   }
 
@@ -31,20 +32,30 @@ class GatheringOperator : public ContextOperator {
   virtual RowBatchPtr results_of(const RowBatch& in) = 0;
 
  private:
-  static constexpr std::size_t kFullRows = 256;       // a quarter of the engine's largest batch, since a filter may lie between
-  static constexpr std::size_t kGatheredRows = 8192;  // more gain nothing
+  static constexpr std::size_t kFullRows = 256;  // a quarter of the engine's largest batch, since a filter may lie between
+  static constexpr std::size_t kFewestRows = 8192;
+  static constexpr std::size_t kMostRows = 65536;  // columns of numbers still fit into a core's cache
+  static constexpr Duration kQuickCall{2};         // in a longer one the price of calling does not count
   static constexpr Duration kLongestWait{5};
 
   Progress release() {
     if (const BatchPtr in = std::exchange(held_, nullptr)) {
+      const ProcessingTime start = context().now();
       RowBatchPtr out = results_of(rows_of(*in));
+      adapt(in->size(), context().now() - start);
       out->origin = in->origin;
       context().emit(0, std::move(out));
     }
     return Progress::Done;
   }
 
+  void adapt(std::size_t rows, Duration took) {
+    if (took > 4 * kQuickCall) wanted_rows_ = std::max(kFewestRows, wanted_rows_ / 2);
+    else if (took <= kQuickCall && rows >= wanted_rows_) wanted_rows_ = std::min(kMostRows, wanted_rows_ * 2);
+  }
+
   BatchPtr held_;
+  std::size_t wanted_rows_ = kFewestRows;
 };
 
 }  // namespace weir::rows
