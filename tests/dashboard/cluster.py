@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import os
 import signal
 import sys
 from pathlib import Path
@@ -121,6 +122,7 @@ class Cluster(ClusterTest):
     def hang(self, node):
         """The node keeps its connections and answers none, until `wake`."""
         self.nodes[node].send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.nodes[node].pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)  # its threads stop one by one
 
     def wake(self, node):
         self.nodes[node].send_signal(signal.SIGCONT)
