@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(Weir VERSION 0.9.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
+project(Weir VERSION 0.10.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/deploy/cmake")
 include(GNUInstallDirs)
@@ -45,7 +45,7 @@ endif()
 # CLUSTER names the parts that programs of jobs are built without.
 weir_add_layer(base runtime/base PUBLIC Threads::Threads PRIVATE xxHash::xxhash HEADERS dragonbox::dragonbox)
 weir_add_layer(record runtime/record ON base PRIVATE CapnProto::capnp)
-weir_add_layer(state state ON record PRIVATE CapnProto::capnp LMDB::lmdb)
+weir_add_layer(state state ON record PRIVATE CapnProto::capnp LMDB::lmdb ${CMAKE_DL_LIBS})
 weir_add_layer(consensus runtime/consensus ON state PRIVATE CapnProto::capnp Raft::raft)
 weir_add_layer(dataflow runtime/dataflow ON state)
 weir_add_layer(graph runtime/graph ON dataflow)
@@ -68,6 +68,7 @@ weir_add_layer(tables connectors/rows ON rows connectors PRIVATE ${CMAKE_DL_LIBS
 weir_add_layer(sql runtime/sql ON tables testing APART)
 weir_add_layer(shell runtime/shell ON cli sql HEADERS CLI11::CLI11 Httplib::httplib OpenSSL::SSL Editline::edit APART)
 weir_add_umbrella(operators connectors node testing)
+include(WeirDisk)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 foreach(connector IN LISTS connectors)
   weir_add_connector(${connector})

@@ -33,7 +33,10 @@ class Deduplicate final : public ContextOperator {
   bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    seen_ = &context.state().table<K, Kept<EventTime>>("seen");
+    seen_ = &context.state().large_table<K, Kept<EventTime>>("seen", [this](auto& table) {
+      if (time_to_live_.limited())
+        table.page_by(PageBy::Key, [](const K&, const Kept<EventTime>& seen) { return expiry_at(seen.expires_ms); });
+    });
   }
 
   void process(BatchPtr batch, std::uint32_t) override {
@@ -70,9 +73,9 @@ class Deduplicate final : public ContextOperator {
   void expire_some(std::size_t budget) {
     if (!time_to_live_.limited()) return;
     const ProcessingTime now = context().now();
-    swept_ = seen_->erase_some(swept_, budget, [&](const K&, const Kept<EventTime>& seen) {
-      return time_to_live_.expired(seen.expires_ms, now);
-    });
+    const auto has_expired = [&](const K&, const Kept<EventTime>& seen) { return time_to_live_.expired(seen.expires_ms, now); };
+    swept_ = seen_->erase_some(swept_, budget, has_expired);
+    seen_->erase_due(kByClock, now.ms, budget, has_expired);
   }
 
   KeyOf key_of_;

@@ -28,7 +28,9 @@ class Materialize final : public ContextOperator {
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     emitter_.open(context);
-    rows_ = &context.state().table<K, std::pair<EventTime, Row>>("rows");
+    rows_ = &context.state().large_table<K, std::pair<EventTime, Row>>("rows", [](auto& table) {
+      table.page_by(PageBy::Key, [](const K&, const auto&) { return Dues::at(kByWatermark, EventTime::max().ms); });
+    });
   }
 
   void process(BatchPtr batch, std::uint32_t) override {
@@ -42,12 +44,14 @@ class Materialize final : public ContextOperator {
 
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
-    cursor_ = rows_->erase_some(cursor_, this->context().batch_records(), [&](const K&, const std::pair<EventTime, Row>& row) {
+    const auto emit = [&](const K&, const std::pair<EventTime, Row>& row) {
       emitter_.emit(row.second, row.first);
       return true;
-    });
+    };
+    if (rows_->size() > 0) cursor_ = rows_->erase_some(cursor_, this->context().batch_records(), emit);
+    else rows_->erase_due(kByWatermark, time.ms, this->context().batch_records(), emit);
     emitter_.flush();
-    return rows_->size() == 0 ? Progress::Done : Progress::More;
+    return rows_->size() == 0 && !rows_->is_due_on_disk(kByWatermark, time.ms) ? Progress::Done : Progress::More;
   }
 
  private:

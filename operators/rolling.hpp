@@ -25,7 +25,7 @@ class RollingAggregate final : public ContextOperator {
   bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    table_ = &context.state().table<K, Accumulator>("accumulator");
+    table_ = &context.state().large_table<K, Accumulator>("accumulator");
   }
 
   void process(BatchPtr batch, std::uint32_t) override {
@@ -73,7 +73,7 @@ class RollingReduce final : public ContextOperator {
   bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    table_ = &context.state().table<K, std::optional<T>>("value");
+    table_ = &context.state().large_table<K, std::optional<T>>("value");
   }
 
   void process(BatchPtr batch, std::uint32_t) override {

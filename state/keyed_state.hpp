@@ -58,9 +58,19 @@ class KeyedState {
   void opened(const Schema& key);
   /// Prepares the look-ups of a batch of keys: see StateTable.
   void locate(std::vector<Lookup>& lookups) const {
+    fetch_all(lookups);
     context_.rows().locate(lookups);
     if (context_.rows().cached()) return;
     for (const auto& cell : cells_) cell->prefetch(lookups);
+  }
+  /// Only the reading from disk, of anything whose elements have a `hash`.
+  template <class Lookups>
+  void fetch_all(const Lookups& lookups) const {
+    for (const HotTable* table : context_.large_tables()) table->fetch_all(lookups);
+  }
+  /// For a key that locate() has not seen in this call of the operator, before it is entered.
+  void fetch(std::uint64_t hash) const {
+    for (const HotTable* table : context_.large_tables()) table->fetch(hash);
   }
   /// Makes `key` the current one. `lookup` has its hash, and may have been prepared.
   template <class K>

@@ -47,6 +47,10 @@ class ListTable final : public ChainTable<ListHead<T>> {
     this->stored().read(chunk, put, forget);
   }
 
+  std::size_t held_bytes() override {
+    return ChainTable<ListHead<T>>::held_bytes() + (rows_.empty() ? 0 : rows_.size() * (sizeof(Row) + heap_bytes(rows_.back().element)));
+  }
+
   /// Makes the lists, once all chunks have been read: their elements come in any order.
   void finish_restore() override {
     take_back_changed();
@@ -89,7 +93,7 @@ template <class T>
 class ListCell final : public StateCell {
  public:
   ListCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<ListTable<T>>(name)) {}
+      : expiry_(context, options), table_(context.table<ListTable<T>>(name, options)) {}
 
   void add(T value) { table_.added(table_.make().entries.add({std::move(value), expiry_.deadline()})); }
 
@@ -125,7 +129,9 @@ class ListCell final : public StateCell {
     if (!expiry_.limited()) return;
     const auto hold = expiry_.hold();
     table_.erase_some(budget, [&](const Kept<T>& kept) { return expiry_.expired(kept.expires_ms); });
+    table_.erase_expired_on_disk(expiry_.now_ms(), budget);
   }
+
   void prefetch(const std::vector<Lookup>& lookups) const override { table_.prefetch(lookups); }
 
  private:

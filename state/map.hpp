@@ -143,7 +143,7 @@ template <class K, class V>
 class MapCell final : public StateCell {
  public:
   MapCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<MapTable<K, V>>(name)) {}
+      : expiry_(context, options), table_(context.table<MapTable<K, V>>(name, options)) {}
 
   const V* get(const K& key) {
     const Place place = find(key);
@@ -206,6 +206,7 @@ class MapCell final : public StateCell {
     if (!expiry_.limited()) return;
     const auto hold = expiry_.hold();
     table_.erase_some(budget, [&](const auto& entry) { return expiry_.expired(entry.kept.expires_ms); });
+    table_.erase_expired_on_disk(expiry_.now_ms(), budget);
   }
   void prefetch(const std::vector<Lookup>& lookups) const override { table_.prefetch(lookups); }
 

@@ -3,17 +3,38 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/state/large_tables.hpp>
 
 namespace weir {
 
 OperatorState::OperatorState(StateScope scope, std::vector<StateChunk> restored)
-    : scope_(std::move(scope)), restored_(std::move(restored)), has_restored_(!restored_.empty()) {}
+    : scope_(std::move(scope)), restored_(std::move(restored)), has_restored_(!restored_.empty()) {
+  if (scope_.disk != nullptr) large_ = std::make_unique<LargeTables>(scope_);
+  std::erase_if(restored_, [this](const StateChunk& chunk) { return is_passed_over(chunk); });
+}
+
+OperatorState::~OperatorState() = default;
+OperatorState::OperatorState(OperatorState&&) noexcept = default;
+
+bool OperatorState::is_passed_over(const StateChunk& chunk) {
+  if (large_ && chunk.table == kStoreCopies) large_->note_copies(chunk);
+  return is_chain_mark(chunk.kind) || chunk.table == kStoreCopies || (!large_ && chunk.table.starts_with(kOnlyOnDisk));
+}
+
+void OperatorState::insert_large(const std::string& name, std::unique_ptr<Table> table) {
+  if (!large_ || tables_.contains(name)) return insert(name, std::move(table));
+  auto paged = large_->add(name, std::unique_ptr<HotTable>(static_cast<HotTable*>(table.release())));
+  PagedTable& added = *paged;
+  insert(name, std::move(paged));
+  added.allow_spilling();
+}
 
 void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table) {
   if (name.empty()) throw Failure("operator '" + scope_.operator_name + "' declares state without a name; name it");
   if (tables_.contains(name)) {
     throw Failure("operator '" + scope_.operator_name + "' declares state '" + name + "' twice; rename one");
   }
+  if (large_) large_->watch(name, *table);
   tables_.emplace(name, std::move(table));
   for (StateChunk& chunk : std::exchange(restored_, {})) restore(std::move(chunk));
   end_round();
@@ -40,6 +61,7 @@ StateOutline OperatorState::outline() const {
 }
 
 void OperatorState::begin_round() {
+  if (large_) large_->end_first_round();
   std::erase_if(restored_, [](const StateChunk& chunk) { return !is_keyed(chunk.kind); });
   for (auto& [name, table] : tables_) {
     if (!labels_.contains(name)) table->forget_items();
@@ -48,7 +70,9 @@ void OperatorState::begin_round() {
 
 void OperatorState::restore(StateChunk chunk) {
   has_restored_ = true;
-  const auto found = tables_.find(chunk.table);
+  if (is_passed_over(chunk)) return;
+  const bool is_beside = !is_keyed(chunk.kind) && tables_.contains(name_beside(chunk.table));
+  const auto found = tables_.find(is_beside ? name_beside(chunk.table) : chunk.table);
   if (found == tables_.end()) return restored_.push_back(std::move(chunk));
   if (labels_.contains(chunk.table)) return;
   if (restoring_ != found->second.get()) end_round();  // tables share rows: one at a time may have some half made
@@ -76,13 +100,16 @@ void OperatorState::end_round() {
 
 std::vector<std::string> OperatorState::unclaimed() const {
   std::vector<std::string> names;
-  for (const StateChunk& chunk : restored_) names.push_back(chunk.table);
+  for (const StateChunk& chunk : restored_) {
+    if (!chunk.table.starts_with(kOnlyOnDisk)) names.push_back(chunk.table);
+  }
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;
 }
 
-void OperatorState::freeze(SnapshotMode mode) {
+void OperatorState::freeze(SnapshotMode mode, const SnapshotTerms& terms) {
+  if (large_) large_->set_terms(terms);
   for (auto& [name, table] : tables_) table->freeze(mode);
 }
 

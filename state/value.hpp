@@ -18,7 +18,7 @@ template <class T>
 class ValueCell final : public StateCell {
  public:
   ValueCell(CellContext& context, const std::string& name, const StateOptions& options)
-      : expiry_(context, options), table_(context.table<ValueTable<Kept<T>>>(name)) {}
+      : expiry_(context, options), table_(context.table<ValueTable<Kept<T>>>(name, options)) {}
 
   const T* get() {
     const Kept<T>* kept = table_.find();
@@ -40,6 +40,7 @@ class ValueCell final : public StateCell {
     if (!expiry_.limited()) return;
     const auto hold = expiry_.hold();
     swept_ = table_.erase_some(swept_, budget, [&](const Kept<T>& kept) { return expiry_.expired(kept.expires_ms); });
+    table_.erase_expired_on_disk(expiry_.now_ms(), budget);
   }
 
  private:

@@ -43,6 +43,10 @@ function(weir_add_job name)
     endif()
   endif()
   weir_link_quickly(${name})
+  if(weir_installed_modules)  # where it finds state on disk
+    set_property(TARGET ${name} APPEND PROPERTY BUILD_RPATH "${weir_installed_modules}")
+    set_property(TARGET ${name} APPEND PROPERTY INSTALL_RPATH "${weir_installed_modules}")
+  endif()
 
   add_library(${name}_bundle MODULE $<TARGET_OBJECTS:${name}>)
   target_link_libraries(${name}_bundle PRIVATE

@@ -70,12 +70,19 @@ class IntervalJoin final : public ContextOperator {
   void process(BatchPtr batch, std::uint32_t input) override {
     if (input == 0) {
       auto& in = batch_of<A>(*batch);
+      fetch(in.records, left_key_);
       for (std::size_t i = 0; i < in.records.size(); ++i) from_left(in.records, i, in.times[i]);
     } else {
       auto& in = batch_of<B>(*batch);
+      fetch(in.records, right_key_);
       for (std::size_t i = 0; i < in.records.size(); ++i) from_right(in.records, i, in.times[i]);
     }
     flush();
+  }
+
+  void before_snapshot(CheckpointId) override {
+    left_.before_snapshot();
+    right_.before_snapshot();
   }
 
   Progress on_watermark(EventTime time) override {
@@ -96,6 +103,15 @@ class IntervalJoin final : public ContextOperator {
 
  private:
   static constexpr std::size_t kToldPerStep = 256;  // so that a snapshot in progress gets its turn
+
+  template <class T, class KeyOf>
+  void fetch(const Records<T>& records, const KeyOf& key_of) {
+    if (!left_.is_on_disk() && !right_.is_on_disk()) return;
+    std::vector<Lookup> keys(records.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) keys[i].hash = hash_of<K>(std::invoke(key_of, records[i]));
+    left_.fetch(keys);
+    right_.fetch(keys);
+  }
 
   bool late(EventTime time) {
     if (time == EventTime::min()) throw Failure("interval_join: a record has no event time; give it one with .event_time(...) before");

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/operators/join_table.hpp>
+#include <weir/operators/paged_join_buffer.hpp>
 
 namespace weir {
 
@@ -30,22 +31,33 @@ class JoinBuffer {
     wait_ = wait;
     unmatched_ = unmatched;
     const Duration width = std::clamp(span / kBucketsPerSpan, kNarrowest, kWidest);
-    table_ = &context.state().declare(name, std::make_unique<Table>(name, context.state().scope(), width));
+    if (context.state().scope().disk != nullptr) paged_ = std::make_unique<PagedJoinBuffer<K, T>>(context, name);
+    else table_ = &context.state().declare(name, std::make_unique<Table>(name, context.state().scope(), width));
     join_ = context.name();
     catch_up();
   }
   /// Its state is now that of a later checkpoint.
   void catch_up() {
-    table_->settle();
-    table_->progress() = resume_join_side(join_, table_->restored_progress(), unmatched_);
+    paged_ ? paged_->settle() : table_->settle();
+    progress() = resume_join_side(join_, paged_ ? paged_->restored_progress() : table_->restored_progress(), unmatched_);
   }
 
+  void before_snapshot() {
+    if (paged_) paged_->before_snapshot();
+  }
+
+  bool is_on_disk() const { return paged_ && paged_->table().is_on_disk(); }
+  /// Reads the records of these keys together.
+  void fetch(const std::vector<Lookup>& keys) const { paged_->table().fetch_all(keys); }
+
   /// `hash` is that of the record's key.
-  void add(std::uint64_t hash, Row&& row) { table_->add(hash, std::move(row)); }
+  void add(std::uint64_t hash, Row&& row) { paged_ ? paged_->add(std::move(row)) : table_->add(hash, std::move(row)); }
 
   /// Calls match(record, time) for all of the key within [from, to], in order of time.
   template <class Match>
   void for_range(std::uint64_t hash, const K& key, EventTime from, EventTime to, Match&& match) {
+    if (paged_) [[unlikely]]
+      return paged_->for_range(hash, key, {from, to}, match);
     table_->for_range(hash, key, from, to, [&](Bucket& bucket, std::uint32_t row) {
       if (table_->is_gone(bucket, row)) return;
       if (unmatched_ == Unmatched::Kept) table_->set_matched(bucket, row);
@@ -56,6 +68,7 @@ class JoinBuffer {
   /// The watermark is now this one: looks for records that get no partner any more.
   void reach(EventTime watermark) {
     const EventTime last = last_done(watermark);
+    if (paged_) return paged_->reach(last);
     if (last <= reached_) return;
     reached_ = last;
     if (unmatched_ == Unmatched::Dropped) return;
@@ -71,6 +84,10 @@ class JoinBuffer {
 
   /// When the next record that has none should have had its last one; empty when there is none.
   std::optional<EventTime> next_alone() {
+    if (paged_) {
+      const std::optional<EventTime> time = paged_->next_alone();
+      return time ? std::optional(*time + wait_) : time;
+    }
     while (!alone_.empty() && alone_.front().matched()) take_first();
     if (alone_.empty() || alone_.front().time > reached_) return std::nullopt;
     return alone_.front().time + wait_;
@@ -78,6 +95,7 @@ class JoinBuffer {
   /// Calls alone(record, time) for that record.
   template <class Tell>
   void tell_alone(Tell&& alone) {
+    if (paged_) return paged_->tell_alone(alone);
     const Alone next = take_first();
     const Row& row = (*next.bucket)[next.row];
     alone(row.value.record, row.time);
@@ -86,14 +104,14 @@ class JoinBuffer {
 
   /// The time of the result for a record without a partner: the end of its interval. One that has become shorter may have ended before a
   /// watermark that is passed on already.
-  EventTime time_of_alone(EventTime time) const { return std::max({time, time + wait_, table_->progress().passed + Duration(1)}); }
+  EventTime time_of_alone(EventTime time) const { return std::max({time, time + wait_, progress().passed + Duration(1)}); }
   /// The join is done with this watermark.
   void passed(EventTime watermark) {
-    if (watermark != EventTime::max()) table_->progress().passed = std::max(table_->progress().passed, watermark);
+    if (watermark != EventTime::max()) progress().passed = std::max(progress().passed, watermark);
   }
 
   /// Forgets the records that get no partner any more; call when all have been told of.
-  Progress forget() { return table_->drop_until(reached_); }
+  Progress forget() { return paged_ ? paged_->forget() : table_->drop_until(reached_); }
 
  private:
   using Bucket = typename Table::Bucket;
@@ -111,6 +129,8 @@ class JoinBuffer {
   static constexpr Duration kNarrowest = 100ms;       // so that a bucket has some records
   static constexpr Duration kWidest = 24h * 365;
 
+  DoneWith& progress() const { return paged_ ? paged_->progress() : table_->progress(); }
+
   static bool later(const Alone& a, const Alone& b) { return std::tie(a.time, a.hash, a.row) > std::tie(b.time, b.hash, b.row); }
 
   Alone take_first() {
@@ -126,7 +146,8 @@ class JoinBuffer {
   std::string join_;  // its name
   Duration wait_{0};
   Unmatched unmatched_ = Unmatched::Dropped;
-  Table* table_ = nullptr;
+  Table* table_ = nullptr;                        // this, or where state may go to disk
+  std::unique_ptr<PagedJoinBuffer<K, T>> paged_;  // that
   std::vector<Alone> alone_;  // a heap: of the buckets that the watermark has reached
   EventTime reached_ = EventTime::min();
 };

@@ -15,6 +15,7 @@
 #include <weir/operators/pattern_options.hpp>
 #include <weir/operators/side_output.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/operators/wake_first.hpp>
 #include <weir/record/keep_texts.hpp>
 
 namespace weir::patterns {
@@ -86,7 +87,12 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     matches_ = search_.matches(outputs_);
     for (const auto& open_output : search_.timeouts) timeouts_.push_back(open_output(outputs_));
     late_.open_late(context);
-    entries_ = &context.state().table<K, KeyEntry<T>>("keys");
+    entries_ = &context.state().large_table<K, KeyEntry<T>>("keys", [this](auto& table) {
+      table.page_by(PageBy::Key, [](const K&, const KeyEntry<T>& entry) {
+        return entry.has_timer() ? Dues::at(DueLane::First, entry.due().ms) : Dues();
+      });
+      table.paging.evicted = [this] { drop_stale_timers(); };
+    });
     entries_->follow([this](const K& key, const KeyEntry<T>& entry) { set_timer(key, hash_of(key), entry); });
     progress_.open(context);
     wake();
@@ -168,6 +174,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     std::size_t moves = 0;
     const auto has_room = [&] { return moves < kMovesPerStep && !(emitted_ && context().output_full()); };
     const auto is_due = [&] { return timers_.size() > 0 && timers_.next() <= up_to.ms; };
+    if (!is_due()) entries_->wake(DueLane::First, up_to.ms);
     for (emitted_ = false; is_due() && has_room(); ++moves) {
       const auto timer = timers_.pop();
       const KeyEntry<T>* found = entries_->find(timer.key, timer.hash);
@@ -181,7 +188,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
       else set_timer(timer.key, timer.hash, *entry_);
     }
     end_call();
-    return is_due() ? Progress::More : Progress::Done;
+    return is_due() || entries_->is_due_on_disk(DueLane::First, up_to.ms) ? Progress::More : Progress::Done;
   }
 
   /// By the next time limit or waiting record. A record at the very end of a limit is too late for it.
@@ -224,13 +231,16 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     if (entry.has_timer()) timers_.push({entry.due().ms, hash, key});
   }
   void wake() {
-    if (const auto next = timers_.next(); next && by_clock()) context().wake_at({*next});
+    if (const auto next = earliest_due(timers_.next(), *entries_); next && by_clock()) context().wake_at({*next});
   }
+  void drop_stale_timers() {
+    if (timers_.size() <= 2 * entries_->size() + kStaleTimers) return;
+    timers_ = {};
+    entries_->for_each([this](const K& key, const KeyEntry<T>& entry) { set_timer(key, hash_of(key), entry); });
+  }
+
   void end_call() {
-    if (timers_.size() > 2 * entries_->size() + kStaleTimers) {
-      timers_ = {};
-      entries_->for_each([this](const K& key, const KeyEntry<T>& entry) { set_timer(key, hash_of(key), entry); });
-    }
+    drop_stale_timers();
     wake();
     outputs_.flush();
     late_.flush();

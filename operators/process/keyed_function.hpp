@@ -55,7 +55,7 @@ class KeyedFunction : public ContextOperator {
     ended_ = true;
     // Otherwise the job was stopped, and the timers belong to whoever goes on from here.
     if constexpr (HasTimer<F, K>) {
-      if (context().watermark() == EventTime::max()) timers_.drop_processing_timers();
+      if (context().watermark() == EventTime::max()) return timers_.drop_some_processing_timers();
     }
     return Progress::Done;
   }
@@ -116,6 +116,7 @@ class KeyedFunction : public ContextOperator {
     if constexpr (HasTimer<F, K>) {
       const auto prepare = [this](std::vector<Lookup>& lookups) { state_->locate(lookups); };
       const Progress progress = timers_.fire(domain, ms, prepare, [&](const Timer& timer, const K& key, std::uint64_t hash) {
+        state_->fetch(hash);
         function_.on_timer(timer, enter(key, Lookup{hash}, domain == TimeDomain::Event ? EventTime{timer.ms} : EventTime::min()));
       });
       context_of_function_.flush();

@@ -48,6 +48,12 @@ class TimerBuckets {
   /// Those that come next, as far as that is known: at most `count`, the first one last.
   std::span<const Timer> soon(std::size_t count) const { return std::span(reached_).last(std::min(count, reached_.size())); }
 
+  /// There must be one.
+  const Timer& first() {
+    if (late_.empty() && reached_.empty()) reach_next();
+    return reached_.empty() || (!late_.empty() && later(reached_.back(), late_.front())) ? late_.front() : reached_.back();
+  }
+
   /// Takes the first timer. There must be one.
   Timer pop() {
     if (late_.empty() && reached_.empty()) reach_next();

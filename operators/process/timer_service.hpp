@@ -19,7 +19,7 @@
 #include <vector>
 
 #include <weir/dataflow/operator.hpp>
-#include <weir/operators/timer_buckets.hpp>
+#include <weir/operators/wake_first.hpp>
 #include <weir/state/state_table.hpp>
 
 namespace weir {
@@ -42,15 +42,19 @@ class TimerQueue {
   using Due = typename TimerBuckets<K>::Timer;
 
   void open(OperatorState& state, const std::string& name) {
-    timers_ = &state.table<Scoped<K, std::int64_t>, Nothing>(name);
+    const auto prepare = [this](auto& table) {
+      table.page_by(PageBy::Key,
+                    [](const Scoped<K, std::int64_t>& at, Nothing) { return Dues::at(DueLane::First, at.scope, hash_of(at.key)); });
+      table.paging.evicted = [this] { drop_cancelled(); };
+    };
+    using At = Scoped<K, std::int64_t>;
+    timers_ = by_key_ ? &state.table<At, Nothing>(name) : &state.large_table<At, Nothing>(name, prepare);
     timers_->follow([this](const Scoped<K, std::int64_t>& at, Nothing) { enqueue(at); });
   }
 
   /// Whether it was not set before.
   bool set(const K& key, std::uint64_t hash, std::int64_t ms) {
-    const std::size_t before = timers_->size();
-    timers_->edit({key, ms});
-    if (timers_->size() == before) return false;
+    if (!timers_->add({key, ms})) return false;
     queue_.push({ms, hash, key});
     if (by_key_) by_key_->emplace(hash, ms);
     return true;
@@ -59,7 +63,7 @@ class TimerQueue {
   void cancel(const K& key, std::int64_t ms) {
     if (!timers_->erase({key, ms})) return;
     if (by_key_) by_key_->erase({hash_of(key), ms});
-    if (queue_.size() > 2 * timers_->size() + kSlack) rebuild();
+    drop_cancelled();
   }
 
   /// Starts to load the state of those that are next, and gives the look-ups of their keys: none while some are prepared.
@@ -79,7 +83,7 @@ class TimerQueue {
 
   /// Takes the first timer at or before `up_to`.
   std::optional<Due> take(std::int64_t up_to) {
-    for (auto next = queue_.next(); next && *next <= up_to; next = queue_.next()) {
+    for (auto next = next_to_take(up_to); next && *next <= up_to; next = next_to_take(up_to)) {
       Due due = queue_.pop();
       if (prepared_ > 0) --prepared_;
       if (by_key_) by_key_->erase({due.hash, due.ms});
@@ -88,7 +92,7 @@ class TimerQueue {
     return std::nullopt;
   }
 
-  /// Makes take_before() work, at the cost of a second index. Call before open().
+  /// Makes take_before() work, at the cost of a second index, and of the timers staying in memory. Call before open().
   void index_by_key() { by_key_.emplace(); }
   /// Takes the first timer of a key before `ms`, and returns its time.
   std::optional<std::int64_t> take_before(const K& key, std::uint64_t hash, std::int64_t ms) {
@@ -103,7 +107,7 @@ class TimerQueue {
   }
 
   /// When the first timer is due, or before it one that was cancelled.
-  std::optional<std::int64_t> next() const { return timers_->size() == 0 ? std::nullopt : queue_.next(); }
+  std::optional<std::int64_t> next() const { return earliest_due(timers_->size() == 0 ? std::nullopt : queue_.next(), *timers_); }
 
   void clear() {
     while (take(std::numeric_limits<std::int64_t>::max())) {
@@ -112,6 +116,17 @@ class TimerQueue {
 
  private:
   static constexpr std::size_t kSlack = 1024;  // cancelled timers in the queue before it is made anew
+
+  /// Few timers on disk were cancelled, so waking finds the first soon.
+  std::optional<std::int64_t> next_to_take(std::int64_t up_to) {
+    while (timers_->is_on_disk() && !wake_first(*timers_, queue_, up_to)) {}
+    return queue_.next();
+  }
+
+  /// And those that have left memory.
+  void drop_cancelled() {
+    if (queue_.size() > 2 * timers_->size() + kSlack) rebuild();
+  }
 
   void rebuild() {
     queue_ = {};
@@ -184,6 +199,13 @@ class TimerService {
 
   /// The input has ended for good: nothing fires in processing time any more.
   void drop_processing_timers() { processing_.clear(); }
+  /// The same in steps.
+  Progress drop_some_processing_timers() {
+    for (std::size_t dropped = 0; dropped < kTimersPerStep; ++dropped) {
+      if (!processing_.take(std::numeric_limits<std::int64_t>::max())) return Progress::Done;
+    }
+    return Progress::More;
+  }
 
  private:
   static constexpr std::size_t kTimersPerStep = 256;  // so that a snapshot in progress and new input get their turn

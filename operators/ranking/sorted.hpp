@@ -35,7 +35,7 @@ class SortByTime final : public ContextOperator {
     results_.open(context);
     late_.open_late(context);
     times_.open(context.state(), "times");
-    records_ = &context.state().table<Scoped<K, std::int64_t>, std::vector<T>>("records");
+    records_ = &context.state().large_table<Scoped<K, std::int64_t>, std::vector<T>>("records");
     progress_.open(context);
   }
   void catch_up() override { progress_.read(); }

@@ -60,7 +60,7 @@ class TopN final : public ContextOperator {
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     emitter_.open(context);
-    best_ = &context.state().table<K, std::vector<T>>("best");
+    best_ = &context.state().large_table<K, std::vector<T>>("best");
   }
 
   void process(BatchPtr batch, std::uint32_t) override {

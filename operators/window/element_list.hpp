@@ -47,7 +47,7 @@ class ElementStore {
   static constexpr std::size_t kChunk = 64;  // records: rewriting a tail stays cheap, an entry's overhead small
 
   void open(OperatorContext& context, const std::string& name) {
-    chunks_ = &context.state().template table<Scoped<K, ListChunkId>, Elements>(name);
+    chunks_ = &context.state().template large_table<Scoped<K, ListChunkId>, Elements>(name);
   }
 
   static std::size_t size(const List& list) { return list.chunks * kChunk + list.tail.size(); }

@@ -94,7 +94,14 @@ struct PaneAt {
 template <class K, class P>
 class FixedPanes {
  public:
-  void open(OperatorContext& context) { table_ = &context.state().template table<Scoped<K, Window>, P>("panes"); }
+  /// dues_of(window, pane) is for panes on disk.
+  void open(OperatorContext& context, const HotTable::Paging& paging, auto dues_of) {
+    table_ = &context.state().template large_table<Scoped<K, Window>, P>("panes", [&](auto& table) {
+      table.paging = paging;
+      table.page_by(PageBy::Key, [dues_of](const Scoped<K, Window>& at, const P& pane) { return dues_of(at.scope, pane); });
+    });
+  }
+  const auto& table() const { return *table_; }
 
   /// The window that a record of `window` ends up in.
   Window whole(const K&, const Window& window) const { return window; }
@@ -121,7 +128,17 @@ class FixedPanes {
 template <class K, class P>
 class SessionPanes {
  public:
-  void open(OperatorContext& context) { table_ = &context.state().template table<K, Sessions<P>>("sessions"); }
+  void open(OperatorContext& context, const HotTable::Paging& paging, auto dues_of) {
+    table_ = &context.state().template large_table<K, Sessions<P>>("sessions", [&](auto& table) {
+      table.paging = paging;
+      table.page_by(PageBy::Key, [dues_of](const K&, const Sessions<P>& sessions) {
+        Dues dues;
+        for (const auto& [id, session] : sessions) dues.add(dues_of(session.window, session.pane));
+        return dues;
+      });
+    });
+  }
+  const auto& table() const { return *table_; }
 
   Window whole(const K& key, const Window& window) const {
     Window all = window;

@@ -26,14 +26,17 @@ class PaneTimers {
       last_ms_ = time_ms;
     }
     last_->push_back({key, id});
+    ++size_;
   }
 
   bool any_until(std::int64_t time_ms) const { return !queue_.empty() && queue_.begin()->first <= time_ms; }
   bool empty() const { return queue_.empty(); }
+  std::size_t size() const { return size_; }
   std::int64_t next_ms() const { return queue_.begin()->first; }
 
   Item front() const { return queue_.begin()->second[taken_]; }
   void pop() {
+    --size_;
     auto& items = queue_.begin()->second;
     if (++taken_ < items.size()) return;
     taken_ = 0;
@@ -51,6 +54,7 @@ class PaneTimers {
   std::size_t taken_ = 0;                // of the first time's entries
   std::vector<Item>* last_ = nullptr;    // queue_[last_ms_]
   std::int64_t last_ms_ = 0;
+  std::size_t size_ = 0;
 };
 
 }  // namespace weir

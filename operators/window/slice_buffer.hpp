@@ -57,6 +57,7 @@ class SliceBuffer {
   }
 
   const WindowGrid& grid() const { return grid_; }
+  const M& merging() const { return merging_; }
   Table& chunks() { return *table_; }
 
   /// The number of the chunk that has a slice.

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <weir/record/codec.hpp>
+#include <weir/state/heap_bytes.hpp>
 
 namespace weir {
 
@@ -32,6 +33,13 @@ struct SliceChunk<Accumulator, 1> {
   static constexpr std::uint32_t present = 1;
   std::array<Accumulator, 1> slices{};
 };
+
+template <class Accumulator, unsigned N>
+std::size_t weir_heap_bytes(const SliceChunk<Accumulator, N>& chunk) {
+  std::size_t bytes = 0;
+  for (const Accumulator& slice : chunk.slices) bytes += heap_bytes(slice);
+  return bytes;
+}
 
 /// Whether two accumulators are stored alike. They need not have an ==, and one that they have may leave fields out.
 template <class Accumulator>

@@ -63,6 +63,7 @@ class SlicedAggregate final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
+    if (auto paged = context.state().scope().disk != nullptr ? windows_->for_disk() : nullptr) windows_ = std::move(paged);
     windows_->open(context, *results_);
     results_->open(context);
     late_.open_late(context);

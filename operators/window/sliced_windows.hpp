@@ -2,10 +2,11 @@
 // accumulators for keys and times, and tells what they came to when a window is over. It goes through a batch at a time and knows keys
 // and accumulators only, so that the library has it compiled for the usual ones, and a program need not compile it again.
 //
-// There are two kinds: TumblingAggregate and SlidingAggregate. Resources. One thread.
+// There are two kinds in memory, TumblingAggregate and SlidingAggregate, and PagedSlices for both on disk. Resources. One thread.
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <span>
 
 #include <weir/dataflow/operator.hpp>
@@ -43,6 +44,8 @@ class SlicedWindows {
   };
 
   virtual ~SlicedWindows() = default;
+  /// The same windows for state that may go to disk, to be opened in the place of these. Null: there are none.
+  virtual std::unique_ptr<SlicedWindows> for_disk() const { return nullptr; }
   virtual void open(OperatorContext& context, Receiver& receiver) = 0;
   /// See Operator.
   virtual void catch_up() = 0;

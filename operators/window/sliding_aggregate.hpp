@@ -19,6 +19,7 @@
 #include <optional>
 #include <vector>
 
+#include <weir/operators/paged_slices.hpp>
 #include <weir/operators/slice_buffer.hpp>
 #include <weir/operators/sliding_keys.hpp>
 
@@ -35,6 +36,10 @@ class SlidingAggregate final : public SlicedWindows<K, typename M::Accumulator> 
   SlidingAggregate(M merging, const WindowGrid& grid, Duration lateness)
       : slices_(merging, grid), keys_(std::move(merging)), lateness_(lateness) {
     close(WindowGrid::clamp(EventTime::min()));
+  }
+
+  std::unique_ptr<SlicedWindows<K, Accumulator>> for_disk() const override {
+    return std::make_unique<PagedSlices<K, M, N>>(slices_.merging(), slices_.grid(), lateness_);
   }
 
   void open(OperatorContext& context, Receiver& receiver) override {

@@ -95,6 +95,10 @@ class SummedSessions final : public WindowCore<K, SessionWindows<WindowTime::Eve
     for (std::size_t first = 0, size = batch->size(); first < size; first += kLookups) {
       const std::size_t count = std::min(kLookups, size - first);
       reader_->read(*batch, first, {summands.data(), count});
+      if (this->is_on_disk()) {
+        for (std::size_t i = 0; i < count; ++i) this->want(*summands[i].key, summands[i].value, batch->times[first + i]);
+        this->fetch_wanted();
+      }
       for (std::size_t i = 0; i < count; ++i) {
         if (!add(*summands[i].key, summands[i].value, batch->times[first + i])) reader_->emit_late(*batch, first + i);
       }

@@ -14,6 +14,7 @@
 #include <span>
 #include <vector>
 
+#include <weir/operators/paged_slices.hpp>
 #include <weir/operators/slice_buffer.hpp>
 #include <weir/operators/sort_by_order.hpp>
 
@@ -29,6 +30,10 @@ class TumblingAggregate final : public SlicedWindows<K, typename M::Accumulator>
 
   TumblingAggregate(M merging, const WindowGrid& grid, Duration lateness) : slices_(std::move(merging), grid), lateness_(lateness) {
     close(WindowGrid::clamp(EventTime::min()));
+  }
+
+  std::unique_ptr<SlicedWindows<K, Accumulator>> for_disk() const override {
+    return std::make_unique<PagedSlices<K, M, 1>>(slices_.merging(), slices_.grid(), lateness_);
   }
 
   void open(OperatorContext& context, Receiver& receiver) override {

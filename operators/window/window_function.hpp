@@ -60,7 +60,7 @@ struct ApplyFunction {
   StateTable<K, KeyState>* states = nullptr;
 
   void open(OperatorContext& context) {
-    if constexpr (!std::is_same_v<KeyState, Nothing>) states = &context.state().template table<K, KeyState>("key");
+    if constexpr (!std::is_same_v<KeyState, Nothing>) states = &context.state().template large_table<K, KeyState>("key");
   }
 
   void operator()(const Firing<K>& firing, const std::vector<T>& records, WindowState& state, Emitter<Out>& out) const {
@@ -131,7 +131,7 @@ class ApplyStruct {
     running_ = std::make_shared<Running>(prototype_->function());
     running_->sides.open(context);
     prototype_->connect(running_->function, running_->sides);
-    if constexpr (kKeyState) states_ = &context.state().template table<K, KeyState>("key");
+    if constexpr (kKeyState) states_ = &context.state().template large_table<K, KeyState>("key");
   }
 
   void operator()(const Firing<K>& firing, const std::vector<T>& records, WindowState& state, Emitter<Out>& out) const {

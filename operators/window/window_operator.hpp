@@ -18,6 +18,7 @@
 #include <weir/operators/keyed_stream.hpp>
 #include <weir/operators/pane_timers.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/operators/wake_first.hpp>
 #include <weir/operators/window_assigner.hpp>
 #include <weir/operators/window_body.hpp>
 
@@ -41,14 +42,12 @@ class WindowCore : public ContextOperator {
       context.state().setting("window", assigner_.grid.to_text(), "open windows keep their bounds, and new ones lack the records so far");
     }
     if (kEventAligned) declare_lateness(context, lateness_);
-    panes_.open(context);
+    panes_.open(context, {.evicted = [this] { drop_stale_timers(); }, .form = std::to_string(lateness_.count())},
+                [this](const Window& window, const PaneState& pane) { return dues_of(window, pane); });
     body_.open(context);
     progress_.open(context);
     out_.open(context);
-    panes_.follow([this](const K& key, const Window& window, const Window& id, const PaneState& pane) {
-      if (const EventTime due = event_due(window, pane); due != EventTime::max()) event_timers_.add(due.ms, key, id);
-      if (const auto due = processing_due(window, pane); due != ProcessingTime::max()) processing_timers_.add(due.ms, key, id);
-    });
+    panes_.follow([this](const K& key, const Window& window, const Window& id, const PaneState& pane) { enqueue(key, window, id, pane); });
     catch_up();
   }
 
@@ -63,18 +62,17 @@ class WindowCore : public ContextOperator {
     watermark_ = std::max(watermark_, watermark);
     if (watermark == EventTime::max()) reach_end_of_time();
     else reached_ = std::max(reached_, watermark);
-    Progress progress = fire_due(event_timers_, watermark_.ms, [this](const Item& item) { return on_event_timer(item); });
+    Progress progress = fire_due(kByWatermark, watermark_.ms, [this](const Item& item) { return on_event_timer(item); });
     if (progress == Progress::Done && kProcessing && watermark == EventTime::max()) {
       // A bounded input is over: what waits for the clock would be lost.
-      progress = fire_due(processing_timers_, kEndOfClock, [this](const Item& item) { return on_processing_timer(item); });
+      progress = fire_due(kByClock, kEndOfClock, [this](const Item& item) { return on_processing_timer(item); });
     }
     flush_outputs();
     return progress;
   }
 
   Progress on_processing_time(ProcessingTime now) override {
-    const Progress progress =
-        fire_due(processing_timers_, now.ms, [&](const Item& item) { return on_processing_timer(item); });
+    const Progress progress = fire_due(kByClock, now.ms, [&](const Item& item) { return on_processing_timer(item); });
     flush_outputs();
     if (progress == Progress::Done) wake();
     return progress;
@@ -106,6 +104,23 @@ class WindowCore : public ContextOperator {
       react(key, pane, trigger_.on_element(record, time, call), time);
     });
     return placed || !late;
+  }
+
+  bool is_on_disk() const { return panes_.table().is_on_disk(); }
+
+  /// On disk: notes the panes that a record is about to be offered to, which fetch_wanted() reads together.
+  template <class R>
+  void want(const K& key, const R& record, EventTime time) {
+    if constexpr (Assigner::kMerging) {
+      wanted_.push_back({hash_of(key)});
+    } else if (!kEventAligned || WindowGrid::placeable(time)) {
+      const EventTime at = kProcessing ? EventTime{context().now().ms} : time;
+      assigner_.each_window(record, at, [&](const Window& window) { wanted_.push_back({hash_of(Scoped<K, Window>{key, window})}); });
+    }
+  }
+  void fetch_wanted() {
+    panes_.table().fetch_all(wanted_);
+    wanted_.clear();
   }
 
   void flush() {
@@ -203,10 +218,50 @@ class WindowCore : public ContextOperator {
     return kProcessing ? std::min(due, ProcessingTime{window.end.ms}) : due;
   }
 
+  Dues dues_of(const Window& window, const PaneState& pane) const {
+    Dues dues;
+    const EventTime by_watermark = event_due(window, pane);
+    if (by_watermark != EventTime::max() || (kGlobal && !pane.ended)) dues.add(Dues::at(kByWatermark, by_watermark.ms));
+    if (const ProcessingTime due = processing_due(window, pane); due != ProcessingTime::max()) dues.add(Dues::at(kByClock, due.ms));
+    return dues;
+  }
+
+  /// Of a pane that has no entries in the queues.
+  void enqueue(const K& key, const Window& window, const Window& id, const PaneState& pane) {
+    const std::int64_t event_ms = std::min(event_due(window, pane).ms, pane.armed_event_ms);
+    const std::int64_t processing_ms = std::min(processing_due(window, pane).ms, pane.armed_processing_ms);
+    if (event_ms != EventTime::max().ms) event_timers_.add(event_ms, key, id);
+    if (processing_ms != ProcessingTime::max().ms) processing_timers_.add(processing_ms, key, id);
+    if (at_end_of_time_ && !pane.ended) event_timers_.add(EventTime::max().ms, key, id);
+  }
+
+  /// Those of panes that have left memory.
+  void drop_stale_timers() {
+    if (event_timers_.size() + processing_timers_.size() <= 2 * std::max(live_timers_, panes_.table().size()) + kTimerStep) return;
+    event_timers_ = {};
+    processing_timers_ = {};
+    panes_.for_each(
+        [this](const K& key, const Window& window, const Window& id, const PaneState& pane) { enqueue(key, window, id, pane); });
+    live_timers_ = event_timers_.size() + processing_timers_.size();
+  }
+
   /// Takes the timers up to `limit_ms`, each as one step.
   template <class Take>
-  Progress fire_due(PaneTimers<K>& timers, std::int64_t limit_ms, Take&& take) {
-    for (std::size_t budget = kTimerStep; timers.any_until(limit_ms); --budget) {
+  Progress fire_due(DueLane lane, std::int64_t limit_ms, Take&& take) {
+    PaneTimers<K>& timers = lane == kByWatermark ? event_timers_ : processing_timers_;
+    if (!is_on_disk()) return fire_in_memory(timers, limit_ms, kTimerStep, take);
+    // Panes on disk go before later ones in memory. What was woken gets a step whether or not there is room, or it might leave again.
+    const HotTable& table = panes_.table();
+    const std::optional<DueAt> first = table.next_on_disk(lane);
+    if (first && !timers.any_until(std::min(first->time, limit_ms))) table.wake(lane, limit_ms);
+    const std::int64_t until = earliest_due(limit_ms, table, lane).value_or(limit_ms);
+    const Progress progress = fire_in_memory(timers, until, kTimerStep - 1, take);
+    return table.is_due_on_disk(lane, limit_ms) || timers.any_until(limit_ms) ? Progress::More : progress;
+  }
+
+  template <class Take>
+  Progress fire_in_memory(PaneTimers<K>& timers, std::int64_t limit_ms, std::size_t budget, Take& take) {
+    for (; timers.any_until(limit_ms); --budget) {
       if (budget == 0 || (budget % kTimersTogether == 0 && context().output_full())) return Progress::More;
       if (take(timers.front()) == Progress::More) return Progress::More;
     }
@@ -320,7 +375,8 @@ class WindowCore : public ContextOperator {
   }
 
   void wake() {
-    if (!processing_timers_.empty()) context().wake_at({processing_timers_.next_ms()});
+    const auto in_memory = processing_timers_.empty() ? std::nullopt : std::optional(processing_timers_.next_ms());
+    if (const auto next = earliest_due(in_memory, panes_.table(), kByClock)) context().wake_at({*next});
   }
 
   Assigner assigner_;
@@ -329,6 +385,8 @@ class WindowCore : public ContextOperator {
   Panes panes_;
   PaneTimers<K> event_timers_;
   PaneTimers<K> processing_timers_;
+  std::size_t live_timers_ = 0;  // in both, when they were last made anew
+  std::vector<Lookup> wanted_;
   FiringProgress progress_;
   Emitter<Out> out_;
   EventTime watermark_ = EventTime::min();
@@ -354,6 +412,10 @@ class WindowOperator final : public WindowCore<KeyOfResult<T, KeyOf>, Assigner, 
 
   void process(BatchPtr batch, std::uint32_t) override {
     auto& in = batch_of<T>(*batch);
+    if (this->is_on_disk()) {
+      for (std::size_t i = 0; i < in.records.size(); ++i) this->want(std::invoke(key_of_, in.records[i]), in.records[i], in.times[i]);
+      this->fetch_wanted();
+    }
     for (std::size_t i = 0; i < in.records.size(); ++i) {
       const T& record = in.records[i];
       const EventTime time = in.times[i];

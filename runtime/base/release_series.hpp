@@ -3,8 +3,9 @@
 //   version := series '.' patch        0.6.2
 //   series  := major '.' minor
 //
-// The series is the number of the protocol and of the ABI. A patch release changes no message between nodes, no entry of the replicated
-// log, no plan of a job and no type that a bundle touches, and removes no exported symbol. A release that does begins a new series.
+// The series is the number of the ABI. A patch release changes no message between nodes, no entry of the replicated log, no plan of a job
+// and no type that a bundle touches, and removes no exported symbol. A release that does begins a new series; coordination/protocol.hpp
+// says which series form a cluster.
 #pragma once
 
 #include <string_view>

@@ -17,6 +17,7 @@
 #include <weir/node/job_description.hpp>
 #include <weir/node/usage_text.hpp>
 #include <weir/state/key_group.hpp>
+#include <weir/state/state_backend.hpp>
 
 namespace weir::cli {
 namespace {
@@ -30,6 +31,8 @@ struct SubmitLine {
   std::vector<std::string> moved;
   std::string interval;
   std::string restart_delay;
+  std::string state;
+  std::string state_memory;
   bool wait = false;
   bool detach = false;
   bool options = false;
@@ -68,6 +71,7 @@ void print_options(const Invocation& invocation, const SubmitLine& line) {
 /// Without its bundle and its token.
 api::SubmitRequest request_of(const SubmitLine& line) {
   api::SubmitRequest request = line.request;
+  or_misuse([&] { parse_state_backend(line.state, line.state_memory).or_throw(); });
   request.options = or_misuse([&] { return parse_settings(line.settings); });
   request.checkpoint_interval_ms = milliseconds("--checkpoint-interval", line.interval);
   request.restart.first_delay_ms = milliseconds("--restart-delay", line.restart_delay);
@@ -86,6 +90,12 @@ api::SubmitRequest request_of(const SubmitLine& line) {
     request.moved = std::move(*moved);
   }
   return request;
+}
+
+/// They travel among the job's options, of which a script knows nothing.
+void add_state_options(api::SubmitRequest& request, const SubmitLine& line) {
+  if (!line.state.empty()) request.options[kStateBackendOption] = line.state;
+  if (!line.state_memory.empty()) request.options[kStateMemoryOption] = line.state_memory;
 }
 
 enum class Waiting : std::uint8_t { UntilSubmitted, UntilEnded };
@@ -121,6 +131,7 @@ void submit_script(Invocation& invocation, const SubmitLine& line, Waiting waiti
     if (!request.checkpoint_interval_ms) request.checkpoint_interval_ms = job.checkpoint_interval_ms;
     if (!request.from_savepoint) request.from_savepoint = job.savepoint;
     if (request.from_savepoint) or_misuse([&] { invocation.scripts.check_savepoint(job.bundle, request, line.accepted); });
+    add_state_options(request, line);
     if (request.name && !last) *request.name += "-" + std::to_string(job.bundle.number + 1);
     request.bundle = answer<api::BundleInfo>(client.post_bytes("/bundles", to_bytes(job.bundle))).bundle;
     const std::string path = send_job(invocation, client, request, last ? waiting : Waiting::UntilEnded);
@@ -138,6 +149,7 @@ void submit(Invocation& invocation, const SubmitLine& line) {
   // What is no bundle is told before it is sent; whether it fits is the node's to say, which may be another Weir than this.
   if (const auto mark = read_bundle_mark(line.bundle); !mark) throw Misuse(mark.error().message);
   api::SubmitRequest request = request_of(line);
+  add_state_options(request, line);
   ApiClient client(invocation.connection);
   request.bundle = answer<api::BundleInfo>(client.post_file("/bundles", line.bundle)).bundle;
   send_job(invocation, client, std::move(request), waiting);
@@ -163,6 +175,10 @@ void add_submit_command(CLI::App& app, Invocation& invocation) {
       ->check(whole_number(1, kMaxKeyGroups));
   command->add_option("--name", request.name, "job name")->option_text("NAME [the bundle's]");
   command->add_option("--checkpoint-interval", line->interval, "time between checkpoints")->option_text("TIME [the node's]");
+  command->add_option("--state", line->state, "where keyed state is kept: memory, disk, or disk:OPERATOR,...")
+      ->option_text("WHERE [memory]");
+  command->add_option("--state-memory", line->state_memory, "with --state disk: memory for state in each worker")
+      ->option_text("BYTES [half of the worker's, or 1GiB]");
   command->add_option("--max-failures", request.restart.attempts, "the job fails after this many identical failures")
       ->option_text("N [3]")
       ->check(whole_number(1, kMostTries));

@@ -13,6 +13,7 @@
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/graph/job_graph.hpp>
 #include <weir/graph/options.hpp>
+#include <weir/state/state_backend.hpp>
 
 namespace weir {
 
@@ -65,6 +66,7 @@ struct Plan {
   std::vector<std::string> labels;  // of the graph's edges: "from.port>to.input", and of equals the second "from.port>to.input#2"
   std::vector<LiveOption> live;     // of the job, for whoever sets them while it runs
   std::vector<std::uint32_t> rebalanced = {};  // edges of the graph that were written as forward ones
+  StateBackend state = {};                     // of a job on a cluster
 
   /// Validates and plans. Throws Failure when the graph is at fault.
   static Plan make(JobGraph graph, const PlanOptions& options);

@@ -5,6 +5,8 @@
 #include <mutex>
 #include <utility>
 
+#include <weir/testing/memory_disk.hpp>
+
 namespace weir::testing {
 namespace {
 
@@ -35,7 +37,7 @@ class PlanRunner::World final : public TaskEnvironment {
     runner_.post(number_, end.task, [end, grant](Task& task) { task.on_grant(end.edge, end.channel, grant); });
   }
   void store(CheckpointId checkpoint, std::uint32_t node, StateChunk chunk) override {
-    if (!runner_.pending_ || runner_.pending_->barrier.checkpoint != checkpoint) return;
+    if (!runner_.pending_ || runner_.pending_->barrier.checkpoint != checkpoint || is_chain_mark(chunk.kind)) return;
     const Vertex& vertex = runner_.plan_.vertices[wiring().vertex];
     StoredOperator& op = runner_.pending_->stored->operators[runner_.plan_.graph.nodes[vertex.nodes[node]].name];
     op.parallelism = vertex.parallelism;
@@ -72,6 +74,7 @@ class PlanRunner::World final : public TaskEnvironment {
 
 PlanRunner::PlanRunner(JobGraph graph, const PlanOptions& options, std::uint64_t seed, const StoredJob* stored, const CreditOptions& credit)
     : plan_(Plan::make(std::move(graph), options)), random_(seed), wakes_(std::make_shared<Wakes>()), seats_(plan_.tasks.size()) {
+  const std::shared_ptr<StateDisk> disk = disk_of_tests();
   auto restored = stored != nullptr ? restore_tasks(plan_, *stored) : std::vector<RestoredTask>(plan_.tasks.size());
   for (std::uint32_t number = 0; number < seats_.size(); ++number) {
     const TaskWiring& wiring = plan_.tasks[number];
@@ -87,7 +90,9 @@ PlanRunner::PlanRunner(JobGraph graph, const PlanOptions& options, std::uint64_t
                      .isolating = false,
                      .alignment_limit = Duration(1000),
                      .credit = credit,
-                     .drop_state = {}};
+                     .drop_state = {},
+                     .state = {.uses_disk = disk != nullptr},
+                     .disk = disk};
     seats_[number].world = std::make_unique<World>(*this, number);
     seats_[number].task = std::make_unique<Task>(task, std::move(nodes), std::move(inputs), plan_.make_outputs(number),
                                                  *seats_[number].world);

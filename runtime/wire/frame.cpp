@@ -80,6 +80,7 @@ EncodedItem encode_element(std::uint32_t task, std::uint32_t channel, const Elem
     item.kind = Kind::Barrier;
     item.number = static_cast<std::int64_t>(barrier->checkpoint);
     item.second = barrier->parent;
+    item.base = barrier->base;
     item.edge = static_cast<std::uint32_t>(barrier->mode) + 256 * static_cast<std::uint32_t>(barrier->afterwards);
   } else if (const auto* probe = std::get_if<Probe>(&element)) {
     item.kind = Kind::Probe;
@@ -144,7 +145,7 @@ Element decode_element(const FrameItem& item, std::span<const std::byte> blob, c
     case Kind::Barrier:
       return Barrier{static_cast<CheckpointId>(item.number), item.second,
                      checked_enum(item.edge % 256, Barrier::Mode::Draining, "barrier mode"),
-                     checked_enum(item.edge / 256, Barrier::Afterwards::Hold, "end of a barrier")};
+                     checked_enum(item.edge / 256, Barrier::Afterwards::Hold, "end of a barrier"), item.base};
     case Kind::Probe: return Probe{item.number != 0};
     case Kind::End: return End{};
     case Kind::Credit: break;

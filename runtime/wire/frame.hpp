@@ -34,8 +34,9 @@ struct FrameItem {
   std::int64_t number = 0;    // Watermark: its time. Barrier: the checkpoint. Probe: whether disturbed. Credit: credits
   std::uint64_t second = 0;   // Barrier: the parent. Credit: records of a batch. Batch, Watermark: its age
   std::uint32_t edge = 0;     // Credit: of the receiver's outputs. Barrier: mode and, times 256, afterwards
+  std::uint64_t base = 0;     // Barrier
 };
-WEIR_LAZY_RECORD(FrameItem, task, channel, kind, blob_bytes, number, second, edge);
+WEIR_LAZY_RECORD(FrameItem, task, channel, kind, blob_bytes, number, second, edge, base);
 
 struct FrameHeader {
   std::uint64_t attempt = 0;

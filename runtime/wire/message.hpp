@@ -3,8 +3,8 @@
 //
 //   message := kind bytes        kind: the record's name; bytes: columns.capnp, one row
 //
-// Decoding trusts nothing: bytes that are no such message give an Error. Both ends are of one release series, which they check when they
-// meet and within which no message changes (base/release_series.hpp), so a field is never missing. Pure.
+// Decoding trusts nothing: bytes that are no such message give an Error. Both ends speak one protocol, which they check when they
+// meet and within which no message changes (coordination/protocol.hpp), so a field is never missing. Pure.
 #pragma once
 
 #include <cstdint>

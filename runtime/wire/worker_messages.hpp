@@ -30,9 +30,11 @@ struct Assign {
   std::map<std::string, std::uint32_t> operators;               // as PlanOptions has it
   std::map<std::string, std::vector<std::uint32_t>> cuts = {};  // this and the next as JobPlan has them
   std::map<std::string, std::string> branches = {};
-  bool shadow = false;  // its sinks write nothing
+  bool shadow = false;       // its sinks write nothing
+  std::string scratch = {};  // the directory for state on disk
 };
-WEIR_LAZY_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators, cuts, branches, shadow);
+WEIR_LAZY_RECORD(Assign, bundle, options, parallelism, key_groups, host, alignment_limit_ms, drop_state, operators, cuts, branches, shadow,
+                 scratch);
 
 /// The receiver starts the worker of a later attempt in its own process.
 struct SpawnWorker {
@@ -49,8 +51,10 @@ WEIR_LAZY_RECORD(Retired);
 struct WorkerUp {
   std::string address;  // where other workers reach this one
   std::string shape;    // encoded JobShape
+  std::uint64_t records = 0;  // a hash of the types of the plan's streams
+  std::string series = {};    // of Weir, that the job's code needs; empty: any
 };
-WEIR_LAZY_RECORD(WorkerUp, address, shape);
+WEIR_LAZY_RECORD(WorkerUp, address, shape, records, series);
 
 /// The worker has all state. Opening may touch what an attempt that took this one's place uses, so it asks first.
 struct ReadyToOpen {};
@@ -125,8 +129,9 @@ WEIR_LAZY_RECORD(TaskPublished, task, checkpoint);
 struct WorkerFailed {
   std::string message;
   bool permanent = false;
+  std::string series = {};  // if the job's code needs another series of Weir than the worker's: that one
 };
-WEIR_LAZY_RECORD(WorkerFailed, message, permanent);
+WEIR_LAZY_RECORD(WorkerFailed, message, permanent, series);
 
 /// How far the attempt is on a worker.
 struct WorkerReport {
@@ -134,8 +139,9 @@ struct WorkerReport {
   std::string shape;             // encoded JobShape; empty: it has not planned the job yet
   std::vector<std::uint32_t> finished;   // tasks
   std::uint64_t newest_checkpoint = 0;   // that it was told to take
+  std::string series = {};               // as in WorkerUp
 };
-WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint);
+WEIR_LAZY_RECORD(WorkerReport, running, shape, finished, newest_checkpoint, series);
 
 struct Figures {
   std::vector<TaskFigures> tasks;
@@ -207,8 +213,9 @@ struct Trigger {
   std::uint8_t mode = 0;
   std::uint8_t afterwards = 0;
   std::vector<std::uint64_t> keepers;         // nodes that store the receiver's parts
+  std::uint64_t base = 0;
 };
-WEIR_LAZY_RECORD(Trigger, checkpoint, parent, mode, afterwards, keepers);
+WEIR_LAZY_RECORD(Trigger, checkpoint, parent, mode, afterwards, keepers, base);
 
 struct Complete {
   std::uint64_t checkpoint = 0;

@@ -5,7 +5,11 @@
 #include <limits>
 #include <utility>
 
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include <weir/state/lmdb_environment.hpp>
+#include <weir/state/store_copy.hpp>
 #include <weir/state/store_layout.hpp>
 #include <weir/state/store_lock.hpp>
 
@@ -24,6 +28,23 @@ bool share_nothing(const Manifest& one, const Manifest& other) {
   std::vector<ChunkId> shared;
   std::set_intersection(chunks.begin(), chunks.end(), others.begin(), others.end(), std::back_inserter(shared));
   return shared.empty();
+}
+
+/// Whether the newer has dropped keyed chunks of the older, as the sweep of a table on disk does. In time it will have none of them.
+bool is_swept(const Manifest& newer, const Manifest& older) {
+  const auto chunks = chunks_of({&newer, 1});
+  const auto is_dropped = [&](const PartReference& part) { return is_keyed(part.kind) && !std::ranges::binary_search(chunks, part.chunk); };
+  return std::ranges::any_of(older.operators, [&](const OperatorParts& op) {
+    return std::ranges::count(op.parts, kStoreCopies, &PartReference::table) > 0 && std::ranges::any_of(op.parts, is_dropped);
+  });
+}
+
+/// Pages of the file that were read count as the process's memory until they are given back. The page cache keeps them.
+void unmap_pages(std::span<const std::byte> mapped) {
+  const auto page = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  const std::size_t before = -reinterpret_cast<std::uintptr_t>(mapped.data()) % page;
+  if (mapped.size() < before + page) return;
+  ::madvise(const_cast<std::byte*>(mapped.data()) + before, (mapped.size() - before) / page * page, MADV_DONTNEED);
 }
 
 /// What is wrong with one part of a manifest; empty when nothing is.
@@ -194,6 +215,7 @@ Result<std::vector<std::byte>> CheckpointStore::read(const ChunkId& id) const {
         get_sealed(transaction, key_of(id), "chunk " + to_text(id) + " in " + directory_.string());
     if (!content.ok()) return content.error();
     bytes.assign(content->begin(), content->end());
+    unmap_pages(*content);
     return {};
   });
   if (!looked.ok()) return looked.error();
@@ -206,6 +228,7 @@ Result<void> CheckpointStore::retain(std::size_t count) {
   std::vector<std::uint64_t> dropped;
   // One damaged base chunk spoils all checkpoints that build on it: who keeps several keeps one that does not.
   bool has_independent = count == 1;
+  std::optional<Manifest> ripening;  // the oldest that is to become independent
   for (const std::uint64_t checkpoint : checkpoints()) {
     // A manifest that cannot be read can restore nothing, so it does not count.
     const bool wanted = kept.size() < count || !has_independent;
@@ -214,10 +237,14 @@ Result<void> CheckpointStore::retain(std::size_t count) {
     if (found.ok() && (kept.size() < count || independent)) {
       kept.push_back(std::move(found).value());
       has_independent |= independent;
+    } else if (found.ok() && is_swept(kept.front(), *found)) {
+      if (ripening) dropped.push_back(ripening->checkpoint);
+      ripening = std::move(found).value();
     } else {
       dropped.push_back(checkpoint);
     }
   }
+  if (ripening) kept.push_back(std::move(*ripening));
   if (kept.empty()) return {};
   if (auto done = drop_manifests(dropped); !done.ok()) return done;
   return drop_chunks(0, kept.front().checkpoint, chunks_of(kept));

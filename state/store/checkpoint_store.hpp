@@ -110,12 +110,16 @@ class CheckpointStore {
   /// The newest checkpoint whose manifest and chunks are all intact: reads every chunk, and keeps none.
   Result<Restorable> newest() const;
 
+  /// Whether all its chunks are intact.
+  Result<void> check(const Manifest& manifest) const;
+
   /// One chunk, checked.
   Result<std::vector<std::byte>> read(const ChunkId& id) const;
 
   /// Drops all but the newest `count` > 0 readable manifests, and every chunk up to the newest one's
   /// checkpoint that none of them references. With `count` > 1 one of those kept shares no chunk with the
-  /// newest, if there is such a one: when all newer ones do, it is kept besides. Chunks of later checkpoints
+  /// newest, if there is such a one: when all newer ones do, it is kept besides. Where a sweep renews
+  /// chunks a few at a time, so is the one that will be such a one next. Chunks of later checkpoints
   /// are on their way to completion and stay. Interrupted anywhere, it leaves at worst chunks for the next time.
   Result<void> retain(std::size_t count);
 
@@ -142,7 +146,6 @@ class CheckpointStore {
 
   Result<void> load(const StoreOptions& options);
   bool complete(std::uint64_t checkpoint) const;
-  Result<void> check(const Manifest& manifest) const;
   Result<void> drop_manifests(const std::vector<std::uint64_t>& dropped);
   Result<void> drop_chunks(std::uint64_t first, std::uint64_t last, std::span<const ChunkId> keep);
 

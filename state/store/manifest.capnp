@@ -60,4 +60,6 @@ enum ChunkKind {
   split @2;
   union @3;
   inFlight @4;
+  inheritedEntries @5;         # kinds, not a flag, so that an older reader refuses them
+  inheritedTombstones @6;
 }

@@ -44,7 +44,9 @@ schema::ChunkKind to_stored(ChunkKind kind) {
     case ChunkKind::InFlight:
       return schema::ChunkKind::IN_FLIGHT;
     case ChunkKind::Own:
-      break;
+    case ChunkKind::Continues:
+    case ChunkKind::RoundBegins:
+    case ChunkKind::RoundEnds: break;
   }
   WEIR_CHECK(false, "a chunk of this kind is never stored", static_cast<int>(kind));
   return {};
@@ -53,9 +55,9 @@ schema::ChunkKind to_stored(ChunkKind kind) {
 std::optional<ChunkKind> from_stored(schema::ChunkKind kind) {
   switch (kind) {
     case schema::ChunkKind::ENTRIES:
-      return ChunkKind::Entries;
+    case schema::ChunkKind::INHERITED_ENTRIES: return ChunkKind::Entries;
     case schema::ChunkKind::TOMBSTONES:
-      return ChunkKind::Tombstones;
+    case schema::ChunkKind::INHERITED_TOMBSTONES: return ChunkKind::Tombstones;
     case schema::ChunkKind::SPLIT:
       return ChunkKind::Split;
     case schema::ChunkKind::UNION:
@@ -116,7 +118,8 @@ void write_part(const PartReference& part, const TableIndex& tables, schema::Par
   stored.setTask(part.chunk.task);
   stored.setSequence(part.chunk.sequence);
   stored.setTable(tables.at({part.table, part.schema}));
-  stored.setKind(to_stored(part.kind));
+  if (!part.is_inherited) stored.setKind(to_stored(part.kind));
+  else stored.setKind(part.kind == ChunkKind::Entries ? schema::ChunkKind::INHERITED_ENTRIES : schema::ChunkKind::INHERITED_TOMBSTONES);
   stored.setRows(part.rows);
   stored.setBytes(part.bytes);
   stored.setFirstGroup(part.groups.first);
@@ -148,6 +151,7 @@ Result<OperatorParts> read_operator(
         .rows = part.getRows(),
         .bytes = part.getBytes(),
         .groups = {part.getFirstGroup(), part.getEndGroup()},
+        .is_inherited = part.getKind() >= schema::ChunkKind::INHERITED_ENTRIES,
     });
   }
   return result;

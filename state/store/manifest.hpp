@@ -38,6 +38,7 @@ struct PartReference {
   std::uint32_t rows = 0;
   std::uint64_t bytes = 0;  // of the chunk
   KeyGroupRange groups;     // the keys of all its rows lie in these
+  bool is_inherited = false;  // from a task with other key groups: only its rows in `groups` count
 
   friend bool operator==(const PartReference&, const PartReference&) = default;
 };

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <weir/state/entry_chain.hpp>
+#include <weir/state/hot_table.hpp>
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
 #include <weir/state/snapshot_rows.hpp>
@@ -23,7 +24,7 @@
 namespace weir {
 
 template <class Head>
-class ChainTable : public Table {
+class ChainTable : public HotTable {
  public:
   using Entry = typename Head::Entry;
   using Place = typename EntryChain<Entry>::Place;
@@ -108,6 +109,70 @@ class ChainTable : public Table {
     }
   }
 
+  /// As erase_some(), on disk, of entries that have expired by a time.
+  void erase_expired_on_disk(std::int64_t now_ms, std::size_t budget) {
+    each_woken(kByClock, now_ms, budget, [&](PageId page) {
+      for (const std::uint32_t slot : rows_->slots_of(page)) {
+        if (!has(slot)) continue;
+        rows_->row(slot).get(part_).entries.for_each([&](Place place) {
+          if (Head::stored_of(place.entry()).expires_ms <= now_ms) remove(slot, place);
+        });
+        tidy(slot);
+      }
+    });
+  }
+
+  void page_through(Pager& pager) override {
+    use(pager);
+    marks_.begin_tracking();
+  }
+
+  void load(const StateChunk& chunk) override {
+    const SnapshotMarks::Loading loading(marks_);
+    this->restore(chunk);
+    this->finish_restore();
+  }
+
+  bool evict(PageId page) override {
+    const std::vector<std::uint32_t>& slots = rows_->slots_of(page);
+    for (const std::uint32_t slot : slots) {
+      if (!SnapshotMarks::clean(rows_->row(slot).mark(part_))) return false;
+    }
+    for (const std::uint32_t slot : slots) {
+      if (!has(slot)) continue;
+      take_all(slot, [](Place) {});
+      rows_->part_gone(slot);
+    }
+    return true;
+  }
+
+  std::vector<std::uint64_t> erased_hashes(std::size_t skipped) const override {
+    return stored_.erased_hashes(skipped, [](const StoredKey& key) { return key.key.group; });
+  }
+
+  Dues dues_of(PageId page) override {
+    std::int64_t first = std::numeric_limits<std::int64_t>::max();
+    for (const std::uint32_t slot : rows_->slots_of(page)) {
+      if (!has(slot)) continue;
+      rows_->row(slot).get(part_).entries.for_each(
+          [&](Place place) { first = std::min(first, Head::stored_of(place.entry()).expires_ms); });
+    }
+    return expiry_at(first);
+  }
+  std::vector<Dues> dues_of_rows(const StateChunk& chunk) const override { return expiry_of_rows(chunk); }
+
+  std::size_t held_bytes() override {
+    constexpr std::size_t kBlockBytes = 96;  // a chain's first block, beside its entries
+    owned_.take(rows_->slots(), [&](std::uint32_t slot) {
+      if (!has(slot)) return;
+      const Place place = rows_->row(slot).get(part_).entries.find_if([](const Entry&) { return true; });
+      owned_.add(heap_bytes(Head::scope_of(place)) + heap_bytes(Head::stored_of(place.entry())), chains_);
+      row_bytes_ = rows_->bytes_per_part(slot);
+    });
+    return chains_ * (row_bytes_ + kBlockBytes) + size_ * (sizeof(Entry) * 3 / 2 + owned_.mean_bytes()) + marks_.changes_bytes() +
+           stored_.erased_bytes();
+  }
+
   void freeze(SnapshotMode mode) override {
     marks_.freeze(mode, rows_->slots());
     stored_.freeze(mode);
@@ -151,6 +216,7 @@ class ChainTable : public Table {
     if (!row.has(part_)) {
       std::construct_at(&row.get(part_));
       marks_.add(mark, slot);
+      ++chains_;
     } else if (!marks_.settled(mark)) {
       marks_.dirty(mark, slot);
     }
@@ -168,6 +234,7 @@ class ChainTable : public Table {
     const KeyRows::Row row = rows_->row(slot);
     row.get(part_).entries.for_each(take);
     size_ -= row.get(part_).entries.size();
+    --chains_;
     std::destroy_at(&row.get(part_));
     row.mark(part_) = 0;
   }
@@ -198,6 +265,7 @@ class ChainTable : public Table {
       return;
     }
     if (written_slot_ == slot) written_ = {};
+    --chains_;
     std::destroy_at(&head);
     row.mark(part_) = 0;
     rows_->part_gone(slot);
@@ -255,6 +323,9 @@ class ChainTable : public Table {
   SnapshotRows<StoredKey, Stored> stored_;
   KeyOwnership ownership_;
   std::size_t size_ = 0;  // entries of all keys
+  std::size_t chains_ = 0;
+  HeapSample owned_;
+  std::size_t row_bytes_ = 0;  // of a key that was looked at lately
   Place written_;         // while writing: where to go on, if within the chain of
   std::uint32_t written_slot_ = 0;
   std::uint32_t swept_slot_ = 0;  // where erase_some() goes on

@@ -56,6 +56,11 @@ class EntrySlots {
   std::uint32_t find(const K& key, std::uint64_t hash) const {
     return index_.find(hash, [&](std::uint32_t slot) { return keys_equal(at(slot).key, key); });
   }
+  /// The slots of all keys with this hash_of().
+  void find_all(std::uint64_t hash, std::vector<std::uint32_t>& slots) const {
+    index_.find_all(hash, [&](std::uint32_t slot) { return hash_of(at(slot).key) == hash; }, slots);
+  }
+
   /// Whether a guessed slot has the entry of this key.
   bool holds(std::uint32_t slot, const K& key) const { return slot < marks_.size() && marks_.live(slot) && keys_equal(at(slot).key, key); }
 

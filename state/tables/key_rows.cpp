@@ -132,6 +132,10 @@ void KeyRows::part_gone(std::uint32_t slot) {
   free_.push_back(slot);
 }
 
+std::size_t KeyRows::bytes_per_part(std::uint32_t slot) const {
+  return (row_bytes_ + SlotIndex::kBytesPerSlot + head(slot).key.outside_bytes()) / parts_.size();
+}
+
 std::size_t KeyRows::memory_bytes(Place place) const {
   const auto declared = std::find_if(parts_.begin(), parts_.end(), [&](const Declared& other) { return other.place.part == place.part; });
   const std::size_t own = slots_ * (declared->type.bytes + sizeof(Mark));

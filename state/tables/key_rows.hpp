@@ -41,6 +41,7 @@ class KeyBytes {
     if (size_ == kOutside) delete[] outside().data();
   }
 
+  std::size_t outside_bytes() const { return size_ == kOutside ? outside().size() : 0; }
   std::string_view view() const { return size_ == kOutside ? outside() : std::string_view(inside_, size_); }
 
  private:
@@ -188,7 +189,12 @@ class KeyRows {
   std::uint32_t find(const StateKey& key) const {
     return index_.find(key.group, [&](std::uint32_t slot) { return head(slot).key.view() == key.bytes; });
   }
-  /// The same. When there is no row, makes one, and one of its parts must be made at once.
+  /// Of all keys with this hash. Valid until the next call.
+  const std::vector<std::uint32_t>& slots_of(std::uint64_t group) {
+    index_.find_all(group, [&](std::uint32_t slot) { return head(slot).group == group; }, found_);
+    return found_;
+  }
+  /// As find(). When there is no row, makes one, and one of its parts must be made at once.
   std::uint32_t find_or_add(const StateKey& key) {
     const std::uint32_t slot = find(key);
     return slot == kNone ? add(key.group, key.bytes) : slot;
@@ -203,6 +209,8 @@ class KeyRows {
   /// To be called when a part has gone and its mark is 0: the row goes with its last part.
   void part_gone(std::uint32_t slot);
 
+  /// What a row takes for each of its parts, if it has all, with a key as that of this slot.
+  std::size_t bytes_per_part(std::uint32_t slot) const;
   /// The memory of a part in all rows, and with the first that of all they share.
   std::size_t memory_bytes(Place place) const;
 
@@ -275,6 +283,7 @@ class KeyRows {
   std::uint64_t group_ = 0;
   std::string bytes_;  // of the current key; if it has a row, perhaps another's
   StateKey key_;       // that key() gives
+  std::vector<std::uint32_t> found_;
 };
 
 }  // namespace weir

@@ -15,6 +15,7 @@ namespace weir {
 class SlotIndex {
  public:
   static constexpr std::uint32_t kNone = 0xffffffff;
+  static constexpr std::size_t kBytesPerSlot = 32;  // at the most
 
   std::size_t size() const { return size_; }
   std::size_t memory_bytes() const { return entries_.size() * sizeof(Entry); }
@@ -52,7 +53,17 @@ class SlotIndex {
     }
   }
 
-  /// The same; when there is none, make() gives the slot to add. It must not change the index.
+  /// The slots for which `same(slot)` holds among those with this hash.
+  template <class Same>
+  void find_all(std::uint64_t hash, Same&& same, std::vector<std::uint32_t>& slots) const {
+    slots.clear();
+    find(hash, [&](std::uint32_t slot) {
+      if (same(slot)) slots.push_back(slot);
+      return false;
+    });
+  }
+
+  /// As find(); when there is none, make() gives the slot to add. It must not change the index.
   template <class Same, class Make>
   std::pair<std::uint32_t, bool> find_or_add(std::uint64_t hash, Same&& same, Make&& make) {
     if ((size_ + 1) * 2 > entries_.size()) [[unlikely]] grow();

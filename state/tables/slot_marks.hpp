@@ -20,8 +20,11 @@ class SlotMarks {
   bool tracking() const { return rules_.tracking(); }
   bool live(std::uint32_t slot) const { return SnapshotMarks::live(marks_[slot]); }
   bool stored(std::uint32_t slot) const { return SnapshotMarks::stored(marks_[slot]); }
+  bool clean(std::uint32_t slot) const { return SnapshotMarks::clean(marks_[slot]); }
   bool settled(std::uint32_t slot) const { return rules_.settled(marks_[slot]); }
   bool pending(std::uint32_t slot) const { return rules_.pending(marks_[slot]); }
+
+  SnapshotMarks& rules() { return rules_; }
 
   /// A new slot, without an entry.
   std::uint32_t append() {

@@ -35,6 +35,8 @@ class SnapshotMarks {
   /// Whether a snapshot has been given the entry, so that the next one must say when it is erased.
   static bool stored(Mark mark) { return (mark & kStored) != 0; }
 
+  /// Whether it has not changed since the last snapshot, which has been written.
+  static bool clean(Mark mark) { return (mark & kEpoch) == 0; }
   /// Whether the entry may be changed as it is.
   bool settled(Mark mark) const { return (mark & ~kStored) == hot_; }
   /// Frozen and not yet written out.
@@ -66,6 +68,28 @@ class SnapshotMarks {
     mark = static_cast<Mark>(kLive | kStored | (hot_ & kParity) | (epoch == (hot_ & kEpoch) ? epoch : 0));
   }
 
+  /// For a table that goes to disk. The next snapshot must be full.
+  void begin_tracking() { tracking_ = true; }
+
+  /// As long as it lives, entries that are made are clean and stored.
+  class Loading {
+   public:
+    explicit Loading(SnapshotMarks& marks) : marks_(marks), hot_(marks.hot_) {
+      marks_.tracking_ = false;
+      marks_.hot_ = static_cast<Mark>(kLive | kStored | (hot_ & kParity));
+    }
+    ~Loading() {
+      marks_.tracking_ = true;
+      marks_.hot_ = hot_;
+    }
+    Loading(const Loading&) = delete;
+    Loading& operator=(const Loading&) = delete;
+
+   private:
+    SnapshotMarks& marks_;
+    Mark hot_;
+  };
+
   /// Begins a snapshot of a table that has so many slots.
   void freeze(SnapshotMode mode, std::uint32_t slots);
   bool writing() const { return writing_; }
@@ -84,6 +108,8 @@ class SnapshotMarks {
 
   /// Back to no changes and no snapshot, for a table that has dropped all its entries. Keeps the memory.
   void clear();
+  /// What it takes to know the changes since the last freeze.
+  std::size_t changes_bytes() const { return dirty_.size() * sizeof(std::uint32_t); }
   std::size_t memory_bytes() const { return (dirty_.capacity() + frozen_.capacity()) * sizeof(std::uint32_t); }
 
  private:

@@ -7,7 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include <weir/state/chunk_bindings.hpp>
 #include <weir/state/chunk_writer.hpp>
+#include <weir/state/heap_bytes.hpp>
 #include <weir/state/state_key.hpp>
 #include <weir/state/table.hpp>
 
@@ -27,6 +29,15 @@ class SnapshotRows {
   void add(const K& key, const V& value) { entries_.add(key, value); }
   /// An entry that some snapshot has is gone.
   void erased(K key) { erased_.push_back(std::move(key)); }
+
+  /// HotTable::erased_hashes.
+  template <class Hash>
+  std::vector<std::uint64_t> erased_hashes(std::size_t skipped, Hash&& hash) const {
+    std::vector<std::uint64_t> hashes;
+    for (std::size_t i = skipped; i < erased_.size(); ++i) hashes.push_back(hash(erased_[i]));
+    return hashes;
+  }
+  std::size_t erased_bytes() const { return erased_.empty() ? 0 : erased_.size() * (sizeof(K) + heap_bytes(erased_.back())); }
 
   void freeze(SnapshotMode mode) {
     frozen_erased_.swap(erased_);
@@ -63,11 +74,8 @@ class SnapshotRows {
   template <class Put, class Forget>
   void read(const StateChunk& chunk, Put&& put, Forget&& forget) const {
     const bool tombstones = chunk.kind == ChunkKind::Tombstones;
-    const Schema stored = parse_schema(chunk.schema).or_throw();
-    auto bound = bind(tombstones ? Codec<K>::schema() : ChunkWriter<K, V>::schema(), stored);
-    if (!bound) throw Failure("state '" + table_ + "' cannot be restored: " + bound.error().message);
-    require_same_key(table_, tombstones ? stored : stored.fields.front().second, Codec<K>::schema());
-    Cursors in(chunk.block, std::move(bound).or_throw());
+    Schema (*const of_keys)() = [] { return Codec<K>::schema(); };
+    Cursors in(chunk.block, bindings_.of(table_, chunk, tombstones ? of_keys : ChunkWriter<K, V>::schema));
     for (std::uint32_t row = 0; row < chunk.block.rows; ++row) {
       K key{};
       Codec<K>::read(in, 0, key);
@@ -83,6 +91,7 @@ class SnapshotRows {
 
  private:
   std::string table_;
+  mutable ChunkBindings bindings_;
   std::vector<K> erased_;
   std::vector<K> frozen_erased_;
   ChunkWriter<K, V> entries_;

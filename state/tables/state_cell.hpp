@@ -29,9 +29,16 @@ class CellContext {
 
   /// Declares a table that has a part in the rows.
   template <class Table>
-  Table& table(const std::string& name) {
-    return state_.declare(name, std::make_unique<Table>(name, state_.scope(), rows_));
+  Table& table(const std::string& name, const StateOptions& options = {}) {
+    auto made = std::make_unique<Table>(name, state_.scope(), rows_);
+    made->paging.by = PageBy::Group;
+    made->paging.has_dues = options.time_to_live.has_value();
+    Table& table = state_.declare_large(name, std::move(made));
+    if (state_.scope().disk != nullptr) large_.push_back(&table);
+    return table;
   }
+  /// Those of them that may go to disk.
+  const std::vector<const HotTable*>& large_tables() const { return large_; }
 
   /// Never goes back, so that what has expired stays expired.
   ProcessingTime now() {
@@ -55,6 +62,7 @@ class CellContext {
  private:
   OperatorState& state_;
   std::shared_ptr<KeyRows> rows_;  // shared with the tables
+  std::vector<const HotTable*> large_;
   std::function<ProcessingTime()> clock_;
   ProcessingTime latest_;
   int held_ = 0;
@@ -75,6 +83,7 @@ class Expiry {
     return CellContext::Hold(context_);
   }
   bool held() const { return context_.held(); }
+  std::int64_t now_ms() const { return context_.now().ms; }
 
  private:
   CellContext& context_;

@@ -7,7 +7,8 @@
 //   SnapshotRows what has been written out and erased    snapshot_rows.hpp
 //
 // References into a table stay valid until their entry is erased. Ask again after a barrier: an entry may be
-// changed only through edit(), which is what makes the copy. One thread.
+// changed only through edit(), which is what makes the copy. Of a table that may go to disk (hot_table.hpp) they hold within one call of
+// its operator. One thread.
 #pragma once
 
 #include <string>
@@ -15,6 +16,8 @@
 #include <vector>
 
 #include <weir/state/entry_slots.hpp>
+#include <weir/state/hot_table.hpp>
+#include <weir/state/page_slots.hpp>
 #include <weir/state/scoped.hpp>
 #include <weir/state/snapshot_rows.hpp>
 #include <weir/state/table.hpp>
@@ -22,10 +25,11 @@
 namespace weir {
 
 template <Key K, Record V>
-class StateTable final : public Table {
+class StateTable final : public HotTable {
  public:
   using Entry = typename EntrySlots<K, V>::Entry;
   using Tracking = SlotMarks::Tracking;
+  using HotTable::fetch;
 
   StateTable(std::string name, KeyOwnership ownership, Tracking tracking)
       : rows_(std::move(name)), ownership_(ownership), slots_(tracking) {}
@@ -34,10 +38,14 @@ class StateTable final : public Table {
 
   /// Prepares the look-ups of a batch. Each lookup has `hash`, and gets `slot`. What is looked up may be changed in between.
   template <class Lookups>
-  void locate(Lookups&& lookups) const { slots_.locate(lookups); }
+  void locate(Lookups&& lookups) const {
+    fetch_all(lookups);
+    slots_.locate(lookups);
+  }
 
   const V* find(const K& key) const { return find(key, hash_of(key)); }
   const V* find(const K& key, std::uint64_t hash) const {
+    fetch(key, hash);
     const auto slot = slots_.find(key, hash);
     return slot == SlotIndex::kNone ? nullptr : &slots_.at(slot).value;
   }
@@ -48,7 +56,9 @@ class StateTable final : public Table {
 
   /// The value to change; nullptr when there is none.
   V* edit_existing(const K& key) {
-    const auto slot = slots_.find(key, hash_of(key));
+    const std::uint64_t hash = hash_of(key);
+    fetch(key, hash);
+    const auto slot = slots_.find(key, hash);
     if (slot == SlotIndex::kNone) return nullptr;
     touch(slot);
     return &slots_.at(slot).value;
@@ -57,9 +67,8 @@ class StateTable final : public Table {
   /// The value to change, made by default when there is none.
   V& edit(const K& key) { return edit(key, hash_of(key)); }
   V& edit(const K& key, std::uint64_t hash) {
-    const auto [slot, made] = slots_.find_or_add(key, hash);
-    if (!made) touch(slot);
-    return slots_.at(slot).value;
+    fetch(key, hash);
+    return slots_.at(find_or_add(key, hash).first).value;
   }
   /// The same for a look-up that was prepared.
   V& edit(const K& key, const Lookup& lookup) {
@@ -69,15 +78,20 @@ class StateTable final : public Table {
     return value;
   }
 
+  /// Makes an entry by default, unless there is one. Returns whether it has.
+  bool add(const K& key) {
+    const std::uint64_t hash = hash_of(key);
+    fetch(key, hash);
+    return find_or_add(key, hash).second;
+  }
+
   void put(const K& key, V value) { edit(key) = std::move(value); }
 
   /// Whether there was something to erase.
   bool erase(const K& key) { return erase(key, hash_of(key)); }
   bool erase(const K& key, std::uint64_t hash) {
-    const auto slot = slots_.find(key, hash);
-    if (slot == SlotIndex::kNone) return false;
-    erase_slot(hash, slot);
-    return true;
+    fetch(key, hash);
+    return erase_in_memory(key, hash);
   }
 
   /// Looks at up to `budget` places from `cursor` on and erases the entries for which unwanted(key, value) holds. Returns
@@ -103,6 +117,82 @@ class StateTable final : public Table {
   void follow(std::function<void(const K&, const V&)> visit) {
     for_each(visit);
     follower_ = std::move(visit);
+  }
+
+  // On disk.
+
+  /// Calls visit(key, value) for the entries of a page in memory; with PageBy::Group, oldest first. The visitor must not change the table.
+  template <class Visitor>
+  void for_each_in(PageId page, Visitor&& visit) const {
+    for (const std::uint32_t slot : slots_in(page)) visit(slots_.at(slot).key, slots_.at(slot).value);
+  }
+
+  /// As erase_some(), in about `budget` pages that are due.
+  template <class Unwanted>
+  void erase_due(DueLane lane, std::int64_t until, std::size_t budget, Unwanted&& unwanted) {
+    each_woken(lane, until, budget, [&](PageId page) {
+      for (const std::uint32_t slot : slots_in(page)) {
+        const Entry& entry = std::as_const(slots_).at(slot);
+        if (unwanted(entry.key, entry.value)) erase_slot(hash_of(entry.key), slot);
+      }
+    });
+  }
+
+  using DuesOf = std::function<Dues(const K&, const V&)>;
+  /// Before there are entries. `when_flushed` is for dues that depend on more than the entry: it goes by how things were at the last settle.
+  void page_by(PageBy by, DuesOf dues, DuesOf when_flushed = {}) {
+    paging.by = by;
+    paging.has_dues = static_cast<bool>(dues);
+    flushed_dues_ = when_flushed ? std::move(when_flushed) : dues;
+    dues_ = std::move(dues);
+    if (by != PageBy::Key) groups_ = std::make_unique<PageSlots>();
+  }
+
+  void page_through(Pager& pager) override {
+    use(pager);
+    slots_.marks().rules().begin_tracking();
+  }
+
+  void load(const StateChunk& chunk) override {
+    const SnapshotMarks::Loading loading(slots_.marks().rules());
+    restore(chunk);
+  }
+
+  bool evict(PageId page) override {
+    const std::vector<std::uint32_t>& slots = slots_in(page);
+    for (const std::uint32_t slot : slots) {
+      if (!slots_.marks().clean(slot)) return false;
+    }
+    for (const std::uint32_t slot : slots) remove(groups_ ? hash_of(slots_.at(slot).key) : page, slot);
+    return true;
+  }
+
+  std::vector<std::uint64_t> erased_hashes(std::size_t skipped) const override {
+    return rows_.erased_hashes(skipped, [this](const K& key) { return groups_ ? group_hash(key) : hash_of(key); });
+  }
+
+  Dues dues_of(PageId page) override {
+    Dues dues;
+    for_each_in(page, [&](const K& key, const V& value) { dues.add(dues_(key, value)); });
+    return dues;
+  }
+
+  std::vector<Dues> dues_of_rows(const StateChunk& chunk) const override {
+    std::vector<Dues> dues;
+    read(chunk, [&](const K& key, V& value) { dues.push_back(flushed_dues_(key, value)); }, {});
+    return dues;
+  }
+
+  std::size_t held_bytes() override {
+    SlotMarks& marks = slots_.marks();
+    if constexpr (!std::is_trivially_copyable_v<Entry>) {
+      owned_.take(marks.size(), [&](std::uint32_t slot) {
+        if (marks.live(slot)) owned_.add(heap_bytes(slots_.at(slot).key) + heap_bytes(slots_.at(slot).value), size());
+      });
+    }
+    const std::size_t beside = (groups_ ? PageSlots::kBytesPerSlot : 0) + (paging.has_dues ? 2 * (sizeof(K) + sizeof(DueAt)) : 0);
+    return size() * (sizeof(Entry) + SlotIndex::kBytesPerSlot + owned_.mean_bytes() + beside) + marks.rules().changes_bytes() +
+           rows_.erased_bytes();
   }
 
   void freeze(SnapshotMode mode) override {
@@ -132,15 +222,14 @@ class StateTable final : public Table {
   }
 
   void restore(const StateChunk& chunk) override {
-    const auto put = [this](const K& key, V value) {
+    const auto put = [this](const K& key, V& value) {
       if (!ownership_.owns(group_hash(key))) return;
-      const auto [slot, made] = slots_.find_or_add(key, hash_of(key));
-      if (!made) touch(slot);
+      const std::uint32_t slot = find_or_add(key, hash_of(key)).first;
       slots_.at(slot).value = std::move(value);
       slots_.marks().restored(slot);
       if (follower_) follower_(key, slots_.at(slot).value);
     };
-    rows_.read(chunk, put, [this](const K& key) { erase(key); });
+    read(chunk, put, [this](const K& key) { erase_in_memory(key, hash_of(key)); });
   }
 
   std::string row_schema() const override { return rows_.schema(); }
@@ -151,10 +240,52 @@ class StateTable final : public Table {
   void clear() { slots_.clear(); }
 
  private:
+  void fetch(const K& key, std::uint64_t hash) const {
+    if (is_on_disk()) [[unlikely]]
+      HotTable::fetch(groups_ ? group_hash(key) : hash);
+  }
+
+  /// Through functions, so that a job compiles the reading of its rows once.
+  void read(const StateChunk& chunk, const std::function<void(const K&, V&)>& put, const std::function<void(const K&)>& forget) const {
+    rows_.read(chunk, [&](const K& key, V value) { put(key, value); }, forget);
+  }
+
+  /// Valid until the next call.
+  const std::vector<std::uint32_t>& slots_in(PageId page) const {
+    if (!groups_) {
+      slots_.find_all(page, found_);
+      return found_;
+    }
+    groups_->find_all(page, found_);
+    std::erase_if(found_, [&](std::uint32_t slot) { return group_hash(slots_.at(slot).key) != page; });
+    return found_;
+  }
+
+  /// The slot to change, and whether that made it.
+  [[gnu::always_inline]] std::pair<std::uint32_t, bool> find_or_add(const K& key, std::uint64_t hash) {
+    const auto found = slots_.find_or_add(key, hash);
+    if (!found.second) touch(found.first);
+    else if (groups_) [[unlikely]] groups_->add(group_hash(key), found.first);
+    return found;
+  }
+
+  bool erase_in_memory(const K& key, std::uint64_t hash) {
+    const auto slot = slots_.find(key, hash);
+    if (slot == SlotIndex::kNone) return false;
+    erase_slot(hash, slot);
+    return true;
+  }
+
+  K remove(std::uint64_t hash, std::uint32_t slot) {
+    if (groups_) [[unlikely]]
+      groups_->remove(group_hash(slots_.at(slot).key), slot);
+    return slots_.remove(hash, slot);
+  }
+
   void erase_slot(std::uint64_t hash, std::uint32_t slot) {
     if (slots_.marks().pending(slot)) write_out(slot);
     const bool stored = slots_.marks().stored(slot);
-    K key = slots_.remove(hash, slot);
+    K key = remove(hash, slot);
     if (stored) rows_.erased(std::move(key));
   }
 
@@ -176,6 +307,11 @@ class StateTable final : public Table {
   KeyOwnership ownership_;
   EntrySlots<K, V> slots_;
   std::function<void(const K&, const V&)> follower_;
+  DuesOf dues_;
+  DuesOf flushed_dues_;
+  std::unique_ptr<PageSlots> groups_;  // with PageBy::Group
+  mutable std::vector<std::uint32_t> found_;
+  HeapSample owned_;
 };
 
 }  // namespace weir

@@ -29,10 +29,24 @@ enum class ChunkKind : std::uint8_t {
   Union,       // a list: every task gets all items of all tasks
   InFlight,    // elements that an overtaking barrier left behind on a channel
   Own,         // a Split list of the very task that it is given to, which keeps all items: never stored
+  // Without rows, from a table on disk to the coordinator, and in no manifest; see disk/cold_snapshots.hpp.
+  Continues,    // its parts in the snapshot's base stay, and its chunks are applied in the order in which they come
+  RoundBegins,  // what follows this mark has all its rows,
+  RoundEnds,    // once that one has come
 };
 
 /// Keyed chunks add up from snapshot to snapshot; those of a list are all of it each time.
 constexpr bool is_keyed(ChunkKind kind) { return kind == ChunkKind::Entries || kind == ChunkKind::Tombstones; }
+
+constexpr bool is_chain_mark(ChunkKind kind) { return kind >= ChunkKind::Continues && kind <= ChunkKind::RoundEnds; }
+
+/// What tables on disk need to know of a snapshot. They go by this, whatever its mode.
+struct SnapshotTerms {
+  std::uint64_t checkpoint = 0;
+  std::uint64_t base = 0;      // the complete checkpoint that they may build on; 0: none
+  std::uint64_t complete = 0;  // the newest that the task knows to be
+  bool sweeps = true;          // false while the job is changed, when checkpoints should be short
+};
 
 /// A piece of a snapshot: rows of the stated schema.
 struct StateChunk {

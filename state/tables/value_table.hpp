@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include <weir/state/hot_table.hpp>
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
 #include <weir/state/snapshot_rows.hpp>
@@ -13,7 +14,7 @@
 namespace weir {
 
 template <class V>
-class ValueTable final : public Table {
+class ValueTable final : public HotTable {
  public:
   ValueTable(std::string name, const StateScope& scope, std::shared_ptr<KeyRows> rows)
       : rows_(std::move(rows)), part_(rows_->declare<V>()), marks_(scope), stored_(std::move(name)), ownership_(scope.ownership) {}
@@ -45,6 +46,58 @@ class ValueTable final : public Table {
       if (row.has(part_) && unwanted(std::as_const(row.get(part_)))) erase(cursor);
     }
     return cursor < end ? cursor : 0;
+  }
+
+  /// The same on disk, of values that have expired by a time.
+  void erase_expired_on_disk(std::int64_t now_ms, std::size_t budget) {
+    each_woken(kByClock, now_ms, budget, [&](PageId page) {
+      for (const std::uint32_t slot : rows_->slots_of(page)) {
+        const KeyRows::Row row = rows_->row(slot);
+        if (row.has(part_) && expires_ms(row.get(part_)) <= now_ms) erase(slot);
+      }
+    });
+  }
+
+  void page_through(Pager& pager) override {
+    use(pager);
+    marks_.begin_tracking();
+  }
+
+  void load(const StateChunk& chunk) override {
+    const SnapshotMarks::Loading loading(marks_);
+    restore(chunk);
+  }
+
+  bool evict(PageId page) override {
+    const std::vector<std::uint32_t>& slots = rows_->slots_of(page);
+    for (const std::uint32_t slot : slots) {
+      if (!SnapshotMarks::clean(rows_->row(slot).mark(part_))) return false;
+    }
+    for (const std::uint32_t slot : slots) {
+      if (rows_->row(slot).has(part_)) remove(slot);
+    }
+    return true;
+  }
+
+  std::vector<std::uint64_t> erased_hashes(std::size_t skipped) const override {
+    return stored_.erased_hashes(skipped, [](const StateKey& key) { return key.group; });
+  }
+
+  Dues dues_of(PageId page) override {
+    Dues dues;
+    for (const std::uint32_t slot : rows_->slots_of(page)) {
+      if (const KeyRows::Row row = rows_->row(slot); row.has(part_)) dues.add(expiry_at(expires_ms(row.get(part_))));
+    }
+    return dues;
+  }
+  std::vector<Dues> dues_of_rows(const StateChunk& chunk) const override { return expiry_of_rows(chunk); }
+
+  std::size_t held_bytes() override {
+    sample_.take(rows_->slots(), [&](std::uint32_t slot) {
+      if (const KeyRows::Row row = rows_->row(slot); row.has(part_))
+        sample_.add(rows_->bytes_per_part(slot) + heap_bytes(row.get(part_)), size_);
+    });
+    return size_ * std::max(sizeof(V), sample_.mean_bytes()) + marks_.changes_bytes() + stored_.erased_bytes();
   }
 
   void freeze(SnapshotMode mode) override {
@@ -90,6 +143,11 @@ class ValueTable final : public Table {
   std::size_t memory_bytes() const override { return rows_->memory_bytes(part_) + marks_.memory_bytes(); }
 
  private:
+  static std::int64_t expires_ms(const V& value) {
+    if constexpr (requires { value.expires_ms; }) return value.expires_ms;
+    else return std::numeric_limits<std::int64_t>::max();
+  }
+
   /// Before a change: keeps what the snapshot in progress needs and notes the value for the next one. Makes it if need be.
   void touch(std::uint32_t slot) {
     const KeyRows::Row row = rows_->row(slot);
@@ -97,6 +155,7 @@ class ValueTable final : public Table {
     if (!row.has(part_)) {
       std::construct_at(&row.get(part_));
       marks_.add(mark, slot);
+      ++size_;
     } else if (!marks_.settled(mark)) {
       if (marks_.pending(mark)) write_out(slot);
       marks_.dirty(mark, slot);
@@ -107,6 +166,12 @@ class ValueTable final : public Table {
     const KeyRows::Row row = rows_->row(slot);
     if (marks_.pending(row.mark(part_))) write_out(slot);
     if (SnapshotMarks::stored(row.mark(part_))) stored_.erased(rows_->key(slot));
+    remove(slot);
+  }
+
+  void remove(std::uint32_t slot) {
+    const KeyRows::Row row = rows_->row(slot);
+    --size_;
     std::destroy_at(&row.get(part_));
     row.mark(part_) = 0;
     rows_->part_gone(slot);
@@ -123,6 +188,8 @@ class ValueTable final : public Table {
   SnapshotMarks marks_;
   SnapshotRows<StateKey, V> stored_;
   KeyOwnership ownership_;
+  std::size_t size_ = 0;
+  HeapSample sample_;
 };
 
 }  // namespace weir

@@ -331,7 +331,8 @@ class Image(unittest.TestCase):
         (base,) = instructions("FROM")
         self.assertEqual((instructions("FROM", 0), base), (["debian:12 AS build"], "debian:12-slim"))
         needed, found = set(), {}
-        for program in (WEIR, *(pathlib.Path(WEIR).parent.parent / "lib/jobs").glob("*.so")):
+        libraries = pathlib.Path(WEIR).parent.parent / "lib"
+        for program in (WEIR, *libraries.glob("jobs/*.so"), libraries / "weir/weir_disk.so"):
             dynamic = subprocess.run(["readelf", "--dynamic", program], capture_output=True, text=True, check=True).stdout
             needed |= set(re.findall(r"\(NEEDED\).*\[(.*)\]", dynamic))
             loaded = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout

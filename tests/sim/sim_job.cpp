@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/coordination/handover.hpp>
+#include <weir/testing/memory_disk.hpp>
 
 #include "sim/random_pipeline.hpp"
 #include "sim/sim_store.hpp"
@@ -21,8 +22,8 @@ constexpr std::uint64_t kStepLimit = 3'000'000;  // a job of this size needs a h
 
 class SimJob final : public JobSide {
  public:
-  explicit SimJob(std::uint64_t seed)
-      : seed_(seed), random_(std::make_shared<std::mt19937_64>(hash_integer(seed + 1))), key_groups_(pick(2) ? 16 : 128) {
+  SimJob(std::uint64_t seed, State state)
+      : seed_(seed), state_(state), random_(std::make_shared<std::mt19937_64>(hash_integer(seed + 1))), key_groups_(pick(2) ? 16 : 128) {
     attempt_options_.credit.smallest_window = 1 + static_cast<std::uint32_t>(pick(2));
     attempt_options_.credit.window = attempt_options_.credit.smallest_window + static_cast<std::uint32_t>(pick(6));
     attempt_options_.credit.batch_records = 1 + static_cast<std::uint32_t>(pick(40));
@@ -85,6 +86,7 @@ class SimJob final : public JobSide {
   /// Runs until the job has ended (true) or was killed.
   bool attempt() {
     choose_parallelism();
+    choose_disk();
     RandomPipeline pipeline = make_pipeline({seed_, parallelism_, random_, &ledger_});
     expected_ = std::move(pipeline.expected);
     order_matters_ = pipeline.order_matters;
@@ -111,6 +113,7 @@ class SimJob final : public JobSide {
     final_told_ = 0;
     shape_ = JobShape::of(*plan_);
     coordinator_ = std::make_unique<CheckpointCoordinator>(shape_, CheckpointOptions{.interval = {}, .longest_chain = 4}, "test");
+    if (manifest_) coordinator_->builds_on(*manifest_);
     coordinator_->start(ledger_.complete, ++attempts_, clock_);
     if (ledger_.complete != 0) attempt_->order_all(Complete{ledger_.complete});
   }
@@ -118,6 +121,7 @@ class SimJob final : public JobSide {
   /// Another parallelism, other ranges of keys, or only tasks that move.
   bool prepare_change() {
     --changes_left_;
+    choose_disk();
     change_ = Change{parallelism_};
     if (pick(3) != 0) change_->parallelism[pick(3)] = 1 + static_cast<std::uint32_t>(pick(4));
     JobGraph graph = make_pipeline({seed_, change_->parallelism, random_, &ledger_}).graph;
@@ -207,6 +211,12 @@ class SimJob final : public JobSide {
     ++result_.rescaled;
   }
 
+  /// The machine of the last attempt with its copies, or another, or now and then the other backend.
+  void choose_disk() {
+    if (state_ == State::InMemory || (attempt_options_.disk && pick(2) == 0)) return;
+    attempt_options_.disk = attempts_ > 0 && pick(6) == 0 ? nullptr : testing::memory_disk(std::uint64_t{256} << pick(7));
+  }
+
   void step() {
     const std::size_t choice = pick(100);
     if (choice < 50 && attempt_->deliver_something()) return;
@@ -283,6 +293,9 @@ class SimJob final : public JobSide {
       result_.in_flight += static_cast<std::uint64_t>(std::count_if(
           op.parts.begin(), op.parts.end(), [](const auto& part) { return part.kind == ChunkKind::InFlight; }));
     }
+    for (const OperatorParts& op : manifest_->operators) {
+      result_.inherited += static_cast<std::uint64_t>(std::ranges::count(op.parts, true, &PartReference::is_inherited));
+    }
     ++result_.checkpoints;
     // Killed between the commit and telling anyone: the sinks must publish after the restore.
     WEIR_CHECK(coordinator_->committed(manifest_->checkpoint, clock_), "a commit was not expected");
@@ -324,6 +337,7 @@ class SimJob final : public JobSide {
   }
 
   std::uint64_t seed_;
+  State state_;
   std::shared_ptr<std::mt19937_64> random_;  // shared with the sources
   std::uint32_t key_groups_;
   AttemptOptions attempt_options_;
@@ -361,6 +375,6 @@ class SimJob final : public JobSide {
 
 }  // namespace
 
-SimResult simulate(std::uint64_t seed) { return SimJob(seed).run(); }
+SimResult simulate(std::uint64_t seed, State state) { return SimJob(seed, state).run(); }
 
 }  // namespace weir::sim

@@ -20,10 +20,12 @@ struct SimResult {
   std::uint64_t changes = 0;  // while it ran
   std::uint64_t overtaking_changes = 0;  // whose switch left elements in flight
   std::uint64_t stayed = 0;   // tasks, through a change
+  std::uint64_t inherited = 0;  // parts in complete checkpoints that a task with other key groups had stored
   std::uint64_t results = 0;  // records that sinks published
 };
 
 /// Never throws: what the engine throws is a fault.
-SimResult simulate(std::uint64_t seed);
+enum class State { InMemory, OnDisk };
+SimResult simulate(std::uint64_t seed, State state = State::InMemory);
 
 }  // namespace weir::sim

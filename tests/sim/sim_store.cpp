@@ -31,13 +31,8 @@ std::vector<RestoredTask> SimStore::restored(const Plan& plan, const Manifest* m
   stored.key_groups = plan.options.key_groups;
   if (manifest == nullptr) return restore_tasks(plan, stored);
   for (const OperatorParts& parts : manifest->operators) {
-    StoredOperator& op = stored.operators[parts.name];
-    op.parallelism = parts.parallelism;
-    for (const PartReference& part : parts.parts) {
-      const StateChunk& chunk = chunks_.at(part.chunk);
-      if (op.tasks.empty() || op.tasks.back().task != part.chunk.task) op.tasks.push_back({part.chunk.task, {}, part.groups});
-      op.tasks.back().chunks.push_back({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
-    }
+    stored.operators[parts.name].parallelism = parts.parallelism;
+    for (const PartReference& part : parts.parts) stored.add(parts.name, part, chunks_.at(part.chunk).block.copy());
   }
   return restore_tasks(plan, stored);
 }

@@ -142,6 +142,8 @@ class SimTask final : public TaskEnvironment {
     options.isolating = attempt_->options_.isolating;
     options.alignment_limit = attempt_->options_.alignment_limit;
     options.credit = attempt_->options_.credit;
+    options.disk = attempt_->options_.disk;
+    options.state.uses_disk = options.disk != nullptr;
     return options;
   }
 

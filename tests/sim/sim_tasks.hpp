@@ -37,6 +37,7 @@ struct AttemptOptions {
   CreditOptions credit;
   Duration alignment_limit{1000};
   bool isolating = false;
+  std::shared_ptr<StateDisk> disk = {};  // owned with the tasks; null: state stays in memory
 };
 
 /// Whether slow tasks run like all others, for once.

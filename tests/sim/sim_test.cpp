@@ -40,3 +40,14 @@ TEST_CASE("a random pipeline under a random schedule gives exactly the reference
   CHECK(total.overtaking_changes > seeds.count / 10);
   CHECK(total.stayed > seeds.count);
 }
+
+TEST_CASE("the same holds with state on disk, whose checkpoints build on those before a kill, a failure or a rescale") {
+  const Seeds seeds(300);
+  std::uint64_t inherited = 0;
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    const SimResult result = simulate(seed, weir::sim::State::OnDisk);
+    inherited += result.inherited;
+    if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault);
+  }
+  if (!seeds.replay) CHECK(inherited > seeds.count);
+}

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Runs the scripts in cases/ with `weir sql`. Beside NAME.sql lies what it must give:
 
-  NAME.rows   the rows that Flink wrote below ${OUT} (written_rows.py). Weir runs the script at parallelism 1 and 3, and then slowly,
-              while it is killed and resumed at changing parallelisms. A script that sets 'parallelism.default' keeps that.
+  NAME.rows   the rows that Flink wrote below ${OUT} (written_rows.py). Weir runs the script at parallelism 1 and 3, with its state on
+              disk, and then slowly, while it is killed and resumed at changing parallelisms and backends. A script that sets
+              'parallelism.default' keeps that.
   NAME.out    all that Weir prints at parallelism 1, and then its exit status unless that is 0: for messages and plans.
 
 ${IN} is cases/in and ${HERE} the script's folder. A line "-- modes: 1 3" names the only modes of a script, and "-- options: ..." gives
@@ -24,7 +25,8 @@ from pathlib import Path
 import written_rows
 
 CASES = Path(__file__).resolve().parent / "cases"
-MODES = ["1", "3", "killed"]
+MODES = ["1", "3", "disk", "killed"]
+ON_DISK = ["--state", "disk", "--state-memory", "768"]  # room for about eight rows
 SLOWLY = "SET 'weir.source.rows-per-second' = '100'; "  # so that the few rows of a case span several checkpoints
 SECONDS = 120  # for a run that should take a tenth of one
 SEED = os.environ.get("WEIR_SEED", "1")
@@ -70,23 +72,27 @@ class Run:
         resume = ["--state-dir", "state", "--checkpoint-interval", "10ms", "--resume"]
         self.script.write_text(SLOWLY + self.text, "utf-8")
         for _ in range(3):
-            status, said = self.weir(binary, chance.randint(1, 3), *resume, seconds=chance.uniform(0.08, 0.2))
+            status, said = self.weir(
+                binary, chance.randint(1, 3), *resume, *chance.choice([[], ON_DISK]), seconds=chance.uniform(0.08, 0.2)
+            )
             if status is not None:
                 return status, said
         self.script.write_text(self.text, "utf-8")
-        return self.weir(binary, chance.randint(1, 3), *resume)
+        return self.weir(binary, chance.randint(1, 3), *resume, *chance.choice([[], ON_DISK]))
 
     def killed_at_length(self, binary, chance, rows_per_second, lives):
         """For thousands of rows: slow to the end, and killed four times, each after a number of seconds between the two of `lives`."""
         resume = ["--state-dir", "state", "--checkpoint-interval", "20ms", "--resume"]
         self.script.write_text(f"SET 'weir.source.rows-per-second' = '{rows_per_second}'; " + self.text, "utf-8")
         for parallelism in 2, 3, 1, 2:
-            status, said = self.weir(binary, parallelism, *resume, seconds=chance.uniform(*lives))
+            status, said = self.weir(binary, parallelism, *resume, *chance.choice([[], ON_DISK]), seconds=chance.uniform(*lives))
             if status not in (None, 0):
                 return status, said
         return self.weir(binary, 3, *resume)
 
     def in_mode(self, binary, mode, seed):
+        if mode == "disk":
+            return self.weir(binary, 1, *ON_DISK, "--state-scratch", "scratch")
         return self.killed_and_resumed(binary, seed) if mode == "killed" else self.weir(binary, mode)
 
     def printed(self, binary):
@@ -115,7 +121,7 @@ def faults_of(case, scratch, line):
         yield "any", "it has neither a .rows nor an .out file"
     for mode in line.modes.split(",") if case.with_suffix(".rows").exists() else []:
         run = Run(case, scratch / mode)
-        if mode in (run.note("modes") or [mode]):
+        if mode in (run.note("modes") or [mode]) or (mode == "disk" and "1" in run.note("modes")):
             yield mode, rows_fault(case, run, mode, line)
 
 

@@ -39,7 +39,10 @@ class OperatorDriver final : public OperatorContext {
   /// that opens ahead gets them as a successor does, one checkpoint after the other.
   OperatorDriver(const OperatorFactory& make, const DriverOptions& options, const std::vector<TaskSnapshot>& stored = {});
 
-  void process(BatchPtr batch, std::uint32_t input = 0) { operator_->process(std::move(batch), input); }
+  void process(BatchPtr batch, std::uint32_t input = 0) {
+    relieve();
+    operator_->process(std::move(batch), input);
+  }
   /// One call of on_watermark.
   Progress step_watermark(EventTime time);
   /// Moves the clock and makes one call of on_processing_time if that was asked for.
@@ -83,12 +86,17 @@ class OperatorDriver final : public OperatorContext {
   Waker waker() override { return [] {}; }
 
  private:
+  /// On disk: a few steps, so that some calls find a flush under way.
+  void relieve();
+
   DriverOptions options_;
+  std::shared_ptr<StateDisk> disk_;
   std::string name_ = "operator";
   OperatorMetrics metrics_{name_};
   mutable std::mt19937_64 random_;
   OperatorState state_;
   std::unique_ptr<Operator> operator_;
+  CheckpointId checkpoint_ = 0;
   EventTime watermark_;
   ProcessingTime now_;
   std::optional<ProcessingTime> wake_;

@@ -30,8 +30,11 @@ class GroupAggregate final : public ContextOperator {
                               "it counts from each group's last row");
       table.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { expiry_.cancel(slot); };
       table.restored = [this](Slot slot, const RowKey&, const GroupHead& head) { expiry_.set(slot, expiry_of(head)); };
+      table.due = [this](const GroupHead& head) { return expiry_of(head); };
+      table.form = std::to_string(options_.time_to_live->count());
     }
     table_.emplace(context, aggregates_, std::move(table));
+    expiry_.follow(table_->groups());
     wake_for_expiry();
   }
   bool opens_ahead() const override { return true; }
@@ -44,7 +47,6 @@ class GroupAggregate final : public ContextOperator {
   void process(BatchPtr batch, std::uint32_t /*input*/) override {
     const RowBatch& rows = rows_of(*batch);
     if (options_.has_row_for_no_rows) begin_without_rows();
-    if (options_.time_to_live) expire(table_->size());
     const Vectors key = find_groups(rows);
     std::vector<Vector> results = aggregates_.make_results();
     for (Vector& result : results) result.reserve(groups_.size() + (needs_old_ ? known_.size() : 0));
@@ -61,7 +63,8 @@ class GroupAggregate final : public ContextOperator {
     return Progress::Done;
   }
 
-  Progress on_processing_time(ProcessingTime /*now*/) override {
+  Progress on_processing_time(ProcessingTime now) override {
+    expiry_.wake_some(now.ms);
     const Progress progress = expire(kExpiriesInOneStep);
     wake_for_expiry();
     return progress;
@@ -81,6 +84,7 @@ class GroupAggregate final : public ContextOperator {
     keys_.assign(key, spec_.key.dealt_by == spec_.key.key ? key : in_batch_.of_firsts(rows.columns_at(spec_.key.dealt_by)),
                  in_batch_.size());
     table_->prefetch(keys_.all());
+    if (options_.time_to_live) expire(table_->size());
     slots_.clear();
     groups_.clear();
     known_.clear();
@@ -150,6 +154,7 @@ class GroupAggregate final : public ContextOperator {
 
   void begin_without_rows() {
     keys_.assign({}, {}, 1);
+    table_->groups().fetch(keys_[0].hash);
     if (table_->size() > 0 || !context().state().scope().ownership.owns(keys_[0].hash)) return;
     const Group group = table_->edit(table_->find_or_add(keys_[0]).first);
     std::vector<Vector> results = aggregates_.make_results();

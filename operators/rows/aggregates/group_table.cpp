@@ -58,22 +58,28 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
     : context_(context),
       aggregates_(aggregates),
       has_bags_(aggregates.has_bags()),
-      saves_bags_(has_bags_ && context.state().scope().checkpointed),
+      may_page_(context.state().scope().disk != nullptr),
+      saves_bags_(has_bags_ && (context.state().scope().checkpointed || may_page_)),
       next_number_(static_cast<std::uint32_t>(aggregates.size())) {
   const auto telling = [this](auto hook) {
     return [this, hook = std::move(hook)](const RowTable& table, Slot slot) {
-      note(slot, restored_);
+      if (!table.is_paging()) note(slot, restored_);
+      if (may_page_ && has_bags_) {
+        kept_.resize(table.slots());
+        kept_[slot] = {};
+      }
       if (hook) hook(slot, table.key(slot), load_cell<GroupHead>(&table.value(slot).front()));
     };
   };
   OperatorState& state = context.state();
   const std::string shape = " by " + packed_shape(DataType::row(options.key));
   stored_ = &state.list<StoredAggregates>("aggregates", ChunkKind::Union);
-  values_ = &RowTable::declare(state, "values" + shape, {});
+  values_ = &RowTable::declare(state, "values" + shape, {.on_disk = has_bags_ ? std::optional(RowTable::OnDisk()) : std::nullopt});
   groups_ = &RowTable::declare(state, "groups" + shape,
                                {.usual_bytes = usual_key_bytes(options.key) + sizeof(GroupHead) + aggregates.cell_bytes(),
                                 .forgetting = telling(std::move(options.forgetting)),
-                                .restored = telling(std::move(options.restored))});
+                                .restored = telling(std::move(options.restored)),
+                                .on_disk = on_disk(options)});
   std::vector<std::string> identities;
   for (const AggregatePart& part : aggregates.parts()) {
     identities.push_back(part.identity);
@@ -84,6 +90,34 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
   for (const std::string& identity : identities) all += (all.empty() ? "" : ", ") + identity;
   state.setting(premises::kAggregates, all.empty() ? "none" : all, "those that stay keep their values, and a new one counts from now on");
   catch_up();
+}
+
+RowTable::OnDisk GroupTable::on_disk(const Options& options) {
+  constexpr std::size_t kMemoryPerJournalByte = 4;
+  constexpr std::size_t kEmptyBagsBytes = 256;
+  RowTable::OnDisk disk{.by_partition = options.by_partition, .form = options.form};
+  for (const AggregatePart& part : aggregates_.parts()) disk.form += ";" + part.identity + ";" + part.shape;
+  if (options.due) {
+    disk.due = [due = options.due](std::string_view, std::string_view value) { return due(load_cell<GroupHead>(&value.front())); };
+  }
+  if (has_bags_) {
+    disk.bytes_beside = [this](Slot slot) {
+      return sizeof(Kept) + (kept_[slot].bags ? kEmptyBagsBytes + kMemoryPerJournalByte * kept_[slot].bags->bytes() : 0);
+    };
+  }
+  disk.settle = [this] {
+    if (!restored_.slots.empty()) take_restored();
+    save_edited(last_checkpoint_ + 1);
+  };
+  return disk;
+}
+
+void GroupTable::fetch_pieces(std::span<const RowKey> keys) const {
+  std::vector<Lookup> firsts;
+  for (const RowKey& key : keys) {
+    if (const Slot slot = groups_->find(key); slot != kNoSlot && !kept_[slot].bags) firsts.push_back({piece_key(slot, 0).hash});
+  }
+  values_->fetch_all(firsts);
 }
 
 void GroupTable::note(Slot slot, SlotList& list) {
@@ -100,6 +134,13 @@ std::vector<Slot> GroupTable::take(SlotList& list) {
 
 void GroupTable::catch_up() {
   if (stored_->empty()) return;
+  take_restored();
+  for (Slot slot = 0; !has_bags_ && values_->size() > 0; ++slot) {
+    if (values_->is_live(slot)) values_->erase(slot);
+  }
+}
+
+void GroupTable::take_restored() {
   const StoredAggregates& stored = stored_->front();  // those of all tasks are equal
   const std::vector<const AggregatePart*> sources = match_parts(stored);
   bool same_cells = sources.size() == stored.parts.size();
@@ -108,11 +149,9 @@ void GroupTable::catch_up() {
   if (has_bags_) kept_.resize(groups_->slots());
   for (const Slot slot : take(restored_)) {
     if (!same_cells && groups_->is_live(slot)) convert_cells(slot, sources);
-    if (has_bags_) load_bags(slot);
+    if (has_bags_ && !may_page_) load_bags(slot);
   }
-  for (Slot slot = 0; !has_bags_ && values_->size() > 0; ++slot) {
-    if (values_->is_live(slot)) values_->erase(slot);
-  }
+  if (!same_cells) groups_->note_rewritten();
 }
 
 /// Finds the stored part of each call, or null, and numbers the calls accordingly.
@@ -158,6 +197,7 @@ std::pair<Slot, bool> GroupTable::find_or_add(const RowKey& key) {
 
 void GroupTable::erase(Slot slot) {
   if (has_bags_) {
+    bags_of(slot);  // counts the pieces
     erase_pieces(slot);
     kept_[slot] = {};
   }
@@ -165,7 +205,7 @@ void GroupTable::erase(Slot slot) {
 }
 
 /// Valid until the next call.
-RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) {
+RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) const {
   const RowKey group = key(slot);
   bytes_ = group.bytes;
   bytes_.append(reinterpret_cast<const char*>(&number), sizeof number);
@@ -173,7 +213,7 @@ RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) {
 }
 
 /// Replays only the new pieces where the bags have had the others.
-void GroupTable::load_bags(Slot slot) {
+void GroupTable::load_bags(Slot slot) const {
   Kept& kept = kept_[slot];
   const Slot first = groups_->is_live(slot) ? values_->find(piece_key(slot, 0)) : kNoSlot;
   if (first == kNoSlot) {
@@ -195,6 +235,11 @@ void GroupTable::load_bags(Slot slot) {
 
 void GroupTable::before_snapshot(CheckpointId checkpoint) {
   *stored_ = {{aggregates_.parts(), next_number_}};
+  last_checkpoint_ = checkpoint;
+  save_edited(checkpoint);
+}
+
+void GroupTable::save_edited(CheckpointId checkpoint) {
   for (const Slot slot : take(edited_)) {
     if (kept_[slot].bags && kept_[slot].bags->changed()) save_bags(slot, checkpoint);
   }

@@ -1,5 +1,5 @@
 // The state of an operator that aggregates: for each key a head, the cells of its aggregates, and their bags. Heads and cells are the
-// entries of a RowTable. Bags live in memory, and before each checkpoint their journals go to a second table.
+// entries of a RowTable. Bags live in memory, and before each checkpoint or flush their journals go to a second table.
 //
 //   "groups"       key -> rows time time cell*          int64s; the cells are those of cell_aggregators.cpp
 //   "values"       key 0 -> checkpoint piece            4 bytes behind the group's key number the pieces of its journal (bags.hpp). All
@@ -59,6 +59,10 @@ class GroupTable {
     // As in RowTable::Options.
     std::function<void(Slot, const RowKey&, const GroupHead&)> forgetting = {};
     std::function<void(Slot, const RowKey&, const GroupHead&)> restored = {};
+    // As in RowTable::OnDisk.
+    bool by_partition = false;
+    std::function<RowTable::Due(const GroupHead&)> due = {};
+    std::string form = {};
   };
 
   /// Declares the state. Borrows the context and the aggregates.
@@ -71,7 +75,11 @@ class GroupTable {
   void before_snapshot(CheckpointId checkpoint);
 
   std::size_t size() const { return groups_->size(); }
-  void prefetch(std::span<const RowKey> keys) const { groups_->prefetch(keys); }
+  const RowTable& groups() const { return *groups_; }
+  void prefetch(std::span<const RowKey> keys) const {
+    groups_->prefetch(keys);
+    if (values_->is_on_disk()) fetch_pieces(keys);
+  }
   /// Also says whether the group is new. A group stays where it is until it is erased.
   std::pair<Slot, bool> find_or_add(const RowKey& key);
   void erase(Slot slot);
@@ -100,14 +108,24 @@ class GroupTable {
     std::vector<bool> has;
   };
 
-  Group group_at(char* value, Slot slot) const { return {value + sizeof(GroupHead), has_bags_ ? kept_[slot].bags.get() : nullptr}; }
+  Group group_at(char* value, Slot slot) const { return {value + sizeof(GroupHead), has_bags_ ? bags_of(slot) : nullptr}; }
+  /// Where state may go to disk, they are made when they are first used.
+  Bags* bags_of(Slot slot) const {
+    if (!kept_[slot].bags) [[unlikely]]
+      load_bags(slot);
+    return kept_[slot].bags.get();
+  }
+  RowTable::OnDisk on_disk(const Options& options);
+  void fetch_pieces(std::span<const RowKey> keys) const;
+  void take_restored();
+  void save_edited(CheckpointId checkpoint);
   static void note(Slot slot, SlotList& list);
   static std::vector<Slot> take(SlotList& list);
 
   std::vector<const Aggregates::Part*> match_parts(const StoredAggregates& stored);
   void convert_cells(Slot slot, std::span<const Aggregates::Part* const> sources);
-  RowKey piece_key(Slot slot, std::uint32_t number);
-  void load_bags(Slot slot);
+  RowKey piece_key(Slot slot, std::uint32_t number) const;
+  void load_bags(Slot slot) const;
   void save_bags(Slot slot, CheckpointId checkpoint);
   void add_pieces(Slot slot, std::string_view journal);
   void erase_pieces(Slot slot);
@@ -115,6 +133,7 @@ class GroupTable {
   OperatorContext& context_;
   Aggregates& aggregates_;
   const bool has_bags_;
+  const bool may_page_;
   const bool saves_bags_;
   RowTable* groups_ = nullptr;
   RowTable* values_ = nullptr;
@@ -122,10 +141,11 @@ class GroupTable {
   std::uint32_t next_number_ = 0;  // no call has had it
   bool warned_ = false;
 
-  std::vector<Kept> kept_;  // by slot
-  SlotList restored_;       // or erased by a restore, since the last catch_up()
-  SlotList edited_;         // since the last snapshot
-  std::string bytes_;
+  CheckpointId last_checkpoint_ = 0;
+  mutable std::vector<Kept> kept_;  // by slot
+  SlotList restored_;               // or erased by a restore, since the last catch_up()
+  SlotList edited_;                 // since the last snapshot
+  mutable std::string bytes_;
 };
 
 }  // namespace weir::rows

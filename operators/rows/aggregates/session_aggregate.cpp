@@ -24,7 +24,9 @@ class SessionAggregate final : public WindowOperatorBase {
 
   std::size_t add(const RowBatch& rows) override {
     currents_.clear();
-    for (const RowKey& key : find_keys(rows, rows.columns_at(spec().aggregate.key.key))) currents_.push_back({chains_.find_or_add(key)});
+    const std::span<const RowKey> keys = find_keys(rows, rows.columns_at(spec().aggregate.key.key));
+    table().groups().fetch_all(keys);
+    for (const RowKey& key : keys) currents_.push_back({chains_.find_or_add(key)});
     const Vector local = slicer().times_of(rows.columns, rows.size(), now());
     const std::span<const std::int64_t> times = local.values<std::int64_t>();
     const std::int64_t gap = windows().size_ms;
@@ -108,6 +110,8 @@ class SessionAggregate final : public WindowOperatorBase {
     timers().set(slot, head.times[kEnd]);
   }
   void forgetting(Slot slot, const GroupHead& head) override { chains_.unlink(head.times[kStart], slot); }
+  bool chains_groups() const override { return true; }
+  RowTable::Due due(const GroupHead& head) const override { return head.times[kEnd]; }
 
   KeyChains chains_;  // by the starts of sessions
 

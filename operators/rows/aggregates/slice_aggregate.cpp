@@ -138,8 +138,14 @@ class SliceAggregate final : public WindowOperatorBase {
     if (head.times[kDue] != kNoTime) timers().set(slot, head.times[kDue]);
   }
   void forgetting(Slot slot, const GroupHead& head) override {
-    if (is_chained_) chains_.unlink(head.times[kSlice], slot);
+    if (!is_chained_) return;
+    totals_.erase(chains_.of_group(slot));
+    distincts_.erase(chains_.of_group(slot));
+    chains_.unlink(head.times[kSlice], slot);
   }
+
+  bool chains_groups() const override { return is_chained_; }
+  RowTable::Due due(const GroupHead& head) const override { return head.times[kDue] == kNoTime ? RowTable::Due() : head.times[kDue]; }
 
   const bool is_chained_;
   const bool slides_distinct_;

@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::uint32_t kLatePort = 1;
 constexpr std::size_t kTimersInOneStep = 4096;
+constexpr std::size_t kStepsOfWaking = 128;  // so that pages which turn out not to be due can leave again
 constexpr std::int64_t kEndOfTime = EventTime::max().ms;
 
 /// Of rows that have their own times; the end of time otherwise.
@@ -73,7 +74,13 @@ void WindowOperatorBase::open(OperatorContext& context) {
   const auto restore = [this](Slot slot, const RowKey& key, const GroupHead& head) { restored(slot, key, head); };
   Fields key = spec_.aggregate.key_fields();
   key.insert(key.begin(), {"time", DataType::of(TypeId::BigInt)});
-  table_.emplace(context, aggregates_, GroupTable::Options{.key = std::move(key), .forgetting = forget, .restored = restore});
+  table_.emplace(context, aggregates_,
+                 GroupTable::Options{.key = std::move(key),
+                                     .forgetting = forget,
+                                     .restored = restore,
+                                     .by_partition = chains_groups(),
+                                     .due = [this](const GroupHead& head) { return due(head); }});
+  timers_.follow(table_->groups());
   read_closed();
   wake_for_timers();
 }
@@ -169,9 +176,10 @@ void WindowOperatorBase::wake_for_timers() {
 Progress WindowOperatorBase::close_until(std::int64_t closed) {
   if (closed != kEndOfTime) closed_ = std::max(closed_, closed);
   for (std::size_t fired = 0;; ++fired) {
+    while (fired < kTimersInOneStep && timers_.wake_some(closed == kEndOfTime ? closed : closed + 1)) fired += kStepsOfWaking;
     const std::optional<std::int64_t> end = timers_.earliest();
     const bool is_done = !end || *end - 1 > closed;
-    if (is_done || fired == kTimersInOneStep || sent_ends_.size() >= context().batch_records()) {
+    if (is_done || fired >= kTimersInOneStep || sent_ends_.size() >= context().batch_records()) {
       flush();
       return is_done ? Progress::Done : Progress::More;
     }

@@ -63,6 +63,9 @@ class WindowOperatorBase : public ContextOperator {
   /// A restore has put a group, or is about to take it away. Its timer is cancelled for it.
   virtual void restored(Slot slot, const RowKey& key, const GroupHead& head) = 0;
   virtual void forgetting(Slot slot, const GroupHead& head) = 0;
+  /// For groups on disk: whether those of a key are needed together, and the time of a group's timer.
+  virtual bool chains_groups() const = 0;
+  virtual RowTable::Due due(const GroupHead& head) const = 0;
 
   const WindowAggregateSpec& spec() const { return spec_; }
   const Windows& windows() const { return spec_.windows; }

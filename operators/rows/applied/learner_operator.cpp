@@ -26,6 +26,7 @@ class LearnerOperator : public ContextOperator {
   void process(BatchPtr batch, std::uint32_t) override {
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, applying_.partitioning.key);
+    state_->fetch_all(keys_.all());
     const Vectors arguments = in.columns_at(applying_.arguments);
     const Vector* label = arguments.size() > spec_.features ? arguments.back().get() : nullptr;
     const LearnerInput input({arguments.data(), spec_.features}, label);

@@ -53,9 +53,11 @@ class KeyedRows : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    table_ = &RowTable::declare(context.state(), "rows", {.restored = [this](const RowTable&, Slot slot) {
-                                  if (time_to_live_) expiry_.set(slot, (this->context().now() + *time_to_live_).ms);
-                                }});
+    RowTable::Options options;
+    if (time_to_live_)
+      options.restored = [this](const RowTable&, Slot slot) { expiry_.set(slot, (this->context().now() + *time_to_live_).ms); };
+    else if (!walks_table()) options.on_disk.emplace();
+    table_ = &RowTable::declare(context.state(), "rows", std::move(options));
     wake_for_expiry();
   }
   bool opens_ahead() const override { return true; }
@@ -85,6 +87,8 @@ class KeyedRows : public ContextOperator {
  protected:
   virtual void add(const RowKey& key, std::string_view row) = 0;
   virtual void take_back(const RowKey& key, std::string_view row) = 0;
+
+  virtual bool walks_table() const { return false; }
 
   RowTable& table() { return *table_; }
   bool keys_expire() const { return time_to_live_.has_value(); }
@@ -200,7 +204,7 @@ class RowsAsTheyCame final : public KeyedRows {
 
   void open(OperatorContext& context) override {
     KeyedRows::open(context);
-    earlier_ = &RowTable::declare(context.state(), "earlier", {});
+    earlier_ = &RowTable::declare(context.state(), "earlier", {.on_disk = RowTable::OnDisk()});
   }
 
  private:
@@ -273,6 +277,8 @@ class FinalRows final : public KeyedRows {
   }
 
  private:
+  bool walks_table() const override { return true; }
+
   std::int64_t count_of(Slot slot) {
     std::int64_t count = 0;
     std::memcpy(&count, table().value(slot).data(), sizeof count);

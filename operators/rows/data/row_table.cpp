@@ -32,15 +32,30 @@ class RowTable::Stored : public SnapshotRows<StateKey, std::string> {
 };
 
 RowTable& RowTable::declare(OperatorState& state, const std::string& name, Options options) {
-  return state.declare(name, std::make_unique<RowTable>(name, state.scope(), std::move(options)));
+  auto made = std::make_unique<RowTable>(name, state.scope(), std::move(options));
+  RowTable& table = *made;
+  adopt(state, name, std::move(made));
+  return table;
 }
+
+void RowTable::adopt(OperatorState& state, const std::string& name, std::unique_ptr<RowTable> table) {
+  if (table->options_.on_disk) state.declare_large(name, std::move(table));
+  else state.declare(name, std::move(table));
+}
+
+std::string RowTable::entry_schema() { return Stored::schema(); }
 
 RowTable::RowTable(std::string name, const StateScope& scope, Options options)
     : options_(std::move(options)),
       entry_bytes_(sizeof(Head) + std::max(padded(options_.usual_bytes), sizeof(char*))),
       marks_(scope),
       ownership_(scope.ownership),
-      stored_(std::make_unique<Stored>(std::move(name))) {}
+      stored_(std::make_unique<Stored>(std::move(name))) {
+  if (scope.disk == nullptr || !options_.on_disk) return;
+  const OnDisk& disk = *options_.on_disk;
+  paging = {disk.by_partition ? PageBy::GroupHalf : PageBy::Group, static_cast<bool>(disk.due), disk.settle, disk.evicted, disk.form};
+  if (disk.by_partition) partitions_ = std::make_unique<PageSlots>();
+}
 
 RowTable::~RowTable() {
   for (Slot slot = 0; slot < slots_ && outside_bytes_ > 0; ++slot) release(head(slot));
@@ -51,6 +66,7 @@ RowTable::~RowTable() {
 }
 
 void RowTable::prefetch(std::span<const RowKey> keys) const {
+  fetch_all(keys);
   if (index_.size() < kCachedEntries) return;
   for (std::size_t i = 0; i < keys.size() + kLookupsAhead; ++i) {
     if (i < keys.size()) index_.prefetch(keys[i].hash);
@@ -63,9 +79,14 @@ void RowTable::prefetch(std::span<const RowKey> keys) const {
   }
 }
 
-std::pair<Slot, bool> RowTable::find_or_add(const RowKey& wanted, std::size_t value_bytes) {
+[[gnu::always_inline]] inline std::pair<Slot, bool> RowTable::find_or_add_in_memory(const RowKey& wanted, std::size_t value_bytes) {
   return index_.find_or_add(
       wanted.hash, [&](Slot slot) { return key(slot).bytes == wanted.bytes; }, [&] { return add(wanted, value_bytes); });
+}
+
+std::pair<Slot, bool> RowTable::find_or_add(const RowKey& wanted, std::size_t value_bytes) {
+  fetch(wanted.hash);
+  return find_or_add_in_memory(wanted, value_bytes);
 }
 
 void RowTable::find_or_add(std::span<const RowKey> keys, std::size_t value_bytes, std::vector<Slot>& slots) {
@@ -73,7 +94,7 @@ void RowTable::find_or_add(std::span<const RowKey> keys, std::size_t value_bytes
   slots.resize(keys.size());
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (i % kRun == 0) prefetch(keys.subspan(i, std::min(kRun, keys.size() - i)));
-    slots[i] = find_or_add(keys[i], value_bytes).first;
+    slots[i] = find_or_add_in_memory(keys[i], value_bytes).first;
   }
 }
 
@@ -98,6 +119,8 @@ Slot RowTable::add(const RowKey& wanted, std::size_t value_bytes) {
   wanted.bytes.copy(bytes, wanted.bytes.size());
   std::memset(bytes + padded(entry.key_bytes), 0, value_bytes);
   marks_.add(entry.mark, slot);
+  if (partitions_) [[unlikely]]
+    partitions_->add(wanted.hash >> 32, slot);
   return slot;
 }
 
@@ -106,6 +129,13 @@ void RowTable::erase(Slot slot) {
   WEIR_CHECK(SnapshotMarks::live(entry.mark), "an entry is erased twice:", slot);
   if (marks_.pending(entry.mark)) write_out(slot);
   if (SnapshotMarks::stored(entry.mark)) stored_->erased({entry.hash, std::string(key(slot).bytes)});
+  remove(slot);
+}
+
+[[gnu::always_inline]] inline void RowTable::remove(Slot slot) {
+  Head& entry = head(slot);
+  if (partitions_) [[unlikely]]
+    partitions_->remove(entry.hash >> 32, slot);
   index_.erase(entry.hash, slot);
   release(entry);
   entry = {};
@@ -198,21 +228,87 @@ void RowTable::discard() {
 }
 
 void RowTable::restore(const StateChunk& chunk) {
+  if (options_.on_disk && options_.on_disk->translate && chunk.kind == ChunkKind::Entries && chunk.schema != entry_schema())
+    return options_.on_disk->translate(chunk, [this](const StateChunk& translated) { restore(translated); });
   const auto put = [this](const StateKey& stored, const std::string& bytes) {
     if (!ownership_.owns(stored.group)) return;
-    const auto [slot, is_new] = find_or_add({stored.group, stored.bytes}, bytes.size());
+    const auto [slot, is_new] = find_or_add_in_memory({stored.group, stored.bytes}, bytes.size());
     if (!is_new && options_.forgetting) options_.forgetting(*this, slot);
     assign(slot, bytes);
     marks_.restored(head(slot).mark);
     if (options_.restored) options_.restored(*this, slot);
   };
   const auto forget = [this](const StateKey& stored) {
-    const Slot slot = find({stored.group, stored.bytes});
+    const Slot slot = find_in_memory({stored.group, stored.bytes});
     if (slot == kNoSlot) return;
     if (options_.forgetting) options_.forgetting(*this, slot);
     erase(slot);
   };
   stored_->read(chunk, put, forget);
+}
+
+const std::vector<Slot>& RowTable::slots_in(PageId page) const {
+  if (partitions_) partitions_->find_all(page, found_);
+  else index_.find_all(page, [&](Slot slot) { return head(slot).hash == page; }, found_);
+  return found_;
+}
+
+void RowTable::page_through(Pager& pager) {
+  use(pager);
+  marks_.begin_tracking();
+}
+
+void RowTable::load(const StateChunk& chunk) {
+  const SnapshotMarks::Loading loading(marks_);
+  is_paging_ = true;
+  restore(chunk);
+  is_paging_ = false;
+}
+
+bool RowTable::evict(PageId page) {
+  const std::vector<Slot>& slots = slots_in(page);
+  if (!std::ranges::all_of(slots, [this](Slot slot) { return SnapshotMarks::clean(head(slot).mark); })) return false;
+  is_paging_ = true;
+  for (const Slot slot : slots) {
+    if (options_.forgetting) options_.forgetting(*this, slot);
+    remove(slot);
+  }
+  is_paging_ = false;
+  return true;
+}
+
+std::vector<std::uint64_t> RowTable::erased_hashes(std::size_t skipped) const {
+  return stored_->erased_hashes(skipped, [](const StateKey& key) { return key.group; });
+}
+
+Dues RowTable::dues_of(PageId page) {
+  const OnDisk& disk = *options_.on_disk;
+  Dues dues;
+  for (const Slot slot : slots_in(page)) {
+    dues.add(Dues::at(DueLane::First, disk.due_in_memory ? disk.due_in_memory(slot) : disk.due(key(slot).bytes, value(slot))));
+  }
+  return dues;
+}
+
+std::vector<Dues> RowTable::dues_of_rows(const StateChunk& chunk) const {
+  std::vector<Dues> dues;
+  const auto note = [&](const StateKey& stored, const std::string& bytes) {
+    dues.push_back(Dues::at(DueLane::First, options_.on_disk->due(stored.bytes, bytes)));
+  };
+  stored_->read(chunk, note, [](const StateKey&) {});
+  return dues;
+}
+
+std::size_t RowTable::held_bytes() {
+  constexpr std::size_t kBesideBytes = 32;  // of an operator's timers and links
+  if (const auto& bytes_beside = options_.on_disk->bytes_beside) {
+    beside_.take(slots_, [&](Slot slot) {
+      if (is_live(slot)) beside_.add(bytes_beside(slot), size());
+    });
+  }
+  const std::size_t each = entry_bytes_ + SlotIndex::kBytesPerSlot + (partitions_ ? PageSlots::kBytesPerSlot : 0) + beside_.mean_bytes() +
+                           (options_.restored ? kBesideBytes : 0);
+  return size() * each + outside_bytes_ + marks_.changes_bytes() + stored_->erased_bytes();
 }
 
 std::size_t RowTable::memory_bytes() const {

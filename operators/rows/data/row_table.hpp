@@ -12,6 +12,7 @@
 #include <cstring>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,16 +20,34 @@
 #include <vector>
 
 #include <weir/rows/row_keys.hpp>
+#include <weir/state/heap_bytes.hpp>
+#include <weir/state/hot_table.hpp>
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
+#include <weir/state/page_slots.hpp>
 
 namespace weir::rows {
 
 using Slot = std::uint32_t;
 inline constexpr Slot kNoSlot = SlotIndex::kNone;
 
-class RowTable final : public Table {
+class RowTable final : public HotTable {
  public:
+  using Due = std::optional<std::int64_t>;
+
+  /// For a table that may go to disk (hot_table.hpp). An entry that leaves memory loses its slot, as by a restore, and `restored` tells of
+  /// it when it is back. That may be in any look-up, unless its page was fetched earlier in the operator's call.
+  struct OnDisk {
+    bool by_partition = false;  // all entries that are dealt alike are one page; otherwise each is one
+    std::function<Due(std::string_view key, std::string_view value)> due = {};  // in the first lane
+    std::function<Due(Slot)> due_in_memory = {};                                // where the operator knows that it is later
+    std::function<std::size_t(Slot)> bytes_beside = {};                         // that the operator keeps for an entry
+    std::function<void(const StateChunk&, const ChunkSink&)> translate = {};    // chunks of another schema
+    std::function<void()> settle = {};                                          // this and the next two: as in Paging
+    std::function<void()> evicted = {};
+    std::string form = {};
+  };
+
   struct Options {
     /// Entries whose key, rounded up to 8 bytes, and value have no more than this need no allocation. Every entry takes 24 bytes more.
     std::size_t usual_bytes = 40;
@@ -36,10 +55,14 @@ class RowTable final : public Table {
     /// and the second after it has put one. They must not change the table.
     std::function<void(const RowTable&, Slot)> forgetting = {};
     std::function<void(const RowTable&, Slot)> restored = {};
+    std::optional<OnDisk> on_disk = {};  // empty: it stays in memory
   };
 
   /// Makes a table that the state owns, with what the checkpoint has for it.
   static RowTable& declare(OperatorState& state, const std::string& name, Options options);
+  /// The same for hooks that need the table while it is restored.
+  static void adopt(OperatorState& state, const std::string& name, std::unique_ptr<RowTable> table);
+  static std::string entry_schema();
 
   RowTable(std::string name, const StateScope& scope, Options options);
   ~RowTable() override;
@@ -55,7 +78,8 @@ class RowTable final : public Table {
   void prefetch(std::span<const RowKey> keys) const;
   /// kNoSlot when the key has no entry.
   Slot find(const RowKey& wanted) const {
-    return index_.find(wanted.hash, [&](Slot slot) { return key(slot).bytes == wanted.bytes; });
+    fetch(wanted.hash);
+    return find_in_memory(wanted);
   }
   /// Also says whether the entry is new. Its value is then `value_bytes` zeros.
   std::pair<Slot, bool> find_or_add(const RowKey& wanted, std::size_t value_bytes = 0);
@@ -90,6 +114,19 @@ class RowTable final : public Table {
   void restore(const StateChunk& chunk) override;
   std::size_t memory_bytes() const override;
 
+  /// Of a page in memory; by partition, oldest first. Valid until the next call.
+  const std::vector<Slot>& slots_in(PageId page) const;
+  /// In a hook: whether the entry only comes from disk or goes there.
+  bool is_paging() const { return is_paging_; }
+  void page_through(Pager& pager) override;
+  std::string stored_schema() const override { return entry_schema(); }
+  void load(const StateChunk& chunk) override;
+  bool evict(PageId page) override;
+  std::vector<std::uint64_t> erased_hashes(std::size_t skipped) const override;
+  Dues dues_of(PageId page) override;
+  std::vector<Dues> dues_of_rows(const StateChunk& chunk) const override;
+  std::size_t held_bytes() override;
+
  private:
   /// The entry's bytes follow it, or the address of them where there are more than usual.
   struct Head {
@@ -109,7 +146,12 @@ class RowTable final : public Table {
   }
   Head& head(Slot slot) const { return *reinterpret_cast<Head*>(slabs_[SlabSizes::slab_of(slot)] + std::uintptr_t{slot} * entry_bytes_); }
 
+  Slot find_in_memory(const RowKey& wanted) const {
+    return index_.find(wanted.hash, [&](Slot slot) { return key(slot).bytes == wanted.bytes; });
+  }
+  std::pair<Slot, bool> find_or_add_in_memory(const RowKey& wanted, std::size_t value_bytes);
   Slot add(const RowKey& wanted, std::size_t value_bytes);
+  void remove(Slot slot);
   void make_room(Head& entry, std::size_t bytes);
   void release(Head& entry);
   void touch(Slot slot);
@@ -126,6 +168,10 @@ class RowTable final : public Table {
   std::size_t outside_bytes_ = 0;
   KeyOwnership ownership_;
   std::unique_ptr<Stored> stored_;
+  std::unique_ptr<PageSlots> partitions_;  // if it may go to disk by partition
+  mutable std::vector<Slot> found_;
+  HeapSample beside_;
+  bool is_paging_ = false;
 };
 
 }  // namespace weir::rows

@@ -27,7 +27,7 @@ std::optional<std::int64_t> SlotTimers::time_of(Slot slot) const {
   return timers_[slot].time;
 }
 
-std::optional<std::int64_t> SlotTimers::earliest() {
+std::optional<std::int64_t> SlotTimers::earliest_in_memory() {
   for (auto first = buckets_.begin(); first != buckets_.end(); first = buckets_.erase(first)) {
     auto& [time, bucket] = *first;
     for (; bucket.taken < bucket.slots.size(); ++bucket.taken, --listed_) {
@@ -37,8 +37,16 @@ std::optional<std::int64_t> SlotTimers::earliest() {
   return std::nullopt;
 }
 
+bool SlotTimers::wake_some(std::int64_t time) {
+  if (table_ == nullptr || !table_->is_due_on_disk(DueLane::First, time)) return false;
+  const std::optional<std::int64_t> first = earliest_in_memory();
+  if (first && *first <= table_->next_on_disk(DueLane::First)->time) return false;
+  table_->wake(DueLane::First, time);
+  return true;
+}
+
 Slot SlotTimers::take_due(std::int64_t time) {
-  if (const auto due = earliest(); !due || *due > time) return kNoSlot;
+  if (const auto due = earliest_in_memory(); !due || *due > time) return kNoSlot;
   const Bucket& bucket = buckets_.begin()->second;
   const Slot slot = bucket.slots[bucket.taken];
   cancel(slot);

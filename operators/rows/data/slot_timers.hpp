@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include <weir/operators/wake_first.hpp>
 #include <weir/rows/row_table.hpp>
 
 namespace weir::rows {
@@ -21,7 +22,14 @@ class SlotTimers {
   void cancel(Slot slot);
   std::optional<std::int64_t> time_of(Slot slot) const;
 
-  std::optional<std::int64_t> earliest();
+  /// Of entries on disk, only that none is due before.
+  std::optional<std::int64_t> earliest() { return table_ == nullptr ? earliest_in_memory() : earliest_due(earliest_in_memory(), *table_); }
+
+  /// The table may go to disk, with these times as its dues. Borrows it.
+  void follow(const RowTable& table) { table_ = &table; }
+  /// Loads some entries that may be due at `time` or before, unless one in memory is first. Returns whether it has. take_due() takes only
+  /// timers of entries in memory.
+  bool wake_some(std::int64_t time);
   /// Takes the timer that is due first, if that is at or before `time`; otherwise returns kNoSlot.
   Slot take_due(std::int64_t time);
 
@@ -37,8 +45,10 @@ class SlotTimers {
   };
 
   bool is_due_at(Slot slot, std::int64_t time) const { return timers_[slot].set && timers_[slot].time == time; }
+  std::optional<std::int64_t> earliest_in_memory();
   void drop_outdated();
 
+  const RowTable* table_ = nullptr;
   std::vector<Timer> timers_;  // by slot
   std::map<std::int64_t, Bucket> buckets_;
   std::size_t set_ = 0;     // timers

@@ -7,14 +7,19 @@ namespace weir::rows {
 
 CountedRows::CountedRows(OperatorState& state, const std::string& name) {
   constexpr std::size_t kUsualRowBytes = 40;  // with its key: some numbers and a short text
+  const auto end_of_life = [](std::string_view, std::string_view value) {
+    const std::int64_t until = read(value).until;
+    return until == kLatestTime ? RowTable::Due() : until;
+  };
   table_ = &RowTable::declare(state, name,
                               {.usual_bytes = sizeof(Value) + kUsualRowBytes,
                                .forgetting = [this](const RowTable& table, Slot slot) { unlink(slot, read(table, slot)); },
-                               .restored = [this](const RowTable& table, Slot slot) { link(slot, read(table, slot)); }});
+                               .restored = [this](const RowTable& table, Slot slot) { link(slot, read(table, slot)); },
+                               .on_disk = RowTable::OnDisk{.by_partition = true, .due = end_of_life}});
+  ends_.follow(*table_);
 }
 
-CountedRows::Value CountedRows::read(const RowTable& table, Slot slot) {
-  const std::string_view bytes = table.value(slot);
+CountedRows::Value CountedRows::read(std::string_view bytes) {
   if (bytes.size() != sizeof(Value)) throw Failure("a row in the state of a join is damaged");
   Value value;
   std::memcpy(&value, bytes.data(), sizeof value);

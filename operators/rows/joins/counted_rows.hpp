@@ -42,7 +42,10 @@ class CountedRows {
   /// The row gets a partner, or loses one. Returns how many it had before.
   std::int64_t count_partner(const Partner& partner, Sign sign);
 
-  /// Erases up to `most` rows whose life has ended. Returns when the next one's does.
+  const HotTable& table() const { return *table_; }
+  /// Loads some rows from disk whose life has ended.
+  void wake_expired(std::int64_t now) { ends_.wake_some(now); }
+  /// Erases up to `most` rows in memory whose life has ended. Returns when the next one's does.
   std::optional<std::int64_t> expire(std::int64_t now, std::size_t most);
 
  private:
@@ -59,7 +62,8 @@ class CountedRows {
     Slot later = kNoSlot;
   };
 
-  static Value read(const RowTable& table, Slot slot);
+  static Value read(std::string_view bytes);
+  static Value read(const RowTable& table, Slot slot) { return read(table.value(slot)); }
   void write(Slot slot, const Value& value);
   void link(Slot slot, const Value& value);
   void unlink(Slot slot, const Value& value);

@@ -20,6 +20,7 @@ class JoinInput {
   const RowKey& key(std::size_t row) const { return keys_[row]; }
   /// Of the rows from `first` on, as many as a table should prepare for at a time.
   std::span<const RowKey> keys_ahead(std::size_t first) const;
+  std::span<const RowKey> keys() const { return keys_.all(); }
   /// Whether the key has a NULL that equals nothing.
   bool matches_nothing(std::size_t row) const { return !null_keys_.empty() && null_keys_[row] != 0; }
 

@@ -8,7 +8,8 @@ JoinedVersions::JoinedVersions(OperatorContext& context, const std::string& name
     : context_(context), time_to_live_(time_to_live) {
   table_ = &RowTable::declare(context.state(), name,
                               {.forgetting = [this](const RowTable&, Slot slot) { ends_.cancel(slot); },
-                               .restored = [this](const RowTable&, Slot slot) { prolong(slot); }});
+                               .restored = [this](const RowTable&, Slot slot) { prolong(slot); },
+                               .on_disk = time_to_live ? std::nullopt : std::optional(RowTable::OnDisk())});
 }
 
 JoinedVersions::Version JoinedVersions::settle(const LeftRow& left, Version found) {

@@ -21,11 +21,13 @@ class KeptSide {
     const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
     const std::string name = spec.state_of(side);
     if (spec.sides[side].type->has_signs() || loses_partners || each_once) counted_.emplace(state, name + ", counted");
-    else log_ = &RowLog::declare(state, name + (retention.until && !retention.time_to_live ? ", until the watermark" : ""));
+    else log_ = &JoinLog::declare(state, name + (retention.until && !retention.time_to_live ? ", until the watermark" : ""));
   }
-  RowLog* log() const { return log_; }
+  JoinLog* log() const { return log_; }
   CountedRows& counted() { return *counted_; }
-  HotPartners::Stored stored() { return {log_, counted_ ? &*counted_ : nullptr}; }
+  HotPartners::Stored stored() { return {dynamic_cast<RowLog*>(log_), counted_ ? &*counted_ : nullptr}; }
+
+  void fetch(std::span<const RowKey> keys) { log_ != nullptr ? log_->fetch(keys) : counted_->table().fetch_all(keys); }
 
   void prepare(std::span<const RowKey> keys) { log_ != nullptr ? log_->prepare(keys) : counted_->prepare(keys); }
   void find(const RowKey& key, std::uint32_t probe, Partners& found) {
@@ -38,7 +40,7 @@ class KeptSide {
   }
 
  private:
-  RowLog* log_ = nullptr;
+  JoinLog* log_ = nullptr;
   std::optional<CountedRows> counted_;
 };
 
@@ -52,21 +54,23 @@ class RegularJoin final : public ContextOperator {
     output_.open(context);
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       kept_[side].open(context.state(), spec_, side, retention_[side]);
-      if (HotPartners::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
+      const bool rows_stay = context.state().scope().disk == nullptr;
+      if (rows_stay && HotPartners::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
     }
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      if (RowLog* log = kept_[side].log()) log->catch_up();
+      if (JoinLog* log = kept_[side].log()) log->catch_up();
       if (hot_[side]) hot_[side]->clear();
     }
   }
 
   void process(BatchPtr batch, std::uint32_t side) override {
     const RowBatch& in = rows_of(*batch);
-    if (lives_end()) expire(context().now(), std::numeric_limits<std::size_t>::max());
     inputs_[side].assign(in);
+    for (KeptSide& kept : kept_) kept.fetch(inputs_[side].keys());
+    if (lives_end()) expire(context().now(), std::numeric_limits<std::size_t>::max());
     output_.begin(side, in.columns, in.size());
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == 0 || !context().output_full());) {
@@ -83,13 +87,17 @@ class RegularJoin final : public ContextOperator {
   Progress on_watermark(EventTime time) override {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       // A source that has ended may have more when the job is resumed.
-      if (goes_by_watermark(side) && time != EventTime::max()) kept_[side].log()->forget(time.ms);
+      if (!goes_by_watermark(side) || time == EventTime::max()) continue;
+      if (kept_[side].log()->forget(time.ms) == Progress::More) return Progress::More;
     }
     return Progress::Done;
   }
 
   Progress on_processing_time(ProcessingTime now) override {
     constexpr std::size_t kExpiredPerStep = 16'384;  // rows: about a millisecond
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      if (retention_[side].time_to_live && kept_[side].log() == nullptr) kept_[side].counted().wake_expired(now.ms);
+    }
     expire(now, kExpiredPerStep);
     return Progress::Done;
   }
@@ -110,8 +118,11 @@ class RegularJoin final : public ContextOperator {
       const std::optional<Duration>& life = retention_[side].time_to_live;
       if (!life) continue;
       end_of_life_[side] = std::max(end_of_life_[side], (now + *life).ms);
-      if (RowLog* log = kept_[side].log()) log->forget(now.ms);
-      else if (const auto next = kept_[side].counted().expire(now.ms, most)) context().wake_at({*next});
+      if (JoinLog* log = kept_[side].log()) {
+        if (log->forget(now.ms) == Progress::More) context().wake_at(now);
+      } else if (const auto next = kept_[side].counted().expire(now.ms, most)) {
+        context().wake_at({*next});
+      }
       context().wake_at(now + std::max(*life, Duration(1s)));
     }
   }
@@ -194,7 +205,7 @@ class RegularJoin final : public ContextOperator {
     const Retention& retention = retention_[side];
     if (input.matches_nothing(probe.row) || (probe.found_key && retention.other_key_is_unique)) return;
     if (!counts_partners(spec_.type, side)) matches = 0;
-    RowLog* const log = kept_[side].log();
+    JoinLog* const log = kept_[side].log();
     if (log == nullptr) {
       change_counted(in, side, probe.row, matches);
       return;

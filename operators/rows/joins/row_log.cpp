@@ -5,14 +5,10 @@
 #include <utility>
 
 #include <weir/rows/entry_chunks.hpp>
+#include <weir/rows/log_entries.hpp>
 
 namespace weir::rows {
 namespace {
-
-using LogEntries = ChunkWriter<std::uint64_t, std::uint64_t, std::int64_t, std::uint8_t, std::string, std::string>;
-enum LogColumn : std::uint8_t { LogHash, LogNumber, LogTime, LogState, LogKey, LogRow, LogColumns };
-enum LogEntryState : std::uint8_t { UnmarkedRow, MarkedRow, LaterMark };
-using GoneUntil = std::tuple<std::uint32_t, std::uint32_t, std::int64_t>;
 
 constexpr std::uint64_t kSmallestBucket = 256;  // rows: fewer are not worth another search
 constexpr std::uint32_t kWrittenAhead = 16;     // rows that are on their way to the cache
@@ -42,11 +38,12 @@ struct RowLog::Stored {
 
   bool writing = false;
   std::int64_t frozen_until = kEarliestTime;
-  EntryChunks entries{name, to_text(LogEntries::schema()), LogColumns};
+  EntryChunks entries{name, LogEntry::schema(), LogEntry::kColumns};
 
   // Restored rows all lie in the first bucket.
   std::vector<std::uint64_t> numbers = {};  // that they have in the checkpoint
   SlotIndex by_number = {};                 // of as many of them as there were when a mark came last
+  std::unique_ptr<RowTable> paged = {};     // what a PagedRowLog has stored
 };
 
 RowLog& RowLog::declare(OperatorState& state, const std::string& name) {
@@ -63,6 +60,7 @@ RowLog::RowLog(std::string name, const StateScope& scope) {
 RowLog::~RowLog() = default;
 
 void RowLog::catch_up() {
+  if (stored_->paged) return take_paged_rows();
   if (buckets_.empty()) return;
   const KeyOwnership& ownership = stored_->ownership;
   std::vector<std::int64_t> until(ownership.groups, kEarliestTime);
@@ -140,9 +138,9 @@ std::int64_t RowLog::unmarked_from() const {
   return from;
 }
 
-void RowLog::forget(std::int64_t until) {
+Progress RowLog::forget(std::int64_t until) {
   gone_until_ = std::max(gone_until_, until);
-  if (buckets_.empty()) return;
+  if (buckets_.empty()) return Progress::Done;
   for (; !unmarked_.empty() && unmarked_.front().time <= gone_until_; unmarked_.pop_back()) std::ranges::pop_heap(unmarked_, is_later);
 
   // A bucket that is closed has a fifth of all rows, so there are few even where single rows keep old ones alive.
@@ -154,6 +152,7 @@ void RowLog::forget(std::int64_t until) {
   const auto is_gone = [&](const auto& bucket) { return bucket->times().to <= gone_until_ && !bucket->is_being_written(); };
   last_is_closed_ = last_is_closed_ || is_gone(buckets_.back());
   std::erase_if(buckets_, is_gone);
+  return Progress::Done;
 }
 
 void RowLog::freeze(SnapshotMode mode) {
@@ -171,6 +170,7 @@ void RowLog::freeze(SnapshotMode mode) {
   stored_->gone.freeze(mode);
   stored_->numbers = std::vector<std::uint64_t>();
   stored_->by_number = SlotIndex();
+  stored_->paged.reset();
 }
 
 void RowLog::write_next(Bucket& bucket) {
@@ -181,7 +181,9 @@ void RowLog::write_next(Bucket& bucket) {
   const RowBucket::Row& row = bucket[number];
   if (row.time <= stored_->frozen_until || row.mark == RowBucket::kGone) return;
 
-  const LogEntryState state = only_mark ? LaterMark : row.mark != 0 && row.mark < epoch_ ? MarkedRow : UnmarkedRow;
+  const std::uint8_t state = only_mark                            ? LogEntry::LaterMark
+                             : row.mark != 0 && row.mark < epoch_ ? LogEntry::MarkedRow
+                                                                  : LogEntry::UnmarkedRow;
   stored_->entries.add(bucket.hash_of(number), bucket.first + number, row.time, state, only_mark ? std::string_view() : row.key(),
                        only_mark ? std::string_view() : row.row());
 }
@@ -212,23 +214,36 @@ void RowLog::discard() {
 
 void RowLog::restore(const StateChunk& chunk) {
   if (chunk.kind == ChunkKind::Union) return stored_->gone.restore(chunk);
-  auto bound = bind(LogEntries::schema(), parse_schema(chunk.schema).or_throw());
-  if (!bound) throw Failure("state '" + stored_->name + "' cannot be restored: " + bound.error().message);
-  Cursors in(chunk.block, std::move(bound).or_throw());
-  for (std::uint32_t entry = 0; entry < chunk.block.rows; ++entry) {
-    const RowKey key{in.next<std::uint64_t>(LogHash, Kind::UInt64), in.next_text(LogKey)};
-    const auto number = in.next<std::uint64_t>(LogNumber, Kind::UInt64);
-    const auto time = in.next<std::int64_t>(LogTime, Kind::Int64);
-    const auto state = in.next<std::uint8_t>(LogState, Kind::UInt8);
-    const std::string_view row = in.next_text(LogRow);
-    if (!stored_->ownership.owns(key.hash)) continue;
-    if (state == LaterMark) {
-      restore_mark(key.hash, number);
-      continue;
-    }
-    const Partner added = add(key, time, row);
-    stored_->numbers.push_back(number);
-    if (state == MarkedRow) mark(added);
+  if (chunk.kind == ChunkKind::Tombstones || chunk.schema == RowTable::entry_schema()) {
+    if (!stored_->paged)
+      stored_->paged =
+          std::make_unique<RowTable>(stored_->name, StateScope{.operator_name = {}, .ownership = stored_->ownership}, RowTable::Options());
+    return stored_->paged->restore(chunk);
+  }
+  LogEntry::read_all(chunk, [this](const LogEntry& entry) {
+    if (!stored_->ownership.owns(entry.key.hash)) return;
+    if (entry.state == LogEntry::LaterMark) return restore_mark(entry.key.hash, entry.number);
+    const Partner added = add(entry.key, entry.time, entry.row);
+    stored_->numbers.push_back(entry.number);
+    if (entry.state == LogEntry::MarkedRow) mark(added);
+  });
+}
+
+/// In the place of those of earlier checkpoints.
+void RowLog::take_paged_rows() {
+  const RowTable& table = *stored_->paged;
+  std::vector<std::pair<std::uint64_t, Slot>> rows;  // by number
+  for (Slot slot = 0; slot < table.slots(); ++slot) {
+    if (table.is_live(slot) && !PagedKeys::is_mark(table.key(slot).bytes))
+      rows.emplace_back(PagedKeys::number_of(table.key(slot).bytes), slot);
+  }
+  std::ranges::sort(rows);
+  buckets_.clear();
+  last_is_closed_ = true;
+  for (const auto& [number, slot] : rows) {
+    const PagedRow row = PagedRow::of(table.value(slot));
+    const Partner added = add(key_in(table.key(slot).hash, row.key), row.time, row.row);
+    if (table.find(PagedKeys(table.key(slot)).mark()) != kNoSlot) mark(added);
   }
 }
 
@@ -246,7 +261,7 @@ void RowLog::restore_mark(std::uint64_t hash, std::uint64_t number) {
 
 void RowLog::forget_items() { stored_->gone.forget_items(); }
 
-std::string RowLog::row_schema() const { return to_text(LogEntries::schema()); }
+std::string RowLog::row_schema() const { return LogEntry::schema(); }
 
 std::size_t RowLog::memory_bytes() const {
   std::size_t bytes = unmarked_.capacity() * sizeof(Unmarked);

@@ -21,9 +21,13 @@ class SetOperator final : public ContextOperator {
     table_ = &RowTable::declare(context.state(), "counts",
                                 {.usual_bytes = 2 * sizeof(Counts),
                                  .forgetting = [this](const RowTable&, Slot slot) { cancel_end(slot); },
-                                 .restored = [this](const RowTable& table, Slot slot) { set_end(slot, read(table, slot).until); }});
+                                 .restored = [this](const RowTable& table, Slot slot) { set_end(slot, read(table, slot).until); },
+                                 .on_disk = on_disk()});
+    ends_.follow(*table_);
+    wake_for_ends();
   }
   bool opens_ahead() const override { return true; }
+  void catch_up() override { wake_for_ends(); }
 
   void process(BatchPtr batch, std::uint32_t input) override {
     const RowBatch& in = rows_of(*batch);
@@ -44,8 +48,9 @@ class SetOperator final : public ContextOperator {
   }
 
   Progress on_processing_time(ProcessingTime now) override {
+    ends_.wake_some(now.ms);
     for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) table_->erase(slot);
-    if (const auto next = ends_.earliest()) context().wake_at({*next});
+    wake_for_ends();
     return Progress::Done;
   }
 
@@ -55,8 +60,21 @@ class SetOperator final : public ContextOperator {
     std::int64_t until = 0;
   };
 
-  static Counts read(const RowTable& table, Slot slot) {
-    const std::string_view bytes = table.value(slot);
+  RowTable::OnDisk on_disk() const {
+    if (!spec_.time_to_live) return {};
+    return {.due = [](std::string_view, std::string_view value) {
+      const std::int64_t until = read(value).until;
+      return until == ProcessingTime::max().ms ? RowTable::Due() : until;
+    }};
+  }
+
+  void wake_for_ends() {
+    if (const auto next = ends_.earliest()) context().wake_at({*next});
+  }
+
+  static Counts read(const RowTable& table, Slot slot) { return read(table.value(slot)); }
+
+  static Counts read(std::string_view bytes) {
     if (bytes.size() != sizeof(Counts)) throw Failure("a row in the state of INTERSECT or EXCEPT is damaged");
     Counts counts;
     std::memcpy(&counts, bytes.data(), sizeof counts);

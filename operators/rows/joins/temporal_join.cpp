@@ -6,9 +6,9 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/join_input.hpp>
+#include <weir/rows/join_log.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/joined_versions.hpp>
-#include <weir/rows/row_log.hpp>
 #include <weir/rows/slot_timers.hpp>
 
 namespace weir::rows {
@@ -24,23 +24,26 @@ class TemporalJoin final : public ContextOperator {
     output_.open(context);
     if (context.metrics() != nullptr) context.metrics()->show_need_of_watermark();
     for (const std::uint32_t side : {kLeftSide, kRightSide})
-      waiting_[side] = &RowLog::declare(context.state(), spec_.join.state_of(side) + ", waiting");
+      waiting_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side) + ", waiting");
     versions_ = &RowTable::declare(context.state(), spec_.join.state_of(kRightSide),
                                    {.forgetting = [this](const RowTable&, Slot slot) { forget_end(slot); },
-                                    .restored = [this](const RowTable&, Slot slot) { prolong(slot); }});
+                                    .restored = [this](const RowTable&, Slot slot) { prolong(slot); },
+                                    .on_disk = spec_.time_to_live ? std::nullopt : std::optional(RowTable::OnDisk())});
     if (spec_.remembers_versions) {
       joined_.emplace(context, spec_.join.state_of(kLeftSide) + ", joined with " + spec_.join.state_of(kRightSide), spec_.time_to_live);
     }
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
-    for (RowLog* log : waiting_) log->catch_up();
+    for (JoinLog* log : waiting_) log->catch_up();
   }
 
   void process(BatchPtr batch, std::uint32_t side) override {
     const RowBatch& in = rows_of(*batch);
     JoinInput& input = inputs_[side];
     input.assign(in);
+    waiting_[side]->fetch(input.keys());
+    versions_->fetch_all(input.keys());
     for (std::size_t row = 0; row < in.size(); ++row) {
       if (side == kRightSide && input.matches_nothing(row)) continue;  // so such a left row finds no version
       const std::int64_t time = event_time_at(in.column(spec_.times[side]), row);
@@ -55,16 +58,21 @@ class TemporalJoin final : public ContextOperator {
     std::size_t room = context().batch_records();
     for (; room > 0; --room) {
       const std::optional<Partner> left = waiting_[kLeftSide]->first_unmarked(watermark.ms);
-      const std::optional<Partner> version = waiting_[kRightSide]->first_unmarked(left ? RowLog::row_of(*left).time : watermark.ms);
-      if (!left && !version) break;
+      if (waiting_[kLeftSide]->has_paused()) break;
+      const std::optional<Partner> version =
+          waiting_[kRightSide]->first_unmarked(left ? waiting_[kLeftSide]->place_of(*left).time : watermark.ms);
+      if (waiting_[kRightSide]->has_paused() || (!left && !version)) break;
       const std::uint32_t side = version ? kRightSide : kLeftSide;
       const Partner& next = version ? *version : *left;
       waiting_[side]->mark(next);
-      take(side, {next.bucket->hash_of(next.number), RowLog::row_of(next).key()}, RowLog::row_of(next).time, next.row);
+      const JoinLog::Place place = waiting_[side]->place_of(next);
+      take(side, place.key, place.time, next.row);
     }
     emit_taken();
-    if (room == 0) return Progress::More;
-    for (RowLog* log : waiting_) log->forget(watermark.ms);
+    if (room == 0 || std::ranges::any_of(waiting_, &JoinLog::has_paused)) return Progress::More;
+    for (JoinLog* log : waiting_) {
+      if (log->forget(watermark.ms) == Progress::More) return Progress::More;
+    }
     return Progress::Done;
   }
 
@@ -155,7 +163,7 @@ class TemporalJoin final : public ContextOperator {
   TemporalJoinSpec spec_;
   std::array<JoinInput, 2> inputs_;
   JoinOutput output_;
-  std::array<RowLog*, 2> waiting_ = {};
+  std::array<JoinLog*, 2> waiting_ = {};
   RowTable* versions_ = nullptr;
   SlotTimers ends_;
   std::optional<JoinedVersions> joined_;

@@ -6,8 +6,8 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/join_input.hpp>
+#include <weir/rows/join_log.hpp>
 #include <weir/rows/join_output.hpp>
-#include <weir/rows/row_log.hpp>
 
 namespace weir::rows {
 namespace {
@@ -27,14 +27,14 @@ class TimedJoin final : public ContextOperator {
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     output_.open(context);
-    for (const std::uint32_t side : {kLeftSide, kRightSide}) logs_[side] = &RowLog::declare(context.state(), spec_.join.state_of(side));
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) logs_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side));
     if (window_zone_ && context.metrics() != nullptr) context.metrics()->mark_late(kLatePort);
     if (spec_.times && context.metrics() != nullptr) context.metrics()->show_need_of_watermark();
     if (!spec_.times) wake_for_next();
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
-    for (RowLog* log : logs_) log->catch_up();
+    for (JoinLog* log : logs_) log->catch_up();
     if (!spec_.times) wake_for_next();
   }
 
@@ -88,8 +88,9 @@ class TimedJoin final : public ContextOperator {
   /// Returns the row behind those that it has put into probes_ and partners_.
   std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
     const JoinInput& input = inputs_[side];
-    RowLog& other = *logs_[1 - side];
+    JoinLog& other = *logs_[1 - side];
     const auto keys = input.keys_ahead(first);
+    logs_[side]->fetch(keys);
     other.prepare(keys);
     probes_.clear();
     partners_.clear();
@@ -127,7 +128,7 @@ class TimedJoin final : public ContextOperator {
   /// Of a join that makes no pairs: where the key alone decides, a second right row of a key changes nothing.
   bool keep_unless_known(std::uint32_t row, std::int64_t time) {
     JoinInput& input = inputs_[kRightSide];
-    RowLog& log = *logs_[kRightSide];
+    JoinLog& log = *logs_[kRightSide];
     if (spec_.join.condition.is_true()) {
       known_.clear();
       log.prepare({});
@@ -140,7 +141,7 @@ class TimedJoin final : public ContextOperator {
 
   void join(std::uint32_t side, const Probe& probe, std::span<const Partner> partners) {
     using enum JoinOutput::Partnered;
-    RowLog& other = *logs_[1 - side];
+    JoinLog& other = *logs_[1 - side];
     if (makes_pairs(type())) {
       for (const Partner& partner : partners) {
         if (preserves(type(), 1 - side)) other.mark(partner);
@@ -156,7 +157,7 @@ class TimedJoin final : public ContextOperator {
     }
 
     JoinInput& input = inputs_[side];
-    RowLog& log = *logs_[side];
+    JoinLog& log = *logs_[side];
     if (!input.matches_nothing(probe.row) && probe.time > log.gone_until()) {
       const Partner kept = log.add(input.key(probe.row), probe.time, input.packed(probe.row));
       if (!partners.empty() && preserves(type(), side)) log.mark(kept);
@@ -179,7 +180,7 @@ class TimedJoin final : public ContextOperator {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       const std::int64_t until = last_passed(side, now);
       if (tells_of_lone_rows(side) && emit_lone_rows(side, until) == Progress::More) return Progress::More;
-      logs_[side]->forget(until);
+      if (logs_[side]->forget(until) == Progress::More) return Progress::More;
     }
     return Progress::Done;
   }
@@ -194,7 +195,7 @@ class TimedJoin final : public ContextOperator {
       add_lone(kNoRow, lone->row);
     }
     output_.flush();
-    return room == 0 ? Progress::More : Progress::Done;
+    return room == 0 || logs_[side]->has_paused() ? Progress::More : Progress::Done;
   }
 
   /// By the clock: when a lone row may be due, and now and then while memory is held.
@@ -210,7 +211,7 @@ class TimedJoin final : public ContextOperator {
   IntervalJoinSpec spec_;
   std::optional<TimeZone> window_zone_;
   std::array<JoinInput, 2> inputs_;
-  std::array<RowLog*, 2> logs_ = {};
+  std::array<JoinLog*, 2> logs_ = {};
   JoinOutput output_;
   std::int64_t clock_ = kEarliestTime;                                      // never goes back
   std::pair<std::int64_t, std::int64_t> last_window_ = {kEarliestTime, 0};  // its end, and its last instant

@@ -19,14 +19,17 @@ class BestRow final : public PartitionedOperator {
         context.state(), partitioning().table_name("best"),
         {.usual_bytes = upserts_ ? kWithoutRow : usual_entry_bytes(partitioning().input->fields(), kWithoutRow),
          .forgetting = [this](const RowTable&, Slot slot) { cancel_expiry(slot); },
-         .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Head>(table.value(slot)).written); }});
+         .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Head>(table.value(slot)).written); },
+         .on_disk = on_disk([](std::string_view value) { return head_in<Head>(value).written; })});
+    follow(*table_);
   }
 
   void process(BatchPtr batch, std::uint32_t) override {
     const RowBatch& in = rows_of(*batch);
     if (upserts_ && order_.columns.empty()) return send(in, in.columns, in.size());  // the latest row is the best
-    now_ = begin_batch();
     keys_.assign(in, partitioning().key);
+    table_->fetch_all(keys_.all());
+    now_ = begin_batch();
     table_->find_or_add(keys_.all(), 0, slots_);
     if (!upserts_ && usually_replaces()) packed_.assign(in.columns, in.size());
     for (std::uint32_t row = 0; row < in.size(); ++row) offer(in, row);

@@ -29,7 +29,11 @@ class FinalRanks final : public PartitionedOperator {
     passed_.open(context);
     sorted_.open(context.state(), partitioning(),
                  {.restored = [this](Slot partition, const SortedPartitions::Head& head) { due_.set(partition, head.time); },
-                  .gone = [this](Slot partition) { due_.cancel(partition); }});
+                  .gone = [this](Slot partition) { due_.cancel(partition); },
+                  .on_disk = RowTable::OnDisk{.due = [](std::string_view, std::string_view value) {
+                    return head_in<SortedPartitions::Head>(value).time;
+                  }}});
+    due_.follow(sorted_.table());
   }
   void catch_up() override { passed_.read(); }
   void before_snapshot(CheckpointId) override { passed_.save(); }
@@ -54,15 +58,17 @@ class FinalRanks final : public PartitionedOperator {
     const EventTime closed{clock_.closed_until(time.ms)};
     passed_.advance(closed);
     std::size_t room = context().batch_records();
+    due_.wake_some(closed.ms);
     for (auto due = due_.earliest(); due && *due <= closed.ms && room > 0; due = due_.earliest()) {
-      if (window_) passed_.sent(*due);
       const Slot partition = due_.take_due(*due);
+      if (partition == kNoSlot) break;  // the next is on disk
+      if (window_) passed_.sent(*due);
       room -= send_some(partition, room);
       if (!sorted_.rows(partition).empty()) due_.set(partition, *due);
     }
     out_.flush();
     sorted_.release();
-    return room == 0 ? Progress::More : Progress::Done;
+    return room == 0 || sorted_.table().is_due_on_disk(DueLane::First, closed.ms) ? Progress::More : Progress::Done;
   }
 
  private:

@@ -19,7 +19,9 @@ class FirstRows final : public TimeOrderedOperator {
         context.state(), partitioning().key_table_name("counts"),
         {.usual_bytes = 2 * sizeof(Count),
          .forgetting = [this](const RowTable&, Slot slot) { cancel_expiry(slot); },
-         .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Count>(table.value(slot)).written); }});
+         .restored = [this](const RowTable& table, Slot slot) { written(slot, head_in<Count>(table.value(slot)).written); },
+         .on_disk = on_disk([](std::string_view value) { return head_in<Count>(value).written; })});
+    follow(*counts_);
   }
 
  private:
@@ -27,6 +29,12 @@ class FirstRows final : public TimeOrderedOperator {
     std::int64_t written = 0;
     std::uint64_t rows = 0;
   };
+
+  void fetch(std::span<const RowKey> partitions) override {
+    if (!counts_->is_on_disk()) return;
+    counts_->fetch_all(partitions);
+    begin_batch();
+  }
 
   bool is_full(Slot slot) const { return head_in<Count>(counts_->value(slot)).rows >= ranks_.last; }
 

@@ -24,9 +24,23 @@ std::string Partitioning::table_name(const std::string& table) const {
 std::string Partitioning::key_table_name(const std::string& table) const { return name_with_layout(table, key, stored_key); }
 
 Progress PartitionedOperator::on_processing_time(ProcessingTime time) {
+  expiry_.wake_some(time.ms);
   expire_until(time.ms);
   end_batch();
   return Progress::Done;
+}
+
+RowTable::OnDisk PartitionedOperator::on_disk(std::function<std::int64_t(std::string_view value)> written) const {
+  if (!partitioning_.time_to_live) return {};
+  const Duration life = *partitioning_.time_to_live;
+  return {.due = [life, written = std::move(written)](std::string_view,
+                                                      std::string_view value) { return (ProcessingTime{written(value)} + life).ms; },
+          .form = std::to_string(life.count())};
+}
+
+void PartitionedOperator::follow(const RowTable& table) {
+  expiry_.follow(table);
+  if (table.is_on_disk()) end_batch();
 }
 
 std::int64_t PartitionedOperator::begin_batch() {

@@ -49,6 +49,12 @@ class PartitionedOperator : public ContextOperator {
   /// expire() comes at this time of the clock, unless a later one is set.
   void keep_until(Slot partition, std::int64_t time);
   void cancel_expiry(Slot partition) { expiry_.cancel(partition); }
+  /// For a table that may go to disk. written(value) is the time that written() was told, at the latest.
+  RowTable::OnDisk on_disk(std::function<std::int64_t(std::string_view value)> written) const;
+  /// Once that table is declared. Fetch a batch's partitions before begin_batch(), which expires only those in memory.
+  void follow(const RowTable& table);
+  std::optional<std::int64_t> expiry_of(Slot partition) const { return expiry_.time_of(partition); }
+
   virtual void expire(Slot partition, std::int64_t time) = 0;
   /// After any number of calls of expire().
   virtual void expired() {}

@@ -24,13 +24,16 @@ void SortedPartitions::open(OperatorState& state, const Partitioning& partitioni
   listener_ = std::move(listener);
   task_ = state.scope().task;
   partitions_ = std::make_unique<RowTable>("partitions", StateScope{}, RowTable::Options{.usual_bytes = kOfPartition});
+  if (listener_.on_disk) listener_.on_disk->by_partition = true;
+  if (listener_.due) listener_.on_disk->due_in_memory = [this](Slot row) { return listener_.due(partition_of_stored(row)); };
   auto table =
       std::make_unique<RowTable>(name, state.scope(),
                                  RowTable::Options{.usual_bytes = usual_entry_bytes(partitioning.input->fields(), kOfKey + sizeof(Head)),
                                                    .forgetting = [this](const RowTable&, Slot row) { forgetting(row); },
-                                                   .restored = [this](const RowTable&, Slot row) { restored(row); }});
+                                                   .restored = [this](const RowTable&, Slot row) { restored(row); },
+                                                   .on_disk = listener_.on_disk});
   table_ = table.get();
-  state.declare(name, std::move(table));
+  RowTable::adopt(state, name, std::move(table));
 }
 
 /// The lower half of a row's hash. Rows that come one after the other share a cache line of the table's index.
@@ -41,6 +44,7 @@ std::uint32_t SortedPartitions::place_in_index(std::uint64_t arrival) const {
 
 void SortedPartitions::prefetch(std::span<const RowKey> keys) {
   constexpr std::size_t kCachedRows = 1 << 12;  // so few are in the cache anyway
+  table_->fetch_all(keys);
   if (table_->size() < kCachedRows) return;
   std::array<std::uint64_t, 512> recent{};  // hashes; a partition that comes twice only costs time
   coming_keys_.clear();
@@ -214,7 +218,7 @@ void SortedPartitions::restored(Slot row) {
   arrivals_ = std::max(arrivals_, arrival + 1);
   const Slot partition = partition_of_stored(row);
   link(partition, position_of(partition, row), row);
-  maybe_empty_.clear();
+  if (!maybe_empty_.empty() && maybe_empty_.back() == partition) maybe_empty_.pop_back();
   listener_.restored(partition, head(row));
 }
 

@@ -36,6 +36,9 @@ class SortedPartitions {
   struct Listener {
     std::function<void(Slot partition, const Head&)> restored;
     std::function<void(Slot partition)> gone;
+    // For partitions that may go to disk, each as one page. Then the operator calls prefetch() before it uses them.
+    std::optional<RowTable::OnDisk> on_disk = {};
+    std::function<RowTable::Due(Slot partition)> due = {};  // in memory
   };
 
   explicit SortedPartitions(RowOrder order) : order_(std::move(order)) {}
@@ -45,6 +48,7 @@ class SortedPartitions {
   void prefetch(std::span<const RowKey> keys);
   /// Made if there is none.
   Slot partition_of(const RowKey& key);
+  const RowTable& table() const { return *table_; }
   const SlotSequence& rows(Slot partition) const { return sequences_[partition]; }
 
   /// The position that a row would get, or `limit` if that is less.

@@ -64,6 +64,7 @@ void TimeOrderedOperator::wait(const RowBatch& in) {
   const Vector& column = in.column(*order_.column);
   const std::span<const std::int64_t> times = column.values<std::int64_t>();
   keys_.assign(in, partitioning().key);
+  fetch(keys_.all());
   packed_.assign(in.columns, in.size());
   std::size_t late = 0;
   for (std::size_t row = 0; row < in.size(); ++row) {
@@ -106,6 +107,7 @@ void TimeOrderedOperator::consume_in_order(const RowBatch& batch, std::span<cons
   const RowBatchPtr sorted = order_.then_by.empty() ? nullptr : batch.gather(order_of(batch, times));
   const RowBatch& in_order = sorted ? *sorted : batch;
   keys_.assign(in_order, partitioning().key);
+  fetch(keys_.all());
   consume({in_order, keys_, times});
 }
 

@@ -34,6 +34,9 @@ class TimeOrderedOperator : public PartitionedOperator {
   TimeOrderedOperator(Partitioning partitioning, TimeOrder order)
       : PartitionedOperator(std::move(partitioning)), order_(std::move(order)) {}
 
+  /// Before rows of these partitions arrive, or are consumed: reads their state from disk.
+  virtual void fetch(std::span<const RowKey>) {}
+
   enum class Arrival : std::uint8_t { Waits, Late, Needless };
   /// By event time, what becomes of a row. Unless overridden, it is late if the watermark has reached it.
   virtual Arrival arrive(const RowKey& partition, std::int64_t time);

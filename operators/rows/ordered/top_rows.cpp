@@ -20,15 +20,18 @@ class TopRows final : public PartitionedOperator {
     out_.open(context, partitioning().output);
     sorted_.open(context.state(), partitioning(),
                  {.restored = [this](Slot partition, const SortedPartitions::Head& head) { written(partition, head.time); },
-                  .gone = [this](Slot partition) { cancel_expiry(partition); }});
+                  .gone = [this](Slot partition) { cancel_expiry(partition); },
+                  .on_disk = on_disk([](std::string_view value) { return head_in<SortedPartitions::Head>(value).time; }),
+                  .due = [this](Slot partition) { return expiry_of(partition); }});
+    follow(sorted_.table());
   }
 
   void process(BatchPtr batch, std::uint32_t input) override {
     constexpr std::size_t kRowsPerStep = 1 << 16;  // that may have changed, before downstream is asked whether it has room
     const RowBatch& in = rows_of(*batch);
-    now_ = begin_batch();
     keys_.assign(in, partitioning().key);
     sorted_.prefetch(keys_.all());
+    now_ = begin_batch();
     std::size_t row = 0;
     do {
       while (row < in.size() && unsent_ < kRowsPerStep) {

@@ -22,9 +22,12 @@ class KeyTimers {
   };
 
   void open(OperatorState& state, const std::string& name) {
-    table_ = &RowTable::declare(state, name,
-                                {.forgetting = [this](const RowTable&, Slot slot) { due_.cancel(slot); },
-                                 .restored = [this](const RowTable& table, Slot slot) { due_.set(slot, timer_of(table.key(slot)).time); }});
+    table_ = &RowTable::declare(
+        state, name,
+        {.forgetting = [this](const RowTable&, Slot slot) { due_.cancel(slot); },
+         .restored = [this](const RowTable& table, Slot slot) { due_.set(slot, timer_of(table.key(slot)).time); },
+         .on_disk = RowTable::OnDisk{.due = [](std::string_view key, std::string_view) { return timer_of({0, key}).time; }}});
+    due_.follow(*table_);
   }
 
   void set(const RowKey& key, std::int64_t time) { due_.set(table_->find_or_add(entry_of(key, time)).first, time); }
@@ -38,6 +41,7 @@ class KeyTimers {
   std::optional<std::int64_t> earliest() { return due_.earliest(); }
   /// The first timer, if it is at or before `time`.
   std::optional<Due> take_due(std::int64_t time) {
+    while (due_.wake_some(time)) {}
     const Slot slot = due_.take_due(time);
     if (slot == kNoSlot) return std::nullopt;
     Due timer = timer_of(table_->key(slot));

@@ -39,7 +39,7 @@ class KeyedPython final : public ContextOperator {
     Partitioning names = applying_.partitioning;
     for (const Field& value : values_) {
       names.stored_values = to_text(value.type);
-      tables_.push_back(&RowTable::declare(context.state(), names.table_name("value " + value.name), {}));
+      tables_.push_back(&RowTable::declare(context.state(), names.table_name("value " + value.name), {.on_disk = RowTable::OnDisk()}));
     }
     event_timers_.open(context.state(), names.key_table_name("timers"));
     clock_timers_.open(context.state(), names.key_table_name("clock timers"));

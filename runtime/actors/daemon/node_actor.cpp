@@ -21,6 +21,7 @@
 #include <weir/base/text.hpp>
 #include <weir/coordination/founders.hpp>
 #include <weir/coordination/known_leader.hpp>
+#include <weir/coordination/protocol.hpp>
 #include <weir/coordination/silent_voters.hpp>
 #include <weir/wire/control.hpp>
 #include <weir/wire/routes.hpp>
@@ -42,13 +43,23 @@ using message::Packet;
 using Level = NodeServices::Level;
 
 wire::NodeHello to_hello(const NodeAnnouncement& node, const std::string& cluster) {
-  return {cluster,        node.node.id, node.incarnation, node.node.name, node.node.address, node.node.http,
-          node.slots,     node.node.role == ClusterNode::Role::Eligible, node.voter, node.version, false};
+  return {cluster,
+          node.node.id,
+          node.incarnation,
+          node.node.name,
+          node.node.address,
+          node.node.http,
+          node.slots,
+          node.node.role == ClusterNode::Role::Eligible,
+          node.voter,
+          announced_version(node),
+          false};
 }
 
 NodeAnnouncement from_hello(const wire::NodeHello& hello) {
   const auto role = hello.eligible ? ClusterNode::Role::Eligible : ClusterNode::Role::WorkerOnly;
-  return {{hello.node, hello.name, hello.address, hello.http, role}, hello.incarnation, hello.slots, hello.version, hello.voter};
+  return with_announced_version(
+      {{hello.node, hello.name, hello.address, hello.http, role}, hello.incarnation, hello.slots, "", hello.voter}, hello.version);
 }
 
 class Node {
@@ -60,7 +71,7 @@ class Node {
         book_(options_.data, *options_.disk),
         peers_(self, {options_.self.node, seeds(), options_.heartbeat * kHeartbeatsPerCall, options_.network}),
         stores_(self, {options_.self.node.id, options_.data / "jobs", options_.store_bytes, options_.disk, options_.savepoints}),
-        workers_(self, *options_.services, options_.self.node),
+        workers_(self, *options_.services, options_.self.node, options_.data / "jobs"),
         bundles_(self, bundles_options()),
         logs_(self, {options_.services, options_.disk, &peers_, &membership_}),
         views_(self, {&peers_, &membership_, &workers_}),

@@ -1,5 +1,7 @@
 #include <weir/actors/node_workers.hpp>
 
+#include <weir/state/state_backend.hpp>
+
 #include <algorithm>
 #include <set>
 
@@ -25,8 +27,8 @@ std::string silence(Duration since_heard) {
 
 }  // namespace
 
-NodeWorkers::NodeWorkers(caf::event_based_actor* node, NodeServices& services, const ClusterNode& self)
-    : node_(node), services_(services), name_(self.name), host_(parse_address(self.address).or_throw().host) {}
+NodeWorkers::NodeWorkers(caf::event_based_actor* node, NodeServices& services, const ClusterNode& self, std::filesystem::path jobs)
+    : node_(node), services_(services), name_(self.name), host_(parse_address(self.address).or_throw().host), jobs_(std::move(jobs)) {}
 
 void NodeWorkers::start(JobId job, std::uint64_t attempt, wire::StartWorker start) {
   const Key key{job, attempt};
@@ -139,8 +141,9 @@ void NodeWorkers::on_hello(const message::Packet& packet, const caf::actor& work
     services_.log(NodeServices::Level::Error, file.error().message);
     return services_.kill_worker(packet.job, found->second.process, file.error().message);
   }
-  const wire::Assign assign{file->string(),   start.options,   start.parallelism, start.key_groups, host_,       start.alignment_limit_ms,
-                            start.drop_state, start.operators, start.cuts,        start.branches,   start.shadow};
+  const std::filesystem::path scratch = jobs_ / std::to_string(packet.job) / kScratchDirectory;
+  const wire::Assign assign{file->string(),   start.options,   start.parallelism, start.key_groups, host_,        start.alignment_limit_ms,
+                            start.drop_state, start.operators, start.cuts,        start.branches,   start.shadow, scratch.string()};
   node_->send(worker, message::make_packet(packet.job, packet.attempt, assign));
 }
 

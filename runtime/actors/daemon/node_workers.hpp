@@ -4,6 +4,7 @@
 // one before; a process ends with the last of its workers, or when one that runs is killed.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
@@ -22,8 +23,8 @@ namespace weir {
 
 class NodeWorkers {
  public:
-  /// Workers listen where the node, which is this one, does. Services outlive this.
-  NodeWorkers(caf::event_based_actor* node, NodeServices& services, const ClusterNode& self);
+  /// Workers listen where the node, which is this one, does. Services outlive this. `jobs` has a directory for each job.
+  NodeWorkers(caf::event_based_actor* node, NodeServices& services, const ClusterNode& self, std::filesystem::path jobs);
 
   /// Ends workers of earlier attempts at the job first, and waits until they are gone, unless it is to be there ahead. The bundle is there.
   void start(JobId job, std::uint64_t attempt, wire::StartWorker start);
@@ -78,6 +79,7 @@ class NodeWorkers {
   NodeServices& services_;
   std::string name_;  // of the node
   std::string host_;
+  std::filesystem::path jobs_;
   std::map<Key, OneWorker> workers_;
 };
 

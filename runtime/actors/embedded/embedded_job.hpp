@@ -34,6 +34,8 @@ struct EmbeddedJobOptions {
   std::optional<std::filesystem::path> savepoint = {};  // to start from when the store has no checkpoint yet
   std::function<void(const std::string&)> warn = [](const std::string&) {};    // called from any thread
   std::function<void(const std::string&)> inform = [](const std::string&) {};  // likewise
+  StateBackend state = {};
+  std::shared_ptr<StateDisk> disk = {};  // if that uses one; owned with the tasks
 };
 
 /// Whether a plan was made from the same graph as the one before, so that tasks can stay.

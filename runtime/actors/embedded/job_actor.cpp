@@ -56,6 +56,7 @@ class Job final : private ChangeEnvironment {
   void on_read(const message::NewestRead& read) {
     if (supervisor_.phase() != Phase::Beginning || read.attempt != supervisor_.attempt()) return;
     for (const std::string& warning : read.state->warnings) options_.job.warn(warning);
+    if (read.state->manifest) supervisor_.builds_on(attempt_->has_followed() ? *newest_ : *read.state->manifest);
     deploy(read.state->manifest ? Result<StoredState>(std::move(*read.state)) : initial_state());
   }
 
@@ -82,13 +83,15 @@ class Job final : private ChangeEnvironment {
     withdraw.then();
   }
   void on_piece(const message::PieceRead& read) {
+    if (restoring_ && read.attempt == attempt_->number()) return take_piece(std::move(*read.state));
     if (!next_ || read.attempt != next_->number()) return;
     if (!*read.state) return change_.failed(read.state->error().message, Cause::Passing, steady_now());
     if (wanted_.code == PlanCode::New) renew_tables(*wanted_.plan, (*read.state)->job);
     with_change([&] { next_->preload((*read.state)->job); });
   }
   void on_preloaded(const message::Preloaded& preloaded) {
-    if (next_ && next_->sent_by(preloaded.task) && next_->on_preloaded()) copy_on();
+    if (next_ && next_->sent_by(preloaded.task) && next_->on_preloaded(preloaded)) copy_on();
+    if (restoring_ && sent_by(preloaded.task) && attempt_->on_preloaded(preloaded)) restore_on();
   }
   void on_retired(const message::Retired& retired) {
     if (sent_by(retired.task) && attempt_->on_down(attempt_->tasks()[retired.task].address()) && attempt_->gone())
@@ -136,9 +139,7 @@ class Job final : private ChangeEnvironment {
     if (attempt_ && attempt_->number() == stored.attempt) attempt_->board()->tasks[stored.task].stored(stored.checkpoint);
     if (supervisor_.running(stored.attempt)) supervisor_.stored(stored.task, stored.checkpoint, std::move(*stored.parts), steady_now());
   }
-  void on_committed(const message::Committed& committed) {
-    supervisor_.committed(committed.checkpoint, steady_now());
-  }
+  void on_committed(const message::Committed& committed) { supervisor_.committed(committed.checkpoint, steady_now()); }
   /// A commit, of whichever attempt, or a part.
   void on_store_failed(const message::StoreFailed& failed) {
     supervisor_.commit_failed(failed.checkpoint, failed.message, steady_now());
@@ -315,7 +316,8 @@ class Job final : private ChangeEnvironment {
     supervisor_.take_shape(JobShape::of(*attempt_->plan()));
     isolating_ = begin.isolating;
     rate_shares_.restart();
-    if (options_.writer) self_->send(options_.writer, message::Begin{begin.attempt, attempt_->plan(), rest});
+    if (options_.writer)
+      self_->send(options_.writer, message::Begin{begin.attempt, attempt_->plan(), rest, std::exchange(reading_, Reading::Pieces)});
     else deploy(initial_state());
   }
   void carry_out(const effect::Go& go) {
@@ -361,6 +363,7 @@ class Job final : private ChangeEnvironment {
     if (savepoint_ && savepoint_->checkpoint == given_up.checkpoint) on_savepoint_written({savepoint_->directory, given_up.why});
   }
   void carry_out(const effect::Kill&) {
+    restoring_.reset();
     if (next_) {
       attempt_->retire(next_->staying());
       next_->adopt();
@@ -393,7 +396,7 @@ class Job final : private ChangeEnvironment {
   Result<StoredState> initial_state() const {
     if (!options_.job.savepoint) return StoredState{};
     const std::filesystem::path& directory = *options_.job.savepoint;
-    auto state = load_savepoint(directory);
+    auto state = load_savepoint(directory, Reading::Pieces);
     if (!state) return state;
     const std::string& mine = options_.plan->graph.name;
     const std::string& theirs = state->manifest->job;
@@ -402,14 +405,19 @@ class Job final : private ChangeEnvironment {
   }
 
   /// What this run has stored itself names files where they are, and has the tables that the job names.
-  void adapt(StoredState& stored) {
+  /// Returns whether it has renewed them.
+  bool adapt(StoredState& stored) {
     const CheckpointId checkpoint = stored.manifest ? stored.manifest->checkpoint : 0;
     if (!found_) found_ = checkpoint;
     if (checkpoint == *found_) weir::move_paths(stored.job, options_.job.moved);
     const bool upgraded = change_.stage() == Stage::Settling && wanted_.code == PlanCode::New;
-    if (!stored.manifest || (checkpoint != *found_ && !upgraded)) return;
+    if (!stored.manifest || (checkpoint != *found_ && !upgraded)) return false;
+    renew_tables(*attempt_->plan(), stored.job);
+    return true;
+  }
+
+  void tell_kept_tables() const {
     const Plan& plan = *attempt_->plan();
-    renew_tables(plan, stored.job);
     for (const auto& [lookup, kept] : lookup_tables(plan.graph, plan.options.drop_state).kept) {
       options_.job.inform(kept_table_text(plan.graph.nodes[lookup].name, kept.why));
     }
@@ -418,12 +426,43 @@ class Job final : private ChangeEnvironment {
   void deploy(Result<StoredState> read) {
     if (!read) return supervisor_.fail(read.error().message);
     StoredState stored = std::move(read).or_throw();
-    adapt(stored);
+    if (adapt(stored)) tell_kept_tables();
     supervisor_.restored(stored.manifest ? stored.manifest->checkpoint : 0);
     if (stored.manifest) options_.job.inform("continuing from " + describe(*stored.manifest) + " in " + stored.place);
     if (attempt_->tasks().empty()) spawn_tasks(*attempt_, {});
-    if (change_.stage() == Stage::Settling) return with_change([&] { attempt_->connect(stored.job); });
-    attempt_->connect(stored.job);
+    if (!stored.is_in_pieces) return hand_to_tasks(stored.job);
+    restoring_ = std::move(stored);
+    attempt_->restore(*restoring_->manifest);
+    restore_on();
+  }
+
+  /// Reads the next piece, or at last the rest.
+  void restore_on() {
+    Manifest wanted = attempt_->piece() != nullptr ? *attempt_->piece() : attempt_->rest(*restoring_->manifest);
+    if (restoring_->savepoint) take_piece(load(*restoring_->savepoint, std::move(wanted)));
+    else self_->send(options_.writer, message::ReadPiece{attempt_->number(), std::move(wanted)});
+  }
+
+  void take_piece(Result<StoredState> read) {
+    if (!read) return on_damaged(read.error().message);
+    adapt(*read);
+    if (attempt_->piece() == nullptr) restoring_.reset();
+    hand_to_tasks(read->job);
+  }
+
+  /// The next attempt looks for an older checkpoint that is intact.
+  void on_damaged(const std::string& why) {
+    const std::string message = describe(*restoring_->manifest) + ", is corrupt: " + why;
+    if (restoring_->savepoint) return supervisor_.fail(message);
+    if (found_ == restoring_->manifest->checkpoint) found_.reset();
+    reading_ = Reading::CheckedPieces;
+    supervisor_.lost({"", "", message}, steady_now());
+  }
+
+  void hand_to_tasks(const StoredJob& stored) {
+    const auto hand = [&] { restoring_ ? attempt_->preload(stored) : attempt_->connect(stored); };
+    if (change_.stage() == Stage::Settling) with_change(hand);
+    else hand();
   }
 
   void spawn_tasks(Attempt& attempt, const Predecessors& before) const {
@@ -432,6 +471,8 @@ class Job final : private ChangeEnvironment {
     common.isolating = isolating_;
     common.alignment_limit = options_.job.alignment_limit;
     common.credit = options_.job.credit;
+    common.state = options_.job.state;
+    common.disk = options_.job.disk;
     attempt.spawn(std::vector<bool>(attempt.plan()->tasks.size(), true), common, before);
   }
 
@@ -445,9 +486,11 @@ class Job final : private ChangeEnvironment {
   EmbeddedViews views_{self_};
   JobActorOptions options_;
   JobSupervisor supervisor_;
-  std::unique_ptr<Attempt> attempt_;  // empty before the first
-  bool isolating_ = false;            // the attempt runs record by record
-  std::optional<CheckpointId> found_;  // the checkpoint of a run before this one; 0: none
+  std::unique_ptr<Attempt> attempt_;      // empty before the first
+  bool isolating_ = false;                // the attempt runs record by record
+  std::optional<CheckpointId> found_;     // the checkpoint of a run before this one; 0: none
+  std::optional<StoredState> restoring_;  // while its pieces go to the tasks
+  Reading reading_ = Reading::Pieces;     // for the next attempt
   bool quitting_ = false;
   std::optional<Savepoint> savepoint_;
   std::optional<JobOutcome> outcome_;  // once it has ended, until that is told

@@ -21,7 +21,7 @@ class Writer {
     attempt_ = begin.attempt;
     start(0);
     if (begin.plan) options_.plan = (plan_ = begin.plan).get();
-    auto state = begin.rest ? load(*options_.store, *begin.rest) : load_newest(*options_.store);
+    auto state = begin.rest ? load(*options_.store, *begin.rest) : load_newest(*options_.store, begin.reading);
     if (!state) return fail(state.error().message);
     // What came after the checkpoint restored from belongs to a history that is given up.
     if (auto dropped = drop_after(state->manifest ? state->manifest->checkpoint : 0); !dropped) return fail(dropped.error().message);

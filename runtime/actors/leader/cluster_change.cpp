@@ -35,7 +35,7 @@ Result<std::vector<ClusterNodeId>> ClusterChange::find_slots(const JobPlan& plan
     request.holders.emplace_back(keep.begin(), keep.end());
   }
   for (std::uint32_t slot = 0; slot < wanted.size(); ++slot) request.wanted[slot] = wanted[slot];
-  return weir::place(request, job_.environment.placement_nodes(job_.id));
+  return job_.releases.place(plan.bundle, request, job_.environment.placement_nodes(job_.id));
 }
 
 Result<std::vector<ClusterNodeId>> ClusterChange::would_take(const PlanStep& step) const {
@@ -158,7 +158,9 @@ void ClusterChange::on_packet(ClusterNodeId from, const message::Packet& packet)
     for (const auto& [node, bytes] : prepared_->caught_up) all += bytes;
     if (prepared_->caught_up.size() == prepared_->workers.size()) driver_.copied(all, now);
   });
-  message::on<wire::WorkerFailed>(packet, [&](const auto& m) { driver_.failed(m.message, m.permanent ? Lasting : Passing, now); });
+  message::on<wire::WorkerFailed>(packet, [&](const auto& m) {
+    driver_.failed(m.message, m.permanent && !job_.runs_elsewhere(new_plan(), m) ? Lasting : Passing, now);
+  });
   message::on<wire::TaskFailed>(packet,
                                 [&](const auto& m) { driver_.failed(describe({m.operator_name, m.position, m.message}), Code, now); });
   message::on<wire::WorkerGone>(packet,
@@ -166,6 +168,9 @@ void ClusterChange::on_packet(ClusterNodeId from, const message::Packet& packet)
 }
 
 void ClusterChange::on_up(ClusterNodeId from, const wire::WorkerUp& up) {
+  const auto differs = [&](const auto& other) { return other.second.shape != up.shape || other.second.records != up.records; };
+  if (std::ranges::any_of(prepared_->up, differs) && job_.runs_apart(new_plan()))
+    return driver_.failed(kReleasesPlanApart, ChangeDriver::Cause::Passing, job_.now());
   prepared_->up.insert_or_assign(from, up);
   prepared_->workers.on(from)->address = up.address;
   if (!prepared_->workers.all_up()) return;

@@ -15,7 +15,7 @@ bool Evacuation::is_to_move() const {
   const std::set<ClusterNodeId> draining = job_.environment.nodes_draining();
   const auto moves = [&](const AttemptWorker& worker) { return !worker.gone && draining.contains(worker.node); };
   if (vacating_ == Vacating::Asked || change_.is_due()) return false;
-  return std::ranges::any_of(job_.workers, moves) && !job_.environment.placement_nodes(job_.id).empty();
+  return std::ranges::any_of(job_.workers, moves) && !job_.nodes_for(job_.record().plan).empty();
 }
 
 void Evacuation::pursue() {
@@ -25,7 +25,8 @@ void Evacuation::pursue() {
 
 void Evacuation::observe(const JobEffect& effect) {
   if (const auto* trigger = std::get_if<effect::Trigger>(&effect)) {
-    departures_.began(trigger->barrier.checkpoint, trigger->barrier.parent == 0, job_.usable(), job_.environment.nodes_draining());
+    const Barrier& barrier = trigger->barrier;
+    departures_.began(barrier.checkpoint, barrier.parent == 0 && barrier.base == 0, job_.usable(), job_.environment.nodes_draining());
   } else if (const auto* complete = std::get_if<effect::Complete>(&effect)) {
     departures_.completed(complete->checkpoint);
     if (job_.record().wish == JobWish::Run && job_.record().ending == 0 && all_released() && is_to_move()) move_off();

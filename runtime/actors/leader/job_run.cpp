@@ -22,6 +22,7 @@ void JobRun::start() {
   const JobRecord& job = job_.record();
   const CheckpointId used = std::max(job.checkpoints_used, job.newest_checkpoint());
   job_.supervisor.skip_to(job.attempt == 0 ? used : used + kRoom);
+  job_.supervisor.require_full();  // nodes with copies of the newest may have gone under an earlier leader
   const bool savepoint = job.wish == JobWish::Savepoint && !savepoints_.newest_is_one();
   if (job.wish != JobWish::Run) job_.supervisor.stop_with(savepoint ? ManifestKind::Savepoint : ManifestKind::Checkpoint, job_.now());
   job_.supervisor.complete_is(job.newest_checkpoint());
@@ -138,8 +139,9 @@ void JobRun::take(ClusterNodeId from, const message::Packet& packet) {
     failed(m.crashed ? FailedBy::Code : FailedBy::Surroundings, {"", "", "a worker ended: " + m.how});
     end_if_gone();
   });
-  message::on<wire::WorkerFailed>(
-      packet, [&](const wire::WorkerFailed& m) { failed(m.permanent ? FailedBy::Nature : FailedBy::Surroundings, {"", "", m.message}); });
+  message::on<wire::WorkerFailed>(packet, [&](const wire::WorkerFailed& m) {
+    failed(m.permanent && !job_.runs_elsewhere(change_.plan(), m) ? FailedBy::Nature : FailedBy::Surroundings, {"", "", m.message});
+  });
   message::on<wire::ReadyToOpen>(packet, [&](const wire::ReadyToOpen&) {
     if (supervisor.phase() == JobSupervisor::Phase::Deploying) job_.send(from, job_.attempt, wire::Open{});
   });
@@ -278,15 +280,20 @@ void JobRun::spread_bundle() {
 void JobRun::on_worker_up(ClusterNodeId from, const wire::WorkerUp& up) {
   job_.workers.on(from)->address = up.address;
   const JobShape shape = wire::decode_job_shape(up.shape).or_throw();
-  if (std::exchange(shaped_by_, change_.plan()) != change_.plan()) job_.live.shape.reset();
-  if (job_.live.shape && *job_.live.shape != shape) {
+  job_.releases.needs(change_.plan().bundle, up.series);
+  const bool is_first = std::exchange(shaped_in_, job_.attempt) != job_.attempt;  // the attempt before may have been another release's
+  if (!is_first && (job_.live.shape != shape || shaped_records_ != up.records)) {
+    if (job_.runs_apart(change_.plan())) return failed(FailedBy::Surroundings, {"", "", kReleasesPlanApart});
+    if (job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
     return failed(FailedBy::Nature, {"", "", "the job plans differently on different nodes; it must not depend on the machine"});
   }
   job_.live.shape = shape;
+  shaped_records_ = up.records;
   if (!job_.workers.all_up() || job_.supervisor.phase() != JobSupervisor::Phase::Beginning) return;
   const CheckpointId newest = job_.record().newest_checkpoint();
   job_.supervisor.take_shape(shape);
   job_.supervisor.restored(newest);
+  if (newest != 0) job_.supervisor.builds_on(job_.record().manifests.front());
   if (newest != 0) job_.environment.inform(job_.id, "continuing from checkpoint " + std::to_string(newest));
   job_.live.node_of_task = nodes_of_tasks(shape, job_.live.slots);
   for (auto& [node, deploy] : job_.deployments(job_.workers, job_.live.node_of_task)) {
@@ -336,7 +343,7 @@ void JobRun::carry_out(const effect::Trigger& trigger) {
   const Barrier& barrier = trigger.barrier;
   const std::set<ClusterNodeId> usable = job_.usable();
   const auto mode = static_cast<std::uint8_t>(barrier.mode);
-  wire::Trigger told{barrier.checkpoint, barrier.parent, mode, static_cast<std::uint8_t>(barrier.afterwards), {}};
+  wire::Trigger told{barrier.checkpoint, barrier.parent, mode, static_cast<std::uint8_t>(barrier.afterwards), {}, barrier.base};
   for (const AttemptWorker& worker : job_.workers) {
     told.keepers = keepers(job_.id, worker.node, usable, job_.record().spec.replication);
     if (!worker.gone) job_.send(worker.node, job_.attempt, told);
@@ -429,7 +436,7 @@ void JobRun::autoscale() {
   if (job_.now() < autoscale_at_ || !live.shape || live.figures.size() < live.shape->tasks.size()) return;
   autoscale_at_ = job_.now() + Autoscaler::kWindow;
   std::uint32_t room = 0;
-  for (const PlacementNode& node : job_.environment.placement_nodes(job_.id)) room += node.slots - std::min(node.slots, node.taken);
+  for (const PlacementNode& node : job_.nodes_for(job.plan)) room += node.slots - std::min(node.slots, node.taken);
   const std::uint32_t most = std::min({room, job.spec.key_groups, job.plan.autoscale == 0 ? room : job.plan.autoscale});
   Autoscaler::Look look{*live.shape, job.plan, {}, live.key_loads(), std::max(1U, most)};
   for (const auto& [number, task] : live.figures) {

@@ -93,7 +93,8 @@ class JobRun {
   ClusterSavepoints savepoints_{job_};
   Evacuation evacuation_{job_, change_};
   std::optional<TakeOver> take_over_;
-  JobPlan shaped_by_;  // the plan that the job had when its shape became known
+  std::uint64_t shaped_in_ = 0;       // the attempt of the job's shape,
+  std::uint64_t shaped_records_ = 0;  // and its WorkerUp::records
   bool isolating_ = false;
   CheckpointId committing_ = 0;  // the newest of which the log was told
   Autoscaler autoscaler_;

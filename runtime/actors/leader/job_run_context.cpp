@@ -29,6 +29,13 @@ std::string JobRunContext::node_named(ClusterNodeId node) const {
   return found == known.end() ? "a node that was forgotten" : "node '" + found->second.name + "'";
 }
 
+bool JobRunContext::runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed) {
+  const std::vector<PlacementNode> nodes = environment.placement_nodes(id);
+  if (failed.series.empty() || std::ranges::find(nodes, failed.series, &PlacementNode::series) == nodes.end()) return false;
+  releases.needs(plan.bundle, failed.series);
+  return true;
+}
+
 wire::StartWorker JobRunContext::start_message(const JobPlan& plan) const {
   const std::set<ClusterNodeId> up = environment.nodes_up();
   return {.name = record().spec.name,

@@ -10,6 +10,7 @@
 #include <weir/coordination/job_supervisor.hpp>
 #include <weir/coordination/placement.hpp>
 #include <weir/coordination/rate_shares.hpp>
+#include <weir/coordination/release_fit.hpp>
 
 namespace weir {
 
@@ -39,6 +40,8 @@ class JobRunEnvironment {
   virtual std::string against_scaling(JobId) const { return ""; }
 };
 
+inline constexpr const char* kReleasesPlanApart = "two releases of Weir plan the job differently; it goes on with only one of them";
+
 class JobRunContext {
  public:
   /// `answered` is called after each answer of the log.
@@ -54,6 +57,12 @@ class JobRunContext {
   /// The staying nodes that may keep copies of the next checkpoint.
   std::set<ClusterNodeId> usable() const { return failed_disks.usable(staying(), now()); }
   std::string node_named(ClusterNodeId node) const;
+  /// The nodes that take tasks of this code.
+  std::vector<PlacementNode> nodes_for(const JobPlan& plan) const { return releases.fitting(plan.bundle, environment.placement_nodes(id)); }
+  /// Whether the failure only means that other nodes must run this code, and there are such. Then it is placed on those from now on.
+  bool runs_elsewhere(const JobPlan& plan, const wire::WorkerFailed& failed);
+  /// The same when two workers have planned it differently.
+  bool runs_apart(const JobPlan& plan) { return has_several_series(environment.placement_nodes(id)) && releases.keep_apart(plan.bundle); }
   wire::StartWorker start_message(const JobPlan& plan) const;
   /// What each of these workers is told, to continue from the newest checkpoint.
   std::map<ClusterNodeId, wire::Deploy> deployments(const AttemptWorkers& to, const std::vector<ClusterNodeId>& node_of_task) const;
@@ -96,6 +105,7 @@ class JobRunContext {
   bool waits_for_slots = false;
   FailedDisks failed_disks;
   RateShares rate_shares;
+  ReleaseFit releases;
 
  private:
   std::shared_ptr<std::function<void()>> answered_;  // the only owner: answers of the log look whether it is still there

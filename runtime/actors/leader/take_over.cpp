@@ -51,6 +51,7 @@ void TakeOver::on_report(ClusterNodeId from, const wire::WorkerReport& report) {
   const JobShape shape = wire::decode_job_shape(report.shape).or_throw();
   WEIR_CHECK(!job_.live.shape || *job_.live.shape == shape, "the workers of an attempt have different plans", from);
   job_.live.shape = shape;
+  job_.releases.needs(change_.plan().bundle, report.series);
   finished_.insert(report.finished.begin(), report.finished.end());
   for (const std::uint32_t task : finished_) WEIR_CHECK(task < shape.tasks.size(), "a worker names a task that its job lacks", task);
   newest_used_ = std::max(newest_used_, report.newest_checkpoint);

@@ -1,5 +1,7 @@
 #include <weir/actors/part_store.hpp>
 
+#include <weir/state/state_backend.hpp>
+
 #include <algorithm>
 #include <system_error>
 
@@ -73,6 +75,12 @@ Result<void> PartStore::rewind(const Manifest& manifest, std::uint32_t retained)
 Result<void> PartStore::clear() {
   auto opened = store();
   return opened ? (*opened)->clear() : opened.error();
+}
+
+void PartStore::close() {
+  store_.reset();
+  std::error_code ignored;  // what is left goes with the directory
+  std::filesystem::remove_all(directory_ / kScratchDirectory, ignored);
 }
 
 void PartStore::remove() {

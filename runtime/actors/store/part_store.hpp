@@ -42,8 +42,8 @@ class PartStore {
   Result<void> rewind(const Manifest& manifest, std::uint32_t retained);
   /// Drops everything.
   Result<void> clear();
-  /// Until it is needed again.
-  void close() { store_.reset(); }
+  /// Until it is needed again. The job has ended, so its state on disk goes.
+  void close();
   /// Removes the directory.
   void remove();
 

@@ -62,9 +62,9 @@ void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common, co
   }
 }
 
-void Attempt::follow(const Manifest& manifest) {
+void Attempt::begin_round(const Manifest& manifest, std::uint64_t piece_bytes) {
   followed_ = round_begins_ = true;
-  pieces_ = rounds_.round(manifest);
+  pieces_ = rounds_.round(manifest, piece_bytes);
   if (std::count(fresh_.begin(), fresh_.end(), true) == 0) pieces_.clear();
 }
 
@@ -81,6 +81,37 @@ void Attempt::preload(const StoredJob& piece) {
                       message::Preload{std::make_shared<TaskChunks>(std::move(restored[task].nodes)), round_begins_, pieces_.empty()});
   }
   round_begins_ = false;
+}
+
+bool Attempt::on_preloaded(const message::Preloaded& preloaded) {
+  for (const OperatorTable& table : preloaded.recovered) recovered_[table].insert(preloaded.task);
+  if (--preloading_ > 0) return false;
+  if (!recovered_.empty()) skip_recovered();
+  recovered_.clear();
+  return true;
+}
+
+/// The last piece stays, since it ends the round.
+void Attempt::skip_recovered() {
+  const Plan& plan = *options_.plan;
+  const auto is_unwanted = [&](const std::string& operator_name, const PartReference& part) {
+    const auto recovered = recovered_.find({operator_name, part.table});
+    if (recovered == recovered_.end()) return false;
+    const std::uint32_t vertex = plan.tasks[*recovered->second.begin()].vertex;
+    for (std::uint32_t task = 0; task < tasks_.size(); ++task) {
+      if (!fresh_[task] || plan.tasks[task].vertex != vertex || recovered->second.contains(task)) continue;
+      if (const KeyGroupRange mine = plan.groups_of(task); part.groups.first < mine.end && mine.first < part.groups.end) return false;
+    }
+    return true;
+  };
+  std::deque<Manifest> wanted;
+  for (Manifest& piece : pieces_) {
+    for (OperatorParts& op : piece.operators)
+      std::erase_if(op.parts, [&](const PartReference& part) { return is_unwanted(op.name, part); });
+    const bool has_parts = std::ranges::any_of(piece.operators, [](const OperatorParts& op) { return !op.parts.empty(); });
+    if (has_parts || &piece == &pieces_.back()) wanted.push_back(std::move(piece));
+  }
+  pieces_ = std::move(wanted);
 }
 
 void Attempt::adopt() {

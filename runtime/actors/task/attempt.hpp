@@ -5,7 +5,7 @@
 // An attempt that changes the job is spawned while the one before runs. Tasks that would be the same stay: it takes their actors over.
 // The others are successors, which follow checkpoints until it is connected.
 //
-//   spawn (follow (piece preload on_preloaded*)+)* connect
+//   spawn ((follow | restore) (piece preload on_preloaded*)+)* connect
 //
 // Belongs to the actor that supervises it, whose thread it uses and which hears of actors that are down. Actors refer to the
 // plan and the clock, which outlive them all. connect() throws what making operators throws; kill() then ends what was spawned.
@@ -55,12 +55,15 @@ class Attempt {
   void spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before = {});
 
   /// Begins a round of copying.
-  void follow(const Manifest& manifest);
+  void follow(const Manifest& manifest) { begin_round(manifest, CopyRounds::kPieceBytes); }
+  /// The same where nothing runs meanwhile: the one round in which a large checkpoint is restored.
+  void restore(const Manifest& manifest) { begin_round(manifest, kRestoredPieceBytes); }
+  bool has_followed() const { return followed_; }
   /// What is to be read next and given to preload(); null when the round is over.
   const Manifest* piece() const { return pieces_.empty() ? nullptr : &pieces_.front(); }
   void preload(const StoredJob& piece);
   /// Whether all successors have taken the piece in.
-  bool on_preloaded() { return --preloading_ == 0; }
+  bool on_preloaded(const message::Preloaded& preloaded);
   /// What connect() needs of a checkpoint.
   Manifest rest(const Manifest& manifest) const { return rounds_.rest(manifest); }
   std::uint64_t preloaded_bytes() const { return preloaded_bytes_; }
@@ -101,6 +104,10 @@ class Attempt {
   bool gone() const { return alive_.empty(); }
 
  private:
+  static constexpr std::uint64_t kRestoredPieceBytes = 16 << 20;  // a few chunks for each task; in memory three times meanwhile
+
+  void begin_round(const Manifest& manifest, std::uint64_t piece_bytes);
+  void skip_recovered();
   TaskActorOptions options_of(std::uint32_t task) const;
   message::Setup make_setup(std::uint32_t task, RestoredTask restored) const;
 
@@ -117,6 +124,7 @@ class Attempt {
   bool followed_ = false;
   bool round_begins_ = false;
   std::size_t preloading_ = 0;  // tasks
+  std::map<OperatorTable, std::set<std::uint32_t>> recovered_;  // the tasks that need no parts of this round
   std::uint64_t preloaded_bytes_ = 0;
   std::optional<TaskSampler> sampler_;
 };

@@ -99,6 +99,7 @@ struct Ready {
 };
 struct Preloaded {
   std::uint32_t task;
+  std::vector<OperatorTable> recovered = {};  // as Task has them, after the very first piece
 };
 struct Retired {
   std::uint32_t task;
@@ -131,6 +132,7 @@ struct Begin {
   std::uint64_t attempt;  // of the sender, which gets the answers
   std::shared_ptr<const Plan> plan = {};  // of that attempt; null: as before
   std::optional<Manifest> rest = {};      // what is to be read, if not all of the newest checkpoint
+  Reading reading = Reading::Pieces;      // of that
 };
 /// Answered by PieceRead.
 struct ReadPiece {

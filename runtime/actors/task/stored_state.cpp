@@ -5,17 +5,12 @@
 
 #include <weir/base/version.hpp>
 #include <weir/coordination/nan_keys.hpp>
+#include <weir/coordination/part_chains.hpp>
 
 namespace weir {
 namespace {
 
-StoredTask& task_of(StoredOperator& op, const PartReference& part) {
-  const std::uint32_t task = part.chunk.task;
-  const auto found = std::find_if(op.tasks.begin(), op.tasks.end(), [&](const StoredTask& t) { return t.task == task; });
-  if (found != op.tasks.end()) return *found;
-  op.tasks.push_back({task, {}, part.groups});
-  return op.tasks.back();
-}
+constexpr std::uint64_t kReadAtOnceBytes = 16 << 20;  // of keyed state; more would be in memory twice for no gain
 
 /// Whether a table is one in which sources and sinks name their files: everything else belongs to the job's own functions.
 bool names_files(const StateChunk& chunk) {
@@ -62,11 +57,19 @@ Result<StoredJob> assemble(const Manifest& manifest, const ReadChunk& read) {
     for (const PartReference& part : stored.parts) {
       auto block = read(part.chunk);
       if (!block) return block.error();
-      if (*block) task_of(op, part).chunks.push_back({part.table, part.kind, part.schema, std::move(**block)});
+      if (*block) job.add(stored.name, part, std::move(**block));
     }
     if (tells_nans_apart(manifest)) unite_nan_keys(stored.name, op);
   }
   return job;
+}
+
+bool is_read_in_pieces(const Manifest& manifest) {
+  std::uint64_t bytes = 0;
+  for (const OperatorParts& op : manifest.operators) {
+    for (const PartReference& part : op.parts) bytes += is_keyed(part.kind) ? part.bytes : 0;
+  }
+  return !tells_nans_apart(manifest) && (bytes > kReadAtOnceBytes || has_tables_on_disk(manifest));
 }
 
 Result<StoredState> load(const CheckpointStore& store, Manifest manifest) {
@@ -85,9 +88,15 @@ Result<StoredState> load(const CheckpointStore& store, Manifest manifest) {
   return state;
 }
 
-Result<StoredState> load_newest(const CheckpointStore& store) {
+Result<StoredState> load_newest(const CheckpointStore& store, Reading reading) {
   StoredState state;
   auto newest = store.newest([&](const Manifest& manifest) -> Result<void> {
+    if (reading != Reading::Whole && is_read_in_pieces(manifest)) {
+      state.manifest = manifest;
+      state.place = store.directory().string();
+      state.is_in_pieces = true;
+      return reading == Reading::CheckedPieces ? store.check(manifest) : Result<void>();
+    }
     auto loaded = load(store, manifest);
     if (!loaded) return loaded.error();
     state = std::move(loaded).or_throw();
@@ -98,10 +107,11 @@ Result<StoredState> load_newest(const CheckpointStore& store) {
   return state;
 }
 
-Result<StoredState> load_savepoint(const std::filesystem::path& directory) {
-  const auto store = CheckpointStore::open(directory, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly});
+Result<StoredState> load_savepoint(const std::filesystem::path& directory, Reading reading) {
+  auto store = CheckpointStore::open(directory, {.job = "", .weir_version = kVersion, .access = StoreAccess::ReadOnly});
   if (!store) return store.error();
-  auto state = load_newest(**store);
+  auto state = load_newest(**store, reading);
+  if (state && state->is_in_pieces) state->savepoint = std::move(*store);
   if (!state || state->manifest) return state;
   return Error{directory.string() + " holds no complete checkpoint to start from; name a savepoint, or start without one"};
 }

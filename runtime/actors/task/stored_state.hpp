@@ -28,13 +28,25 @@ struct StoredState {
   StoredJob job;
   std::string place;                  // the directory it was read from
   std::vector<std::string> warnings;  // about corrupt newer checkpoints
+  bool is_in_pieces = false;          // `job` is empty: see Attempt::restore()
+  std::shared_ptr<const CheckpointStore> savepoint = {};  // to read such pieces from; owned with copies of this
+};
+
+/// Whether its keyed state is large, or was on disk and may still be there.
+bool is_read_in_pieces(const Manifest& manifest);
+
+/// What becomes of such a checkpoint.
+enum class Reading : std::uint8_t {
+  Whole,
+  Pieces,         // nothing is read yet, so damage shows later
+  CheckedPieces,  // all is read once, and dropped
 };
 
 /// The newest intact checkpoint of a store. Every chunk is read once: reading checks it.
-Result<StoredState> load_newest(const CheckpointStore& store);
+Result<StoredState> load_newest(const CheckpointStore& store, Reading reading = Reading::Whole);
 
 /// The newest checkpoint in a directory that was named as a savepoint; its manifest names the job. An Error where none is complete.
-Result<StoredState> load_savepoint(const std::filesystem::path& directory);
+Result<StoredState> load_savepoint(const std::filesystem::path& directory, Reading reading = Reading::Whole);
 
 /// One checkpoint, such as a savepoint's.
 Result<StoredState> load(const CheckpointStore& store, Manifest manifest);

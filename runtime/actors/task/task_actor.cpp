@@ -62,14 +62,16 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
     const auto stand_in = StandIn::start(self_->system());  // this may take long, and the job runs on
     const CrashNote note(*this);
     guarded([&] {
+      message::Preloaded preloaded{options_.number};
       if (!task_) {
         make_successor(std::move(*piece.chunks));
+        preloaded.recovered = task_->recovered();
       } else {
         if (piece.first) task_->begin_round();
         task_->restore(std::move(*piece.chunks));
       }
       if (piece.last) task_->catch_up();
-      self_->send(options_.job, message::Preloaded{options_.number});
+      self_->send(options_.job, std::move(preloaded));
     });
   }
 

@@ -1,6 +1,7 @@
 #include <weir/actors/part_reader.hpp>
 
 #include <algorithm>
+#include <set>
 
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/bytes.hpp>
@@ -16,9 +17,10 @@ wire::PartName name_of_part(const ChunkId& id) { return {id.checkpoint, id.opera
 }  // namespace
 
 PartReader::PartReader(Manifest manifest, const Plan& plan, const std::vector<bool>& here) : manifest_(std::move(manifest)) {
+  std::set<ChunkId> named;  // several tasks may have inherited one
   for (const OperatorParts& op : manifest_.operators) {
     for (const PartReference& part : op.parts) {
-      if (wanted(op, part, plan, here)) wanted_.push_back(&part);
+      if (wanted(op, part, plan, here) && named.insert(part.chunk).second) wanted_.push_back(&part);
     }
   }
   missing_ = wanted_.size();

@@ -17,10 +17,13 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/hash.hpp>
+#include <weir/base/release_series.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/state_disk.hpp>
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/job_shape_codec.hpp>
 
@@ -52,6 +55,12 @@ constexpr std::chrono::milliseconds kLinkGrace(500);
 
 std::string reason_text(const caf::error& reason) {
   return reason.context().match_elements<std::string>() ? reason.context().get_as<std::string>(0) : to_string(reason);
+}
+
+std::uint64_t hash_of_streams(const Plan& plan) {
+  std::uint64_t hash = 0;
+  for (const GraphEdge& edge : plan.graph.edges) hash = hash_join(hash, hash_bytes(to_text(edge.type->schema())));
+  return hash;
 }
 
 class Worker {
@@ -115,8 +124,10 @@ class Worker {
     ready_.push_back(ready.task);
     tell_ready();
   }
-  void on_preloaded(const message::Preloaded&) {
-    if (attempt_->on_preloaded() && !retiring_) copy_on();
+  void on_preloaded(const message::Preloaded& preloaded) {
+    if (!attempt_->on_preloaded(preloaded) || retiring_) return;
+    if (restoring_) restore_on();
+    else copy_on();
   }
   void on_keep(const KeepTasks& keep) {
     if (self_->current_sender() == next_) staying_ = keep.tasks;
@@ -205,15 +216,21 @@ class Worker {
       const CallScope call(*loading_);
       return options_.load(assign);
     }();
-    if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true});
+    series_ = options_.series(assign);
+    if (!plan) return tell_node(wire::WorkerFailed{plan.error().message, true, series_ == series_of(kVersion) ? "" : series_});
     plan_ = std::move(plan).or_throw();
+    if (plan_->state.uses_disk && !options_.disk) {
+      auto disk = open_state_disk(assign.scratch, state_memory_bytes(plan_->state));
+      if (!disk) return tell_node(wire::WorkerFailed{disk.error().message, true});
+      options_.disk = std::move(disk).or_throw();
+    }
     alignment_limit_ = Duration(static_cast<std::int64_t>(assign.alignment_limit_ms));
     shadow_ = assign.shadow;
     self_->send(options_.door, message::ExpectCallers{});
     if (options_.address.empty()) {
       options_.address = to_text(Address{assign.host, options_.network->listen(options_.door, Address{assign.host, 0}).or_throw()});
     }
-    tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_))});
+    tell_node(wire::WorkerUp{options_.address, wire::encode(JobShape::of(*plan_)), hash_of_streams(*plan_), series_});
   }
 
   void spawn_next(std::uint64_t attempt) {
@@ -284,6 +301,8 @@ class Worker {
     common.checkpointed = true;
     common.isolating = deploy_->isolating;
     common.alignment_limit = alignment_limit_;
+    common.state = plan_->state;
+    common.disk = options_.disk;
     attempt_->spawn(here_, common, std::exchange(options_.predecessors, {}));
     if (const caf::actor before = std::exchange(options_.spawned_by, nullptr)) self_->send(before, KeepTasks{attempt_->staying()});
   }
@@ -317,20 +336,42 @@ class Worker {
   }
 
   void restore() {
-    if (!deploy_->manifest.empty()) return read(attempt_->rest(read_manifest()));
+    if (!deploy_->manifest.empty()) {
+      Manifest manifest = read_manifest();
+      if (attempt_->has_followed() || !is_read_in_pieces(manifest)) return read(attempt_->rest(manifest));
+      restoring_.emplace().manifest = std::move(manifest);
+      return restore_in_pieces();
+    }
     if (deploy_->savepoint.empty()) {
       stored_.emplace();
       return ask_to_open();
     }
     from_savepoint([&] {
-      StoredState state = load_savepoint(deploy_->savepoint).or_throw();
-      move_paths(state.job, deploy_->moved);
-      renew_tables(*plan_, state.job);
+      StoredState state = load_savepoint(deploy_->savepoint, Reading::Pieces).or_throw();
       savepoint_of_ = state.manifest->job;
       newest_checkpoint_ = state.manifest->checkpoint;
-      stored_ = std::move(state.job);
-      ask_to_open();
+      if (!state.is_in_pieces) return take_saved(std::move(state.job));
+      restoring_ = std::move(state);
+      restore_in_pieces();
     });
+  }
+
+  void restore_in_pieces() {
+    attempt_->restore(*restoring_->manifest);
+    restore_on();
+  }
+
+  /// Reads the next piece, or at last the rest.
+  void restore_on() {
+    Manifest wanted = attempt_->piece() != nullptr ? *attempt_->piece() : attempt_->rest(*restoring_->manifest);
+    if (!restoring_->savepoint) return read(std::move(wanted));
+    from_savepoint([&] { take_saved(load(*restoring_->savepoint, std::move(wanted)).or_throw().job); });
+  }
+
+  void take_saved(StoredJob stored) {
+    move_paths(stored, deploy_->moved);
+    renew_tables(*plan_, stored);
+    take(std::move(stored));
   }
 
   /// With a savepoint that does not fit no attempt would do better than this one.
@@ -351,7 +392,12 @@ class Worker {
     if (!reader_->complete()) throw Failure("the stores left out parts of the checkpoint");
     StoredJob stored = std::exchange(reader_, nullptr)->job().or_throw();
     if (deploy_->upgraded) renew_tables(*plan_, stored);
-    if (!deployed_) return preload(stored);
+    take(std::move(stored));
+  }
+
+  void take(StoredJob stored) {
+    if (attempt_->piece() != nullptr) return preload(stored);
+    restoring_.reset();
     stored_ = std::move(stored);
     ask_to_open();
   }
@@ -404,7 +450,8 @@ class Worker {
   }
 
   void on_report() {
-    tell_node(wire::WorkerReport{running_, plan_ ? wire::encode(JobShape::of(*plan_)) : "", {finished_.begin(), finished_.end()}, newest_checkpoint_});
+    tell_node(wire::WorkerReport{
+        running_, plan_ ? wire::encode(JobShape::of(*plan_)) : "", {finished_.begin(), finished_.end()}, newest_checkpoint_, series_});
     if (failure_) self_->send(options_.node, *failure_);
   }
 
@@ -419,7 +466,7 @@ class Worker {
     if (static_cast<Barrier::Afterwards>(trigger.afterwards) == Barrier::Afterwards::End) last_checkpoint_ = trigger.checkpoint;
     self_->send(writer_, message::Keepers{trigger.checkpoint, trigger.keepers});
     attempt_->tell_all(message::Trigger{{trigger.checkpoint, trigger.parent, static_cast<Barrier::Mode>(trigger.mode),
-                                         static_cast<Barrier::Afterwards>(trigger.afterwards)}});
+                                         static_cast<Barrier::Afterwards>(trigger.afterwards), trigger.base}});
   }
 
   void on_give_up(const wire::GiveUp& given_up) {
@@ -430,6 +477,7 @@ class Worker {
   caf::event_based_actor* self_;
   WorkerOptions options_;
   std::shared_ptr<const Plan> plan_;
+  std::string series_;  // of Weir, that its code needs
   Duration alignment_limit_{1000};
   std::optional<wire::Deploy> deploy_;
   std::vector<bool> here_;               // of all tasks of the plan
@@ -439,6 +487,7 @@ class Worker {
   WorkerLinks links_{self_, options_};
   std::vector<std::uint32_t> ready_;     // tasks that are, and are not reported yet
   std::unique_ptr<PartReader> reader_;   // while state is read
+  std::optional<StoredState> restoring_;  // while its pieces go to the tasks
   std::optional<StoredJob> stored_;      // until the tasks may open
   std::string savepoint_of_;             // the job whose savepoint that is
   std::vector<message::TooLate> late_;   // tasks that came to open when the answer did not count any more

@@ -41,6 +41,8 @@ struct WorkerOptions {
   HangGuard::Hung hung;
   /// Loads the job's code and plans it.
   std::function<Result<std::shared_ptr<const Plan>>(const wire::Assign&)> load;
+  /// The series of Weir that this code needs; empty: any.
+  std::function<std::string(const wire::Assign&)> series = [](const wire::Assign&) { return std::string(); };
   /// Called once: nothing is left to do, since the daemon is gone.
   std::function<void()> ended;
   JsonOfBatch json = nullptr;
@@ -50,6 +52,7 @@ struct WorkerOptions {
   std::string address;  // where the door listens
   caf::actor spawned_by;
   Predecessors predecessors;
+  std::shared_ptr<StateDisk> disk;  // of the process, once a job wants one; owned with its workers and tasks
 };
 
 caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options);

@@ -34,6 +34,7 @@ Result<void> run_worker(WorkerRuntimeOptions options) {
   worker.hang_timeout = options.hang_timeout;
   worker.hung = std::move(options.hung);
   worker.load = std::move(options.load);
+  if (options.series) worker.series = std::move(options.series);
   worker.json = options.json;
   worker.door = system.spawn(worker_door);
   worker.ended = [&] { std::call_once(once, [&] { ended.set_value(); }); };

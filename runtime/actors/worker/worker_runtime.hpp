@@ -24,6 +24,7 @@ struct WorkerRuntimeOptions {
   /// Loads the job's code and plans it.
   std::function<Result<std::shared_ptr<const Plan>>(const wire::Assign&)> load;
   JsonOfBatch json = nullptr;
+  std::function<std::string(const wire::Assign&)> series = {};  // as WorkerOptions has it
 };
 
 /// Runs tasks for the daemon until that goes away. Usually it ends this process before. An Error when it cannot be reached.

@@ -23,12 +23,21 @@ struct ClusterNode {
   friend bool operator==(const ClusterNode&, const ClusterNode&) = default;
 };
 
+/// Those that a node speaks: see protocol.hpp. 0: it is of a release before there were numbers.
+struct Protocols {
+  std::uint32_t oldest = 0;
+  std::uint32_t newest = 0;
+
+  friend bool operator==(const Protocols&, const Protocols&) = default;
+};
+
 struct NodeAnnouncement {
   ClusterNode node;
   std::uint64_t incarnation = 0;  // grows each time the node starts, and each time it learns that it was taken for dead: a time, in ms
   std::uint32_t slots = 1;        // how many tasks of each vertex it runs at most, of all jobs
   std::string version;            // of Weir
   std::uint64_t voter = 0;        // its id in the replicated log; 0: it takes no part in it
+  Protocols protocols = {};
 
   friend bool operator==(const NodeAnnouncement&, const NodeAnnouncement&) = default;
 };

@@ -1,3 +1,4 @@
+#include <weir/base/release_series.hpp>
 #include <weir/coordination/cluster_view.hpp>
 
 #include <algorithm>
@@ -51,7 +52,8 @@ std::vector<PlacementNode> placement_nodes(const ClusterState& state, const Node
   const auto add = [&](const NodeAnnouncement& node) {
     if (!state.nodes().contains(node.node.id)) return;  // not admitted yet
     const auto found = taken.find(node.node.id);
-    nodes.push_back({node.node.id, node.node.name, node.slots, found == taken.end() ? 0 : found->second});
+    nodes.push_back(
+        {node.node.id, node.node.name, node.slots, found == taken.end() ? 0 : found->second, std::string(series_of(node.version))});
   };
   add(self);
   for (const ClusterMember& member : others) {

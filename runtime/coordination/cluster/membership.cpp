@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include <weir/base/release_series.hpp>
 #include <weir/base/text.hpp>
+#include <weir/coordination/protocol.hpp>
 
 namespace weir {
 namespace {
@@ -20,10 +20,7 @@ Membership::Membership(NodeAnnouncement self, MembershipOptions options, Process
 Result<void> Membership::join(const NodeAnnouncement& node, ProcessingTime now) {
   const ClusterNodeId id = node.node.id;
   const std::string name = in_quotes(node.node.name);
-  if (series_of(node.version) != series_of(self_.version)) {
-    return Error{"node " + name + " runs Weir " + node.version + " and node " + in_quotes(self_.node.name) + " Weir " + self_.version +
-                 "; the versions of a cluster's nodes may differ only in their last number"};
-  }
+  if (auto mix = check_releases(node, self_); !mix) return mix;
   if (id == 0) return Error{"node " + name + " has no id"};
   if (id == self_.node.id) {
     return Error{"node " + name + " at " + node.node.address + " has the id of node " + in_quotes(self_.node.name) + " at " +

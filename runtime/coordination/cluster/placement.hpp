@@ -29,6 +29,7 @@ struct PlacementNode {
   std::string name;         // for the message
   std::uint32_t slots = 1;
   std::uint32_t taken = 0;  // by other jobs
+  std::string series = {};  // of its Weir
 };
 
 struct PlacementRequest {

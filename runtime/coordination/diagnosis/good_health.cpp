@@ -52,6 +52,17 @@ bool add_steering(const JobPicture& picture, std::vector<std::string>& facts) {
   return all_paused;
 }
 
+void add_state_on_disk(const JobPicture& picture, std::vector<std::string>& facts) {
+  for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {
+    for (std::size_t op = 0; op < picture.vertices[id].operators.size(); ++op) {
+      const auto bytes = static_cast<double>(picture.vertices[id].operators[op].disk_bytes);
+      if (bytes == 0) continue;
+      facts.push_back(phrase::name(picture.shape.vertices[id].operators[op].name) + " has outgrown its memory, and keeps " +
+                      phrase::bytes(bytes) + " of state on disk");
+    }
+  }
+}
+
 }  // namespace
 
 api::HealthInfo GoodHealth::observe(const JobPicture& picture, const Bottleneck* pace, const Explanation* explanation) {
@@ -84,6 +95,7 @@ api::HealthInfo GoodHealth::observe(const JobPicture& picture, const Bottleneck*
                                                        : "little room for more";
     health.sentence = (limited ? "keeping up with its rate limit: " : "keeping up: ") + rate + ", with " + room;
   }
+  add_state_on_disk(picture, health.facts);
   return health;
 }
 

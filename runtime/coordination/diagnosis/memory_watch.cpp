@@ -32,18 +32,21 @@ struct MemoryUse {
   }
 };
 
-/// The operator with the most state on a node, and how much that is.
-std::pair<Place, double> largest_state(const JobPicture& picture, const std::string& node) {
-  std::pair<Place, double> largest{{.node = node}, 0};
+/// By node: the operator with the most state in its memory, and how much that is.
+std::map<std::string, std::pair<Place, double>> largest_states(const JobPicture& picture) {
+  std::map<std::string, std::pair<Place, double>> largest;
   for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {
     const std::vector<ShapeOperator>& operators = picture.shape.vertices[id].operators;
     for (std::size_t op = 0; op < operators.size(); ++op) {
-      double bytes = 0;
+      std::map<std::string, double> by_node;
       for (const std::uint32_t task : picture.vertices[id].tasks) {
         const std::vector<OperatorProfile>& chain = picture.tasks[task]->now->chain;
-        if (op < chain.size() && node_of(picture.job, task) == node) bytes += static_cast<double>(chain[op].state_bytes);
+        if (op < chain.size())
+          by_node[node_of(picture.job, task)] += static_cast<double>(rise(chain[op].disk_bytes, chain[op].state_bytes));
       }
-      if (bytes > largest.second) largest = {{id, operators[op].name, {}, node, "fills memory"}, bytes};
+      for (const auto& [node, bytes] : by_node) {
+        if (bytes > largest[node].second) largest[node] = {{id, operators[op].name, {}, node, "fills memory"}, bytes};
+      }
     }
   }
   return largest;
@@ -63,8 +66,9 @@ Finding tight_memory(const Place& place, const MemoryUse& use) {
     finding.sentence +=
         " is near " + limit + ": " + (by_state ? "with its state, " + worker : "it") + " uses " + phrase::percent(use.used / use.limit);
   }
-  finding.advice = by_state ? "Give its state a time to live or a window, spread it over more nodes, or raise --worker-memory."
-                            : "Little of it is state: look for what the job's functions keep, or raise --worker-memory.";
+  finding.advice = by_state
+                       ? "Give its state a time to live or a window, use --state disk, spread it over more nodes, or raise --worker-memory."
+                       : "Little of it is state: look for what the job's functions keep, or raise --worker-memory.";
   finding.facts.push_back(worker + " has allocated " + phrase::bytes(use.used));
   finding.place = place;
   finding.linger = 30s;  // memory grows in leaps
@@ -77,11 +81,12 @@ void MemoryWatch::find(const JobPicture& picture, Findings& findings) {
   constexpr double kLeastOfMemory = 0.05;  // for state that does not grow to be named; its bytes leave out what its values point to
   constexpr double kLeastBytes = 4096;     // for state that grows: a source's positions grow by a few bytes too
   if (!picture.job.workers.empty()) at_limit_ = false;
+  auto largest = largest_states(picture);
   for (const WorkerSight& worker : picture.job.workers) {
     MemoryUse use{static_cast<double>(worker.memory_bytes), static_cast<double>(worker.memory_limit_bytes)};
     Worker& trends = workers_.try_emplace(worker.node, Worker{picture.job.now_ms}).first->second;
     use.watched_s = seconds_of(picture.job.now_ms - trends.first_ms);
-    const auto [place, state_bytes] = largest_state(picture, worker.node);
+    const auto& [place, state_bytes] = largest[worker.node];
     trends.memory.add(picture.job.now_ms, use.used);
     if (state_bytes > 0) trends.state.add(picture.job.now_ms, state_bytes);
     use.growth_per_s = trends.memory.per_s(10s).value_or(0);

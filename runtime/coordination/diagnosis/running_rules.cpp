@@ -28,6 +28,27 @@ void find_unreadable_input(const JobPicture& picture, Findings& findings) {
   }
 }
 
+/// One task is named: all that share its disk wait too.
+void find_full_state_disk(const JobPicture& picture, Findings& findings) {
+  for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
+    if (!picture.tasks[task]) continue;
+    for (const OperatorProfile& op : picture.tasks[task]->now->chain) {
+      if (op.full_disk.empty()) continue;
+      const std::string node = node_of(picture.job, task);
+      findings.push_back({.cause = Cause::FullDisk,
+                          .level = Level::Stuck,
+                          .sentence = phrase::name(op.name) + " waits for room for its state: " + full_disk_text(node, {}) + " is full",
+                          .advice = "Free space on that disk. The job goes on by itself, and loses nothing.",
+                          .facts = {phrase::line(op.full_disk)},
+                          .place = {picture.vertex_of(task), op.name, task, node, "waits for disk space"},
+                          .hold = 0s,
+                          .linger = 3s,
+                          .against_scaling = "a disk is full"});
+      return;
+    }
+  }
+}
+
 }  // namespace
 
 void RunningRules::follow_backlogs(JobPicture& picture) {
@@ -50,6 +71,7 @@ RunningRules::Result RunningRules::find(const JobPicture& picture, Findings& fin
   watermarks_.find(picture, findings);
   find_late_data(picture, findings);
   find_unreadable_input(picture, findings);
+  find_full_state_disk(picture, findings);
   if (!picture.covers(kLeastEvidence)) return {};
   joins_.observe(picture);
   blocked_.clear();

@@ -18,6 +18,7 @@ void add_operator(OperatorSum& sum, const OperatorSpan& span, double seconds) {
   sum.time += span.time.occupied();
   sum.bad_per_s += span.bad_per_s;
   sum.state_bytes += now.state_bytes;
+  sum.disk_bytes += now.disk_bytes;
   sum.records_in += now.records_in;
   sum.records_out += now.records_out;
   sum.late += now.late.value_or(0);

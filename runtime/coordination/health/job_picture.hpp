@@ -37,6 +37,7 @@ struct OperatorSum {
   double time = 0;  // the mean share of its tasks' time
   double bad_per_s = 0;
   std::uint64_t state_bytes = 0;
+  std::uint64_t disk_bytes = 0;
   std::uint64_t records_in = 0;  // this and the next two: in the whole attempt
   std::uint64_t records_out = 0;
   std::uint64_t late = 0;

@@ -4,19 +4,6 @@
 #include <utility>
 
 namespace weir {
-namespace {
-
-/// Within one snapshot tombstones are applied before entries: a key erased and put again is there.
-void append_in_order(std::vector<PartReference>& chain, const std::vector<PartReference>& parts) {
-  for (const PartReference& part : parts) {
-    if (part.kind == ChunkKind::Tombstones) chain.push_back(part);
-  }
-  for (const PartReference& part : parts) {
-    if (part.kind != ChunkKind::Tombstones) chain.push_back(part);
-  }
-}
-
-}  // namespace
 
 CheckpointCoordinator::CheckpointCoordinator(const JobShape& shape, CheckpointOptions options, std::string weir_version)
     : shape_(shape), options_(options), weir_version_(std::move(weir_version)) {}
@@ -29,7 +16,8 @@ void CheckpointCoordinator::start(CheckpointId newest, std::uint64_t attempt, Pr
   complete_ = newest;
   last_id_ = std::max(last_id_, newest);
   parent_usable_ = false;  // restored tasks have frozen nothing yet
-  chains_.clear();
+  auto [of, inherited] = std::exchange(inherited_, {});
+  chains_ = of == newest ? std::move(inherited) : PartChains();
   chain_length_ = 0;
   if (options_.interval) due_ = now + *options_.interval;
 }
@@ -54,7 +42,8 @@ std::optional<Barrier> CheckpointCoordinator::trigger(Barrier::Mode mode, Proces
   if (!running_ || pending_) return std::nullopt;
   const CheckpointId parent = next_is_full() ? 0 : complete_;
   full_required_ = false;
-  pending_ = Pending{{++last_id_, parent, mode, afterwards}, now, {}, false};
+  const bool has_base = mode != Barrier::Mode::Savepoint && complete_ > no_base_until_ && chains_.is_base(shape_);
+  pending_ = Pending{{++last_id_, parent, mode, afterwards, has_base ? complete_ : 0}, now, {}, false};
   if (options_.interval) due_ = now + *options_.interval;
   return pending_->barrier;
 }
@@ -71,7 +60,7 @@ std::optional<CommitRequest> CheckpointCoordinator::stored(std::uint32_t task, C
   pending_->stored.insert_or_assign(task, std::move(parts));
   if (pending_->stored.size() < shape_.tasks.size()) return std::nullopt;
   pending_->committing = true;
-  next_chains_ = extended_chains();
+  next_chains_ = chains_.extended(shape_, pending_->stored, followed_ ? PartChains::Swept::Kept : PartChains::Swept::Dropped);
   return CommitRequest{make_manifest(next_chains_)};
 }
 
@@ -101,41 +90,9 @@ std::optional<ProcessingTime> CheckpointCoordinator::next_event() const {
   return followed_ ? std::nullopt : due_;
 }
 
-CheckpointCoordinator::Chains CheckpointCoordinator::extended_chains() const {
-  Chains chains;
-  for (const auto& [task, stored] : pending_->stored) {
-    for (const auto& [node, parts] : stored.parts) {
-      auto& chain = chains[{task, node}];
-      append_in_order(chain, parts);
-    }
-    if (stored.mode == SnapshotMode::Full) continue;
-    for (const auto& [owner, earlier] : chains_) {
-      if (owner.first != task) continue;
-      std::vector<PartReference> chain;
-      std::copy_if(earlier.begin(), earlier.end(), std::back_inserter(chain),
-                   [](const PartReference& part) { return is_keyed(part.kind); });
-      auto& later = chains[owner];
-      chain.insert(chain.end(), later.begin(), later.end());
-      later = std::move(chain);
-    }
-  }
-  return chains;
-}
+bool CheckpointCoordinator::wants_full() const { return chain_length_ >= options_.longest_chain || chains_.is_mostly_deltas(); }
 
-/// Whether the deltas of the chain weigh more than what they build on.
-bool CheckpointCoordinator::wants_full() const {
-  if (chain_length_ >= options_.longest_chain) return true;
-  std::uint64_t base = 0;
-  std::uint64_t deltas = 0;
-  for (const auto& [owner, chain] : chains_) {
-    if (chain.empty()) continue;
-    const CheckpointId first = chain.front().chunk.checkpoint;
-    for (const PartReference& part : chain) (part.chunk.checkpoint == first ? base : deltas) += part.bytes;
-  }
-  return deltas > base;
-}
-
-Manifest CheckpointCoordinator::make_manifest(const Chains& chains) const {
+Manifest CheckpointCoordinator::make_manifest(const PartChains& chains) const {
   Manifest manifest;
   manifest.checkpoint = pending_->barrier.checkpoint;
   manifest.job = shape_.job;
@@ -145,11 +102,7 @@ Manifest CheckpointCoordinator::make_manifest(const Chains& chains) const {
   manifest.weir_version = weir_version_;
   for (const ShapeVertex& vertex : shape_.vertices) {
     for (const ShapeOperator& op : vertex.operators) {
-      manifest.operators.push_back({op.name, op.node, vertex.parallelism, {}});
-      for (const auto& [owner, chain] : chains) {
-        auto& parts = manifest.operators.back().parts;
-        if (owner.second == op.node) parts.insert(parts.end(), chain.begin(), chain.end());
-      }
+      manifest.operators.push_back({op.name, op.node, vertex.parallelism, chains.parts_of(op.node)});
     }
   }
   return manifest;

@@ -9,6 +9,7 @@
 //
 // Deltas: a barrier names its parent, the last complete checkpoint; a task that froze for it stores only what changed
 // since. When the deltas of a chain outweigh its full part, or the chain is long, the next barrier asks for full ones.
+// Tables on disk go by the barrier's base instead: see part_chains.hpp.
 #pragma once
 
 #include <algorithm>
@@ -18,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/coordination/part_chains.hpp>
 #include <weir/dataflow/element.hpp>
 #include <weir/graph/job_shape.hpp>
 #include <weir/state/manifest.hpp>
@@ -28,12 +30,6 @@ struct CheckpointOptions {
   std::optional<Duration> interval;  // empty: only the last one, when the job ends
   Duration timeout{600'000};         // after which a checkpoint is given up
   std::uint32_t longest_chain = 16;  // deltas before a full one
-};
-
-/// What a task stored for a checkpoint, by operator.
-struct StoredParts {
-  SnapshotMode mode = SnapshotMode::Full;
-  std::map<NodeId, std::vector<PartReference>> parts;
 };
 
 /// A manifest to commit; whoever does it fills in the time.
@@ -50,7 +46,12 @@ class CheckpointCoordinator {
   /// Numbers up to this one are given to no checkpoint any more.
   void skip_to(CheckpointId used) { last_id_ = std::max(last_id_, used); }
   /// The next checkpoint builds on none: what its parents left may be lost.
-  void require_full() { full_required_ = true; }
+  void require_full() {
+    full_required_ = true;
+    no_base_until_ = last_id_;
+  }
+  /// Before start(): the tasks are restored from this checkpoint, whose parts are where the next one's will be.
+  void builds_on(const Manifest& manifest) { inherited_ = {manifest.checkpoint, PartChains(manifest)}; }
   /// While successors follow the checkpoints, none comes by itself, and none is full that need not be.
   enum class Followed : std::uint8_t { No, Yes };
   void set_followed(Followed followed) { followed_ = followed == Followed::Yes; }
@@ -86,12 +87,9 @@ class CheckpointCoordinator {
     std::map<std::uint32_t, StoredParts> stored;
     bool committing = false;
   };
-  /// The parts of an operator's task that a restore needs, oldest first.
-  using Chains = std::map<std::pair<std::uint32_t, NodeId>, std::vector<PartReference>>;
 
-  Chains extended_chains() const;
   bool wants_full() const;
-  Manifest make_manifest(const Chains& chains) const;
+  Manifest make_manifest(const PartChains& chains) const;
 
   const JobShape& shape_;  // outlives the coordinator
   CheckpointOptions options_;
@@ -105,8 +103,10 @@ class CheckpointCoordinator {
   bool parent_usable_ = false;  // whether tasks of this attempt froze for complete_
   std::optional<ProcessingTime> due_;
   std::optional<Pending> pending_;
-  Chains chains_;               // of complete_
-  Chains next_chains_;          // of the checkpoint being committed
+  PartChains chains_;       // of complete_
+  PartChains next_chains_;  // of the checkpoint being committed
+  std::pair<CheckpointId, PartChains> inherited_;
+  CheckpointId no_base_until_ = 0;
   std::uint32_t chain_length_ = 0;
 };
 

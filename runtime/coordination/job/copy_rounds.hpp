@@ -13,10 +13,12 @@ namespace weir {
 
 class CopyRounds {
  public:
+  static constexpr std::uint64_t kPieceBytes = 2 << 20;  // whoever passes a piece on is kept from the running job for a few milliseconds
+
   /// Whether the checkpoint builds on all that was copied. A full one does not.
   bool continues(const Manifest& manifest) const;
   /// The pieces of a round, which count as copied from now on. Records in flight are in none.
-  std::deque<Manifest> round(const Manifest& manifest);
+  std::deque<Manifest> round(const Manifest& manifest, std::uint64_t piece_bytes = kPieceBytes);
   /// All of a checkpoint that was not copied.
   Manifest rest(const Manifest& manifest) const;
 

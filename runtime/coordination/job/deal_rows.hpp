@@ -15,4 +15,7 @@ namespace weir {
 /// keyed rows.
 std::vector<StateChunk> deal_rows(const StateChunk& chunk, const KeyRanges& ranges);
 
+/// Those of its rows that one task owns.
+StateChunk owned_rows(const StateChunk& chunk, const KeyOwnership& ownership);
+
 }  // namespace weir

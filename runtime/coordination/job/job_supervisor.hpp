@@ -127,6 +127,8 @@ class JobSupervisor {
 
   /// The next checkpoint builds on none.
   void require_full() { coordinator_.require_full(); }
+  /// Before the tasks are ready: see CheckpointCoordinator.
+  void builds_on(const Manifest& manifest) { coordinator_.builds_on(manifest); }
 
   /// The attempt continues from this checkpoint, 0 for none, and its tasks are being deployed.
   void restored(CheckpointId checkpoint);

@@ -104,8 +104,9 @@ class Restorer {
     const KeyRanges ranges = plan_.ranges(vertex);
     if (old_parallelism(node) != ranges.tasks) return false;
     const StoredOperator& op = stored_.operators.at(plan_.graph.nodes[node].name);
-    return !op.scattered &&
-           std::ranges::all_of(op.tasks, [&](const StoredTask& task) { return old_groups(op, task) == ranges.of(task.task); });
+    return !op.scattered && std::ranges::all_of(op.tasks, [&](const StoredTask& task) {
+      return task.is_inherited || old_groups(op, task) == ranges.of(task.task);
+    });
   }
 
   KeyGroupRange old_groups(const StoredOperator& op, const StoredTask& task) const {
@@ -255,6 +256,20 @@ class Restorer {
 };
 
 }  // namespace
+
+void StoredJob::add(const std::string& operator_name, const PartReference& part, Columns rows) {
+  std::vector<StoredTask>& tasks = operators.at(operator_name).tasks;
+  StateChunk chunk{part.table, part.kind, part.schema, std::move(rows)};
+  auto own = std::ranges::partition_point(tasks, &StoredTask::is_inherited);
+  if (part.is_inherited) {
+    if (own == tasks.begin() || std::prev(own)->groups != part.groups)
+      own = std::next(tasks.insert(own, {part.chunk.task, {}, part.groups, true}));
+    return std::prev(own)->chunks.push_back(owned_rows(chunk, {part.groups, key_groups}));
+  }
+  own = std::ranges::find(own, tasks.end(), part.chunk.task, &StoredTask::task);
+  if (own == tasks.end()) own = tasks.insert(own, {part.chunk.task, {}, part.groups});
+  own->chunks.push_back(std::move(chunk));
+}
 
 std::vector<RestoredTask> restore_tasks(const Plan& plan, const StoredJob& stored) { return Restorer(plan, stored).run(); }
 

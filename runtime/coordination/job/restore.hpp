@@ -25,6 +25,7 @@
 #include <vector>
 
 #include <weir/graph/plan.hpp>
+#include <weir/state/manifest.hpp>
 #include <weir/state/table.hpp>
 
 namespace weir {
@@ -34,6 +35,7 @@ struct StoredTask {
   std::uint32_t task = 0;
   std::vector<StateChunk> chunks;  // oldest first, in the order in which to apply them
   std::optional<KeyGroupRange> groups = {};  // that it owned; empty: an equal share
+  bool is_inherited = false;                 // of an earlier attempt: keyed chunks that come before those of other tasks
 };
 
 struct StoredOperator {
@@ -46,6 +48,9 @@ struct StoredOperator {
 struct StoredJob {
   std::uint32_t key_groups = kDefaultKeyGroups;
   std::map<std::string, StoredOperator> operators;  // by name
+
+  /// In the order of a manifest, whose operators and key groups it has already.
+  void add(const std::string& operator_name, const PartReference& part, Columns rows);
 };
 
 /// What one task of the plan starts with.

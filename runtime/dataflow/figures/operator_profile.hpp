@@ -91,8 +91,10 @@ struct OperatorProfile {
   /// from the record that moved the watermark; that of a processing-time timer does not count. Time on the network is left out.
   TimeHistogram latency = {};
   std::optional<SinkBacklog> unwritten = {};
+  std::uint64_t disk_bytes = 0;  // of `state_bytes`, with --state disk
+  std::string full_disk = {};    // why that disk holds its task back; empty: it does not
 };
 WEIR_LAZY_RECORD(OperatorProfile, name, records_in, records_out, time, state_bytes, peer, lag, event_time, calls, needs_watermark, late,
-                 lateness, bad_rows, latency, unwritten);
+                 lateness, bad_rows, latency, unwritten, disk_bytes, full_disk);
 
 }  // namespace weir

@@ -94,6 +94,10 @@ std::vector<OperatorProfile> TaskMeter::chain() const {
     if (index < measured_.state_bytes.size()) profile.state_bytes = measured_.state_bytes[index];
     if (index < stored_bytes_.size()) profile.state_bytes = std::max(profile.state_bytes, stored_bytes_[index]);
   }
+  for (const auto& [index, disk] : measured_.disks) {
+    chain[index].disk_bytes = disk.bytes;
+    chain[index].full_disk = disk.full;
+  }
   return chain;
 }
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -42,9 +43,15 @@ struct TaskMeasurement {
     std::uint32_t capacity = 0;  // 0: any number
   };
 
+  struct Disk {
+    std::uint64_t bytes = 0;
+    std::string full = {};  // as OperatorProfile::full_disk
+  };
+
   std::vector<std::uint64_t> state_bytes;  // of each operator
   std::vector<Queue> queues;               // of each input channel
   std::optional<std::uint32_t> holding_channel;
+  std::map<std::size_t, Disk> disks = {};  // of the operators whose state may go there
 };
 
 class TaskMeter {

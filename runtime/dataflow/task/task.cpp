@@ -140,7 +140,7 @@ bool Task::run(std::size_t steps) {
   if (std::exchange(wait_, TaskWait::Nothing) == TaskWait::Input) busy_since_ns_ = last_consumed_ns_ = start;
   for (std::size_t taken = 0; taken < steps; ++taken) {
     const std::int64_t before = lap_ns_;
-    const bool more = step();
+    const bool more = disk_.is_used() ? step_on_disk() : step();
     if (lap_ns_ == before && (more || pace_.used())) lap();
     end_step(lap_ns_ - before);
     if (meter_) meter_->end_step(lap_ns_);
@@ -172,6 +172,24 @@ std::int64_t Task::lap() {
 void Task::flush() {
   for (auto& edge : edges_) edge->flush();
   flushed_ns_ = lap_ns_;
+}
+
+/// A barrier finds no flush under way, which it would have to finish in one step.
+bool Task::step_on_disk() {
+  constexpr Duration kLookAgain{50};
+  if (disk_.holds_back()) {
+    environment_.wake_at(environment_.now() + kLookAgain);
+    return false;
+  }
+  const bool was_flushing = disk_.is_flushing();
+  const Relief relief = disk_.relieve();
+  if (was_flushing && !disk_.is_flushing()) {
+    act_on_trigger();
+    overtake_if_due();
+  }
+  if (relief == Relief::Urgent || (awaited_ && disk_.is_flushing())) return true;
+  if (relief == Relief::AfterSnapshot) return step_snapshot();
+  return step() || relief == Relief::Busy;
 }
 
 bool Task::step() {
@@ -358,7 +376,7 @@ std::size_t Task::batch_records() const {
 
 std::size_t Task::state_bytes() const {
   std::size_t bytes = 0;
-  for (const auto& context : contexts_) bytes += context->state().memory_bytes();
+  for (const auto& context : contexts_) bytes += bytes_of_state(context->state());
   return bytes;
 }
 

@@ -37,8 +37,10 @@
 #include <weir/dataflow/output_edge.hpp>
 #include <weir/dataflow/pace.hpp>
 #include <weir/dataflow/source_limit.hpp>
+#include <weir/dataflow/task_disk.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/dataflow/task_wait.hpp>
+#include <weir/state/state_backend.hpp>
 
 namespace weir {
 
@@ -81,6 +83,8 @@ struct TaskOptions {
   CreditOptions credit;
   std::vector<std::string> drop_state;  // as PlanOptions has it
   std::vector<KeyGroup> cuts = {};      // as KeyRanges has them
+  StateBackend state = {};
+  std::shared_ptr<StateDisk> disk = {};  // if that uses one; owned with the other tasks of the process
 };
 
 /// What a task remembers beside its operators' state.
@@ -125,6 +129,8 @@ class Task {
   void begin_round();
   void restore(TaskChunks chunks);
   void catch_up();
+  /// The tables that go on from a copy on this machine's disk, and need no more of the first round.
+  std::vector<OperatorTable> recovered() const { return disk_.recovered(); }
   /// The last round, with what was not restored yet of the checkpoint at which its predecessors hold. Opens the other operators.
   void take_over(TaskChunks chunks, std::vector<TaskInput> inputs, std::vector<TaskOutput> outputs);
 
@@ -239,6 +245,7 @@ class Task {
   void restore_meta();
   void restore_watermark(EventTime time);
   bool step();
+  bool step_on_disk();
   bool step_snapshot();
   bool step_work();
   bool step_postponed();
@@ -307,6 +314,7 @@ class Task {
   std::vector<TaskInput> input_specs_;
   std::vector<TaskOutput> output_specs_;
   std::vector<std::unique_ptr<Context>> contexts_;
+  TaskDisk disk_;
   InputGate gate_{{}, nullptr};
   std::vector<CreditWindow> windows_;
   std::vector<std::uint32_t> uncredited_;  // batches at the front of each channel that were restored, or are parts of one
@@ -332,6 +340,7 @@ class Task {
   std::optional<Snapshot> snapshot_;
   bool last_snapshot_ = false;               // while operators prepare for the one that the job ends with
   CheckpointId last_frozen_ = 0;
+  CheckpointId last_complete_ = 0;
   std::optional<std::uint64_t> written_at_end_;  // before the snapshot that the job ends with
   std::optional<Awaited> awaited_;
   std::optional<Rest> rest_;

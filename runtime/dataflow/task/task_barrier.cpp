@@ -81,6 +81,7 @@ bool Task::stores_postponed(const Barrier& barrier) const {
 }
 
 bool Task::passes_postponed(const Barrier& barrier) const {
+  if (disk_.is_flushing()) return false;  // which is postponed work too
   return postponed_.empty() || (awaited_ && awaited_->overdrawn_from && stores_postponed(barrier));
 }
 

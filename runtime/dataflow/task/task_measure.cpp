@@ -1,5 +1,6 @@
 // What a task tells its meter beside the counts.
 #include <weir/dataflow/task_context.hpp>
+#include <weir/state/large_tables.hpp>
 
 namespace weir {
 
@@ -8,7 +9,9 @@ void Task::measure() {
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     active_ = index;
     nodes_[index].op->show_figures();
-    measurement.state_bytes.push_back(contexts_[index]->state().memory_bytes());
+    measurement.state_bytes.push_back(bytes_of_state(contexts_[index]->state()));
+    if (const LargeTables* large = contexts_[index]->state().large_tables())
+      measurement.disks[index] = {large->disk_bytes(), large->why_full()};
   }
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
     const bool bounded = input_specs_[channel].channel.kind != InputChannel::Kind::Feedback;
@@ -23,6 +26,7 @@ void Task::measure() {
 
 TimeState Task::waiting_state() const {
   using Kind = TimeState::Kind;
+  if (disk_.has_held_back()) return {Kind::Disk};
   for (std::uint32_t output = 0; output < edges_.size(); ++output) {
     if (edges_[output]->blocked()) return {Kind::Backpressured, output, edges_[output]->most_blocked()};
   }

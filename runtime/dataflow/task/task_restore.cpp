@@ -16,7 +16,9 @@ void Task::make_contexts() {
     TaskNode& node = nodes_[index];
     take_in_flight(index, node.restored);
     StateScope scope{node.name, options_.task, options_.parallelism, ownership, options_.checkpointed};
+    if (options_.state.covers(node.name)) scope.disk = options_.disk.get();
     contexts_.push_back(std::make_unique<Context>(*this, index, std::move(scope), std::move(node.restored)));
+    disk_.add(contexts_.back()->state());
   }
   meta_ = &contexts_.front()->state().list<TaskMeta>(kTaskTable, ChunkKind::Union);
   feeds_watermarks_.resize(nodes_.size());

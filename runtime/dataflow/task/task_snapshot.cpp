@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <weir/state/state_disk.hpp>
 
 namespace weir {
 namespace {
@@ -14,6 +15,8 @@ constexpr std::int64_t kWorkPerSnapshot = 3;   // while there is other work, a s
 void Task::on_complete(CheckpointId checkpoint) {
   // The job got past what failed before. The checkpoint restored from does not count: it was not frozen here.
   if (checkpoint == last_frozen_) options_.isolating = false;
+  if (checkpoint == last_frozen_ && disk_.is_used()) options_.disk->stores->drop_abandoned_copies();
+  last_complete_ = std::max(last_complete_, checkpoint);
   limit_rest(checkpoint);
   note_phase(checkpoint, wire::CheckpointPhase::Done);
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
@@ -64,7 +67,9 @@ void Task::snapshot(const Barrier& barrier) {
   if (options_.checkpointed) {
     store_postponed(barrier.checkpoint);
     *meta_ = {meta()};
-    for (auto& context : contexts_) context->state().freeze(snapshot_->mode);
+    const bool changes_job = barrier.mode == Barrier::Mode::Switching || barrier.mode == Barrier::Mode::Draining;
+    const SnapshotTerms terms{barrier.checkpoint, barrier.base, std::max(last_complete_, barrier.base), !changes_job};
+    for (auto& context : contexts_) context->state().freeze(snapshot_->mode, terms);
   }
   for (std::uint32_t index = 0; index < edges_.size() && !finished_; ++index) {
     if (barrier.mode == Barrier::Mode::Overtaking && !edges_[index]->broadcasts()) {

@@ -67,6 +67,7 @@ Plan replanned(const Plan& first, const PlanOptions& options, const std::map<std
   if (!branches.empty()) output_files(graph);  // refuses those that the job reads or writes itself
   Plan plan = Plan::make(std::move(graph), options);
   plan.live = first.live;
+  plan.state = first.state;
   return plan;
 }
 

@@ -9,6 +9,7 @@
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/snapshot_rows.hpp>
 
 namespace weir {
 namespace {
@@ -79,6 +80,12 @@ std::map<std::string, StateSetting> stored_settings(const std::vector<std::strin
   return settings;
 }
 
+/// SQL's rows as bytes, whose meaning is in the operator's settings. A join stores its rows so on disk, and otherwise in memory.
+bool has_fields(const PartReference& part) {
+  static const std::string of_bytes = SnapshotRows<StateKey, std::string>::schema();
+  return is_keyed(part.kind) && part.schema != of_bytes;
+}
+
 /// A checkpoint has nothing of a table without rows, so the new outline stands in for those. Sources and sinks declare nothing before
 /// they run, and are compared by their names alone. A keyed table may have a list beside its rows, so lists are compared by name too.
 StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& stored, const StateOutline* now) {
@@ -86,8 +93,9 @@ StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& s
   if (now != nullptr && now->tables.empty()) return outline;
   for (const PartReference& part : stored.parts) {
     if (part.rows == 0 || part.kind == ChunkKind::InFlight || part.kind == ChunkKind::Tombstones || part.table == kTaskTable) continue;
+    if (part.table.starts_with(kOnlyOnDisk)) continue;
     if (outline.labels.contains(part.table)) outline.labels[part.table] = stored_texts(store, part).front();
-    else if (is_keyed(part.kind) || !outline.tables.contains(part.table)) outline.tables[part.table] = part.schema;
+    else if (has_fields(part) || !outline.tables.contains(part.table)) outline.tables[part.table] = part.schema;
     if (part.table == premises::kTable) outline.settings = stored_settings(stored_texts(store, part));
   }
   return outline;

@@ -19,6 +19,7 @@
 #include <weir/base/exception_text.hpp>
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/coordination/protocol.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/free_port.hpp>
@@ -126,7 +127,12 @@ NodeAnnouncement announcement(const NodeOptions& options, const NodeIdentity& id
   const std::string http = to_text(is_wildcard(options.http) ? Address{options.listen.host, options.http.port} : options.http);
   const auto role = options.eligible ? ClusterNode::Role::Eligible : ClusterNode::Role::WorkerOnly;
   const std::uint32_t slots = options.slots > 0 ? options.slots : std::max(1U, std::thread::hardware_concurrency());
-  return {{identity.id, options.name.empty() ? address : options.name, address, http, role}, identity.incarnation, slots, kVersion};
+  return {{identity.id, options.name.empty() ? address : options.name, address, http, role},
+          identity.incarnation,
+          slots,
+          kVersion,
+          0,
+          kProtocols};
 }
 
 /// Has jobs, the lead and the vote move to other nodes, for as long as `limit`, or until a second signal.

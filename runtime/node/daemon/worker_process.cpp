@@ -16,6 +16,7 @@
 #include <weir/actors/worker_runtime.hpp>
 #include <weir/base/crash_note.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/release_series.hpp>
 #include <weir/connectors/batch_json.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/bundle.hpp>
@@ -67,6 +68,15 @@ class Loader {
  public:
   explicit Loader(ScriptLoader scripts) : scripts_(std::move(scripts)) {}
 
+  std::string series(const wire::Assign& assign) {
+    const std::lock_guard lock(mutex_);
+    if (!series_) {
+      const Result<BundleMark> mark = read_bundle_mark(assign.bundle);
+      series_ = mark ? std::string(series_of(mark->version)) : std::string();
+    }
+    return *series_;
+  }
+
   Result<std::shared_ptr<const Plan>> load(const wire::Assign& assign) {
     try {
       const std::lock_guard lock(mutex_);
@@ -84,6 +94,7 @@ class Loader {
   ScriptLoader scripts_;
   std::mutex mutex_;
   std::optional<Plan> first_;
+  std::optional<std::string> series_;
 };
 
 }  // namespace
@@ -101,8 +112,9 @@ int run_worker_process(const WorkerProcessOptions& options) {
   };
   Loader loader(options.scripts);
   const auto load = [&](const wire::Assign& assign) { return loader.load(assign); };
+  const auto series = [&](const wire::Assign& assign) { return loader.series(assign); };
   const auto ran =
-      run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch});
+      run_worker({options.job, options.attempt, options.node, options.process, options.hang_timeout, hung, load, json_of_batch, series});
   if (ran) return 0;
   std::cerr << kLastWords << ran.error().message << '\n';
   return 1;

@@ -11,8 +11,9 @@ namespace weir {
 namespace {
 
 /// What `weir submit` has options for, and no job.
-constexpr std::array<std::string_view, 8> kOfSubmit = {"name",         "parallelism",   "key-groups",     "checkpoint-interval",
-                                                       "max-failures", "restart-delay", "from-savepoint", "drop-state"};
+constexpr std::array<std::string_view, 10> kOfSubmit = {"name",         "parallelism",   "key-groups",     "checkpoint-interval",
+                                                        "max-failures", "restart-delay", "from-savepoint", "drop-state",
+                                                        "state",        "state-memory"};
 
 void refuse_unknown(const Options& described, const std::map<std::string, std::string>& given) {
   std::vector<std::string> names;
@@ -60,8 +61,26 @@ std::string missing_options(const Options& described, const std::map<std::string
   return (missing.size() == 1 ? "a required option is missing: " : "required options are missing: ") + joined(missing, ", ");
 }
 
-Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>& given, const PlanOptions& options) {
-  const Options described = described_options(job, given);
+void check_state_backend(const StateBackend& backend, const JobGraph& graph) {
+  std::vector<std::string> names;
+  names.reserve(graph.nodes.size());
+  for (const GraphNode& node : graph.nodes) names.push_back(node.name);
+  for (const std::string& name : backend.operators) {
+    if (std::ranges::find(names, name) != names.end()) continue;
+    throw Failure("--state names an operator '" + name + "' that the job lacks; its operators are " + joined(names, ", "));
+  }
+}
+
+Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>& all, const PlanOptions& options) {
+  const Options described = described_options(job, all);
+  std::map<std::string, std::string> given = all;
+  const auto take = [&](const std::string& name) {
+    const auto& declared = described.declared();
+    if (std::ranges::find(declared, name, &DeclaredOption::name) != declared.end()) return std::string();
+    auto found = given.extract(name);
+    return found ? std::move(found.mapped()) : std::string();
+  };
+  const StateBackend state = parse_state_backend(take(kStateBackendOption), take(kStateMemoryOption)).or_throw();
   try {
     refuse_unknown(described, given);
   } catch (const Failure& unknown) {
@@ -71,6 +90,8 @@ Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>
     const Options own(given);
     Plan plan = Plan::make(job.build(own), options);
     plan.live = own.live_options();
+    check_state_backend(state, plan.graph);
+    plan.state = state;
     return plan;
   } catch (const MissingOption&) {
     throw MissingOption(missing_options(described, given) + "; options are given by --set NAME=VALUE");

@@ -21,7 +21,10 @@ std::optional<std::string> refusal(const JobDefinition& job, const std::map<std:
 /// All required options that were not given, in one message.
 std::string missing_options(const Options& described, const std::map<std::string, std::string>& given);
 
+/// Throws Failure when the backend names an operator that the job lacks.
+void check_state_backend(const StateBackend& backend, const JobGraph& graph);
+
 /// The plan of a bundle's job, Throws Failure when an option is missing, unknown or refused, or the pipeline is faulty.
-Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>& given, const PlanOptions& options);
+Plan plan_job(const JobDefinition& job, const std::map<std::string, std::string>& all, const PlanOptions& options);
 
 }  // namespace weir

@@ -27,6 +27,8 @@ struct EngineText {
   std::string interval = "10s";
   bool interval_given = false;
   std::string state_limit;
+  std::string state;
+  std::string state_memory;
   std::string alignment_limit = "1s";
   std::string restart_delay = "100ms";
   bool resume = false;
@@ -62,6 +64,15 @@ void add_port_options(CLI::App& app, PortSecrets& secrets, EngineText& text) {
   option("tls-ca", secrets.ca, "FILE", "the certificate of its CA");
 }
 
+void add_state_options(CLI::App& app, RunOptions& run, EngineText& text) {
+  const auto option = [&](const std::string& name, auto& value, const std::string& takes, const std::string& help) {
+    if (is_free(app, name)) app.add_option("--" + name, value, help)->group("Running")->option_text(takes)->check(not_empty);
+  };
+  option("state", text.state, "WHERE [memory]", "where keyed state is kept: memory, disk, or disk:OPERATOR,...");
+  option("state-memory", text.state_memory, "BYTES [1GiB]", "with --state disk: memory for state");
+  option("state-scratch", run.state_scratch, "DIR [in --state-dir]", "with --state disk: directory for the state that does not fit");
+}
+
 void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
   const auto option = [&](const std::string& name, auto& value, const std::string& takes, const std::string& help) {
     return app.add_option("--" + name, value, help)->group("Running")->option_text(takes);
@@ -79,6 +90,7 @@ void add_engine_options(CLI::App& app, RunOptions& run, EngineText& text) {
       ->check(whole_number(1, kMaxKeyGroups));
   directory("state-dir", run.state_dir, "directory for checkpoints; turns them on");
   option("state-limit", text.state_limit, "BYTES [what the disk holds]", "size limit of --state-dir");
+  add_state_options(app, run, text);
   option("checkpoint-interval", text.interval, "TIME [10s]", "time between checkpoints")->each([&](const std::string&) { text.interval_given = true; });
   option("alignment-limit", text.alignment_limit, "TIME [1s]", "alignment time after which a checkpoint becomes unaligned");
   option("retain", run.job.retained, "N [" + std::to_string(run.job.retained) + "]", "complete checkpoints to keep")
@@ -211,6 +223,10 @@ void resolve(RunOptions& run, const EngineText& text) {
   if (interval.count() == 0) throw Failure("option --checkpoint-interval must be longer than 0");
   if (!run.state_dir.empty()) run.job.checkpoint.interval = interval;
   if (!text.state_limit.empty()) run.state_limit_bytes = option_value("state-limit", parse_bytes(text.state_limit));
+  run.job.state = parse_state_backend(text.state, text.state_memory).or_throw();
+  if (!run.job.state.uses_disk && !run.state_scratch.empty()) throw Failure("--state-scratch needs --state disk");
+  if (run.job.state.uses_disk && run.state_dir.empty() && run.state_scratch.empty())
+    throw Failure("--state disk needs --state-dir or --state-scratch: a directory for the state that does not fit into memory");
   run.job.alignment_limit = option_value("alignment-limit", parse_duration(text.alignment_limit));
   run.job.restart.first_delay = option_value("restart-delay", parse_duration(text.restart_delay));
 }

@@ -18,11 +18,13 @@
 #include <weir/node/admin_port.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/free_port.hpp>
+#include <weir/node/job_plan.hpp>
 #include <weir/node/operator_report.hpp>
 #include <weir/node/output_claims.hpp>
 #include <weir/node/output_files.hpp>
 #include <weir/node/progress_report.hpp>
 #include <weir/node/repeated_signal.hpp>
+#include <weir/state/state_disk.hpp>
 
 namespace weir {
 namespace {
@@ -176,6 +178,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const std::string name = plan.graph.name;
   const InterruptGuard guard(options);
   const IgnoredSignal too_large(SIGXFSZ);
+  check_state_backend(options.job.state, plan.graph);
   require_savepoint(name, options);
   require_free(options.savepoint);
   if (options.admin) check_free(*options.admin, "--admin").or_throw();
@@ -190,6 +193,8 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     state.begin(options.start);
     store = state.take_store();
   }
+  const std::filesystem::path scratch = options.state_scratch.empty() ? options.state_dir / kScratchDirectory : options.state_scratch;
+  if (options.job.state.uses_disk) options.job.disk = open_state_disk(scratch, state_memory_bytes(options.job.state)).or_throw();
   if (!options.from_savepoint.empty()) options.job.savepoint = options.from_savepoint;
   if (!options.savepoint.empty()) options.job.last_checkpoint = ManifestKind::Savepoint;
   options.job.warn = [log](const std::string& text) { log->warn("warning: {}", without_escape_codes(text)); };
@@ -210,6 +215,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     for (const std::string& line : late_lines(progress.operators(), language)) log->warn("warning: {}", without_escape_codes(line));
     if (!options.stats.empty()) progress.write(options.stats);
   }
+  if (options.job.disk && outcome.state == JobOutcome::State::Finished) options.job.disk->stores->drop_abandoned_copies();
   if (outcome.state != JobOutcome::State::Failed && !options.savepoint.empty()) {
     write_savepoint(outcome.ended_with, name, options);
     log->info("savepoint written to {}", options.savepoint.string());

@@ -40,6 +40,7 @@ struct RunOptions {
   /// SQL for that port, which owns it. Empty: the program has none.
   std::function<std::shared_ptr<QueryService>(EmbeddedJob& job, const RunOptions& options)> start_queries = {};
   PortSecrets secrets = {};
+  std::filesystem::path state_scratch = {};  // for state on disk; empty: in `state_dir`
 };
 
 /// Finished also if it had finished before. Throws Failure when state or output cannot be used, or no savepoint could be written.

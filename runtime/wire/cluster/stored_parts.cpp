@@ -11,8 +11,9 @@ StoredParts to_stored_parts(const TaskStored& stored) {
     PartReference reference;
     reference.chunk = {part.checkpoint, part.node, part.index, part.sequence};
     reference.table = part.table;
-    if (part.kind > static_cast<std::uint8_t>(ChunkKind::InFlight)) throw Failure("a part of kind " + std::to_string(part.kind));
     reference.kind = static_cast<ChunkKind>(part.kind);
+    if (reference.kind > ChunkKind::InFlight && !is_chain_mark(reference.kind))
+      throw Failure("a part of kind " + std::to_string(part.kind));
     reference.schema = part.schema;
     reference.rows = part.rows;
     reference.bytes = part.bytes;

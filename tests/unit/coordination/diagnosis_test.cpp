@@ -420,6 +420,18 @@ TEST_CASE("a source that skips nearly all rows is not idle") {
   CHECK(job.causes == Causes{"bad_rows"});
 }
 
+TEST_CASE("state on disk is a fact, and a full disk under it the cause") {
+  ThreeStages job;
+  OperatorProfile& score = job.figures[3].chain[1];
+  score.state_bytes = score.disk_bytes = 3ULL << 30;
+  CHECK(job.run(20).facts == std::vector<std::string>{"'score' has outgrown its memory, and keeps 3 GiB of state on disk"});
+  score.full_disk = "the disk of /data is full";
+  CHECK(job.run(2).sentence == "'score' waits for room for its state: the disk of node 'b' is full");
+  score.full_disk.clear();
+  job.run(20);
+  CHECK(job.causes == Causes{"full_disk", ""});
+}
+
 TEST_CASE("memory is named while there is time") {
   constexpr std::uint64_t kMiB = 1 << 20;
   ThreeStages job;

@@ -1,4 +1,5 @@
 #include <weir/state/checkpoint_store.hpp>
+#include <weir/state/store_copy.hpp>
 
 #include <algorithm>
 #include <map>
@@ -160,6 +161,25 @@ class RandomRun {
 };
 
 }  // namespace
+
+TEST_CASE("where a sweep renews chunks a few at a time, one checkpoint is kept until it shares none with the newest") {
+  const TemporaryDirectory directory;
+  auto store = open_orders(directory.path());
+  constexpr std::uint64_t kRound = 5;
+  for (std::uint64_t checkpoint = 1; checkpoint <= 30; ++checkpoint) {
+    store->write(std::vector{sample_chunk({checkpoint, 2, 0, 0}, 10), sample_chunk({checkpoint, 2, 0, 1}, 10)}).or_throw();
+    std::vector<PartReference> parts{part_of({checkpoint, 2, 0, 1}, 10)};
+    parts[0].table = kStoreCopies;
+    parts[0].kind = ChunkKind::Union;
+    for (std::uint64_t of = checkpoint > kRound ? checkpoint - kRound + 1 : 1; of <= checkpoint; ++of)
+      parts.push_back(part_of({of, 2, 0, 0}, 10));
+    store->commit(sample_manifest(checkpoint, parts)).or_throw();
+    store->retain(2).or_throw();
+    CAPTURE(checkpoint);
+    CHECK(store->checkpoints().size() <= 4);
+    if (checkpoint > 2 * kRound) CHECK(store->checkpoints().back() + kRound <= checkpoint);
+  }
+}
 
 TEST_CASE("dropping old checkpoints keeps the chunks that newer ones reference") {
   const TemporaryDirectory directory;

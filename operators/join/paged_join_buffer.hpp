@@ -1,0 +1,163 @@
+// A JoinBuffer whose records may go to disk, with the state of a JoinTable. The records of a key are one page, which is due with the earliest
+// of them. Each is erased by itself, so a search costs as much as its key has records.
+//
+// A JoinTable has no tombstones, and says instead up to when its records are gone. Numbers tell its records from those made here. One thread.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include <weir/operators/join_table.hpp>
+#include <weir/operators/wake_first.hpp>
+
+namespace weir {
+
+template <class K, class T>
+class PagedJoinBuffer {
+ public:
+  using Row = typename JoinTable<K, T>::Row;
+  using Visit = std::function<void(const T&, EventTime)>;
+
+  PagedJoinBuffer(OperatorContext& context, const std::string& name)
+      : ownership_(context.state().scope().ownership),
+        done_with_(context.state().template list_beside<DoneWith>(name)),
+        table_(context.state().template large_table<Place, Buffered<T>>(name, [this](Table& table) {
+          table.page_by(PageBy::Group,
+                        [](const Place& at, const Buffered<T>&) { return Dues::at(DueLane::First, at.scope.time.ms, hash_of(at.key)); });
+          table.paging.settle = [this] { drop_gone(); };
+          table.paging.evicted = [this] { drop_stale_timers(); };
+        })) {
+    table_.follow([this](const Place& at, const Buffered<T>&) {
+      has_gone_ = has_gone_ || is_gone(at);
+      next_number_ = std::max(next_number_, at.scope.number + 1);
+      enqueue(at);
+    });
+  }
+
+  const std::vector<DoneWith>& restored_progress() const { return done_with_; }
+  DoneWith& progress() { return progress_; }
+  const HotTable& table() const { return table_; }
+
+  /// After each checkpoint that is restored.
+  void settle() {
+    has_gone_ = !done_with_.empty();
+    drop_gone();
+  }
+
+  void add(Row&& row) {
+    keep_texts(row.key);
+    keep_texts(row.value.record);
+    table_.fetch(hash_of(row.key));
+    const Place at{std::move(row.key), {row.time, next_number_++}};
+    table_.put(at, std::move(row.value));
+    enqueue(at);
+  }
+
+  /// As in JoinBuffer.
+  void for_range(std::uint64_t hash, const K& key, std::pair<EventTime, EventTime> range, const Visit& match) {
+    table_.fetch(hash);
+    found_.clear();
+    table_.for_each_in(hash, [&](const Place& at, const Buffered<T>& value) {
+      if (range.first <= at.scope.time && at.scope.time <= range.second && at.key == key && !is_gone(at)) found_.emplace_back(&at, &value);
+    });
+    std::sort(found_.begin(), found_.end(), [](const auto& a, const auto& b) { return a.first->scope < b.first->scope; });
+    for (const auto& [at, value] : found_) {
+      if (progress_.marks_matched && !value->matched) table_.edit(*at).matched = true;
+      match(value->record, at->scope.time);
+    }
+  }
+
+  /// Records up to `last` get no partner any more. Begins a step.
+  void reach(EventTime last) {
+    reached_ = last;
+    budget_ = kErasedPerStep;
+  }
+
+  /// The time of the next such record that is to be told of. Erases those before it, as far as the step goes.
+  std::optional<EventTime> next_alone() {
+    for (; budget_ > 0; --budget_) {
+      if (!wake_first(table_, timers_, reached_.ms)) break;
+      if (timers_.size() == 0 || timers_.next() > reached_.ms) return std::nullopt;
+      table_.fetch(hash_of(timers_.first().key.key));  // which may bring an earlier one
+      const Place& at = timers_.first().key;
+      const Buffered<T>* const value = table_.find(at);
+      if (value != nullptr && progress_.marks_matched && !value->matched && !is_gone(at)) return at.scope.time;
+      table_.erase(timers_.pop().key);
+    }
+    budget_ = 0;
+    return std::nullopt;
+  }
+
+  /// Of that record.
+  void tell_alone(const Visit& alone) {
+    const Place at = timers_.pop().key;
+    alone(table_.find(at)->record, at.scope.time);
+    table_.erase(at);
+  }
+
+  Progress forget() {
+    if (next_alone() || budget_ == 0) return Progress::More;
+    if (reached_ != EventTime::max()) done_until_ = std::max(done_until_, reached_);
+    return Progress::Done;
+  }
+
+  /// Rows of the restored checkpoint stay as long as some of their records may.
+  void before_snapshot() {
+    std::erase_if(done_with_, [&](DoneWith& done) {
+      done = {std::max(done.first_group, ownership_.range.first), std::min(done.end_group, ownership_.range.end), done.until,
+              progress_.passed, progress_.marks_matched};
+      return done.first_group >= done.end_group || done.until <= done_until_ || done.until == EventTime::max();
+    });
+    done_with_.push_back({ownership_.range.first, ownership_.range.end, done_until_, progress_.passed, progress_.marks_matched});
+  }
+
+ private:
+  using Place = Scoped<K, BufferPlace>;
+  using Table = StateTable<Place, Buffered<T>>;
+  static constexpr std::uint64_t kFirstNumber = std::uint64_t{1} << 62;
+  static constexpr std::size_t kErasedPerStep = 4096;
+
+  bool is_gone(const Place& at) const {
+    return at.scope.number < kFirstNumber &&
+           std::ranges::any_of(
+               done_with_,
+               [&](const DoneWith& done) {
+                 return at.scope.time <= done.until &&
+                        KeyOwnership{{done.first_group, done.end_group}, ownership_.groups}.owns(hash_of(at.key));
+               });
+  }
+
+  void drop_gone() {
+    if (!std::exchange(has_gone_, false)) return;
+    const std::size_t before = table_.size();
+    table_.erase_some(0, std::numeric_limits<std::size_t>::max(), [this](const Place& at, const Buffered<T>&) { return is_gone(at); });
+    if (table_.size() < before) table_.note_rewritten();
+  }
+
+  /// Those of one key and time come in order of arrival.
+  void enqueue(const Place& at) {
+    constexpr std::uint64_t kLowerHalf = 0xffffffff;
+    timers_.push({at.scope.time.ms, (hash_of(at.key) & ~kLowerHalf) | (at.scope.number & kLowerHalf), at});
+  }
+
+  void drop_stale_timers() {
+    if (timers_.size() <= 2 * table_.size() + kErasedPerStep) return;
+    timers_ = {};
+    table_.for_each([this](const Place& at, const Buffered<T>&) { enqueue(at); });
+  }
+
+  KeyOwnership ownership_;
+  std::uint64_t next_number_ = kFirstNumber;  // above those of all records that have been in memory
+  std::vector<DoneWith>& done_with_;
+  Table& table_;
+  TimerBuckets<Place> timers_;  // of the records in memory; a record may have several
+  DoneWith progress_;
+  EventTime reached_ = EventTime::min();
+  EventTime done_until_ = EventTime::min();
+  std::size_t budget_ = 0;  // of this step
+  bool has_gone_ = false;   // among the records in memory
+  std::vector<std::pair<const Place*, const Buffered<T>*>> found_;
+};
+
+}  // namespace weir

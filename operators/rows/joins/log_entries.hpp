@@ -1,0 +1,75 @@
+// The two forms in which a JoinLog is stored: that of row_log.hpp, and as the entries of a RowTable.
+//
+//   row  := number -> time key-bytes 0 key row      number and time of 8 bytes, key-bytes and the 0 of 4; dealt as the row's key is
+//   mark := number "m" -> nothing
+//
+// Numbers are in order of arrival among the rows that are dealt alike.
+#pragma once
+
+#include <cstring>
+#include <functional>
+#include <string>
+#include <tuple>
+
+#include <weir/rows/row_table.hpp>
+
+namespace weir::rows {
+
+/// Of a task: its first and its end key group, and the time up to which their rows are gone.
+using GoneUntil = std::tuple<std::uint32_t, std::uint32_t, std::int64_t>;
+
+/// One of row_log.hpp. Borrows its bytes.
+struct LogEntry {
+  enum State : std::uint8_t { UnmarkedRow, MarkedRow, LaterMark };
+  static constexpr std::size_t kColumns = 6;
+
+  static std::string schema();
+  /// Throws Failure when the chunk has other rows.
+  static void read_all(const StateChunk& chunk, const std::function<void(const LogEntry&)>& visit);
+
+  RowKey key;
+  std::uint64_t number = 0;
+  std::int64_t time = 0;
+  State state = UnmarkedRow;
+  std::string_view row;
+};
+
+/// The value of a row's entry. Borrows its bytes.
+struct PagedRow {
+  static PagedRow of(std::string_view value);
+  void write(std::string& value) const;
+
+  std::int64_t time = 0;
+  std::string_view key;
+  std::string_view row;
+};
+
+/// The keys of a row's entry and of its mark's.
+class PagedKeys {
+ public:
+  PagedKeys(std::uint64_t dealt, std::uint64_t number) : dealt_(dealt) { std::memcpy(bytes_.data(), &number, sizeof number); }
+  explicit PagedKeys(const RowKey& entry) : PagedKeys(entry.hash, number_of(entry.bytes)) {}
+
+  static bool is_mark(std::string_view key) { return key.size() != sizeof(std::uint64_t); }
+  static std::uint64_t number_of(std::string_view key) {
+    std::uint64_t number = 0;
+    key.copy(reinterpret_cast<char*>(&number), sizeof number);
+    return number;
+  }
+
+  RowKey row() const { return key_of(sizeof(std::uint64_t)); }
+  RowKey mark() const { return key_of(bytes_.size()); }
+
+ private:
+  /// Numbers repeat from key to key, and a table finds entries by the lower half.
+  RowKey key_of(std::size_t size) const {
+    RowKey key = key_in(dealt_, {bytes_.data(), size});
+    key.hash ^= dealt_ >> 32;
+    return key;
+  }
+
+  std::uint64_t dealt_;
+  std::array<char, sizeof(std::uint64_t) + 1> bytes_ = {0, 0, 0, 0, 0, 0, 0, 0, 'm'};
+};
+
+}  // namespace weir::rows

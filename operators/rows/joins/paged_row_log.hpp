@@ -1,0 +1,67 @@
+// A JoinLog whose rows may go to disk, as entries of a RowTable (log_entries.hpp). The rows of a key are one page, which is due with the
+// earliest of them. Each is erased by itself, and a search costs as much as its key has rows. One thread.
+#pragma once
+
+#include <vector>
+
+#include <weir/rows/join_log.hpp>
+#include <weir/rows/log_entries.hpp>
+
+namespace weir::rows {
+
+/// The state owns it as the list of what is gone, which for its own rows says nothing.
+class PagedRowLog final : public JoinLog, public Table {
+ public:
+  static PagedRowLog& declare(OperatorState& state, const std::string& name);
+
+  PagedRowLog(OperatorState& state, const std::string& name);
+
+  void catch_up() override {}
+  bool empty() const override { return table_->size() == 0 && !table_->next_on_disk(DueLane::First); }
+  void fetch(std::span<const RowKey> keys) override { table_->fetch_all(keys); }
+  Partner add(const RowKey& key, std::int64_t time, std::string_view row) override;
+  void prepare(std::span<const RowKey> keys) override { fetch(keys); }
+  void find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) override;
+  Place place_of(const Partner& partner) const override;
+  bool mark(const Partner& partner) override { return table_->find_or_add(PagedKeys(table_->key(partner.number)).mark()).second; }
+  std::optional<Partner> first_unmarked(std::int64_t until) override;
+  std::int64_t unmarked_from() const override;
+  Progress forget(std::int64_t until) override;
+
+  void freeze(SnapshotMode mode) override;
+  bool write_some(std::size_t budget, const ChunkSink& sink) override { return gone_.write_some(budget, sink); }
+  void discard() override { gone_.discard(); }
+  void restore(const StateChunk& chunk) override { gone_.restore(chunk); }
+  void forget_items() override { gone_.forget_items(); }
+  std::size_t memory_bytes() const override { return 0; }
+
+ private:
+  struct Queued {
+    std::int64_t time = 0;
+    std::uint64_t number = 0;
+    Slot slot = kNoSlot;
+
+    friend auto operator<=>(const Queued&, const Queued&) = default;
+  };
+
+  RowTable::Options table_options();
+  void translate(const StateChunk& chunk, const ChunkSink& sink) const;
+  void enqueue(const RowTable& table, Slot slot);
+  /// Whether its row is still in its slot.
+  bool holds(const Queued& queued) const;
+  std::optional<Queued> first(std::int64_t until);
+  void pass_first();
+  void erase_passed();
+
+  std::string name_;
+  KeyOwnership ownership_;
+  ListState<GoneUntil> gone_;
+  RowTable* table_ = nullptr;
+  std::vector<Queued> queue_;   // a heap, the earliest first; rows stay in it when they leave memory
+  std::vector<Queued> passed_;  // to be erased, though the operator may still hold their bytes
+  std::uint64_t next_number_ = 0;
+  std::size_t wakes_ = 0;  // since the last pause
+  std::string value_;
+};
+
+}  // namespace weir::rows

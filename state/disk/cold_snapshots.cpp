@@ -1,0 +1,116 @@
+#include <weir/state/cold_snapshots.hpp>
+
+#include <limits>
+#include <utility>
+
+namespace weir {
+namespace {
+
+constexpr std::uint64_t kSweptChunkBytes = 2 << 20;  // larger than others, since a manifest names each chunk
+constexpr std::uint64_t kLongestRound = 4096;        // checkpoints with changes: each adds to the manifest until the sweep has gone round
+constexpr std::uint64_t kLogSlackBytes = 64 << 20;
+constexpr Duration kCopyPatience{2};
+
+}  // namespace
+
+ColdSnapshots::ColdSnapshots(ColdPages& pages, const PageCodec& codec, ColdDisk& disk, StoreCopy copy)
+    : pages_(pages), codec_(codec), log_(disk, codec), copy_(std::move(copy)) {}
+
+void ColdSnapshots::continue_chain(std::optional<CopyId> copy) {
+  first_base_ = 0;
+  if (!copy) return;
+  taken_[0].copy = copy_.id = *copy;
+  copied_version_ = pages_.version();
+}
+
+void ColdSnapshots::break_chain() {
+  first_base_.reset();
+  log_.clear();
+}
+
+void ColdSnapshots::log(const StateChunk& chunk) {
+  if (!first_base_) return;
+  log_.add(chunk);
+  if (snapshot_ && snapshot_->is_cut) snapshot_->later_bytes += chunk.block.size_bytes();
+  // Where checkpoints are rare or keep failing, writing all rows is less than writing all changes.
+  if (!snapshot_ && log_.bytes() > kLogSlackBytes && log_.bytes() > 4 * pages_.store().bytes()) break_chain();
+}
+
+void ColdSnapshots::begin(const SnapshotTerms& terms) {
+  snapshot_ = Snapshot{terms, terms.base != 0 && first_base_ && terms.base >= *first_base_};
+  if (const auto base = taken_.find(terms.base); snapshot_->continues && base != taken_.end()) snapshot_->sweep = base->second.sweep;
+  log_.drop_until(terms.base);
+  // Only the newest complete checkpoint can be restored from, or else this one.
+  const auto after = taken_.upper_bound(terms.complete);
+  const auto newest = after == taken_.begin() ? taken_.end() : std::prev(after);
+  std::map<std::uint64_t, Taken> kept;
+  if (newest != taken_.end()) kept.insert(*newest);
+  taken_ = std::move(kept);
+  std::vector<CopyId> wanted{copy_.id};
+  if (!taken_.empty()) wanted.push_back(taken_.begin()->second.copy.value_or(copy_.id));
+  pages_.store().keep_copies(wanted);
+}
+
+void ColdSnapshots::at_barrier() {
+  Snapshot& snapshot = *snapshot_;
+  snapshot.is_cut = true;
+  log_.cut(snapshot.terms.checkpoint);
+  if (!first_base_) first_base_ = snapshot.terms.checkpoint;
+  if (!snapshot.continues) snapshot.sweep_bytes = std::numeric_limits<std::uint64_t>::max();
+  else if (snapshot.terms.sweeps && log_.bytes() > 0) snapshot.sweep_bytes = std::max(log_.bytes(), pages_.store().bytes() / kLongestRound);
+  if (snapshot.sweep_bytes > 0) snapshot.scan = pages_.scan(snapshot.sweep.next);
+  if (std::exchange(copied_version_, pages_.version()) == pages_.version()) return;
+  copy_.id = pages_.store().begin_copy();
+  copying_ = true;
+}
+
+/// The next one writes twice the later bytes, so it has at most half of this one's.
+bool ColdSnapshots::is_behind() const { return snapshot_ && snapshot_->later_bytes > snapshot_->written_bytes / 4 + kLogSlackBytes; }
+
+bool ColdSnapshots::await_copy() {
+  if (copying_) copying_ = !pages_.store().await_copy(kCopyPatience);
+  return !copying_;
+}
+
+bool ColdSnapshots::write_some(const ChunkSink& sink) {
+  if (!snapshot_) return true;
+  if (!std::exchange(snapshot_->is_announced, true)) announce(sink);
+  if (auto changes = snapshot_->continues ? log_.next() : std::nullopt) {
+    snapshot_->written_bytes += changes->block.size_bytes();
+    sink(std::move(*changes));
+    return false;
+  }
+  if (snapshot_->scan) sweep_some(sink);
+  if (snapshot_->scan || !await_copy()) return false;
+  sink(chunk_of(copy_));
+  taken_[snapshot_->terms.checkpoint] = {snapshot_->sweep, copy_.id};
+  snapshot_.reset();
+  return true;
+}
+
+void ColdSnapshots::announce(const ChunkSink& sink) {
+  if (snapshot_->continues) sink(codec_.empty_chunk(ChunkKind::Continues));
+  if (snapshot_->scan && !std::exchange(snapshot_->sweep.has_begun, true)) sink(codec_.empty_chunk(ChunkKind::RoundBegins));
+}
+
+void ColdSnapshots::sweep_some(const ChunkSink& sink) {
+  Snapshot& snapshot = *snapshot_;
+  StateChunk chunk = codec_.empty_chunk(ChunkKind::Entries);
+  bool has_gone_round = false;
+  while (!has_gone_round && chunk.block.size_bytes() < std::min(kSweptChunkBytes, snapshot.sweep_bytes)) {
+    const auto page = snapshot.scan->next();
+    if (page) codec_.add_rows(page->value, chunk.block);
+    snapshot.sweep.next = page ? ColdPages::page_at(*page) + 1 : 0;
+    has_gone_round = snapshot.sweep.next == 0;
+  }
+  snapshot.sweep_bytes -= std::min<std::uint64_t>(snapshot.sweep_bytes, chunk.block.size_bytes());
+  snapshot.written_bytes += chunk.block.size_bytes();
+  if (chunk.block.rows > 0) sink(std::move(chunk));
+  if (has_gone_round) {
+    sink(codec_.empty_chunk(ChunkKind::RoundEnds));
+    snapshot.sweep = {};
+  }
+  if (has_gone_round || snapshot.sweep_bytes == 0) snapshot.scan.reset();
+}
+
+}  // namespace weir

@@ -1,0 +1,76 @@
+#include <weir/state/large_tables.hpp>
+
+#include <algorithm>
+
+#include <weir/base/operator_warning.hpp>
+#include <weir/base/text.hpp>
+
+namespace weir {
+
+void LargeTables::note_copies(const StateChunk& chunk) {
+  if (!paged_.empty()) return;  // of a later round
+  for (StoreCopy& copy : copies_in(chunk)) copies_.push_back(std::move(copy));
+}
+
+std::unique_ptr<PagedTable> LargeTables::add(const std::string& name, std::unique_ptr<HotTable> table) {
+  auto paged = std::make_unique<PagedTable>(name, std::move(table), scope_);
+  if (paged->open_copy(copies_)) recovered_.push_back(name);
+  paged_[name] = paged.get();
+  return paged;
+}
+
+void LargeTables::watch(const std::string& name, const Table& table) {
+  if (!paged_.contains(name)) in_memory_[name] = &table;
+}
+
+void LargeTables::end_first_round() {
+  copies_.clear();
+  for (const auto& [name, table] : paged_) table->end_first_round();
+}
+
+void LargeTables::set_terms(const SnapshotTerms& terms) {
+  for (const auto& [name, table] : paged_) table->set_terms(terms);
+}
+
+Relief LargeTables::relieve() {
+  constexpr std::uint32_t kStepsPerCount = 64;
+  if (steps_++ % kStepsPerCount == 0) count_fixed();
+  Relief most = Relief::None;
+  for (const auto& [name, table] : paged_) most = std::max(most, table->relieve());
+  return most;
+}
+
+void LargeTables::count_fixed() {
+  constexpr std::uint64_t kWorthAWarningBytes = 64 << 20;
+  const std::uint64_t limit = scope_.disk->memory.limit_bytes();
+  std::uint64_t all = 0;
+  for (const auto& [name, table] : in_memory_) {
+    const std::uint64_t bytes = table->memory_bytes();
+    all += bytes;
+    if (bytes < std::max(limit / 2, kWorthAWarningBytes) || std::exchange(has_warned_, true)) continue;
+    warn(scope_.operator_name, "state '" + name + "' is of a kind that stays in memory, and takes " + bytes_text(bytes) + " of the " +
+                                   bytes_text(limit) + " for rows");
+  }
+  fixed_.hold(all);
+}
+
+bool LargeTables::is_flushing() const {
+  return std::ranges::any_of(paged_, [](const auto& named) { return named.second->is_flushing(); });
+}
+
+std::string LargeTables::why_full() const {
+  if (std::ranges::none_of(paged_, [](const auto& named) { return named.second->is_on_disk(); })) return {};
+  return scope_.disk->stores->why_full();
+}
+
+bool LargeTables::is_stalled() const {
+  return std::ranges::any_of(paged_, [](const auto& named) { return named.second->is_stalled(); });
+}
+
+std::uint64_t LargeTables::disk_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const auto& [name, table] : paged_) bytes += table->disk_bytes();
+  return bytes;
+}
+
+}  // namespace weir

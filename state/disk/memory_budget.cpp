@@ -1,0 +1,27 @@
+#include <weir/state/memory_budget.hpp>
+
+#include <algorithm>
+
+namespace weir {
+
+MemoryBudget::Holder::~Holder() {
+  hold(0);
+  --budget_.holders_;
+}
+
+Pressure MemoryBudget::Holder::hold(std::uint64_t bytes) {
+  const std::uint64_t limit = budget_.limit_;
+  const std::uint64_t unnoticed = limit / 4096;  // spares the threads a shared write in most steps
+  if (bytes == 0 || bytes > bytes_ + unnoticed || bytes + unnoticed < bytes_) {
+    if (bytes != bytes_) budget_.held_ += bytes - bytes_;
+    if (budget_.is_large(bytes) != budget_.is_large(bytes_)) budget_.large_holders_ += budget_.is_large(bytes) ? 1U : ~0U;
+    bytes_ = bytes;
+  }
+  const std::uint64_t held = budget_.held_;
+  const std::uint64_t sixteenth = limit / 16;
+  const bool has_its_share = bytes * std::max(1U, budget_.large_holders_.load()) >= 12 * sixteenth;
+  if (held <= (has_its_share ? 13 : 15) * sixteenth || bytes * 4 * budget_.holders_ <= limit) return Pressure::None;
+  return held > (has_its_share ? 15 * sixteenth : limit) ? Pressure::Urgent : Pressure::Some;
+}
+
+}  // namespace weir

@@ -1,0 +1,45 @@
+// How much memory the state of a process's tasks may take together. Each table says what it holds, and hears whether it should give some up.
+// Those with more than an equal share do so first. Any thread may use the budget; a holder belongs to one.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+namespace weir {
+
+enum class Pressure : std::uint8_t {
+  None,
+  Some,    // rows should leave while the task goes on
+  Urgent,  // before it does
+};
+
+class MemoryBudget {
+ public:
+  explicit MemoryBudget(std::uint64_t limit_bytes) : limit_(limit_bytes) {}
+
+  std::uint64_t limit_bytes() const { return limit_; }
+
+  class Holder {
+   public:
+    explicit Holder(MemoryBudget& budget) : budget_(budget) { ++budget_.holders_; }
+    ~Holder();
+    Holder(const Holder&) = delete;
+    Holder& operator=(const Holder&) = delete;
+
+    Pressure hold(std::uint64_t bytes);
+
+   private:
+    MemoryBudget& budget_;
+    std::uint64_t bytes_ = 0;  // that the budget knows of
+  };
+
+ private:
+  bool is_large(std::uint64_t bytes) const { return bytes > limit_ / 32; }
+
+  std::uint64_t limit_;
+  std::atomic<std::uint64_t> held_ = 0;
+  std::atomic<std::uint32_t> holders_ = 0;
+  std::atomic<std::uint32_t> large_holders_ = 0;
+};
+
+}  // namespace weir

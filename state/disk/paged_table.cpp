@@ -1,0 +1,146 @@
+#include <weir/state/paged_table.hpp>
+
+#include <weir/base/hash.hpp>
+
+namespace weir {
+namespace {
+
+std::uint64_t form_of(const HotTable& table, const KeyOwnership& ownership) {
+  constexpr std::uint64_t kLayout = 1;  // of a store's keys and pages
+  std::uint64_t form = hash_join(hash_bytes(table.stored_schema()), hash_bytes(table.paging.form));
+  for (const std::uint64_t number :
+       std::initializer_list<std::uint64_t>{kLayout, static_cast<std::uint64_t>(table.paging.by), table.paging.has_dues,
+                                            ownership.range.first, ownership.range.end, ownership.groups}) {
+    form = hash_join(form, number);
+  }
+  return form;
+}
+
+}  // namespace
+
+PagedTable::PagedTable(std::string name, std::unique_ptr<HotTable> table, const StateScope& scope)
+    : table_(std::move(table)),
+      disk_(*scope.disk),
+      holder_(disk_.memory),
+      codec_(name, table_->stored_schema(), table_->paging.by),
+      copy_{std::move(name), form_of(*table_, scope.ownership)},
+      is_checkpointed_(scope.checkpointed) {}
+
+void PagedTable::use_store(std::unique_ptr<ColdStore> store) {
+  pages_.emplace(*table_, codec_, std::move(store));
+  snapshots_.emplace(*pages_, codec_, *disk_.stores, copy_);
+}
+
+bool PagedTable::open_copy(const std::vector<StoreCopy>& copies) {
+  for (const StoreCopy& copy : copies) {
+    auto store = copy.table == copy_.table && copy.form == copy_.form ? disk_.stores->open_copy(copy.id) : nullptr;
+    if (!store) continue;
+    use_store(std::move(store));
+    if (is_checkpointed_) snapshots_->continue_chain(copy.id);
+    return is_from_copy_ = true;
+  }
+  return false;
+}
+
+Pressure PagedTable::pressure() { return holder_.hold(table_->held_bytes() + (pages_ ? pages_->held_bytes() : 0)); }
+
+void PagedTable::settle() const {
+  if (table_->paging.settle) table_->paging.settle();
+}
+
+void PagedTable::begin_flush(SnapshotMode mode) {
+  while (!snapshots_->await_copy()) {}
+  pages_->begin_flush(mode);
+}
+
+void PagedTable::flush_some() {
+  pages_->flush_some([this](const StateChunk& chunk) { snapshots_->log(chunk); });
+  if (!pages_->is_flushing() && snapshots_->awaits_barrier()) snapshots_->at_barrier();
+}
+
+void PagedTable::finish_flush() {
+  while (pages_->is_flushing()) flush_some();
+}
+
+Relief PagedTable::relieve() {
+  const Pressure now = pressure();
+  const Relief busy = now == Pressure::Urgent ? Relief::Urgent : Relief::Busy;
+  if (is_flushing()) {
+    flush_some();
+    return busy;
+  }
+  if (snapshots_ && snapshots_->is_behind()) return Relief::AfterSnapshot;
+  if (now == Pressure::None) return Relief::None;
+  if (is_frozen_) return now == Pressure::Urgent ? Relief::AfterSnapshot : Relief::None;
+  settle();
+  if (!pages_) {
+    use_store(disk_.stores->open_store());
+    begin_flush(SnapshotMode::Full);
+    return busy;
+  }
+  const ColdPages::Evicted evicted = pages_->evict_some(pages_->resident() / 64 + 1);
+  const bool has_many_changes = evicted.changed > evicted.pages || (pages_->resident() == 0 && table_->held_bytes() > 0);
+  if (has_many_changes && snapshots_->await_copy()) begin_flush(SnapshotMode::Delta);
+  return evicted.pages > 0 || evicted.changed > 0 ? busy : Relief::None;
+}
+
+void PagedTable::freeze(SnapshotMode mode) {
+  is_as_stored_ = false;
+  if (!pages_) {
+    is_frozen_ = true;
+    return table_->freeze(mode);
+  }
+  finish_flush();
+  settle();
+  begin_flush(SnapshotMode::Delta);
+  snapshots_->begin(std::exchange(terms_, {}));
+}
+
+bool PagedTable::write_some(std::size_t budget, const ChunkSink& sink) {
+  if (!pages_) {
+    is_frozen_ = !table_->write_some(budget, sink);
+    return !is_frozen_;
+  }
+  if (!snapshots_->awaits_barrier()) return snapshots_->write_some(sink);
+  flush_some();
+  return false;
+}
+
+void PagedTable::discard() {
+  is_frozen_ = false;
+  if (pages_) snapshots_->discard();
+  else table_->discard();
+}
+
+void PagedTable::restore(const StateChunk& chunk) {
+  if (is_from_copy_) return;
+  if (chunk.kind == ChunkKind::Entries && chunk.schema != table_->stored_schema()) is_as_stored_ = false;
+  const auto finish = [this] {
+    table_->finish_restore();
+    settle();
+  };
+  if (pages_) {
+    if (pages_->resident() > 0) {  // its operator has looked at some after the last round
+      begin_flush(SnapshotMode::Delta);
+      finish_flush();
+      pages_->evict_all();
+    }
+    pages_->restore(chunk, [&] {
+      table_->restore(chunk);
+      finish();
+    });
+  } else {
+    table_->restore(chunk);
+    if (!may_spill_ || pressure() == Pressure::None) return;
+    finish();
+    use_store(disk_.stores->open_store());
+    begin_flush(SnapshotMode::Full);
+    finish_flush();
+    pages_->evict_all();
+    if (is_checkpointed_) snapshots_->continue_chain(std::nullopt);
+    pressure();
+  }
+  if (!is_as_stored_ || table_->was_rewritten()) snapshots_->break_chain();
+}
+
+}  // namespace weir
