@@ -7,32 +7,19 @@ As a command it leaves the cluster running until Ctrl-C, and prints each job's d
 import argparse
 import contextlib
 import json
-import os
-import shutil
 import signal
 import socket
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable
 from typing import NamedTuple
 
 from cluster import Cluster, bundle
+from mounts import enter_mount_namespace
 
 NODE_OPTIONS = ("--worker-memory", "256MiB")
 RARE_CHECKPOINTS = ("--checkpoint-interval", "10min")  # large state would keep the disk from the nodes
-
-
-def enter_mount_namespace():
-    """Starts this program anew with mounts of its own, which end with it. Returns whether it may mount."""
-    if os.environ.get("WEIR_OWN_MOUNTS"):
-        return True
-    unshare = ["unshare", "--mount", *([] if os.geteuid() == 0 else ["--map-root-user"])]
-    probe = [*unshare, "mount", "-t", "tmpfs", "none", "/mnt"]
-    if not shutil.which("unshare") or subprocess.run(probe, capture_output=True, check=False).returncode != 0:
-        return False
-    os.execvpe("unshare", [*unshare, *sys.orig_argv], {**os.environ, "WEIR_OWN_MOUNTS": "1"})
 
 
 def now_ms():
