@@ -19,6 +19,7 @@ struct LogOptions {
 
   std::uint32_t snapshot_every_entries = 1024;  // compaction after so many
   std::uint32_t kept_entries = 1024;            // behind a snapshot, for members that are only a little behind; at least 1
+  std::uint64_t kept_bytes = 8ULL << 20;        // where so many entries would have more, both numbers are lowered: they are in memory
 
   std::uint64_t max_command_bytes = 8ULL << 20;
   std::uint64_t entries_per_message_bytes = 2ULL << 20;

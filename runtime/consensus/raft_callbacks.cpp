@@ -12,6 +12,8 @@
 namespace weir {
 namespace {
 
+constexpr double kCommandsInMean = 32;
+
 std::span<const std::byte> content_of(const raft_buffer& buffer) {
   return {static_cast<const std::byte*>(buffer.base), buffer.len};
 }
@@ -382,6 +384,7 @@ int RaftServer::Callbacks::apply(raft_fsm* fsm, const raft_buffer* buffer, void*
   guarded(self.failure_, [&]() -> Result<void> {
     const std::uint64_t index = raft_last_applied(&self.raft_->server) + 1;
     self.observer_.apply(index, content_of(*buffer));
+    self.mean_command_bytes_ += (static_cast<double>(buffer->len) - self.mean_command_bytes_) / kCommandsInMean;
     // Whoever leads no more may be applying what another leader put at the same index.
     if (!self.leads()) return {};
     if (auto open = self.open_proposals_.extract(index); !open.empty()) self.answer(std::move(open.mapped()), {});

@@ -84,8 +84,7 @@ Result<void> RaftServer::start(std::uint64_t now_ms) {
   raft_set_election_timeout(&server, as_ms(options_.election_timeout));
   raft_set_heartbeat_timeout(&server, as_ms(options_.heartbeat));
   raft_set_install_snapshot_timeout(&server, kInstallTimeoutFactor * as_ms(options_.election_timeout));
-  raft_set_snapshot_threshold(&server, options_.snapshot_every_entries);
-  raft_set_snapshot_trailing(&server, options_.kept_entries);
+  fit_compaction();
   raft_set_pre_vote(&server, true);
   raft_set_max_catch_up_rounds(&server, kCatchUpRounds);
   raft_set_max_catch_up_round_duration(&server, as_ms(options_.catch_up));
@@ -215,8 +214,16 @@ Result<void> RaftServer::vote_alone() {
   return stored;
 }
 
+void RaftServer::fit_compaction() {
+  const double entries = std::max(1.0, static_cast<double>(options_.kept_bytes) / std::max(1.0, mean_command_bytes_));
+  const auto at_most = [&](std::uint32_t most) { return static_cast<unsigned>(std::min<double>(most, entries)); };
+  raft_set_snapshot_threshold(&raft_->server, at_most(options_.snapshot_every_entries));
+  raft_set_snapshot_trailing(&raft_->server, at_most(options_.kept_entries));
+}
+
 void RaftServer::tick(std::uint64_t now_ms) {
   step(now_ms, [&] {
+    fit_compaction();
     ::raft& server = raft_->server;
     const bool overdue = raft_state(&server) == RAFT_FOLLOWER &&
                          now_ms_ - server.election_timer_start >= server.follower_state.randomized_election_timeout;

@@ -120,6 +120,7 @@ class RaftServer {
              std::unique_ptr<LogStorage> storage);
 
   void step(std::uint64_t now_ms, const std::function<void()>& doing);
+  void fit_compaction();
   void settle();
   void complete();
   void follow_leadership();
@@ -176,6 +177,7 @@ class RaftServer {
   std::uint64_t stored_ahead_ = 0;  // entries that are on disk before libraft knows of them
   std::uint64_t barrier_term_ = 0;  // in which a barrier was appended
   std::uint64_t settled_term_ = 0;  // in which that barrier was applied
+  double mean_command_bytes_ = 0;   // of those applied lately
   std::uint64_t now_ms_ = 0;
   std::uint64_t dropped_messages_ = 0;
   bool running_ = false;

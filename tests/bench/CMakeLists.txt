@@ -25,6 +25,15 @@ set_target_properties(plain_nexmark plain_nexmark_bundle PROPERTIES EXCLUDE_FROM
 weir_add_job(pattern_speed patterns/pattern_speed.cpp)
 set_target_properties(pattern_speed pattern_speed_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
 
+# The job of disk/disk.py.
+weir_add_job(accounts disk/accounts.cpp)
+set_target_properties(accounts accounts_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)
+
+add_executable(growth EXCLUDE_FROM_ALL growth/growth.cpp)
+target_link_libraries(growth PRIVATE weir_actors_cluster Weir::weir)
+target_compile_options(growth PRIVATE -Wno-missing-field-initializers)
+target_include_directories(growth PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+
 # The programs of feed_peers.py.
 weir_add_job(feeds feeds/feeds.cpp)
 set_target_properties(feeds feeds_bundle PROPERTIES EXCLUDE_FROM_ALL TRUE)

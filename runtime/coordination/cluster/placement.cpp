@@ -12,11 +12,19 @@ namespace {
 
 constexpr std::size_t kNodesInMessage = 8;
 
+/// Of slots that are equal otherwise, so many are compared by their hash. All of them would cost the square of a job's slots.
+constexpr std::size_t kHashedSlots = 64;
+
+/// Slots in the order in which a node should get them: first those whose state few nodes have.
+using RankedSlots = std::set<std::pair<std::size_t, std::uint32_t>>;
+
 /// A node while slots of one job are dealt out.
 struct Seat {
   const PlacementNode* node = nullptr;
-  std::set<std::uint32_t> mine;    // slots of the job
-  std::set<std::uint32_t> wanted;  // and those that are to be here
+  std::uint64_t hash = 0;          // with the job
+  RankedSlots mine = {};           // slots of the job
+  RankedSlots wanted = {};         // and those that are to be here
+  RankedSlots held_homeless = {};  // without a node yet, and this one has their state
 
   std::uint64_t load() const { return node->taken + mine.size() + wanted.size(); }
   bool full() const { return load() >= node->slots; }
@@ -27,42 +35,66 @@ bool less_loaded(std::uint64_t load, const Seat& one, std::uint64_t other_load, 
   return load * other.node->slots < other_load * one.node->slots;
 }
 
+/// Whether `a` gets the next slot rather than `b`.
+bool sooner(const Seat& a, const Seat& b) {
+  if (a.full() != b.full()) return b.full();
+  if (less_loaded(a.load() + 1, a, b.load() + 1, b)) return true;
+  if (less_loaded(b.load() + 1, b, a.load() + 1, a)) return false;
+  const auto rank = [](const Seat& seat) { return std::tuple(seat.held_homeless.size(), seat.hash, seat.node->id); };
+  return rank(a) > rank(b);
+}
+
 class Dealer {
  public:
   Dealer(const PlacementRequest& request, const std::vector<PlacementNode>& nodes) : request_(request) {
-    for (const PlacementNode& node : nodes) seats_.push_back({&node, {}, {}});
+    for (const PlacementNode& node : nodes) seats_.push_back({&node, hash_join(request.job, node.id)});
     std::sort(seats_.begin(), seats_.end(), [](const Seat& a, const Seat& b) { return a.node->id < b.node->id; });
   }
 
   std::vector<ClusterNodeId> deal() {
     keep_former();
     while (!homeless_.empty()) {
-      Seat& seat = *std::min_element(seats_.begin(), seats_.end(), [&](const Seat& a, const Seat& b) { return sooner(a, b); });
-      move(best_of(homeless_, seat), homeless_, seat.mine);
+      Seat& seat = *std::ranges::min_element(seats_, sooner);
+      const Ranked slot = best_of(seat.held_homeless.empty() ? homeless_ : seat.held_homeless, seat);
+      move(slot, homeless_, seat.mine);
+      for (Seat* holder : holders_of(slot.second)) holder->held_homeless.erase(slot);
     }
     while (even_out()) {}
     std::vector<ClusterNodeId> placed(request_.slots);
     for (const Seat& seat : seats_) {
-      for (const std::uint32_t slot : seat.mine) placed[slot] = seat.node->id;
-      for (const std::uint32_t slot : seat.wanted) placed[slot] = seat.node->id;
+      for (const Ranked& slot : seat.mine) placed[slot.second] = seat.node->id;
+      for (const Ranked& slot : seat.wanted) placed[slot.second] = seat.node->id;
     }
     return placed;
   }
 
  private:
-  using Slots = std::set<std::uint32_t>;
+  using Ranked = RankedSlots::value_type;
 
-  static void move(std::uint32_t slot, Slots& from, Slots& to) {
-    from.erase(slot);
-    to.insert(slot);
+  static void move(const Ranked& slot, RankedSlots& from, RankedSlots& to) { to.insert(from.extract(slot)); }
+
+  Ranked ranked(std::uint32_t slot) const { return {slot < request_.holders.size() ? request_.holders[slot].size() : 0, slot}; }
+
+  /// Null for a node that takes no tasks.
+  Seat* seat_of(ClusterNodeId node) {
+    const auto seat = std::ranges::lower_bound(seats_, node, {}, [](const Seat& one) { return one.node->id; });
+    return seat != seats_.end() && seat->node->id == node ? &*seat : nullptr;
+  }
+
+  std::vector<Seat*> holders_of(std::uint32_t slot) {
+    std::vector<Seat*> seats;
+    if (slot >= request_.holders.size()) return seats;
+    for (const ClusterNodeId node : request_.holders[slot]) {
+      if (Seat* seat = seat_of(node)) seats.push_back(seat);
+    }
+    return seats;
   }
 
   /// Whether the slot is where it is wanted.
   bool seat_wanted(std::uint32_t slot) {
     const auto wanted = request_.wanted.find(slot);
-    if (wanted == request_.wanted.end()) return false;
-    const auto seat = std::find_if(seats_.begin(), seats_.end(), [&](const Seat& one) { return one.node->id == wanted->second; });
-    return seat != seats_.end() && !seat->full() && seat->wanted.insert(slot).second;
+    Seat* seat = wanted == request_.wanted.end() ? nullptr : seat_of(wanted->second);
+    return seat != nullptr && !seat->full() && seat->wanted.insert(ranked(slot)).second;
   }
 
   void keep_former() {
@@ -71,19 +103,12 @@ class Dealer {
       if (!seat_wanted(slot)) others.push_back(slot);
     }
     for (const std::uint32_t slot : others) {
-      const auto stays = [&](const Seat& seat) { return slot < request_.former.size() && seat.node->id == request_.former[slot]; };
-      const auto seat = std::find_if(seats_.begin(), seats_.end(), stays);
-      (seat != seats_.end() && !seat->full() ? seat->mine : homeless_).insert(slot);
+      Seat* seat = slot < request_.former.size() ? seat_of(request_.former[slot]) : nullptr;
+      (seat != nullptr && !seat->full() ? seat->mine : homeless_).insert(ranked(slot));
     }
-  }
-
-  /// Whether `a` gets the next slot rather than `b`.
-  bool sooner(const Seat& a, const Seat& b) const {
-    if (a.full() != b.full()) return b.full();
-    if (less_loaded(a.load() + 1, a, b.load() + 1, b)) return true;
-    if (less_loaded(b.load() + 1, b, a.load() + 1, a)) return false;
-    const auto rank = [&](const Seat& seat) { return std::tuple(held(homeless_, seat), hash_join(request_.job, seat.node->id), seat.node->id); };
-    return rank(a) > rank(b);
+    for (const Ranked& slot : homeless_) {
+      for (Seat* holder : holders_of(slot.second)) holder->held_homeless.insert(slot);
+    }
   }
 
   /// Moves one slot from the node that is relatively most loaded with this job to the one that is least, if it then is still less
@@ -98,29 +123,27 @@ class Dealer {
       if (!seat.mine.empty() && (!from || less_loaded(from->load(), *from, seat.load(), seat))) from = &seat;
     }
     if (!to || !from || !less_loaded(to->load() + 1, *to, from->load(), *from)) return false;
-    move(best_of(from->mine, *to), from->mine, to->mine);
+    RankedSlots held;
+    for (const Ranked& slot : from->mine) {
+      if (slot.first > 0 && request_.holders[slot.second].contains(to->node->id)) held.insert(slot);
+    }
+    move(best_of(held.empty() ? from->mine : held, *to), from->mine, to->mine);
     return true;
   }
 
-  bool holds(std::uint32_t slot, const Seat& seat) const {
-    return slot < request_.holders.size() && request_.holders[slot].contains(seat.node->id);
-  }
-  std::size_t held(const Slots& slots, const Seat& seat) const {
-    return static_cast<std::size_t>(std::count_if(slots.begin(), slots.end(), [&](std::uint32_t slot) { return holds(slot, seat); }));
-  }
-
-  /// The slot that suits a node best: that whose state it has and few others do; otherwise one that few have.
-  std::uint32_t best_of(const Slots& slots, const Seat& seat) const {
-    const auto rank = [&](std::uint32_t slot) {
-      const std::size_t holders = slot < request_.holders.size() ? request_.holders[slot].size() : 0;
-      return std::tuple(holds(slot, seat), -static_cast<std::int64_t>(holders), hash_join(hash_join(request_.job, slot), seat.node->id), slot);
-    };
-    return *std::max_element(slots.begin(), slots.end(), [&](std::uint32_t a, std::uint32_t b) { return rank(a) < rank(b); });
+  /// Of the slots whose state the fewest nodes have, the one with the highest hash.
+  Ranked best_of(const RankedSlots& slots, const Seat& seat) const {
+    const auto rank = [&](const Ranked& slot) { return std::pair(hash_join(hash_join(request_.job, slot.second), seat.node->id), slot); };
+    auto best = rank(*slots.begin());
+    auto slot = slots.begin();
+    for (std::size_t seen = 0; seen < kHashedSlots && slot != slots.end() && slot->first == slots.begin()->first; ++seen, ++slot)
+      best = std::max(best, rank(*slot));
+    return best.second;
   }
 
   const PlacementRequest& request_;
   std::vector<Seat> seats_;
-  Slots homeless_;
+  RankedSlots homeless_;
 };
 
 std::string free_text(const std::vector<PlacementNode>& nodes) {
@@ -161,23 +184,21 @@ std::vector<ClusterNodeId> nodes_of_tasks(const JobShape& shape, const std::vect
 
 std::vector<ClusterNodeId> replicas(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& alive, std::uint32_t copies) {
   const auto place_of = [&](ClusterNodeId one) { return std::pair(hash_join(job, one), one); };
-  std::vector<ClusterNodeId> ring;
+  std::vector<std::tuple<bool, std::uint64_t, ClusterNodeId>> ring;  // from the node on, once round
+  ring.reserve(alive.size());
   for (const ClusterNodeId one : alive) {
-    if (one != node) ring.push_back(one);
+    if (one != node) ring.emplace_back(place_of(one) < place_of(node), place_of(one).first, one);
   }
-  std::sort(ring.begin(), ring.end(), [&](ClusterNodeId a, ClusterNodeId b) { return place_of(a) < place_of(b); });
-  const auto next = std::find_if(ring.begin(), ring.end(), [&](ClusterNodeId one) { return place_of(one) > place_of(node); });
-  std::rotate(ring.begin(), next, ring.end());
-  if (copies == 0) return {};
-  ring.resize(std::min<std::size_t>(ring.size(), copies - 1));
-  return ring;
+  const std::size_t count = copies == 0 ? 0 : std::min<std::size_t>(ring.size(), copies - 1);
+  std::ranges::partial_sort(ring, ring.begin() + static_cast<std::ptrdiff_t>(count));
+  std::vector<ClusterNodeId> next(count);
+  for (std::size_t i = 0; i < count; ++i) next[i] = std::get<2>(ring[i]);
+  return next;
 }
 
 std::vector<ClusterNodeId> keepers(JobId job, ClusterNodeId node, const std::set<ClusterNodeId>& usable, std::uint32_t copies) {
   const bool here = usable.contains(node);
-  std::set<ClusterNodeId> ring = usable;
-  ring.insert(node);
-  std::vector<ClusterNodeId> all = replicas(job, node, ring, here ? copies : copies + 1);
+  std::vector<ClusterNodeId> all = replicas(job, node, usable, here ? copies : copies + 1);
   if (here) all.insert(all.begin(), node);
   return all;
 }

@@ -129,6 +129,21 @@ TEST_CASE("a cluster that was stopped as a whole goes on from its disks") {
   CHECK_FALSE(cluster[2].restored.empty());
 }
 
+TEST_CASE("a log of large commands is compacted long before it has many") {
+  LogCluster cluster(6);
+  cluster.options.kept_bytes = 40;
+  const std::size_t away = (make_even(cluster) + 1) % 3;
+  cluster.kill(away);
+  for (int round = 0; round < 10; ++round) {
+    propose_all(cluster, 10);
+    cluster.run_for(200);
+  }
+  cluster.restart(away);
+  REQUIRE(cluster.run_until_even());
+  CHECK(commands(cluster[away]).size() == 103);
+  CHECK_FALSE(cluster[away].restored.empty());
+}
+
 TEST_CASE("a member whose directory was emptied is another member, and gets its log by a snapshot") {
   LogCluster cluster(7);
   cluster.options.snapshot_every_entries = 4;
