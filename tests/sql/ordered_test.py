@@ -93,7 +93,7 @@ class Ordered(WeirTest):
         (self.folder / "ordered.sql").write_text(text)
         return self.folder / "ordered.sql"
 
-    def check(self, table, form, queries, modes=("straight", "killed")):
+    def check(self, table, form, queries, modes=("straight", "disk", "killed")):
         """Each query gives two numbers, and comes with those that it must give."""
         script = self.script(table, [query for query, _ in queries], form)
         wanted = Counter(
@@ -103,7 +103,10 @@ class Ordered(WeirTest):
         )
         for mode in modes:
             run = Run(script, self.folder / mode)
-            status, said = run.weir(WEIR, 3) if mode == "straight" else run.killed_at_length(WEIR, self.chance, 2500, (0.3, 0.6))
+            if mode == "killed":
+                status, said = run.killed_at_length(WEIR, self.chance, 2500, (0.3, 0.6))
+            else:
+                status, said = run.in_mode(WEIR, 3 if mode == "straight" else mode, None)
             self.assertEqual(status, 0, said)
             self.assertFalse(written_rows.difference(wanted, written_rows.rows_in(run.out)), mode)
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <cstring>
+#include <iterator>
 #include <numeric>
 #include <utility>
 
 #include <weir/operators/typed_operator.hpp>
-#include <weir/rows/row_table.hpp>
-#include <weir/rows/slot_timers.hpp>
+#include <weir/rows/expiring_table.hpp>
 
 namespace weir::rows {
 namespace {
@@ -53,19 +53,12 @@ class KeyedRows : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
-    RowTable::Options options;
-    if (time_to_live_)
-      options.restored = [this](const RowTable&, Slot slot) { expiry_.set(slot, (this->context().now() + *time_to_live_).ms); };
-    else if (!walks_table()) options.on_disk.emplace();
-    table_ = &RowTable::declare(context.state(), "rows", std::move(options));
-    wake_for_expiry();
+    table_.emplace(context, "rows", time_to_live_, on_disk());
   }
   bool opens_ahead() const override { return true; }
-  void catch_up() override { wake_for_expiry(); }
 
   Progress on_processing_time(ProcessingTime now) override {
-    expire(now);
-    wake_for_expiry();
+    table_->expire(now);
     return Progress::Done;
   }
 
@@ -73,14 +66,15 @@ class KeyedRows : public ContextOperator {
     const RowBatch& rows = rows_of(*batch);
     keys_.assign(rows, key_);
     packed_.assign(rows.columns, rows.size());
-    if (time_to_live_) expire(context().now());
-    table_->prefetch(keys_.all());
+    if (time_to_live_) table_->expire(context().now());
+    table_->fetch(keys_.all());
+    table().prefetch(keys_.all());
     for (std::size_t row = 0; row < rows.size(); ++row) {
       time_ = rows.times[row];
       if (rows.sign(row) > 0) add(keys_[row], packed_[row]);
       else take_back(keys_[row], packed_[row]);
     }
-    if (time_to_live_) renew_keys(context().now() + *time_to_live_);
+    if (time_to_live_) renew_keys(context().now());
     flush();
   }
 
@@ -88,10 +82,11 @@ class KeyedRows : public ContextOperator {
   virtual void add(const RowKey& key, std::string_view row) = 0;
   virtual void take_back(const RowKey& key, std::string_view row) = 0;
 
-  virtual bool walks_table() const { return false; }
+  virtual RowTable::OnDisk on_disk() const { return {}; }
 
-  RowTable& table() { return *table_; }
-  bool keys_expire() const { return time_to_live_.has_value(); }
+  RowTable& table() { return table_->entries(); }
+  void erase(Slot slot) { table_->erase(slot); }
+  bool keys_expire() const { return table_->expires(); }
   void send(std::string_view row, Sign sign) { pending_.add(row, sign, time_); }
   std::size_t unsent() const { return pending_.size(); }
   void flush() {
@@ -99,26 +94,16 @@ class KeyedRows : public ContextOperator {
   }
 
  private:
-  void renew_keys(ProcessingTime until) {
+  void renew_keys(ProcessingTime now) {
     for (const RowKey& key : keys_.all()) {
-      if (const Slot slot = table_->find(key); slot != kNoSlot) expiry_.set(slot, until.ms);
+      if (const Slot slot = table().find(key); slot != kNoSlot) table_->prolong(slot, now);
     }
-    wake_for_expiry();
-  }
-  void expire(ProcessingTime now) {
-    for (Slot slot = expiry_.take_due(now.ms); slot != kNoSlot; slot = expiry_.take_due(now.ms)) {
-      if (table_->is_live(slot)) table_->erase(slot);
-    }
-  }
-  void wake_for_expiry() {
-    if (const auto next = expiry_.earliest()) context().wake_at({*next});
   }
 
   RowTypePtr type_;
   KeyColumns key_;
   std::optional<Duration> time_to_live_;
-  SlotTimers expiry_;  // an erased entry's timer stays until it is due, or its slot is used again
-  RowTable* table_ = nullptr;
+  std::optional<ExpiringTable> table_;
   RowKeys keys_;
   PackedRows packed_;
   PendingChanges pending_;
@@ -142,7 +127,7 @@ class ChangesOfUpserts final : public KeyedRows {
     const Slot slot = table().find(key);
     if (slot == kNoSlot) return;
     send(table().value(slot), -1);
-    table().erase(slot);
+    erase(slot);
   }
 };
 
@@ -185,7 +170,7 @@ class UpsertsOfChanges final : public KeyedRows {
     const std::size_t end = begin + row.size() + sizeof(Size);
     if (end - begin == all.size()) {
       send(row, -1);
-      return table().erase(slot);
+      return erase(slot);
     }
     if (end == all.size()) send(last_of(all.substr(0, begin)), 1);
     const std::span<char> bytes = table().edit(slot);
@@ -239,7 +224,7 @@ class RowsAsTheyCame final : public KeyedRows {
     if (slot == kNoSlot) return;
     send(newest(slot), -1);
     const Count earlier = earlier_count(slot);
-    if (earlier == 0) return table().erase(slot);
+    if (earlier == 0) return erase(slot);
     const Slot before = earlier_->find(numbered(earlier - 1, key));
     set_newest(slot, earlier - 1, earlier_->value(before));
     earlier_->erase(before);
@@ -257,16 +242,13 @@ class FinalRows final : public KeyedRows {
   /// Each call sends a batch, with or without room: behind another operator of its task, it is called again at once.
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
-    while (next_ < table().slots() && unsent() < context().batch_records()) {
-      if (!table().is_live(next_) || count_of(next_) < 0) {
-        ++next_;
-        continue;
-      }
-      send(table().key(next_).bytes, 1);
-      count(next_, -1);
+    Slot slot = next();
+    for (; slot != kNoSlot && unsent() < context().batch_records(); slot = next()) {
+      send(table().key(slot).bytes, 1);
+      count(slot, -1);
     }
     flush();
-    if (next_ < table().slots()) return Progress::More;
+    if (slot != kNoSlot) return Progress::More;
     next_ = 0;
     return Progress::Done;
   }
@@ -277,22 +259,42 @@ class FinalRows final : public KeyedRows {
   }
 
  private:
-  bool walks_table() const override { return true; }
+  RowTable::OnDisk on_disk() const override {
+    return {.due = [](std::string_view, std::string_view value) { return count_in(value) > 0 ? 0 : RowTable::Due(); }};
+  }
 
-  std::int64_t count_of(Slot slot) {
+  Slot next() {
+    while (next_ < table().slots() && (!table().is_live(next_) || count_of(next_) < 0)) ++next_;
+    return next_ < table().slots() ? next_ : next_on_disk();
+  }
+  Slot next_on_disk() {
+    while (!woken_.empty() || table().is_due_on_disk(DueLane::First, 0)) {
+      if (woken_.empty()) std::ranges::copy(table().wake(DueLane::First, 0), std::back_inserter(woken_));
+      for (; !woken_.empty(); woken_.pop_back()) {
+        const std::vector<Slot>& slots = table().slots_in(woken_.back());
+        const auto found = std::ranges::find_if(slots, [this](Slot slot) { return count_of(slot) > 0; });
+        if (found != slots.end()) return *found;
+      }
+    }
+    return kNoSlot;
+  }
+
+  static std::int64_t count_in(std::string_view value) {
     std::int64_t count = 0;
-    std::memcpy(&count, table().value(slot).data(), sizeof count);
+    std::memcpy(&count, value.data(), sizeof count);
     return count;
   }
+  std::int64_t count_of(Slot slot) { return count_in(table().value(slot)); }
   void count(Slot slot, std::int64_t more) {
     const std::int64_t sum = count_of(slot) + more;
-    if (sum == 0) table().erase(slot);
+    if (sum == 0) erase(slot);
     else std::memcpy(table().edit(slot).data(), &sum, sizeof sum);
   }
   void add(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, 1); }
   void take_back(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, -1); }
 
   Slot next_ = 0;  // to be sent
+  std::vector<PageId> woken_;
 };
 
 }  // namespace

@@ -11,8 +11,8 @@
 #include <string>
 
 #include <weir/dataflow/operator.hpp>
+#include <weir/rows/expiring_table.hpp>
 #include <weir/rows/row_batch.hpp>
-#include <weir/rows/slot_timers.hpp>
 
 namespace weir::rows {
 
@@ -33,15 +33,10 @@ class JoinedVersions {
 
   /// The version that an equal row got, or else `found`. Valid until the next call.
   Version settle(const LeftRow& left, Version found);
-  void expire(ProcessingTime now);
+  void expire(ProcessingTime now) { table_.expire(now); }
 
  private:
-  void prolong(Slot slot);
-
-  OperatorContext& context_;
-  std::optional<Duration> time_to_live_;
-  SlotTimers ends_;
-  RowTable* table_ = nullptr;
+  ExpiringTable table_;
   std::string key_;
   std::string value_;
 };

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/expiring_table.hpp>
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_log.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/joined_versions.hpp>
-#include <weir/rows/slot_timers.hpp>
 
 namespace weir::rows {
 namespace {
@@ -25,10 +25,7 @@ class TemporalJoin final : public ContextOperator {
     if (context.metrics() != nullptr) context.metrics()->show_need_of_watermark();
     for (const std::uint32_t side : {kLeftSide, kRightSide})
       waiting_[side] = &JoinLog::declare(context.state(), spec_.join.state_of(side) + ", waiting");
-    versions_ = &RowTable::declare(context.state(), spec_.join.state_of(kRightSide),
-                                   {.forgetting = [this](const RowTable&, Slot slot) { forget_end(slot); },
-                                    .restored = [this](const RowTable&, Slot slot) { prolong(slot); },
-                                    .on_disk = spec_.time_to_live ? std::nullopt : std::optional(RowTable::OnDisk())});
+    versions_ = &lives_.emplace(context, spec_.join.state_of(kRightSide), spec_.time_to_live).entries();
     if (spec_.remembers_versions) {
       joined_.emplace(context, spec_.join.state_of(kLeftSide) + ", joined with " + spec_.join.state_of(kRightSide), spec_.time_to_live);
     }
@@ -43,7 +40,7 @@ class TemporalJoin final : public ContextOperator {
     JoinInput& input = inputs_[side];
     input.assign(in);
     waiting_[side]->fetch(input.keys());
-    versions_->fetch_all(input.keys());
+    lives_->fetch(input.keys());
     for (std::size_t row = 0; row < in.size(); ++row) {
       if (side == kRightSide && input.matches_nothing(row)) continue;  // so such a left row finds no version
       const std::int64_t time = event_time_at(in.column(spec_.times[side]), row);
@@ -77,8 +74,7 @@ class TemporalJoin final : public ContextOperator {
   }
 
   Progress on_processing_time(ProcessingTime now) override {
-    for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) versions_->erase(slot);
-    if (const auto next = ends_.earliest()) context().wake_at({*next});
+    lives_->expire(now);
     if (joined_) joined_->expire(now);
     return Progress::Done;
   }
@@ -102,6 +98,7 @@ class TemporalJoin final : public ContextOperator {
   }
 
   void take(std::uint32_t side, const RowKey& key, std::int64_t time, std::string_view signed_row) {
+    lives_->fetch({&key, 1});
     if (side == kRightSide) return put_version(key, time, signed_row);
     Taken& taken = taken_.emplace_back(Taken{static_cast<Sign>(signed_row.front()), signed_row.size() - 1, {}});
     taken_bytes_.append(signed_row.substr(1));
@@ -115,7 +112,7 @@ class TemporalJoin final : public ContextOperator {
   JoinedVersions::Version version_at(const RowKey& key, std::int64_t time) {
     const Slot slot = versions_->find(key);
     if (slot == kNoSlot || time_of(slot) > time) return std::nullopt;
-    prolong(slot);
+    lives_->prolong(slot);
     const std::string_view version = versions_->value(slot).substr(kTimeBytes);
     return static_cast<Sign>(version.front()) < 0 ? JoinedVersions::Version() : version.substr(1);
   }
@@ -126,18 +123,7 @@ class TemporalJoin final : public ContextOperator {
     const std::span<char> version = versions_->resize(slot, kTimeBytes + signed_row.size());
     std::memcpy(version.data(), &time, kTimeBytes);
     std::memcpy(version.data() + kTimeBytes, signed_row.data(), signed_row.size());
-    prolong(slot);
-  }
-
-  /// The ends of lives are not stored, so that joining changes no entry: after a restore each version lives anew.
-  void prolong(Slot slot) {
-    if (!spec_.time_to_live) return;
-    const ProcessingTime end = context().now() + *spec_.time_to_live;
-    ends_.set(slot, end.ms);
-    context().wake_at(end);
-  }
-  void forget_end(Slot slot) {
-    if (spec_.time_to_live) ends_.cancel(slot);
+    lives_->prolong(slot);
   }
 
   void emit_taken() {
@@ -164,8 +150,8 @@ class TemporalJoin final : public ContextOperator {
   std::array<JoinInput, 2> inputs_;
   JoinOutput output_;
   std::array<JoinLog*, 2> waiting_ = {};
-  RowTable* versions_ = nullptr;
-  SlotTimers ends_;
+  std::optional<ExpiringTable> lives_;
+  RowTable* versions_ = nullptr;  // its entries
   std::optional<JoinedVersions> joined_;
 
   // Of one call.

@@ -30,11 +30,7 @@ class FirstRows final : public TimeOrderedOperator {
     std::uint64_t rows = 0;
   };
 
-  void fetch(std::span<const RowKey> partitions) override {
-    if (!counts_->is_on_disk()) return;
-    counts_->fetch_all(partitions);
-    begin_batch();
-  }
+  void fetch(std::span<const RowKey> partitions) override { fetch_and_expire(*counts_, partitions); }
 
   bool is_full(Slot slot) const { return head_in<Count>(counts_->value(slot)).rows >= ranks_.last; }
 

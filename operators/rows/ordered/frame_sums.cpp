@@ -9,7 +9,9 @@ namespace weir::rows {
 FrameSums::FrameSums(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs)
     : functions_(calls, input, signs) {}
 
-void FrameSums::open(OperatorState& state, const std::string& name) { stored_ = &RowTable::declare(state, name, {}); }
+void FrameSums::open(OperatorState& state, const std::string& name) {
+  stored_ = &RowTable::declare(state, name, {.on_disk = RowTable::OnDisk()});
+}
 
 std::optional<std::int64_t> FrameSums::load(Slot slot, const RowKey& partition) {
   if (slot >= sums_.size()) sums_.resize(slot + 1);

@@ -1,4 +1,4 @@
-// The aggregates of each partition's frame, for OVER by time. They are in memory. A checkpoint must not write all the values that one of
+// The aggregates of each partition's frame, for OVER by time. They are in memory while it is. A checkpoint must not write all the values that one of
 // them keeps, as COUNT(DISTINCT x) does, each time a row has come; so what is stored may be an older accumulator, or none, and the recent rows
 // that came since are added to it after a restore.
 //
@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ class FrameSums {
  public:
   FrameSums(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs);
   void open(OperatorState& state, const std::string& name);
+  /// Reads what is stored of these partitions from disk together.
+  void fetch(std::span<const RowKey> partitions) const { stored_->fetch_all(partitions); }
 
   Accumulators& functions() { return functions_; }
   bool is_loaded(Slot slot) const { return slot < sums_.size() && sums_[slot]; }

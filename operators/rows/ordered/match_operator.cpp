@@ -1,4 +1,4 @@
-// "matches":  partition -> PartialMatches, written at a checkpoint
+// "matches":  partition -> PartialMatches, written at a checkpoint, and before it goes to disk
 //
 // A batch goes in rounds, each with one row of every partition that has one left. Within a round a condition that looks back is computed
 // once, for all the matches that ask for it.
@@ -62,20 +62,14 @@ class MatchRows final : public TimeOrderedOperator {
       cancel_deadline(slot);
       partition(slot).matches = {};
     };
-    table_ = &RowTable::declare(context.state(), partitioning().table_name("matches"), {.forgetting = forgetting, .restored = restored});
+    table_ = &RowTable::declare(context.state(), partitioning().table_name("matches"),
+                                {.forgetting = forgetting, .restored = restored, .on_disk = matches_on_disk()});
+    follow_deadlines(*table_);
   }
 
   void before_snapshot(CheckpointId checkpoint) override {
     TimeOrderedOperator::before_snapshot(checkpoint);
-    std::string bytes;
-    for (const Slot slot : unstored_) {
-      partitions_[slot].is_unstored = false;
-      if (!table_->is_live(slot)) continue;
-      bytes.clear();
-      partitions_[slot].matches.save(bytes);
-      table_->assign(slot, bytes);
-    }
-    unstored_.clear();
+    store_changed();
   }
 
  private:
@@ -94,6 +88,39 @@ class MatchRows final : public TimeOrderedOperator {
   Partition& partition(Slot slot) {
     if (slot >= partitions_.size()) partitions_.resize(slot + 1);
     return partitions_[slot];
+  }
+
+  void store_changed() {
+    std::string bytes;
+    for (const Slot slot : unstored_) {
+      partitions_[slot].is_unstored = false;
+      if (!table_->is_live(slot)) continue;
+      bytes.clear();
+      partitions_[slot].matches.save(bytes);
+      table_->assign(slot, bytes);
+    }
+    unstored_.clear();
+  }
+
+  RowTable::OnDisk matches_on_disk() {
+    RowTable::OnDisk disk{.settle = [this] { store_changed(); }};
+    disk.bytes_beside = [this](Slot slot) {
+      const PartialMatches& matches = partition(slot).matches;
+      const std::size_t each = sizeof(PartialMatch) + (pattern_.variables.size() + 1) * sizeof(std::int64_t);
+      return sizeof(Partition) + (matches.open.capacity() + matches.complete.capacity()) * each;
+    };
+    if (!pattern_.within) return disk;
+    disk.form = std::to_string(pattern_.within->count());
+    disk.due = [this](std::string_view, std::string_view value) {
+      const PartialMatches matches = PartialMatches::load(value, pattern_.variables.size());
+      return matches.open.empty() ? RowTable::Due() : deadline_of(matches.open.front());
+    };
+    return disk;
+  }
+
+  void fetch(std::span<const RowKey> partitions) override {
+    fetch_and_expire(*table_, partitions);
+    recent_.fetch(partitions);
   }
 
   void consume(const Ordered& rows) override {

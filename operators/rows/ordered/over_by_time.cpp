@@ -54,17 +54,16 @@ class OverByTime final : public TimeOrderedOperator {
       sums_.unload(slot);
     };
     const auto restored = [this](const RowTable& table, Slot slot) { set_end(slot, head_in<Frame>(table.value(slot))); };
-    frames_ = &RowTable::declare(context.state(), partitioning().table_name("frames"),
-                                 {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored});
+    frames_ = &RowTable::declare(
+        context.state(), partitioning().table_name("frames"),
+        {.usual_bytes = 16 + sizeof(Frame), .forgetting = forgetting, .restored = restored, .on_disk = frames_on_disk()});
+    if (ends_by_time()) follow_deadlines(*frames_);
+    else follow(*frames_);
   }
 
   void before_snapshot(CheckpointId checkpoint) override {
     TimeOrderedOperator::before_snapshot(checkpoint);
-    for (const Slot slot : unstored_) {
-      is_unstored_[slot] = false;
-      if (frames_->is_live(slot) && sums_.is_loaded(slot)) store_sums(slot);
-    }
-    unstored_.clear();
+    store_changed_sums();
   }
 
  private:
@@ -80,6 +79,29 @@ class OverByTime final : public TimeOrderedOperator {
 
   bool ends_by_time() const { return by_range_ && preceding_; }
   Frame& edit_frame(Slot slot) { return head_in<Frame>(frames_->edit(slot)); }
+
+  RowTable::OnDisk frames_on_disk() {
+    constexpr std::size_t kSumsBytes = 128;  // in memory, without the values that they keep
+    constexpr std::size_t kValueBytes = 48;  // of each of those
+    constexpr std::size_t kMemoryPerStoredByte = 4;
+    const auto end_of = [](std::string_view value) { return head_in<Frame>(value).end; };
+    RowTable::OnDisk disk = on_disk(end_of);
+    if (ends_by_time()) disk = {.due = [end_of](std::string_view, std::string_view value) { return end_of(value); }};
+    disk.bytes_beside = [this](Slot slot) -> std::size_t {
+      const Frame& frame = head_in<Frame>(frames_->value(slot));
+      const auto values = static_cast<std::size_t>(small_sums_ ? 0 : frame.next - frame.first);
+      return sums_.is_loaded(slot) ? kSumsBytes + kValueBytes * values + kMemoryPerStoredByte * static_cast<std::size_t>(frame.large_sums)
+                                   : 0;
+    };
+    disk.settle = [this] { store_changed_sums(); };
+    return disk;
+  }
+
+  void fetch(std::span<const RowKey> partitions) override {
+    fetch_and_expire(*frames_, partitions);
+    recent_.fetch(partitions);
+    sums_.fetch(partitions);
+  }
 
   void set_end(Slot slot, const Frame& frame) {
     if (ends_by_time()) set_deadline(slot, frame.end);
@@ -230,6 +252,14 @@ class OverByTime final : public TimeOrderedOperator {
     if (is_unstored_[slot]) return;
     is_unstored_[slot] = true;
     unstored_.push_back(slot);
+  }
+
+  void store_changed_sums() {
+    for (const Slot slot : unstored_) {
+      is_unstored_[slot] = false;
+      if (frames_->is_live(slot) && sums_.is_loaded(slot)) store_sums(slot);
+    }
+    unstored_.clear();
   }
 
   void store_sums(Slot slot) {

@@ -58,15 +58,19 @@ class OverSorted final : public PartitionedOperator {
                         cancel_expiry(partition);
                         waiting_.cancel(partition);
                         prefixes_.erase(partition);
-                      }});
+                      },
+                  .on_disk = rows_on_disk(),
+                  .due = [this](Slot partition) { return at_end_ ? waiting_.time_of(partition) : expiry_of(partition); }});
+    if (at_end_) waiting_.follow(sorted_.table());
+    else follow(sorted_.table());
   }
 
   void process(BatchPtr batch, std::uint32_t input) override {
     constexpr std::size_t kRowsPerStep = 1 << 20;  // that may have changed, before downstream is asked whether it has room
     const RowBatch& in = rows_of(*batch);
-    const std::int64_t now = begin_batch();
     keys_.assign(in, partitioning().key);
     sorted_.prefetch(keys_.all());
+    const std::int64_t now = begin_batch();
     std::size_t row = 0;
     do {
       for (; row < in.size() && reachable_ < kRowsPerStep; ++row) apply(in, row, now);
@@ -79,8 +83,10 @@ class OverSorted final : public PartitionedOperator {
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
     std::vector<Stretch> whole;
+    waiting_.wake_some(0);
     for (std::size_t rows = 0; rows < kRowsAtOnce && waiting_.earliest(); rows += whole.back().computed.end) {
       const Slot partition = waiting_.take_due(0);
+      if (partition == kNoSlot) break;  // the next is on disk
       whole.push_back({partition, {0, sorted_.rows(partition).size()}});
     }
     correct(whole);
@@ -105,6 +111,11 @@ class OverSorted final : public PartitionedOperator {
     std::size_t end = 0;
     Accumulator sums;
   };
+
+  RowTable::OnDisk rows_on_disk() const {
+    if (at_end_) return {.due = [](std::string_view, std::string_view) { return 0; }, .form = "at the end"};
+    return on_disk([](std::string_view value) { return head_in<SortedPartitions::Head>(value).time; });
+  }
 
   void apply(const RowBatch& in, std::size_t row, std::int64_t now) {
     const Slot partition = sorted_.partition_of(keys_[row]);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -22,6 +23,8 @@ class RecentRows {
   };
 
   void open(OperatorState& state, const std::string& name, const Fields& fields);
+  /// Reads the rows of these partitions from disk together.
+  void fetch(std::span<const RowKey> partitions) const { table_->fetch_all(partitions); }
 
   void add(const RowKey& partition, std::int64_t number, const Row& row);
   /// A row that is not there is a Bug.

@@ -9,20 +9,43 @@
 namespace weir::rows {
 
 void RowsByTime::open(OperatorState& state, const std::string& name, const Fields& fields) {
+  constexpr std::size_t kFewOutdated = 1024;  // not worth a pass over all slots
   fields_ = fields;
-  const auto outdate = [this](const RowTable&, Slot) { restored_ = true; };
-  table_ = &RowTable::declare(
-      state, name,
-      {.usual_bytes = usual_entry_bytes(fields, sizeof(Key) + sizeof(std::int64_t)), .forgetting = outdate, .restored = outdate});
+  RowTable::OnDisk disk{.due = [](std::string_view, std::string_view value) { return head_in<std::int64_t>(value); }};
+  disk.evicted = [this] { restored_ = restored_ || heap_.size() > 2 * table_->size() + kFewOutdated; };
+  table_ = &RowTable::declare(state, name,
+                              {.usual_bytes = usual_entry_bytes(fields, sizeof(Key) + sizeof(std::int64_t)),
+                               .forgetting = [this](const RowTable& table, Slot) { restored_ = restored_ || !table.is_paging(); },
+                               .restored = [this](const RowTable& table, Slot slot) { on_restored(table, slot); },
+                               .on_disk = std::move(disk)});
+  if (state.scope().disk != nullptr) stored_arrivals_ = &state.list<std::uint64_t>(std::string(kOnlyOnDisk) + "arrivals", ChunkKind::Union);
+  catch_up();
+}
+
+void RowsByTime::catch_up() {
+  if (stored_arrivals_ != nullptr && !stored_arrivals_->empty()) arrivals_ = std::max(arrivals_, std::ranges::max(*stored_arrivals_));
+}
+
+void RowsByTime::before_snapshot() {
+  if (stored_arrivals_ != nullptr) *stored_arrivals_ = {arrivals_};
+}
+
+RowsByTime::Place RowsByTime::place_of(const RowTable& table, Slot slot) {
+  return {head_in<std::int64_t>(table.value(slot)), head_in<Key>(table.key(slot).bytes).arrival, slot};
+}
+
+void RowsByTime::on_restored(const RowTable& table, Slot slot) {
+  const Place place = place_of(table, slot);
+  arrivals_ = std::max(arrivals_, place.arrival + 1);
+  if (table.is_paging()) push(place);
+  else restored_ = true;
 }
 
 void RowsByTime::read_restored() {
   restored_ = false;
   heap_.clear();
   for (Slot slot = 0; slot < table_->slots(); ++slot) {
-    if (!table_->is_live(slot)) continue;
-    heap_.push_back({head_in<std::int64_t>(table_->value(slot)), head_in<Key>(table_->key(slot).bytes).arrival, slot});
-    arrivals_ = std::max(arrivals_, heap_.back().arrival + 1);
+    if (table_->is_live(slot)) heap_.push_back(place_of(*table_, slot));
   }
   std::make_heap(heap_.begin(), heap_.end(), std::greater<>());
 }
@@ -34,23 +57,47 @@ void RowsByTime::add(std::int64_t time, std::uint64_t partition_hash, std::strin
   const std::span<char> value = table_->edit(slot);
   head_in<std::int64_t>(value) = time;
   row.copy(value.data() + sizeof time, row.size());
-  heap_.push_back({time, key.arrival, slot});
+  push({time, key.arrival, slot});
+}
+
+inline void RowsByTime::push(const Place& place) {
+  heap_.push_back(place);
   std::push_heap(heap_.begin(), heap_.end(), std::greater<>());
+}
+
+/// A row that has come back from disk to its old slot is in the heap twice.
+inline RowsByTime::Place RowsByTime::pop() {
+  const Place first = heap_.front();
+  do {
+    std::pop_heap(heap_.begin(), heap_.end(), std::greater<>());
+    heap_.pop_back();
+  } while (!heap_.empty() && heap_.front() == first);
+  return first;
+}
+
+/// Afterwards the heap begins with the first row of all, if that is due at this time.
+void RowsByTime::wake_first(std::int64_t time) {
+  const auto is_there = [this](const Place& place) { return table_->is_live(place.slot) && place_of(*table_, place.slot) == place; };
+  while (true) {
+    while (!heap_.empty() && !is_there(heap_.front())) pop();
+    if (!table_->is_due_on_disk(DueLane::First, heap_.empty() ? time : std::min(time, heap_.front().time))) return;
+    table_->wake(DueLane::First, time);
+  }
 }
 
 bool RowsByTime::any_due(std::int64_t time) {
   if (restored_) read_restored();
+  if (table_->is_on_disk()) wake_first(time);
   return !heap_.empty() && heap_.front().time <= time;
 }
 
 RowsByTime::Due RowsByTime::take(std::int64_t time, std::size_t enough) {
   Due due;
   while (any_due(due.times.size() < enough ? time : due.times.back())) {
-    std::pop_heap(heap_.begin(), heap_.end(), std::greater<>());
-    due.times.push_back(heap_.back().time);
-    taken_.push_back(heap_.back().slot);
-    rows_.push_back(table_->value(taken_.back()).substr(sizeof time));
-    heap_.pop_back();
+    const Place first = pop();
+    due.times.push_back(first.time);
+    taken_.push_back(first.slot);
+    rows_.push_back(table_->value(first.slot).substr(sizeof time));
   }
   due.columns = unpacked_columns(fields_, rows_);
   for (const Slot slot : taken_) table_->erase(slot);

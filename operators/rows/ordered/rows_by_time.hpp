@@ -19,6 +19,10 @@ class RowsByTime {
  public:
   void open(OperatorState& state, const std::string& name, const Fields& fields);
 
+  /// For the operator's functions of these names.
+  void catch_up();
+  void before_snapshot();
+
   void add(std::int64_t time, std::uint64_t partition_hash, std::string_view row);
 
   struct Due {
@@ -39,16 +43,22 @@ class RowsByTime {
     std::uint64_t arrival = 0;
     Slot slot = kNoSlot;
 
-    friend bool operator>(const Place& a, const Place& b) { return a.time != b.time ? a.time > b.time : a.arrival > b.arrival; }
+    friend auto operator<=>(const Place&, const Place&) = default;
   };
 
+  static Place place_of(const RowTable& table, Slot slot);
+  void on_restored(const RowTable& table, Slot slot);
   void read_restored();
+  void push(const Place& place);
+  Place pop();
+  void wake_first(std::int64_t time);
 
   Fields fields_;
   RowTable* table_ = nullptr;
-  std::vector<Place> heap_;  // the earliest first
+  std::vector<Place> heap_;  // the earliest first; rows that have gone to disk stay in it, and are passed over
   bool restored_ = false;    // the heap is outdated
   std::uint64_t arrivals_ = 0;
+  std::vector<std::uint64_t>* stored_arrivals_ = nullptr;  // where rows may go to disk, since a restore may then read none of them
   std::vector<Slot> taken_;
   std::vector<std::string_view> rows_;
 };

@@ -14,10 +14,12 @@ class SortRowsByTime final : public TimeOrderedOperator {
 
   void open(OperatorContext& context) override {
     TimeOrderedOperator::open(context);
-    sent_ = &RowTable::declare(context.state(), partitioning().key_table_name("sent"), {});
+    sent_ = &RowTable::declare(context.state(), partitioning().key_table_name("sent"), {.on_disk = RowTable::OnDisk()});
   }
 
  private:
+  void fetch(std::span<const RowKey> partitions) override { sent_->fetch_all(partitions); }
+
   Arrival arrive(const RowKey& partition, std::int64_t time) override {
     const Slot slot = sent_->find(partition);
     return slot != kNoSlot && time <= head_in<std::int64_t>(sent_->value(slot)) ? Arrival::Late : Arrival::Waits;
@@ -45,11 +47,15 @@ void TimeOrderedOperator::open(OperatorContext& context) {
 }
 
 void TimeOrderedOperator::catch_up() {
-  if (by_event_time()) passed_.read();
+  if (!by_event_time()) return;
+  passed_.read();
+  waiting_.catch_up();
 }
 
 void TimeOrderedOperator::before_snapshot(CheckpointId) {
-  if (by_event_time()) passed_.save();
+  if (!by_event_time()) return;
+  passed_.save();
+  waiting_.before_snapshot();
 }
 
 void TimeOrderedOperator::process(BatchPtr batch, std::uint32_t) {
@@ -94,13 +100,21 @@ Progress TimeOrderedOperator::on_watermark(EventTime time) {
     end_batch();
     if (waiting_.any_due(time.ms)) return Progress::More;
   }
+  return reach_deadlines(time);
+}
+
+Progress TimeOrderedOperator::reach_deadlines(EventTime time) {
   constexpr std::size_t kDeadlinesPerStep = 1024;
   std::size_t reached = 0;
+  deadlines_.wake_some(time.ms);
   for (auto due = deadlines_.earliest(); due && *due <= time.ms && reached < kDeadlinesPerStep; due = deadlines_.earliest(), ++reached) {
-    expire(deadlines_.take_due(*due), *due);
+    const Slot partition = deadlines_.take_due(*due);
+    if (partition == kNoSlot) break;  // the next is on disk
+    expire(partition, *due);
   }
   if (reached > 0) expired();
-  return reached == kDeadlinesPerStep ? Progress::More : Progress::Done;
+  const std::optional<std::int64_t> next = deadlines_.earliest();
+  return next && *next <= time.ms ? Progress::More : Progress::Done;
 }
 
 void TimeOrderedOperator::consume_in_order(const RowBatch& batch, std::span<const std::int64_t> times) {
@@ -136,6 +150,17 @@ void TimeOrderedOperator::set_deadline(Slot partition, std::int64_t time) {
 void TimeOrderedOperator::cancel_deadline(Slot partition) {
   deadlines_.cancel(partition);
   cancel_expiry(partition);
+}
+
+void TimeOrderedOperator::follow_deadlines(const RowTable& table) {
+  if (by_event_time()) deadlines_.follow(table);
+  else follow(table);
+}
+
+void TimeOrderedOperator::fetch_and_expire(const RowTable& table, std::span<const RowKey> partitions) {
+  if (!table.is_on_disk()) return;
+  table.fetch_all(partitions);
+  begin_batch();
 }
 
 void TimeOrderedOperator::send(Vectors columns, std::size_t size) {

@@ -56,12 +56,17 @@ class TimeOrderedOperator : public PartitionedOperator {
   /// expire() comes at this time, of the kind that rows go by, and after the rows up to it. Replaces the partition's earlier one.
   void set_deadline(Slot partition, std::int64_t time);
   void cancel_deadline(Slot partition);
+  /// Once a table is declared that may go to disk, with the deadlines as its dues.
+  void follow_deadlines(const RowTable& table);
+  /// For fetch(): reads the partitions' entries, and expires those that are due by the clock.
+  void fetch_and_expire(const RowTable& table, std::span<const RowKey> partitions);
   /// Sends rows in batches of the usual size.
   void send(Vectors columns, std::size_t size);
 
  private:
   void wait(const RowBatch& in);
   void consume_in_order(const RowBatch& batch, std::span<const std::int64_t> times);
+  Progress reach_deadlines(EventTime time);
   RowNumbers order_of(const RowBatch& batch, std::span<const std::int64_t> times) const;
 
   TimeOrder order_;
