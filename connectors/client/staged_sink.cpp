@@ -11,6 +11,7 @@
 #include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/outbox.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/dataflow/buffer_limits.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
 #include <weir/dataflow/operator_profile.hpp>
@@ -138,7 +139,12 @@ struct StagedSink::Opened {
   RefusedRows refused;
   Outbox outbox;
   PublishingBacklog backlog;
+  BufferLimits* limits;              // null in tests of a sink alone
   ProcessingTime next_request = {};  // for a checkpoint
+
+  std::size_t buffer_bytes(const StagingOptions& options) const {
+    return limits != nullptr ? limits->buffer_limit(options.buffer_bytes) : options.buffer_bytes;
+  }
 };
 
 StagedSink::StagedSink(StagingOptions options) : options_(std::move(options)) {
@@ -172,7 +178,8 @@ void StagedSink::open(OperatorContext& context) {
                            own,
                            {options_.place, options_.errors, context},
                            Outbox(std::move(outbox), context),
-                           PublishingBacklog(context.metrics())});
+                           PublishingBacklog(context.metrics()),
+                           dynamic_cast<BufferLimits*>(&context)});
   context.wake_at(context.now() + kLookEvery);
 }
 
@@ -230,23 +237,25 @@ void StagedSink::end_batch() {
   if (options_.publishing == Publishing::AtOnce) return hand_over(newest_ + 1);
   const Outbox::Status status = opened_->outbox.status();
   const std::size_t new_bytes = pieces_bytes_ + rows_.size();
-  if (needs_checkpoint(new_bytes, status.bytes, options_.buffer_bytes) && context_->now() >= opened_->next_request) {
+  const std::size_t buffer_bytes = opened_->buffer_bytes(options_);
+  if (needs_checkpoint(new_bytes, status.bytes, buffer_bytes) && context_->now() >= opened_->next_request) {
     request_checkpoint(*context_);
     opened_->next_request = context_->now() + kAskAgain;
   }
-  if (status.due || status.bytes + new_bytes < options_.buffer_bytes) return;
+  if (status.due || status.bytes + new_bytes < buffer_bytes) return;
   next_batch_ = context_->now() + kBatchPause;
   context_->wake_at(next_batch_);
   if (++slowed_batches_ != kSlowedBatches) return;
-  warn(context_->name(), "more rows come during a checkpoint than the sink may hold, which slows the job; raise .buffer_bytes, now " +
-                             bytes_text(options_.buffer_bytes));
+  const std::string setting = buffer_bytes < options_.buffer_bytes ? "--worker-memory for a larger buffer" : ".buffer_bytes";
+  warn(context_->name(), "more rows come during a checkpoint than the sink may hold, which slows the job; raise " + setting + ", now " +
+                             bytes_text(buffer_bytes));
 }
 
 bool StagedSink::accepts() const {
   const Outbox::Status status = opened_->outbox.status();
   if (status.checking || (options_.can_encode && !options_.can_encode())) return false;
-  if (status.bytes + pieces_bytes_ + rows_.size() < options_.buffer_bytes) return true;
-  return !status.due && context_->now() >= next_batch_;
+  if (status.bytes + pieces_bytes_ + rows_.size() < opened_->buffer_bytes(options_)) return true;
+  return !status.due && context_->now() >= next_batch_ && (opened_->limits == nullptr || !opened_->limits->lacks_memory());
 }
 
 void StagedSink::on_processing_time(ProcessingTime now) {

@@ -15,9 +15,11 @@ enum class Pressure : std::uint8_t {
 
 class MemoryBudget {
  public:
-  explicit MemoryBudget(std::uint64_t limit_bytes) : limit_(limit_bytes) {}
+  explicit MemoryBudget(std::uint64_t limit_bytes) : chosen_(limit_bytes), limit_(limit_bytes) {}
 
-  std::uint64_t limit_bytes() const { return limit_; }
+  std::uint64_t limit_bytes() const { return chosen_; }
+  /// The process can spare so much more, or lacks so much. Rows give way to whatever else has grown, down to an eighth of their limit.
+  void adapt(std::int64_t spare_bytes);
 
   class Holder {
    public:
@@ -34,9 +36,10 @@ class MemoryBudget {
   };
 
  private:
-  bool is_large(std::uint64_t bytes) const { return bytes > limit_ / 32; }
+  bool is_large(std::uint64_t bytes) const { return bytes > chosen_ / 32; }
 
-  std::uint64_t limit_;
+  std::uint64_t chosen_;
+  std::atomic<std::uint64_t> limit_;  // for now
   std::atomic<std::uint64_t> held_ = 0;
   std::atomic<std::uint32_t> holders_ = 0;
   std::atomic<std::uint32_t> large_holders_ = 0;

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include <dlfcn.h>
-#include <sys/resource.h>
 
+#include <weir/base/process_memory.hpp>
 #include <weir/base/version.hpp>
 #include <weir/state/page_codec.hpp>
 
@@ -28,10 +28,9 @@ Result<void*> load_disk_module() {
 std::uint64_t state_memory_bytes(const StateBackend& backend) {
   constexpr std::uint64_t kUsualBytes = std::uint64_t{1} << 30;
   constexpr std::uint64_t kOtherBytes = std::uint64_t{512} << 20;  // for checkpoints on their way, batches and the stacks of threads
-  if (backend.memory_bytes != 0) return backend.memory_bytes;
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_DATA, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return kUsualBytes;
-  const std::uint64_t all = limit.rlim_cur;
+  const std::uint64_t all = memory_limit_bytes();
+  if (all == 0) return backend.memory_bytes != 0 ? backend.memory_bytes : kUsualBytes;
+  if (backend.memory_bytes != 0) return std::min(backend.memory_bytes, all / 4 * 3);
   return std::clamp(all - std::min(all, kOtherBytes), all / 8, all / 2);
 }
 

@@ -19,7 +19,7 @@ struct StateDisk {
   MemoryBudget memory;
 };
 
-/// What the user has chosen; otherwise up to half of what the process may take, or 1 GiB where nothing limits that.
+/// What the user has chosen, up to three quarters of what the process may take; otherwise up to half of that, or 1 GiB without a limit.
 std::uint64_t state_memory_bytes(const StateBackend& backend);
 
 /// RocksDB in a directory, which is made if need be. Of the memory, two thirds are for rows and one is for RocksDB. An Error when the module

@@ -71,14 +71,19 @@ CheckpointStore::CheckpointStore(std::filesystem::path directory, std::unique_pt
 CheckpointStore::~CheckpointStore() = default;
 
 Result<void> CheckpointStore::write(std::span<const Chunk> chunks, Durability durability) {
-  WEIR_CHECK(access_ == StoreAccess::ReadWrite, "a store opened for reading is written to",
-             directory_);
-  std::vector<const Chunk*> ordered;  // neighbours on disk, and few page splits
   for (const Chunk& chunk : chunks) {
     WEIR_CHECK(!complete(chunk.id.checkpoint), "a chunk comes after its checkpoint is complete",
                to_text(chunk.id));
-    ordered.push_back(&chunk);
   }
+  return put_chunks(chunks, durability);
+}
+
+Result<void> CheckpointStore::write_copies(std::span<const Chunk> chunks) { return put_chunks(chunks, Durability::Now); }
+
+Result<void> CheckpointStore::put_chunks(std::span<const Chunk> chunks, Durability durability) {
+  WEIR_CHECK(access_ == StoreAccess::ReadWrite, "a store opened for reading is written to", directory_);
+  std::vector<const Chunk*> ordered;  // neighbours on disk, and few page splits
+  for (const Chunk& chunk : chunks) ordered.push_back(&chunk);
   std::stable_sort(ordered.begin(), ordered.end(), [](auto* a, auto* b) { return a->id < b->id; });
   return environment_->write(durability, [&](LmdbTransaction& transaction) -> Result<void> {
     for (const Chunk* chunk : ordered) {

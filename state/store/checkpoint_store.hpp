@@ -89,6 +89,9 @@ class CheckpointStore {
   /// checkpoints must not be complete yet.
   Result<void> write(std::span<const Chunk> chunks, Durability durability = Durability::Later);
 
+  /// The same, durably, for chunks of complete checkpoints that another store has. They stay if the next manifest names them.
+  Result<void> write_copies(std::span<const Chunk> chunks);
+
   /// What is here of a checkpoint that several stores keep between them: its manifest with the parts that this one has.
   Result<Manifest> share_of(const Manifest& manifest) const;
 
@@ -145,6 +148,7 @@ class CheckpointStore {
                   std::unique_ptr<LmdbEnvironment> environment);
 
   Result<void> load(const StoreOptions& options);
+  Result<void> put_chunks(std::span<const Chunk> chunks, Durability durability);
   bool complete(std::uint64_t checkpoint) const;
   Result<void> drop_manifests(const std::vector<std::uint64_t>& dropped);
   Result<void> drop_chunks(std::uint64_t first, std::uint64_t last, std::span<const ChunkId> keep);

@@ -38,7 +38,10 @@ class Story {
       : exercised_(exercised),
         random_(seed * 7919),
         nodes_(2 + static_cast<std::uint32_t>(below(4))),
-        cluster_({.seed = seed, .nodes = nodes_, .slots = 2 + static_cast<std::uint32_t>(below(3))}) {}
+        cluster_({.seed = seed,
+                  .nodes = nodes_,
+                  .slots = 2 + static_cast<std::uint32_t>(below(3)),
+                  .protocols = {1, 1 + static_cast<std::uint32_t>(seed % 2)}}) {}
 
   /// What went wrong, empty if nothing did.
   std::vector<std::string> run() {

@@ -1,13 +1,17 @@
 #!/usr/bin/env python3
 """State on disk as users meet it: in one process and on a cluster, killed, rescaled, moved between the backends, and refused."""
 
+import json
 import os
 import shutil
 import signal
 import unittest
+from datetime import datetime, timedelta
 from pathlib import Path
 
-from harness import printed_by
+import every_state
+import written_rows
+from harness import WeirTest, printed_by
 from nodes import ClusterTest
 from run import ON_DISK
 from shop import FILTERED, STATE, TOTALS, ShopTest
@@ -89,6 +93,45 @@ class OneProcess(ShopTest):
             self.assertIn(message, done.stderr)
 
 
+class ManyKeys(WeirTest):
+    def write_input(self, count):
+        def event(kind, number):
+            values = {name: self.chance.randrange(count // 10) for name in ("k", "v", "w", "s")}
+            time = datetime(2025, 5, 6) + timedelta(milliseconds=50 * (number ^ 5))
+            return {"kind": kind, "id": number, **values, "v": values["v"] % 8, "s": str(values["s"]), "price": number, "ts": str(time)}
+
+        changes = [{"after": {"id": number, "k": number % 300, "v": number * 7 % 500}, "op": "c"} for number in range(count // 2)]
+        changes += [{"before": change["after"], "op": "d"} for change in changes[::3]]
+        tables = {"events": [event(kind, number) for number in range(count) for kind in "ab"], "c": changes, "names": []}
+        for name, rows in tables.items():
+            (self.folder / "in" / name).mkdir(parents=True)
+            (self.folder / "in" / name / "rows.json").write_text("".join(json.dumps(row) + "\n" for row in rows))
+
+    def rows_of_all_queries(self, out, prelude, *options):
+        script = prelude + every_state.script_text(self.folder, out, follow="", queries=every_state.QUERIES)
+        self.weir("sql", "--parallelism", "1", *options, stdin=script)
+        return +written_rows.rows_in(self.folder / out)
+
+    def test_every_kind_of_state_gives_the_rows_that_it_gives_in_memory(self):
+        self.write_input(3000)
+        wanted = self.rows_of_all_queries("memory", "")
+        for memory, prelude in ("64KiB", ""), ("2MiB", ""), ("256KiB", "SET 'table.exec.state.ttl' = '1 d';"):
+            got = self.rows_of_all_queries(memory, prelude, "--state", "disk", "--state-memory", memory, "--state-scratch", "scratch")
+            self.assertFalse(written_rows.difference(wanted, got, most=20), memory)
+
+    def test_state_that_exceeds_the_memory_of_the_process_needs_only_that_limit_and_a_disk(self):
+        script = """
+            CREATE TABLE t (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '1000000',
+              'fields.id.kind' = 'sequence', 'fields.id.start' = '100000', 'fields.id.end' = '159999');
+            CREATE TABLE sizes (n BIGINT, bytes BIGINT) WITH ('connector' = 'filesystem', 'path' = 'sizes', 'format' = 'debezium-json');
+            INSERT INTO sizes SELECT COUNT(*), SUM(CAST(CHAR_LENGTH(text) AS BIGINT))
+            FROM (SELECT MAX(REPEAT(CAST(id AS STRING), 1000)) AS text FROM t GROUP BY id)"""
+        limited = ["sql", "--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
+        self.weir(*limited, "--state", "disk", "--state-scratch", "scratch", stdin=script)
+        self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "sizes")], ['{"bytes":360000000,"n":60000}'])
+        self.assertIn("memory", self.weir(*limited, stdin=script.replace("'sizes'", "'other'"), status=1))
+
+
 class Cluster(ClusterTest):
     def step(self, above=0):
         self.sell(above)
@@ -123,6 +166,59 @@ class Cluster(ClusterTest):
         self.weir("submit", "edited.sql", "--from-savepoint", saved, "--parallelism", "3", *ON_DISK)
         self.step(above=5)
         self.weir("cancel", "edited")
+
+    def checkpoints(self, job="totals"):
+        return json.loads(self.weir("checkpoints", job, "--json"))
+
+    def times_said(self, words):
+        return sum(printed_by(process).count(words) for process in self.started)
+
+    def test_a_lost_node_costs_copies_of_its_parts_and_no_whole_checkpoint(self):
+        self.start_nodes(3)
+        self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "3", *ON_DISK)
+        self.step()
+        self.wait_until(lambda: len({copy.parts[-5] for copy in self.folder.glob("n*/jobs/1/scratch/*.copy")}) == 3, "the stores")
+        self.step()
+        self.kill(self.nodes[2])
+        self.wait_until(lambda: self.times_said("have their copies again") == 1, "the copies")
+
+        # Now the first node alone must have all of it.
+        self.kill(self.nodes[1])
+        shutil.rmtree(self.folder / "n1/jobs")
+        self.nodes[1] = self.start(*self.nodes[1].args[1:])
+        self.wait_until(lambda: self.times_said("have their copies again") == 2, "the copies")
+        self.step()
+        self.assertEqual(self.times_said("cannot be copied"), 0)
+
+    def test_a_savepoint_of_a_job_that_runs_on_has_all_state(self):
+        self.start_nodes(1)
+        self.weir("submit", self.script("totals.sql", TOTALS), "--parallelism", "2", *ON_DISK)
+        for _ in range(3):
+            self.step()
+        saved = str(self.folder / "saved")
+        self.weir("savepoint", "totals", saved, "--keep-running", "--wait")
+        self.weir("cancel", "totals", "--wait", status=None)
+        self.weir("submit", "totals.sql", "--from-savepoint", saved, "--parallelism", "1")
+        self.step()
+
+    def test_upserts_that_expire_on_disk_leave_the_checkpoints(self):
+        self.start_nodes(1)
+        (self.folder / "changes").mkdir()
+        script = f"""SET 'table.exec.state.ttl' = '3 s';
+            CREATE TABLE t (k INT, text STRING) WITH ('connector' = 'filesystem', 'path' = '{self.folder}/changes',
+              'format' = 'debezium-json', 'source.monitor-interval' = '50 ms');
+            CREATE TABLE newest (k INT PRIMARY KEY NOT ENFORCED, text STRING) WITH ('connector' = 'print');
+            INSERT INTO newest SELECT * FROM t"""
+        self.weir("submit", self.script("newest.sql", script), "--parallelism", "1", *ON_DISK)
+        rows = [{"op": "c", "after": {"k": k, "text": self.chance.randbytes(500).hex()}} for k in range(2000)]
+        (self.folder / "rows").write_text("".join(json.dumps(row) + "\n" for row in rows))
+        (self.folder / "rows").rename(self.folder / "changes/rows")
+
+        def newest_bytes():
+            return next((checkpoint["bytes"] for checkpoint in self.checkpoints("newest")["checkpoints"]), 0)
+
+        self.wait_until(lambda: newest_bytes() > 1_000_000, "the rows in a checkpoint")
+        self.wait_until(lambda: newest_bytes() < 200_000, "the end of their lives")
 
 
 if __name__ == "__main__":

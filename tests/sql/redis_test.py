@@ -39,6 +39,15 @@ class Streams(QueueTest):
         )
         self.assertIn("all its columns are NULL", self.sql(kinds + "INSERT INTO kinds (n) VALUES (CAST(NULL AS INT));", status=1))
 
+    def test_sinks_and_their_batches_keep_within_the_memory_limit(self):
+        script = """CREATE TABLE ids (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '1000000',
+                      'fields.id.kind' = 'sequence', 'fields.id.start' = '100000', 'fields.id.end' = '159999');"""
+        script += redis.table("wide", "text STRING", "'stream' = 'wide', 'keep-entries' = '100'")
+        script += "INSERT INTO wide SELECT REPEAT(CAST(id AS STRING), 1000) FROM (SELECT DISTINCT id FROM ids);"
+        self.weir("sql", "--parallelism", "6", "--state-dir", "state", "--worker-memory", "256MiB", "--max-failures", "1", stdin=script)
+        info = redis.ask("XINFO STREAM wide")
+        self.assertEqual(info[info.index("entries-added") + 1], "60000")
+
     def test_a_sink_trims_its_stream(self):
         trimmed = redis.table("trimmed", "n INT", "'stream' = 'trimmed', 'keep-entries' = '150'")
         self.sql(self.NUMBERS + trimmed + "INSERT INTO trimmed SELECT n FROM made;")

@@ -4,12 +4,14 @@
 #include <cstdlib>
 #include <iostream>
 
+#include <weir/coordination/protocol.hpp>
+
 namespace weir::testing {
 namespace {
 
-NodeAnnouncement announcement(ClusterNodeId id, std::uint64_t incarnation, std::uint32_t slots) {
+NodeAnnouncement announcement(ClusterNodeId id, std::uint64_t incarnation, const SimulatedClusterOptions& options) {
   const std::string name = "node" + std::to_string(id);
-  return {{id, name, name + ":7070", name + ":7071"}, incarnation, slots, "test"};
+  return {{id, name, name + ":7070", name + ":7071"}, incarnation, options.slots, "test", 0, options.protocols};
 }
 
 }  // namespace
@@ -84,7 +86,7 @@ void SimulatedCluster::open(ClusterNodeId id) {
   ++machine.life;
   machine.incarnation = std::max<std::uint64_t>(machine.incarnation + 1, static_cast<std::uint64_t>(time_.now().ms));
   SimulatedNetwork& network = *this;
-  machine.node = std::make_unique<SimulatedNode>(time_, network, announcement(id, machine.incarnation, options_.slots), ledger_, copies_);
+  machine.node = std::make_unique<SimulatedNode>(time_, network, announcement(id, machine.incarnation, options_), ledger_, copies_);
   machine.applied = 0;
   while (machine.applied < entries_.size()) apply_one(id);
   machine.node->start();
@@ -140,14 +142,16 @@ ClusterNodeId SimulatedCluster::successor(ClusterNodeId of) const {
   return any;
 }
 
-/// It must not take a copy along that counts as one of a checkpoint's.
+/// It must not take a copy along that counts as one of a checkpoint's. How many others are wanted, copy_plan_test has.
 void SimulatedCluster::drained(ClusterNodeId id, bool with_leave) {
   spared_ += with_leave;
   for (const auto& [job, record] : logged_.jobs()) {
     if (!with_leave || record.ended() || record.manifests.empty()) continue;
     for (const OperatorParts& op : record.manifests.front().operators) {
       for (const PartReference& part : op.parts) {
-        if (!copies_[{job, part.chunk}].contains(id)) continue;
+        const std::set<ClusterNodeId>& holders = copies_[{job, part.chunk}];
+        const bool is_copied = options_.protocols.newest >= kProtocolOfCopies && holders.size() > 1;
+        if (!holders.contains(id) || is_copied) continue;
         wrong("node " + std::to_string(id) + " leaves with a copy of chunk " + to_text(part.chunk));
       }
     }

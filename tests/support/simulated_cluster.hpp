@@ -26,6 +26,7 @@ struct SimulatedClusterOptions {
   std::optional<std::uint64_t> seed = {};
   std::uint32_t nodes = 3;
   std::uint32_t slots = 4;  // of each node
+  Protocols protocols = {};
 };
 
 class SimulatedCluster final : private SimulatedNetwork {

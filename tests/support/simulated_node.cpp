@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/base/bytes.hpp>
+#include <weir/wire/copy_messages.hpp>
 #include <weir/wire/routes.hpp>
 
 namespace weir::testing {
@@ -215,12 +216,30 @@ void SimulatedNode::from_node(ClusterNodeId from, const message::Packet& packet)
     end_workers(packet.job, wire::decode<wire::KillWorker>(packet.bytes).or_throw().first, packet.attempt);
     if (!workers_.contains({packet.job, packet.attempt})) not_there(packet);
   }
+  if (is_one_of<wire::CountParts, wire::CopyParts>(packet)) after(time_.between(1, 100), [this, packet] { count_or_copy_parts(packet); });
   message::on<wire::ExportSavepoint>(packet, [&](const auto& m) {
     const CheckpointId checkpoint = decode_manifest(as_span(m.manifest)).or_throw().checkpoint;
     after(time_.between(1, 300), [this, packet, checkpoint] {
       to_leader(message::make_packet(packet.job, packet.attempt,
                                      wire::SavepointWritten{network_.disk_fails(id()) ? "the disk is full" : "", checkpoint}));
     });
+  });
+}
+
+void SimulatedNode::count_or_copy_parts(const message::Packet& packet) {
+  message::on<wire::CountParts>(packet, [&](const wire::CountParts& count) {
+    const Manifest manifest = decode_manifest(as_span(count.manifest)).or_throw();
+    wire::PartsCounted counted{count.round, ""};
+    for (const ChunkId& chunk : chunks_of({&manifest, 1})) counted.held += copies_[{packet.job, chunk}].contains(id()) ? '1' : '0';
+    to_leader(message::make_packet(packet.job, packet.attempt, counted));
+  });
+  message::on<wire::CopyParts>(packet, [&](const wire::CopyParts& copy) {
+    const bool fails = network_.disk_fails(id());
+    for (const wire::PartName& part : copy.parts) {
+      std::set<ClusterNodeId>& holders = copies_[{packet.job, {part.checkpoint, part.node, part.index, part.sequence}}];
+      if (!fails && std::ranges::any_of(holders, [&](ClusterNodeId node) { return handles_.contains(node); })) holders.insert(id());
+    }
+    to_leader(message::make_packet(packet.job, packet.attempt, wire::PartsCopied{copy.round, fails ? "the disk is full" : ""}));
   });
 }
 

@@ -108,6 +108,7 @@ class SimulatedNode final : public CoordinatorSurroundings {
   bool leads(ClusterNodeId node) const;
   void from_node(ClusterNodeId from, const message::Packet& packet);
   void to_leader(message::Packet packet);
+  void count_or_copy_parts(const message::Packet& packet);
 
   void start_worker(const message::Packet& packet);
   void start_those_due(JobId job);

@@ -149,8 +149,11 @@ void SimulatedWorker::store(std::uint32_t number, const wire::Trigger& trigger) 
   one.frozen[checkpoint] = rows_of(one);
   const ShapeTask& where = shape_.tasks[number];
   (*surroundings_.copies)[{job_, {checkpoint, where.vertex, where.index, 0}}] = {trigger.keepers.begin(), trigger.keepers.end()};
-  tell(wire::TaskStored{number, checkpoint, trigger.parent == 0,
-                        {{checkpoint, where.vertex, where.index, 0, "rows", static_cast<std::uint8_t>(ChunkKind::Entries), "", one.frozen[checkpoint], 8, 0, 1}}});
+  tell(wire::TaskStored{number,
+                        checkpoint,
+                        trigger.parent == 0,
+                        {{checkpoint, where.vertex, where.index, 0, "rows", static_cast<std::uint8_t>(ChunkKind::Entries), "",
+                          one.frozen[checkpoint], 64 << 20, 0, 1}}});
 }
 
 /// Publishes what the tasks had when they froze for it.

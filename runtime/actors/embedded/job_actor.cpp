@@ -16,6 +16,7 @@
 #include <weir/coordination/change_driver.hpp>
 #include <weir/coordination/lookup_tables.hpp>
 #include <weir/coordination/rate_shares.hpp>
+#include <weir/dataflow/memory_limit.hpp>
 
 namespace weir {
 namespace {
@@ -473,6 +474,7 @@ class Job final : private ChangeEnvironment {
     common.credit = options_.job.credit;
     common.state = options_.job.state;
     common.disk = options_.job.disk;
+    common.memory = memory_;
     attempt.spawn(std::vector<bool>(attempt.plan()->tasks.size(), true), common, before);
   }
 
@@ -486,11 +488,12 @@ class Job final : private ChangeEnvironment {
   EmbeddedViews views_{self_};
   JobActorOptions options_;
   JobSupervisor supervisor_;
-  std::unique_ptr<Attempt> attempt_;      // empty before the first
-  bool isolating_ = false;                // the attempt runs record by record
-  std::optional<CheckpointId> found_;     // the checkpoint of a run before this one; 0: none
-  std::optional<StoredState> restoring_;  // while its pieces go to the tasks
-  Reading reading_ = Reading::Pieces;     // for the next attempt
+  std::unique_ptr<Attempt> attempt_;                                 // empty before the first
+  bool isolating_ = false;                                           // the attempt runs record by record
+  std::optional<CheckpointId> found_;                                // the checkpoint of a run before this one; 0: none
+  std::optional<StoredState> restoring_;                             // while its pieces go to the tasks
+  Reading reading_ = Reading::Pieces;                                // for the next attempt
+  std::shared_ptr<MemoryLimit> memory_ = MemoryLimit::of_process();  // owned with the tasks
   bool quitting_ = false;
   std::optional<Savepoint> savepoint_;
   std::optional<JobOutcome> outcome_;  // once it has ended, until that is told

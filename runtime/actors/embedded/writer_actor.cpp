@@ -6,6 +6,7 @@
 
 #include <weir/actors/messages.hpp>
 #include <weir/actors/stored_state.hpp>
+#include <weir/base/process_memory.hpp>
 
 namespace weir {
 namespace {
@@ -49,7 +50,7 @@ class Writer {
     waiting_bytes_ += bytes->size();
     waiting_.push_back({part.chunk, std::move(bytes).or_throw()});
     parts_[store.task].parts[store.node].push_back(std::move(part));
-    if (waiting_bytes_ >= kTransactionBytes) flush();
+    if (waiting_bytes_ >= transaction_bytes_) flush();
   }
 
   /// Says that the chunk waits no more, whatever became of it.
@@ -145,6 +146,7 @@ class Writer {
 
   caf::event_based_actor* self_;
   WriterOptions options_;
+  const std::size_t transaction_bytes_ = within_memory_limit(kTransactionBytes);
   std::shared_ptr<const Plan> plan_;  // of the attempt, whose tasks share it
   caf::actor job_;
   std::uint64_t attempt_ = 0;

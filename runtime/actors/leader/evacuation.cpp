@@ -19,11 +19,20 @@ bool Evacuation::is_to_move() const {
 }
 
 void Evacuation::pursue() {
-  if (!all_released()) job_.supervisor.require_full();
+  if (!all_released() && copies_.is_at_work()) return;
+  if (!all_released() && !copies_.awaits_checkpoint() && !job_.supervisor.checkpoints().needs_full()) copies_.doubt();
   if (!all_released() || is_to_move()) job_.supervisor.checkpoint(job_.now());
 }
 
+void Evacuation::on_repaired(const std::set<ClusterNodeId>& keepers) {
+  std::set<ClusterNodeId> spared = job_.environment.nodes_draining();
+  std::erase_if(spared, [&](ClusterNodeId node) { return keepers.contains(node); });
+  departures_.release(std::move(spared));
+  pursue();
+}
+
 void Evacuation::observe(const JobEffect& effect) {
+  copies_.observe(effect);
   if (const auto* trigger = std::get_if<effect::Trigger>(&effect)) {
     const Barrier& barrier = trigger->barrier;
     departures_.began(barrier.checkpoint, barrier.parent == 0 && barrier.base == 0, job_.usable(), job_.environment.nodes_draining());

@@ -1,8 +1,9 @@
-// Gets a job off nodes that are to end. First comes a full checkpoint of which they keep nothing, so that they do not take the only
-// copies along. Then what runs on them moves: by a change, or by a restart where there is no room for one or it fails. Part of a JobRun.
+// Gets a job off nodes that are to end. First other nodes get copies of all parts of its checkpoint (copy_repair.hpp), so that these do
+// not take the only ones along. Then what runs on them moves: by a change, or by a restart where there is no room for one or it fails. Part of a JobRun.
 #pragma once
 
 #include <weir/actors/cluster_change.hpp>
+#include <weir/actors/copy_repair.hpp>
 #include <weir/coordination/departures.hpp>
 
 namespace weir {
@@ -16,16 +17,19 @@ class Evacuation {
   /// Takes a checkpoint if one is needed. To be called when the nodes, the free slots or the job's pending changes have changed.
   void pursue();
   void observe(const JobEffect& effect);
+  CopyRepair& copies() { return copies_; }
 
  private:
   bool all_released() const { return departures_.all_released(job_.environment.nodes_draining()); }
   bool is_to_move() const;
   command::ChangeJob change(const PlanStep& step, std::int64_t pause_ms) const;
   void move_off();
+  void on_repaired(const std::set<ClusterNodeId>& keepers);
 
   JobRunContext& job_;
   const ClusterChange& change_;
   Departures departures_;
+  CopyRepair copies_{job_, [this](const std::set<ClusterNodeId>& keepers) { on_repaired(keepers); }};
   enum class Vacating : std::uint8_t { No, Asked, Tried } vacating_ = Vacating::No;  // by a change, in this attempt
   std::optional<ProcessingTime> restarts_since_;
 };

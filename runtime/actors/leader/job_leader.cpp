@@ -297,6 +297,11 @@ std::set<ClusterNodeId> JobLeader::nodes_up() const { return weir::nodes_up(self
 
 std::set<ClusterNodeId> JobLeader::nodes_draining() const { return weir::nodes_draining(around_.members()); }
 
+bool JobLeader::all_speak(std::uint32_t protocol) const {
+  const auto speaks = [&](const NodeAnnouncement& node) { return node.protocols.newest >= protocol; };
+  return speaks(self()) && std::ranges::all_of(around_.members(), speaks, &ClusterMember::node);
+}
+
 void JobLeader::warn(JobId job, const std::string& text) { around_.log(NodeServices::Level::Warning, label(state(), job) + text); }
 
 void JobLeader::inform(JobId job, const std::string& text) { around_.log(NodeServices::Level::Info, label(state(), job) + text); }

@@ -110,6 +110,7 @@ class JobLeader final : private JobRunEnvironment {
   void inform(JobId job, const std::string& text) override;
   void slots_are_free() override { slots_free_ = true; }
   std::string against_scaling(JobId job) const override { return around_.against_scaling(job); }
+  bool all_speak(std::uint32_t protocol) const override;
 
   LeaderSurroundings& around_;
   LeaderOptions options_;

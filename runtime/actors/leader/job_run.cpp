@@ -22,7 +22,7 @@ void JobRun::start() {
   const JobRecord& job = job_.record();
   const CheckpointId used = std::max(job.checkpoints_used, job.newest_checkpoint());
   job_.supervisor.skip_to(job.attempt == 0 ? used : used + kRoom);
-  job_.supervisor.require_full();  // nodes with copies of the newest may have gone under an earlier leader
+  evacuation_.copies().doubt();  // nodes with copies of the newest may have gone under an earlier leader
   const bool savepoint = job.wish == JobWish::Savepoint && !savepoints_.newest_is_one();
   if (job.wish != JobWish::Run) job_.supervisor.stop_with(savepoint ? ManifestKind::Savepoint : ManifestKind::Checkpoint, job_.now());
   job_.supervisor.complete_is(job.newest_checkpoint());
@@ -38,6 +38,7 @@ void JobRun::advance() {
     if (!take_over_->decide()) return;
     take_over_.reset();
     if (!job_.runs()) return start();
+    evacuation_.copies().doubt();
     evacuation_.pursue();
     heed(job_.record().wish);
   }
@@ -105,6 +106,7 @@ void JobRun::on_packet(ClusterNodeId from, const message::Packet& packet) {
     if (own) savepoints_.on_written(wire::decode<wire::SavepointWritten>(packet.bytes).or_throw());
     return advance();
   }
+  if (evacuation_.copies().take(from, packet)) return advance();
   if (change_.is_prepared(packet.attempt)) {
     change_.on_packet(from, packet);
     return advance();
@@ -208,8 +210,7 @@ void JobRun::on_node_returned(ClusterNodeId node) {
 void JobRun::on_nodes_changed() {
   if (take_over_) return take_over_->ask();
   spread_bundle();
-  // Copies may have been on a node that is gone; those of the next checkpoint are on others.
-  job_.supervisor.require_full();
+  evacuation_.copies().doubt();  // some may have been on a node that is gone
   on_slots_free();
 }
 

@@ -38,6 +38,8 @@ class JobRunEnvironment {
   virtual void slots_are_free() = 0;
   /// Why more tasks would not help the job, by its diagnosis; empty: nothing is known against them.
   virtual std::string against_scaling(JobId) const { return ""; }
+  /// Whether all nodes that are up speak this protocol.
+  virtual bool all_speak(std::uint32_t) const { return false; }
 };
 
 inline constexpr const char* kReleasesPlanApart = "two releases of Weir plan the job differently; it goes on with only one of them";

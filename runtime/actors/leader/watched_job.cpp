@@ -1,4 +1,5 @@
 #include <weir/actors/watched_job.hpp>
+#include <weir/state/state_backend.hpp>
 
 #include <algorithm>
 #include <cmath>
@@ -59,6 +60,8 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
   JobObservation seen{.now_ms = now.wall_ms, .status = status_of(record, live), .attempt = record.attempt};
   seen.changing = !record.pending.empty();
   seen.limits = record.plan.rates();
+  const auto backend = record.plan.options.find(kStateBackendOption);
+  seen.spills = backend != record.plan.options.end() && backend->second == "disk";
   seen.checkpoints = checkpoint_sight(record, live, where, now);
   seen.nodes = where.nodes;
   if (live != nullptr) {

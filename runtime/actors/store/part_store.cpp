@@ -9,6 +9,18 @@
 #include <weir/base/version.hpp>
 
 namespace weir {
+namespace {
+
+std::vector<Chunk> chunks_of_parts(const std::vector<wire::PartBytes>& parts) {
+  std::vector<Chunk> chunks;
+  for (const wire::PartBytes& part : parts) {
+    const auto bytes = as_span(part.bytes);
+    chunks.push_back({{part.checkpoint, part.node, part.index, part.sequence}, {bytes.begin(), bytes.end()}});
+  }
+  return chunks;
+}
+
+}  // namespace
 
 Result<CheckpointStore*> PartStore::store() {
   if (!store_) {
@@ -25,13 +37,26 @@ Result<void> PartStore::write(const std::vector<wire::PartBytes>& parts) {
   auto opened = store();
   if (!opened) return opened.error();
   const auto complete = (*opened)->checkpoints();
-  std::vector<Chunk> chunks;
   for (const wire::PartBytes& part : parts) {
     if (!complete.empty() && part.checkpoint <= complete.front()) return Error{"checkpoint " + std::to_string(part.checkpoint) + " is over"};
-    const auto bytes = as_span(part.bytes);
-    chunks.push_back({{part.checkpoint, part.node, part.index, part.sequence}, {bytes.begin(), bytes.end()}});
   }
-  return (*opened)->write(chunks, Durability::Now);
+  return (*opened)->write(chunks_of_parts(parts), Durability::Now);
+}
+
+Result<void> PartStore::write_copies(const std::vector<wire::PartBytes>& parts) {
+  auto opened = store();
+  return opened ? (*opened)->write_copies(chunks_of_parts(parts)) : opened.error();
+}
+
+Result<std::string> PartStore::held(const Manifest& manifest) {
+  auto opened = store();
+  if (!opened) return opened.error();
+  const Result<Manifest> share = (*opened)->share_of(manifest);
+  if (!share) return share.error();
+  const std::vector<ChunkId> here = chunks_of({&*share, 1});
+  std::string marks;
+  for (const ChunkId& chunk : chunks_of({&manifest, 1})) marks += std::ranges::binary_search(here, chunk) ? '1' : '0';
+  return marks;
 }
 
 PartStore::Found PartStore::read(const std::vector<wire::PartName>& names) {

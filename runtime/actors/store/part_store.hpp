@@ -28,6 +28,11 @@ class PartStore {
   /// Durable when it returns. Refused: parts of checkpoints that are complete.
   Result<void> write(const std::vector<wire::PartBytes>& parts);
 
+  /// The same for parts of complete checkpoints that come from other nodes.
+  Result<void> write_copies(const std::vector<wire::PartBytes>& parts);
+  /// As wire::PartsCounted has it.
+  Result<std::string> held(const Manifest& manifest);
+
   struct Found {
     std::vector<wire::PartBytes> parts;
     std::vector<wire::PartName> missing;  // or damaged

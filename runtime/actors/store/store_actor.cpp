@@ -15,6 +15,7 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/wire/control.hpp>
+#include <weir/wire/copy_messages.hpp>
 
 namespace weir {
 namespace {
@@ -57,7 +58,9 @@ class Store {
     dispatch<wire::StoreParts>(packet, [&](const auto& m) { on_store(packet, m); });
     dispatch<wire::PartsStored>(packet, [&](const auto& m) { on_stored(m); });
     dispatch<wire::ReadParts>(packet, [&](const auto& m) { on_read(packet, m); });
-    dispatch<wire::PartsRead>(packet, [&](const auto& m) { asker() == self_ ? on_export_parts(m) : on_parts(m); });
+    dispatch<wire::PartsRead>(packet, [&](const auto& m) { asker() == self_ ? on_own_parts(m) : on_parts(m); });
+    dispatch<wire::CountParts>(packet, [&](const auto& m) { on_count(packet.attempt, m); });
+    dispatch<wire::CopyParts>(packet, [&](const auto& m) { on_copy(packet.attempt, m); });
     dispatch<wire::KeepParts>(packet, [&](const auto& m) { on_keep(m); });
     dispatch<wire::DropParts>(packet, [&](const auto& m) { on_drop(m); });
     dispatch<wire::RewindParts>(packet, [&](const auto& m) { on_rewind(packet.attempt, m); });
@@ -115,6 +118,12 @@ class Store {
     bool read_here = false;
     std::vector<wire::PartBytes> found;
     std::set<ClusterNodeId> waiting;
+  };
+
+  struct Copying {
+    caf::actor asker;
+    std::uint64_t attempt = 0;
+    std::uint64_t round = 0;
   };
 
   template <NamedRecord M, class Act>
@@ -287,6 +296,30 @@ class Store {
     reading_.erase(one);
   }
 
+  void on_count(std::uint64_t attempt, const wire::CountParts& count) {
+    const auto manifest = decode(count.manifest);
+    if (!manifest) return tell(asker(), attempt, wire::PartsCounted{count.round, ""});
+    with_disk([manifest = *manifest](PartStore& store) { return store.held(manifest); },
+              [this, leader = asker(), attempt, round = count.round](const Result<std::string>& held) {
+                tell(leader, attempt, wire::PartsCounted{round, held ? *held : ""});
+              });
+  }
+
+  /// Asks itself for the parts, as a worker would.
+  void on_copy(std::uint64_t attempt, const wire::CopyParts& copy) {
+    copying_[++last_number_] = {asker(), attempt, copy.round};
+    tell(self_, attempt, wire::ReadParts{last_number_, copy.parts, true});
+  }
+
+  void on_own_parts(const wire::PartsRead& read) {
+    auto one = copying_.extract(read.request);
+    if (one.empty()) return on_export_parts(read);
+    with_disk([parts = read.parts](PartStore& store) { return store.write_copies(parts); },
+              [this, copying = one.mapped()](const Result<void>& written) {
+                tell(copying.asker, copying.attempt, wire::PartsCopied{copying.round, written ? "" : written.error().message});
+              });
+  }
+
   // What fails in these costs room, or a copy, and is tried again with the next checkpoint.
 
   void on_keep(const wire::KeepParts& keep) {
@@ -384,6 +417,7 @@ class Store {
   std::uint64_t last_number_ = 0;           // of requests to other nodes
   std::map<std::uint64_t, Storing> storing_;
   std::map<std::uint64_t, Reading> reading_;
+  std::map<std::uint64_t, Copying> copying_;
   std::map<caf::node_id, PacketCutter> cutters_;                          // by the processes of other nodes
   std::map<std::pair<caf::node_id, std::string>, PacketJoiner> joiners_;  // and kinds of packets, since these take different ways
   std::optional<Exporting> exporting_;

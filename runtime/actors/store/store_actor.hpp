@@ -5,6 +5,7 @@
 //   StoreParts   written where it says, here and on other nodes (by long_packets.hpp); PartsStored once all of it is durable everywhere
 //   ReadParts    what is here; for a worker also what other nodes have, all of whom are asked for what is missing
 //   KeepParts    the checkpoint is complete: what is here of it is kept, older ones are dropped
+//   CountParts   which parts of a checkpoint are here; CopyParts: some that are not are read from other nodes, and kept
 //   RewindParts  an attempt begins: what older ones still store is refused, and what came after its checkpoint dropped
 //   ExportSavepoint  all parts of a checkpoint, from wherever they are, are written as a savepoint; SavepointWritten
 //   CloseParts   the job has ended: nothing is open any more, until it is read, and all of it stays

@@ -5,6 +5,7 @@
 #include <caf/all.hpp>
 
 #include <weir/actors/task_actor.hpp>
+#include <weir/base/process_memory.hpp>
 
 namespace weir {
 namespace {
@@ -45,7 +46,7 @@ Attempt::Attempt(caf::event_based_actor* supervisor, AttemptOptions options) : s
 void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before) {
   common_ = common;
   sampler_.emplace(options_.board, here);
-  const std::size_t together = options_.id.job == 0 ? kStoringBytes : kClusterStoringBytes;
+  const std::size_t together = within_memory_limit(options_.id.job == 0 ? kStoringBytes : kClusterStoringBytes);
   storing_bytes_ = std::max(kLeastStoringBytes, together / std::max<std::size_t>(1, std::count(here.begin(), here.end(), true)));
   const auto same = before.plan ? options_.plan->same_tasks(*before.plan) : std::vector<std::optional<std::uint32_t>>(here.size());
   tasks_.resize(here.size());
@@ -64,7 +65,7 @@ void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common, co
 
 void Attempt::begin_round(const Manifest& manifest, std::uint64_t piece_bytes) {
   followed_ = round_begins_ = true;
-  pieces_ = rounds_.round(manifest, piece_bytes);
+  pieces_ = rounds_.round(manifest, within_memory_limit(piece_bytes));
   if (std::count(fresh_.begin(), fresh_.end(), true) == 0) pieces_.clear();
 }
 

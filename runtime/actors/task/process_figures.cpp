@@ -7,9 +7,9 @@
 #include <sstream>
 #include <string>
 
-#include <pthread.h>
 #include <sched.h>
-#include <sys/resource.h>
+
+#include <weir/base/process_memory.hpp>
 
 namespace weir {
 namespace {
@@ -28,15 +28,6 @@ std::map<std::string, std::uint64_t> own_status() {
   return numbers;
 }
 
-std::uint64_t thread_stack_bytes() {
-  pthread_attr_t attributes;
-  std::size_t bytes = 0;
-  if (::pthread_getattr_default_np(&attributes) != 0) return 0;
-  ::pthread_attr_getstacksize(&attributes, &bytes);
-  ::pthread_attr_destroy(&attributes);
-  return bytes;
-}
-
 }  // namespace
 
 std::optional<wire::ProcessFigures> process_figures() {
@@ -50,11 +41,9 @@ std::optional<wire::ProcessFigures> process_figures() {
   // The system counts every stack but the first in full, though little of it is used.
   const std::uint64_t data = status["VmData:"] * kKibibyte;
   const std::uint64_t stacks = std::min(data, (std::max<std::uint64_t>(status["Threads:"], 1) - 1) * thread_stack_bytes());
-  figures.memory_bytes = data - stacks;
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_DATA, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY) {
-    figures.memory_limit_bytes = limit.rlim_cur - std::min<std::uint64_t>(limit.rlim_cur, stacks);
-  }
+  figures.memory_bytes = data - std::min(data, stacks + reusable_memory_bytes());
+  const std::uint64_t limit = memory_limit_bytes();
+  figures.memory_limit_bytes = limit - std::min(limit, stacks);
   cpu_set_t allowed;
   if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) figures.cores = static_cast<std::uint32_t>(CPU_COUNT(&allowed));
   return figures;

@@ -303,6 +303,7 @@ class Worker {
     common.alignment_limit = alignment_limit_;
     common.state = plan_->state;
     common.disk = options_.disk;
+    common.memory = options_.memory;
     attempt_->spawn(here_, common, std::exchange(options_.predecessors, {}));
     if (const caf::actor before = std::exchange(options_.spawned_by, nullptr)) self_->send(before, KeepTasks{attempt_->staying()});
   }

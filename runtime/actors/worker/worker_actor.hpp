@@ -25,6 +25,7 @@
 #include <weir/actors/attempt.hpp>
 #include <weir/actors/hang_guard.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/dataflow/memory_limit.hpp>
 #include <weir/graph/plan.hpp>
 #include <weir/wire/control.hpp>
 
@@ -53,6 +54,7 @@ struct WorkerOptions {
   caf::actor spawned_by;
   Predecessors predecessors;
   std::shared_ptr<StateDisk> disk;  // of the process, once a job wants one; owned with its workers and tasks
+  std::shared_ptr<MemoryLimit> memory = MemoryLimit::of_process();  // owned likewise
 };
 
 caf::behavior worker_actor(caf::event_based_actor* self, WorkerOptions options);

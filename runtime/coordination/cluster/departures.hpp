@@ -32,6 +32,9 @@ class Departures {
     spared_.erase(spared_.begin(), std::next(full));
   }
 
+  /// Other nodes have enough copies of all parts, and these keep nothing of the checkpoints to come.
+  void release(std::set<ClusterNodeId> nodes) { released_.merge(nodes); }
+
   bool released(ClusterNodeId node) const { return released_.contains(node); }
   bool all_released(const std::set<ClusterNodeId>& leaving) const {
     return std::includes(released_.begin(), released_.end(), leaving.begin(), leaving.end());

@@ -4,7 +4,8 @@
 //   announced := version "+protocol-" oldest "-" newest        0.10.2+protocol-1-1; up to 0.9 the version alone
 //
 // The protocol's number stands for all that nodes and workers exchange: messages, frames, entries of the log, manifests and chunks. A release
-// that changes any of it raises the number, and speaks the one before as long as a member knows no other.
+// that changes any of it raises the number, and speaks the one before as long as a member knows no other. Records are read field by field, so
+// a new field takes a new record; tests/protocol_test.py holds them to that.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,9 @@
 
 namespace weir {
 
-inline constexpr Protocols kProtocols{.oldest = 1, .newest = 1};
+inline constexpr Protocols kProtocols{.oldest = 1, .newest = 2};
+/// From this one on, nodes copy the parts of complete checkpoints (wire/copy_messages.hpp).
+inline constexpr std::uint32_t kProtocolOfCopies = 2;
 
 /// As a node tells it to others, in a form that earlier releases refuse with a clear message.
 std::string announced_version(const NodeAnnouncement& node);

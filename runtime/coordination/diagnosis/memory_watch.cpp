@@ -1,6 +1,7 @@
 #include <weir/coordination/memory_watch.hpp>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <weir/coordination/phrases.hpp>
@@ -14,6 +15,8 @@ struct MemoryUse {
   double growth_per_s = 0;
   double watched_s = 0;
   bool of_machine = false;  // the worker has no limit of its own
+  bool spills = false;      // its state goes to disk before the limit, so growth says nothing
+  bool slows_sources = false;
 
   double seconds_left() const { return std::max(0.0, limit - used) / growth_per_s; }
 
@@ -25,7 +28,7 @@ struct MemoryUse {
   bool is_tight() const {
     constexpr double kNearlyFull = 0.85;
     constexpr double kForesight = 6;  // times the time watched
-    if (!of_machine && used >= kNearlyFull * limit) return true;
+    if (slows_sources || (!of_machine && used >= kNearlyFull * limit)) return true;
     if (growth_per_s <= 0) return false;
     if (used >= limit / 2) return seconds_left() <= (of_machine ? 600 : 1800);
     return !of_machine && seconds_left() <= std::min(600.0, kForesight * watched_s);
@@ -52,6 +55,15 @@ std::map<std::string, std::pair<Place, double>> largest_states(const JobPicture&
   return largest;
 }
 
+/// The nodes on which a source has waited for memory.
+std::set<std::string> slowed_nodes(const JobPicture& picture) {
+  std::set<std::string> nodes;
+  for (std::uint32_t task = 0; task < picture.tasks.size(); ++task) {
+    if (picture.tasks[task] && picture.tasks[task]->lacked_memory) nodes.insert(node_of(picture.job, task));
+  }
+  return nodes;
+}
+
 /// `place` has the operator whose state is to blame, if one is.
 Finding tight_memory(const Place& place, const MemoryUse& use) {
   const std::string& node = place.node;
@@ -66,9 +78,10 @@ Finding tight_memory(const Place& place, const MemoryUse& use) {
     finding.sentence +=
         " is near " + limit + ": " + (by_state ? "with its state, " + worker : "it") + " uses " + phrase::percent(use.used / use.limit);
   }
-  finding.advice = by_state
-                       ? "Give its state a time to live or a window, use --state disk, spread it over more nodes, or raise --worker-memory."
-                       : "Little of it is state: look for what the job's functions keep, or raise --worker-memory.";
+  if (use.slows_sources) finding.sentence += "; sources slow down";
+  finding.advice = by_state ? std::string("Give its state a time to live or a window, ") + (use.spills ? "" : "use --state disk, ") +
+                                  "spread it over more nodes, or raise --worker-memory."
+                            : "Little of it is state: look for what the job's functions and connectors keep, or raise --worker-memory.";
   finding.facts.push_back(worker + " has allocated " + phrase::bytes(use.used));
   finding.place = place;
   finding.linger = 30s;  // memory grows in leaps
@@ -82,6 +95,7 @@ void MemoryWatch::find(const JobPicture& picture, Findings& findings) {
   constexpr double kLeastBytes = 4096;     // for state that grows: a source's positions grow by a few bytes too
   if (!picture.job.workers.empty()) at_limit_ = false;
   auto largest = largest_states(picture);
+  const std::set<std::string> slowed = slowed_nodes(picture);
   for (const WorkerSight& worker : picture.job.workers) {
     MemoryUse use{static_cast<double>(worker.memory_bytes), static_cast<double>(worker.memory_limit_bytes)};
     Worker& trends = workers_.try_emplace(worker.node, Worker{picture.job.now_ms}).first->second;
@@ -89,7 +103,9 @@ void MemoryWatch::find(const JobPicture& picture, Findings& findings) {
     const auto& [place, state_bytes] = largest[worker.node];
     trends.memory.add(picture.job.now_ms, use.used);
     if (state_bytes > 0) trends.state.add(picture.job.now_ms, state_bytes);
-    use.growth_per_s = trends.memory.per_s(10s).value_or(0);
+    use.spills = picture.job.spills;
+    use.slows_sources = slowed.contains(worker.node);
+    use.growth_per_s = use.spills ? 0 : trends.memory.per_s(10s).value_or(0);
     const MachineLoad* machine = picture.job.nodes != nullptr ? picture.job.nodes->load(worker.node) : nullptr;
     if (use.limit == 0 && machine != nullptr && machine->memory_bytes && machine->memory_used_bytes) {
       use.limit = use.used + static_cast<double>(rise(*machine->memory_used_bytes, *machine->memory_bytes));

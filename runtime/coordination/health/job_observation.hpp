@@ -45,6 +45,7 @@ struct JobObservation {
   std::vector<std::string> node_of_task = {};  // names; empty in an embedded run, whose machine is the node ""
   std::vector<WorkerSight> workers = {};
   const NodeMonitor* nodes = nullptr;
+  bool spills = false;  // it has --state disk
 };
 
 }  // namespace weir

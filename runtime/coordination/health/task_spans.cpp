@@ -1,4 +1,5 @@
 #include <weir/coordination/task_spans.hpp>
+#include <weir/dataflow/memory_limit.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -46,6 +47,14 @@ std::uint64_t received_bytes(const wire::TaskFigures& task) {
   return bytes;
 }
 
+std::uint64_t memory_waits(const wire::TaskFigures& task) {
+  for (const OperatorFigures& op : task.operators) {
+    if (const auto waits = std::ranges::find(op.metrics, kMemoryWaitsMetric, &MetricFigures::name); waits != op.metrics.end())
+      return waits->count;
+  }
+  return 0;
+}
+
 TaskSpan task_span(const wire::TaskFigures& before, const wire::TaskFigures& now) {
   const std::uint64_t span_ns = now.time.total_ns() - before.time.total_ns();
   TaskSpan span{.now = &now, .seconds = static_cast<double>(span_ns) / 1e9, .time = TimeSplit::between(before.time, now.time)};
@@ -59,6 +68,7 @@ TaskSpan task_span(const wire::TaskFigures& before, const wire::TaskFigures& now
   span.written_per_s = per_s(&wire::TaskFigures::records_written);
   span.received_bytes_per_s = static_cast<double>(rise(received_bytes(before), received_bytes(now))) / span.seconds;
   span.limited = now.limited > before.limited;
+  span.lacked_memory = memory_waits(now) > memory_waits(before);
   for (std::size_t op = 0; op < now.chain.size(); ++op) span.chain.push_back(operator_span(before.chain[op], now.chain[op], span_ns));
   const wire::OutputFigures nothing;
   for (const wire::OutputFigures& output : now.outputs) {

@@ -47,6 +47,7 @@ struct TaskSpan {
   std::vector<OperatorSpan> chain = {};
   std::vector<OutputSpan> outputs = {};
   double received_bytes_per_s = 0;
+  bool lacked_memory = false;  // its source waited near the process's limit
 
   double in_per_s() const { return received_per_s + read_per_s; }
   double out_per_s() const { return sent_per_s + written_per_s; }

@@ -42,7 +42,8 @@ std::optional<Barrier> CheckpointCoordinator::trigger(Barrier::Mode mode, Proces
   if (!running_ || pending_) return std::nullopt;
   const CheckpointId parent = next_is_full() ? 0 : complete_;
   full_required_ = false;
-  const bool has_base = mode != Barrier::Mode::Savepoint && complete_ > no_base_until_ && chains_.is_base(shape_);
+  const bool is_last_savepoint = mode == Barrier::Mode::Savepoint && afterwards == Barrier::Afterwards::End;  // no sink waits for it
+  const bool has_base = !is_last_savepoint && complete_ > no_base_until_ && chains_.is_base(shape_);
   pending_ = Pending{{++last_id_, parent, mode, afterwards, has_base ? complete_ : 0}, now, {}, false};
   if (options_.interval) due_ = now + *options_.interval;
   return pending_->barrier;
@@ -90,7 +91,15 @@ std::optional<ProcessingTime> CheckpointCoordinator::next_event() const {
   return followed_ ? std::nullopt : due_;
 }
 
-bool CheckpointCoordinator::wants_full() const { return chain_length_ >= options_.longest_chain || chains_.is_mostly_deltas(); }
+/// A large base is renewed seldom, so that checkpoints cost about what has changed.
+bool CheckpointCoordinator::wants_full() const {
+  constexpr std::uint64_t kRenewedBytes = 4 << 20;   // of the base, on average for each checkpoint
+  constexpr std::uint64_t kMostDeltaParts = 20'000;  // every manifest names them: a megabyte
+  const PartChains::Weight weight = chains_.weight();
+  if (weight.delta_bytes > weight.base_bytes) return true;
+  return chain_length_ >= options_.longest_chain &&
+         (chain_length_ >= weight.base_bytes / kRenewedBytes || weight.delta_parts > kMostDeltaParts);
+}
 
 Manifest CheckpointCoordinator::make_manifest(const PartChains& chains) const {
   Manifest manifest;

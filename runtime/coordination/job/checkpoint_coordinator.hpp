@@ -29,7 +29,7 @@ namespace weir {
 struct CheckpointOptions {
   std::optional<Duration> interval;  // empty: only the last one, when the job ends
   Duration timeout{600'000};         // after which a checkpoint is given up
-  std::uint32_t longest_chain = 16;  // deltas before a full one
+  std::uint32_t longest_chain = 16;  // deltas before a full one; more on a base of over 64 MiB
 };
 
 /// A manifest to commit; whoever does it fills in the time.
@@ -50,6 +50,8 @@ class CheckpointCoordinator {
     full_required_ = true;
     no_base_until_ = last_id_;
   }
+  /// Whether that still holds for the next one.
+  bool needs_full() const { return full_required_; }
   /// Before start(): the tasks are restored from this checkpoint, whose parts are where the next one's will be.
   void builds_on(const Manifest& manifest) { inherited_ = {manifest.checkpoint, PartChains(manifest)}; }
   /// While successors follow the checkpoints, none comes by itself, and none is full that need not be.

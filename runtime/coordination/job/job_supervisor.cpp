@@ -30,7 +30,6 @@ void JobSupervisor::adopt(const RunningAttempt& running, ProcessingTime now) {
   phase_ = Phase::Running;
   coordinator_.start(running.newest, attempt_, now);
   coordinator_.skip_to(running.newest_used);
-  coordinator_.require_full();
   if (running.newest_used > running.newest) effects_.push_back(effect::GiveUp{running.newest_used});
   complete_is(running.newest);
   if (running.newest != 0) effects_.push_back(effect::Complete{running.newest, Duration(0)});

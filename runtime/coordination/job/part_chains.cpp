@@ -39,6 +39,15 @@ bool has_tables_on_disk(const Manifest& manifest) {
   });
 }
 
+bool is_large(const Manifest& manifest) {
+  constexpr std::uint64_t kLargeBytes = 64 << 20;
+  std::uint64_t bytes = 0;
+  for (const OperatorParts& op : manifest.operators) {
+    for (const PartReference& part : op.parts) bytes += part.bytes;
+  }
+  return bytes >= kLargeBytes || has_tables_on_disk(manifest);
+}
+
 PartChains::PartChains(const Manifest& inherited) {
   if (has_tables_on_disk(inherited)) inherited_ = inherited;
 }
@@ -108,18 +117,18 @@ bool PartChains::is_base(const JobShape& shape) const {
   return parts <= kMostInheritedParts;
 }
 
-bool PartChains::is_mostly_deltas() const {
-  std::uint64_t base = 0;
-  std::uint64_t deltas = 0;
+PartChains::Weight PartChains::weight() const {
+  Weight weight;
   for (const auto& [owner, chain] : chains_) {
     std::optional<std::uint64_t> first;
     for (const PartReference& part : chain.parts) {
       if (chain.on_disk.contains(part.table)) continue;
       if (!first) first = part.chunk.checkpoint;
-      (part.chunk.checkpoint == *first ? base : deltas) += part.bytes;
+      (part.chunk.checkpoint == *first ? weight.base_bytes : weight.delta_bytes) += part.bytes;
+      weight.delta_parts += part.chunk.checkpoint == *first ? 0 : 1;
     }
   }
-  return deltas > base;
+  return weight;
 }
 
 std::vector<PartReference> PartChains::parts_of(NodeId node) const {

@@ -23,6 +23,8 @@ struct StoredParts {
 
 /// Whether a table was on disk when the checkpoint was taken.
 bool has_tables_on_disk(const Manifest& manifest);
+/// Whether writing all of it again may take more than a moment.
+bool is_large(const Manifest& manifest);
 
 class PartChains {
  public:
@@ -37,8 +39,14 @@ class PartChains {
 
   /// Whether there are tables on disk, and they may build on these chains.
   bool is_base(const JobShape& shape) const;
-  /// Whether the deltas of tables in memory weigh more than what they build on.
-  bool is_mostly_deltas() const;
+  /// Of the tables in memory.
+  struct Weight {
+    std::uint64_t base_bytes = 0;  // that the deltas build on
+    std::uint64_t delta_bytes = 0;
+    std::uint64_t delta_parts = 0;
+  };
+  Weight weight() const;
+  bool is_mostly_deltas() const { return weight().delta_bytes > weight().base_bytes; }
   /// Of all tasks, as a manifest has them.
   std::vector<PartReference> parts_of(NodeId node) const;
 

@@ -37,6 +37,8 @@ class FlowCounter {
 
   std::uint64_t records() const { return records_.value(); }
   std::uint64_t bytes() const { return bytes_.value(); }
+  /// In the task's thread.
+  std::uint64_t record_bytes() const { return record_bytes_; }
 
  private:
   void weigh(const AnyBatch& batch);

@@ -5,6 +5,7 @@
 
 #include <weir/dataflow/in_flight.hpp>
 #include <weir/dataflow/pause_listener.hpp>
+#include <weir/state/state_disk.hpp>
 
 namespace weir {
 namespace {
@@ -155,8 +156,15 @@ bool Task::run(std::size_t steps) {
   return true;
 }
 
+/// Steps, batches and windows are sized by time. Under a memory limit bytes count as time too: the task's share as the time in flight.
+std::int64_t Task::time_or_bytes(std::int64_t spent_ns, std::uint64_t bytes) const {
+  if (!options_.memory) return spent_ns;
+  const double share = static_cast<double>(bytes) / static_cast<double>(options_.memory->batches_share_bytes());
+  return std::max(spent_ns, static_cast<std::int64_t>(share * 1e6 * static_cast<double>(options_.credit.in_flight.count())));
+}
+
 void Task::end_step(std::int64_t spent_ns) {
-  pace_.end_step(spent_ns);
+  pace_.end_step(time_or_bytes(spent_ns, std::exchange(step_bytes_, 0)));
   unbroken_ns_ += spent_ns;
   if (unbroken_ns_ > kLongWorkNs) long_work_before_ns_ = std::exchange(long_work_ns_, lap_ns_);
   if (postponed_.empty()) unbroken_ns_ = 0;
@@ -180,6 +188,10 @@ bool Task::step_on_disk() {
   if (disk_.holds_back()) {
     environment_.wake_at(environment_.now() + kLookAgain);
     return false;
+  }
+  if (options_.memory) {
+    options_.memory->look(lap_ns_);
+    options_.disk->memory.adapt(options_.memory->spare_bytes());
   }
   const bool was_flushing = disk_.is_flushing();
   const Relief relief = disk_.relieve();
@@ -250,7 +262,24 @@ void Task::limit_source(std::optional<double> rate) {
   source_waits_ = false;
 }
 
+bool Task::lacks_memory() {
+  if (!options_.memory) return false;
+  options_.memory->look(lap_ns_);
+  return options_.memory->holds_sources();
+}
+
+void Task::wait_for_memory() {
+  constexpr Duration kLookAgain{10};
+  MetricFigures counter;
+  counter.name = kMemoryWaitsMetric;
+  ++nodes_[0].metrics->metric(counter)->count;
+  poll_records_ = 1;
+  source_waits_ = true;
+  environment_.wake_at(environment_.now() + kLookAgain);
+}
+
 bool Task::step_source() {
+  if (!source_waits_ && lacks_memory()) wait_for_memory();
   if (source_waits_) return false;
   std::size_t records = std::min(batch_records(), poll_records_);
   if (limit_) records = limit_->allowed(records, environment_.now());
@@ -271,7 +300,7 @@ bool Task::step_source() {
   const std::uint64_t read_before = metrics_.records_read;
   const SourceOperator::Poll poll = source_->poll(records);
   if (limit_) limit_->read(metrics_.records_read - read_before);
-  if (postponed_.empty()) adapt_poll(lap());
+  if (postponed_.empty()) adapt_poll(time_or_bytes(lap(), step_bytes_));
   else poll_records_ = std::max<std::size_t>(1, poll_records_ / 2);  // barriers wait for what is postponed, too
   switch (poll.state) {
     case SourceOperator::Poll::State::More: return true;
@@ -329,9 +358,11 @@ void Task::consume(GateEvent event) {
   if (meter_) meter_->input(event.channel).see(*event.batch);
   process(0, std::move(event.batch), event.input);
   if (meter_) meter_->input(event.channel).count(metrics_.records_in - records_before);
+  const std::uint64_t bytes = meter_ ? (metrics_.records_in - records_before) * meter_->input(event.channel).record_bytes() : 0;
+  step_bytes_ += bytes;
   consuming_.reset();
   lap();
-  const std::int64_t spent = lap_ns_ - std::exchange(last_consumed_ns_, lap_ns_);
+  const std::int64_t spent = time_or_bytes(lap_ns_ - std::exchange(last_consumed_ns_, lap_ns_), bytes);
   if (uncredited_[event.channel] > 0) {
     --uncredited_[event.channel];
     return;

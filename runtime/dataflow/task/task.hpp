@@ -44,6 +44,7 @@
 
 namespace weir {
 
+class MemoryLimit;
 class TaskMeter;
 struct TimeState;
 namespace wire {
@@ -84,7 +85,8 @@ struct TaskOptions {
   std::vector<std::string> drop_state;  // as PlanOptions has it
   std::vector<KeyGroup> cuts = {};      // as KeyRanges has them
   StateBackend state = {};
-  std::shared_ptr<StateDisk> disk = {};  // if that uses one; owned with the other tasks of the process
+  std::shared_ptr<StateDisk> disk = {};      // if that uses one; owned with the other tasks of the process
+  std::shared_ptr<MemoryLimit> memory = {};  // if the process has one; owned likewise
 };
 
 /// What a task remembers beside its operators' state.
@@ -252,6 +254,9 @@ class Task {
   bool step_time();
   bool step_finish();
   bool step_source();
+  bool lacks_memory();
+  void wait_for_memory();
+  std::int64_t time_or_bytes(std::int64_t spent_ns, std::uint64_t bytes) const;
   bool step_gate();
   void adapt_poll(std::int64_t spent_ns);
   std::int64_t lap();
@@ -315,6 +320,8 @@ class Task {
   std::vector<TaskOutput> output_specs_;
   std::vector<std::unique_ptr<Context>> contexts_;
   TaskDisk disk_;
+  std::shared_ptr<const bool> memory_claim_;  // see MemoryLimit
+  std::uint64_t step_bytes_ = 0;              // that this step has taken and sent, as far as they are known
   InputGate gate_{{}, nullptr};
   std::vector<CreditWindow> windows_;
   std::vector<std::uint32_t> uncredited_;  // batches at the front of each channel that were restored, or are parts of one

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <optional>
 
+#include <weir/dataflow/buffer_limits.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/memory_limit.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
 #include <weir/dataflow/task.hpp>
@@ -14,7 +16,11 @@
 namespace weir {
 
 /// One operator's window on the task.
-class Task::Context final : public OperatorContext, public SnapshotContext, public LatePublishing, public CheckpointRequests {
+class Task::Context final : public OperatorContext,
+                            public SnapshotContext,
+                            public LatePublishing,
+                            public CheckpointRequests,
+                            public BufferLimits {
  public:
   Context(Task& task, std::uint32_t node, StateScope scope, std::vector<StateChunk> restored)
       : task_(task), node_(node), state_(std::move(scope), std::move(restored)) {}
@@ -71,6 +77,13 @@ class Task::Context final : public OperatorContext, public SnapshotContext, publ
     auto* environment = dynamic_cast<CheckpointRequests*>(&task_.environment_);
     return checkpointed() && environment != nullptr && environment->request_checkpoint();
   }
+  std::size_t buffer_limit(std::size_t wanted_bytes) override {
+    const MemoryLimit* memory = task_.options_.memory.get();
+    if (memory == nullptr) return wanted_bytes;
+    if (!buffer_claim_) buffer_claim_ = memory->claim_buffer();
+    return std::min<std::size_t>(wanted_bytes, memory->buffer_share_bytes());
+  }
+  bool lacks_memory() override { return task_.lacks_memory(); }
 
   EventTime watermark_ = EventTime::min();
   std::optional<ProcessingTime> wake_;
@@ -86,6 +99,7 @@ class Task::Context final : public OperatorContext, public SnapshotContext, publ
   Task& task_;
   std::uint32_t node_;
   OperatorState state_;
+  MemoryLimit::Claim buffer_claim_;
   bool idle_ = false;  // the operator has said so, and has emitted nothing since
 };
 

@@ -77,6 +77,7 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
       activate(node);
       if (meter_) meter_->output(targets[i].index).see(*part);
       if (meter_) meter_->output(targets[i].index).count(part->size());
+      if (meter_) step_bytes_ += part->size() * meter_->output(targets[i].index).record_bytes();
       edges_[targets[i].index]->accept(std::move(part));
     }
   }

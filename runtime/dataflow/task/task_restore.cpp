@@ -30,6 +30,7 @@ void Task::make_contexts() {
     limited[index] = !feeds_watermarks_[index];
   }
   pace_ = Pace(limited, options_.credit);
+  if (options_.memory) memory_claim_ = options_.memory->claim_batches();
   poll_records_ = std::min<std::size_t>(options_.credit.initial_batch(), pace_.left(0));
 }
 

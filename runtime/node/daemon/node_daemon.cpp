@@ -8,7 +8,6 @@
 #include <memory>
 #include <thread>
 
-#include <pthread.h>
 #include <sys/resource.h>
 
 #include <spdlog/logger.h>
@@ -17,6 +16,7 @@
 #include <weir/actors/node_runtime.hpp>
 #include <weir/base/clock.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/process_memory.hpp>
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/coordination/protocol.hpp>
@@ -92,21 +92,6 @@ std::vector<std::string> worker_command(const NodeOptions& options, const std::s
   add("--hang-timeout-ms", std::to_string(options.worker.hang_timeout.count()));
   if (options.worker.threads > 0) add("--threads", std::to_string(options.worker.threads));
   return command;
-}
-
-/// What a worker's process may take, as the system counts it (RLIMIT_DATA): the stacks of threads in full, though little of them is
-/// ever used.
-std::uint64_t worker_limit_bytes(const NodeOptions& options) {
-  constexpr std::uint64_t kOtherThreads = 9;  // than those that run tasks
-  if (options.worker.memory_bytes == 0) return 0;
-  pthread_attr_t attributes;
-  std::size_t stack_bytes = 0;
-  if (::pthread_getattr_default_np(&attributes) == 0) {
-    ::pthread_attr_getstacksize(&attributes, &stack_bytes);
-    ::pthread_attr_destroy(&attributes);
-  }
-  const std::uint64_t threads = options.worker.threads > 0 ? options.worker.threads : std::max(1U, std::thread::hardware_concurrency());
-  return options.worker.memory_bytes + (threads + kOtherThreads) * stack_bytes;
 }
 
 api::SubmitRequest submit_defaults(const NodeOptions& options) {
@@ -185,7 +170,8 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   machine.ended = [&told](WorkerEnd end) {
     if (told != nullptr) told->worker_ended(std::move(end));
   };
-  machine.worker_memory_bytes = worker_limit_bytes(options);
+  machine.worker_memory_bytes =
+      options.worker.memory_bytes == 0 ? 0 : limit_with_stacks(options.worker.memory_bytes, options.worker.threads);
   machine.log = log;
   const auto services = MachineServices::open(std::move(machine)).or_throw();
 

@@ -18,7 +18,8 @@ namespace weir {
 namespace {
 
 constexpr std::uint32_t kMostThreads = 1024;  // far beyond what helps, and far below what a machine can start
-constexpr const char* kAnyAddress = "auto";   // what --dashboard without a value stands for
+constexpr std::uint64_t kLeastMemoryBytes = 64 << 20;  // twice what a job without state takes
+constexpr const char* kAnyAddress = "auto";            // what --dashboard without a value stands for
 constexpr const char* kUnits = "TIME is 250ms, 10s, 5min, 2h or 7d; BYTES is 512, 64KiB, 16MiB or 1GiB.";
 
 /// The engine's options as they were written.
@@ -29,6 +30,7 @@ struct EngineText {
   std::string state_limit;
   std::string state;
   std::string state_memory;
+  std::string worker_memory;
   std::string alignment_limit = "1s";
   std::string restart_delay = "100ms";
   bool resume = false;
@@ -68,6 +70,7 @@ void add_state_options(CLI::App& app, RunOptions& run, EngineText& text) {
   const auto option = [&](const std::string& name, auto& value, const std::string& takes, const std::string& help) {
     if (is_free(app, name)) app.add_option("--" + name, value, help)->group("Running")->option_text(takes)->check(not_empty);
   };
+  option("worker-memory", text.worker_memory, "BYTES [no limit]", "memory that the process may use, for state, batches and buffers");
   option("state", text.state, "WHERE [memory]", "where keyed state is kept: memory, disk, or disk:OPERATOR,...");
   option("state-memory", text.state_memory, "BYTES [1GiB]", "with --state disk: memory for state");
   option("state-scratch", run.state_scratch, "DIR [in --state-dir]", "with --state disk: directory for the state that does not fit");
@@ -223,6 +226,8 @@ void resolve(RunOptions& run, const EngineText& text) {
   if (interval.count() == 0) throw Failure("option --checkpoint-interval must be longer than 0");
   if (!run.state_dir.empty()) run.job.checkpoint.interval = interval;
   if (!text.state_limit.empty()) run.state_limit_bytes = option_value("state-limit", parse_bytes(text.state_limit));
+  if (!text.worker_memory.empty()) run.memory_bytes = option_value("worker-memory", parse_bytes(text.worker_memory));
+  if (run.memory_bytes != 0 && run.memory_bytes < kLeastMemoryBytes) throw Failure("--worker-memory must be at least 64MiB");
   run.job.state = parse_state_backend(text.state, text.state_memory).or_throw();
   if (!run.job.state.uses_disk && !run.state_scratch.empty()) throw Failure("--state-scratch needs --state disk");
   if (run.job.state.uses_disk && run.state_dir.empty() && run.state_scratch.empty())

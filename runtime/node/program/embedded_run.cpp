@@ -13,6 +13,7 @@
 
 #include <weir/base/clock.hpp>
 #include <weir/base/ignored_signal.hpp>
+#include <weir/base/process_memory.hpp>
 #include <weir/base/terminal.hpp>
 #include <weir/base/version.hpp>
 #include <weir/node/admin_port.hpp>
@@ -193,6 +194,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     state.begin(options.start);
     store = state.take_store();
   }
+  if (options.memory_bytes != 0) limit_memory(limit_with_stacks(options.memory_bytes, options.job.threads));
   const std::filesystem::path scratch = options.state_scratch.empty() ? options.state_dir / kScratchDirectory : options.state_scratch;
   if (options.job.state.uses_disk) options.job.disk = open_state_disk(scratch, state_memory_bytes(options.job.state)).or_throw();
   if (!options.from_savepoint.empty()) options.job.savepoint = options.from_savepoint;

@@ -26,7 +26,7 @@ struct PortSecrets {
 struct RunOptions {
   PlanOptions plan;
   EmbeddedJobOptions job;
-  std::filesystem::path state_dir;       // empty: no checkpoints
+  std::filesystem::path state_dir;  // empty: no checkpoints
   std::uint64_t state_limit_bytes = StoreOptions{}.limit_bytes;
   StartMode start = StartMode::Start;
   std::filesystem::path from_savepoint;  // empty: none
@@ -41,6 +41,7 @@ struct RunOptions {
   std::function<std::shared_ptr<QueryService>(EmbeddedJob& job, const RunOptions& options)> start_queries = {};
   PortSecrets secrets = {};
   std::filesystem::path state_scratch = {};  // for state on disk; empty: in `state_dir`
+  std::uint64_t memory_bytes = 0;            // that the process may use from then on; 0: no limit
 };
 
 /// Finished also if it had finished before. Throws Failure when state or output cannot be used, or no savepoint could be written.

@@ -2,6 +2,7 @@
 
 #include <weir/wire/checkpoint_wanted.hpp>
 #include <weir/wire/control.hpp>
+#include <weir/wire/copy_messages.hpp>
 #include <weir/wire/history_messages.hpp>
 #include <weir/wire/machine_figures.hpp>
 #include <weir/wire/packet_piece.hpp>
@@ -23,18 +24,21 @@ bool is_for_worker(std::string_view kind) {
 
 bool is_for_leader(std::string_view kind) {
   return is_one_of<WorkerUp, ReadyToOpen, TaskReady, TaskFailed, TaskFinished, TaskStored, StoringFailed, TaskPublished, WorkerFailed,
-                   WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted>(kind);
+                   WorkerReport, Figures, WorkerGone, SavepointWritten, CaughtUp, SeenRows, CheckpointWanted, PartsCounted, PartsCopied>(
+      kind);
 }
 
 bool is_for_monitor(std::string_view kind) { return is_one_of<api::MachineInfo, HistorySteps, HistoryWanted, HistoryCopy>(kind); }
 
 bool is_for_store(std::string_view kind) {
-  return is_one_of<StoreParts, ReadParts, KeepParts, RewindParts, DropParts, CloseParts, ExportSavepoint, PacketPiece>(kind);
+  return is_one_of<StoreParts, ReadParts, KeepParts, RewindParts, DropParts, CloseParts, ExportSavepoint, PacketPiece, CountParts,
+                   CopyParts>(kind);
 }
 
 bool is_from_leader(std::string_view kind) {
-  return is_for_worker(kind) || is_one_of<StartWorker, KillWorker, ReportWorker, KeepBundle, MayLeave, EndNode, SetLogLevel, RewindParts,
-                                          KeepParts, DropParts, CloseParts, KnownJobs, ExportSavepoint, HistorySteps>(kind);
+  return is_for_worker(kind) ||
+         is_one_of<StartWorker, KillWorker, ReportWorker, KeepBundle, MayLeave, EndNode, SetLogLevel, RewindParts, KeepParts, DropParts,
+                   CloseParts, KnownJobs, ExportSavepoint, HistorySteps, CountParts, CopyParts>(kind);
 }
 
 }  // namespace weir::wire

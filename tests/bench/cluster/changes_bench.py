@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How much a job's results are late while it is changed, beside stopping it with a savepoint and starting it again.
 
-   tests/bench/cluster/changes_bench.py [--build DIR] [--job NAME] [--megabytes N] [--rate N] [--svg FILE] [--json FILE]
+   tests/bench/cluster/changes_bench.py [--build DIR] [--job NAME] [--megabytes N] [--rate N] [--state-memory SIZE] [--svg FILE] [--json FILE]
 
 Three nodes on loopback run a job of tests/jobs whose records come by the clock. A result's latency counts from when its record was due,
 so whatever stands still shows in it. Prints the pause of each change, as `weir changes` has it, and the latency around it; draws the
@@ -99,6 +99,8 @@ def run(options):
     with tempfile.TemporaryDirectory() as place, Cluster(options.build, Path(place), 3, ["--slots", "4", "--drain-timeout", "5min"]) as cluster:
         own |= {"rate": options.rate, "every": EVERY, "start": int((latencies.start - past) * 1000), "host": "127.0.0.1", "port": latencies.port}
         settings = [word for name, value in own.items() for word in ("--set", f"{name}={value}")] + ["--checkpoint-interval", "5s"]
+        if options.state_memory:
+            settings += ["--state", "disk", "--state-memory", options.state_memory]
         job = cluster.submit(options.job, *settings, "--parallelism", "2")
 
         def now():
@@ -150,6 +152,16 @@ def run(options):
             await_true("the move is noted", lambda: cluster.must("changes", job)["changes"][0]["status"] == "done")
             return cluster.must("changes", job)["changes"][0].get("pause_ms")
 
+        def lost_a_node():
+            """One that has tasks: their state is read from the copies of the checkpoint."""
+            cluster.start(2)
+            await_true("the node is back", lambda: [node["status"] for node in (cluster.ask("nodes") or {}).get("nodes", [])] == ["up"] * 3)
+            time.sleep(AROUND)
+            begin = now()
+            cluster.kill(int(cluster.must("job", job, "--tasks")["tasks"][0]["node"][-1]))
+            await_true("results come again", lambda: latencies.between(begin + 1, now()))
+            return int((now() - begin) * 1000)
+
         def stopped_and_started():
             nonlocal job
             begin = time.monotonic()
@@ -167,6 +179,8 @@ def run(options):
         measure("drain", moved_off)
         windows = latencies.check_windows()
         measure("savepoint, submit", stopped_and_started)
+        if options.state_memory:
+            measure("lost node", lost_a_node)
     if options.svg:
         draw([(at - calm_from, late) for at, late in latencies.seen if at >= calm_from], [(at - calm_from, name) for at, name in marks], options.svg)
     return {"megabytes": options.megabytes, "rate": options.rate, "windows": windows, "calm_p99_ms": share(calm, 0.99), "changes": rows}
@@ -178,6 +192,7 @@ def main():
     parser.add_argument("--job", choices=["hot_items", "large_state"], default="hot_items", help="sliding windows, or a keyed function")
     parser.add_argument("--megabytes", type=int, default=1000, help="of keyed state, as a checkpoint has it")
     parser.add_argument("--rate", type=int, default=50_000, help="records a second")
+    parser.add_argument("--state-memory", metavar="SIZE", help="keep state on disk, with so much memory in each worker; also loses a node")
     parser.add_argument("--svg", type=Path, help="draws the latency over time")
     parser.add_argument("--json", type=Path)
     options = parser.parse_args()

@@ -233,3 +233,11 @@ TEST_CASE("after a restore numbers go on from the checkpoint restored from, and 
   CHECK(barrier.checkpoint == 42);
   CHECK(barrier.parent == 0);
 }
+
+TEST_CASE("large state with few changes is seldom written whole") {
+  Bench bench;
+  bench.complete(bench.trigger(), 512 << 20);  // by each of two tasks
+  std::uint32_t deltas = 0;
+  for (Barrier barrier = bench.trigger(); barrier.parent != 0; barrier = bench.trigger(), ++deltas) bench.complete(barrier);
+  CHECK(deltas == 256);
+}

@@ -446,6 +446,22 @@ TEST_CASE("memory is named while there is time") {
     growth = 0;
     CHECK(job.run(60).sentence == "'score' is near the memory limit of 8 GiB: with its state, the worker on node 'a' uses 85 %");
   }
+  SUBCASE("its sources wait") {
+    growth = 0;
+    MetricFigures waits;
+    waits.name = "memory_waits";
+    job.each_second = [&] {
+      ++waits.count;
+      job.figures[0].operators = {{"read", {}, {waits}}};
+    };
+    CHECK(job.run(30).sentence == "the worker on node 'a' is near the memory limit of 8 GiB: it uses 85 %; sources slow down");
+  }
+  SUBCASE("its state will go to disk in time") {
+    job.seen.spills = true;
+    job.seen.workers[0].memory_bytes = 6000 * kMiB;
+    job.run(120);
+    CHECK(job.causes.empty());
+  }
   SUBCASE("it grows far from the limit") {
     job.seen.workers[0].memory_bytes = 100 * kMiB;
     job.run(600);

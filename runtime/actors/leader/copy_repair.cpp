@@ -1,0 +1,116 @@
+#include <weir/actors/copy_repair.hpp>
+
+#include <utility>
+
+#include <weir/base/text.hpp>
+#include <weir/coordination/protocol.hpp>
+
+namespace weir {
+namespace {
+
+constexpr std::uint32_t kMostCopyRounds = 3;  // one does it, unless a disk fails or a part is damaged
+constexpr Duration kCountPatience{5000};      // a node drops what a leader says before it has heard who leads
+constexpr Duration kCopyPatience{60'000};     // a lot at 1 Mbit/s
+
+}  // namespace
+
+bool CopyRepair::is_worth_it() const {
+  const std::vector<Manifest>& manifests = job_.record().manifests;
+  return !manifests.empty() && is_large(manifests.front()) && job_.environment.all_speak(kProtocolOfCopies);
+}
+
+void CopyRepair::doubt() {
+  if (!is_worth_it()) return write_whole();
+  stage_ = Stage::AwaitsCheckpoint;
+  first_ = 0;
+  copy_rounds_ = 0;
+  asked_.clear();
+}
+
+void CopyRepair::write_whole() {
+  stage_ = Stage::Idle;
+  asked_.clear();
+  job_.supervisor.require_full();
+}
+
+void CopyRepair::observe(const JobEffect& effect) {
+  if (stage_ != Stage::AwaitsCheckpoint) return;
+  if (const auto* trigger = std::get_if<effect::Trigger>(&effect); trigger != nullptr && first_ == 0) first_ = trigger->barrier.checkpoint;
+  const auto* complete = std::get_if<effect::Complete>(&effect);
+  if (complete != nullptr && first_ != 0 && complete->checkpoint >= first_) count();
+}
+
+void CopyRepair::count() {
+  stage_ = Stage::Counting;
+  ++round_;
+  census_ = {.manifest = job_.record().manifests.front(),
+             .staying = job_.staying(),
+             .usable = job_.usable(),
+             .copies = job_.record().spec.replication};
+  encoded_manifest_ = job_.newest_manifest();
+  for (const ClusterNodeId node : job_.environment.nodes_up()) ask(node);
+}
+
+bool CopyRepair::take(ClusterNodeId from, const message::Packet& packet) {
+  message::on<wire::PartsCounted>(packet, [&](const auto& counted) { on_counted(from, counted); });
+  message::on<wire::PartsCopied>(packet, [&](const auto& copied) { on_copied(from, copied); });
+  return packet.kind == name_of<wire::PartsCounted>() || packet.kind == name_of<wire::PartsCopied>();
+}
+
+void CopyRepair::on_counted(ClusterNodeId from, const wire::PartsCounted& counted) {
+  if (stage_ != Stage::Counting || counted.round != round_ || asked_.erase(from) == 0) return;
+  census_.held[from] = counted.held;
+  if (!asked_.empty()) return;
+  plan_ = plan_copies(job_.id, census_);
+  if (plan_.lacks_parts && census_.manifest.checkpoint != job_.record().newest_checkpoint()) return count();  // it may have been dropped
+  if (plan_.lacks_parts || (!plan_.lots.empty() && ++copy_rounds_ > kMostCopyRounds)) {
+    job_.environment.warn(job_.id, "parts of its checkpoint cannot be copied; the next one has all state");
+    write_whole();
+    return job_.supervisor.checkpoint(job_.now());
+  }
+  if (plan_.lots.empty()) {
+    if (std::exchange(has_copied_, false)) job_.environment.inform(job_.id, "all parts of its checkpoint have their copies again");
+    stage_ = Stage::Idle;
+    return repaired_(std::exchange(census_, {}).staying);
+  }
+  job_.environment.inform(job_.id, "copying " + bytes_text(plan_.bytes) + " of its checkpoint to other nodes");
+  stage_ = Stage::Copying;
+  has_copied_ = true;
+  for (const auto& [node, lots] : plan_.lots) ask(node);
+}
+
+void CopyRepair::on_copied(ClusterNodeId from, const wire::PartsCopied& copied) {
+  if (stage_ != Stage::Copying || copied.round != round_ || asked_.erase(from) == 0) return;
+  auto& lots = plan_.lots[from];
+  lots.pop_front();
+  if (!copied.error.empty()) {
+    job_.environment.warn(job_.id, job_.node_named(from) + " cannot keep copies: " + copied.error);
+    job_.failed_disks.failed(from, job_.now());
+  } else if (!lots.empty()) {
+    ask(from);
+  }
+  if (asked_.empty()) count();
+}
+
+void CopyRepair::ask(ClusterNodeId node) {
+  asked_[node] = job_.now();
+  ask_again_later();
+  if (stage_ == Stage::Counting) return job_.send(node, job_.attempt, wire::CountParts{round_, encoded_manifest_});
+  wire::CopyParts copy{round_, {}};
+  for (const ChunkId& chunk : plan_.lots[node].front())
+    copy.parts.push_back({chunk.checkpoint, chunk.operator_index, chunk.task, chunk.sequence});
+  job_.send(node, job_.attempt, copy);
+}
+
+void CopyRepair::ask_again_later() {
+  if (asked_.empty() || std::exchange(will_ask_again_, true)) return;
+  job_.retry([this] {
+    will_ask_again_ = false;
+    for (const auto& [node, since] : asked_) {
+      if (job_.now() - since >= (stage_ == Stage::Counting ? kCountPatience : kCopyPatience)) ask(node);
+    }
+    ask_again_later();
+  });
+}
+
+}  // namespace weir
