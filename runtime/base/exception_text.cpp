@@ -2,10 +2,12 @@
 
 #include <cstdlib>
 #include <memory>
+#include <system_error>
 #include <typeinfo>
 
 #include <cxxabi.h>
 
+#include <weir/base/process_memory.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir {
@@ -17,11 +19,20 @@ std::string name_of(const std::type_info& type) {
   return status == 0 ? name.get() : type.name();
 }
 
+/// A thread cannot start when there is no room for its stack.
+bool is_at_memory_limit(const std::exception& exception) {
+  const auto* system = dynamic_cast<const std::system_error*>(&exception);
+  const bool lacks_thread = system != nullptr && system->code() == std::errc::resource_unavailable_try_again;
+  return memory_limit_bytes() != 0 && (lacks_thread || dynamic_cast<const std::bad_alloc*>(&exception) != nullptr);
+}
+
 }  // namespace
 
 std::string exception_text(const std::exception& exception) {
   const bool own = dynamic_cast<const Failure*>(&exception) != nullptr || dynamic_cast<const Bug*>(&exception) != nullptr;
-  return own ? exception.what() : name_of(typeid(exception)) + ": " + exception.what();
+  if (own) return exception.what();
+  return name_of(typeid(exception)) + ": " + exception.what() +
+         (is_at_memory_limit(exception) ? " (at the process's memory limit, --worker-memory)" : "");
 }
 
 std::string current_exception_text() {

@@ -14,6 +14,8 @@ constexpr char kPagePrefix = 'p';
 constexpr std::size_t kPageKeyBytes = 1 + sizeof(PageId);
 constexpr std::size_t kFlushedPerStep = 8192;  // rows: many more than a batch changes, so that a flush ends
 constexpr std::size_t kPassedPerStep = 8192;   // slots that the clock's hand passes
+constexpr std::size_t kWokenTogether = 256;    // pages: as many as a batch reads together,
+constexpr std::size_t kWokenBytes = 1 << 20;   // unless they are large
 constexpr std::size_t kPagesAhead = 16;        // as many misses as a core can have
 
 std::string key_of_page(PageId page) {
@@ -85,6 +87,7 @@ void ColdPages::load_missing() {
     const auto only = codec_.add_rows(values_[i], loaded_.block);
     page.stored = only ? fingerprint_of(*only) : Page::kSeveral;
     page.stored_bytes = at_most_32_bits(values_[i].size());
+    page_bytes_ = (7 * page_bytes_ + values_[i].size()) / 8;
   }
   if (loaded_.block.rows > 0) table_.load(loaded_);
   for (std::size_t i = 0; table_.paging.has_dues && i < missing_.size(); ++i) {
@@ -94,7 +97,7 @@ void ColdPages::load_missing() {
 }
 
 std::span<const PageId> ColdPages::wake(DueLane lane, std::int64_t until) {
-  woken_ = dues_.take(lane, until);
+  woken_ = dues_.take(lane, until, std::clamp<std::size_t>(kWokenBytes / (page_bytes_ + 1), 1, kWokenTogether));
   fetch_pages(woken_);
   for (const PageId id : woken_) resident_[resident_.find(id)].pinned_in = next_flush_;
   return woken_;

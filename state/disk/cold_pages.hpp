@@ -81,6 +81,7 @@ class ColdPages final : public Pager {
   std::size_t erased_seen_ = 0;  // of the keys that the table has erased since the last flush began
   std::uint64_t version_ = 0;
   bool uncommitted_ = false;
+  std::size_t page_bytes_ = 64 << 10;  // on average, of those that were read of late
 
   /// Records of one page that follow each other in a chunk.
   struct Run {

@@ -10,7 +10,6 @@ namespace {
 
 constexpr char kDuePrefix = 'd';
 constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
-constexpr std::size_t kWokenTogether = 256;  // pages: as many as a batch reads together
 
 }  // namespace
 
@@ -56,12 +55,12 @@ std::optional<DueAt> DueIndex::next(DueLane lane) const {
   return next ? std::optional(next->at) : std::nullopt;
 }
 
-std::vector<PageId> DueIndex::take(DueLane lane, std::int64_t until) {
+std::vector<PageId> DueIndex::take(DueLane lane, std::int64_t until, std::size_t most) {
   std::optional<Entry>& next = next_[static_cast<std::size_t>(lane)];
   std::vector<PageId> pages;
   if (!next) return pages;
   const std::unique_ptr<ColdScan> scan = scan_from(*next);
-  for (next = next_of(*scan); next && next->at.time <= until && pages.size() < kWokenTogether; next = next_of(*scan)) {
+  for (next = next_of(*scan); next && next->at.time <= until && pages.size() < most; next = next_of(*scan)) {
     pages.push_back(next->page);
     taken_.push_back(*next);
   }

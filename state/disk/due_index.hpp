@@ -26,7 +26,7 @@ class DueIndex {
 
   std::optional<DueAt> next(DueLane lane) const;
   /// The pages of the next entries up to a time. The entries stay in the store, so that a copy of it has them, until erase_taken().
-  std::vector<PageId> take(DueLane lane, std::int64_t until);
+  std::vector<PageId> take(DueLane lane, std::int64_t until, std::size_t most = 256);
   /// Returns their pages, which have no entries in these lanes now.
   std::vector<std::pair<DueLane, PageId>> erase_taken();
   std::size_t taken() const { return taken_.size(); }

@@ -37,6 +37,8 @@ std::uint64_t state_memory_bytes(const StateBackend& backend) {
 Result<std::shared_ptr<StateDisk>> open_state_disk(const std::filesystem::path& directory, std::uint64_t memory_bytes) {
   const Result<void*> entry = load_disk_module();
   if (!entry) return entry.error();
+  constexpr std::uint64_t kDiskThreads = 14;  // for reading, flushing, compacting and copying
+  make_room_for_stacks(kDiskThreads);
   std::unique_ptr<ColdDisk> disk;
   try {
     const ColdDiskOptions options{std::filesystem::absolute(directory).string(), memory_bytes / 3, merge_pages};

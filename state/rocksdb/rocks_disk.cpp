@@ -31,6 +31,7 @@ using Steady = std::chrono::steady_clock;
 constexpr std::uint64_t kMiB = 1 << 20;
 constexpr std::uint64_t kLeastMemoryBytes = 32 * kMiB;       // with less, every write would make a file
 constexpr std::uint64_t kLargestReserveBytes = 1024 * kMiB;  // for what is being flushed and compacted; of a small disk a tenth
+constexpr int kBackgroundJobs = 4;                           // one flushes, and the others compact
 constexpr std::chrono::milliseconds kBetweenLooksAtDisk{20};
 
 class PageMerger final : public rocksdb::MergeOperator {
@@ -100,7 +101,7 @@ rocksdb::Options options_for(const ColdDiskOptions& given, const rocksdb::Compac
   options.compression = rocksdb::kNoCompression;
   options.bottommost_compression = rocksdb::kLZ4Compression;
   options.compaction_readahead_size = 2 * kMiB;
-  options.max_background_jobs = 4;
+  options.max_background_jobs = kBackgroundJobs;
   options.max_manifest_file_size = 4 * kMiB;  // each copy has one
   options.info_log = std::make_shared<NoLog>();
   options.stats_dump_period_sec = options.stats_persist_period_sec = 0;
@@ -164,6 +165,8 @@ class RocksDisk final : public ColdDisk {
     if (!error && ::access(shared_.directory.c_str(), W_OK) != 0) error.assign(errno, std::generic_category());
     if (error) throw Failure("state cannot go to disk in " + shared_.directory.string() + ": " + error.message());
     allow_all_descriptors();
+    shared_.options.env->IncBackgroundThreadsIfNeeded(kBackgroundJobs - 1, rocksdb::Env::LOW);  // now, as those of ReadPool
+    shared_.options.env->IncBackgroundThreadsIfNeeded(1, rocksdb::Env::HIGH);
     drop_abandoned(kLive);
     drop_abandoned(HeldDirectory::kGone);
   }

@@ -100,7 +100,7 @@ class RocksStore final : public ColdStore {
 
   CopyId begin_copy() override {
     copying_id_ = random_id();
-    copying_ = std::async(std::launch::async, [this, unfinished = unfinished_copy()] {
+    copying_ = std::async(std::launch::async | std::launch::deferred, [this, unfinished = unfinished_copy()] {
       rocksdb::Checkpoint* made = nullptr;
       if (!rocksdb::Checkpoint::Create(db_.get(), &made).ok()) return false;
       return std::unique_ptr<rocksdb::Checkpoint>(made)->CreateCheckpoint(unfinished.string()).ok();
@@ -109,7 +109,7 @@ class RocksStore final : public ColdStore {
   }
 
   bool await_copy(Duration limit) override {
-    if (copying_.wait_for(limit) != std::future_status::ready) return false;
+    if (copying_.wait_for(limit) == std::future_status::timeout) return false;  // it is deferred only when no thread could start
     HeldDirectory copy(unfinished_copy());
     if (copying_.get() && copy.is_held() && copy.move_to(path_of(shared_, copying_id_, kCopy)))
       copies_.emplace(copying_id_, std::move(copy));

@@ -20,6 +20,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 import soak_curves
+from harness import printed_by
 from mounts import enter_mount_namespace
 from nodes import ClusterTest
 from run import SECONDS
@@ -88,9 +89,15 @@ class Soak(ClusterTest):
         """Takes away what is published, as a consumer does."""
         for file in (self.folder / "hours").glob("[!._]*"):
             for visitor, begins, visits in (line.replace('"', "").split(",") for line in file.read_text().splitlines()):
-                self.assertEqual(int(visits), self.wanted.pop((visitor, begins[:19]), None), (visitor, begins))
+                if int(visits) != self.wanted.pop((visitor, begins[:19]), None):
+                    self.fail(f"{visitor} has {visits} visits at {begins}\n{self.story()}")
             file.unlink()
         return len(self.wanted) == 1
+
+    def story(self):
+        """Of late, since a run cannot be replayed."""
+        told = [self.weir(command, "soak", status=None)[-3000:] for command in ("job", "changes", "logs")]
+        return "\n".join([*told, *(printed_by(node)[-3000:] for node in self.nodes)])
 
     def live_a_day(self, trouble):
         for visits_an_hour in VISITS_AN_HOUR:

@@ -8,6 +8,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/expiring_table.hpp>
+#include <weir/rows/packed_emitter.hpp>
 
 namespace weir::rows {
 namespace {
@@ -21,6 +22,7 @@ class PendingChanges {
     times_.push_back(time);
   }
   std::size_t size() const { return ends_.size(); }
+  std::size_t bytes() const { return bytes_.size(); }
 
   RowBatchPtr take(const RowTypePtr& type) {
     std::vector<std::string_view> rows;
@@ -89,6 +91,7 @@ class KeyedRows : public ContextOperator {
   bool keys_expire() const { return table_->expires(); }
   void send(std::string_view row, Sign sign) { pending_.add(row, sign, time_); }
   std::size_t unsent() const { return pending_.size(); }
+  bool has_batch() { return unsent() >= context().batch_records() || pending_.bytes() >= kStepBytes; }
   void flush() {
     if (unsent() > 0) context().emit(0, pending_.take(type_));
   }
@@ -243,7 +246,7 @@ class FinalRows final : public KeyedRows {
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
     Slot slot = next();
-    for (; slot != kNoSlot && unsent() < context().batch_records(); slot = next()) {
+    for (; slot != kNoSlot && !has_batch(); slot = next()) {
       send(table().key(slot).bytes, 1);
       count(slot, -1);
     }

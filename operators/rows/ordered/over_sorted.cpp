@@ -84,10 +84,13 @@ class OverSorted final : public PartitionedOperator {
     if (time != EventTime::max()) return Progress::Done;
     std::vector<Stretch> whole;
     waiting_.wake_some(0);
-    for (std::size_t rows = 0; rows < kRowsAtOnce && waiting_.earliest(); rows += whole.back().computed.end) {
+    for (std::size_t rows = 0, bytes = 0; rows < kRowsAtOnce && bytes < kStepBytes && waiting_.earliest();) {
       const Slot partition = waiting_.take_due(0);
       if (partition == kNoSlot) break;  // the next is on disk
-      whole.push_back({partition, {0, sorted_.rows(partition).size()}});
+      const SlotSequence& all = sorted_.rows(partition);
+      whole.push_back({partition, {0, all.size()}});
+      rows += all.size();
+      bytes += all.empty() ? 0 : all.size() * sorted_.row(all.at(0)).size();
     }
     correct(whole);
     for (const Stretch& stretch : whole) prefixes_.erase(stretch.partition);

@@ -12,6 +12,9 @@
 
 namespace weir::rows {
 
+/// An operator that sends rows from its state ends a step after about so many bytes of them, however few they are.
+inline constexpr std::size_t kStepBytes = 2 << 20;
+
 class PackedEmitter {
  public:
   void open(OperatorContext& context, RowTypePtr type);

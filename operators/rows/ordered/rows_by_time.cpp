@@ -93,7 +93,8 @@ bool RowsByTime::any_due(std::int64_t time) {
 
 RowsByTime::Due RowsByTime::take(std::int64_t time, std::size_t enough) {
   Due due;
-  while (any_due(due.times.size() < enough ? time : due.times.back())) {
+  for (std::size_t bytes = 0; any_due(due.times.size() < enough && bytes < kStepBytes ? time : due.times.back());
+       bytes += rows_.back().size()) {
     const Place first = pop();
     due.times.push_back(first.time);
     taken_.push_back(first.slot);

@@ -30,7 +30,7 @@ class RowsByTime {
     std::vector<std::int64_t> times;
   };
   bool any_due(std::int64_t time);
-  /// Takes rows at or before a time: `enough` of them if there are so many, and then the others that have the last one's time.
+  /// Takes rows at or before a time: `enough` of them if there are so many, or fewer large ones, and then the others that have the last one's time.
   Due take(std::int64_t time, std::size_t enough);
 
  private:

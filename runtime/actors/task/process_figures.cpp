@@ -1,6 +1,5 @@
 #include <weir/actors/process_figures.hpp>
 
-#include <algorithm>
 #include <ctime>
 #include <fstream>
 #include <map>
@@ -19,7 +18,7 @@ std::map<std::string, std::uint64_t> own_status() {
   std::map<std::string, std::uint64_t> numbers;
   std::ifstream file("/proc/self/status");
   for (std::string line; std::getline(file, line);) {
-    if (!line.starts_with("Vm") && !line.starts_with("Threads")) continue;
+    if (!line.starts_with("Vm")) continue;
     std::istringstream words(line);
     std::string name;
     std::uint64_t number = 0;
@@ -38,12 +37,9 @@ std::optional<wire::ProcessFigures> process_figures() {
   wire::ProcessFigures figures;
   figures.resident_bytes = status["VmRSS:"] * kKibibyte;
   figures.cpu_ns = static_cast<std::uint64_t>(cpu.tv_sec) * 1'000'000'000 + static_cast<std::uint64_t>(cpu.tv_nsec);
-  // The system counts every stack but the first in full, though little of it is used.
-  const std::uint64_t data = status["VmData:"] * kKibibyte;
-  const std::uint64_t stacks = std::min(data, (std::max<std::uint64_t>(status["Threads:"], 1) - 1) * thread_stack_bytes());
-  figures.memory_bytes = data - std::min(data, stacks + reusable_memory_bytes());
-  const std::uint64_t limit = memory_limit_bytes();
-  figures.memory_limit_bytes = limit - std::min(limit, stacks);
+  const MemoryInUse memory = memory_in_use();
+  figures.memory_bytes = memory.used_bytes;
+  figures.memory_limit_bytes = memory.limit_bytes;
   cpu_set_t allowed;
   if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) figures.cores = static_cast<std::uint32_t>(CPU_COUNT(&allowed));
   return figures;

@@ -58,7 +58,9 @@ std::string full_disk_text(const std::string& node, std::string_view failure) {
   return (tells_of_full_store(failure) ? "the checkpoint store on the disk of " : "the disk of ") + phrase::node(node);
 }
 
-bool tells_of_full_memory(std::string_view failure) { return holds_any(failure, {"bad_alloc", "Cannot allocate memory", kAtMemoryLimit}); }
+bool tells_of_full_memory(std::string_view failure) {
+  return holds_any(failure, {"bad_alloc", "Cannot allocate memory", "--worker-memory)", kAtMemoryLimit});
+}
 
 bool tells_of_hang(std::string_view failure) { return holds_any(failure, {" has not come back for "}); }
 

@@ -109,7 +109,8 @@ std::optional<Finding> lost_node_of(const JobObservation& job, const JobPast& pa
     const api::LagInfo lag = past.lag.value_or(api::LagInfo());
     finding.level = Level::Slow;
     finding.sentence += lag.seconds.value_or(0) >= 1 ? "the lag is " + phrase::time(*lag.seconds) : "the job has yet to catch up";
-    if (lag.catch_up_s) finding.sentence += ", and will be gone in about " + phrase::rough_time(*lag.catch_up_s);
+    const char* const ends = lag.seconds.value_or(0) >= 1 ? ", and will be gone in about " : ", which takes about ";
+    if (lag.catch_up_s) finding.sentence += ends + phrase::rough_time(*lag.catch_up_s);
   } else {
     if (job.now_ms - lost->at_ms > (is_back ? 2 * kNoticeLossMs : kWarnForMs)) return std::nullopt;
     finding.sentence += past.behind_ms ? "the job runs again" : "the job runs again and has caught up";

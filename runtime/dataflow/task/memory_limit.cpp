@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/base/process_memory.hpp>
-
 namespace weir {
 namespace {
 
@@ -20,15 +18,11 @@ std::uint64_t holders_of(const MemoryLimit::Claim& claim) { return static_cast<s
 
 }  // namespace
 
-MemoryLimit::MemoryLimit(std::uint64_t limit_bytes, std::function<std::uint64_t()> used_bytes)
-    : limit_bytes_(limit_bytes),
-      used_bytes_(std::move(used_bytes)),
-      spare_bytes_(static_cast<std::int64_t>(percent(kSpillingPercent))),
-      mark_bytes_(percent(kWaitingPercent)) {}
+MemoryLimit::MemoryLimit(std::function<MemoryInUse()> gauge)
+    : gauge_(std::move(gauge)), limit_bytes_(gauge_().limit_bytes), spare_bytes_(static_cast<std::int64_t>(percent(kSpillingPercent))) {}
 
 std::shared_ptr<MemoryLimit> MemoryLimit::of_process() {
-  const std::uint64_t limit = memory_limit_bytes();
-  return limit == 0 ? nullptr : std::make_shared<MemoryLimit>(limit, used_memory_bytes);
+  return memory_limit_bytes() == 0 ? nullptr : std::make_shared<MemoryLimit>(memory_in_use);
 }
 
 std::uint64_t MemoryLimit::buffer_share_bytes() const { return percent(kBuffersPercent) / holders_of(buffers_); }
@@ -41,16 +35,17 @@ void MemoryLimit::measure(std::int64_t now_ns) {
   const std::unique_lock lock(mutex_, std::try_to_lock);
   if (!lock) return;
   next_look_ns_ = now_ns + kBetweenLooksNs;
-  const std::uint64_t used = used_bytes_();
+  const auto [used, limit] = gauge_();
+  limit_bytes_ = limit;
   spare_bytes_ = static_cast<std::int64_t>(percent(kSpillingPercent)) - static_cast<std::int64_t>(used);
-  if (used + percent(2) < percent(kWaitingPercent)) mark_bytes_ = percent(kWaitingPercent);
-  if (used < mark_bytes_) {
+  if (used + percent(2) < percent(kWaitingPercent)) mark_bytes_ = 0;
+  if (used < std::max(mark_bytes_, percent(kWaitingPercent))) {
     holds_sources_ = false;
   } else if (!holds_sources_.exchange(true) || used + percent(1) < least_bytes_) {
     least_bytes_ = used;
     fell_ns_ = now_ns;
   } else if (now_ns - fell_ns_ >= kFutileWaitNs) {
-    mark_bytes_ = used + std::max(percent(1), (limit_bytes_ - std::min(used, limit_bytes_)) / 2);
+    mark_bytes_ = used + percent((100 - kWaitingPercent) / 2);
     holds_sources_ = false;
   }
 }

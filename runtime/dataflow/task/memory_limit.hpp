@@ -7,8 +7,8 @@
 //   80 %   rows that may go to disk do so
 //   88 %   sources wait, so that what is under way can drain
 //
-// Waiting does not help against state that must stay in memory. When it has freed nothing for a while, sources go on until half of the rest
-// is taken too, so a job that fits never stops for long. Any thread.
+// Waiting does not help against state that must stay in memory. When it has freed nothing for a while, sources go on until 6 % more
+// are taken, so a job that fits never stops for long. Any thread.
 #pragma once
 
 #include <atomic>
@@ -17,6 +17,8 @@
 #include <memory>
 #include <mutex>
 
+#include <weir/base/process_memory.hpp>
+
 namespace weir {
 
 /// The counter, among the metrics of a source, of the times that it has waited for memory.
@@ -24,7 +26,7 @@ inline constexpr const char* kMemoryWaitsMetric = "memory_waits";
 
 class MemoryLimit {
  public:
-  MemoryLimit(std::uint64_t limit_bytes, std::function<std::uint64_t()> used_bytes);
+  explicit MemoryLimit(std::function<MemoryInUse()> gauge);
   /// Null when the process has no limit.
   static std::shared_ptr<MemoryLimit> of_process();
 
@@ -47,8 +49,8 @@ class MemoryLimit {
   void measure(std::int64_t now_ns);
   std::uint64_t percent(std::uint64_t share) const { return limit_bytes_ / 100 * share; }
 
-  const std::uint64_t limit_bytes_;
-  const std::function<std::uint64_t()> used_bytes_;
+  const std::function<MemoryInUse()> gauge_;
+  std::atomic<std::uint64_t> limit_bytes_;  // changes as threads start and end
   const Claim buffers_ = std::make_shared<const bool>();
   const Claim tasks_ = std::make_shared<const bool>();
   std::atomic<std::int64_t> next_look_ns_ = 0;
@@ -56,7 +58,7 @@ class MemoryLimit {
   std::atomic<bool> holds_sources_ = false;
 
   std::mutex mutex_;               // for the rest
-  std::uint64_t mark_bytes_;       // from which sources wait
+  std::uint64_t mark_bytes_ = 0;   // from which sources wait, if that is above the usual
   std::uint64_t least_bytes_ = 0;  // since they do
   std::int64_t fell_ns_ = 0;       // when that last fell
 };

@@ -4,8 +4,9 @@
 
 #include <fcntl.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <unistd.h>
+
+#include <weir/base/process_memory.hpp>
 
 namespace weir {
 
@@ -15,8 +16,7 @@ void become_program(char* const* words, const ChildOptions& options) {
   ::sigprocmask(SIG_SETMASK, &none, nullptr);  // the daemon's threads block those that end it
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != options.parent) ::_exit(kNotStarted);
-  const rlimit memory{options.memory_bytes, options.memory_bytes};
-  if (options.memory_bytes > 0) ::setrlimit(RLIMIT_DATA, &memory);
+  if (options.memory_bytes > 0) limit_memory(options.memory_bytes);
   ::dup2(options.output, STDOUT_FILENO);
   ::dup2(options.output, STDERR_FILENO);
   ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);

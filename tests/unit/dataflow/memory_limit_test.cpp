@@ -18,7 +18,7 @@ struct LimitedProcess {
 
   std::uint64_t used = 0;
   std::int64_t now_ns = 0;
-  MemoryLimit limit{1000, [this] { return used; }};
+  MemoryLimit limit{[this] { return MemoryInUse{used, 1000}; }};
 };
 
 }  // namespace
@@ -37,7 +37,7 @@ TEST_CASE("a job that needs its memory is held up once, and again only when it g
   CHECK(process.waits(2900, 900));
   CHECK(!process.waits(200, 900));
   CHECK(!process.waits(3'600'000, 940));
-  CHECK(process.waits(10, 950));
+  CHECK(process.waits(10, 960));
   CHECK(!process.waits(10, 500));
   CHECK(process.waits(10, 890));
 }
