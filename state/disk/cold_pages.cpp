@@ -191,7 +191,7 @@ void ColdPages::erase_record(std::uint32_t slot, const PageCodec::Record& record
   }
 }
 
-ColdPages::Evicted ColdPages::evict_some(std::size_t wanted) {
+ColdPages::Evicted ColdPages::evict_some(std::size_t wanted, std::size_t spared_bytes) {
   WEIR_CHECK(!flushing_, "pages were evicted during a flush:", loaded_.table);
   // The table has nothing of an erased row, but the store still has.
   const std::vector<std::uint64_t> erased = table_.erased_hashes(erased_seen_);
@@ -203,7 +203,7 @@ ColdPages::Evicted ColdPages::evict_some(std::size_t wanted) {
   Evicted evicted;
   const std::size_t steps = std::min<std::size_t>(kPassedPerStep, 2 * std::size_t{resident_.slots()});
   for (std::size_t step = 0; step < steps && evicted.pages < wanted; ++step) {
-    const std::uint32_t slot = resident_.advance();
+    const std::uint32_t slot = resident_.advance(spared_bytes);
     if (slot == ResidentPages::kNone) continue;
     if (resident_[slot].pinned_in == next_flush_ || !table_.evict(resident_[slot].id)) {
       ++evicted.changed;

@@ -38,8 +38,8 @@ class ColdPages final : public Pager {
     std::size_t pages = 0;
     std::size_t changed = 0;  // that would have gone after a flush
   };
-  /// Takes a step, and stops once so many pages have gone.
-  Evicted evict_some(std::size_t wanted);
+  /// Takes a step, and stops once so many pages have gone. `spared_bytes`: see ResidentPages::advance.
+  Evicted evict_some(std::size_t wanted, std::size_t spared_bytes = 0);
   /// Right after a flush.
   void evict_all();
 

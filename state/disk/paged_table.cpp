@@ -16,6 +16,12 @@ std::uint64_t form_of(const HotTable& table, const KeyOwnership& ownership) {
   return form;
 }
 
+/// When memory is short, only the few largest pages are spared. Some megabytes beyond a tiny budget do no harm.
+std::size_t spared_bytes(Pressure pressure, std::size_t held_bytes) {
+  constexpr std::size_t kHarmlessBytes = 8 << 20;
+  return pressure == Pressure::Urgent && held_bytes > kHarmlessBytes ? held_bytes / 4 : 0;
+}
+
 }  // namespace
 
 PagedTable::PagedTable(std::string name, std::unique_ptr<HotTable> table, const StateScope& scope)
@@ -78,7 +84,7 @@ Relief PagedTable::relieve() {
     begin_flush(SnapshotMode::Full);
     return busy;
   }
-  const ColdPages::Evicted evicted = pages_->evict_some(pages_->resident() / 64 + 1);
+  const ColdPages::Evicted evicted = pages_->evict_some(pages_->resident() / 64 + 1, spared_bytes(now, table_->held_bytes()));
   const bool has_many_changes = evicted.changed > evicted.pages || (pages_->resident() == 0 && table_->held_bytes() > 0);
   if (has_many_changes && snapshots_->await_copy()) begin_flush(SnapshotMode::Delta);
   return evicted.pages > 0 || evicted.changed > 0 ? busy : Relief::None;

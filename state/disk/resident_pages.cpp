@@ -29,11 +29,12 @@ void ResidentPages::remove(std::uint32_t slot) {
   free_.push_back(slot);
 }
 
-std::uint32_t ResidentPages::advance() {
+std::uint32_t ResidentPages::advance(std::size_t spared_bytes) {
   hand_ = hand_ + 1 < slots() ? hand_ + 1 : 0;
   Page& page = pages_[hand_];
   if (!page.is_live || std::exchange(page.is_used, false)) return kNone;
-  return page.stored_bytes >= kLargePageBytes && uses_ - page.used_at < page.stored_bytes / kBytesPerUse ? kNone : hand_;
+  const bool is_spared = page.stored_bytes >= kLargePageBytes && page.stored_bytes >= spared_bytes;
+  return is_spared && uses_ - page.used_at < page.stored_bytes / kBytesPerUse ? kNone : hand_;
 }
 
 }  // namespace weir

@@ -50,8 +50,9 @@ class ResidentPages {
     pages_[slot].used_at = ++uses_;
   }
 
-  /// Moves the hand by one. Returns the slot there if its page may leave, and otherwise kNone. There must be slots.
-  std::uint32_t advance();
+  /// Moves the hand by one. Returns the slot there if its page may leave, and otherwise kNone. There must be slots. A large page is dear to load
+  /// again, so it stays for longer, if it has at least `spared_bytes`.
+  std::uint32_t advance(std::size_t spared_bytes = 0);
 
  private:
   SlotIndex index_;

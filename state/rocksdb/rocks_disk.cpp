@@ -100,7 +100,7 @@ rocksdb::Options options_for(const ColdDiskOptions& given, const rocksdb::Compac
   options.level_compaction_dynamic_level_bytes = true;
   options.compression = rocksdb::kNoCompression;
   options.bottommost_compression = rocksdb::kLZ4Compression;
-  options.compaction_readahead_size = 2 * kMiB;
+  options.compaction_readahead_size = std::min(2 * kMiB, memory / 256);  // for each of some dozen files at a time
   options.max_background_jobs = kBackgroundJobs;
   options.max_manifest_file_size = 4 * kMiB;  // each copy has one
   options.info_log = std::make_shared<NoLog>();

@@ -131,6 +131,15 @@ class ManyKeys(WeirTest):
         self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "sizes")], ['{"bytes":360000000,"n":60000}'])
         self.assertIn("memory", self.weir(*limited, stdin=script.replace("'sizes'", "'other'"), status=1))
 
+    def test_many_large_partitions_leave_memory_too(self):
+        script = """SET 'execution.runtime-mode' = 'batch';
+            CREATE TABLE t (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '1000000',
+              'fields.id.kind' = 'sequence', 'fields.id.start' = '10000', 'fields.id.end' = '14999');
+            SELECT COUNT(*), SUM(CHAR_LENGTH(later)) FROM (SELECT LEAD(text) OVER (PARTITION BY k ORDER BY id) AS later
+              FROM (SELECT id, MOD(id, 1500) AS k, REPEAT(CAST(id AS STRING), 10000) AS text FROM t))"""
+        limited = ["--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
+        self.assertIn("5000, 175000000", self.weir("sql", *limited, "--state", "disk", "--state-scratch", "scratch", stdin=script))
+
 
 class Cluster(ClusterTest):
     def step(self, above=0):
