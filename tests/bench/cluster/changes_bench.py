@@ -116,7 +116,7 @@ def run(options):
 
         print(f"filling {options.megabytes} MB of state", file=sys.stderr)
         end = time.monotonic() + past + 120
-        while not full():
+        while not (full() and settled()):  # on disk a checkpoint has more bytes than the state
             if time.monotonic() > end:
                 sys.exit("never: the state is as large as wanted")
             time.sleep(0.5)
