@@ -1,11 +1,12 @@
 #include <weir/connectors/followed_files.hpp>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstdlib>
 #include <ctime>
 #include <filesystem>
-#include <fstream>
+#include <system_error>
 #include <utility>
 
 #include <fcntl.h>
@@ -13,8 +14,10 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
+#include <unistd.h>
 
 #include <weir/base/compressed_name.hpp>
+#include <weir/base/descriptor.hpp>
 #include <weir/base/hash.hpp>
 #include <weir/connectors/file_lineage.hpp>
 #include <weir/connectors/file_rows.hpp>
@@ -66,12 +69,27 @@ std::optional<std::string> folder_of_target(const std::string& link) {
   return (error ? name.parent_path() : folder).string();
 }
 
+/// After a call that failed. A log that was taken for gone or rewritten because of a passing error would be read again.
+void fail_if_passing(const std::string& name) {
+  const int error = errno;
+  if (error == EIO || error == EMFILE || error == ENFILE || error == ENOMEM || error == ETIMEDOUT)
+    throw Failure("cannot read " + name + ": " + std::generic_category().message(error));
+}
+
+/// Of the bytes that are there.
 std::uint64_t hash_of_range(const std::string& name, std::uint64_t begin, std::uint64_t end) {
   std::string bytes(end - begin, '\0');
-  std::ifstream file(name, std::ios::binary);
-  if (begin > 0) file.seekg(static_cast<std::streamoff>(begin));
-  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  bytes.resize(static_cast<std::size_t>(file.gcount()));
+  std::size_t filled = 0;
+  const Descriptor file(::open(name.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (!file.valid()) fail_if_passing(name);
+  while (file.valid() && filled < bytes.size()) {
+    const ssize_t count = ::pread(file.get(), bytes.data() + filled, bytes.size() - filled, static_cast<off_t>(begin + filled));
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) fail_if_passing(name);
+    if (count <= 0) break;
+    filled += static_cast<std::size_t>(count);
+  }
+  bytes.resize(filled);
   return hash_bytes(bytes);
 }
 
@@ -174,7 +192,10 @@ std::optional<FoundSplit> FollowedFiles::look_at(const std::string& name) { retu
 
 std::optional<FoundSplit> FollowedFiles::describe(const std::string& name, Name kind) {
   struct statx status{};
-  if (::statx(AT_FDCWD, name.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &status) != 0) return std::nullopt;
+  if (::statx(AT_FDCWD, name.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &status) != 0) {
+    fail_if_passing(name);
+    return std::nullopt;
+  }
   FoundSplit file{name, makedev(status.stx_dev_major, status.stx_dev_minor), 0, status.stx_size};
   const bool is_settled = std::abs(std::time(nullptr) - status.stx_ctime.tv_sec) > kCoarsestClock;
   file.version = is_settled ? nanoseconds_of(status.stx_ctime) : FoundSplit::kUnsettled;

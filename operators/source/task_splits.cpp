@@ -142,6 +142,7 @@ void TaskSplits::look() {
   const std::int64_t began_ns = followed_ ? followed_->clock_ns() : 0;
   if (followed_) {
     found = followed_->look();
+    if (!found) found = look_for_growth();
   } else {
     found.emplace();
     for (std::string& name : source_.discover()) found->push_back({.name = std::move(name)});
@@ -151,8 +152,6 @@ void TaskSplits::look() {
     for (FoundSplit& split : *found) split.name = own_name(split.name);
     unseen = unseen_rotations();
     match(*found);
-  } else {
-    look_for_growth();
   }
   for (const FoundSplit& split : unseen) take_up(split);
   const auto is_known = [this](const FoundSplit& split) { return known_.contains(id_of(split)); };
@@ -326,7 +325,7 @@ void TaskSplits::keep_renamed_empty(Splits& gone) {
   gone.merge(empty);
 }
 
-void TaskSplits::look_for_growth() {
+std::optional<std::vector<FoundSplit>> TaskSplits::look_for_growth() {
   auto next = known_.upper_bound(grown_up_to_);
   for (std::size_t asked = std::min(kAskedAtATime, known_.size()); asked > 0; --asked, ++next) {
     if (next == known_.end()) next = known_.begin();
@@ -335,9 +334,12 @@ void TaskSplits::look_for_growth() {
     if (!split.record.ended) continue;
     const auto now = followed_->look_at(split.record.split);
     if (!now || id_of(*now) != id) continue;  // renamed: look() will tell
+    // Known by its name alone, a rotated log would be taken for rewritten, and read again, when the next one has just got that name.
+    if (auto found = in_one_place(split.record, *now) ? std::nullopt : followed_->look()) return found;
     read_on_if_changed(split.record, *now);
     if (!split.record.ended) deal(split);
   }
+  return std::nullopt;
 }
 
 /// A split that was read to its end goes on when there is more of it, and begins anew when other bytes are in its place.

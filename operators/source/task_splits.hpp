@@ -79,7 +79,8 @@ class TaskSplits {
   void keep_renamed(Splits& gone);
   void keep_renamed_empty(Splits& gone);
   std::optional<FoundSplit> under_its_name(const SplitRecord& record) const;
-  void look_for_growth();
+  /// When no name had changed a moment ago. Returns all splits if one has since.
+  std::optional<std::vector<FoundSplit>> look_for_growth();
   void read_on_if_changed(SplitRecord& record, const FoundSplit& now);
   bool begins_as(const SplitRecord& record, const FoundSplit& now) const;
   /// Of files that are not followed. Throws PermanentFailure when one has other bytes before its position.

@@ -3,7 +3,10 @@
 
 #include <algorithm>
 
+#include <sys/resource.h>
+
 #include <weir/connectors/file_lineage.hpp>
+#include <weir/connectors/followed_files.hpp>
 
 #include "unit/connectors/file_trials.hpp"
 
@@ -15,7 +18,7 @@ using namespace weir::testing::file_trials;
 namespace {
 
 /// Follows lines, and calls `step` before each use of a file's name.
-class SteppedLines final : public Source<std::string>, public FollowedSplits {
+class SteppedLines : public Source<std::string>, public FollowedSplits {
  public:
   SteppedLines(const std::string& path, std::function<void()> step)
       : lines_(TextLines{.path = path, .follow = Follow::NewFiles}.make()),
@@ -36,15 +39,25 @@ class SteppedLines final : public Source<std::string>, public FollowedSplits {
   std::uint64_t hash_before(const std::string& name, std::uint64_t end) override { return files().hash_before(name, end); }
   bool removed(const std::string& name, std::uint64_t device) override { return files().removed(name, device); }
 
- private:
+ protected:
   FollowedSplits& files() {
     step_();
     return files_;
   }
 
+ private:
   const std::unique_ptr<Source<std::string>> lines_;
   FollowedSplits& files_;
   const std::function<void()> step_;
+};
+
+/// Also finds what a log has become, which a cluster's task needs.
+class TracedLines final : public SteppedLines {
+ public:
+  using SteppedLines::SteppedLines;
+
+  std::int64_t clock_ns() override { return files().clock_ns(); }
+  std::vector<RotatedSplit> rotated_since(std::int64_t born_ns) override { return files().rotated_since(born_ns); }
 };
 
 /// Changes a growing log before the step of that number. `change` returns the lines that it adds. False when there are fewer steps.
@@ -91,6 +104,52 @@ TEST_CASE("a log is read once, whatever step of its source it is rotated before"
       CHECK(moment > 10);
     }
   }
+}
+
+TEST_CASE("in a cluster a log that has rested is read once, whatever step of its source it replaces the last rotated one before") {
+  for (int moment = 0;; ++moment) {
+    int steps = 0;
+    const TemporaryDirectory directory;
+    const auto log = directory / "app.log";
+    const auto rotate = [&] {
+      std::filesystem::rename(log, directory / "app.log.1");
+      put(log, "");
+    };
+    bool is_armed = false;
+    const auto step = [&] {
+      if (!is_armed || steps++ != moment) return;
+      append(log, "last\n");
+      rotate();
+    };
+    put(log, "monday\n");
+    TaskHarness task([&] { return std::make_unique<ReadSplits>(std::make_unique<TracedLines>(log, step)); },
+                     {.attempt = {.job = 3, .attempt = 1}});
+    task.run();
+    rotate();
+    append(log, "tuesday\n");
+    make_old(directory.path());
+    task.advance(2s);
+    is_armed = true;
+    task.advance(1s);
+    is_armed = false;
+    task.advance(2s);
+    INFO("before step ", moment);
+    REQUIRE(steps > 2);
+    if (steps <= moment) break;
+    CHECK(taken<std::string>(task) == Lines{"monday", "tuesday", "last"});
+  }
+}
+
+TEST_CASE("a log is not taken for another one while no file can be opened") {
+  const TemporaryDirectory directory;
+  put(directory / "app.log", "row\n");
+  FollowedFiles files(directory.path());
+  rlimit before{};
+  REQUIRE(::getrlimit(RLIMIT_NOFILE, &before) == 0);
+  const rlimit none{0, before.rlim_max};
+  ::setrlimit(RLIMIT_NOFILE, &none);
+  CHECK_THROWS_WITH_AS(files.hash_of_head(directory / "app.log", 4), doctest::Contains("app.log: Too many open files"), Failure);
+  ::setrlimit(RLIMIT_NOFILE, &before);
 }
 
 TEST_CASE("a log is read once, whatever step of its source a longer copy replaces it before") {
