@@ -6,6 +6,13 @@
 #include <weir/state/large_tables.hpp>
 
 namespace weir {
+namespace {
+
+void finish_restore_of(Table* table) {
+  if (table != nullptr) table->finish_restore();
+}
+
+}  // namespace
 
 OperatorState::OperatorState(StateScope scope, std::vector<StateChunk> restored)
     : scope_(std::move(scope)), restored_(std::move(restored)), has_restored_(!restored_.empty()) {
@@ -37,7 +44,7 @@ void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table
   if (large_) large_->watch(name, *table);
   tables_.emplace(name, std::move(table));
   for (StateChunk& chunk : std::exchange(restored_, {})) restore(std::move(chunk));
-  end_round();
+  finish_restore_of(std::exchange(restoring_, nullptr));
 }
 
 std::optional<std::string> OperatorState::label(const std::string& name, const std::string& text) {
@@ -75,7 +82,7 @@ void OperatorState::restore(StateChunk chunk) {
   const auto found = tables_.find(is_beside ? name_beside(chunk.table) : chunk.table);
   if (found == tables_.end()) return restored_.push_back(std::move(chunk));
   if (labels_.contains(chunk.table)) return;
-  if (restoring_ != found->second.get()) end_round();  // tables share rows: one at a time may have some half made
+  if (restoring_ != found->second.get()) finish_restore_of(restoring_);  // tables share rows: one at a time may have some half made
   restoring_ = found->second.get();
   try {
     restoring_->restore(chunk);
@@ -95,7 +102,8 @@ void OperatorState::warn_of_dropped_fields(const StateChunk& chunk) {
 }
 
 void OperatorState::end_round() {
-  if (Table* table = std::exchange(restoring_, nullptr)) table->finish_restore();
+  finish_restore_of(std::exchange(restoring_, nullptr));
+  if (large_) large_->end_round();
 }
 
 std::vector<std::string> OperatorState::unclaimed() const {

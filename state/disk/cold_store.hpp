@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -43,6 +44,13 @@ using CopyId = std::uint64_t;
 class ColdStore {
  public:
   enum class Change : std::uint8_t { Put, Merge, Erase };
+  struct Changed {
+    Change change = Change::Put;
+    std::string_view key;
+    std::string_view value;
+  };
+  /// Gives changes in the order of their keys, one for each. A change is valid until the next call.
+  using SortedChanges = std::function<std::optional<Changed>()>;
 
   virtual ~ColdStore() = default;
 
@@ -53,6 +61,11 @@ class ColdStore {
   /// Is not seen before commit().
   virtual void change(Change change, std::string_view key, std::string_view value) = 0;
   virtual void commit() = 0;
+  /// Commits very many changes, for less than one by one. It waits while compaction is behind.
+  virtual void load(const SortedChanges& next) {
+    while (const auto changed = next()) change(changed->change, changed->key, changed->value);
+    commit();
+  }
 
   /// Begins a copy that outlives the process. Nothing may be committed until await_copy() is true. A copy that fails is missed later.
   virtual CopyId begin_copy() = 0;

@@ -28,6 +28,10 @@ void LargeTables::end_first_round() {
   for (const auto& [name, table] : paged_) table->end_first_round();
 }
 
+void LargeTables::end_round() {
+  for (const auto& [name, table] : paged_) table->end_round();
+}
+
 void LargeTables::set_terms(const SnapshotTerms& terms) {
   for (const auto& [name, table] : paged_) table->set_terms(terms);
 }

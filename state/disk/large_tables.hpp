@@ -24,6 +24,7 @@ class LargeTables {
   /// The names of those that go on from a local copy, and need no chunks of that checkpoint.
   const std::vector<std::string>& recovered() const { return recovered_; }
   void end_first_round();
+  void end_round();
 
   void set_terms(const SnapshotTerms& terms);
   /// Between two calls of the operator.

@@ -22,6 +22,19 @@ StoredRecord take_record(std::string_view& page) {
   return record;
 }
 
+/// Most pages have one row.
+std::optional<StoredRecord> last_of_only_key(std::span<const std::string_view> oldest_first) {
+  std::optional<StoredRecord> last;
+  for (std::string_view page : oldest_first) {
+    while (!page.empty()) {
+      const StoredRecord record = take_record(page);
+      if (last && last->key != record.key) return std::nullopt;
+      last = record;
+    }
+  }
+  return last;
+}
+
 }  // namespace
 
 PageCodec::PageCodec(std::string table, std::string schema, PageBy by)
@@ -75,6 +88,7 @@ std::optional<std::string_view> PageCodec::add_rows(std::string_view page, Colum
 }
 
 std::string merge_pages(std::span<const std::string_view> oldest_first) {
+  if (const auto last = last_of_only_key(oldest_first)) return last->value ? std::string(last->bytes) : std::string();
   std::vector<StoredRecord> records;
   SlotIndex places;
   for (std::string_view page : oldest_first) {

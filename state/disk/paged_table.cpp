@@ -33,7 +33,7 @@ PagedTable::PagedTable(std::string name, std::unique_ptr<HotTable> table, const 
       is_checkpointed_(scope.checkpointed) {}
 
 void PagedTable::use_store(std::unique_ptr<ColdStore> store) {
-  pages_.emplace(*table_, codec_, std::move(store));
+  pages_.emplace(*table_, codec_, std::make_unique<RestoringStore>(std::move(store), *disk_.stores));
   snapshots_.emplace(*pages_, codec_, *disk_.stores, copy_);
 }
 
@@ -140,13 +140,24 @@ void PagedTable::restore(const StateChunk& chunk) {
     if (!may_spill_ || pressure() == Pressure::None) return;
     finish();
     use_store(disk_.stores->open_store());
-    begin_flush(SnapshotMode::Full);
-    finish_flush();
+    pages_->store().gather([this] {
+      begin_flush(SnapshotMode::Full);
+      finish_flush();
+    });
     pages_->evict_all();
     if (is_checkpointed_) snapshots_->continue_chain(std::nullopt);
+  }
+  if (pressure() != Pressure::None) {
+    pages_->store().set_aside();
     pressure();
   }
   if (!is_as_stored_ || table_->was_rewritten()) snapshots_->break_chain();
+}
+
+void PagedTable::end_round() {
+  if (!pages_) return;
+  pages_->store().finish();
+  pressure();
 }
 
 }  // namespace weir

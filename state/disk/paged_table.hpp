@@ -18,6 +18,8 @@ class PagedTable final : public Table {
   /// Before anything is restored: goes on from one of these copies if it can, and passes over chunks until end_first_round().
   bool open_copy(const std::vector<StoreCopy>& copies);
   void end_first_round() { is_from_copy_ = false; }
+  /// Puts what was restored into its store now, and not at its first use.
+  void end_round();
   /// Before this it takes all that is restored into memory, since its operator is not open yet.
   void allow_spilling() { may_spill_ = true; }
 

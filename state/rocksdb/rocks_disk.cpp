@@ -97,7 +97,11 @@ rocksdb::Options options_for(const ColdDiskOptions& given, const rocksdb::Compac
   options.allow_concurrent_memtable_write = false;
   options.merge_operator = std::make_shared<PageMerger>(given.merge);
   options.compaction_filter = &filter;
+  // Keys are hashes, so every compaction rewrites what it meets in the next level. Levels that are close in size rewrite least.
   options.level_compaction_dynamic_level_bytes = true;
+  options.level0_file_num_compaction_trigger = 8;
+  options.max_bytes_for_level_base = 16 * options.write_buffer_size;
+  options.max_bytes_for_level_multiplier = 5;
   options.compression = rocksdb::kNoCompression;
   options.bottommost_compression = rocksdb::kLZ4Compression;
   options.compaction_readahead_size = std::min(2 * kMiB, memory / 256);  // for each of some dozen files at a time

@@ -5,8 +5,10 @@
 #include <future>
 #include <map>
 #include <random>
+#include <thread>
 
 #include <rocksdb/db.h>
+#include <rocksdb/sst_file_writer.h>
 #include <rocksdb/utilities/checkpoint.h>
 #include <rocksdb/write_batch.h>
 
@@ -19,6 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using Steady = std::chrono::steady_clock;
+using Figure = rocksdb::DB::Properties;
 
 constexpr std::chrono::microseconds kSlowRead{25};      // of a key: one in the page cache takes a fraction of this
 constexpr std::size_t kLeastSharedKeys = 4;             // for each thread
@@ -98,6 +101,20 @@ class RocksStore final : public ColdStore {
     batch_.Clear();
   }
 
+  void load(const SortedChanges& next) override {
+    const std::string file = (live_.path() / "loaded.sst").string();
+    for (auto changed = next(); changed;) {
+      rocksdb::SstFileWriter writer({}, shared_.options, nullptr, false);
+      check(writer.Open(file));
+      for (; changed && writer.FileSize() < shared_.options.target_file_size_base; changed = next()) {
+        const auto& [change, key, value] = *changed;
+        check(change == Change::Put ? writer.Put(key, value) : change == Change::Merge ? writer.Merge(key, value) : writer.Delete(key));
+      }
+      check(writer.Finish());
+      ingest(file);
+    }
+  }
+
   CopyId begin_copy() override {
     copying_id_ = random_id();
     copying_ = std::async(std::launch::async | std::launch::deferred, [this, unfinished = unfinished_copy()] {
@@ -169,6 +186,21 @@ class RocksStore final : public ColdStore {
 
   fs::path unfinished_copy() const { return live_.path() / std::to_string(copying_id_); }
 
+  /// RocksDB takes any number of files, and would then stop the writes that follow.
+  void ingest(const std::string& file) {
+    rocksdb::IngestExternalFileOptions options;
+    options.move_files = true;
+    options.snapshot_consistency = false;
+    options.write_global_seqno = false;  // copies have links to the file
+    check(db_->IngestExternalFile({file}, options));
+    const auto is_behind = [this] {
+      std::string files;
+      return db_->GetProperty(Figure::kNumFilesAtLevelPrefix + "0", &files) &&
+             std::stoi(files) >= shared_.options.level0_slowdown_writes_trigger / 2;
+    };
+    while (is_behind() && figure(Figure::kBackgroundErrors) == 0) std::this_thread::sleep_for(kBetweenLooks);
+  }
+
   /// Any thread.
   rocksdb::Status read_sorted(std::span<const std::string_view> keys, std::span<std::string> values) const {
     const std::vector<rocksdb::Slice> slices(keys.begin(), keys.end());
@@ -189,16 +221,16 @@ class RocksStore final : public ColdStore {
     throw Failure("state on disk in " + shared_.directory.string() + " has failed: " + status.ToString());
   }
 
+  std::uint64_t figure(const std::string& name) const {
+    std::uint64_t value = 0;
+    return db_->GetIntProperty(name, &value) ? value : 0;
+  }
+
   const Figures& look() const {
     if (Steady::now() - figures_.taken < kBetweenLooks) return figures_;
-    const auto figure = [this](const std::string& name) {
-      std::uint64_t value = 0;
-      return db_->GetIntProperty(name, &value) ? value : 0;
-    };
-    using Names = rocksdb::DB::Properties;
     // After a failure writes are stopped for good, and the next one says why.
-    const bool is_behind = figure(Names::kIsWriteStopped) != 0 && figure(Names::kBackgroundErrors) == 0;
-    return figures_ = {Steady::now(), figure(Names::kLiveSstFilesSize) + figure(Names::kCurSizeAllMemTables), is_behind};
+    const bool is_behind = figure(Figure::kIsWriteStopped) != 0 && figure(Figure::kBackgroundErrors) == 0;
+    return figures_ = {Steady::now(), figure(Figure::kLiveSstFilesSize) + figure(Figure::kCurSizeAllMemTables), is_behind};
   }
 
   Shared& shared_;

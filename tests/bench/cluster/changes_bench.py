@@ -91,9 +91,9 @@ def draw(latencies, marks, file):
 
 
 def run(options):
-    # In a checkpoint a slice takes 11 bytes, and a key of large_state with 64 bytes of text 130.
-    past = options.megabytes * 1_000_000 // (11 if options.job == "hot_items" else 130) // options.rate
-    own = {"seconds": past, "from": past * options.rate} if options.job == "hot_items" else {"keys": past * options.rate, "bytes": 64}
+    # In a checkpoint a slice takes 11 bytes, and a key of large_state 66 beside its text.
+    past = options.megabytes * 1_000_000 // (11 if options.job == "hot_items" else 66 + options.bytes) // options.rate
+    own = {"seconds": past, "from": past * options.rate} if options.job == "hot_items" else {"keys": past * options.rate, "bytes": options.bytes}
     latencies = Latencies(options.rate, past)
     rows, marks = [], []
     with tempfile.TemporaryDirectory() as place, Cluster(options.build, Path(place), 3, ["--slots", "4", "--drain-timeout", "5min"]) as cluster:
@@ -191,6 +191,7 @@ def main():
     parser.add_argument("--build", type=Path, default=Path(__file__).resolve().parents[3] / "build")
     parser.add_argument("--job", choices=["hot_items", "large_state"], default="hot_items", help="sliding windows, or a keyed function")
     parser.add_argument("--megabytes", type=int, default=1000, help="of keyed state, as a checkpoint has it")
+    parser.add_argument("--bytes", type=int, default=64, help="of text for each key of large_state")
     parser.add_argument("--rate", type=int, default=50_000, help="records a second")
     parser.add_argument("--state-memory", metavar="SIZE", help="keep state on disk, with so much memory in each worker; also loses a node")
     parser.add_argument("--svg", type=Path, help="draws the latency over time")

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstring>
 #include <ctime>
+#include <utility>
 
 #include <weir/weir.hpp>
 
@@ -51,6 +52,7 @@ struct Visiting {
   Phases phases;
   std::size_t bytes = 0;
   weir::Value<Account> accounts = {};
+  bool has_begun = false;
 
   void open(weir::KeyedState& state) { accounts = state.value<Account>("account"); }
 
@@ -66,7 +68,8 @@ struct Visiting {
     ++account.visits;
     if (key % 1024 == 0) context.emit({number, account.visits});
     accounts.set(std::move(account));
-    if (number >= phases.keys && (number - phases.keys) % (phases.updates / 10) == 0) mark(number);
+    const bool is_first = !std::exchange(has_begun, true);
+    if (is_first || (number >= phases.keys && (number - phases.keys) % (phases.updates / 10) == 0)) mark(number);
   }
 
   static void mark(std::int64_t number) {
