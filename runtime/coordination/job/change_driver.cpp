@@ -36,6 +36,11 @@ void ChangeDriver::pursue(const Manifest* newest, ProcessingTime now) {
   }
 }
 
+std::optional<ProcessingTime> ChangeDriver::next_event() const {
+  if (!runs()) return std::nullopt;
+  return stage_ == Stage::Copying && !supervisor_.ending() ? earliest({again_at_, handover_.next_event()}) : again_at_;
+}
+
 void ChangeDriver::prepare(ProcessingTime now) {
   if (!failure_.empty()) environment_.warn(wanted_.name + " is prepared anew: " + std::exchange(failure_, {}));
   const auto copying = failures_ + 1 < kChangeTries ? Handover::Copying::Ahead : Handover::Copying::AtTheSwitch;
@@ -57,11 +62,11 @@ void ChangeDriver::hand_over(const Manifest* newest, ProcessingTime now) {
   // Other code may have no use for records in flight, and a shadow must begin at the same row as the job.
   const bool aligns = wanted_.new_code || wanted_.drops_state || wanted_.shadow;
   const Barrier::Mode of_round = aligns ? Barrier::Mode::Draining : Barrier::Mode::Switching;
+  const bool is_ordinary = supervisor_.checkpoints().next_is_full() || handover_.is_copying();
   const Barrier::Mode of_switch = aligns ? Barrier::Mode::Aligned : Barrier::Mode::Switching;
   switch (handover_.next(supervisor_.checkpoints(), newest, now)) {
     case Handover::Step::Wait: return;
-    case Handover::Step::Checkpoint:
-      return supervisor_.checkpoint(now, supervisor_.checkpoints().next_is_full() ? Barrier::Mode::Aligned : of_round);
+    case Handover::Step::Checkpoint: return supervisor_.checkpoint(now, is_ordinary ? Barrier::Mode::Aligned : of_round);
     case Handover::Step::Hold: return supervisor_.checkpoint(now, of_switch, Barrier::Afterwards::Hold);
     case Handover::Step::Switch: return switch_over(now);
     case Handover::Step::Copy: environment_.copy(*newest); break;  // which is over at once when all tasks stay

@@ -64,7 +64,7 @@ class ChangeDriver {
   /// Takes the steps that are due. `newest` is the job's newest complete checkpoint, or null.
   void pursue(const Manifest* newest, ProcessingTime now);
   /// When to call pursue() although nothing has happened.
-  std::optional<ProcessingTime> next_event() const { return runs() ? again_at_ : std::nullopt; }
+  std::optional<ProcessingTime> next_event() const;
 
   /// Each effect of the supervisor, before it is carried out.
   void observe(const JobEffect& effect, ProcessingTime now);

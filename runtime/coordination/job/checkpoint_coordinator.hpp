@@ -60,6 +60,7 @@ class CheckpointCoordinator {
   bool next_is_full() const { return !parent_usable_ || full_required_ || (!followed_ && wants_full()); }
   /// The time between two checkpoints from now on; empty: none comes by itself.
   void set_interval(std::optional<Duration> interval, ProcessingTime now);
+  std::optional<Duration> interval() const { return options_.interval; }
   /// The attempt is over, or its last checkpoint is complete.
   void stop();
 

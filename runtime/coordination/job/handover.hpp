@@ -1,11 +1,12 @@
 // Decides how the state of a running job gets to the tasks that are to replace some of its own. A pure state machine, the same for a
 // cluster and for a job in one process: a ChangeDriver asks next() whenever something has happened, and does what it says.
 //
-//   handover := Checkpoint? Copy (Checkpoint Copy)* Hold Switch       StartOver at any point
+//   handover := Checkpoint? round (Checkpoint round)* Hold Switch       StartOver at any point
+//   round    := Copy Checkpoint*
 //
 // Each round copies what has changed during the one before, so rounds get shorter. When they are short, or get no shorter, all tasks
 // hold at one more checkpoint: only its changes are copied while the job stands still. The driver lets these checkpoints overtake, so
-// that none waits for a backlog.
+// that none waits for a backlog. A round of large state lasts minutes, so checkpoints go on within it, and sinks publish.
 #pragma once
 
 #include <cstdint>
@@ -33,6 +34,9 @@ class Handover {
 
   /// `newest` is the job's newest complete checkpoint, or null.
   Step next(const CheckpointCoordinator& checkpoints, const Manifest* newest, ProcessingTime now);
+  /// When to ask again although nothing has happened.
+  std::optional<ProcessingTime> next_event() const { return checkpoint_at_; }
+  bool is_copying() const { return copies_since_.has_value(); }
   /// All successors have caught up.
   void copied(ProcessingTime now);
   /// 0: tasks were released.
@@ -40,10 +44,14 @@ class Handover {
   CheckpointId hold() const { return hold_; }
 
  private:
+  Step while_copying(const CheckpointCoordinator& checkpoints, const Manifest* newest, ProcessingTime now);
+  void plan_checkpoint(const CheckpointCoordinator& checkpoints, ProcessingTime now);
+
   Copying copying_;
   CopyRounds rounds_;
-  CheckpointId followed_ = 0;
   CheckpointId hold_ = 0;
+  CheckpointId seen_in_round_ = 0;  // the newest that was complete before the last round's end
+  std::optional<ProcessingTime> checkpoint_at_;
   std::optional<ProcessingTime> copies_since_;
   std::optional<Duration> took_;  // the last round
   bool close_enough_ = false;

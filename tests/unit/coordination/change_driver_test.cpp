@@ -135,6 +135,42 @@ struct ChangeBench final : ChangeEnvironment {
 
 }  // namespace
 
+TEST_CASE("checkpoints go on during a long round of copying") {
+  ChangeBench bench;
+  bench.supervisor.set_interval(Duration(1000), bench.now);
+  bench.prepared();
+  bench.complete();
+  bench.advance(Duration(9'999));
+  CHECK_FALSE(bench.supervisor.checkpoints().under_way());
+  CHECK(bench.driver.next_event() == bench.now + Duration(1));
+  for (const Duration later : {Duration(1), Duration(10'000)}) {
+    bench.advance(later);
+    CHECK(bench.barrier.mode == Barrier::Mode::Aligned);
+    bench.complete();
+  }
+  CHECK(bench.taken() == Calls{"prepare", "copy 1"});
+  SUBCASE("the next round copies one of its own") {
+    bench.copied(100);
+    CHECK(bench.barrier.mode == Barrier::Mode::Switching);
+    bench.complete();
+    CHECK(bench.taken() == Calls{"copy 4"});
+  }
+  SUBCASE("the change ends although rounds get no shorter") {
+    bench.copied(100);
+    bench.complete();
+    bench.advance(Duration(30'000));
+    bench.complete();
+    bench.copied(200);
+    CHECK(bench.barrier.afterwards == Barrier::Afterwards::Hold);
+  }
+  SUBCASE("after a full one it begins anew at once") {
+    bench.supervisor.require_full();
+    bench.advance(Duration(10'000));
+    bench.complete();
+    CHECK(bench.taken() == Calls{"drop", "prepare"});
+  }
+}
+
 TEST_CASE("a change copies in rounds, switches at a checkpoint at which tasks hold, and asks for one under the new plan") {
   ChangeBench bench;
   CHECK(bench.driver.stage() == Stage::Preparing);
