@@ -86,6 +86,7 @@ void ProgramJobs::look() {
 
 void ProgramJobs::refresh() {
   record_ = admin_.changes().record();
+  if (job_.state_backend().uses_disk) record_.plan.options[kStateBackendOption] = "disk";  // as on a cluster
   record_.outcome = job_.wait_for(Duration(0));
   if (record_.outcome) record_.ended_ms = now_ms();
   {

@@ -74,11 +74,13 @@ struct EmbeddedJob::Parts {
   Parts(Plan planned, const EmbeddedJobOptions& options)
       : plan(std::make_shared<const Plan>(std::move(planned))),
         board(std::make_shared<JobBoard>(plan->tasks.size())),
+        state_backend(options.state),
         config(make_config(options.threads)),
         system(config) {}
 
   std::shared_ptr<const Plan> plan;
   std::shared_ptr<JobBoard> board;
+  StateBackend state_backend;
   std::mutex tasks_mutex;
   PlannedTasks tasks{plan, board};
   SystemClock clock;
@@ -123,6 +125,7 @@ EmbeddedJob::~EmbeddedJob() {
 
 const JobBoard& EmbeddedJob::board() const { return *parts_->board; }
 const Plan& EmbeddedJob::plan() const { return *parts_->plan; }
+const StateBackend& EmbeddedJob::state_backend() const { return parts_->state_backend; }
 
 PlannedTasks EmbeddedJob::tasks() const {
   const std::lock_guard lock(parts_->tasks_mutex);

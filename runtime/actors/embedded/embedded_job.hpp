@@ -96,6 +96,7 @@ class EmbeddedJob {
   /// Of the plan that it began with.
   const JobBoard& board() const;
   const Plan& plan() const;
+  const StateBackend& state_backend() const;
   /// Of the plan that it has now.
   PlannedTasks tasks() const;
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include <weir/actors/part_names.hpp>
 #include <weir/base/text.hpp>
 #include <weir/coordination/protocol.hpp>
 
@@ -9,6 +10,7 @@ namespace weir {
 namespace {
 
 constexpr std::uint32_t kMostCopyRounds = 3;  // one does it, unless a disk fails or a part is damaged
+constexpr std::uint32_t kMostRecounts = 8;    // a checkpoint drops parts only when a sweep ends
 constexpr Duration kCountPatience{5000};      // a node drops what a leader says before it has heard who leads
 constexpr Duration kCopyPatience{60'000};     // a lot at 1 Mbit/s
 
@@ -23,7 +25,7 @@ void CopyRepair::doubt() {
   if (!is_worth_it()) return write_whole();
   stage_ = Stage::AwaitsCheckpoint;
   first_ = 0;
-  copy_rounds_ = 0;
+  copy_rounds_ = recounts_ = 0;
   asked_.clear();
 }
 
@@ -62,7 +64,8 @@ void CopyRepair::on_counted(ClusterNodeId from, const wire::PartsCounted& counte
   census_.held[from] = counted.held;
   if (!asked_.empty()) return;
   plan_ = plan_copies(job_.id, census_);
-  if (plan_.lacks_parts && census_.manifest.checkpoint != job_.record().newest_checkpoint()) return count();  // it may have been dropped
+  const bool may_be_dropped = plan_.lacks_parts && census_.manifest.checkpoint != job_.record().newest_checkpoint();
+  if (may_be_dropped && ++recounts_ <= kMostRecounts) return count();
   if (plan_.lacks_parts || (!plan_.lots.empty() && ++copy_rounds_ > kMostCopyRounds)) {
     job_.environment.warn(job_.id, "parts of its checkpoint cannot be copied; the next one has all state");
     write_whole();
@@ -97,8 +100,7 @@ void CopyRepair::ask(ClusterNodeId node) {
   ask_again_later();
   if (stage_ == Stage::Counting) return job_.send(node, job_.attempt, wire::CountParts{round_, encoded_manifest_});
   wire::CopyParts copy{round_, {}};
-  for (const ChunkId& chunk : plan_.lots[node].front())
-    copy.parts.push_back({chunk.checkpoint, chunk.operator_index, chunk.task, chunk.sequence});
+  for (const ChunkId& chunk : plan_.lots[node].front()) copy.parts.push_back(name_of_part(chunk));
   job_.send(node, job_.attempt, copy);
 }
 

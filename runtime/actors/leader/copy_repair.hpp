@@ -53,7 +53,8 @@ class CopyRepair {
   std::string encoded_manifest_;
   CopyPlan plan_;
   std::map<ClusterNodeId, ProcessingTime> asked_;  // who has not answered, and since when
-  std::uint32_t copy_rounds_ = 0;                  // since the doubt
+  std::uint32_t copy_rounds_ = 0;                  // this and the next: since the doubt
+  std::uint32_t recounts_ = 0;
   bool has_copied_ = false;
   bool will_ask_again_ = false;
 };

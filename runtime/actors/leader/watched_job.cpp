@@ -1,9 +1,10 @@
 #include <weir/actors/watched_job.hpp>
-#include <weir/state/state_backend.hpp>
 
 #include <algorithm>
 #include <cmath>
 #include <utility>
+
+#include <weir/state/state_backend.hpp>
 
 namespace weir {
 namespace {
@@ -61,7 +62,7 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
   seen.changing = !record.pending.empty();
   seen.limits = record.plan.rates();
   const auto backend = record.plan.options.find(kStateBackendOption);
-  seen.spills = backend != record.plan.options.end() && backend->second == "disk";
+  seen.spills = backend != record.plan.options.end() && backend->second.starts_with("disk");
   seen.checkpoints = checkpoint_sight(record, live, where, now);
   seen.nodes = where.nodes;
   if (live != nullptr) {

@@ -1,0 +1,23 @@
+// A piece of a checkpoint is a chunk in a store, and a part in messages.
+#pragma once
+
+#include <vector>
+
+#include <weir/base/bytes.hpp>
+#include <weir/state/checkpoint_store.hpp>
+#include <weir/wire/part_messages.hpp>
+
+namespace weir {
+
+inline wire::PartName name_of_part(const ChunkId& id) { return {id.checkpoint, id.operator_index, id.task, id.sequence}; }
+
+inline std::vector<Chunk> chunks_of_parts(const std::vector<wire::PartBytes>& parts) {
+  std::vector<Chunk> chunks;
+  for (const wire::PartBytes& part : parts) {
+    const auto bytes = as_span(part.bytes);
+    chunks.push_back({{part.checkpoint, part.node, part.index, part.sequence}, {bytes.begin(), bytes.end()}});
+  }
+  return chunks;
+}
+
+}  // namespace weir
