@@ -1,26 +1,13 @@
 #include <weir/actors/part_store.hpp>
 
-#include <weir/state/state_backend.hpp>
-
 #include <algorithm>
 #include <system_error>
 
-#include <weir/base/bytes.hpp>
+#include <weir/actors/part_names.hpp>
 #include <weir/base/version.hpp>
+#include <weir/state/state_backend.hpp>
 
 namespace weir {
-namespace {
-
-std::vector<Chunk> chunks_of_parts(const std::vector<wire::PartBytes>& parts) {
-  std::vector<Chunk> chunks;
-  for (const wire::PartBytes& part : parts) {
-    const auto bytes = as_span(part.bytes);
-    chunks.push_back({{part.checkpoint, part.node, part.index, part.sequence}, {bytes.begin(), bytes.end()}});
-  }
-  return chunks;
-}
-
-}  // namespace
 
 Result<CheckpointStore*> PartStore::store() {
   if (!store_) {

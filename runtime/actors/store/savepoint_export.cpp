@@ -3,7 +3,7 @@
 #include <map>
 #include <system_error>
 
-#include <weir/base/bytes.hpp>
+#include <weir/actors/part_names.hpp>
 #include <weir/base/version.hpp>
 
 namespace weir {
@@ -35,8 +35,7 @@ SavepointExport::~SavepointExport() {
 std::vector<wire::PartName> SavepointExport::next() {
   std::vector<wire::PartName> names;
   for (std::uint64_t bytes = 0; asked_ < parts_.size() && bytes < kRequestBytes; ++asked_) {
-    const ChunkId& chunk = parts_[asked_].chunk;
-    names.push_back({chunk.checkpoint, chunk.operator_index, chunk.task, chunk.sequence});
+    names.push_back(name_of_part(parts_[asked_].chunk));
     bytes += parts_[asked_].bytes;
   }
   return names;
@@ -55,12 +54,7 @@ Result<CheckpointStore*> SavepointExport::scratch() {
 Result<void> SavepointExport::add(const std::vector<wire::PartBytes>& parts) {
   auto store = scratch();
   if (!store) return store.error();
-  std::vector<Chunk> chunks;
-  for (const wire::PartBytes& part : parts) {
-    const auto bytes = as_span(part.bytes);
-    chunks.push_back({{part.checkpoint, part.node, part.index, part.sequence}, {bytes.begin(), bytes.end()}});
-  }
-  return (*store)->write(chunks);
+  return (*store)->write(chunks_of_parts(parts));
 }
 
 /// By a leader that wrote it and did not come to say so.

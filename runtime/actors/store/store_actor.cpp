@@ -8,10 +8,10 @@
 
 #include <caf/all.hpp>
 
+#include <weir/actors/export_queue.hpp>
 #include <weir/actors/long_packets.hpp>
 #include <weir/actors/part_store.hpp>
 #include <weir/actors/remote_messages.hpp>
-#include <weir/actors/savepoint_export.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/wire/control.hpp>
@@ -172,10 +172,6 @@ class Store {
         *options_.disk, [parts = parts_, work = std::move(work)] { return work(*parts); }, std::move(then));
   }
   template <class Work, class Then>
-  void with_savepoint(Work work, Then then) {
-    on_thread(options_.savepoints ? *options_.savepoints : *options_.disk, std::move(work), std::move(then));
-  }
-  template <class Work, class Then>
   void on_thread(SerialThread& thread, Work work, Then then) {
     thread.run([self = caf::actor_cast<caf::actor>(self_), work = std::move(work), then = std::move(then)] {
       auto result = attempt_at(work);
@@ -313,7 +309,7 @@ class Store {
 
   void on_own_parts(const wire::PartsRead& read) {
     auto one = copying_.extract(read.request);
-    if (one.empty()) return on_export_parts(read);
+    if (one.empty()) return exports_.on_parts(read);
     with_disk([parts = read.parts](PartStore& store) { return store.write_copies(parts); },
               [this, copying = one.mapped()](const Result<void>& written) {
                 tell(copying.asker, copying.attempt, wire::PartsCopied{copying.round, written ? "" : written.error().message});
@@ -341,59 +337,14 @@ class Store {
     on_disk([manifest = *manifest, retained = rewind.retained](PartStore& store) { (void)store.rewind(manifest, retained); });
   }
 
-  struct WantedExport {
-    caf::actor asker;
-    std::uint64_t attempt = 0;
-    Manifest manifest;
-    std::filesystem::path directory;
-  };
-  struct Exporting {
-    caf::actor asker;
-    std::uint64_t attempt = 0;
-    CheckpointId checkpoint = 0;
-    std::shared_ptr<SavepointExport> work;  // the thread that writes it has it, too, while it is at it
-  };
-
-  /// While one is under way, its node has come to lead again: nobody waits for that one any more, and its end would pass for
-  /// the end of this one.
   void on_export(std::uint64_t attempt, const wire::ExportSavepoint& request) {
     auto manifest = decode(request.manifest);
     if (!manifest) return tell(asker(), attempt, wire::SavepointWritten{manifest.error().message});
-    wanted_export_ = WantedExport{asker(), attempt, std::move(manifest).or_throw(), request.directory};
-    if (!exporting_) begin_export();
-  }
-
-  void begin_export() {
-    WantedExport wanted = std::move(*std::exchange(wanted_export_, std::nullopt));
-    const std::filesystem::path scratch = options_.directory.string() + kExportExtension;
-    exporting_ = Exporting{std::move(wanted.asker), wanted.attempt, wanted.manifest.checkpoint,
-                           std::make_shared<SavepointExport>(std::move(wanted.manifest), std::move(wanted.directory), scratch)};
-    export_on();
-  }
-
-  /// Asks itself for the next parts, as a worker would.
-  void export_on() {
-    if (wanted_export_) return begin_export();
-    const auto names = exporting_->work->next();
-    if (!names.empty()) return tell(self_, exporting_->attempt, wire::ReadParts{++last_number_, names, true});
-    with_savepoint([work = exporting_->work] { return work->finish(); }, [this](const Result<void>& done) { end_export(done); });
-  }
-
-  void on_export_parts(const wire::PartsRead& parts) {
-    if (!exporting_) return;
-    if (!parts.error.empty()) return end_export(Error{parts.error});
-    with_savepoint([work = exporting_->work, bytes = parts.parts] { return work->add(bytes); },
-                   [this](const Result<void>& added) {
-                     if (!exporting_) return;
-                     added ? export_on() : end_export(added);
-                   });
-  }
-
-  void end_export(const Result<void>& done) {
-    if (!exporting_) return;
-    if (wanted_export_) return begin_export();
-    tell(exporting_->asker, exporting_->attempt, wire::SavepointWritten{done ? "" : done.error().message, exporting_->checkpoint});
-    exporting_.reset();
+    const auto read = [this, attempt](std::vector<wire::PartName> names) {
+      tell(self_, attempt, wire::ReadParts{++last_number_, std::move(names), true});  // as a worker would
+    };
+    const auto answer = [this, attempt, leader = asker()](const wire::SavepointWritten& written) { tell(leader, attempt, written); };
+    exports_.add({std::move(manifest).or_throw(), request.directory, read, answer});
   }
 
   template <class Work>
@@ -420,8 +371,9 @@ class Store {
   std::map<std::uint64_t, Copying> copying_;
   std::map<caf::node_id, PacketCutter> cutters_;                          // by the processes of other nodes
   std::map<std::pair<caf::node_id, std::string>, PacketJoiner> joiners_;  // and kinds of packets, since these take different ways
-  std::optional<Exporting> exporting_;
-  std::optional<WantedExport> wanted_export_;  // once that is over
+  ExportQueue exports_{options_.directory.string() + kExportExtension, [this](auto work, auto then) {
+                         on_thread(options_.savepoints ? *options_.savepoints : *options_.disk, std::move(work), std::move(then));
+                       }};
 };
 
 }  // namespace

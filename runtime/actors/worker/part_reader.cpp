@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include <weir/actors/part_names.hpp>
 #include <weir/actors/stored_state.hpp>
 #include <weir/base/bytes.hpp>
 #include <weir/coordination/nan_keys.hpp>
@@ -11,8 +12,6 @@ namespace weir {
 namespace {
 
 constexpr std::uint64_t kRequestBytes = 8 << 20;
-
-wire::PartName name_of_part(const ChunkId& id) { return {id.checkpoint, id.operator_index, id.task, id.sequence}; }
 
 }  // namespace
 

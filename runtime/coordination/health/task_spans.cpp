@@ -1,8 +1,9 @@
 #include <weir/coordination/task_spans.hpp>
-#include <weir/dataflow/memory_limit.hpp>
 
 #include <algorithm>
 #include <utility>
+
+#include <weir/dataflow/memory_limit.hpp>
 
 namespace weir::diagnosis {
 namespace {

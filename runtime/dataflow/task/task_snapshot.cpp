@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include <weir/state/state_disk.hpp>
 
 namespace weir {
