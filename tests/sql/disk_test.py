@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import unittest
+from collections import Counter
 from datetime import datetime, timedelta
 from pathlib import Path
 
@@ -209,6 +210,45 @@ class Cluster(ClusterTest):
         self.weir("cancel", "totals", "--wait", status=None)
         self.weir("submit", "totals.sql", "--from-savepoint", saved, "--parallelism", "1")
         self.step()
+
+    def test_no_checkpoint_is_whole_after_a_savepoint_a_new_leader_or_a_rescale(self):
+        def add_rows(name, rows):
+            (self.folder / "rows").write_text("".join(f"{k},{text}\n" for k, text in rows))
+            (self.folder / "rows").rename(self.folder / "texts" / name)
+            for k, text in rows:
+                greatest[k] = max(text, greatest.get(k, ""))
+            wanted = Counter(text[0] for text in greatest.values())
+            lines = sorted(f'{{"first":"{first}","n":{n}}}' for first, n in wanted.items())
+            self.wait_until(lambda: sorted(row for _, row in +written_rows.rows_in(self.folder / "firsts")) == lines, "the counts")
+
+        def new_bytes():
+            recent = self.checkpoints("texts").get("recent") or []
+            return {run["id"]: run["new_bytes"] for run in recent if run["status"] == "complete"}
+
+        greatest = {}
+        self.start_nodes(3)
+        (self.folder / "texts").mkdir()
+        script = f"""
+            CREATE TABLE t (k INT, text STRING)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/texts', 'format' = 'csv', 'source.monitor-interval' = '50 ms');
+            CREATE TABLE firsts (`first` STRING, n BIGINT)
+            WITH ('connector' = 'filesystem', 'path' = '{self.folder}/firsts', 'format' = 'debezium-json',
+              'sink.rolling-policy.rollover-interval' = '50 ms');
+            INSERT INTO firsts SELECT LEFT(text, 1), COUNT(*) FROM (SELECT MAX(text) AS text FROM t GROUP BY k) GROUP BY LEFT(text, 1)"""
+        self.weir("submit", self.script("texts.sql", script), "--parallelism", "3", "--state", "disk", "--state-memory", "256KiB")
+        for name in "ab":
+            add_rows(name, [(k, self.chance.randbytes(250).hex()) for k in range(8000)])
+        for name, trouble in {
+            "saved": lambda: self.weir("savepoint", "texts", str(self.folder / "saved"), "--keep-running", "--wait"),
+            "led": lambda: self.kill(self.nodes[0]),
+            "rescaled": lambda: self.weir("rescale", "texts", "2"),
+        }.items():
+            before = max(new_bytes()) + 2
+            self.wait_until(lambda at=before: max(new_bytes()) >= at, "quiet checkpoints")
+            trouble()
+            add_rows(name, [(k, name) for k in self.chance.sample(range(8000), 50)])
+            self.assertLess(max(size for number, size in new_bytes().items() if number >= before), 1_000_000, name)
+        add_rows("all", [(k, "c") for k in range(8000)])
 
     def test_upserts_that_expire_on_disk_leave_the_checkpoints(self):
         self.start_nodes(1)

@@ -115,6 +115,7 @@ TaskHarness::TaskHarness(OperatorFactory make, HarnessOptions options, const std
   task.attempt = options.attempt;
   task.key_groups = options.key_groups;
   task.checkpointed = options.checkpointed;
+  task.memory = options.memory;
   task.credit.smallest_window = task.credit.window = options.credit.value_or(1 << 20);
   task.credit.first_batch = 64;
   task.credit.turn = Duration(0);  // an operator gets the batches that the test has made

@@ -96,6 +96,7 @@ struct HarnessOptions {
   std::uint32_t batch_records = 1024;
   bool checkpointed = true;
   std::int64_t now_ms = 0;
+  std::shared_ptr<MemoryLimit> memory = {};  // owned with the test
 };
 
 class TaskHarness {

@@ -4,6 +4,8 @@
 #include <weir/dataflow/memory_limit.hpp>
 #include <weir/state/memory_budget.hpp>
 
+#include "unit/connectors/file_trials.hpp"
+
 using namespace weir;
 
 namespace {
@@ -29,6 +31,20 @@ TEST_CASE("sources wait near the limit until memory is freed") {
   CHECK(process.waits(10, 950));
   for (const std::uint64_t draining : {930, 910, 890}) CHECK(process.waits(2000, draining));
   CHECK(!process.waits(10, 870));
+}
+
+TEST_CASE("a source reads nothing while memory lacks, and all of it afterwards") {
+  namespace trials = testing::file_trials;
+  const testing::TemporaryDirectory directory;
+  trials::put(directory / "lines", "one\ntwo\n");
+  const auto process = std::make_shared<LimitedProcess>();
+  REQUIRE(process->waits(3'600'000, 950));
+  testing::TaskHarness task(trials::reader_of(TextLines{.path = directory / "lines"}), {.memory = {process, &process->limit}});
+  task.advance(Duration(1000));
+  CHECK(trials::taken<std::string>(task).empty());
+  REQUIRE(!process->waits(10, 500));
+  task.advance(Duration(1000));
+  CHECK(trials::taken<std::string>(task) == trials::Lines{"one", "two"});
 }
 
 TEST_CASE("a job that needs its memory is held up once, and again only when it grows") {

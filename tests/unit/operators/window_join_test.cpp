@@ -29,7 +29,7 @@ OperatorFactory join(JoinKind kind, Assigner assigner, Duration lateness = Durat
   });
 }
 
-constexpr HarnessOptions kTwoInputs{.inputs = 2, .ports = 3};
+const HarnessOptions kTwoInputs{.inputs = 2, .ports = 3};
 
 Rows<Joined> joined_by(JoinKind kind) {
   TaskHarness task(join(kind, tumbling(Duration(10))), kTwoInputs);
