@@ -141,7 +141,7 @@ void ChangeSorter::sort(const std::function<void(std::string_view)>& take) {
   for (const Place& place : places) {
     std::string_view rest = std::string_view(added).substr(place.at);
     take_change(rest);
-    block.append(added.data() + place.at, rest.data());
+    block.append(added, place.at, added.size() - rest.size() - place.at);
     if (block.size() < kRunBlockBytes && &place != &places.back()) continue;
     take(block);
     block.clear();

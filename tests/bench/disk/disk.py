@@ -106,7 +106,7 @@ def run_weir(line, measured):
         began = time.time()
         process = start(job, line, data_bytes)
         first = min(marks_of(process, 0).values())[0]
-        print(f"  killed with {peak.split()[1]} KiB resident at the most; the first record was done {first - began:.1f} s later", flush=True)
+        print(f"  killed with {peak.split()[1]} KiB resident at the most; back at work {first - began:.1f} s later", flush=True)
         marks_of(process, measured + kill * line.updates - line.updates // 10)
     process.communicate()
     rows = (line.directory / "visits.csv").read_text().splitlines()[1:]
