@@ -25,6 +25,8 @@ class ColdSnapshots {
 
   /// The store is what the checkpoint holds that the task was restored from; if it was opened from a copy, that one.
   void continue_chain(std::optional<CopyId> copy);
+  /// The log will have all changes since the table was written for this checkpoint, when it was in memory.
+  void continue_after(std::uint64_t checkpoint) { first_base_ = checkpoint; }
   void break_chain();
   /// Gets all that is flushed while the job runs.
   void log(const StateChunk& chunk);

@@ -56,16 +56,31 @@ void PagedTable::settle() const {
 
 void PagedTable::begin_flush(SnapshotMode mode) {
   while (!snapshots_->await_copy()) {}
-  pages_->begin_flush(mode);
+  pages_->begin_flush(flush_mode_ = mode);
 }
 
 void PagedTable::flush_some() {
-  pages_->flush_some([this](const StateChunk& chunk) { snapshots_->log(chunk); });
+  pages_->flush_some([this](const StateChunk& chunk) {
+    if (flush_mode_ == SnapshotMode::Delta) snapshots_->log(chunk);
+  });
   if (!pages_->is_flushing() && snapshots_->awaits_barrier()) snapshots_->at_barrier();
 }
 
 void PagedTable::finish_flush() {
   while (pages_->is_flushing()) flush_some();
+}
+
+/// A new chain would have a live change begin its copying anew, and it is the successors' memory that often makes a small table spill.
+void PagedTable::spill() {
+  constexpr std::size_t kLoggedAtOnceBytes = 64 << 20;  // a fraction of a second, even if all of it has changed
+  constexpr std::size_t kRowsPerChunk = 8192;
+  use_store(disk_.stores->open_store());
+  if (written_for_ != 0 && table_->held_bytes() <= kLoggedAtOnceBytes) {
+    snapshots_->continue_after(written_for_);
+    table_->freeze(SnapshotMode::Delta);
+    while (!table_->write_some(kRowsPerChunk, [this](const StateChunk& chunk) { snapshots_->log(chunk); })) {}
+  }
+  begin_flush(SnapshotMode::Full);
 }
 
 Relief PagedTable::relieve() {
@@ -80,8 +95,7 @@ Relief PagedTable::relieve() {
   if (is_frozen_) return now == Pressure::Urgent ? Relief::AfterSnapshot : Relief::None;
   settle();
   if (!pages_) {
-    use_store(disk_.stores->open_store());
-    begin_flush(SnapshotMode::Full);
+    spill();
     return busy;
   }
   const ColdPages::Evicted evicted = pages_->evict_some(pages_->resident() / 64 + 1, spared_bytes(now, table_->held_bytes()));
@@ -94,6 +108,7 @@ void PagedTable::freeze(SnapshotMode mode) {
   is_as_stored_ = false;
   if (!pages_) {
     is_frozen_ = true;
+    written_for_ = is_checkpointed_ ? std::exchange(terms_, {}).checkpoint : 0;
     return table_->freeze(mode);
   }
   finish_flush();
@@ -114,6 +129,7 @@ bool PagedTable::write_some(std::size_t budget, const ChunkSink& sink) {
 
 void PagedTable::discard() {
   is_frozen_ = false;
+  written_for_ = 0;
   if (pages_) snapshots_->discard();
   else table_->discard();
 }

@@ -44,6 +44,7 @@ class PagedTable final : public Table {
  private:
   Pressure pressure();
   void use_store(std::unique_ptr<ColdStore> store);
+  void spill();
   void begin_flush(SnapshotMode mode);
   void flush_some();
   void finish_flush();
@@ -57,6 +58,8 @@ class PagedTable final : public Table {
   std::optional<ColdPages> pages_;
   std::optional<ColdSnapshots> snapshots_;
   SnapshotTerms terms_;
+  std::uint64_t written_for_ = 0;  // the checkpoint that it was last written for before it spilled; 0: none
+  SnapshotMode flush_mode_ = SnapshotMode::Delta;
   bool is_checkpointed_;
   bool is_frozen_ = false;    // before it has spilled
   bool is_as_stored_ = true;  // all its rows are those of the checkpoint that it is restored from
