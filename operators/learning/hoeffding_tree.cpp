@@ -69,7 +69,8 @@ Classification HoeffdingTree::predict(const Features& features) const {
   std::span<const double> shares = leaf.counts;
   if (leaf.growing && leaf.bayes_right >= leaf.majority_right) {
     const std::span<double> scores = bayes_scores(leaf, features, room);
-    const double highest = std::ranges::max(scores);
+    double highest = -std::numeric_limits<double>::infinity();
+    for (const double score : scores) highest = std::max(highest, score);
     for (double& score : scores) score = std::exp(score - highest);
     shares = scores;
   }
