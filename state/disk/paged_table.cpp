@@ -108,7 +108,7 @@ void PagedTable::freeze(SnapshotMode mode) {
   is_as_stored_ = false;
   if (!pages_) {
     is_frozen_ = true;
-    written_for_ = is_checkpointed_ ? std::exchange(terms_, {}).checkpoint : 0;
+    written_for_ = std::exchange(terms_, {}).checkpoint;
     return table_->freeze(mode);
   }
   finish_flush();

@@ -35,7 +35,7 @@ class RestoringStore final : public ColdStore {
 
  private:
   ColdStore& finished() {
-    if (sorter_.bytes() > 0) finish();
+    finish();
     return *store_;
   }
 
