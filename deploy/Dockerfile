@@ -44,7 +44,6 @@ RUN apt-get update && \
       librabbitmq4 \
       libraft2 \
       librdkafka1 \
-      librocksdb7.8 \
       libsimdjson14 \
       libspdlog1.10 \
       libssl3 \

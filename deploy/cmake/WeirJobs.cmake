@@ -43,7 +43,7 @@ function(weir_add_job name)
     endif()
   endif()
   weir_link_quickly(${name})
-  if(weir_installed_modules)  # where it finds state on disk
+  if(weir_installed_modules)  # where Arrow's libraries lie
     set_property(TARGET ${name} APPEND PROPERTY BUILD_RPATH "${weir_installed_modules}")
     set_property(TARGET ${name} APPEND PROPERTY INSTALL_RPATH "${weir_installed_modules}")
   endif()

@@ -5,9 +5,8 @@
 #include <utility>
 
 #include <weir/base/bytes.hpp>
-#include <weir/state/big_endian.hpp>
+#include <weir/state/change_bytes.hpp>
 #include <weir/state/page_codec.hpp>
-#include <weir/state/schema_rows.hpp>
 
 namespace weir {
 namespace {
@@ -19,21 +18,6 @@ constexpr std::size_t kRunBlockBytes = 16 << 10;      // read at a time: a disk 
 constexpr std::size_t kLongestRunBytes = 32 << 20;    // a longer one would be sorted outside of the processor's caches
 constexpr std::size_t kMostMergeBytes = 4 << 20;      // 256 runs, unless rows are wide
 constexpr std::uint64_t kMostSortedBytes = 2U << 30;  // on disk, beside the store
-
-Changed take_change(std::string_view& bytes) {
-  Changed changed;
-  changed.change = static_cast<Change>(take_bytes(bytes, 1).front());
-  changed.key = take_bytes(bytes, take_length(bytes));
-  changed.value = take_bytes(bytes, take_length(bytes));
-  return changed;
-}
-
-std::uint64_t head_of_key(std::string_view key) {
-  std::array<char, sizeof(std::uint64_t)> padded{};
-  key.copy(padded.data(), padded.size());
-  std::string_view head(padded.data(), padded.size());
-  return take_big_endian<std::uint64_t>(head);
-}
 
 }  // namespace
 
@@ -118,11 +102,7 @@ class ChangeSorter::Merge {
 
 void ChangeSorter::add(const Changed& changed) {
   places_.push_back({head_of_key(changed.key), added_.size()});
-  added_ += static_cast<char>(changed.change);
-  for (const std::string_view bytes : {changed.key, changed.value}) {
-    append_length(added_, bytes.size());
-    added_ += bytes;
-  }
+  append_change(added_, changed);
   bytes_ += added_.size() - places_.back().at;
   if (added_.size() >= kLongestRunBytes) set_aside();
 }
@@ -130,10 +110,7 @@ void ChangeSorter::add(const Changed& changed) {
 void ChangeSorter::sort(const std::function<void(std::string_view)>& take) {
   const std::string added = std::exchange(added_, {});
   std::vector<Place> places = std::exchange(places_, {});
-  const auto key_at = [&](const Place& place) {
-    std::string_view rest = std::string_view(added).substr(place.at);
-    return std::pair(take_change(rest).key, place.at);
-  };
+  const auto key_at = [&](const Place& place) { return std::pair(key_of_change(std::string_view(added).substr(place.at)), place.at); };
   std::ranges::sort(places, [&](const Place& one, const Place& other) {
     return one.head != other.head ? one.head < other.head : key_at(one) < key_at(other);
   });

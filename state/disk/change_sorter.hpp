@@ -2,8 +2,7 @@
 // is sorted and set aside as a run, and the runs are merged in one pass.
 //
 //   run    := block+                         in a log that goes with the merge
-//   block  := change+
-//   change := kind length key length value
+//   block  := change+                        see change_bytes.hpp
 //
 // Borrows the disk. One thread; functions throw Failure.
 #pragma once

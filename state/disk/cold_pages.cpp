@@ -32,7 +32,7 @@ std::uint32_t at_most_32_bits(std::size_t bytes) {
 
 }  // namespace
 
-ColdPages::ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<RestoringStore> store)
+ColdPages::ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store)
     : table_(table), codec_(codec), store_(std::move(store)), dues_(*store_), loaded_(codec.empty_chunk(ChunkKind::Entries)) {
   table_.page_through(*this);
 }
@@ -231,10 +231,8 @@ void ColdPages::evict_all() {
 void ColdPages::restore(const StateChunk& chunk, const std::function<void()>& into_table) {
   restoring_ = true;
   into_table();
-  store_->gather([&] {
-    if (chunk.kind == ChunkKind::Tombstones) write(chunk);  // the table has none of these rows
-    for (begin_flush(SnapshotMode::Delta); flushing_;) flush_some([](const StateChunk&) {});
-  });
+  if (chunk.kind == ChunkKind::Tombstones) write(chunk);  // the table has none of these rows
+  for (begin_flush(SnapshotMode::Delta); flushing_;) flush_some([](const StateChunk&) {});
   evict_all();
   restoring_ = false;
 }
@@ -249,7 +247,7 @@ PageId ColdPages::page_at(const ColdScan::Entry& entry) {
 std::size_t ColdPages::held_bytes() const {
   constexpr std::size_t kIndexBytes = 32;  // for a page or an entry that was taken, at the most
   const std::size_t page_bytes = sizeof(Page) + kIndexBytes + (table_.paging.has_dues ? sizeof(Dues) : 0);
-  return resident_.size() * page_bytes + dues_.taken() * kIndexBytes + store_->held_bytes();
+  return resident_.size() * page_bytes + dues_.taken() * kIndexBytes;
 }
 
 }  // namespace weir

@@ -16,14 +16,13 @@
 #include <weir/state/due_index.hpp>
 #include <weir/state/page_codec.hpp>
 #include <weir/state/resident_pages.hpp>
-#include <weir/state/restoring_store.hpp>
 
 namespace weir {
 
 class ColdPages final : public Pager {
  public:
   /// The table pages through it from now on. Either the store is empty, and the first flush must be full, or the table is.
-  ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<RestoringStore> store);
+  ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store);
 
   void fetch(PageHashes hashes) override;
   std::optional<DueAt> next_due(DueLane lane) const override { return dues_.next(lane); }
@@ -50,7 +49,7 @@ class ColdPages final : public Pager {
   std::unique_ptr<ColdScan> scan(PageId first);
   static PageId page_at(const ColdScan::Entry& entry);
 
-  RestoringStore& store() const { return *store_; }
+  ColdStore& store() const { return *store_; }
   std::size_t resident() const { return resident_.size(); }
   std::size_t held_bytes() const;
   /// Counts the commits that have changed the store.
@@ -70,7 +69,7 @@ class ColdPages final : public Pager {
 
   HotTable& table_;
   const PageCodec& codec_;
-  std::unique_ptr<RestoringStore> store_;
+  std::unique_ptr<ColdStore> store_;
   DueIndex dues_;
   ResidentPages resident_;
   std::vector<Dues> indexed_;  // by slot, if the table has dues: the page has entries in the index at these times or before

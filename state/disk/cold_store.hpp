@@ -1,5 +1,5 @@
 // What state that leaves memory is kept in: an ordered map of bytes for each table, on the task's own disk. Nothing here is durable, since
-// checkpoints are; losing it costs only time. RocksDB's implementation is a module (rocksdb/), and tests have one in memory.
+// checkpoints are; losing it costs only time. lsm/ has the implementation, and tests have one in memory.
 //
 // All functions throw Failure. A disk may be used by any thread; everything else by one at a time.
 #pragma once
@@ -43,6 +43,7 @@ using CopyId = std::uint64_t;
 
 class ColdStore {
  public:
+  /// Values are pages, and a Merge goes into its key's page by merge_pages(). A value that is empty counts as none.
   enum class Change : std::uint8_t { Put, Merge, Erase };
   struct Changed {
     Change change = Change::Put;
@@ -61,7 +62,7 @@ class ColdStore {
   /// Is not seen before commit().
   virtual void change(Change change, std::string_view key, std::string_view value) = 0;
   virtual void commit() = 0;
-  /// Commits very many changes, for less than one by one. It waits while compaction is behind.
+  /// Commits very many changes, for less than one by one.
   virtual void load(const SortedChanges& next) {
     while (const auto changed = next()) change(changed->change, changed->key, changed->value);
     commit();
@@ -75,7 +76,7 @@ class ColdStore {
 
   /// About what it takes on disk.
   virtual std::uint64_t bytes() const = 0;
-  /// Whether a commit would wait for long, since compaction is behind.
+  /// Whether commits should wait, since compaction is behind.
   virtual bool is_stalled() const = 0;
 };
 
@@ -92,15 +93,5 @@ class ColdDisk {
   /// Why nothing more should be written; empty while there is room. Cheap.
   virtual std::string why_full() = 0;
 };
-
-struct ColdDiskOptions {
-  std::string directory;
-  std::uint64_t memory_bytes = 0;  // for caches and write buffers of all stores together
-  /// What a value is after merges: the first part is the value before them. A result that is empty counts as no value.
-  std::string (*merge)(std::span<const std::string_view> oldest_first) = nullptr;
-};
-
-/// The module's entry. It makes nothing for another release than its own.
-extern "C" void weir_open_disk(const char* release, const ColdDiskOptions& options, std::unique_ptr<ColdDisk>& disk);
 
 }  // namespace weir

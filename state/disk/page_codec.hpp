@@ -43,7 +43,7 @@ class PageCodec {
   PageBy by_;
 };
 
-/// ColdDiskOptions::merge. The result has each key once, in the order in which they came, and no record that erases. Any thread.
+/// A page after merges into it. The result has each key once, in the order in which they came, and no record that erases. Any thread.
 std::string merge_pages(std::span<const std::string_view> oldest_first);
 
 }  // namespace weir

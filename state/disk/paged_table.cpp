@@ -33,7 +33,9 @@ PagedTable::PagedTable(std::string name, std::unique_ptr<HotTable> table, const 
       is_checkpointed_(scope.checkpointed) {}
 
 void PagedTable::use_store(std::unique_ptr<ColdStore> store) {
-  pages_.emplace(*table_, codec_, std::make_unique<RestoringStore>(std::move(store), *disk_.stores));
+  auto restoring = std::make_unique<RestoringStore>(std::move(store), *disk_.stores);
+  store_ = restoring.get();
+  pages_.emplace(*table_, codec_, std::move(restoring));
   snapshots_.emplace(*pages_, codec_, *disk_.stores, copy_);
 }
 
@@ -48,7 +50,7 @@ bool PagedTable::open_copy(const std::vector<StoreCopy>& copies) {
   return false;
 }
 
-Pressure PagedTable::pressure() { return holder_.hold(table_->held_bytes() + (pages_ ? pages_->held_bytes() : 0)); }
+Pressure PagedTable::pressure() { return holder_.hold(table_->held_bytes() + paging_bytes()); }
 
 void PagedTable::settle() const {
   if (table_->paging.settle) table_->paging.settle();
@@ -147,16 +149,17 @@ void PagedTable::restore(const StateChunk& chunk) {
       finish_flush();
       pages_->evict_all();
     }
-    pages_->restore(chunk, [&] {
+    const auto into_table = [&] {
       table_->restore(chunk);
       finish();
-    });
+    };
+    store_->gather([&] { pages_->restore(chunk, into_table); });
   } else {
     table_->restore(chunk);
     if (!may_spill_ || pressure() == Pressure::None) return;
     finish();
     use_store(disk_.stores->open_store());
-    pages_->store().gather([this] {
+    store_->gather([this] {
       begin_flush(SnapshotMode::Full);
       finish_flush();
     });
@@ -164,7 +167,7 @@ void PagedTable::restore(const StateChunk& chunk) {
     if (is_checkpointed_) snapshots_->continue_chain(std::nullopt);
   }
   if (pressure() != Pressure::None) {
-    pages_->store().set_aside();
+    store_->set_aside();
     pressure();
   }
   if (!is_as_stored_ || table_->was_rewritten()) snapshots_->break_chain();
@@ -172,7 +175,7 @@ void PagedTable::restore(const StateChunk& chunk) {
 
 void PagedTable::end_round() {
   if (!pages_) return;
-  pages_->store().finish();
+  store_->finish();
   pressure();
 }
 

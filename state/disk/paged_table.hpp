@@ -7,6 +7,7 @@
 
 #include <weir/state/cold_snapshots.hpp>
 #include <weir/state/operator_state.hpp>
+#include <weir/state/restoring_store.hpp>
 #include <weir/state/state_disk.hpp>
 
 namespace weir {
@@ -39,9 +40,10 @@ class PagedTable final : public Table {
   void restore(const StateChunk& chunk) override;
   void finish_restore() override { table_->finish_restore(); }
   std::string row_schema() const override { return table_->row_schema(); }
-  std::size_t memory_bytes() const override { return table_->memory_bytes() + (pages_ ? pages_->held_bytes() : 0); }
+  std::size_t memory_bytes() const override { return table_->memory_bytes() + paging_bytes(); }
 
  private:
+  std::size_t paging_bytes() const { return pages_ ? pages_->held_bytes() + store_->held_bytes() : 0; }
   Pressure pressure();
   void use_store(std::unique_ptr<ColdStore> store);
   void spill();
@@ -56,6 +58,7 @@ class PagedTable final : public Table {
   PageCodec codec_;
   StoreCopy copy_;  // without an id
   std::optional<ColdPages> pages_;
+  RestoringStore* store_ = nullptr;  // of the pages
   std::optional<ColdSnapshots> snapshots_;
   SnapshotTerms terms_;
   std::uint64_t written_for_ = 0;  // the checkpoint that it was last written for before it spilled; 0: none

@@ -23,13 +23,8 @@ void RestoringStore::commit() {
 }
 
 void RestoringStore::finish() {
-  constexpr std::uint64_t kWorthAFileBytes = 256 << 10;
   if (sorter_.bytes() == 0) return;
-  const bool is_little = sorter_.bytes() < kWorthAFileBytes;
-  const bool is_empty = !is_little && !store_->scan({}, "\xff")->next();
-  const SortedChanges changes = sorter_.merge(is_empty ? ChangeSorter::Into::EmptyStore : ChangeSorter::Into::AnyStore);
-  if (is_little) store_->ColdStore::load(changes);
-  else store_->load(changes);
+  store_->load(sorter_.merge(store_->bytes() == 0 ? ChangeSorter::Into::EmptyStore : ChangeSorter::Into::AnyStore));
 }
 
 }  // namespace weir

@@ -1,5 +1,5 @@
-// A restore gives a store all its rows, most of them several times and in no order. Taken one by one, each would be sorted into RocksDB's
-// memory and then be compacted again and again. So what is restored waits in a ChangeSorter and is loaded in order, at the latest when the
+// A restore gives a store all its rows, most of them several times and in no order. Taken one by one, each would be indexed in a write
+// buffer and then be compacted several times. So what is restored waits in a ChangeSorter and is loaded in order, at the latest when the
 // store is used in any other way. One thread.
 #pragma once
 

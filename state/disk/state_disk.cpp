@@ -2,28 +2,10 @@
 
 #include <algorithm>
 
-#include <dlfcn.h>
-
 #include <weir/base/process_memory.hpp>
-#include <weir/base/version.hpp>
-#include <weir/state/page_codec.hpp>
+#include <weir/state/lsm_disk.hpp>
 
 namespace weir {
-namespace {
-
-constexpr const char* kDiskModule = "weir_disk.so";
-
-/// Beside the program, as `weir` has it, or where weir_add_job() has told the program to look.
-Result<void*> load_disk_module() {
-  std::error_code ignored;
-  const auto beside = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir" / kDiskModule;
-  const std::string file = std::filesystem::exists(beside, ignored) ? beside.string() : kDiskModule;
-  void* const code = ::dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
-  if (void* const entry = code == nullptr ? nullptr : ::dlsym(code, "weir_open_disk")) return entry;
-  return Error{std::string("state on disk needs the package weir-disk, or a Weir that was built with librocksdb-dev: ") + ::dlerror()};
-}
-
-}  // namespace
 
 std::uint64_t state_memory_bytes(const StateBackend& backend) {
   constexpr std::uint64_t kUsualBytes = std::uint64_t{1} << 30;
@@ -35,19 +17,14 @@ std::uint64_t state_memory_bytes(const StateBackend& backend) {
 }
 
 Result<std::shared_ptr<StateDisk>> open_state_disk(const std::filesystem::path& directory, std::uint64_t memory_bytes) {
-  const Result<void*> entry = load_disk_module();
-  if (!entry) return entry.error();
-  constexpr std::uint64_t kDiskThreads = 14;  // for reading, flushing, compacting and copying
-  make_room_for_stacks(kDiskThreads);
-  std::unique_ptr<ColdDisk> disk;
+  constexpr std::uint64_t kLeastBufferBytes = 8 << 20;
+  const std::uint64_t buffer_bytes = memory_bytes / 5;
   try {
-    const ColdDiskOptions options{std::filesystem::absolute(directory).string(), memory_bytes / 3, merge_pages};
-    reinterpret_cast<decltype(&weir_open_disk)>(*entry)(kVersion, options, disk);
+    auto disk = lsm::open_disk({std::filesystem::absolute(directory), std::max(buffer_bytes, kLeastBufferBytes)});
+    return std::make_shared<StateDisk>(std::move(disk), memory_bytes - buffer_bytes);
   } catch (const std::runtime_error& error) {
     return Error{error.what()};
   }
-  if (!disk) return Error{std::string(kDiskModule) + " is of another release than this program; install the package weir-disk " + kVersion};
-  return std::make_shared<StateDisk>(std::move(disk), memory_bytes - memory_bytes / 3);
 }
 
 }  // namespace weir

@@ -22,8 +22,8 @@ struct StateDisk {
 /// What the user has chosen, up to three quarters of what the process may take; otherwise up to half of that, or 1 GiB without a limit.
 std::uint64_t state_memory_bytes(const StateBackend& backend);
 
-/// RocksDB in a directory, which is made if need be. Of the memory, two thirds are for rows and one is for RocksDB. An Error when the module
-/// is not installed, or the directory cannot be used.
+/// Stores in a directory, which is made if need be. Of the memory, four fifths are for rows and one is for the stores' write buffers. An Error
+/// when the directory cannot be used.
 Result<std::shared_ptr<StateDisk>> open_state_disk(const std::filesystem::path& directory, std::uint64_t memory_bytes);
 
 }  // namespace weir

@@ -332,7 +332,7 @@ class Image(unittest.TestCase):
         self.assertEqual((instructions("FROM", 0), base), (["debian:12 AS build"], "debian:12-slim"))
         needed, found = set(), {}
         libraries = pathlib.Path(WEIR).parent.parent / "lib"
-        for program in (WEIR, *libraries.glob("jobs/*.so"), libraries / "weir/weir_disk.so"):
+        for program in (WEIR, *libraries.glob("jobs/*.so")):
             dynamic = subprocess.run(["readelf", "--dynamic", program], capture_output=True, text=True, check=True).stdout
             needed |= set(re.findall(r"\(NEEDED\).*\[(.*)\]", dynamic))
             loaded = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout

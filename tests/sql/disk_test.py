@@ -74,7 +74,7 @@ class OneProcess(ShopTest):
             self.assertNotIn("state '", printed_by(job))
 
     def test_an_operator_can_be_named(self):
-        job = self.run_a_step(*RESUMED, "--state", f"disk:{STATE}", "--state-memory", "768")
+        job = self.run_a_step(*RESUMED, "--state", f"disk:{STATE}", "--state-memory", "640")
         self.wait_for(job, self.copies, "a copy of the store")
 
     def test_options_that_make_no_sense_are_refused(self):

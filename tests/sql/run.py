@@ -26,7 +26,7 @@ import written_rows
 
 CASES = Path(__file__).resolve().parent / "cases"
 MODES = ["1", "3", "disk", "killed"]
-ON_DISK = ["--state", "disk", "--state-memory", "768"]  # room for about eight rows
+ON_DISK = ["--state", "disk", "--state-memory", "640"]  # room for about eight rows
 SLOWLY = "SET 'weir.source.rows-per-second' = '100'; "  # so that the few rows of a case span several checkpoints
 SECONDS = 120  # for a run that should take a tenth of one
 SEED = os.environ.get("WEIR_SEED", "1")

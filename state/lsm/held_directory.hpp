@@ -9,7 +9,7 @@
 
 #include <weir/base/descriptor.hpp>
 
-namespace weir::rocks {
+namespace weir::lsm {
 
 class HeldDirectory {
  public:
@@ -55,4 +55,4 @@ class HeldDirectory {
   Descriptor lock_;
 };
 
-}  // namespace weir::rocks
+}  // namespace weir::lsm

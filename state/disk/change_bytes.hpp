@@ -1,0 +1,53 @@
+// A change of a store as bytes, in buffers and files.
+//
+//   change := kind length key length value        the kind and the key's length have a byte each
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include <weir/base/check.hpp>
+#include <weir/state/big_endian.hpp>
+#include <weir/state/cold_store.hpp>
+#include <weir/state/schema_rows.hpp>
+
+namespace weir {
+
+inline constexpr std::size_t kLongestStoreKeyBytes = 254;
+
+/// At the most.
+inline std::size_t stored_bytes_of(const ColdStore::Changed& changed) {
+  constexpr std::size_t kFrameBytes = 12;
+  return kFrameBytes + changed.key.size() + changed.value.size();
+}
+
+inline void append_change(std::string& bytes, const ColdStore::Changed& changed) {
+  WEIR_CHECK(changed.key.size() <= kLongestStoreKeyBytes, "a store's key is too long:", changed.key.size());
+  bytes += static_cast<char>(changed.change);
+  bytes += static_cast<char>(changed.key.size());
+  bytes += changed.key;
+  append_length(bytes, changed.value.size());
+  bytes += changed.value;
+}
+
+/// These two read what append_change() has made, and nothing else.
+inline std::string_view key_of_change(std::string_view bytes) { return bytes.substr(2, static_cast<unsigned char>(bytes[1])); }
+
+inline ColdStore::Changed take_change(std::string_view& bytes) {
+  ColdStore::Changed changed{static_cast<ColdStore::Change>(bytes[0]), key_of_change(bytes), {}};
+  bytes.remove_prefix(2 + changed.key.size());
+  changed.value = take_bytes(bytes, take_length(bytes));
+  return changed;
+}
+
+/// The first bytes of a key, which mostly decide its order.
+inline std::uint64_t head_of_key(std::string_view key) {
+  std::array<char, sizeof(std::uint64_t)> padded{};
+  if (key.size() >= padded.size()) return take_big_endian<std::uint64_t>(key);
+  key.copy(padded.data(), padded.size());
+  std::string_view head(padded.data(), padded.size());
+  return take_big_endian<std::uint64_t>(head);
+}
+
+}  // namespace weir

@@ -1,0 +1,52 @@
+// One cache line of a blocked Bloom filter (Putze, Sanders and Singler, 2007): a key sets one bit in each of its words. Filters are read
+// from mapped files, where a damaged one would hide rows, so each line has a check of its own. A value.
+#pragma once
+
+#include <array>
+#include <bit>
+#include <cstdint>
+
+#include <weir/base/hash.hpp>
+
+namespace weir::lsm {
+
+class alignas(64) FilterLine {
+ public:
+  static constexpr std::size_t kKeys = 32;  // on average: two bytes a key, for about one false yes in 300
+
+  /// Which of so many lines, below 2^32, has the key of this hash.
+  static std::size_t line_of(std::uint64_t hash, std::uint64_t lines) { return (hash >> 32) * lines >> 32; }
+
+  void add(std::uint64_t hash) {
+    std::uint64_t bits = hash_integer(hash);
+    for (std::uint64_t& word : words_) {
+      word |= std::uint64_t{1} << (bits & 63);
+      bits >>= 6;
+    }
+  }
+
+  bool may_have(std::uint64_t hash) const {
+    std::uint64_t bits = hash_integer(hash);
+    std::uint64_t has_all = 1;
+    for (const std::uint64_t word : words_) {
+      has_all &= word >> (bits & 63);
+      bits >>= 6;
+    }
+    return has_all != 0;
+  }
+
+  /// `place` tells the line from those elsewhere.
+  void seal(std::uint64_t place) { check_ = check_at(place); }
+  bool is_intact(std::uint64_t place) const { return check_ == check_at(place); }
+
+ private:
+  std::uint64_t check_at(std::uint64_t place) const {
+    for (const std::uint64_t word : words_) place = std::rotl((place ^ word) * 0x9e3779b97f4a7c15, 29);
+    return place;
+  }
+
+  std::array<std::uint64_t, 7> words_{};
+  std::uint64_t check_ = 0;
+};
+
+}  // namespace weir::lsm

@@ -1,0 +1,40 @@
+// The search for one key's value, from its newest change back to the first that is no merge. Borrows the key and the value.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <weir/base/hash.hpp>
+#include <weir/state/change_cursor.hpp>
+
+namespace weir::lsm {
+
+class KeyRead {
+ public:
+  KeyRead(std::string_view key, std::string& value) : key_(key), hash_(hash_bytes(key)), value_(&value) {}
+
+  std::string_view key() const { return key_; }
+  std::uint64_t hash() const { return hash_; }
+  bool is_done() const { return is_done_; }
+
+  void take_older(const Changed& changed) {
+    if (changed.change == Change::Merge) return merges_.add_older(changed.value);
+    if (merges_.empty()) value_->assign(changed.value);
+    else *value_ = merges_.applied_to(changed.value);
+    is_done_ = true;
+  }
+
+  /// There is nothing older.
+  void finish() {
+    if (!is_done_) take_older({Change::Erase, key_, {}});
+  }
+
+ private:
+  std::string_view key_;
+  std::uint64_t hash_;
+  std::string* value_;
+  PendingMerges merges_;
+  bool is_done_ = false;
+};
+
+}  // namespace weir::lsm

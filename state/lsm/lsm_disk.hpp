@@ -1,0 +1,21 @@
+// Stores, copies and logs in one directory, which other processes may use too.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+
+#include <weir/state/cold_store.hpp>
+
+namespace weir::lsm {
+
+struct DiskOptions {
+  std::filesystem::path directory;
+  std::uint64_t memory_bytes = 0;            // for the write buffers of all stores together
+  std::uint64_t least_file_bytes = 4 << 20;  // that a compaction writes before it begins another file
+};
+
+/// Makes the directory if need be, and deletes the stores that killed processes have left there. Throws Failure.
+std::unique_ptr<ColdDisk> open_disk(const DiskOptions& options);
+
+}  // namespace weir::lsm

@@ -1,0 +1,95 @@
+#include <weir/state/lsm_store.hpp>
+
+#include <array>
+#include <utility>
+
+#include <weir/state/page_codec.hpp>
+
+namespace weir::lsm {
+namespace {
+
+class Scan final : public ColdScan {
+ public:
+  struct Of {
+    std::shared_ptr<const WriteBuffer> buffer;
+    std::shared_ptr<const TreeVersion> version;
+  };
+
+  Scan(Of of, std::string_view first, std::string end) : of_(std::move(of)), changes_(cursors_from(first), std::move(end)) {}
+
+  std::optional<Entry> next() override {
+    while (const std::optional<Changed> changed = changes_.next()) {
+      std::string_view value = changed->value;
+      if (changed->change == Change::Merge) value = merged_ = merge_pages(std::array{value});
+      if (!value.empty()) return Entry{changed->key, value};
+    }
+    return std::nullopt;
+  }
+
+ private:
+  std::vector<std::unique_ptr<ChangeCursor>> cursors_from(std::string_view first) const {
+    std::vector<std::unique_ptr<ChangeCursor>> cursors;
+    of_.buffer->add_cursors(first, cursors);
+    for (auto sealed = of_.version->sealed.rbegin(); sealed != of_.version->sealed.rend(); ++sealed) (*sealed)->add_cursors(first, cursors);
+    add_cursors(of_.version->runs, first, cursors);
+    return cursors;
+  }
+
+  Of of_;
+  MergedCursor changes_;
+  std::string merged_;
+};
+
+}  // namespace
+
+void Store::read(std::span<const std::string_view> keys, std::vector<std::string>& values) {
+  const auto version = tree_->versions().newest();
+  values.resize(keys.size());
+  reads_.clear();
+  for (std::size_t i = 0; i < keys.size(); ++i) reads_.emplace_back(keys[i], values[i]);
+  buffer_->read(reads_);
+  for (auto sealed = version->sealed.rbegin(); sealed != version->sealed.rend(); ++sealed) (*sealed)->read(reads_);
+  reader_.read(version->runs, reads_);
+}
+
+std::unique_ptr<ColdScan> Store::scan(std::string first, std::string end) {
+  return std::make_unique<Scan>(Scan::Of{buffer_, tree_->versions().newest()}, first, std::move(end));
+}
+
+void Store::change(Change change, std::string_view key, std::string_view value) {
+  buffer_->add({change, key, change == Change::Erase ? std::string_view() : value});
+}
+
+void Store::commit() {
+  tree_->throw_if_failed();
+  buffer_->commit();
+  share_.hold(buffer_->memory_bytes());
+  if (!share_.is_used_up()) return;
+  tree_->await_flushes();
+  seal();
+}
+
+void Store::seal() {
+  if (buffer_->memory_bytes() == 0) return;
+  tree_->seal(std::exchange(buffer_, std::make_shared<WriteBuffer>()));
+  share_.hold(0);
+}
+
+void Store::load(const SortedChanges& next) {
+  commit();
+  seal();
+  tree_->await_flushes();
+  tree_->load(next);
+}
+
+CopyId Store::begin_copy() {
+  WEIR_CHECK(buffer_->is_committed(), "a store was copied in the middle of a change");
+  seal();
+  const CopyId copy = random_id();
+  copying_ = tree_->begin_copy(copy);
+  return copy;
+}
+
+bool Store::await_copy(Duration limit) { return copying_.wait_for(limit) == std::future_status::ready; }
+
+}  // namespace weir::lsm

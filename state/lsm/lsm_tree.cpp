@@ -1,0 +1,129 @@
+#include <weir/state/lsm_tree.hpp>
+
+#include <algorithm>
+
+#include <weir/state/run_writer.hpp>
+
+namespace weir::lsm {
+
+Tree::Tree(const Surroundings& surroundings)
+    : space_(surroundings.space),
+      threads_(surroundings.threads),
+      folder_(surroundings.directory),
+      compactor_(folder_, versions_, surroundings.least_file_bytes) {}
+
+bool Tree::open_copy(CopyId copy) {
+  const std::optional<std::string> manifest = folder_.take_files_of(copy);
+  if (!manifest) return false;
+  try {
+    versions_.change([&](TreeVersion& version) { version.runs = open_runs(folder_, *manifest); });
+  } catch (const Failure&) {
+    return false;
+  }
+  return true;
+}
+
+void Tree::close() {
+  is_closed_ = true;
+  const std::lock_guard lock(working_);
+  versions_.change([](TreeVersion& version) { version = {}; });
+  folder_.close();
+}
+
+bool Tree::is_behind() const {
+  constexpr std::size_t kMostRuns = 48;  // twice what a large store has: a read asks the filter of each
+  return is_compacting_ && versions_.runs() > kMostRuns;
+}
+
+void Tree::throw_if_failed() const {
+  const std::lock_guard lock(failure_mutex_);
+  if (failure_) std::rethrow_exception(failure_);
+}
+
+/// The result has NoSpace too.
+std::future<void> Tree::post(SerialThread& thread, std::function<void()> work) {
+  // Owned by the copies of the function that the thread is given.
+  const auto task = std::make_shared<std::packaged_task<void()>>([this, work = std::move(work)] {
+    const std::shared_lock lock(working_);
+    if (is_closed_) return;
+    try {
+      throw_if_failed();
+      work();
+    } catch (const NoSpace&) {
+      throw;
+    } catch (const std::exception&) {
+      const std::lock_guard failing(failure_mutex_);
+      failure_ = std::current_exception();
+      is_compacting_ = false;
+      throw;
+    }
+  });
+  std::future<void> result = task->get_future();
+  thread.run([tree = shared_from_this(), task] { (*task)(); });
+  return result;
+}
+
+void Tree::seal(std::shared_ptr<const WriteBuffer> buffer) {
+  versions_.change([&](TreeVersion& version) { version.sealed.push_back(std::move(buffer)); });
+  post(threads_.flushes, [this] { flush(); });
+}
+
+void Tree::await_flushes() {
+  if (!versions_.newest()->sealed.empty()) post(threads_.flushes, [this] { flush(); }).get();
+}
+
+void Tree::flush() {
+  for (auto version = versions_.newest(); !version->sealed.empty(); version = versions_.newest()) {
+    std::vector<std::unique_ptr<ChangeCursor>> cursors;
+    version->sealed.front()->add_cursors({}, cursors);
+    MergedCursor changes(std::move(cursors));
+    add_run(RunWriter(folder_, version->runs, [&] { return changes.next(); }).write_all(), version->sealed.front().get());
+  }
+}
+
+void Tree::load(const ColdStore::SortedChanges& changes) {
+  const auto version = versions_.newest();
+  add_run(RunWriter(folder_, version->runs, changes).write_all(), nullptr);
+}
+
+void Tree::add_run(SortedRun run, const WriteBuffer* flushed) {
+  versions_.change([&](TreeVersion& version) {
+    std::erase_if(version.sealed, [&](const auto& buffer) { return buffer.get() == flushed; });
+    if (!run.files.empty()) version.runs.push_back(std::move(run));
+  });
+  ask_for_compaction();
+}
+
+void Tree::ask_for_compaction() {
+  if (!is_compaction_asked_for_.exchange(true)) post(threads_.compactions, [this] { compact(); });
+}
+
+/// One step, so that the stores of a thread take turns.
+void Tree::compact() {
+  is_compaction_asked_for_ = false;
+  is_compacting_ = compactor_.plan(std::chrono::steady_clock::now());
+  if (!is_compacting_) return;
+  if (space_.is_tight()) folder_.drop_copies(folder_.copies());  // they hold the files that it replaces, and only save time
+  try {
+    compactor_.step();
+    ask_for_compaction();
+  } catch (const NoSpace&) {
+    is_compacting_ = false;
+  }
+}
+
+std::future<void> Tree::begin_copy(CopyId copy) {
+  return post(threads_.flushes, [this, copy] {
+    flush();
+    make_copy(folder_, copy, versions_.newest()->runs);
+  });
+}
+
+void Tree::keep_copies(std::span<const CopyId> wanted) {
+  std::vector<CopyId> unwanted = folder_.copies();
+  std::erase_if(unwanted, [&](CopyId copy) { return std::ranges::find(wanted, copy) != wanted.end(); });
+  if (!unwanted.empty()) post(threads_.compactions, [this, unwanted] { folder_.drop_copies(unwanted); });
+  ask_for_compaction();  // of a store that rests, too
+}
+
+}  // namespace weir::lsm

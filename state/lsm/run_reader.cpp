@@ -1,0 +1,85 @@
+#include <weir/state/run_reader.hpp>
+
+#include <weir/state/change_bytes.hpp>
+
+namespace weir::lsm {
+
+void RunReader::read(std::span<const SortedRun> runs, std::span<KeyRead> reads) {
+  constexpr std::size_t kKeptRoomBytes = 1 << 20;
+  searches_.clear();
+  for (KeyRead& read : reads) {
+    if (!read.is_done()) searches_.push_back({&read, runs.size()});
+  }
+  // A second round is for keys with merges, and for a filter's false yes.
+  while (!searches_.empty()) {
+    find_files(runs);
+    std::erase_if(searches_, [](const Search& search) { return search.file == nullptr; });
+    read_blocks();
+    std::erase_if(searches_, [](const Search& search) { return search.read->is_done(); });
+  }
+  for (KeyRead& read : reads) read.finish();
+  if (room_.size() > kKeptRoomBytes) room_ = std::vector<char>();
+}
+
+/// Run by run, so that the filters' lines for all keys come from memory together.
+void RunReader::find_files(std::span<const SortedRun> runs) {
+  for (Search& search : searches_) search.file = nullptr;
+  for (std::size_t run = runs.size(); run-- > 0;) {
+    probed_.clear();
+    for (Search& search : searches_) {
+      if (search.file != nullptr || search.runs_left <= run) continue;
+      search.runs_left = run;
+      search.file = runs[run].file_of(search.read->key());
+      if (search.file == nullptr) continue;
+      search.file->prefetch_filter(search.read->hash());
+      probed_.push_back(&search);
+    }
+    for (Search* search : probed_) {
+      if (!search->file->may_have(search->read->hash())) search->file = nullptr;
+    }
+  }
+}
+
+void RunReader::read_blocks() {
+  asked_for_.clear();
+  const Search* in_room = nullptr;
+  for (Search& search : searches_) {
+    search.block = search.file->block_of(search.read->key());
+    if (in_room != nullptr && in_room->file == search.file && in_room->block == search.block) {
+      look_into_changes(search);
+      continue;
+    }
+    in_room = search.file->read_or_ask_for(search.block, room_for(search)) ? &search : nullptr;
+    if (in_room != nullptr) look_into_room(search);
+    else asked_for_.push_back(&search);
+  }
+  // Once the last block is there, most others are: the thread sleeps once.
+  for (auto search = asked_for_.rbegin(); search != asked_for_.rend(); ++search) {
+    (*search)->file->read((*search)->block, room_for(**search));
+    look_into_room(**search);
+  }
+}
+
+std::span<char> RunReader::room_for(const Search& search) {
+  const std::size_t bytes = search.file->bytes_of(search.block, search.block + 1);
+  if (bytes > room_.size()) room_ = std::vector<char>(bytes);
+  return std::span(room_).first(bytes);
+}
+
+void RunReader::look_into_room(const Search& search) {
+  std::string_view room(room_.data(), room_.size());
+  changes_ = search.file->take_block(search.block, room);
+  look_into_changes(search);
+}
+
+void RunReader::look_into_changes(const Search& search) const {
+  const std::uint64_t head = head_of_key(search.read->key());
+  for (std::string_view rest = changes_; !rest.empty();) {
+    const Changed changed = take_change(rest);
+    const std::uint64_t found = head_of_key(changed.key);
+    if (found > head) return;
+    if (found == head && changed.key == search.read->key()) return search.read->take_older(changed);
+  }
+}
+
+}  // namespace weir::lsm

@@ -1,0 +1,50 @@
+#include <weir/state/run_writer.hpp>
+
+#include <weir/state/sorted_file_writer.hpp>
+
+namespace weir::lsm {
+
+std::shared_ptr<const SortedFile> RunWriter::write_file(std::uint64_t bytes) {
+  std::optional<SortedFileWriter> file;
+  while (!is_done_ && !(file && file->has_reached(bytes))) {
+    std::optional<Changed> changed = changes_();
+    is_done_ = !changed;
+    if (changed && changed->change != Change::Put) changed = settled(*changed);
+    if (!changed) continue;
+    if (!file) file.emplace(folder_);
+    file->add(*changed);
+  }
+  return file ? file->finish() : nullptr;
+}
+
+SortedRun RunWriter::write_all() {
+  SortedRun run;
+  while (auto file = write_file(kLargestFileBytes)) run.files.push_back(std::move(file));
+  return run;
+}
+
+std::optional<Changed> RunWriter::settled(const Changed& changed) {
+  KeyRead read(changed.key, value_);
+  const std::uint64_t older = older_bytes(read);
+  if (changed.change == Change::Merge) {
+    if (changed.value.size() < older) return changed;
+    read.take_older(changed);
+    reader_.read(older == 0 ? older_.first(0) : older_, {&read, 1});
+    if (!value_.empty()) return Changed{Change::Put, changed.key, value_};
+  }
+  return older == 0 ? std::nullopt : std::optional(Changed{Change::Erase, changed.key, {}});
+}
+
+/// Of the largest block that may have the key; 0 if there is none.
+std::uint64_t RunWriter::older_bytes(const KeyRead& read) const {
+  std::uint64_t bytes = 0;
+  for (const SortedRun& run : older_) {
+    const SortedFile* const file = run.file_of(read.key());
+    if (file == nullptr || !file->may_have(read.hash())) continue;
+    const std::size_t block = file->block_of(read.key());
+    bytes = std::max<std::uint64_t>(bytes, file->bytes_of(block, block + 1));
+  }
+  return bytes;
+}
+
+}  // namespace weir::lsm

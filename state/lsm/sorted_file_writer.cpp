@@ -1,0 +1,95 @@
+#include <weir/state/sorted_file_writer.hpp>
+
+#include <algorithm>
+#include <cerrno>
+
+#include <fcntl.h>
+
+#include <weir/base/whole_transfer.hpp>
+#include <weir/state/change_bytes.hpp>
+
+namespace weir::lsm {
+namespace {
+
+constexpr std::size_t kBlockBytes = 3 << 10;        // unless one change has more: mostly one or two pages of the disk
+constexpr std::size_t kWrittenAtOnce = 256 << 10;   // bytes that stay in the processor's cache
+constexpr std::size_t kMostKeysInFile = 512 << 10;  // whose hashes and filter take 5 MiB
+
+template <class Value>
+void append_as_in_memory(std::string& bytes, const Value& value) {
+  bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
+}
+
+}  // namespace
+
+SortedFileWriter::SortedFileWriter(StoreFolder& folder)
+    : folder_(folder), id_(random_id()), file_(::open(folder.path_of(id_).c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)) {
+  if (!file_.valid()) folder_.fail(errno);
+}
+
+SortedFileWriter::~SortedFileWriter() {
+  if (file_.valid()) folder_.remove(id_);
+}
+
+void SortedFileWriter::add(const Changed& changed) {
+  if (fences_.empty() || offset() - fences_.back().first + stored_bytes_of(changed) > kBlockBytes) add_fence(changed.key);
+  append_change(unwritten_, changed);
+  hashes_.push_back(hash_bytes(changed.key));
+  last_key_ = changed.key;
+  ++trailer_.counts.changes;
+  if (changed.change == Change::Erase) ++trailer_.counts.erasures;
+  if (changed.change == Change::Merge) ++trailer_.counts.merges;
+}
+
+bool SortedFileWriter::has_reached(std::uint64_t bytes) const { return offset() >= bytes || hashes_.size() >= kMostKeysInFile; }
+
+/// Ends the block before it.
+void SortedFileWriter::add_fence(std::string_view key) {
+  if (!fences_.empty()) {
+    const Fence before{fences_.back().first, fences_.back().second};
+    const std::string_view block = std::string_view(unwritten_).substr(before.offset - written_bytes_);
+    append_as_in_memory(unwritten_, checksum_between(id_, before, {0, key}, block));
+    if (unwritten_.size() >= kWrittenAtOnce) write();
+  }
+  fences_.emplace_back(offset(), key);
+  trailer_.fence_bytes = std::max<std::uint64_t>(trailer_.fence_bytes, Fence::kBytesBeforeKey + key.size());
+}
+
+void SortedFileWriter::add_index() {
+  unwritten_.append(sizeof(FilterLine) - offset() % sizeof(FilterLine), '\0');
+  trailer_.filter_offset = offset();
+  std::vector<FilterLine> lines(hashes_.size() / FilterLine::kKeys + 1);
+  for (const std::uint64_t hash : hashes_) lines[FilterLine::line_of(hash, lines.size())].add(hash);
+  for (FilterLine& line : lines) {
+    line.seal(id_ + trailer_.lines++);
+    append_as_in_memory(unwritten_, line);
+  }
+  for (const auto& [block_offset, key] : fences_) {
+    append_as_in_memory(unwritten_, block_offset);
+    unwritten_ += static_cast<char>(key.size());
+    unwritten_ += key;
+    unwritten_.append(trailer_.fence_bytes - Fence::kBytesBeforeKey - key.size(), '\0');
+  }
+  trailer_.blocks = fences_.size() - 1;
+  trailer_.ends_checksum = checksum_between(id_, {0, fences_.front().second}, {0, last_key_}, {});
+}
+
+std::shared_ptr<const SortedFile> SortedFileWriter::finish() {
+  add_fence(last_key_);
+  add_index();
+  trailer_.counts.bytes = offset() + sizeof trailer_;
+  trailer_.checksum = trailer_.checksum_in(id_);
+  append_as_in_memory(unwritten_, trailer_);
+  write();
+  auto file = std::make_shared<const SortedFile>(folder_, id_);
+  file_.reset();
+  return file;
+}
+
+void SortedFileWriter::write() {
+  if (!write_whole(file_, unwritten_, written_bytes_)) folder_.fail(errno);
+  written_bytes_ += unwritten_.size();
+  unwritten_.clear();
+}
+
+}  // namespace weir::lsm

@@ -1,0 +1,71 @@
+// The files of one store, and its copies: hard links to the files that it had at a checkpoint. The store's directory goes with it, and its
+// copies stay.
+//
+//   DIR/<id>.live/<id>.rows     a file of a store that is open
+//   DIR/<id>.copy/              complete, or not there under this name: links to such files, and a MANIFEST that says how they form runs
+//
+// Any thread; functions throw Failure.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <weir/base/result.hpp>
+#include <weir/state/cold_store.hpp>
+#include <weir/state/held_directory.hpp>
+#include <weir/state/sorted_file_format.hpp>
+
+namespace weir::lsm {
+
+inline constexpr const char* kLive = ".live";
+inline constexpr const char* kCopy = ".copy";
+
+/// The disk is full. What failed may be tried again.
+class NoSpace : public Failure {
+ public:
+  using Failure::Failure;
+};
+
+std::uint64_t random_id();
+/// For a value of errno.
+[[noreturn]] void fail_in(const std::filesystem::path& directory, int code);
+
+class StoreFolder {
+ public:
+  explicit StoreFolder(const std::filesystem::path& directory);
+  ~StoreFolder() { close(); }
+  StoreFolder(const StoreFolder&) = delete;
+  StoreFolder& operator=(const StoreFolder&) = delete;
+
+  std::filesystem::path path_of(FileId file) const;
+  void remove(FileId file) const noexcept;
+  void close();
+
+  /// Links the copy's files into this folder, and returns its manifest. Empty when the copy is not here, or is damaged.
+  std::optional<std::string> take_files_of(CopyId copy);
+  /// A copy that cannot be made is missed later.
+  void make_copy(CopyId copy, std::span<const FileId> files, std::string_view manifest);
+  /// Those that it has made or taken files from.
+  std::vector<CopyId> copies() const;
+  void drop_copies(std::span<const CopyId> unwanted);
+
+  /// Copies have the same files, so after damage these two give them up, and the next attempt reads the checkpoint.
+  [[noreturn]] void fail(int code);
+  [[noreturn]] void fail_damaged(FileId file, const char* part);
+
+ private:
+  void give_up_copies();
+
+  std::filesystem::path directory_;
+  HeldDirectory live_;
+  mutable std::mutex mutex_;
+  std::map<CopyId, HeldDirectory> copies_;
+  bool is_damaged_ = false;
+};
+
+}  // namespace weir::lsm
