@@ -8,6 +8,7 @@
 
 #include <weir/actors/process_figures.hpp>
 #include <weir/base/exception_text.hpp>
+#include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/node/branches.hpp>
 #include <weir/node/job_view.hpp>
@@ -86,7 +87,8 @@ void ProgramJobs::look() {
 
 void ProgramJobs::refresh() {
   record_ = admin_.changes().record();
-  if (job_.state_backend().uses_disk) record_.plan.options[kStateBackendOption] = "disk";  // as on a cluster
+  if (const StateBackend& state = job_.state_backend(); state.uses_disk)  // as on a cluster
+    record_.plan.options[kStateBackendOption] = state.operators.empty() ? "disk" : "disk:" + joined(state.operators, ",");
   record_.outcome = job_.wait_for(Duration(0));
   if (record_.outcome) record_.ended_ms = now_ms();
   {

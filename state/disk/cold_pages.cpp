@@ -12,11 +12,10 @@ namespace {
 
 constexpr char kPagePrefix = 'p';
 constexpr std::size_t kPageKeyBytes = 1 + sizeof(PageId);
-constexpr std::size_t kFlushedPerStep = 8192;  // rows: many more than a batch changes, so that a flush ends
-constexpr std::size_t kPassedPerStep = 8192;   // slots that the clock's hand passes
-constexpr std::size_t kWokenTogether = 256;    // pages: as many as a batch reads together,
-constexpr std::size_t kWokenBytes = 1 << 20;   // unless they are large
-constexpr std::size_t kPagesAhead = 16;        // as many misses as a core can have
+constexpr std::size_t kPassedPerStep = 8192;  // slots that the clock's hand passes
+constexpr std::size_t kWokenTogether = 256;   // pages: as many as a batch reads together,
+constexpr std::size_t kWokenBytes = 1 << 20;  // unless they are large
+constexpr std::size_t kPagesAhead = 16;       // as many misses as a core can have
 
 std::string key_of_page(PageId page) {
   std::string key(1, kPagePrefix);

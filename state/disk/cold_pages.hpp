@@ -21,6 +21,8 @@ namespace weir {
 
 class ColdPages final : public Pager {
  public:
+  static constexpr std::size_t kFlushedPerStep = 8192;  // rows: many more than a batch changes, so that a flush ends
+
   /// The table pages through it from now on. Either the store is empty, and the first flush must be full, or the table is.
   ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store);
 

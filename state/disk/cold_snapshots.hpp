@@ -27,6 +27,8 @@ class ColdSnapshots {
   void continue_chain(std::optional<CopyId> copy);
   /// The log will have all changes since the table was written for this checkpoint, when it was in memory.
   void continue_after(std::uint64_t checkpoint) { first_base_ = checkpoint; }
+  /// Gets those changes, before the store has any rows.
+  void log_before_store(const StateChunk& chunk) { log_.add(chunk); }
   void break_chain();
   /// Gets all that is flushed while the job runs.
   void log(const StateChunk& chunk);

@@ -62,6 +62,7 @@ void PagedTable::begin_flush(SnapshotMode mode) {
 }
 
 void PagedTable::flush_some() {
+  if (is_logging_) return log_some();
   pages_->flush_some([this](const StateChunk& chunk) {
     if (flush_mode_ == SnapshotMode::Delta) snapshots_->log(chunk);
   });
@@ -69,19 +70,27 @@ void PagedTable::flush_some() {
 }
 
 void PagedTable::finish_flush() {
-  while (pages_->is_flushing()) flush_some();
+  while (is_flushing()) flush_some();
 }
 
-/// A new chain would have a live change begin its copying anew, and it is the successors' memory that often makes a small table spill.
+/// Its next checkpoint builds on its last one, so the log needs what has changed since.
 void PagedTable::spill() {
-  constexpr std::size_t kLoggedAtOnceBytes = 64 << 20;  // a fraction of a second, even if all of it has changed
-  constexpr std::size_t kRowsPerChunk = 8192;
   use_store(disk_.stores->open_store());
-  if (written_for_ != 0 && table_->held_bytes() <= kLoggedAtOnceBytes) {
-    snapshots_->continue_after(written_for_);
-    table_->freeze(SnapshotMode::Delta);
-    while (!table_->write_some(kRowsPerChunk, [this](const StateChunk& chunk) { snapshots_->log(chunk); })) {}
-  }
+  if (written_for_ == 0) return begin_flush(SnapshotMode::Full);
+  snapshots_->continue_after(written_for_);
+  table_->freeze(SnapshotMode::Delta);
+  is_logging_ = true;
+}
+
+/// No row may change between the last that is logged and the flush of all. So what changes during these steps, which is much less, is
+/// logged at once.
+void PagedTable::log_some() {
+  const ChunkSink log = [this](const StateChunk& chunk) { snapshots_->log_before_store(chunk); };
+  if (!table_->write_some(ColdPages::kFlushedPerStep, log)) return;
+  is_logging_ = false;
+  settle();
+  table_->freeze(SnapshotMode::Delta);
+  while (!table_->write_some(ColdPages::kFlushedPerStep, log)) {}
   begin_flush(SnapshotMode::Full);
 }
 

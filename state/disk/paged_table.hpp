@@ -26,7 +26,7 @@ class PagedTable final : public Table {
 
   /// Takes a step towards less memory, if there is too much or a flush is under way.
   Relief relieve();
-  bool is_flushing() const { return pages_ && pages_->is_flushing(); }
+  bool is_flushing() const { return is_logging_ || (pages_ && pages_->is_flushing()); }
   bool is_on_disk() const { return pages_.has_value(); }
   bool is_stalled() const { return pages_ && pages_->store().is_stalled(); }
   std::uint64_t disk_bytes() const { return pages_ ? pages_->store().bytes() : 0; }
@@ -47,6 +47,7 @@ class PagedTable final : public Table {
   Pressure pressure();
   void use_store(std::unique_ptr<ColdStore> store);
   void spill();
+  void log_some();
   void begin_flush(SnapshotMode mode);
   void flush_some();
   void finish_flush();
@@ -65,6 +66,7 @@ class PagedTable final : public Table {
   SnapshotMode flush_mode_ = SnapshotMode::Delta;
   bool is_checkpointed_;
   bool is_frozen_ = false;    // before it has spilled
+  bool is_logging_ = false;   // it spills, and its first flush has not begun
   bool is_as_stored_ = true;  // all its rows are those of the checkpoint that it is restored from
   bool is_from_copy_ = false;
   bool may_spill_ = false;

@@ -61,8 +61,9 @@ void WatchedJob::observe(const JobRecord& record, const LiveJob* live, const Job
   JobObservation seen{.now_ms = now.wall_ms, .status = status_of(record, live), .attempt = record.attempt};
   seen.changing = !record.pending.empty();
   seen.limits = record.plan.rates();
-  const auto backend = record.plan.options.find(kStateBackendOption);
-  seen.spills = backend != record.plan.options.end() && backend->second.starts_with("disk");
+  if (const auto backend = record.plan.options.find(kStateBackendOption); backend != record.plan.options.end()) {
+    if (auto state = parse_state_backend(backend->second, {})) seen.state = std::move(*state);
+  }
   seen.checkpoints = checkpoint_sight(record, live, where, now);
   seen.nodes = where.nodes;
   if (live != nullptr) {

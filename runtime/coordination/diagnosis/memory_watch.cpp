@@ -35,12 +35,13 @@ struct MemoryUse {
   }
 };
 
-/// By node: the operator with the most state in its memory, and how much that is.
-std::map<std::string, std::pair<Place, double>> largest_states(const JobPicture& picture) {
+/// By node: the operator with the most state in its memory, and how much that is. It leaves out those that `except` covers.
+std::map<std::string, std::pair<Place, double>> largest_states(const JobPicture& picture, const StateBackend& except) {
   std::map<std::string, std::pair<Place, double>> largest;
   for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {
     const std::vector<ShapeOperator>& operators = picture.shape.vertices[id].operators;
     for (std::size_t op = 0; op < operators.size(); ++op) {
+      if (except.covers(operators[op].name)) continue;
       std::map<std::string, double> by_node;
       for (const std::uint32_t task : picture.vertices[id].tasks) {
         const std::vector<OperatorProfile>& chain = picture.tasks[task]->now->chain;
@@ -94,16 +95,17 @@ void MemoryWatch::find(const JobPicture& picture, Findings& findings) {
   constexpr double kLeastOfMemory = 0.05;  // for state that does not grow to be named; its bytes leave out what its values point to
   constexpr double kLeastBytes = 4096;     // for state that grows: a source's positions grow by a few bytes too
   if (!picture.job.workers.empty()) at_limit_ = false;
-  auto largest = largest_states(picture);
+  auto largest = largest_states(picture, {});
+  auto largest_in_memory = largest_states(picture, picture.job.state);
   const std::set<std::string> slowed = slowed_nodes(picture);
   for (const WorkerSight& worker : picture.job.workers) {
     MemoryUse use{static_cast<double>(worker.memory_bytes), static_cast<double>(worker.memory_limit_bytes)};
     Worker& trends = workers_.try_emplace(worker.node, Worker{picture.job.now_ms}).first->second;
     use.watched_s = seconds_of(picture.job.now_ms - trends.first_ms);
-    const auto& [place, state_bytes] = largest[worker.node];
+    use.spills = picture.job.state.uses_disk && largest_in_memory[worker.node].second < kLeastOfMemory * use.used;
+    const auto& [place, state_bytes] = (use.spills ? largest : largest_in_memory)[worker.node];
     trends.memory.add(picture.job.now_ms, use.used);
     if (state_bytes > 0) trends.state.add(picture.job.now_ms, state_bytes);
-    use.spills = picture.job.spills;
     use.slows_sources = slowed.contains(worker.node);
     use.growth_per_s = use.spills ? 0 : trends.memory.per_s(10s).value_or(0);
     const MachineLoad* machine = picture.job.nodes != nullptr ? picture.job.nodes->load(worker.node) : nullptr;

@@ -11,6 +11,7 @@
 #include <weir/coordination/node_monitor.hpp>
 #include <weir/dataflow/task_figures.hpp>
 #include <weir/graph/job_shape.hpp>
+#include <weir/state/state_backend.hpp>
 
 namespace weir {
 
@@ -45,7 +46,7 @@ struct JobObservation {
   std::vector<std::string> node_of_task = {};  // names; empty in an embedded run, whose machine is the node ""
   std::vector<WorkerSight> workers = {};
   const NodeMonitor* nodes = nullptr;
-  bool spills = false;  // it has --state disk
+  StateBackend state = {};
 };
 
 }  // namespace weir

@@ -43,7 +43,8 @@ std::optional<Barrier> CheckpointCoordinator::trigger(Barrier::Mode mode, Proces
   const CheckpointId parent = next_is_full() ? 0 : complete_;
   full_required_ = false;
   const bool is_last_savepoint = mode == Barrier::Mode::Savepoint && afterwards == Barrier::Afterwards::End;  // no sink waits for it
-  const bool has_base = !is_last_savepoint && complete_ > no_base_until_ && chains_.is_base(shape_);
+  const bool can_be_base = parent != 0 || chains_.is_base(shape_);  // the first: for a table that has moved to disk since
+  const bool has_base = !is_last_savepoint && complete_ > no_base_until_ && can_be_base;
   pending_ = Pending{{++last_id_, parent, mode, afterwards, has_base ? complete_ : 0}, now, {}, false};
   if (options_.interval) due_ = now + *options_.interval;
   return pending_->barrier;

@@ -457,10 +457,14 @@ TEST_CASE("memory is named while there is time") {
     CHECK(job.run(30).sentence == "the worker on node 'a' is near the memory limit of 8 GiB: it uses 85 %; sources slow down");
   }
   SUBCASE("its state will go to disk in time") {
-    job.seen.spills = true;
+    job.seen.state = {.uses_disk = true, .operators = {"score"}};
     job.seen.workers[0].memory_bytes = 6000 * kMiB;
     job.run(120);
     CHECK(job.causes.empty());
+  }
+  SUBCASE("only the state of another operator will") {
+    job.seen.state = {.uses_disk = true, .operators = {"enrich"}};
+    CHECK(job.run(60).sentence.starts_with("'score' will reach the memory limit"));
   }
   SUBCASE("it grows far from the limit") {
     job.seen.workers[0].memory_bytes = 100 * kMiB;

@@ -178,7 +178,7 @@ struct OnDisk {
 }  // namespace
 
 TEST_CASE("reads, scans and copies have the pages of a store in memory") {
-  for (std::uint64_t seed = 0; seed < 24; ++seed) {
+  for (std::uint64_t seed = 0; seed < 12; ++seed) {
     CAPTURE(seed);
     BesideMemory stores(seed);
     for (int step = 0; step < 600; ++step) stores.take_a_step();

@@ -34,7 +34,7 @@ std::size_t rows_of_kind(const std::vector<StateChunk>& chunks, ChunkKind kind) 
 
 TEST_CASE("a table that moves to disk builds on its last checkpoint, if that is complete") {
   SpillingTable counts;
-  for (std::int64_t key = 0; key < 1000; ++key) counts.table.put(key, key);
+  for (std::int64_t key = 0; key < 30'000; ++key) counts.table.put(key, key);
   counts.snapshot({.checkpoint = 1});
   counts.snapshot({.checkpoint = 2, .base = 1});
   counts.table.put(7, 0);
@@ -42,15 +42,24 @@ TEST_CASE("a table that moves to disk builds on its last checkpoint, if that is 
   counts.state.large_tables()->relieve();
   REQUIRE(counts.table.is_on_disk());
   counts.table.put(9, 0);
+  std::size_t changed = 2;
   SUBCASE("it is") {
     const auto chunks = counts.snapshot({.checkpoint = 3, .base = 2, .sweeps = false});
     CHECK(std::ranges::count(chunks, ChunkKind::Continues, &StateChunk::kind) == 1);
-    CHECK(rows_of_kind(chunks, ChunkKind::Entries) == 2);
+    CHECK(rows_of_kind(chunks, ChunkKind::Entries) == changed);
     CHECK(rows_of_kind(chunks, ChunkKind::Tombstones) == 1);
+  }
+  SUBCASE("it is, and rows change at every step of the move") {
+    for (std::int64_t key = 10; counts.state.large_tables()->is_flushing(); ++key, ++changed) {
+      counts.table.put(key, 0);
+      counts.state.large_tables()->relieve();
+    }
+    CHECK(changed > 3);
+    CHECK(rows_of_kind(counts.snapshot({.checkpoint = 3, .base = 2, .sweeps = false}), ChunkKind::Entries) == changed);
   }
   SUBCASE("it has failed") {
     const auto chunks = counts.snapshot({.checkpoint = 3, .base = 1, .sweeps = false});
     CHECK(std::ranges::count(chunks, ChunkKind::Continues, &StateChunk::kind) == 0);
-    CHECK(rows_of_kind(chunks, ChunkKind::Entries) == 999);
+    CHECK(rows_of_kind(chunks, ChunkKind::Entries) == 29'999);
   }
 }
