@@ -7,9 +7,9 @@
 namespace weir::lsm {
 
 Tree::Tree(const Surroundings& surroundings)
-    : space_(surroundings.space),
+    : directory_(surroundings.directory),
       threads_(surroundings.threads),
-      folder_(surroundings.directory),
+      folder_(directory_.path()),
       compactor_(folder_, versions_, surroundings.least_file_bytes) {}
 
 bool Tree::open_copy(CopyId copy) {
@@ -77,16 +77,19 @@ void Tree::flush() {
     std::vector<std::unique_ptr<ChangeCursor>> cursors;
     version->sealed.front()->add_cursors({}, cursors);
     MergedCursor changes(std::move(cursors));
-    add_run(RunWriter(folder_, version->runs, [&] { return changes.next(); }).write_all(), version->sealed.front().get());
+    write_run([&] { return changes.next(); }, version->sealed.front().get());
   }
 }
 
-void Tree::load(const ColdStore::SortedChanges& changes) {
-  const auto version = versions_.newest();
-  add_run(RunWriter(folder_, version->runs, changes).write_all(), nullptr);
-}
+void Tree::load(const ColdStore::SortedChanges& changes) { write_run(changes, nullptr); }
 
-void Tree::add_run(SortedRun run, const WriteBuffer* flushed) {
+void Tree::write_run(const ColdStore::SortedChanges& changes, const WriteBuffer* flushed) {
+  const auto before = versions_.newest();
+  SortedRun run;
+  for (RunWriter writer(folder_, before->runs, changes); !writer.is_done();) {
+    directory_.make_room();
+    if (auto file = writer.write_file(kLargestFileBytes)) run.files.push_back(std::move(file));
+  }
   versions_.change([&](TreeVersion& version) {
     std::erase_if(version.sealed, [&](const auto& buffer) { return buffer.get() == flushed; });
     if (!run.files.empty()) version.runs.push_back(std::move(run));
@@ -100,16 +103,27 @@ void Tree::ask_for_compaction() {
 
 /// One step, so that the stores of a thread take turns.
 void Tree::compact() {
+  constexpr std::chrono::milliseconds kWaitForRoom{10};
   is_compaction_asked_for_ = false;
   is_compacting_ = compactor_.plan(std::chrono::steady_clock::now());
   if (!is_compacting_) return;
-  if (space_.is_tight()) folder_.drop_copies(folder_.copies());  // they hold the files that it replaces, and only save time
   try {
-    compactor_.step();
+    if (has_room_to_compact()) compactor_.step();
+    else std::this_thread::sleep_for(kWaitForRoom);
     ask_for_compaction();
   } catch (const NoSpace&) {
     is_compacting_ = false;
   }
+}
+
+/// Copies hold the files that a compaction replaces, until the next checkpoints. It waits for those rather than take the rest of the disk.
+/// But copies only save time, so they go before the task has to stop.
+bool Tree::has_room_to_compact() {
+  const std::uint64_t spare_bytes = directory_.spare_bytes();
+  if (folder_.bytes_only_in_copies() <= spare_bytes) return true;
+  if (spare_bytes > 0 && !is_behind()) return false;
+  folder_.drop_copies(folder_.copies());
+  return true;
 }
 
 std::future<void> Tree::begin_copy(CopyId copy) {

@@ -12,7 +12,7 @@
 
 #include <weir/base/serial_thread.hpp>
 #include <weir/state/compactor.hpp>
-#include <weir/state/disk_space.hpp>
+#include <weir/state/scratch_directory.hpp>
 
 namespace weir::lsm {
 
@@ -26,8 +26,7 @@ class Tree : public std::enable_shared_from_this<Tree> {
  public:
   /// What it borrows outlives close().
   struct Surroundings {
-    std::filesystem::path directory;
-    DiskSpace& space;
+    ScratchDirectory& directory;
     TreeThreads& threads;
     std::uint64_t least_file_bytes = 0;
   };
@@ -55,11 +54,12 @@ class Tree : public std::enable_shared_from_this<Tree> {
  private:
   std::future<void> post(SerialThread& thread, std::function<void()> work);
   void flush();
-  void add_run(SortedRun run, const WriteBuffer* flushed);
+  void write_run(const ColdStore::SortedChanges& changes, const WriteBuffer* flushed);
   void ask_for_compaction();
   void compact();
+  bool has_room_to_compact();
 
-  DiskSpace& space_;
+  ScratchDirectory& directory_;
   TreeThreads& threads_;
   StoreFolder folder_;
   TreeVersions versions_;

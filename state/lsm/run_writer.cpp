@@ -17,12 +17,6 @@ std::shared_ptr<const SortedFile> RunWriter::write_file(std::uint64_t bytes) {
   return file ? file->finish() : nullptr;
 }
 
-SortedRun RunWriter::write_all() {
-  SortedRun run;
-  while (auto file = write_file(kLargestFileBytes)) run.files.push_back(std::move(file));
-  return run;
-}
-
 std::optional<Changed> RunWriter::settled(const Changed& changed) {
   KeyRead read(changed.key, value_);
   const std::uint64_t older = older_bytes(read);

@@ -24,7 +24,6 @@ class RunWriter {
   std::shared_ptr<const SortedFile> write_file(std::uint64_t bytes);
   /// Whether it has seen the end. Otherwise it has taken the changes up to the last key of its last file.
   bool is_done() const { return is_done_; }
-  SortedRun write_all();
 
  private:
   std::optional<Changed> settled(const Changed& changed);

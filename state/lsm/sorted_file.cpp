@@ -22,7 +22,7 @@ SortedFile::SortedFile(StoreFolder& folder, FileId id) : folder_(folder), id_(id
   if (checksum_between(id_, {0, first_key_}, {0, last_key_}, {}) != trailer_.ends_checksum) fail_damaged("index");
 }
 
-SortedFile::~SortedFile() { folder_.remove(id_); }
+SortedFile::~SortedFile() { folder_.remove(id_, counts().bytes); }
 
 void SortedFile::Unmap::operator()(void* memory) const { ::munmap(memory, bytes); }
 

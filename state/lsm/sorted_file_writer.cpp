@@ -28,7 +28,7 @@ SortedFileWriter::SortedFileWriter(StoreFolder& folder)
 }
 
 SortedFileWriter::~SortedFileWriter() {
-  if (file_.valid()) folder_.remove(id_);
+  if (file_.valid()) folder_.remove(id_, 0);
 }
 
 void SortedFileWriter::add(const Changed& changed) {

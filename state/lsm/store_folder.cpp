@@ -1,5 +1,6 @@
 #include <weir/state/store_folder.hpp>
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <iterator>
@@ -54,7 +55,8 @@ StoreFolder::StoreFolder(const fs::path& directory) : directory_(directory), liv
 
 fs::path StoreFolder::path_of(FileId file) const { return named(live_.path(), file, kRows); }
 
-void StoreFolder::remove(FileId file) const noexcept try {
+void StoreFolder::remove(FileId file, std::uint64_t bytes) noexcept try {
+  removed_bytes_ += bytes;
   ::unlink(path_of(file).c_str());
 } catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): it goes with the directory
 }
@@ -80,7 +82,7 @@ std::optional<std::string> StoreFolder::take_files_of(CopyId copy) {
   }
   if (error) return std::nullopt;
   const std::lock_guard lock(mutex_);
-  copies_.emplace(copy, std::move(held));
+  copies_.emplace(copy, Copy{std::move(held)});
   return manifest;
 }
 
@@ -96,7 +98,7 @@ void StoreFolder::make_copy(CopyId copy, std::span<const FileId> files, std::str
   text << checksum_of_manifest(copy, manifest) << manifest << std::flush;
   const std::lock_guard lock(mutex_);
   const bool is_made = !error && text && !is_damaged_ && held.is_held() && held.move_to(named(directory_, copy, kCopy));
-  if (is_made) copies_.emplace(copy, std::move(held));
+  if (is_made) copies_.emplace(copy, Copy{std::move(held), removed_bytes_});
   else held.drop();
 }
 
@@ -104,7 +106,7 @@ std::vector<CopyId> StoreFolder::copies() const {
   const std::lock_guard lock(mutex_);
   std::vector<CopyId> ids;
   ids.reserve(copies_.size());
-  for (const auto& [id, held] : copies_) ids.push_back(id);
+  for (const auto& [id, copy] : copies_) ids.push_back(id);
   return ids;
 }
 
@@ -113,8 +115,15 @@ void StoreFolder::drop_copies(std::span<const CopyId> unwanted) {
     std::unique_lock lock(mutex_);
     auto copy = copies_.extract(id);
     lock.unlock();  // deleting gigabytes takes a while
-    if (copy) copy.mapped().drop();
+    if (copy) copy.mapped().directory.drop();
   }
+}
+
+std::uint64_t StoreFolder::bytes_only_in_copies() const {
+  const std::lock_guard lock(mutex_);
+  std::uint64_t bytes = 0;
+  for (const auto& [id, copy] : copies_) bytes = std::max(bytes, removed_bytes_ - copy.removed_before);
+  return bytes;
 }
 
 void StoreFolder::give_up_copies() {

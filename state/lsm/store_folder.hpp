@@ -7,6 +7,7 @@
 // Any thread; functions throw Failure.
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -43,7 +44,7 @@ class StoreFolder {
   StoreFolder& operator=(const StoreFolder&) = delete;
 
   std::filesystem::path path_of(FileId file) const;
-  void remove(FileId file) const noexcept;
+  void remove(FileId file, std::uint64_t bytes) noexcept;
   void close();
 
   /// Links the copy's files into this folder, and returns its manifest. Empty when the copy is not here, or is damaged.
@@ -53,18 +54,26 @@ class StoreFolder {
   /// Those that it has made or taken files from.
   std::vector<CopyId> copies() const;
   void drop_copies(std::span<const CopyId> unwanted);
+  /// At the most: those of the files that were removed since the oldest copy was made.
+  std::uint64_t bytes_only_in_copies() const;
 
   /// Copies have the same files, so after damage these two give them up, and the next attempt reads the checkpoint.
   [[noreturn]] void fail(int code);
   [[noreturn]] void fail_damaged(FileId file, const char* part);
 
  private:
+  struct Copy {
+    HeldDirectory directory;
+    std::uint64_t removed_before = 0;  // bytes
+  };
+
   void give_up_copies();
 
   std::filesystem::path directory_;
   HeldDirectory live_;
   mutable std::mutex mutex_;
-  std::map<CopyId, HeldDirectory> copies_;
+  std::map<CopyId, Copy> copies_;
+  std::atomic<std::uint64_t> removed_bytes_ = 0;
   bool is_damaged_ = false;
 };
 

@@ -1,0 +1,64 @@
+#include <weir/state/scratch_directory.hpp>
+
+#include <algorithm>
+#include <cerrno>
+#include <vector>
+
+#include <sys/statvfs.h>
+
+#include <weir/state/store_folder.hpp>
+
+namespace weir::lsm {
+
+ScratchDirectory::ScratchDirectory(std::filesystem::path path) : path_(std::move(path)) {
+  std::error_code error;
+  std::filesystem::create_directories(path_, error);
+  if (!error && ::access(path_.c_str(), W_OK) != 0) error.assign(errno, std::generic_category());
+  if (error) throw Failure("state cannot go to disk in " + path_.string() + ": " + error.message());
+  drop_abandoned(kLive);
+  drop_abandoned(HeldDirectory::kGone);
+}
+
+void ScratchDirectory::drop_abandoned_copies() const { drop_abandoned(kCopy); }
+
+/// Only what has a name as stores give it: the directory may be the user's.
+void ScratchDirectory::drop_abandoned(const char* kind) const {
+  std::error_code error;
+  std::vector<std::filesystem::path> found;
+  for (std::filesystem::directory_iterator entry(path_, error), end; !error && entry != end; entry.increment(error)) {
+    const bool is_number = entry->path().stem().string().find_first_not_of("0123456789") == std::string::npos;
+    if (is_number && entry->path().extension() == kind) found.push_back(entry->path());
+  }
+  for (const std::filesystem::path& path : found) HeldDirectory::drop_unless_held(path);
+}
+
+void ScratchDirectory::look() {
+  constexpr std::uint64_t kLargestReserveBytes = 1 << 30;  // of a small disk a tenth
+  struct statvfs disk{};
+  const bool is_known = ::statvfs(path_.c_str(), &disk) == 0 && disk.f_blocks > 0;
+  const std::uint64_t free = is_known ? disk.f_bavail * disk.f_frsize : UINT64_MAX;
+  const auto reserve = std::min<std::uint64_t>(kLargestReserveBytes, disk.f_blocks * disk.f_frsize / 10);
+  reserve_bytes_ = reserve;
+  spare_bytes_ = free - std::min(free, reserve);
+}
+
+void ScratchDirectory::make_room() {
+  constexpr std::chrono::milliseconds kBetweenLooks{20};
+  const auto now = std::chrono::steady_clock::now();
+  if (now - looked_at_.load() < kBetweenLooks) return;
+  looked_at_ = now;
+  look();
+  if (spare_bytes_ == 0) drop_abandoned_copies();
+}
+
+std::uint64_t ScratchDirectory::spare_bytes() {
+  make_room();
+  return spare_bytes_;
+}
+
+std::string ScratchDirectory::why_full() {
+  if (spare_bytes() > 0) return {};
+  return "the disk of " + path_.string() + " is full; it goes on once " + std::to_string((reserve_bytes_ >> 20) + 1) + " MiB are free";
+}
+
+}  // namespace weir::lsm
