@@ -26,8 +26,12 @@ class MarkedTexts {
     }
     char* const begin = Text::room(quoted.size() + kStepBytes);
     const char* const end = begin == nullptr ? nullptr : copy<Masks>(quoted, begin);
-    if (end != nullptr) text = Text::written(begin, static_cast<std::size_t>(end - begin));
-    return end != nullptr;
+    if (end == nullptr) return false;
+    // With its own way for short ones written() would make all texts on the stack, and reading them back waits for the copy above.
+    const auto size = static_cast<std::size_t>(end - begin);
+    if (size <= Text::kInside) text = Text::inside(begin, static_cast<std::uint32_t>(size));
+    else text = Text::written(begin, size);
+    return true;
   }
   template <class Masks>
   bool read(std::string_view quoted, std::string& text) const {
