@@ -28,20 +28,20 @@ class FileLog final : public ColdLog {
   explicit FileLog(ScratchDirectory& directory) : directory_(directory) {
     std::string name = (directory.path() / "log-XXXXXX").string();
     file_ = Descriptor(::mkostemp(name.data(), O_CLOEXEC));
-    if (!file_.valid() || ::unlink(name.c_str()) != 0) fail_in(directory_.path(), errno);
+    if (!file_.valid() || ::unlink(name.c_str()) != 0) directory_.fail(errno);
   }
 
   void append(std::span<const std::byte> block) override {
     directory_.make_room();
-    if (!write_whole(file_, as_text(block), ends_.back())) fail_in(directory_.path(), errno);
+    if (!write_whole(file_, as_text(block), ends_.back())) directory_.fail(errno);
     ends_.push_back(ends_.back() + block.size());
     checksums_.push_back(hash_bytes(as_text(block)));
   }
 
   std::vector<std::byte> read(std::size_t number) override {
     std::vector<std::byte> block(ends_[number + 1] - ends_[number]);
-    if (!read_whole(file_, {reinterpret_cast<char*>(block.data()), block.size()}, ends_[number])) fail_in(directory_.path(), errno);
-    if (hash_bytes(as_text(block)) != checksums_[number]) fail_in(directory_.path(), EBADMSG);
+    if (!read_whole(file_, {reinterpret_cast<char*>(block.data()), block.size()}, ends_[number])) directory_.fail(errno);
+    if (hash_bytes(as_text(block)) != checksums_[number]) directory_.fail(EBADMSG);
     return block;
   }
 

@@ -9,7 +9,7 @@ namespace weir::lsm {
 Tree::Tree(const Surroundings& surroundings)
     : directory_(surroundings.directory),
       threads_(surroundings.threads),
-      folder_(directory_.path()),
+      folder_(directory_),
       compactor_(folder_, versions_, surroundings.least_file_bytes) {}
 
 bool Tree::open_copy(CopyId copy) {

@@ -6,7 +6,7 @@
 
 #include <sys/statvfs.h>
 
-#include <weir/state/store_folder.hpp>
+#include <weir/state/held_directory.hpp>
 
 namespace weir::lsm {
 
@@ -59,6 +59,14 @@ std::uint64_t ScratchDirectory::spare_bytes() {
 std::string ScratchDirectory::why_full() {
   if (spare_bytes() > 0) return {};
   return "the disk of " + path_.string() + " is full; it goes on once " + std::to_string((reserve_bytes_ >> 20) + 1) + " MiB are free";
+}
+
+void ScratchDirectory::fail(int code) const {
+  const std::string why = code == ENODATA ? "a file has lost its end" : std::generic_category().message(code);
+  const std::string message = "state on disk in " + path_.string() + " has failed: " + why;
+  if (code != ENOSPC && code != EDQUOT) throw Failure(message);
+  drop_abandoned_copies();
+  throw NoSpace(message + "; free some, or give the job a larger disk");
 }
 
 }  // namespace weir::lsm

@@ -7,7 +7,18 @@
 #include <filesystem>
 #include <string>
 
+#include <weir/base/result.hpp>
+
 namespace weir::lsm {
+
+inline constexpr const char* kLive = ".live";
+inline constexpr const char* kCopy = ".copy";
+
+/// The disk is full. What failed may be tried again.
+class NoSpace : public Failure {
+ public:
+  using Failure::Failure;
+};
 
 class ScratchDirectory {
  public:
@@ -23,6 +34,8 @@ class ScratchDirectory {
   /// What is free beyond a reserve for flushes and compactions. The disk counts as full when that is 0.
   std::uint64_t spare_bytes();
   std::string why_full();
+  /// For a value of errno. Before NoSpace it makes room for the next try.
+  [[noreturn]] void fail(int code) const;
 
  private:
   void look();

@@ -44,14 +44,7 @@ std::uint64_t random_id() {
   return std::uint64_t{random()} << 32 | random();
 }
 
-void fail_in(const fs::path& directory, int code) {
-  const std::string why = code == ENODATA ? "a file has lost its end" : std::generic_category().message(code);
-  const std::string message = "state on disk in " + directory.string() + " has failed: " + why;
-  if (code == ENOSPC || code == EDQUOT) throw NoSpace(message);
-  throw Failure(message);
-}
-
-StoreFolder::StoreFolder(const fs::path& directory) : directory_(directory), live_(make_live(directory)) {}
+StoreFolder::StoreFolder(const ScratchDirectory& directory) : directory_(directory), live_(make_live(directory.path())) {}
 
 fs::path StoreFolder::path_of(FileId file) const { return named(live_.path(), file, kRows); }
 
@@ -68,7 +61,7 @@ void StoreFolder::close() {
 }
 
 std::optional<std::string> StoreFolder::take_files_of(CopyId copy) {
-  HeldDirectory held(named(directory_, copy, kCopy));
+  HeldDirectory held(named(directory_.path(), copy, kCopy));
   if (!held.is_held()) return std::nullopt;
   std::ifstream file(held.path() / kManifest, std::ios::binary);
   std::string checksum(sizeof(std::uint64_t), '\0');
@@ -97,7 +90,7 @@ void StoreFolder::make_copy(CopyId copy, std::span<const FileId> files, std::str
   std::ofstream text(unfinished / kManifest, std::ios::binary);
   text << checksum_of_manifest(copy, manifest) << manifest << std::flush;
   const std::lock_guard lock(mutex_);
-  const bool is_made = !error && text && !is_damaged_ && held.is_held() && held.move_to(named(directory_, copy, kCopy));
+  const bool is_made = !error && text && !is_damaged_ && held.is_held() && held.move_to(named(directory_.path(), copy, kCopy));
   if (is_made) copies_.emplace(copy, Copy{std::move(held), removed_bytes_});
   else held.drop();
 }
@@ -136,7 +129,7 @@ void StoreFolder::give_up_copies() {
 
 void StoreFolder::fail(int code) {
   if (code == EIO || code == ENODATA || code == EBADMSG || code == EUCLEAN) give_up_copies();
-  fail_in(directory_, code);
+  directory_.fail(code);
 }
 
 void StoreFolder::fail_damaged(FileId file, const char* part) {

@@ -4,7 +4,7 @@
 //   DIR/<id>.live/<id>.rows     a file of a store that is open
 //   DIR/<id>.copy/              complete, or not there under this name: links to such files, and a MANIFEST that says how they form runs
 //
-// Any thread; functions throw Failure.
+// Borrows the directory. Any thread; functions throw Failure.
 #pragma once
 
 #include <atomic>
@@ -16,29 +16,18 @@
 #include <string>
 #include <vector>
 
-#include <weir/base/result.hpp>
 #include <weir/state/cold_store.hpp>
 #include <weir/state/held_directory.hpp>
+#include <weir/state/scratch_directory.hpp>
 #include <weir/state/sorted_file_format.hpp>
 
 namespace weir::lsm {
 
-inline constexpr const char* kLive = ".live";
-inline constexpr const char* kCopy = ".copy";
-
-/// The disk is full. What failed may be tried again.
-class NoSpace : public Failure {
- public:
-  using Failure::Failure;
-};
-
 std::uint64_t random_id();
-/// For a value of errno.
-[[noreturn]] void fail_in(const std::filesystem::path& directory, int code);
 
 class StoreFolder {
  public:
-  explicit StoreFolder(const std::filesystem::path& directory);
+  explicit StoreFolder(const ScratchDirectory& directory);
   ~StoreFolder() { close(); }
   StoreFolder(const StoreFolder&) = delete;
   StoreFolder& operator=(const StoreFolder&) = delete;
@@ -69,7 +58,7 @@ class StoreFolder {
 
   void give_up_copies();
 
-  std::filesystem::path directory_;
+  const ScratchDirectory& directory_;
   HeldDirectory live_;
   mutable std::mutex mutex_;
   std::map<CopyId, Copy> copies_;

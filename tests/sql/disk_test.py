@@ -5,6 +5,7 @@ import json
 import os
 import shutil
 import signal
+import subprocess
 import unittest
 from collections import Counter
 from datetime import datetime, timedelta
@@ -13,6 +14,7 @@ from pathlib import Path
 import every_state
 import written_rows
 from harness import WeirTest, printed_by
+from mounts import enter_mount_namespace
 from nodes import ClusterTest
 from run import ON_DISK
 from shop import FILTERED, STATE, TOTALS, ShopTest
@@ -140,6 +142,35 @@ class ManyKeys(WeirTest):
               FROM (SELECT id, MOD(id, 1500) AS k, REPEAT(CAST(id AS STRING), 10000) AS text FROM t))"""
         limited = ["--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
         self.assertIn("5000, 175000000", self.weir("sql", *limited, "--state", "disk", "--state-scratch", "scratch", stdin=script))
+
+
+class SmallDisk(ShopTest):
+    may_mount = False
+
+    def test_a_store_is_rebuilt_in_the_space_of_the_copies_that_it_cannot_use(self):
+        if not self.may_mount:
+            self.skipTest("nothing may be mounted here")
+        disk = self.folder / "disk"
+        disk.mkdir()
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64m", "none", disk], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
+        (self.folder / "texts").mkdir()
+        script = """
+            CREATE TABLE t (k INT, text STRING)
+            WITH ('connector' = 'filesystem', 'path' = 'texts', 'format' = 'csv', 'source.monitor-interval' = '50 ms');
+            CREATE TABLE sizes (bytes BIGINT)
+            WITH ('connector' = 'filesystem', 'path' = 'sizes', 'format' = 'debezium-json',
+              'sink.rolling-policy.rollover-interval' = '50 ms');
+            INSERT INTO sizes SELECT SUM(CAST(CHAR_LENGTH(text) AS BIGINT)) FROM (SELECT MAX(text) AS text FROM t GROUP BY k)"""
+        on_disk = ["--state", "disk", "--state-memory", "256KiB", "--state-scratch", disk]
+        for tasks, keys in (1, 5000), (2, 5010):
+            (self.folder / f"texts/{keys}").write_text("".join(f"{k},{'x' * 1000}\n" for k in range(keys)))
+            job = self.start("sql", self.script("sizes.sql", script), *RESUMED, *on_disk, "--parallelism", str(tasks))
+            wanted = [f'{{"bytes":{1000 * keys}}}']
+            self.wait_for(job, lambda rows=wanted: [row for _, row in +written_rows.rows_in(self.folder / "sizes")] == rows, "the sum")
+            self.kill(job)
+            (disk / "7.copy").mkdir()
+            (disk / "7.copy/1.rows").write_bytes(bytes(shutil.disk_usage(disk).free - 100_000))
 
 
 class Cluster(ClusterTest):
@@ -271,4 +302,5 @@ class Cluster(ClusterTest):
 
 
 if __name__ == "__main__":
+    SmallDisk.may_mount = enter_mount_namespace()
     unittest.main()
