@@ -3,19 +3,30 @@
 #include <cstdint>
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 namespace weir::detail {
 namespace {
 
-std::size_t whole_pages(std::size_t bytes) { return (bytes + kHugePage - 1) / kHugePage * kHugePage; }
+/// Ordinary ones: a limit on memory would count all of a last huge page.
+std::size_t whole_pages(std::size_t bytes) {
+  const auto page = static_cast<std::size_t>(::getpagesize());
+  return (bytes + page - 1) / page * page;
+}
+
+// Under a limit on memory, the heap may have room that the system counts as taken. What comes from there is told by its odd alignment.
+constexpr std::size_t kHeapOffset = 4096;
+constexpr std::align_val_t kHeapAlignment{2 * kHeapOffset};
+
+void* from_heap(std::size_t bytes) { return static_cast<char*>(::operator new(bytes + kHeapOffset, kHeapAlignment)) + kHeapOffset; }
 
 }  // namespace
 
 void* map_pages(std::size_t bytes) {
   const std::size_t size = whole_pages(bytes);
-  if (size < bytes) throw std::bad_alloc();
+  if (size < bytes || size + kHugePage < size) throw std::bad_alloc();
   void* const mapped = mmap(nullptr, size + kHugePage, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-  if (mapped == MAP_FAILED) throw std::bad_alloc();
+  if (mapped == MAP_FAILED) return from_heap(bytes);
   const auto begin = reinterpret_cast<std::uintptr_t>(mapped);
   const std::size_t before = (kHugePage - begin % kHugePage) % kHugePage;  // up to the first huge page
   char* const memory = static_cast<char*>(mapped) + before;
@@ -25,7 +36,10 @@ void* map_pages(std::size_t bytes) {
   return memory;
 }
 
-void unmap_pages(void* memory, std::size_t bytes) noexcept { munmap(memory, whole_pages(bytes)); }
+void unmap_pages(void* memory, std::size_t bytes) noexcept {
+  if (reinterpret_cast<std::uintptr_t>(memory) % kHugePage == 0) munmap(memory, whole_pages(bytes));
+  else ::operator delete(static_cast<char*>(memory) - kHeapOffset, kHeapAlignment);
+}
 
 }  // namespace weir::detail
 

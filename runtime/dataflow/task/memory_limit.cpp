@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <dlfcn.h>
+
 namespace weir {
 namespace {
 
@@ -16,13 +18,23 @@ constexpr std::uint64_t kLeastBatchesBytes = 512 << 10;  // of a task: with less
 
 std::uint64_t holders_of(const MemoryLimit::Claim& claim) { return static_cast<std::uint64_t>(std::max(1L, claim.use_count() - 1)); }
 
+/// tcmalloc keeps freed memory for its threads, which the limit counts.
+void bound_thread_caches() {
+  constexpr std::uint64_t kUsualBytes = 32 << 20;
+  using Setter = int (*)(const char*, std::size_t);
+  const auto set = reinterpret_cast<Setter>(::dlsym(RTLD_DEFAULT, "MallocExtension_SetNumericProperty"));
+  if (set != nullptr) set("tcmalloc.max_total_thread_cache_bytes", within_memory_limit(kUsualBytes));
+}
+
 }  // namespace
 
 MemoryLimit::MemoryLimit(std::function<MemoryInUse()> gauge)
     : gauge_(std::move(gauge)), limit_bytes_(gauge_().limit_bytes), spare_bytes_(static_cast<std::int64_t>(percent(kSpillingPercent))) {}
 
 std::shared_ptr<MemoryLimit> MemoryLimit::of_process() {
-  return memory_limit_bytes() == 0 ? nullptr : std::make_shared<MemoryLimit>(memory_in_use);
+  if (memory_limit_bytes() == 0) return nullptr;
+  bound_thread_caches();
+  return std::make_shared<MemoryLimit>(memory_in_use);
 }
 
 std::uint64_t MemoryLimit::buffer_share_bytes() const { return percent(kBuffersPercent) / holders_of(buffers_); }
