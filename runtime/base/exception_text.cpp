@@ -31,7 +31,8 @@ bool is_at_memory_limit(const std::exception& exception) {
 std::string exception_text(const std::exception& exception) {
   const bool own = dynamic_cast<const Failure*>(&exception) != nullptr || dynamic_cast<const Bug*>(&exception) != nullptr;
   if (own) return exception.what();
-  return name_of(typeid(exception)) + ": " + exception.what() +
+  const std::string type = name_of(typeid(exception));
+  return type + (type == exception.what() ? "" : std::string(": ") + exception.what()) +
          (is_at_memory_limit(exception) ? " (at the process's memory limit, --worker-memory)" : "");
 }
 

@@ -170,9 +170,14 @@ void list_checkpoints(const Invocation& invocation, const JobLine& line) {
   ApiClient client(invocation.connection);
   const std::string json = client.get(job_path(client, line.job) + "/checkpoints");
   if (invocation.json) return print_json(json);
-  TextTable table({{"CHECKPOINT", kRight}, {"KIND"}, {"ATTEMPT", kRight}, {"COMPLETED"}, {"SIZE", kRight}, {"PARTS", kRight}});
-  for (const api::CheckpointInfo& each : answer<api::CheckpointList>(json).checkpoints) {
-    table.add({std::to_string(each.id), each.kind, std::to_string(each.attempt), time_text(each.completed_ms), bytes_text(each.bytes), std::to_string(each.parts)});
+  TextTable table(
+      {{"CHECKPOINT", kRight}, {"KIND"}, {"ATTEMPT", kRight}, {"COMPLETED"}, {"SIZE", kRight}, {"PARTS", kRight}, {"NEW", kRight}});
+  const auto list = answer<api::CheckpointList>(json);
+  const auto recent = list.recent.value_or(std::vector<api::CheckpointRunInfo>());
+  for (const api::CheckpointInfo& each : list.checkpoints) {
+    const auto run = std::ranges::find(recent, each.id, &api::CheckpointRunInfo::id);
+    table.add({std::to_string(each.id), each.kind, std::to_string(each.attempt), time_text(each.completed_ms), bytes_text(each.bytes),
+               std::to_string(each.parts), run != recent.end() && run->new_bytes ? bytes_text(*run->new_bytes) : ""});
   }
   std::cout << table.text();
 }

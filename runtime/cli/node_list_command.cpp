@@ -71,15 +71,33 @@ bool has_ended(ApiClient& client, const api::NodeInfo& node) {
   return found == nodes.end() || found->status == "left" || found->status == "away";
 }
 
+std::vector<api::JobInfo> jobs_of(ApiClient& client) { return answer<api::JobList>(client.get("/jobs")).jobs; }
+
+/// A node that runs out of time ends all the same.
+void tell_of_restarts(ApiClient& client, const std::vector<api::JobInfo>& before) {
+  for (const api::JobInfo& job : jobs_of(client)) {
+    const auto was = std::ranges::find(before, job.id, &api::JobInfo::id);
+    if (was == before.end() || was->status != "running" || (job.status != "restarting" && job.status != "starting")) continue;
+    std::cerr << printable("weir: job " + job.name +
+                           " was not handed over, and restarts from its checkpoint; nodes with much state need a " +
+                           "longer --drain-timeout")
+              << '\n';
+  }
+}
+
 void drain(const Invocation& invocation, const std::string& which, bool detach) {
   constexpr auto kLook = std::chrono::milliseconds(100);
   ApiClient client(invocation.connection);
   const api::NodeInfo node = find_node(client, which);
+  const std::vector<api::JobInfo> before = jobs_of(client);
   client.post("/nodes/" + node.id + "/drain");
   std::string what = "node " + node.name + " hands over what it runs, and ends";
   try {
     while (!detach && !has_ended(client, node)) std::this_thread::sleep_for(kLook);
-    if (!detach) what = "node " + node.name + " has ended";
+    if (!detach) {
+      tell_of_restarts(client, before);
+      what = "node " + node.name + " has ended";
+    }
   } catch (const Unreachable&) {  // it was the one that answers, or the last of the cluster
     what += "; no other node was named to ask how far it is";
   }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <weir/coordination/change_history.hpp>
+#include <weir/coordination/part_chains.hpp>
 
 namespace weir {
 namespace {
@@ -56,14 +57,7 @@ std::string contradiction(const JobRecord& job) {
 }
 
 /// Of the state in a job's newest checkpoint.
-std::uint64_t bytes_of(const std::vector<Manifest>& newest_first) {
-  std::uint64_t bytes = 0;
-  if (newest_first.empty()) return bytes;
-  for (const OperatorParts& one : newest_first.front().operators) {
-    for (const PartReference& part : one.parts) bytes += part.bytes;
-  }
-  return bytes;
-}
+std::uint64_t bytes_of(const std::vector<Manifest>& newest_first) { return newest_first.empty() ? 0 : stored_bytes(newest_first.front()); }
 
 }  // namespace
 

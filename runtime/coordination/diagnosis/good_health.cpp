@@ -52,6 +52,8 @@ bool add_steering(const JobPicture& picture, std::vector<std::string>& facts) {
   return all_paused;
 }
 
+}  // namespace
+
 void add_state_on_disk(const JobPicture& picture, std::vector<std::string>& facts) {
   for (std::uint32_t id = 0; id < picture.vertices.size(); ++id) {
     for (std::size_t op = 0; op < picture.vertices[id].operators.size(); ++op) {
@@ -62,8 +64,6 @@ void add_state_on_disk(const JobPicture& picture, std::vector<std::string>& fact
     }
   }
 }
-
-}  // namespace
 
 api::HealthInfo GoodHealth::observe(const JobPicture& picture, const Bottleneck* pace, const Explanation* explanation) {
   const std::int64_t now_ms = picture.job.now_ms;

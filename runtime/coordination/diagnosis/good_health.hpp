@@ -9,6 +9,9 @@
 
 namespace weir::diagnosis {
 
+/// A fact for each operator that has some. It is worth saying beside any cause, too.
+void add_state_on_disk(const JobPicture& picture, std::vector<std::string>& facts);
+
 class GoodHealth {
  public:
   /// To be called for each picture in which all tasks have figures. `pace` is the worst bottleneck, if there is one.

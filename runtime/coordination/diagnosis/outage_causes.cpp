@@ -30,7 +30,9 @@ void name_root_cause(Finding& finding, const std::string& failure, const std::st
     finding.cause = Cause::MemoryLimit;
     finding.sentence =
         effect + ": " + (finding.place.vertex ? phrase::name(finding.place.operator_name) : "a worker") + " has reached the memory limit";
-    finding.advice = "Give state a time to live or a window, use --state disk, spread it over more nodes, or raise --worker-memory.";
+    finding.advice =
+        "Give state a time to live or a window, use --state disk or give that less --state-memory, spread it over more nodes, or raise "
+        "--worker-memory.";
   } else if (tells_of_full_disk(failure)) {
     finding.cause = Cause::FullDisk;
     finding.sentence = effect + ": " + disk_in(failure) + " is full";

@@ -67,6 +67,7 @@ struct JobMonitor::Parts {
     diagnosis::JobPicture picture(job, spans.observe(job.now_ms, job.figures != nullptr ? *job.figures : none));
     rules.follow_backlogs(picture);
     flow = flow_of(picture);
+    add_state_on_disk(picture, on_disk);
     diagnosis::find_silences(job, spans, findings);
     checkpoints.find(job, *running_ms, findings);
     const auto [otherwise, keeps_up] = rules.find(picture, findings);
@@ -118,6 +119,7 @@ struct JobMonitor::Parts {
   diagnosis::CheckpointWatch checkpoints;
   diagnosis::Verdict verdict;
   diagnosis::JobFlow flow;
+  std::vector<std::string> on_disk;  // facts of this look
   std::string checkpoint_wait;
   JobHistory history;
   std::int64_t step_ms = 0;  // of the newest step that was made or adopted
@@ -136,6 +138,7 @@ void JobMonitor::observe(const JobObservation& job) {
   const bool runs = job.status == "running" && job.shape != nullptr;
   parts.notice_changes(job, runs);
   parts.checkpoint_wait = diagnosis::checkpoint_wait(job);
+  parts.on_disk.clear();
   diagnosis::Findings findings;
   std::optional<api::HealthInfo> otherwise;
   if (runs) {
@@ -150,6 +153,7 @@ void JobMonitor::observe(const JobObservation& job) {
   if (job.status == "failed") findings.push_back(diagnosis::failure_of(job, parts.rules.explained(job.message)));
   if (!diagnosis::is_over(job.status))
     diagnosis::find_outages(job, {parts.history.events(), parts.behind_ms, parts.flow.rates.lag, parts.had_bottleneck}, findings);
+  for (diagnosis::Finding& finding : findings) finding.facts.insert(finding.facts.end(), parts.on_disk.begin(), parts.on_disk.end());
   parts.verdict.observe(job.now_ms, std::move(findings), otherwise);
   parts.note_health(job.now_ms);
   parts.make_step(job);

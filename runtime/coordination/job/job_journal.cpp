@@ -21,9 +21,7 @@ void JobJournal::all_stored(const Manifest& manifest, std::string last_task, Pro
   if (!open_ || open_->id != manifest.checkpoint) return;
   open_->stored = now;
   open_->last_task = std::move(last_task);
-  for (const OperatorParts& one : manifest.operators) {
-    for (const PartReference& part : one.parts) open_->bytes += part.bytes;
-  }
+  open_->bytes = stored_bytes(manifest);
 }
 
 void JobJournal::ended(CheckpointId checkpoint, std::optional<std::string> failure, ProcessingTime now) {

@@ -39,13 +39,18 @@ bool has_tables_on_disk(const Manifest& manifest) {
   });
 }
 
+std::uint64_t stored_bytes(const Manifest& manifest) {
+  std::uint64_t bytes = 0;
+  std::set<ChunkId> inherited;
+  for (const OperatorParts& op : manifest.operators) {
+    for (const PartReference& part : op.parts) bytes += !part.is_inherited || inherited.insert(part.chunk).second ? part.bytes : 0;
+  }
+  return bytes;
+}
+
 bool is_large(const Manifest& manifest) {
   constexpr std::uint64_t kLargeBytes = 64 << 20;
-  std::uint64_t bytes = 0;
-  for (const OperatorParts& op : manifest.operators) {
-    for (const PartReference& part : op.parts) bytes += part.bytes;
-  }
-  return bytes >= kLargeBytes || has_tables_on_disk(manifest);
+  return stored_bytes(manifest) >= kLargeBytes || has_tables_on_disk(manifest);
 }
 
 PartChains::PartChains(const Manifest& inherited) {

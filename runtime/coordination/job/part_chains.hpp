@@ -23,6 +23,8 @@ struct StoredParts {
 
 /// Whether a table was on disk when the checkpoint was taken.
 bool has_tables_on_disk(const Manifest& manifest);
+/// Of its chunks. One that several tasks have inherited counts once.
+std::uint64_t stored_bytes(const Manifest& manifest);
 /// Whether writing all of it again may take more than a moment.
 bool is_large(const Manifest& manifest);
 

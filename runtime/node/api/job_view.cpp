@@ -5,6 +5,7 @@
 #include <map>
 
 #include <weir/base/text.hpp>
+#include <weir/coordination/part_chains.hpp>
 
 #include <weir/node/operator_report.hpp>
 
@@ -26,10 +27,8 @@ api::CheckpointInfo checkpoint_info(const Manifest& manifest) {
   info.kind = manifest.kind == ManifestKind::Savepoint ? "savepoint" : "checkpoint";
   info.attempt = manifest.attempt;
   info.completed_ms = manifest.completed_ms;
-  for (const OperatorParts& one : manifest.operators) {
-    info.parts += one.parts.size();
-    for (const PartReference& part : one.parts) info.bytes += part.bytes;
-  }
+  info.bytes = stored_bytes(manifest);
+  for (const OperatorParts& one : manifest.operators) info.parts += one.parts.size();
   return info;
 }
 

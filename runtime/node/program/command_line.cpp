@@ -72,7 +72,8 @@ void add_state_options(CLI::App& app, RunOptions& run, EngineText& text) {
   };
   option("worker-memory", text.worker_memory, "BYTES [no limit]", "memory that the process may use, for state, batches and buffers");
   option("state", text.state, "WHERE [memory]", "where keyed state is kept: memory, disk, or disk:OPERATOR,...");
-  option("state-memory", text.state_memory, "BYTES [1GiB]", "with --state disk: memory for state");
+  option("state-memory", text.state_memory, "BYTES",
+         "with --state disk: memory for state; by default up to half of --worker-memory, or 1GiB");
   option("state-scratch", run.state_scratch, "DIR [in --state-dir]", "with --state disk: directory for the state that does not fit");
 }
 

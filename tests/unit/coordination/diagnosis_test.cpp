@@ -427,6 +427,7 @@ TEST_CASE("state on disk is a fact, and a full disk under it the cause") {
   CHECK(job.run(20).facts == std::vector<std::string>{"'score' has outgrown its memory, and keeps 3 GiB of state on disk"});
   score.full_disk = "the disk of /data is full";
   CHECK(job.run(2).sentence == "'score' waits for room for its state: the disk of node 'b' is full");
+  CHECK(job.run(1).facts.back() == "'score' has outgrown its memory, and keeps 3 GiB of state on disk");
   score.full_disk.clear();
   job.run(20);
   CHECK(job.causes == Causes{"full_disk", ""});
