@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <weir/base/bytes.hpp>
+#include <weir/base/process_memory.hpp>
 #include <weir/state/change_bytes.hpp>
 #include <weir/state/page_codec.hpp>
 
@@ -100,11 +101,14 @@ class ChangeSorter::Merge {
   std::string value_;
 };
 
+/// Each table has one, and it takes up to three times the bytes of a run.
+ChangeSorter::ChangeSorter(ColdDisk& disk) : disk_(disk), longest_run_bytes_(within_memory_limit(4 * kLongestRunBytes) / 4) {}
+
 void ChangeSorter::add(const Changed& changed) {
   places_.push_back({head_of_key(changed.key), added_.size()});
   append_change(added_, changed);
   bytes_ += added_.size() - places_.back().at;
-  if (added_.size() >= kLongestRunBytes) set_aside();
+  if (added_.size() >= longest_run_bytes_) set_aside();
 }
 
 void ChangeSorter::sort(const std::function<void(std::string_view)>& take) {

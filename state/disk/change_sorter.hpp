@@ -17,7 +17,7 @@ namespace weir {
 
 class ChangeSorter {
  public:
-  explicit ChangeSorter(ColdDisk& disk) : disk_(disk) {}
+  explicit ChangeSorter(ColdDisk& disk);
 
   void add(const ColdStore::Changed& changed);
   /// Frees held_bytes().
@@ -44,6 +44,7 @@ class ChangeSorter {
   void sort(const std::function<void(std::string_view)>& take);
 
   ColdDisk& disk_;
+  std::size_t longest_run_bytes_;
   std::string added_;
   std::vector<Place> places_;
   std::unique_ptr<ColdLog> log_;

@@ -32,7 +32,12 @@ std::uint32_t at_most_32_bits(std::size_t bytes) {
 }  // namespace
 
 ColdPages::ColdPages(HotTable& table, const PageCodec& codec, std::unique_ptr<ColdStore> store)
-    : table_(table), codec_(codec), store_(std::move(store)), dues_(*store_), loaded_(codec.empty_chunk(ChunkKind::Entries)) {
+    : table_(table),
+      unpacked_(dynamic_cast<UnpackedPages*>(&table)),
+      codec_(codec),
+      store_(std::move(store)),
+      dues_(*store_),
+      loaded_(codec.empty_chunk(ChunkKind::Entries)) {
   table_.page_through(*this);
 }
 
@@ -202,8 +207,13 @@ ColdPages::Evicted ColdPages::evict_some(std::size_t wanted, std::size_t spared_
   Evicted evicted;
   const std::size_t steps = std::min<std::size_t>(kPassedPerStep, 2 * std::size_t{resident_.slots()});
   for (std::size_t step = 0; step < steps && evicted.pages < wanted; ++step) {
-    const std::uint32_t slot = resident_.advance(spared_bytes);
+    const std::uint32_t slot = resident_.advance();
     if (slot == ResidentPages::kNone) continue;
+    const std::size_t bytes = resident_[slot].stored_bytes + (unpacked_ != nullptr ? unpacked_->bytes_beside(resident_[slot].id) : 0);
+    if (resident_.is_worth_keeping(slot, bytes)) {
+      evicted.dearest_bytes = std::max(evicted.dearest_bytes, bytes);
+      if (bytes >= spared_bytes) continue;
+    }
     if (resident_[slot].pinned_in == next_flush_ || !table_.evict(resident_[slot].id)) {
       ++evicted.changed;
       continue;

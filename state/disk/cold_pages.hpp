@@ -16,6 +16,7 @@
 #include <weir/state/due_index.hpp>
 #include <weir/state/page_codec.hpp>
 #include <weir/state/resident_pages.hpp>
+#include <weir/state/unpacked_pages.hpp>
 
 namespace weir {
 
@@ -37,9 +38,10 @@ class ColdPages final : public Pager {
 
   struct Evicted {
     std::size_t pages = 0;
-    std::size_t changed = 0;  // that would have gone after a flush
+    std::size_t changed = 0;        // that would have gone after a flush
+    std::size_t dearest_bytes = 0;  // of the pages that were worth keeping, whether they stayed or not
   };
-  /// Takes a step, and stops once so many pages have gone. `spared_bytes`: see ResidentPages::advance.
+  /// Takes a step, and stops once so many pages have gone. Those that are worth keeping stay, if they have at least `spared_bytes`.
   Evicted evict_some(std::size_t wanted, std::size_t spared_bytes = 0);
   /// Right after a flush.
   void evict_all();
@@ -70,6 +72,7 @@ class ColdPages final : public Pager {
   void commit();
 
   HotTable& table_;
+  UnpackedPages* unpacked_;  // the table, if it is such
   const PageCodec& codec_;
   std::unique_ptr<ColdStore> store_;
   DueIndex dues_;

@@ -75,6 +75,7 @@ class ColdSnapshots {
   ChangeLog log_;
   StoreCopy copy_;                               // the newest
   std::optional<std::uint64_t> copied_version_;  // of the pages
+  std::uint64_t copied_bytes_ = 0;               // of the store, at the last barrier
   bool copying_ = false;
   std::optional<std::uint64_t> first_base_;  // the log goes on from every complete checkpoint from this one on; empty: from none
   std::map<std::uint64_t, Taken> taken_;     // by checkpoint

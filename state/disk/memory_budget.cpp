@@ -8,6 +8,7 @@ void MemoryBudget::adapt(std::int64_t spare_bytes) {
   const auto affordable = static_cast<std::uint64_t>(std::max<std::int64_t>(0, static_cast<std::int64_t>(held_.load()) + spare_bytes));
   const std::uint64_t limit = std::clamp(affordable / 13 * 16, chosen_ / 8, chosen_);  // rows begin to leave at 13 sixteenths
   if (limit != limit_) limit_ = limit;
+  if (is_short_ != (spare_bytes < 0)) is_short_ = spare_bytes < 0;
 }
 
 MemoryBudget::Holder::~Holder() {

@@ -20,6 +20,8 @@ class MemoryBudget {
   std::uint64_t limit_bytes() const { return chosen_; }
   /// The process can spare so much more, or lacks so much. Rows give way to whatever else has grown, down to an eighth of their limit.
   void adapt(std::int64_t spare_bytes);
+  /// Whether it lacks some, so that rows may not exceed their limit.
+  bool is_short() const { return is_short_; }
 
   class Holder {
    public:
@@ -40,6 +42,7 @@ class MemoryBudget {
 
   std::uint64_t chosen_;
   std::atomic<std::uint64_t> limit_;  // for now
+  std::atomic<bool> is_short_ = false;
   std::atomic<std::uint64_t> held_ = 0;
   std::atomic<std::uint32_t> holders_ = 0;
   std::atomic<std::uint32_t> large_holders_ = 0;

@@ -1,6 +1,8 @@
 #include <weir/state/paged_table.hpp>
 
 #include <weir/base/hash.hpp>
+#include <weir/base/operator_warning.hpp>
+#include <weir/base/text.hpp>
 
 namespace weir {
 namespace {
@@ -16,16 +18,20 @@ std::uint64_t form_of(const HotTable& table, const KeyOwnership& ownership) {
   return form;
 }
 
-/// When memory is short, only the few largest pages are spared. Some megabytes beyond a tiny budget do no harm.
-std::size_t spared_bytes(Pressure pressure, std::size_t held_bytes) {
-  constexpr std::size_t kHarmlessBytes = 8 << 20;
-  return pressure == Pressure::Urgent && held_bytes > kHarmlessBytes ? held_bytes / 4 : 0;
+constexpr std::size_t kHarmlessBytes = 8 << 20;  // beyond a tiny budget
+
+/// Beyond the budget only the largest pages stay, which every batch would have to load again: some dozen, or a few if the process is short
+/// of memory too.
+std::size_t spared_bytes(Pressure pressure, std::size_t held_bytes, const MemoryBudget& budget) {
+  if (pressure != Pressure::Urgent || held_bytes <= kHarmlessBytes) return 0;
+  return held_bytes / (budget.is_short() ? 4 : 128);
 }
 
 }  // namespace
 
 PagedTable::PagedTable(std::string name, std::unique_ptr<HotTable> table, const StateScope& scope)
-    : table_(std::move(table)),
+    : operator_name_(scope.operator_name),
+      table_(std::move(table)),
       disk_(*scope.disk),
       holder_(disk_.memory),
       codec_(name, table_->stored_schema(), table_->paging.by),
@@ -50,7 +56,13 @@ bool PagedTable::open_copy(const std::vector<StoreCopy>& copies) {
   return false;
 }
 
-Pressure PagedTable::pressure() { return holder_.hold(table_->held_bytes() + paging_bytes()); }
+/// Spilling first takes more memory: for each row a place among the resident pages, and one for its dues. Each is about as large as a
+/// small row, so room for them is kept.
+Pressure PagedTable::pressure() {
+  const std::size_t held = table_->held_bytes();
+  if (pages_) return holder_.hold(held + paging_bytes());
+  return holder_.hold(held + std::min(held, table_->memory_bytes()) * (table_->paging.has_dues ? 2 : 1));
+}
 
 void PagedTable::settle() const {
   if (table_->paging.settle) table_->paging.settle();
@@ -94,6 +106,15 @@ void PagedTable::log_some() {
   begin_flush(SnapshotMode::Full);
 }
 
+void PagedTable::warn_of_large_key(std::size_t bytes) {
+  constexpr std::size_t kWorthAWarningBytes = 1 << 20;  // a millisecond to load
+  if (bytes < kWorthAWarningBytes || std::exchange(has_warned_, true)) return;
+  warn(operator_name_,
+       "state '" + copy_.table + "' has a key with " + bytes_text(bytes) +
+           ", and a key's state is read and kept whole. If such keys are in constant use, they exceed --state-memory or slow "
+           "the job down; spread their state over more keys, or give the job more memory");
+}
+
 Relief PagedTable::relieve() {
   const Pressure now = pressure();
   const Relief busy = now == Pressure::Urgent ? Relief::Urgent : Relief::Busy;
@@ -109,7 +130,9 @@ Relief PagedTable::relieve() {
     spill();
     return busy;
   }
-  const ColdPages::Evicted evicted = pages_->evict_some(pages_->resident() / 64 + 1, spared_bytes(now, table_->held_bytes()));
+  const std::size_t spared = spared_bytes(now, table_->held_bytes(), disk_.memory);
+  const ColdPages::Evicted evicted = pages_->evict_some(pages_->resident() / 64 + 1, spared);
+  if (spared > 0) warn_of_large_key(evicted.dearest_bytes);
   const bool has_many_changes = evicted.changed > evicted.pages || (pages_->resident() == 0 && table_->held_bytes() > 0);
   if (has_many_changes && snapshots_->await_copy()) begin_flush(SnapshotMode::Delta);
   return evicted.pages > 0 || evicted.changed > 0 ? busy : Relief::None;

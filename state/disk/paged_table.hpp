@@ -52,7 +52,9 @@ class PagedTable final : public Table {
   void flush_some();
   void finish_flush();
   void settle() const;
+  void warn_of_large_key(std::size_t bytes);
 
+  std::string operator_name_;
   std::unique_ptr<HotTable> table_;
   StateDisk& disk_;
   MemoryBudget::Holder holder_;
@@ -70,6 +72,7 @@ class PagedTable final : public Table {
   bool is_as_stored_ = true;  // all its rows are those of the checkpoint that it is restored from
   bool is_from_copy_ = false;
   bool may_spill_ = false;
+  bool has_warned_ = false;
 };
 
 }  // namespace weir

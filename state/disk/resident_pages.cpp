@@ -29,12 +29,14 @@ void ResidentPages::remove(std::uint32_t slot) {
   free_.push_back(slot);
 }
 
-std::uint32_t ResidentPages::advance(std::size_t spared_bytes) {
+std::uint32_t ResidentPages::advance() {
   hand_ = hand_ + 1 < slots() ? hand_ + 1 : 0;
   Page& page = pages_[hand_];
-  if (!page.is_live || std::exchange(page.is_used, false)) return kNone;
-  const bool is_spared = page.stored_bytes >= kLargePageBytes && page.stored_bytes >= spared_bytes;
-  return is_spared && uses_ - page.used_at < page.stored_bytes / kBytesPerUse ? kNone : hand_;
+  return !page.is_live || std::exchange(page.is_used, false) ? kNone : hand_;
+}
+
+bool ResidentPages::is_worth_keeping(std::uint32_t slot, std::size_t bytes) const {
+  return bytes >= kLargePageBytes && uses_ - pages_[slot].used_at < bytes / kBytesPerUse;
 }
 
 }  // namespace weir

@@ -50,9 +50,10 @@ class ResidentPages {
     pages_[slot].used_at = ++uses_;
   }
 
-  /// Moves the hand by one. Returns the slot there if its page may leave, and otherwise kNone. There must be slots. A large page is dear to load
-  /// again, so it stays for longer, if it has at least `spared_bytes`.
-  std::uint32_t advance(std::size_t spared_bytes = 0);
+  /// Moves the hand by one. Returns the slot there if its page may leave, and otherwise kNone. There must be slots.
+  std::uint32_t advance();
+  /// Whether a page of so many bytes was used too lately for what it costs to load again.
+  bool is_worth_keeping(std::uint32_t slot, std::size_t bytes) const;
 
  private:
   SlotIndex index_;

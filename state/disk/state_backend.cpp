@@ -6,8 +6,14 @@
 
 namespace weir {
 
+/// A name may have commas itself, and is then several of `operators`. One that stands before a slash means all that are named below it.
 bool StateBackend::covers(const std::string& operator_name) const {
-  return uses_disk && (operators.empty() || std::ranges::find(operators, operator_name) != operators.end());
+  if (!uses_disk || operators.empty()) return uses_disk;
+  const std::string all = "," + joined(operators, ",") + ",";
+  for (std::size_t end = operator_name.size(); end != 0 && end != std::string::npos; end = operator_name.rfind('/', end - 1)) {
+    if (all.find("," + operator_name.substr(0, end) + ",") != std::string::npos) return true;
+  }
+  return false;
 }
 
 Result<StateBackend> parse_state_backend(std::string_view backend, std::string_view memory) {

@@ -32,8 +32,7 @@ class FileLog final : public ColdLog {
   }
 
   void append(std::span<const std::byte> block) override {
-    directory_.make_room();
-    if (!write_whole(file_, as_text(block), ends_.back())) directory_.fail(errno);
+    directory_.write(file_, as_text(block), ends_.back());
     ends_.push_back(ends_.back() + block.size());
     checksums_.push_back(hash_bytes(as_text(block)));
   }
@@ -68,7 +67,14 @@ class Disk final : public ColdDisk {
   }
 
   std::unique_ptr<ColdLog> open_log() override { return std::make_unique<FileLog>(directory_); }
-  void drop_abandoned_copies() override { directory_.drop_abandoned_copies(); }
+
+  /// Every task asks at every checkpoint, and looking costs as much as there are copies of all tasks.
+  void drop_abandoned_copies() override {
+    const auto now = std::chrono::steady_clock::now();
+    auto before = dropped_at_.load();
+    if (now - before >= std::chrono::seconds(1) && dropped_at_.compare_exchange_strong(before, now)) directory_.drop_abandoned_copies();
+  }
+
   std::string why_full() override { return directory_.why_full(); }
 
  private:
@@ -89,6 +95,7 @@ class Disk final : public ColdDisk {
   ScratchDirectory directory_;
   BufferMemory memory_;
   std::uint64_t least_file_bytes_;
+  std::atomic<std::chrono::steady_clock::time_point> dropped_at_;
   std::atomic<std::size_t> trees_ = 0;
   std::deque<TreeThreads> threads_;
 };

@@ -87,7 +87,6 @@ void Tree::write_run(const ColdStore::SortedChanges& changes, const WriteBuffer*
   const auto before = versions_.newest();
   SortedRun run;
   for (RunWriter writer(folder_, before->runs, changes); !writer.is_done();) {
-    directory_.make_room();
     if (auto file = writer.write_file(kLargestFileBytes)) run.files.push_back(std::move(file));
   }
   versions_.change([&](TreeVersion& version) {

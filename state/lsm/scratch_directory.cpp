@@ -6,6 +6,7 @@
 
 #include <sys/statvfs.h>
 
+#include <weir/base/whole_transfer.hpp>
 #include <weir/state/held_directory.hpp>
 
 namespace weir::lsm {
@@ -23,6 +24,7 @@ void ScratchDirectory::drop_abandoned_copies() const { drop_abandoned(kCopy); }
 
 /// Only what has a name as stores give it: the directory may be the user's.
 void ScratchDirectory::drop_abandoned(const char* kind) const {
+  const std::lock_guard lock(dropping_);
   std::error_code error;
   std::vector<std::filesystem::path> found;
   for (std::filesystem::directory_iterator entry(path_, error), end; !error && entry != end; entry.increment(error)) {
@@ -42,18 +44,21 @@ void ScratchDirectory::look() {
   spare_bytes_ = free - std::min(free, reserve);
 }
 
-void ScratchDirectory::make_room() {
+std::uint64_t ScratchDirectory::spare_bytes() {
   constexpr std::chrono::milliseconds kBetweenLooks{20};
   const auto now = std::chrono::steady_clock::now();
-  if (now - looked_at_.load() < kBetweenLooks) return;
+  if (now - looked_at_.load() < kBetweenLooks) return spare_bytes_;
   looked_at_ = now;
   look();
   if (spare_bytes_ == 0) drop_abandoned_copies();
+  return spare_bytes_;
 }
 
-std::uint64_t ScratchDirectory::spare_bytes() {
-  make_room();
-  return spare_bytes_;
+void ScratchDirectory::write(const Descriptor& file, std::string_view bytes, std::uint64_t offset) {
+  spare_bytes();
+  if (write_whole(file, bytes, offset)) return;
+  if (errno == ENOSPC || errno == EDQUOT) drop_abandoned_copies();
+  if (!write_whole(file, bytes, offset)) fail(errno);
 }
 
 std::string ScratchDirectory::why_full() {
@@ -64,8 +69,9 @@ std::string ScratchDirectory::why_full() {
 void ScratchDirectory::fail(int code) const {
   const std::string why = code == ENODATA ? "a file has lost its end" : std::generic_category().message(code);
   const std::string message = "state on disk in " + path_.string() + " has failed: " + why;
+  if (code == EMFILE) throw Failure(message + "; each table on disk of each task has some dozen open, so raise 'ulimit -n'");
+  if (code == ENOENT) throw Failure(message + "; was something deleted there while the job ran?");
   if (code != ENOSPC && code != EDQUOT) throw Failure(message);
-  drop_abandoned_copies();
   throw NoSpace(message + "; free some, or give the job a larger disk");
 }
 

@@ -5,8 +5,10 @@
 #include <atomic>
 #include <chrono>
 #include <filesystem>
+#include <mutex>
 #include <string>
 
+#include <weir/base/descriptor.hpp>
 #include <weir/base/result.hpp>
 
 namespace weir::lsm {
@@ -28,13 +30,13 @@ class ScratchDirectory {
   const std::filesystem::path& path() const { return path_; }
   void drop_abandoned_copies() const;
 
-  /// For whoever writes much. Abandoned copies go once the disk is full, since a store that is rebuilt may need their space. It asks the
-  /// system at most fifty times a second.
-  void make_room();
-  /// What is free beyond a reserve for flushes and compactions. The disk counts as full when that is 0.
+  /// To a file that lies here. Throws Failure.
+  void write(const Descriptor& file, std::string_view bytes, std::uint64_t offset);
+  /// What is free beyond a reserve for flushes and compactions, as of a moment ago. The disk counts as full when that is 0. Abandoned copies
+  /// go then, since a store that is rebuilt may need their space.
   std::uint64_t spare_bytes();
   std::string why_full();
-  /// For a value of errno. Before NoSpace it makes room for the next try.
+  /// For a value of errno.
   [[noreturn]] void fail(int code) const;
 
  private:
@@ -42,6 +44,7 @@ class ScratchDirectory {
   void drop_abandoned(const char* kind) const;
 
   std::filesystem::path path_;
+  mutable std::mutex dropping_;  // whoever needs the space waits until it is free
   std::atomic<std::chrono::steady_clock::time_point> looked_at_;
   std::atomic<std::uint64_t> reserve_bytes_ = 0;
   std::atomic<std::uint64_t> spare_bytes_ = UINT64_MAX;

@@ -5,7 +5,6 @@
 
 #include <fcntl.h>
 
-#include <weir/base/whole_transfer.hpp>
 #include <weir/state/change_bytes.hpp>
 
 namespace weir::lsm {
@@ -87,7 +86,7 @@ std::shared_ptr<const SortedFile> SortedFileWriter::finish() {
 }
 
 void SortedFileWriter::write() {
-  if (!write_whole(file_, unwritten_, written_bytes_)) folder_.fail(errno);
+  folder_.directory().write(file_, unwritten_, written_bytes_);
   written_bytes_ += unwritten_.size();
   unwritten_.clear();
 }

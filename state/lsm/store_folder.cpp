@@ -44,7 +44,7 @@ std::uint64_t random_id() {
   return std::uint64_t{random()} << 32 | random();
 }
 
-StoreFolder::StoreFolder(const ScratchDirectory& directory) : directory_(directory), live_(make_live(directory.path())) {}
+StoreFolder::StoreFolder(ScratchDirectory& directory) : directory_(directory), live_(make_live(directory.path())) {}
 
 fs::path StoreFolder::path_of(FileId file) const { return named(live_.path(), file, kRows); }
 

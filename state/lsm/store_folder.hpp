@@ -27,11 +27,12 @@ std::uint64_t random_id();
 
 class StoreFolder {
  public:
-  explicit StoreFolder(const ScratchDirectory& directory);
+  explicit StoreFolder(ScratchDirectory& directory);
   ~StoreFolder() { close(); }
   StoreFolder(const StoreFolder&) = delete;
   StoreFolder& operator=(const StoreFolder&) = delete;
 
+  ScratchDirectory& directory() const { return directory_; }
   std::filesystem::path path_of(FileId file) const;
   void remove(FileId file, std::uint64_t bytes) noexcept;
   void close();
@@ -58,7 +59,7 @@ class StoreFolder {
 
   void give_up_copies();
 
-  const ScratchDirectory& directory_;
+  ScratchDirectory& directory_;
   HeldDirectory live_;
   mutable std::mutex mutex_;
   std::map<CopyId, Copy> copies_;

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """State on disk as users meet it: in one process and on a cluster, killed, rescaled, moved between the backends, and refused."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -75,9 +76,31 @@ class OneProcess(ShopTest):
             self.kill(job)
             self.assertNotIn("state '", printed_by(job))
 
+    def test_rows_that_expire_leave_the_disk_of_a_job_that_rests(self):
+        def disk_bytes():
+            with contextlib.suppress(FileNotFoundError):
+                return sum(file.stat().st_size for file in (self.folder / "state/scratch").glob("*/*.rows"))
+            return 500_000
+
+        rows = [{"shop": self.chance.randbytes(500).hex(), "qty": 1} for _ in range(3000)]
+        (self.folder / "sales/1.json").write_text("".join(json.dumps(row) + "\n" for row in rows))
+        script = self.script("totals.sql", "SET 'table.exec.state.ttl' = '3 s';" + TOTALS)
+        job = self.start("sql", script, *RESUMED, "--state", "disk", "--state-memory", "256KiB")
+        self.wait_for(job, lambda: disk_bytes() > 2_000_000, "the rows on disk")
+        self.wait_for(job, lambda: disk_bytes() < 10_000, "the end of their lives")
+
     def test_an_operator_can_be_named(self):
         job = self.run_a_step(*RESUMED, "--state", f"disk:{STATE}", "--state-memory", "640")
         self.wait_for(job, self.copies, "a copy of the store")
+
+    def test_a_name_may_be_that_of_an_insert_or_have_commas(self):
+        script = self.script("pairs.sql", "INSERT INTO totals SELECT shop, qty, COUNT(*) FROM sales GROUP BY shop, qty")
+        self.sell()
+        for names in "totals", "sales,totals/group by sales.qty, sales.shop":
+            job = self.start("sql", script, *RESUMED, "--state", f"disk:{names}", "--state-memory", "640")
+            self.wait_for(job, self.copies, "a copy of the store")
+            self.kill(job)
+            shutil.rmtree(self.folder / "state/scratch")
 
     def test_options_that_make_no_sense_are_refused(self):
         (self.folder / "file").touch()
@@ -142,6 +165,18 @@ class ManyKeys(WeirTest):
               FROM (SELECT id, MOD(id, 1500) AS k, REPEAT(CAST(id AS STRING), 10000) AS text FROM t))"""
         limited = ["--parallelism", "2", "--worker-memory", "256MiB", "--max-failures", "1"]
         self.assertIn("5000, 175000000", self.weir("sql", *limited, "--state", "disk", "--state-scratch", "scratch", stdin=script))
+
+    def test_a_few_large_keys_in_constant_use_stay_in_memory_and_the_job_says_so(self):
+        script = """
+            CREATE TABLE t (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '100000000',
+              'fields.id.kind' = 'sequence', 'fields.id.start' = '1', 'fields.id.end' = '3000000');
+            CREATE TABLE counts (n BIGINT) WITH ('connector' = 'filesystem', 'path' = 'counts', 'format' = 'debezium-json');
+            INSERT INTO counts SELECT SUM(n) FROM (SELECT COUNT(DISTINCT id) AS n FROM t GROUP BY MOD(id, 10))"""
+        on_disk = ["--state", "disk", "--state-memory", "16MiB", "--state-scratch", "scratch"]
+        (self.folder / "counts.sql").write_text(script)
+        done = self.completed("sql", "counts.sql", "--parallelism", "1", *on_disk)
+        self.assertEqual([row for _, row in +written_rows.rows_in(self.folder / "counts")], ['{"n":3000000}'])
+        self.assertIn("a key's state is read and kept whole", done.stderr)
 
 
 class SmallDisk(ShopTest):

@@ -311,6 +311,14 @@ std::size_t RowTable::held_bytes() {
   return size() * each + outside_bytes_ + marks_.changes_bytes() + stored_->erased_bytes();
 }
 
+std::size_t RowTable::bytes_beside(PageId page) {
+  const auto& of_slot = options_.on_disk->bytes_beside;
+  if (!of_slot) return 0;
+  std::size_t bytes = 0;
+  for (const Slot slot : slots_in(page)) bytes += of_slot(slot);
+  return bytes;
+}
+
 std::size_t RowTable::memory_bytes() const {
   return slots_ * entry_bytes_ + outside_bytes_ + index_.memory_bytes() + marks_.memory_bytes() + free_.capacity() * sizeof(Slot);
 }

@@ -25,13 +25,14 @@
 #include <weir/state/key_rows.hpp>
 #include <weir/state/operator_state.hpp>
 #include <weir/state/page_slots.hpp>
+#include <weir/state/unpacked_pages.hpp>
 
 namespace weir::rows {
 
 using Slot = std::uint32_t;
 inline constexpr Slot kNoSlot = SlotIndex::kNone;
 
-class RowTable final : public HotTable {
+class RowTable final : public HotTable, public UnpackedPages {
  public:
   using Due = std::optional<std::int64_t>;
 
@@ -126,6 +127,7 @@ class RowTable final : public HotTable {
   Dues dues_of(PageId page) override;
   std::vector<Dues> dues_of_rows(const StateChunk& chunk) const override;
   std::size_t held_bytes() override;
+  std::size_t bytes_beside(PageId page) override;
 
  private:
   /// The entry's bytes follow it, or the address of them where there are more than usual.

@@ -1,5 +1,6 @@
 // A task's part in a change of its job: as a successor, as a task that stays, and as one that retires.
 #include <weir/dataflow/task_context.hpp>
+#include <weir/state/state_disk.hpp>
 
 #include <utility>
 
@@ -21,7 +22,13 @@ void Task::restore(TaskChunks chunks) {
   for (std::uint32_t index = 0; index < chunks.size(); ++index) {
     enter(index);
     take_in_flight(index, chunks[index]);
-    for (StateChunk& chunk : chunks[index]) contexts_[index]->state().restore(std::move(chunk));
+    for (StateChunk& chunk : chunks[index]) {
+      if (options_.memory && disk_.is_used()) {
+        options_.memory->look(environment_.ticks_ns());
+        options_.disk->memory.adapt(options_.memory->spare_bytes());
+      }
+      contexts_[index]->state().restore(std::move(chunk));
+    }
     if (nodes_[index].op->opens_ahead()) refuse_unclaimed(index);
   }
 }

@@ -66,8 +66,13 @@ void check_state_backend(const StateBackend& backend, const JobGraph& graph) {
   names.reserve(graph.nodes.size());
   for (const GraphNode& node : graph.nodes) names.push_back(node.name);
   for (const std::string& name : backend.operators) {
-    if (std::ranges::find(names, name) != names.end()) continue;
-    throw Failure("--state names an operator '" + name + "' that the job lacks; its operators are " + joined(names, ", "));
+    const auto is_meant = [&](const std::string& whole) {
+      const std::string parts = "," + whole + ",";
+      return backend.covers(whole) &&
+             (parts.find("," + name + ",") != std::string::npos || parts.find("," + name + "/") != std::string::npos);
+    };
+    if (std::ranges::any_of(names, is_meant)) continue;
+    throw Failure("--state names an operator '" + name + "' that the job lacks; its operators are '" + joined(names, "', '") + "'");
   }
 }
 
