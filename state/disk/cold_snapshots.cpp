@@ -60,7 +60,8 @@ void ColdSnapshots::at_barrier() {
   else if (snapshot.terms.sweeps && log_.bytes() > 0) snapshot.sweep_bytes = std::max(log_.bytes(), pages_.store().bytes() / kLongestRound);
   if (snapshot.sweep_bytes > 0) snapshot.scan = pages_.scan(snapshot.sweep.next);
   // A copy from before a compaction has the same rows, but holds on to the space that this has freed.
-  const bool is_compacted = std::exchange(copied_bytes_, pages_.store().bytes()) > pages_.store().bytes();
+  const std::uint64_t bytes = pages_.store().bytes();
+  const bool is_compacted = std::exchange(copied_bytes_, bytes) != bytes;
   if (std::exchange(copied_version_, pages_.version()) == pages_.version() && !is_compacted) return;
   copy_.id = pages_.store().begin_copy();
   copying_ = true;

@@ -42,6 +42,11 @@ class Scan final : public ColdScan {
 
 }  // namespace
 
+Store::~Store() {
+  buffer_.reset();  // its task may have failed for lack of memory, and closing takes some
+  tree_->close();
+}
+
 void Store::read(std::span<const std::string_view> keys, std::vector<std::string>& values) {
   const auto version = tree_->versions().newest();
   values.resize(keys.size());

@@ -15,7 +15,7 @@ class Store final : public ColdStore {
  public:
   /// Borrows the memory.
   Store(std::shared_ptr<Tree> tree, BufferMemory& memory) : tree_(std::move(tree)), share_(memory) {}
-  ~Store() override { tree_->close(); }
+  ~Store() override;
 
   void read(std::span<const std::string_view> keys, std::vector<std::string>& values) override;
   std::unique_ptr<ColdScan> scan(std::string first, std::string end) override;
