@@ -1,6 +1,8 @@
 // The store on disk has the pages of one in memory, whatever is flushed, compacted, copied or damaged meanwhile.
 #include <doctest/doctest.h>
 
+#include <algorithm>
+#include <array>
 #include <fstream>
 #include <map>
 #include <random>
@@ -208,9 +210,9 @@ TEST_CASE_FIXTURE(OnDisk, "merges into one page do not pile up above a large sto
 }
 
 TEST_CASE("damage to any byte of a file gives the right rows or a failure, after which no copy is left") {
-  std::mt19937_64 random(1);
   int failures = 0;
   for (int trial = 0; trial < 300; ++trial) {
+    std::mt19937_64 random(static_cast<std::uint64_t>(trial));
     OnDisk on;
     on.put_all(trial % 2 == 0 ? 300 : 20, page_with('a', std::string(trial % 2 == 0 ? 1 : 3000, '.')));
     const CopyId copy = copy_of(*on.store);
@@ -221,7 +223,8 @@ TEST_CASE("damage to any byte of a file gives the right rows or a failure, after
     const auto at = static_cast<std::streamoff>(bytes - 1 - random() % (trial % 3 == 0 ? bytes : 700));  // mostly in its index
     const auto flipped = static_cast<char>(file.seekg(at).get() ^ 1 << random() % 8);
     file.seekp(at).put(flipped).flush();
-    if (trial % 5 == 0 && !(on.store = on.disk->open_copy(copy))) continue;
+    if (trial % 5 == 0) on.store = on.disk->open_copy(copy);
+    if (!on.store) continue;
     try {
       std::vector<std::string> found;
       for (const auto& [key, page] : wanted) {
