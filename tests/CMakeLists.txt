@@ -161,7 +161,7 @@ if(WEIR_BUILD_TESTS)
     add_dependencies(e2e ${programs})
   endif()
   weir_add_tests(fuzz TIMEOUT 300 LINK weir_sql)
-  # Processors without AVX2 take escapes out of texts in another way.
+  # Processors without AVX-512 take escapes out of texts in another way.
   add_test(NAME fuzz/direct_json_portable COMMAND fuzz "--source-file=*/tests/fuzz/direct_json.cpp")
   set_tests_properties(fuzz/direct_json_portable PROPERTIES LABELS fuzz TIMEOUT 1200 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR_VECTORS=portable")
 

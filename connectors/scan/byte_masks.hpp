@@ -37,15 +37,6 @@ struct CharacterSet {
 
 namespace detail {
 
-/// By byte: the indexes of the bits that are set in it.
-inline constexpr auto kIndexesOfBits = [] {
-  std::array<std::array<char, 8>, 256> indexes{};
-  for (unsigned byte = 0; byte < indexes.size(); ++byte) {
-    for (unsigned rest = byte, i = 0; rest != 0; rest &= rest - 1) indexes[byte][i++] = static_cast<char>(std::countr_zero(rest));
-  }
-  return indexes;
-}();
-
 template <class Masks>
 std::uint32_t* write_each_index(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
   std::uint32_t* const end = to + std::popcount(mask);
@@ -97,10 +88,6 @@ class PortableMasks {
   /// Writes `first` plus the index of each bit, and returns the end. Needs room for 64 more.
   static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
     return detail::write_each_index<PortableMasks>(to, mask, first);
-  }
-  /// The same, and faster where most masks have up to four bits.
-  static std::uint32_t* write_few_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
-    return write_indexes(to, mask, first);
   }
   /// The value of `digits` digits, with one other byte behind the first `whole` of them unless these are all. Both lie within 16 bytes.
   static std::int64_t number(const char* at, unsigned whole, unsigned digits) {
@@ -159,20 +146,7 @@ class Avx2Masks {
     const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<std::int64_t>(mask)), _mm_set1_epi8(-1), 0);
     return static_cast<std::uint64_t>(_mm_cvtsi128_si64(product));
   }
-  /// Looks each byte of the mask up. That is more work than a loop over the bits, whose end the processor would guess wrong.
-  [[WEIR_AVX2]] static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
-    __m256i firsts = _mm256_set1_epi32(static_cast<int>(first));
-#pragma GCC unroll 8
-    for (int shift = 0; shift < 64; shift += 8) {
-      const std::uint64_t byte = mask >> shift & 0xff;
-      const __m256i indexes = _mm256_cvtepu8_epi32(load_eighth(detail::kIndexesOfBits[byte].data()));
-      _mm256_storeu_si256(reinterpret_cast<__m256i*>(to), _mm256_add_epi32(indexes, firsts));
-      to += std::popcount(byte);
-      firsts = _mm256_add_epi32(firsts, _mm256_set1_epi32(8));
-    }
-    return to;
-  }
-  static std::uint32_t* write_few_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
+  static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
     return detail::write_each_index<Avx2Masks>(to, mask, first);
   }
   /// Moves the digits to the end of a vector, and joins them to pairs, fours and eights.
@@ -194,21 +168,6 @@ class Avx2Masks {
     _mm256_storeu_si256(reinterpret_cast<__m256i*>(to), load(at));
     _mm256_storeu_si256(reinterpret_cast<__m256i*>(to + 32), load(at + 32));
   }
-  /// Not portable: copies the bytes of `kept` side by side, and looks those of `replaced`, which are ASCII, up in a table that changes only
-  /// small letters. Writes 64 bytes.
-  [[WEIR_AVX2]] static char* copy_some(const char* at, std::uint64_t kept, std::uint64_t replaced, const char* table, char* to) {
-    char* const first = to;
-#pragma GCC unroll 8
-    for (int shift = 0; shift < 64; shift += 8) {
-      const std::uint64_t byte = kept >> shift & 0xff;
-      const __m128i packed = _mm_shuffle_epi8(load_eighth(at + shift), load_eighth(detail::kIndexesOfBits[byte].data()));
-      _mm_storel_epi64(reinterpret_cast<__m128i*>(to), packed);
-      to += std::popcount(byte);
-    }
-    for (replaced &= kept & ~below(at, 'a'); replaced != 0; replaced &= replaced - 1)
-      first[std::popcount(kept & (replaced - 1) & ~replaced)] = table[static_cast<unsigned char>(at[lowest(replaced)])];
-    return to;
-  }
   [[WEIR_AVX2, gnu::flatten]] static auto run(const auto& loop) { return loop(Avx2Masks()); }
 
  private:
@@ -217,7 +176,6 @@ class Avx2Masks {
     const __m256i high = _mm256_shuffle_epi8(_mm256_broadcastsi128_si256(load_quarter(set.table.data() + 16)), load(at));
     return bits(_mm256_cmpeq_epi8(low, load(at)) | _mm256_cmpeq_epi8(high, load(at)));
   }
-  static __m128i load_eighth(const char* at) { return _mm_loadl_epi64(reinterpret_cast<const __m128i*>(at)); }
   static __m128i load_quarter(const char* at) { return _mm_loadu_si128(reinterpret_cast<const __m128i*>(at)); }
   [[WEIR_AVX2]] static __m256i load(const char* at) { return _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at)); }
   [[WEIR_AVX2]] static std::uint32_t bits(__m256i truths) { return static_cast<std::uint32_t>(_mm256_movemask_epi8(truths)); }
@@ -253,10 +211,8 @@ class Avx512Masks : public Avx2Masks {
         return end;
     }
   }
-  static std::uint32_t* write_few_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
-    return write_indexes(to, mask, first);
-  }
   [[WEIR_AVX512]] static void copy(const char* at, char* to) { _mm512_storeu_si512(to, _mm512_loadu_si512(at)); }
+  /// Only here: copies the bytes of `kept` side by side, and looks those of `replaced`, which are ASCII, up in a table. Writes 64 bytes.
   [[WEIR_AVX512]] static char* copy_some(const char* at, std::uint64_t kept, std::uint64_t replaced, const char* table, char* to) {
     const __m512i bytes =
         _mm512_mask2_permutex2var_epi8(_mm512_loadu_si512(table), _mm512_loadu_si512(at), replaced, _mm512_loadu_si512(table + kMaskBytes));

@@ -40,7 +40,6 @@ namespace {
 
 constexpr std::size_t kLeastBlockBytes = 1 << 10;  // at first, since the next row may be a bad one
 constexpr std::size_t kMostBlockBytes = 12 << 10;  // which lie in a core's first cache, with their ends and records
-constexpr std::size_t kLongCellBytes = 24;         // on average
 
 }  // namespace
 
@@ -53,7 +52,6 @@ void CsvCells::find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting)
   const char quote = syntax_.quote.value_or('\n');
   const std::uint64_t leaves_lines = inner_lines_ == InnerLines::Leave ? ~std::uint64_t{0} : 0;
   const char* const text = text_;
-  const bool has_long_cells = has_long_cells_;
   CsvQuoting quotes_so_far = quoting;  // these three in registers
   Seen seen = seen_;
   std::uint32_t* next = ends_.data() + 1 + seen.cells;
@@ -77,8 +75,7 @@ void CsvCells::find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting)
     } else {
       quotes_so_far.pass(borders);
     }
-    const auto first = static_cast<std::uint32_t>(seen.bytes);
-    next = has_long_cells ? Masks::write_few_indexes(next, borders, first) : Masks::write_indexes(next, borders, first);
+    next = Masks::write_indexes(next, borders, static_cast<std::uint32_t>(seen.bytes));
     seen.row_ends += static_cast<std::size_t>(std::popcount(feeds));
   }
   seen.cells = static_cast<std::size_t>(next - ends_.data() - 1);
@@ -90,7 +87,6 @@ void CsvCells::find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting)
 std::size_t CsvCells::split(std::string_view text, std::size_t most, std::size_t bytes_before) {
   const std::size_t step_bytes = std::clamp(8 * bytes_before, kLeastBlockBytes, kMostBlockBytes);
   const std::size_t last = std::min(text.size() - std::min(text.size(), kMaskBytes + kPadding - 1), kMaxRowBytes - kMaskBytes);
-  has_long_cells_ = seen_.bytes > kLongCellBytes * seen_.cells;
   text_ = text.data();
   seen_ = {};
   for (CsvQuoting quoting; seen_.row_ends == 0 && seen_.cells < width_ && seen_.bytes < last && !seen_.has_fault;) {

@@ -116,7 +116,6 @@ class CsvCells {
   const char* text_ = nullptr;
   std::vector<std::uint32_t> ends_{~std::uint32_t{0}};  // -1, and then the index of the delimiter or line feed behind each cell
   Seen seen_;
-  bool has_long_cells_ = false;  // in the rows before
   std::string scratch_;
 };
 
