@@ -57,6 +57,7 @@ class Disk final : public ColdDisk {
       : directory_(options.directory), memory_(options.memory_bytes), least_file_bytes_(options.least_file_bytes) {
     allow_all_descriptors();
     start_threads();
+    threads_.front().compactions.run([this] { directory_.drop_abandoned_stores(); });  // gigabytes, for which no restart should wait
   }
 
   std::unique_ptr<ColdStore> open_store() override { return std::make_unique<Store>(make_tree(), memory_); }

@@ -16,6 +16,9 @@ ScratchDirectory::ScratchDirectory(std::filesystem::path path) : path_(std::move
   std::filesystem::create_directories(path_, error);
   if (!error && ::access(path_.c_str(), W_OK) != 0) error.assign(errno, std::generic_category());
   if (error) throw Failure("state cannot go to disk in " + path_.string() + ": " + error.message());
+}
+
+void ScratchDirectory::drop_abandoned_stores() const {
   drop_abandoned(kLive);
   drop_abandoned(HeldDirectory::kGone);
 }
@@ -57,7 +60,10 @@ std::uint64_t ScratchDirectory::spare_bytes() {
 void ScratchDirectory::write(const Descriptor& file, std::string_view bytes, std::uint64_t offset) {
   spare_bytes();
   if (write_whole(file, bytes, offset)) return;
-  if (errno == ENOSPC || errno == EDQUOT) drop_abandoned_copies();
+  if (errno == ENOSPC || errno == EDQUOT) {
+    drop_abandoned_stores();
+    drop_abandoned_copies();
+  }
   if (!write_whole(file, bytes, offset)) fail(errno);
 }
 

@@ -24,10 +24,12 @@ class NoSpace : public Failure {
 
 class ScratchDirectory {
  public:
-  /// Makes it if need be, and deletes the stores that no process holds. Throws Failure.
+  /// Makes it if need be. Throws Failure.
   explicit ScratchDirectory(std::filesystem::path path);
 
   const std::filesystem::path& path() const { return path_; }
+  /// These two delete what no process holds.
+  void drop_abandoned_stores() const;
   void drop_abandoned_copies() const;
 
   /// To a file that lies here. Throws Failure.
