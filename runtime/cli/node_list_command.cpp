@@ -89,7 +89,7 @@ void drain(const Invocation& invocation, const std::string& which, bool detach) 
   constexpr auto kLook = std::chrono::milliseconds(100);
   ApiClient client(invocation.connection);
   const api::NodeInfo node = find_node(client, which);
-  const std::vector<api::JobInfo> before = jobs_of(client);
+  const std::vector<api::JobInfo> before = detach ? std::vector<api::JobInfo>() : jobs_of(client);
   client.post("/nodes/" + node.id + "/drain");
   std::string what = "node " + node.name + " hands over what it runs, and ends";
   try {

@@ -4,23 +4,14 @@
 #include <cerrno>
 #include <deque>
 
-#include <sys/resource.h>
-
 #include <weir/base/bytes.hpp>
+#include <weir/base/descriptor_limit.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/base/whole_transfer.hpp>
 #include <weir/state/lsm_store.hpp>
 
 namespace weir::lsm {
 namespace {
-
-/// A store keeps its files open, and a hundred gigabytes are more than the usual 1,024.
-void allow_all_descriptors() {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 /// A file without a name.
 class FileLog final : public ColdLog {
@@ -55,7 +46,7 @@ class Disk final : public ColdDisk {
  public:
   explicit Disk(const DiskOptions& options)
       : directory_(options.directory), memory_(options.memory_bytes), least_file_bytes_(options.least_file_bytes) {
-    allow_all_descriptors();
+    raise_descriptor_limit();  // a store keeps its files open
     start_threads();
     threads_.front().compactions.run([this] { directory_.drop_abandoned_stores(); });  // gigabytes, for which no restart should wait
   }

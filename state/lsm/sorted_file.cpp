@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <sys/uio.h>
 
+#include <weir/base/mapped_bytes.hpp>
 #include <weir/base/whole_transfer.hpp>
 
 namespace weir::lsm {
@@ -41,8 +42,7 @@ void SortedFile::map_index() {
   void* const memory = ::mmap(nullptr, bytes, PROT_READ, MAP_SHARED, file_.get(), static_cast<off_t>(from));
   if (memory == MAP_FAILED) folder_.fail(errno);
   mapping_ = {memory, Unmap{bytes}};
-  // A sector that cannot be read would end the process later. Before Linux 5.14 this cannot tell.
-  if (::madvise(memory, bytes, MADV_POPULATE_READ) != 0 && (errno == EFAULT || errno == EHWPOISON)) folder_.fail(EIO);
+  if (!load_mapped_bytes(memory, bytes)) folder_.fail(EIO);
   lines_ = reinterpret_cast<const FilterLine*>(static_cast<const char*>(memory) + before);
   fences_ = reinterpret_cast<const char*>(lines_ + trailer_.lines);
 }

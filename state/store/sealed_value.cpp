@@ -1,14 +1,11 @@
 #include <weir/state/sealed_value.hpp>
 
-#include <cerrno>
 #include <cstdint>
 #include <cstdio>
 #include <cstring>
 
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <weir/base/hash.hpp>
+#include <weir/base/mapped_bytes.hpp>
 #include <weir/state/big_endian.hpp>
 
 namespace weir {
@@ -17,15 +14,7 @@ namespace {
 constexpr std::size_t kChecksumBytes = sizeof(std::uint64_t);
 constexpr std::size_t kBesideKey = 1024;  // bytes; a smaller value is in a page that was read to find it
 
-/// The file is mapped into memory, where a sector that cannot be read ends the process. So the system is asked to read it first.
-bool can_be_read(std::span<const std::byte> value) {
-  if (value.size() <= kBesideKey) return true;
-  const auto page = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
-  const auto begin = reinterpret_cast<std::uintptr_t>(value.data());
-  const std::uintptr_t before = begin % page;
-  if (::madvise(reinterpret_cast<void*>(begin - before), before + value.size(), MADV_POPULATE_READ) == 0) return true;
-  return errno != EFAULT && errno != EHWPOISON;  // before Linux 5.14 it cannot tell
-}
+bool can_be_read(std::span<const std::byte> value) { return value.size() <= kBesideKey || load_mapped_bytes(value.data(), value.size()); }
 
 }  // namespace
 

@@ -15,6 +15,7 @@
 
 #include <weir/actors/node_runtime.hpp>
 #include <weir/base/clock.hpp>
+#include <weir/base/descriptor_limit.hpp>
 #include <weir/base/exception_text.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/base/text.hpp>
@@ -133,14 +134,6 @@ void drain(NodeRuntime& runtime, const EndSignals& signals, Duration limit, spdl
   }
 }
 
-/// Connections are many, and the usual limit is few.
-void raise_file_limit() {
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
-  files.rlim_cur = files.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &files);  // what stays is the old limit
-}
-
 std::vector<wire::TaskViews> ask_tasks(NodeRuntime& runtime, const wire::ViewQuestion& wanted) {
   constexpr std::chrono::seconds kLongest{5};  // the node's actor has less patience
   // Owned by this call and by the answer, which may come when that is over.
@@ -153,7 +146,7 @@ std::vector<wire::TaskViews> ask_tasks(NodeRuntime& runtime, const wire::ViewQue
 
 /// The parts of a daemon in the order in which they need each other.
 int run(const NodeOptions& options, const std::string& program, const StartQueries& start_queries) {
-  raise_file_limit();
+  raise_descriptor_limit();
   const EndSignals signals;
   const auto log = make_log(options);
   check_free(options.listen, "--listen").or_throw();
