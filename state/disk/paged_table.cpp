@@ -20,8 +20,8 @@ std::uint64_t form_of(const HotTable& table, const KeyOwnership& ownership) {
 
 constexpr std::size_t kHarmlessBytes = 8 << 20;  // beyond a tiny budget
 
-/// Beyond the budget only the largest pages stay, which every batch would have to load again: some dozen, or a few if the process is short
-/// of memory too.
+/// Beyond the budget only the largest pages stay, which every batch would have to load again: about a hundred, or a few if the process is
+/// short of memory too.
 std::size_t spared_bytes(Pressure pressure, std::size_t held_bytes, const MemoryBudget& budget) {
   if (pressure != Pressure::Urgent || held_bytes <= kHarmlessBytes) return 0;
   return held_bytes / (budget.is_short() ? 4 : 128);
