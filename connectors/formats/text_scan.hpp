@@ -34,11 +34,9 @@ class ShortText {
   }
 
   std::size_t size() const { return size_; }
-  /// As begins(), where 32 bytes can be read; see byte_masks.hpp.
-  template <class Masks>
-  bool begins_padded(const char* at) const {
-    return (~Masks::same(at, bytes_.data()) & used_) == 0;
-  }
+  /// kSize bytes, and a bit for each that belongs to it.
+  const char* data() const { return bytes_.data(); }
+  std::uint32_t mask() const { return used_; }
   friend bool operator==(const ShortText&, const ShortText&) = default;
 
   /// Whether the bytes from `at` to `end` begin with it. Quicker where 32 can be read.

@@ -5,6 +5,7 @@
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/json_values.hpp>
+#include <weir/connectors/put_texts.hpp>
 #include <weir/connectors/usual_json_rows.hpp>
 
 namespace weir {
@@ -315,68 +316,88 @@ class DirectJson::Reading : private JsonValues {
 /// The values of usual_json_rows.hpp, for records that lie side by side.
 class DirectJson::Following {
  public:
-  Following(void* first, std::size_t stride, char* room, TimeNumbers& times)
-      : record_(static_cast<std::byte*>(first)), stride_(stride), room_(room), times_(&times) {}
-
-  void begin_row() {}
-  void keep_row() { record_ += stride_; }
+  Following(DirectJson& owner, ValuesByRow records, TimeNumbers& times) : owner_(&owner), records_(records), times_(&times) {}
 
   template <class Masks>
-  bool usual(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts) {
-    return read<Masks>(static_cast<Place::Usual>(step.usual), record_ + step.offset, cursor, texts);
-  }
-
-  /// Takes what is optional.
-  template <class Masks>
-  bool other(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts) {
-    const ValueType* const optional = static_cast<const Place*>(step.place)->optional;
-    if (optional == nullptr || optional->elements.extend == nullptr) return false;
-    if (step.what == JsonStep::What::Value && std::memcmp(cursor.at, "null", 4) == 0) {
-      optional->clear(record_ + step.offset);
-      return cursor.pass(cursor.at + 4);
+  RowSet read(const JsonStep& step, RowSet rows, JsonLockstep<Masks> lockstep, char* room) const {
+    const auto usual = static_cast<Place::Usual>(step.usual);
+    ValuesByRow values{records_.first + step.offset, records_.stride};
+    RowSet nulls = 0;
+    if (step.what != JsonStep::What::Simple) {
+      const ValueType* const optional = static_cast<const Place*>(step.place)->optional;
+      if (optional == nullptr || optional->elements.extend == nullptr) return 0;
+      rows = lockstep.matching(rows);
+      if (step.what == JsonStep::What::Value) nulls = lockstep.skip_nulls(rows);
+      for_rows(nulls, [&](std::size_t row) { optional->clear(values[row]); });
+      for_rows(rows & ~nulls, [&, optionals = values](std::size_t row) {
+        values.first = static_cast<std::byte*>(optional->elements.extend(optionals[row], 1)) - row * values.stride;
+      });
+      if (step.what == JsonStep::What::Object) return rows;
     }
-    void* const value = optional->elements.extend(record_ + step.offset, 1);
-    return step.what == JsonStep::What::Object || read<Masks>(static_cast<Place::Usual>(step.usual), value, cursor, texts);
+    return nulls | read_usual(usual, rows & ~nulls, lockstep, values, room);
   }
 
-  const char* any(const JsonStep& step, std::string_view rest) const { return read_step(step, rest, *this); }
+  const char* any(const JsonStep& step, std::size_t row, std::string_view rest) const { return reading(row, rest).step(step); }
+
+  /// What was read of the row before is read again, so the record needs no clearing.
+  JsonLook look(std::size_t row, std::string_view text, std::vector<JsonShapes::Found>& found) const {
+    return reading(row, text).look(*owner_->root_, found) ? JsonLook::Usual : JsonLook::Refused;
+  }
 
  private:
-  [[gnu::noinline]] static const char* read_step(const JsonStep& step, std::string_view rest, Following values) {
-    return Reading(rest, values.room_, *values.times_, values.record_).step(step);
-  }
-
-  /// No form of a time has a backslash, so one with an escape is left.
-  [[gnu::noinline]] static bool read_time(std::string_view text, TimeNumbers& times, void* value) {
-    const std::optional<EventTime> time = times.read(text);
-    if (time) store(value, *time);
-    return time.has_value();
-  }
+  Reading reading(std::size_t row, std::string_view text) const { return {text, owner_->rows_->room(), *times_, records_[row]}; }
 
   template <class Masks>
-  bool read(Place::Usual usual, void* value, JsonCursor& cursor, const MarkedTexts& texts) {
+  RowSet read_usual(Place::Usual usual, RowSet rows, JsonLockstep<Masks> lockstep, ValuesByRow values, char* room) const {
+    const auto each = [&](RowSet some, auto read) {
+      return lockstep.read_values(some, [=](const char* at, std::size_t row) { return read(at, values[row]); });
+    };
+    // A loop without calls keeps its constants in registers.
+    const auto mostly = [&](auto read, auto read_others) {
+      const RowSet most = each(rows, read);
+      return most | each(rows & ~most, read_others);
+    };
+    const auto integers = [&]<class Integer>(Integer) {
+      return mostly([](const char* at, void* value) { return usual_json::read_count<Integer, Masks>(at, value); },
+                    [](const char* at, void* value) { return usual_json::read_integer<Integer, Masks>(at, value); });
+    };
     switch (usual) {
       case Place::Usual::Text:
-        return cursor.pass_text([&](std::string_view quoted) { return texts.read<Masks>(quoted, *static_cast<Text*>(value)); });
-      case Place::Usual::String:
-        return cursor.pass_text([&](std::string_view quoted) { return texts.read<Masks>(quoted, *static_cast<std::string*>(value)); });
-      case Place::Usual::Int64: return cursor.pass(usual_json::read_integer<std::int64_t, Masks>(cursor.at, value));
-      case Place::Usual::Int32: return cursor.pass(usual_json::read_integer<std::int32_t, Masks>(cursor.at, value));
-      case Place::Usual::Double: return cursor.pass(usual_json::read_real<Masks>(cursor.at, *static_cast<double*>(value)));
-      case Place::Usual::Bool: return cursor.pass(usual_json::read_boolean(cursor.at, value));
-      case Place::Usual::Time: {
-        if (*cursor.at == '"') return cursor.pass_text([&](std::string_view quoted) { return read_time(quoted, *times_, value); });
-        const char* const behind = usual_json::read_integer<std::int64_t, Masks>(cursor.at, value);
-        return times_->is_milliseconds(load<std::int64_t>(value)) && cursor.pass(behind);
+      case Place::Usual::String: {
+        RowTexts texts;
+        rows = lockstep.read_texts(rows, texts, room);
+        if (usual == Place::Usual::Text) put_texts<Masks>(rows, texts, values);
+        else put_strings(rows, texts, values);
+        return rows;
       }
+      case Place::Usual::Int64: return integers(std::int64_t{});
+      case Place::Usual::Int32: return integers(std::int32_t{});
+      case Place::Usual::Double:
+        return mostly([](const char* at, void* value) { return usual_json::read_short_real<Masks>(at, *static_cast<double*>(value)); },
+                      [](const char* at, void* value) { return usual_json::read_long_real(at, *static_cast<double*>(value)); });
+      case Place::Usual::Bool: return each(rows, [](const char* at, void* value) { return usual_json::read_boolean(at, value); });
+      case Place::Usual::Time:
+        return mostly(
+            [times = times_](const char* at, void* value) {
+              const char* const behind = usual_json::read_count<std::int64_t, Masks>(at, value);
+              return behind != nullptr && times->is_milliseconds(load<std::int64_t>(value)) ? behind : nullptr;
+            },
+            [](const char* at, void* value) { return *at == '"' ? read_dated_time(at + 1, value) : nullptr; });
       case Place::Usual::None: break;
     }
-    return false;
+    return 0;
   }
 
-  std::byte* record_;
-  std::size_t stride_;
-  char* room_;
+  /// From behind its quote. Other forms may give a warning, or change how later times are read.
+  [[gnu::noinline]] static const char* read_dated_time(const char* at, void* value) {
+    const std::string_view text(at, PortableMasks::lowest(usual_json::window_stops(at)));
+    const std::optional<EventTime> time = at[text.size()] == '"' && text.size() > 4 && at[4] == '-' ? read_event_time(text) : std::nullopt;
+    if (time) store(value, *time);
+    return time ? at + text.size() + 1 : nullptr;
+  }
+
+  DirectJson* owner_;
+  ValuesByRow records_;
   TimeNumbers* times_;
 };
 
@@ -386,23 +407,16 @@ class DirectJson::Target {
   Target(DirectJson& owner, const ValueType& type, void* records, TimeNumbers& times)
       : owner_(owner), type_(type), records_(records), times_(times) {}
 
-  template <class Follow>
-  std::size_t add(std::size_t most, Follow follow) {
-    constexpr std::size_t kTogether = 32;  // records; a row of a new shape wastes those behind it
-    const auto follow_from = [&](void* first, std::size_t count) {
-      return follow(Following(first, type_.elements.stride, owner_.rows_->room(), times_), count);
+  template <class Read>
+  std::size_t add(std::size_t most, Read read) {
+    const auto read_from = [&](void* first, std::size_t count) {
+      return read(Following(owner_, {static_cast<std::byte*>(first), type_.elements.stride}, times_), count);
     };
     if (most == 1 || type_.elements.shorten == nullptr)
-      return type_.add(records_, [&](void* record) { return follow_from(record, 1) == 1; }) ? 1 : 0;
-    const std::size_t begun = std::min(most, kTogether);
-    const std::size_t kept = follow_from(type_.elements.extend(records_, begun), begun);
-    type_.elements.shorten(records_, begun - kept);
+      return type_.add(records_, [&](void* record) { return read_from(record, 1) == 1; }) ? 1 : 0;
+    const std::size_t kept = read_from(type_.elements.extend(records_, most), most);
+    type_.elements.shorten(records_, most - kept);
     return kept;
-  }
-
-  JsonLook look(std::string_view row, std::vector<JsonShapes::Found>& found) {
-    const auto fill = [&](void* record) { return Reading(row, owner_.rows_->room(), times_, record).look(*owner_.root_, found); };
-    return type_.add(records_, fill) ? JsonLook::Usual : JsonLook::Refused;
   }
 
  private:

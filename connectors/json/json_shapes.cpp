@@ -1,7 +1,5 @@
 #include <weir/connectors/json_shapes.hpp>
 
-#include <weir/connectors/json_marks.hpp>
-
 namespace weir {
 
 void JsonShapes::learn(std::string_view row, const std::vector<Found>& values) {
@@ -19,7 +17,6 @@ void JsonShapes::learn(std::string_view row, const std::vector<Found>& values) {
 }
 
 std::uint32_t JsonShapes::add(std::uint32_t at, std::string_view before, JsonStep step) {
-  step.marks = count_json_marks(before);
   for (; before.size() > ShortText::kSize; before.remove_prefix(ShortText::kSize))
     at = add(at, {.before = ShortText(before.substr(0, ShortText::kSize))});
   step.before = ShortText(before);

@@ -31,7 +31,6 @@ struct JsonStep {
   ShortText before{};
   What what = What::More;
   std::uint8_t usual = 0;    // how the reader takes the value in its usual form; 0: not at all
-  std::uint32_t marks = 0;   // since the value before, in the last step of a stretch; see json_marks.hpp
   std::uint32_t offset = 0;  // bytes from the beginning of the record to the value
   std::uint32_t next = 0;    // the first of the steps that may follow
   std::uint32_t other = 0;   // the step that other rows have instead of this one, or 0
@@ -65,7 +64,8 @@ class JsonShapes {
   /// A row that no shape fits, with its values in order.
   void learn(std::string_view row, const std::vector<Found>& values);
 
-  bool empty() const { return steps_.size() == 1; }
+  /// Of steps.
+  std::size_t size() const { return steps_.size(); }
   /// Whether a shape has a line feed, so that a row may be more than a line.
   bool spans_lines() const { return spans_lines_; }
   /// The steps; a row begins with the `next` of the first.

@@ -65,7 +65,7 @@ inline const char* skip_number(const char* at) {
 
 inline bool has_exponent(const char* behind) { return (*behind | 0x20) == 'e'; }
 
-/// What read_integer() leaves: a sign, or many digits.
+/// What read_count() leaves: a sign, or many digits.
 [[gnu::noinline]] inline const char* read_rare_integer(const char* at, std::int64_t& integer) {
   constexpr std::size_t kMostBytes = 21;
   const char* const first = at + int{*at == '-'};
@@ -73,24 +73,28 @@ inline bool has_exponent(const char* behind) { return (*behind | 0x20) == 'e'; }
   return error != std::errc() || (*first == '0' && end > first + 1) ? nullptr : end;
 }
 
-/// A fraction or an exponent may follow: the caller checks that.
+template <class Integer>
+[[gnu::always_inline]] inline bool store_integer(std::int64_t wide, void* integer) {
+  const auto narrow = static_cast<Integer>(wide);
+  if (narrow == wide) std::memcpy(integer, &narrow, sizeof narrow);
+  return narrow == wide;
+}
+
+/// Up to 15 digits. A fraction or an exponent may follow this and the next: the caller checks that.
+template <class Integer, class Masks = PortableMasks>
+[[gnu::always_inline]] inline const char* read_count(const char* at, void* integer) {
+  const auto digits = static_cast<unsigned>(__builtin_ctz(~digit_bits(at)));
+  if (digits - 1 >= kBlock - 1 || unsigned{*at == '0'} * digits > 1) return nullptr;
+  return store_integer<Integer>(Masks::number(at, digits, digits), integer) ? at + digits : nullptr;
+}
+
 template <class Integer, class Masks = PortableMasks>
 [[gnu::always_inline]] inline const char* read_integer(const char* at, void* integer) {
-  const unsigned digits = count_digits(at);
-  const char* end = at + digits;
-  std::int64_t wide = 0;
-  if (digits - 1 < kBlock - 1) [[likely]] {
-    if (*at == '0' && digits > 1) return nullptr;
-    wide = Masks::number(at, digits, digits);
-  } else {
-    std::int64_t rare = 0;
-    end = read_rare_integer(at, rare);
-    wide = rare;
-  }
-  const auto narrow = static_cast<Integer>(wide);
-  if (end == nullptr || narrow != wide) return nullptr;
-  std::memcpy(integer, &narrow, sizeof narrow);
-  return end;
+  if (const char* const end = read_count<Integer, Masks>(at, integer)) [[likely]]
+    return end;
+  std::int64_t rare = 0;
+  const char* const end = read_rare_integer(at, rare);
+  return end != nullptr && store_integer<Integer>(rare, integer) ? end : nullptr;
 }
 
 /// A number as units of its last digit.
@@ -130,12 +134,17 @@ template <class Masks = PortableMasks>
 }
 
 template <class Masks = PortableMasks>
-[[gnu::always_inline]] inline const char* read_real(const char* at, double& real) {
+[[gnu::always_inline]] inline const char* read_short_real(const char* at, double& real) {
   const Digits digits = digits_at<Masks>(at);
-  if (digits.end == nullptr) return read_long_real(at, real);
-  if ((digits.units | int{!digits.minus}) == 0) return nullptr;  // -0 is the integer 0, but -0.0 has its sign
+  if (digits.end == nullptr || (digits.units | int{!digits.minus}) == 0) return nullptr;  // -0 is the integer 0, but -0.0 has its sign
   real = static_cast<double>((digits.units ^ -std::int64_t{digits.minus}) + int{digits.minus}) / kPowersOfTen[digits.scale];
   return digits.end;
+}
+
+template <class Masks = PortableMasks>
+[[gnu::always_inline]] inline const char* read_real(const char* at, double& real) {
+  const char* const end = read_short_real<Masks>(at, real);
+  return end != nullptr ? end : read_long_real(at, real);
 }
 
 [[gnu::always_inline]] inline const char* read_boolean(const char* at, void* boolean) {

@@ -1,20 +1,19 @@
 // The way of a usual row of JSON, for C++ records and for SQL's columns:
 //
 //   cut down to what is wanted     json_projection.hpp, if it is wide
-//   marked                         json_marks.hpp
 //   read by following its shape    json_shapes.hpp; otherwise member by member, and then its shape is learned
 //
-// The lines of a file go through each of these some kilobytes at a time. What becomes of the values is the business of a `Rows`:
+// Up to 64 rows go through both in lockstep (row_set.hpp). A row with a value that is not usual, such as a list, stops there. Such rows
+// are finished one after the other, so lists and warnings keep the order of the rows. What becomes of the values is the business of a
+// `Rows`:
 //
-//   std::size_t add(most, follow)      begins up to `most` rows, and keeps as many as `follow(values, begun)` returns
-//   JsonLook look(row, found)          adds a row by its members, and notes where its values stand
+//   std::size_t add(most, read)        begins up to `most` rows, and keeps as many as `read(values, begun)` returns
 //
-// and of its `values`, which stand at the first of those rows:
+// and of its `values`, which count from the first of those rows:
 //
-//   void begin_row(), keep_row()
-//   bool usual<Masks>(step, cursor, texts)    reads the value of a Simple step and goes behind it, if it has its usual form
-//   bool other<Masks>(step, cursor, texts)    the same where that has failed, and for the steps Value and Object
-//   const char* any(step, rest)               reads what is left, and returns its end or null; `rest` goes to the end of the row
+//   RowSet read(step, rows, lockstep, room)    reads the values of a step that have their usual form, and changes nothing else
+//   const char* any(step, row, rest)           reads any value, and returns its end or null; `rest` goes to the end of the row
+//   JsonLook look(row, text, found)            reads a row anew by its members, and notes where its values stand
 //
 // usual_json::kPadding bytes behind a row must be readable. One thread.
 #pragma once
@@ -24,10 +23,10 @@
 #include <vector>
 
 #include <weir/connectors/format.hpp>
+#include <weir/connectors/json_lockstep.hpp>
 #include <weir/connectors/json_projection.hpp>
 #include <weir/connectors/json_shapes.hpp>
-#include <weir/connectors/json_skipping.hpp>
-#include <weir/connectors/marked_texts.hpp>
+#include <weir/connectors/usual_lines.hpp>
 
 namespace weir {
 
@@ -37,7 +36,7 @@ enum class JsonLook : std::uint8_t { Refused, Read, Usual };
 class UsualJsonRows {
  public:
   explicit UsualJsonRows(JsonInterests interests, InstructionSet set = chosen_instruction_set())
-      : set_(set), projection_(std::move(interests), set), marks_(set) {}
+      : set_(set), feeds_(set), projection_(std::move(interests), set) {}
 
   /// The row, or a copy that is padded. Valid until the next call.
   std::string_view padded(const Row& row);
@@ -47,150 +46,151 @@ class UsualJsonRows {
   /// False: nothing was added.
   template <class Rows>
   bool read(std::string_view row, Rows& rows) {
-    make_room(row);
-    const std::optional<std::string_view> projected = projection_.project(row);
-    const std::string_view text = projected.value_or(row);
-    std::optional<JsonCursor> cursor = mark(text, JsonCursor::Rows::One, projected ? Encoding::Checked : Encoding::Unknown);
-    return (cursor && follow(*cursor, 1, rows).kept == 1) || look(text, rows);
+    make_room(row.size() + usual_json::kPadding);
+    const std::string_view text = projection_.project(row).value_or(row);
+    return rows.add(1, [&](auto values, std::size_t) -> std::size_t {
+      return follow_alone(first_step(), text, 0, values) || look(text, 0, values) ? 1 : 0;
+    }) == 1;
   }
 
   /// See RowParser::parse_usual_rows().
   template <class Rows>
   ParsedRows read_lines(std::string_view text, std::size_t most, Rows& rows) {
     ParsedRows done;
-    while (done.rows < most) {
-      const std::string_view lines = next_lines(text, done, most);
-      if (lines.empty()) break;
-      make_room(lines);
-      const std::optional<std::string_view> projected = projection_.project_lines(lines, most - done.rows);
-      std::string_view rest = projected.value_or(lines);
-      const std::size_t count = read_lines(rest, projected ? Encoding::Checked : Encoding::Unknown, most - done.rows, rows);
-      if (!projected) projection_.pass(count);
-      done.lines = done.rows += count;
-      done.bytes += projected ? projection_.bytes_of(count) : lines.size() - rest.size();
-      if (!rest.empty()) break;
+    for (bool goes_on = true; goes_on && done.rows < most;) {
+      Block block;
+      const auto feeds = find_lines(text.substr(done.bytes), most - done.rows, block);
+      const std::size_t kept = feeds.empty() ? 0 : read_block(block, rows);
+      done.lines = done.rows += kept;
+      done.bytes += kept == 0 ? 0 : feeds[kept - 1] + 1;
+      goes_on = kept > 0 && kept == feeds.size();
     }
     return done;
   }
 
  private:
-  enum class Encoding : std::uint8_t { Unknown, Checked };
-  struct Followed {
-    std::size_t kept = 0;
-    bool has_failed = false;
+  struct Block {
+    std::size_t count = 0;
+    bool is_usual = false;  // it is UTF-8, and no stretch could lead beyond a line
+    RowCursors cursors;
+    ByRow<const char*> begins;
+    ByRow<std::uint32_t> steps;  // at which rows have stopped; 0: none fits
   };
 
-  /// The lines behind those that are done, as many as are worth marking.
-  static std::string_view next_lines(std::string_view text, const ParsedRows& done, std::size_t most);
-  void make_room(std::string_view text);
-  /// Nothing if no shape can be followed in the text.
-  std::optional<JsonCursor> mark(std::string_view text, JsonCursor::Rows rows, Encoding encoding);
+  /// Returns their line feeds.
+  std::span<const std::uint32_t> find_lines(std::string_view text, std::size_t most, Block& block);
+  void make_room(std::size_t bytes);
+  std::uint32_t first_step() const { return shapes_.useful() ? shapes_.steps()->next : 0; }
 
-  /// Takes the rows that it reads off `lines`.
   template <class Rows>
-  std::size_t read_lines(std::string_view& lines, Encoding encoding, std::size_t most, Rows& rows) {
-    std::optional<JsonCursor> cursor = mark(lines, JsonCursor::Rows::Lines, encoding);
-    std::size_t count = 0;
-    while (count < most && !lines.empty()) {
-      if (cursor && shapes_.useful()) {
-        cursor->go_to(cursor->end - lines.size());
-        const Followed followed = follow(*cursor, std::min(most - count, lines.size() / line_bytes_ + 1), rows);
-        count += followed.kept;
-        if (followed.kept > 0) line_bytes_ = static_cast<std::size_t>(cursor->at - lines.data()) / followed.kept;
-        lines = {cursor->at, cursor->end};
-        if (!followed.has_failed) continue;
+  std::size_t read_block(Block& block, Rows& rows) {
+    if (block.is_usual) projection_.project(block.cursors, block.count);
+    block.begins = block.cursors.at;
+    const std::size_t kept = rows.add(block.count, [&](auto values, std::size_t begun) {
+      const std::size_t known_steps = shapes_.size();
+      RowSet left = first_bits(begun);
+      if (block.is_usual) left &= ~with_masks(set_, [&]<class Masks>(Masks) { return follow_together<Masks>(block, left, values); });
+      else block.steps.fill(first_step());
+      shapes_.familiar(begun - static_cast<std::size_t>(std::popcount(left)));
+      for (; left != 0; left &= left - 1) {
+        const std::size_t row = first_row(left);
+        const std::string_view text(block.begins[row], block.cursors.end[row]);
+        const bool is_followed = block.steps[row] != 0
+                                     ? follow_alone(block.steps[row], {block.cursors.at[row], block.cursors.end[row]}, row, values)
+                                     : shapes_.size() > known_steps && follow_alone(first_step(), text, row, values);
+        if (!is_followed && !look(text, row, values)) return row;
       }
-      const std::string_view line = lines.substr(0, lines.find('\n'));
-      if (!look(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)), rows)) break;
-      lines.remove_prefix(line.size() + 1);
-      ++count;
-    }
-    return count;
+      return begun;
+    });
+    block_rows_ = kept == block.count ? std::min(2 * block_rows_, kLockstepRows) : std::max(kept, kLeastBlockRows);
+    return kept;
   }
 
-  template <class Rows>
-  bool look(std::string_view row, Rows& rows) {
+  /// Returns the rows that have come to the end of a shape.
+  template <class Masks, class Values>
+  RowSet follow_together(Block& block, RowSet all, Values values) {
+    struct Party {
+      RowSet rows;
+      std::uint32_t step;
+      std::uint32_t lead;  // bytes of the steps without a value that they have passed
+    };
+    ByRow<Party> parties;
+    parties[0] = {all, first_step(), 0};
+    const JsonStep* const steps = shapes_.steps();
+    RowSet ended = 0;
+    for (std::size_t waiting = 1; waiting > 0;) {
+      const Party party = parties[--waiting];
+      const JsonStep& step = steps[party.step];
+      const auto size = static_cast<std::uint32_t>(step.before.size());
+      const JsonLockstep<Masks> lockstep(block.cursors, {step.before.data(), step.before.mask(), size, party.lead});
+      RowSet stopped = party.rows;
+      if (party.step != 0) {
+        const RowSet tried = step.other != 0 ? lockstep.matching(party.rows) : party.rows;
+        const RowSet read = tried == 0 ? 0 : pass_values(step, tried, lockstep, values);
+        const bool has_value = step.what != JsonStep::What::More && step.what != JsonStep::What::Object;
+        if (step.what == JsonStep::What::End) ended |= read;
+        stopped = step.what == JsonStep::What::End ? 0 : lockstep.matching(tried & ~read);
+        if ((read | stopped) != party.rows) parties[waiting++] = {party.rows & ~(read | stopped), step.other, party.lead};
+        if (read != 0 && step.what != JsonStep::What::End) parties[waiting++] = {read, step.next, has_value ? 0 : party.lead + size};
+      }
+      for_rows(stopped, [&](std::size_t row) {
+        block.cursors.at[row] += party.lead;
+        block.steps[row] = party.step;
+      });
+    }
+    return ended;
+  }
+
+  template <class Masks, class Values>
+  RowSet pass_values(const JsonStep& step, RowSet rows, JsonLockstep<Masks> lockstep, Values& values) {
+    if (step.what == JsonStep::What::End) return lockstep.ending(rows);
+    if (step.what == JsonStep::What::More) return step.other != 0 ? rows : lockstep.matching(rows);
+    if (step.what != JsonStep::What::Skipped) return values.read(step, rows, lockstep, room());
+    const RowSet quoted = lockstep.quoted(rows);
+    const auto scalar = [](const char* at, std::size_t) { return json_skipping::scalar<Masks>(at); };
+    return lockstep.skip_texts(quoted) | lockstep.read_values(rows & ~quoted, scalar);
+  }
+
+  /// Whether the rest of a row leads from a step to the end of a shape.
+  template <class Values>
+  bool follow_alone(std::uint32_t index, std::string_view rest, std::size_t row, Values& values) {
+    const JsonStep* const steps = shapes_.steps();
+    const char* const end = rest.data() + rest.size();
+    for (const char* at = rest.data(); index != 0;) {
+      const JsonStep& step = steps[index];
+      const char* const behind = at + step.before.size();
+      const bool is_last = step.what == JsonStep::What::End;
+      if (!step.before.begins(at, at + ShortText::kSize) || (is_last ? behind != end : behind >= end)) {
+        index = step.other;
+        continue;
+      }
+      if (is_last) {
+        shapes_.familiar();
+        return true;
+      }
+      at = step.what == JsonStep::What::More ? behind : values.any(step, row, {behind, end});
+      index = at == nullptr || at > end ? 0 : step.next;
+    }
+    return false;
+  }
+
+  template <class Values>
+  bool look(std::string_view text, std::size_t row, Values& values) {
+    if (shapes_.size() > 1 && shapes_.useful()) shapes_.strange();
     found_.clear();
-    const JsonLook look = row.empty() ? JsonLook::Refused : rows.look(row, found_);
-    if (look == JsonLook::Usual) shapes_.learn(row, found_);
+    const JsonLook look = text.empty() ? JsonLook::Refused : values.look(row, text, found_);
+    if (look == JsonLook::Usual) shapes_.learn(text, found_);
     return look != JsonLook::Refused;
   }
 
-  template <class Rows>
-  Followed follow(JsonCursor& cursor, std::size_t most, Rows& rows) {
-    Followed followed;
-    followed.kept = rows.add(most, [&](auto values, std::size_t begun) {
-      const std::size_t kept = with_masks(set_, [&]<class Masks>(Masks) { return follow_rows<Masks>(cursor, begun, values); });
-      followed.has_failed = kept < begun && cursor.at != cursor.end;
-      return kept;
-    });
-    shapes_.familiar(followed.kept);
-    if (followed.has_failed) shapes_.strange();
-    return followed;
-  }
-
-  template <class Masks, class Values>
-  std::size_t follow_rows(JsonCursor& place, std::size_t most, Values values) {
-    const MarkedTexts texts(marks_, room());
-    const JsonStep* const steps = shapes_.steps();
-    JsonCursor cursor = place;  // in registers
-    for (std::size_t count = 0; count < most; ++count) {
-      if (cursor.at == cursor.end) return count;
-      values.begin_row();
-      if (!follow_row<Masks>(steps, cursor, texts, values)) return count;
-      values.keep_row();
-      place.at = cursor.at;
-      place.mark = cursor.mark;
-    }
-    return most;
-  }
-
-  /// Goes to the next row if this one has a known shape.
-  template <class Masks, class Values>
-  static bool follow_row(const JsonStep* const steps, JsonCursor& cursor, const MarkedTexts& texts, Values& values) {
-    const char* row_end = nullptr;  // until it is needed
-    for (const JsonStep* step = steps + steps->next;;) {
-      const char* const at = cursor.at + step->before.size();
-      const bool matches = step->before.template begins_padded<Masks>(cursor.at);
-      if (!matches || step->what == JsonStep::What::End) {
-        if (const char* const next = matches ? cursor.behind_row(at) : nullptr; next != nullptr && next <= cursor.end) {
-          cursor.mark += step->marks + (next - at);  // CR and LF are marks
-          cursor.at = next;
-          return true;
-        }
-        if (step->other == 0) return false;
-        step = steps + step->other;
-        continue;
-      }
-      cursor.at = at;
-      cursor.mark += step->marks;
-      const bool is_usual = step->what == JsonStep::What::Simple && values.template usual<Masks>(*step, cursor, texts);
-      if (!is_usual && !pass_other<Masks>(*step, cursor, texts, values)) [[unlikely]] {
-        if (at >= cursor.end) return false;
-        if (row_end == nullptr) row_end = at + JsonCursor(cursor).row_from(at).size();
-        const char* const behind = at < row_end ? values.any(*step, {at, row_end}) : nullptr;
-        if (behind == nullptr || behind > row_end) return false;
-        cursor.go_to(behind);
-      }
-      if (cursor.at > cursor.end) return false;
-      step = steps + step->next;
-    }
-  }
-
-  template <class Masks, class Values>
-  static bool pass_other(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts, Values& values) {
-    if (step.what == JsonStep::What::More) return true;
-    if (step.what != JsonStep::What::Skipped) return values.template other<Masks>(step, cursor, texts);
-    if (*cursor.at == '"') return cursor.pass_text([](std::string_view) { return true; });
-    return cursor.pass(json_skipping::scalar<Masks>(cursor.at));
-  }
+  static constexpr std::size_t kLeastBlockRows = 4;
 
   InstructionSet set_;
+  LineFeeds feeds_;
   JsonProjection projection_;
-  JsonMarks marks_;
   JsonShapes shapes_;
-  std::vector<JsonShapes::Found> found_;  // in a row
-  std::size_t line_bytes_ = 1;            // of late, so that few rows are begun in vain
+  std::vector<JsonShapes::Found> found_;      // in a row
+  std::size_t block_rows_ = kLeastBlockRows;  // few where rows are refused, since those behind such a row are read in vain
   std::vector<char> room_;
   std::vector<char> padded_;
 };

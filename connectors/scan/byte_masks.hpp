@@ -62,6 +62,10 @@ class PortableMasks {
   static std::uint64_t below(const char* at, signed char limit, signed char flip = 0) {
     return mask([=](int from) { return (load(at + from) ^ flip) < limit; });
   }
+  /// below() | equal().
+  static std::uint64_t below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    return mask([=](int from) { return ((load(at + from) ^ flip) < limit) | (load(at + from) == static_cast<signed char>(c)); });
+  }
   static std::uint64_t beyond_ascii(const char* at) { return below(at, 0); }
   static std::uint64_t among(const char* at, const CharacterSet& set) {
     return mask([&](int from) {
@@ -79,7 +83,7 @@ class PortableMasks {
     return static_cast<std::uint32_t>(bits(load(at) == load(other)) | bits(load(at + 16) == load(other + 16)) << 16);
   }
   /// The index of the lowest bit, or at least 63 if there is none; std::countr_zero would branch on that.
-  static int lowest(std::uint64_t mask) { return __builtin_ctzll(mask | std::uint64_t{1} << 63); }
+  static std::size_t lowest(std::uint64_t mask) { return static_cast<std::size_t>(__builtin_ctzll(mask | std::uint64_t{1} << 63)); }
   /// Bit i is set where an odd number of the bits up to i are.
   static std::uint64_t prefix_xor(std::uint64_t mask) {
     for (int shift = 1; shift < 64; shift *= 2) mask ^= mask << shift;
@@ -132,6 +136,9 @@ class Avx2Masks {
   static std::uint64_t below(const char* at, signed char limit, signed char flip = 0) {
     return half_below(at, limit, flip) | std::uint64_t{half_below(at + 32, limit, flip)} << 32;
   }
+  static std::uint64_t below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    return half_below_or_equal(at, limit, flip, c) | std::uint64_t{half_below_or_equal(at + 32, limit, flip, c)} << 32;
+  }
   [[WEIR_AVX2]] static std::uint64_t beyond_ascii(const char* at) { return bits(load(at)) | std::uint64_t{bits(load(at + 32))} << 32; }
   static std::uint64_t among(const char* at, const CharacterSet& set) {
     return half_among(at, set) | std::uint64_t{half_among(at + 32, set)} << 32;
@@ -141,7 +148,7 @@ class Avx2Masks {
     return bits(_mm256_cmpgt_epi8(_mm256_set1_epi8(limit), load(at) ^ _mm256_set1_epi8(flip)));
   }
   [[WEIR_AVX2]] static std::uint32_t same(const char* at, const char* other) { return bits(_mm256_cmpeq_epi8(load(at), load(other))); }
-  [[WEIR_AVX2]] static int lowest(std::uint64_t mask) { return static_cast<int>(_tzcnt_u64(mask)); }
+  [[WEIR_AVX2]] static std::size_t lowest(std::uint64_t mask) { return _tzcnt_u64(mask); }
   [[WEIR_AVX2]] static std::uint64_t prefix_xor(std::uint64_t mask) {
     const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<std::int64_t>(mask)), _mm_set1_epi8(-1), 0);
     return static_cast<std::uint64_t>(_mm_cvtsi128_si64(product));
@@ -171,6 +178,9 @@ class Avx2Masks {
   [[WEIR_AVX2, gnu::flatten]] static auto run(const auto& loop) { return loop(Avx2Masks()); }
 
  private:
+  [[WEIR_AVX2]] static std::uint32_t half_below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    return bits(_mm256_cmpgt_epi8(_mm256_set1_epi8(limit), load(at) ^ _mm256_set1_epi8(flip)) | _mm256_cmpeq_epi8(load(at), _mm256_set1_epi8(c)));
+  }
   [[WEIR_AVX2]] static std::uint32_t half_among(const char* at, const CharacterSet& set) {
     const __m256i low = _mm256_shuffle_epi8(_mm256_broadcastsi128_si256(load_quarter(set.table.data())), load(at));
     const __m256i high = _mm256_shuffle_epi8(_mm256_broadcastsi128_si256(load_quarter(set.table.data() + 16)), load(at));
@@ -189,6 +199,9 @@ class Avx512Masks : public Avx2Masks {
   }
   [[WEIR_AVX512]] static std::uint64_t below(const char* at, signed char limit, signed char flip = 0) {
     return _mm512_cmplt_epi8_mask(_mm512_loadu_si512(at) ^ _mm512_set1_epi8(flip), _mm512_set1_epi8(limit));
+  }
+  static std::uint64_t below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    return below(at, limit, flip) | equal(at, c);
   }
   [[WEIR_AVX512]] static std::uint64_t beyond_ascii(const char* at) { return _mm512_movepi8_mask(_mm512_loadu_si512(at)); }
   [[WEIR_AVX512]] static std::uint64_t among(const char* at, const CharacterSet& set) {
@@ -212,13 +225,6 @@ class Avx512Masks : public Avx2Masks {
     }
   }
   [[WEIR_AVX512]] static void copy(const char* at, char* to) { _mm512_storeu_si512(to, _mm512_loadu_si512(at)); }
-  /// Only here: copies the bytes of `kept` side by side, and looks those of `replaced`, which are ASCII, up in a table. Writes 64 bytes.
-  [[WEIR_AVX512]] static char* copy_some(const char* at, std::uint64_t kept, std::uint64_t replaced, const char* table, char* to) {
-    const __m512i bytes =
-        _mm512_mask2_permutex2var_epi8(_mm512_loadu_si512(table), _mm512_loadu_si512(at), replaced, _mm512_loadu_si512(table + kMaskBytes));
-    _mm512_storeu_si512(to, _mm512_maskz_compress_epi8(kept, bytes));
-    return to + std::popcount(kept);
-  }
   [[WEIR_AVX512, gnu::flatten]] static auto run(const auto& loop) { return loop(Avx512Masks()); }
 
  private:

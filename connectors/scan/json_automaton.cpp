@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include <weir/connectors/json_marks.hpp>
 #include <weir/connectors/json_skipping.hpp>
 
 namespace weir {
@@ -17,6 +16,12 @@ constexpr std::size_t kBranchesOfMap = 24;        // transitions of one state, f
 constexpr std::size_t kBranchesOfWantedMap = 32;  // more, so that a map within is suspected first
 constexpr std::size_t kMostBranches = 128;        // they are tried in turn
 constexpr std::size_t kMembersOfMap = 256;
+
+/// Whether one transition can stand for both.
+bool is_like(const JsonAutomaton::Transition& a, const JsonAutomaton::Transition& b) {
+  constexpr auto kText = JsonAutomaton::Transition::Value::Text;
+  return a.stretch == b.stretch && (a.value == kText) == (b.value == kText);
+}
 
 }  // namespace
 
@@ -33,14 +38,15 @@ class JsonAutomaton::StretchReader {
       if (next == Next::Fault || at_ > kMostStretchBytes || state_->depth > kMostJsonDepth) return std::nullopt;
     }
     made_.stretch = rest_.substr(0, at_);
-    made_.head_mask = static_cast<std::uint32_t>((std::uint64_t{1} << made_.stretch.copy(made_.head.data(), made_.head.size())) - 1);
+    const std::size_t tail_bytes = std::min(at_, made_.tail.size());
+    made_.stretch.copy(made_.tail.data(), tail_bytes, at_ - tail_bytes);
+    made_.tail_mask = static_cast<std::uint32_t>(first_bits(tail_bytes));
     made_.to = state_;
     made_.is_kept = state_->interest != JsonInterest::None;
     made_.kept_bytes = made_.kept.size();
     made_.bytes = static_cast<std::uint16_t>(at_);
-    made_.marks = static_cast<std::uint16_t>(count_json_marks(made_.stretch));
     made_.is_passed = made_.kept.empty() && !made_.is_kept && !made_.chooses;
-    made_.kept.append(Transition::kHeadBytes, '\0');
+    made_.kept.append(Transition::kTailBytes, '\0');
     return std::move(made_);
   }
   bool has_found_map() const { return has_found_map_; }
@@ -54,8 +60,8 @@ class JsonAutomaton::StretchReader {
     if (pass('{')) return pass('}') ? Next::Separator : enter_member();
     if (state_->role == Role::Row) return Next::Fault;
     if (pass('[')) return pass(']') ? Next::Separator : enter_element();
-    if (pass('"')) return end_before(Value::Text);
     const char* const at = rest_.data() + at_;
+    if (*at == '"') return end_before(Value::Text);
     if (json_skipping::word(at) != nullptr) return end_before(Value::Word);
     return end_before(json_skipping::count<PortableMasks>(at) != nullptr ? Value::Count : Value::Scalar);
   }
@@ -90,13 +96,13 @@ class JsonAutomaton::StretchReader {
     if (state_->is_map) {
       made_.chooses = is_partly_wanted;
       enter(owner_.unnamed(*state_, Role::Name));
-      keep("\"");
+      --at_;
       return end_before(Value::Text);
     }
     const std::size_t last = std::min(rest_.size(), kMostStretchBytes);
     std::size_t end = at_;
     for (; end < last && rest_[end] != '"'; end += rest_[end] == '\\' ? 2 : 1) {
-      if (rest_[end] == '\\' ? !is_json_escape(&rest_[end] + 1) : static_cast<unsigned char>(rest_[end]) < 0x20) return Next::Fault;
+      if (rest_[end] == '\\' ? !json_skipping::is_escape(&rest_[end] + 1) : static_cast<unsigned char>(rest_[end]) < 0x20) return Next::Fault;
     }
     if (end >= last) return Next::Fault;
     const std::string_view name = rest_.substr(at_, end - at_);
@@ -144,6 +150,7 @@ JsonAutomaton::State& JsonAutomaton::start() {
   if (is_full()) {
     states_.clear();
     transitions_.clear();
+    ranked_.clear();
   }
   return states_.empty() ? states_.emplace_back() : states_.front();
 }
@@ -156,9 +163,13 @@ JsonAutomaton::Transition* JsonAutomaton::learn(State& from, std::string_view re
   std::optional<Transition> made = reader.read();
   if (!made) return nullptr;
   spans_lines_ = spans_lines_ || made->stretch.find('\n') != std::string::npos;
+  if (made->value != Transition::Value::End) rank_behind(from, *made->to);
   if (reader.has_found_map() || branches >= kMostBranches) from.first = nullptr;
   Transition** place = &from.first;
-  while (*place != nullptr && (*place)->stretch != made->stretch) place = &(*place)->other;
+  while (*place != nullptr && !is_like(**place, *made)) {
+    if ((*place)->stretch == made->stretch) (*place)->has_twin = true;
+    place = &(*place)->other;
+  }
   if (*place == nullptr) *place = &transitions_.emplace_back(*std::move(made));
   else if ((*place)->value != made->value) (*place)->value = Transition::Value::Scalar;
   return *place;
@@ -167,7 +178,14 @@ JsonAutomaton::Transition* JsonAutomaton::learn(State& from, std::string_view re
 JsonAutomaton::State* JsonAutomaton::behind_name(const Transition& choosing, std::string_view name) {
   if (name.size() > kMostStretchBytes || is_full()) return nullptr;
   State& named = member(*choosing.to->parent, name);
-  return named.interest == JsonInterest::None ? choosing.to : &unnamed(named, State::Role::OwnName);
+  return named.interest == JsonInterest::None ? choosing.to : rank_behind(*choosing.to, unnamed(named, State::Role::OwnName));
+}
+
+JsonAutomaton::State* JsonAutomaton::rank_behind(const State& before, State& state) {
+  if (state.rank != 0) return &state;
+  ranked_.insert(ranked_.begin() + before.rank, &state);
+  for (std::uint32_t place = before.rank; place < ranked_.size(); ++place) ranked_[place]->rank = place + 1;
+  return &state;
 }
 
 bool JsonAutomaton::is_full() const { return transitions_.size() >= kMostTransitions || states_.size() >= kMostTransitions; }

@@ -1,7 +1,7 @@
 // Between two values of a JSON row stand brackets, commas and names that have nearly always stood there before. JsonAutomaton is a finite
 // automaton over such stretches, built as rows ask for it, like the lazy DFA of a matcher of regular expressions.
 //
-//   row := (stretch value)* stretch          a value holds no others; the opening quote of a text belongs to the stretch
+//   row := (stretch value)* stretch          a value holds no others
 //
 // A state is the path of the value that was read last, such as payload.commits[].sha. It fixes which brackets are open, so a stretch that
 // was right in a state once is right there always, and a row that reaches an end is JSON. Where an object's names keep changing, as those
@@ -17,6 +17,9 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
+
+#include <weir/connectors/row_set.hpp>
 
 namespace weir {
 
@@ -31,27 +34,25 @@ class JsonAutomaton {
   struct State;
 
   struct alignas(64) Transition {
-    static constexpr std::size_t kHeadBytes = 32;
+    static constexpr std::size_t kTailBytes = 32;
     /// What follows the stretch; see json_skipping.hpp.
     enum class Value : std::uint8_t { Text, Count, Word, Scalar, End };
 
     // What most values need lies in one cache line.
-    std::array<char, kHeadBytes> head{};  // of the stretch
-    std::uint32_t head_mask = 0;          // a bit for each byte that counts
+    std::array<char, kTailBytes> tail{};  // of the stretch
+    std::uint32_t tail_mask = 0;          // a bit for each byte that counts
     std::uint16_t bytes = 0;              // of the stretch
-    std::uint16_t marks = 0;              // in it; for this and the next see json_marks.hpp
-    std::uint32_t lead = 0;
     Value value = Value::End;
     bool is_passed = false;       // nothing of the stretch or the value is kept, and it does not choose
     bool is_kept = false;         // the value
+    bool has_twin = false;        // a later one has the same stretch, and one of the two a text
     bool chooses = false;         // the value is a name, by which behind_name() finds the next state
-    Transition* next = nullptr;   // what was the first of `to` when a reader looked last
     Transition* other = nullptr;  // of the same state
-
     State* to = nullptr;
+
     std::size_t kept_bytes = 0;
     std::string stretch;
-    /// What stays of the stretch, and kHeadBytes more. A comma at its beginning does not count behind an opening bracket.
+    /// What stays of the stretch, and kTailBytes more. A comma at its beginning does not count behind an opening bracket.
     std::string kept;
   };
 
@@ -60,6 +61,8 @@ class JsonAutomaton {
     enum class Role : std::uint8_t { Row, Member, Element, Name, OwnName };
 
     Transition* first = nullptr;
+    RowSet rows = 0;         // that have come here, for a reader to note
+    std::uint32_t rank = 0;  // most transitions lead to a higher one; 0: none leads here
     State* parent = nullptr;
     Role role = Role::Row;
     JsonInterest interest = JsonInterest::Some;
@@ -72,7 +75,7 @@ class JsonAutomaton {
 
   explicit JsonAutomaton(JsonInterests interests) : interests_(std::move(interests)) {}
 
-  /// Before a row. An automaton that has grown too large begins anew here.
+  /// Between rows. An automaton that has grown too large begins anew here.
   [[gnu::noinline]] State& start();
   /// Adds the transition that the rest of a row begins with. Null if that is no JSON, is rare, or finds no room.
   [[gnu::noinline]] Transition* learn(State& from, std::string_view rest);
@@ -85,6 +88,8 @@ class JsonAutomaton {
   class StretchReader;
 
   bool is_full() const;
+  /// Gives a state the next rank, unless it has one.
+  State* rank_behind(const State& before, State& state);
   State& add_state(State& parent, State::Role role);
   State& unnamed(State& parent, State::Role role);
   State& member(State& object, std::string_view name);
@@ -92,6 +97,7 @@ class JsonAutomaton {
   JsonInterests interests_;
   std::deque<State> states_;
   std::deque<Transition> transitions_;
+  std::vector<State*> ranked_;  // from rank 1 on
   bool spans_lines_ = false;
 };
 

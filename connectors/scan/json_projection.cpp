@@ -1,140 +1,178 @@
 #include <weir/connectors/json_projection.hpp>
 
-#include <weir/connectors/json_skipping.hpp>
-#include <weir/connectors/json_usual.hpp>
+#include <utility>
+
+#include <weir/connectors/json_lockstep.hpp>
 
 namespace weir {
-namespace {
 
-using JsonTransition = JsonAutomaton::Transition;
-
-/// Returns the end of the transition's value, or null if the row goes on otherwise. Behind the last comes the next row.
+/// Takes some rows through the automaton, and writes what is kept of each.
 template <class Masks>
-const char* follow_transition(const JsonTransition& transition, const JsonCursor& cursor) {
-  constexpr std::size_t kHead = JsonTransition::kHeadBytes;
-  if ((~Masks::same(cursor.at, transition.head.data()) & transition.head_mask) != 0) return nullptr;
-  if (transition.bytes > kHead) {
-    if (cursor.end - cursor.at < transition.bytes) return nullptr;
-    for (std::size_t left = transition.bytes; left > kHead; left -= kHead) {
-      if (~Masks::same(cursor.at + left - kHead, transition.stretch.data() + left - kHead) != 0) return nullptr;
-    }
-  }
-  if (transition.value == JsonTransition::Value::Text) {
-    const char* const closing = cursor.marked(transition.marks);
-    return *closing == '"' ? closing + 1 : nullptr;
-  }
-  const char* const at = cursor.at + transition.bytes;
-  if (transition.value == JsonTransition::Value::Scalar) return json_skipping::scalar<Masks>(at);
-  if (transition.value == JsonTransition::Value::Count) return json_skipping::count<Masks>(at);
-  return transition.value == JsonTransition::Value::Word ? json_skipping::word(at) : cursor.behind_row(at);
-}
+class JsonProjection::Walk {
+ public:
+  Walk(JsonAutomaton& automaton, RowCursors& cursors, ByRow<char*>& written) : automaton_(automaton), cursors_(cursors), written_(written) {}
 
-/// Reads and writes up to 32 bytes more.
-char* copy_in_blocks(const char* from, std::size_t size, char* to) {
-  constexpr std::size_t kBlock = JsonTransition::kHeadBytes;
-  std::memcpy(to, from, kBlock);
-  if (size > kBlock) std::memcpy(to, from, size);
-  return to + size;
-}
-
-}  // namespace
-
-template <class Masks>
-JsonProjection::ShortRow JsonProjection::write_short_row_by(JsonCursor& place, char* to) {
-  JsonCursor cursor = place;  // in registers
-  std::size_t kept = 0;
-  JsonTransition* before = jump_to(automaton_.start());
-  for (std::size_t values = 0;; ++values) {
-    JsonTransition* transition = before->next;
-    const char* behind = nullptr;
-    for (bool has_learned = false;; transition = transition->other) {
-      if (transition == nullptr && before->next != before->to->first) [[unlikely]]
-        transition = before->next = before->to->first;
-      if (transition == nullptr) [[unlikely]] {
-        ++trial_.learned;
-        if (std::exchange(has_learned, true)) return {};
-        transition = automaton_.learn(*before->to, place.row_from(cursor.at));
-        before->next = before->to->first;
-        if (transition == nullptr) return {};
+  Walked run(RowSet rows) {
+    for (go_to(automaton_.start(), rows); waiting_ > 0;) {
+      State& state = *agenda_[--waiting_];
+      rows = std::exchange(state.rows, 0);
+      for (const Transition* known = state.first; rows != 0;) {
+        const bool is_known = known != nullptr;
+        const std::size_t row = first_row(rows);
+        const Transition* const transition = is_known ? std::exchange(known, known->other) : learn(state, row);
+        if (transition != nullptr) rows &= ~follow(*transition, rows);
+        if (!is_known) rows &= ~only_row(row);
       }
-      behind = follow_transition<Masks>(*transition, cursor);
-      if (behind != nullptr) break;
     }
-    if (behind > cursor.end) return {};
-    const char* const value = cursor.at + transition->bytes;
-    cursor.mark += transition->marks;
-    if (transition->value == JsonTransition::Value::Text) {
-      cursor.at = behind;
-      ++cursor.mark;
-    } else {
-      cursor.pass_scalar(behind, transition->lead);
-    }
-    before = transition;
-    if (transition->is_passed) [[likely]]
-      continue;
-    const std::size_t comma = transition->kept[0] == ',' && (to[-1] == '{' || to[-1] == '[') ? 1 : 0;
-    to = copy_in_blocks(transition->kept.data() + comma, transition->kept_bytes - comma, to);
-    if (transition->value == JsonTransition::Value::End) {
-      cursor.go_to(behind);
-      place = cursor;
-      return {to, values, kept};
-    }
-    if (transition->is_kept) to = copy_in_blocks(value, static_cast<std::size_t>(behind - value), to);
-    kept += transition->is_kept ? 1 : 0;
-    if (!transition->chooses) continue;
-    JsonAutomaton::State* const named = automaton_.behind_name(*transition, {value, behind - 1});
-    if (named == nullptr) return {};
-    before = jump_to(*named);
+    return walked_;
   }
-}
 
-JsonProjection::ShortRow JsonProjection::write_short_row(JsonCursor& cursor, char* to) {
-  return with_masks(set_, [&, to]<class Masks>(Masks) { return write_short_row_by<Masks>(cursor, to); });
-}
+ private:
+  using State = JsonAutomaton::State;
+  using Transition = JsonAutomaton::Transition;
+  using Lockstep = JsonLockstep<Masks>;
 
-std::optional<JsonCursor> JsonProjection::begin(std::string_view text, JsonCursor::Rows rows) {
-  if (short_rows_.size() < text.size() + usual_json::kPadding) short_rows_.resize(2 * text.size() + usual_json::kPadding);
-  const JsonCursor cursor = marks_.find(text, rows);
-  return marks_.is_ascii() || is_utf8(text) ? std::optional(cursor) : std::nullopt;
+  static constexpr std::size_t kTail = Transition::kTailBytes;
+
+  void go_to(State& state, RowSet rows) {
+    if (std::exchange(state.rows, state.rows | rows) != 0) return;
+    std::size_t place = waiting_++;
+    for (; place > 0 && agenda_[place - 1]->rank < state.rank; --place) agenda_[place] = agenda_[place - 1];
+    agenda_[place] = &state;
+  }
+
+  const Transition* learn(State& state, std::size_t row) {
+    ++walked_.learned;
+    return cursors_.at[row] < cursors_.end[row] ? automaton_.learn(state, {cursors_.at[row], cursors_.end[row]}) : nullptr;
+  }
+
+  /// Returns the rows that went this way.
+  RowSet follow(const Transition& transition, RowSet rows) {
+    const std::uint32_t tail_bytes = std::min<std::uint32_t>(transition.bytes, kTail);
+    const std::uint32_t lead = transition.bytes - tail_bytes;
+    for (std::uint32_t done = 0; done < lead; done += kTail)
+      rows = Lockstep(cursors_, {transition.stretch.data() + done, ~0U, kTail, done}).matching(rows);
+    const Lockstep lockstep(cursors_, {transition.tail.data(), transition.tail_mask, tail_bytes, lead});
+    if (transition.other != nullptr) rows = sort_out(transition, lockstep, rows);
+    if (rows == 0) return 0;
+    if (!transition.is_passed) for_rows(rows, [&](std::size_t row) { values_[row] = cursors_.at[row] + transition.bytes; });
+    rows = skip_values(transition.value, lockstep, rows);
+    if (rows == 0) return 0;
+    if (!transition.is_passed) keep(transition, rows);
+    if (transition.value == Transition::Value::End) {
+      walked_.ended |= rows;
+      return rows;
+    }
+    walked_.values += static_cast<std::size_t>(std::popcount(rows));
+    if (transition.chooses) for_rows(rows, [&](std::size_t row) { choose(transition, row); });
+    else go_to(*transition.to, rows);
+    return rows;
+  }
+
+  /// Without those that would go another way.
+  static RowSet sort_out(const Transition& transition, Lockstep lockstep, RowSet rows) {
+    rows = lockstep.matching(rows);
+    if (!transition.has_twin) return rows;
+    return transition.value == Transition::Value::Text ? lockstep.quoted(rows) : rows & ~lockstep.quoted(rows);
+  }
+
+  static RowSet skip_values(Transition::Value value, Lockstep values, RowSet rows) {
+    switch (value) {
+      case Transition::Value::Text: return values.skip_texts(rows);
+      case Transition::Value::Word: return values.read_values(rows, [](const char* at, std::size_t) { return json_skipping::word(at); });
+      case Transition::Value::Count:
+        return values.read_values(rows, [](const char* at, std::size_t) { return json_skipping::count<Masks>(at); });
+      case Transition::Value::Scalar:
+        return values.read_values(rows, [](const char* at, std::size_t) { return json_skipping::scalar<Masks>(at); });
+      case Transition::Value::End: break;
+    }
+    return values.ending(rows);
+  }
+
+  void keep(const Transition& transition, RowSet rows) {
+    const bool keeps_value = transition.is_kept && transition.value != Transition::Value::End;
+    const bool has_comma = transition.kept[0] == ',';
+    const std::string_view kept(transition.kept.data(), transition.kept_bytes);
+    for_rows(rows, [&](std::size_t row) {
+      char* to = written_[row];
+      const std::size_t comma = has_comma && (to[-1] == '{' || to[-1] == '[') ? 1 : 0;
+      to = copy_in_blocks({kept.data() + comma, kept.size() - comma}, to);
+      written_[row] = keeps_value ? copy_in_blocks({values_[row], cursors_.at[row]}, to) : to;
+    });
+    walked_.kept += keeps_value ? static_cast<std::size_t>(std::popcount(rows)) : 0;
+  }
+
+  /// Reads and writes up to 32 bytes more.
+  static char* copy_in_blocks(std::string_view text, char* to) {
+    std::memcpy(to, text.data(), kTail);
+    if (text.size() > kTail) std::memcpy(to, text.data(), text.size());
+    return to + text.size();
+  }
+
+  void choose(const Transition& transition, std::size_t row) {
+    if (State* const named = automaton_.behind_name(transition, {values_[row] + 1, cursors_.at[row] - 1})) go_to(*named, only_row(row));
+  }
+
+  JsonAutomaton& automaton_;
+  RowCursors& cursors_;
+  ByRow<char*>& written_;
+  ByRow<const char*> values_;  // where those of a transition begin
+  ByRow<State*> agenda_;       // the states that have rows, the lowest rank last
+  std::size_t waiting_ = 0;
+  Walked walked_;
+};
+
+RowSet JsonProjection::project(RowCursors& rows, std::size_t count) {
+  if (is_resting()) {
+    pass(count);
+    return 0;
+  }
+  const auto room_of = [&](std::size_t row) { return static_cast<std::size_t>(rows.end[row] - rows.at[row]) + usual_json::kPadding; };
+  std::size_t bytes = 0;
+  for (std::size_t row = 0; row < count; ++row) bytes += room_of(row);
+  if (short_rows_.size() < bytes) short_rows_.resize(bytes);
+  RowCursors cursors;
+  ByRow<char*> begins;
+  ByRow<char*> written;
+  char* to = short_rows_.data();
+  for (std::size_t row = 0; row < count; to += room_of(row++)) {
+    cursors.at[row] = rows.at[row];
+    cursors.end[row] = rows.end[row];
+    begins[row] = written[row] = to;
+  }
+  const Walked walked =
+      with_masks(set_, [&]<class Masks>(Masks) { return Walk<Masks>(automaton_, cursors, written).run(first_bits(count)); });
+  if (!tally(count, walked)) return 0;
+  for_rows(walked.ended, [&](std::size_t row) {
+    rows.at[row] = begins[row];
+    rows.end[row] = written[row];
+    *written[row] = '\0';
+  });
+  return walked.ended;
 }
 
 std::optional<std::string_view> JsonProjection::try_project(std::string_view row) {
-  std::optional<JsonCursor> cursor = begin(row, JsonCursor::Rows::One);
-  const ShortRow made = cursor ? write_short_row(*cursor, short_rows_.data()) : ShortRow{};
-  return tally(made) ? std::optional(std::string_view(short_rows_.data(), made.end)) : std::nullopt;
+  if (row_.size() <= row.size() + usual_json::kPadding) row_.resize(2 * row.size() + usual_json::kPadding);
+  row_[row.copy(row_.data(), row.size())] = '\0';
+  RowCursors cursors;
+  cursors.at[0] = row_.data();
+  cursors.end[0] = row_.data() + row.size();
+  return is_utf8(row) && project(cursors, 1) != 0 ? std::optional(std::string_view(cursors.at[0], cursors.end[0])) : std::nullopt;
 }
 
-std::optional<std::string_view> JsonProjection::project_lines(std::string_view lines, std::size_t most) {
-  std::optional<JsonCursor> cursor = is_resting() || automaton_.spans_lines() ? std::nullopt : begin(lines, JsonCursor::Rows::Lines);
-  if (!cursor) return std::nullopt;
-  char* to = short_rows_.data();
-  for (row_ends_.assign(1, 0); row_ends_.size() <= most && cursor->at != cursor->end;) {
-    const ShortRow made = write_short_row(*cursor, to);
-    tally(made);
-    if (made.end != nullptr) {
-      to = made.end;
-      *to++ = '\n';
-    } else {
-      const char* const next = std::find(cursor->at, cursor->end, '\n') + 1;
-      to = std::copy(cursor->at, next, to);
-      cursor->go_to(next);
-    }
-    row_ends_.push_back(static_cast<std::size_t>(cursor->at - lines.data()));
-  }
-  return std::string_view(short_rows_.data(), to);
-}
-
-bool JsonProjection::tally(const ShortRow& row) {
-  constexpr std::size_t kLeastDropped = 8;  // values, beside two for each that is kept and so read twice
+bool JsonProjection::tally(std::size_t rows, const Walked& walked) {
+  constexpr std::size_t kLeastDropped = 8;  // values of a row, beside two for each that is kept and so read twice
   constexpr std::size_t kTrialRows = 256;
   constexpr std::size_t kValuesPerTransition = 32;  // learning one costs about what dropping so many saves
   constexpr std::size_t kMostDoublings = 10;        // of the rest; then a thousandth of all rows is tried
-  const bool is_worthwhile = row.values >= 3 * row.kept + kLeastDropped;
+  const bool is_worthwhile = walked.ended != 0 && walked.values >= 3 * walked.kept + kLeastDropped * rows;
   if (is_worthwhile) {
-    ++trial_.projected;
-    trial_.dropped += row.values - row.kept;
+    trial_.projected += static_cast<std::size_t>(std::popcount(walked.ended));
+    trial_.dropped += walked.values - walked.kept;
   }
-  if (++trial_.rows == kTrialRows) {
+  trial_.learned += walked.learned;
+  trial_.rows += rows;
+  if (trial_.rows >= kTrialRows) {
     const bool has_paid = 4 * trial_.projected >= trial_.rows && kValuesPerTransition * trial_.learned <= trial_.dropped;
     failed_trials_ = has_paid ? 0 : std::min(failed_trials_ + 1, kMostDoublings);
     resting_rows_ = has_paid ? 0 : kTrialRows << failed_trials_;

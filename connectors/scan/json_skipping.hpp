@@ -6,6 +6,7 @@
 
 #include <weir/connectors/ascii.hpp>
 #include <weir/connectors/byte_masks.hpp>
+#include <weir/connectors/json_usual.hpp>
 
 namespace weir::json_skipping {
 
@@ -37,6 +38,17 @@ inline const char* word(const char* at) {
   return behind == 0 ? nullptr : at + std::countr_zero(behind);
 }
 
+/// Whether what follows a backslash is an escape. Half a surrogate pair is one, as for all of Weir's readers.
+inline bool is_escape(const char* at) {
+  static constexpr std::array<std::uint8_t, 256> kIsHex = [] {
+    std::array<std::uint8_t, 256> is_hex{};
+    for (const char c : std::string_view("0123456789abcdefABCDEF")) is_hex[static_cast<unsigned char>(c)] = 1;
+    return is_hex;
+  }();
+  const auto hex = [at](int index) { return kIsHex[static_cast<unsigned char>(at[index])]; };
+  return *at == 'u' ? (hex(1) & hex(2) & hex(3) & hex(4)) != 0 : usual_json::unescaped(*at) != '\0';
+}
+
 /// Among 32 bytes.
 template <class Masks>
 std::uint64_t digits(const char* at) {
@@ -46,9 +58,9 @@ std::uint64_t digits(const char* at) {
 /// A whole number without a sign.
 template <class Masks>
 const char* count(const char* at) {
-  const int size = Masks::lowest(~digits<Masks>(at));
+  const std::size_t size = Masks::lowest(~digits<Masks>(at));
   const bool goes_on = at[size] == '.' || (at[size] | 0x20) == 'e';
-  return size == 0 || int{*at == '0'} * size > 1 || goes_on ? nullptr : at + size;
+  return size == 0 || std::size_t{*at == '0'} * size > 1 || goes_on ? nullptr : at + size;
 }
 
 /// From behind the letter. With two digits at most, the number is within the range of a double.

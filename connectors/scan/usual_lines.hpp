@@ -7,6 +7,7 @@
 
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/instruction_set.hpp>
+#include <weir/connectors/row_set.hpp>
 
 namespace weir {
 
@@ -14,14 +15,16 @@ class LineFeeds {
  public:
   explicit LineFeeds(InstructionSet set = chosen_instruction_set()) : set_(set) {}
 
-  /// Where the first line feeds of a text are, valid until the next call. There are none only if the text has none before its last 64 bytes.
-  std::span<const std::uint32_t> find(std::string_view text);
+  /// Where the first line feeds of a text are, up to `most`; valid until the next call. Those in its last 64 bytes may be left.
+  std::span<const std::uint32_t> find(std::string_view text, std::size_t most = kLockstepRows);
+  /// If so, those lines are ASCII.
+  bool is_ascii() const { return beyond_ascii_ == 0; }
 
  private:
-  static constexpr std::size_t kEnough = 32;
-
   InstructionSet set_;
-  std::array<std::uint32_t, kEnough + 64> feeds_;
+  std::array<std::uint32_t, kLockstepRows + 64> feeds_;
+  std::uint64_t beyond_ascii_ = 0;
+  bool are_long_ = false;  // the last lines
 };
 
 /// Calls `bool read(const Row&)` for up to `most` whole lines from the beginning of the text, until one is empty or refused. The rows

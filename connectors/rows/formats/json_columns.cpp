@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <weir/connectors/json_document.hpp>
+#include <weir/connectors/put_texts.hpp>
 #include <weir/tables/field_reader.hpp>
 
 namespace weir::rows {
@@ -22,8 +23,6 @@ Fields wanted_fields(const Fields& fields, const std::vector<FieldPath>& wanted)
   return found;
 }
 
-bool is_json_null(const char* at) { return std::memcmp(at, "null", 4) == 0; }
-
 /// A time in its usual form, from behind its quote. Returns its end, or null.
 [[gnu::always_inline]] inline const char* usual_time(FieldReader& reader, const char* at, std::size_t row) {
   switch (reader.usual()) {
@@ -34,10 +33,14 @@ bool is_json_null(const char* at) { return std::memcmp(at, "null", 4) == 0; }
   }
 }
 
-const char* usual_quoted(FieldReader& reader, const char* at, const char* end, std::size_t row) {
-  if (reader.usual() == FieldReader::Usual::Text) return usual_json::read_text(at, end, reader.column().entry<Text>(row));
+const char* usual_quoted_time(FieldReader& reader, const char* at, std::size_t row) {
   const char* const behind = usual_time(reader, at + 1, row);
   return behind != nullptr && *behind == '"' ? behind + 1 : nullptr;
+}
+
+const char* usual_quoted(FieldReader& reader, const char* at, const char* end, std::size_t row) {
+  if (reader.usual() != FieldReader::Usual::Text) return usual_quoted_time(reader, at, row);
+  return usual_json::read_text(at, end, reader.column().entry<Text>(row));
 }
 
 }  // namespace
@@ -96,7 +99,12 @@ class JsonColumns::Reading : public JsonScan {
 
   /// Reads the value of a step, with which the text begins. Returns its end, or null to give up.
   const char* step(const JsonStep& step, std::size_t row) {
-    const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*static_cast<Place*>(step.place), row);
+    auto* const place = static_cast<Place*>(step.place);
+    if (step.what == JsonStep::What::Object) {
+      place->column->mark(row);
+      return at_;
+    }
+    const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*place, row);
     return is_read && (!fault_ || owner_.has_warned_) ? at_ : nullptr;
   }
 
@@ -242,58 +250,72 @@ class JsonColumns::Target {
  public:
   explicit Target(JsonColumns& owner) : owner_(&owner) {}
 
-  template <class Follow>
-  std::size_t add(std::size_t most, Follow follow) {
-    const std::size_t kept = follow(*this, most);
-    if (kept < most) columns().drop_rows(columns().size());
+  template <class Read>
+  std::size_t add(std::size_t most, Read read) {
+    ReadColumns& columns = owner_->columns_;
+    first_ = columns.begin_rows(most);
+    const std::size_t kept = read(*this, most);
+    columns.keep_rows(most);
+    if (kept < most) columns.drop_rows(first_ + kept);
     return kept;
   }
 
-  JsonLook look(std::string_view row, std::vector<JsonShapes::Found>& found) {
-    Reading reading(*owner_, row);
-    reading.blanks();
-    if (!reading.look(columns().begin_row(), &found) || !reading.ends() || (reading.fault() && !owner_->has_warned_)) {
-      columns().drop_rows(columns().size());
-      return JsonLook::Refused;
+  template <class Masks>
+  RowSet read(const JsonStep& step, RowSet rows, JsonLockstep<Masks> lockstep, char* room) const {
+    Place& place = *static_cast<Place*>(step.place);
+    RowSet nulls = 0;
+    if (step.what == JsonStep::What::Object) {
+      rows = lockstep.matching(rows);
+    } else {
+      nulls = lockstep.skip_nulls(rows);
+      rows = step.what == JsonStep::What::Simple ? read_usual(*place.reader, rows & ~nulls, lockstep, room) : 0;
     }
-    columns().keep_row();
+    for_rows(rows, [column = place.column, first = first_](std::size_t row) { column->mark(first + row); });
+    return nulls | rows;
+  }
+
+  const char* any(const JsonStep& step, std::size_t row, std::string_view rest) const {
+    return Reading(*owner_, rest).step(step, first_ + row);
+  }
+
+  JsonLook look(std::size_t row, std::string_view text, std::vector<JsonShapes::Found>& found) const {
+    owner_->columns_.root().clear(first_ + row);
+    Reading reading(*owner_, text);
+    reading.blanks();
+    if (!reading.look(first_ + row, &found) || !reading.ends() || (reading.fault() && !owner_->has_warned_)) return JsonLook::Refused;
     return reading.is_usual() ? JsonLook::Usual : JsonLook::Read;
   }
 
-  void begin_row() { row_ = columns().begin_row(); }
-  void keep_row() { columns().keep_row(); }
-
-  template <class Masks>
-  bool usual(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& texts) {
-    FieldReader& reader = *static_cast<Place*>(step.place)->reader;
-    const auto usual = static_cast<FieldReader::Usual>(step.usual);
-    const auto text = [&](std::string_view quoted) {
-      if (usual == FieldReader::Usual::Text) return texts.read<Masks>(quoted, reader.column().entry<Text>(row_));
-      return usual_time(reader, cursor.at + 1, row_) == quoted.data() + quoted.size();
-    };
-    const bool is_read = *cursor.at == '"' ? cursor.pass_text(text) : cursor.pass(reader.usual_unquoted<Masks>(usual, cursor.at, row_));
-    if (is_read) reader.column().mark(row_);
-    return is_read;
-  }
-
-  template <class Masks>
-  bool other(const JsonStep& step, JsonCursor& cursor, const MarkedTexts& /*texts*/) {
-    if (step.what != JsonStep::What::Object) return is_json_null(cursor.at) && cursor.pass(cursor.at + 4);
-    static_cast<Place*>(step.place)->column->mark(row_);
-    return true;
-  }
-
-  const char* any(const JsonStep& step, std::string_view rest) const { return read_step(step, rest, *this); }
-
  private:
-  [[gnu::noinline]] static const char* read_step(const JsonStep& step, std::string_view rest, Target target) {
-    return Reading(*target.owner_, rest).step(step, target.row_);
+  template <class Masks>
+  RowSet read_usual(FieldReader& reader, RowSet rows, JsonLockstep<Masks> lockstep, char* room) const {
+    using enum FieldReader::Usual;
+    const auto unquoted = [&]<FieldReader::Usual Form>() {
+      return lockstep.read_values(
+          rows, [&reader, first = first_](const char* at, std::size_t row) { return reader.usual_unquoted<Masks>(Form, at, first + row); });
+    };
+    switch (reader.usual()) {
+      case Text: {
+        RowTexts texts;
+        rows = lockstep.read_texts(rows, texts, room);
+        put_texts<Masks>(rows, texts, {reinterpret_cast<std::byte*>(&reader.column().entry<weir::Text>(first_)), sizeof(weir::Text)});
+        return rows;
+      }
+      case Int: return unquoted.template operator()<Int>();
+      case BigInt: return unquoted.template operator()<BigInt>();
+      case Double: return unquoted.template operator()<Double>();
+      case Decimal: return unquoted.template operator()<Decimal>();
+      case Boolean: return unquoted.template operator()<Boolean>();
+      case None: return 0;
+      default:
+        return lockstep.read_values(rows, [&reader, first = first_](const char* at, std::size_t row) {
+          return *at == '"' ? usual_quoted_time(reader, at, first + row) : nullptr;
+        });
+    }
   }
-
-  ReadColumns& columns() { return owner_->columns_; }
 
   JsonColumns* owner_;
-  std::size_t row_ = 0;
+  std::size_t first_ = 0;
 };
 
 JsonColumns::JsonColumns(std::string place, const Fields& fields, const std::vector<FieldPath>& wanted, JsonRules rules)
