@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <cstring>
 #include <utility>
 
 #include <weir/rows/base64.hpp>
 #include <weir/tables/csv_dialect.hpp>
+#include <weir/tables/inside_text.hpp>
 
 namespace weir::rows {
 namespace {
@@ -31,7 +33,8 @@ class CsvEncoder final : public RowEncoder {
       Part& part = parts_[i];
       if (vector.is_null(row)) out.append(null_);
       else if (part.is_bare) out.end_at(part.writer.write(out.room(FieldWriter::kRoom), vector, row));
-      else append_text(out, part.parts.empty() ? text_of(part, vector, row) : elements_of(part, vector, row));
+      else if (part.id != TypeId::VarChar || !append_short(out, vector.values<Text>()[row]))
+        append_text(out, part.parts.empty() ? text_of(part, vector, row) : elements_of(part, vector, row));
     }
   }
 
@@ -69,6 +72,16 @@ class CsvEncoder final : public RowEncoder {
       elements_ += child.is_null(its_row) ? std::string_view(null_) : text_of(part.parts[is_array ? 0 : i], child, its_row);
     }
     return elements_;
+  }
+
+  /// False unless the text is short, ASCII, and needs no quotes.
+  bool append_short(RowBytes& out, const Text& text) const {
+    const auto last_unsafe = static_cast<signed char>(std::min<int>(last_unsafe_, SCHAR_MAX));
+    const auto escape = static_cast<signed char>(dialect_.escape.value_or('\\'));
+    char* const to = out.room(sizeof(Text));
+    if (!copy_inside_text(text, to, [=](auto bytes) { return (bytes <= last_unsafe) | (bytes == escape); })) return false;
+    out.end_at(to + text.size());
+    return true;
   }
 
   bool needs_quotes(std::string_view text) const {

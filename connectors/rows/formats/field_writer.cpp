@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 
 #include <weir/base/digits.hpp>
 
@@ -10,7 +11,7 @@ namespace weir::rows {
 namespace {
 
 constexpr std::size_t kIntegerBytes = 20;
-static_assert(FieldWriter::kRoom >= kDigitsRoom);
+static_assert(FieldWriter::kRoom >= kDigitsRoom + 2);
 
 /// As BigDecimal.toString(), of digits that begin with no zero.
 char* write_java_decimal(char* to, std::string_view digits, std::int64_t scale) {
@@ -30,6 +31,20 @@ char* write_java_decimal(char* to, std::string_view digits, std::int64_t scale) 
   if (is_plain) return to;
   put(exponent < 0 ? "E" : "E+");
   return std::to_chars(to, to + kIntegerBytes, exponent).ptr;
+}
+
+/// As append_real(), and without a copy in the range where Java writes no exponent.
+template <class Real>
+char* write_real(char* to, Real number, std::string& scratch) {
+  if (std::abs(number) >= static_cast<Real>(1e-3) && std::abs(number) < static_cast<Real>(1e7)) [[likely]] {
+    to = write_fixed(to, number);
+    to[0] = '.';
+    to[1] = '0';
+    return to + (static_cast<Real>(static_cast<std::int32_t>(number)) == number ? 2 : 0);
+  }
+  scratch.clear();
+  append_real(scratch, number);
+  return std::copy(scratch.begin(), scratch.end(), to);
 }
 
 /// Java leaves out seconds that are zero, unless it writes an instant, and gives a fraction 3, 6 or 9 digits.
@@ -85,12 +100,8 @@ char* FieldWriter::write(char* to, const Vector& vector, std::size_t row) {
     case TypeId::Time: return write_time_of_day(to, vector.values<std::int32_t>()[row]);
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: return timestamps_.write(to, moment_at(vector, row));
-    case TypeId::Float:
-    case TypeId::Double:
-      scratch_.clear();
-      if (id_ == TypeId::Float) append_real(scratch_, vector.values<float>()[row]);
-      else append_real(scratch_, vector.values<double>()[row]);
-      return std::copy(scratch_.begin(), scratch_.end(), to);
+    case TypeId::Float: return write_real(to, vector.values<float>()[row], scratch_);
+    case TypeId::Double: return write_real(to, vector.values<double>()[row], scratch_);
     default: return write_digits(to, vector.values<std::int32_t>()[row]);
   }
 }

@@ -6,6 +6,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/rows/base64.hpp>
+#include <weir/tables/inside_text.hpp>
 
 namespace weir::rows {
 namespace {
@@ -95,6 +96,14 @@ void append_json_string(RowBytes& out, std::string_view text) {
   out.append('"');
 }
 
+void append_json_text(RowBytes& out, const Text& text) {
+  char* const to = out.room(2 + usual_json::kBlock);
+  const auto is_special = [](auto bytes) { return ((bytes ^ 2) < 0x21) | (bytes == '\\'); };  // see usual_json::stops()
+  if (!copy_inside_text(text, to + 1, is_special)) return append_json_string(out, text);
+  to[0] = to[text.size() + 1] = '"';
+  out.end_at(to + text.size() + 2);
+}
+
 }  // namespace
 
 std::string json_text_of(std::string_view text) {
@@ -135,7 +144,7 @@ void JsonEncoder::append_value(RowBytes& out, Part& part, const Vector& vector, 
   switch (part.id) {
     case TypeId::Null: return out.append("null");
     case TypeId::Char:
-    case TypeId::VarChar: return append_json_string(out, vector.values<Text>()[row]);
+    case TypeId::VarChar: return append_json_text(out, vector.values<Text>()[row]);
     case TypeId::Bytes:
       scratch_.clear();
       append_base64(scratch_, vector.values<Text>()[row]);

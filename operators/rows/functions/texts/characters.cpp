@@ -2,9 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <clocale>
 #include <cwctype>
 #include <utility>
+
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
 
 #include <weir/base/result.hpp>
 
@@ -94,10 +99,43 @@ void append_valid(std::string& out, std::string_view bytes) {
   while (!bytes.empty()) append(out, take(bytes));
 }
 
+namespace {
+
+/// Compares only where the first, the middle and the last byte fit, which it finds 16 places at a time (Muła, "SIMD-friendly algorithms for
+/// substring searching"). The part has two bytes or more.
+std::size_t find_by_ends(std::string_view text, std::string_view part, std::size_t from) {
+#ifdef __SSE2__
+  constexpr std::size_t kPlaces = sizeof(__m128i);
+  if (text.size() - from < part.size() + kPlaces - 1) return text.find(part, from);
+  const auto test_of = [text, part](std::size_t index) {
+    return [bytes = text.data() + index, wanted = _mm_set1_epi8(part[index])](std::size_t at) {
+      return _mm_cmpeq_epi8(_mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes + at)), wanted);
+    };
+  };
+  const auto first_fits = test_of(0);
+  const auto middle_fits = test_of(part.size() / 2);
+  const auto last_fits = test_of(part.size() - 1);
+  const std::size_t last = text.size() - part.size() - (kPlaces - 1);
+  for (std::size_t at = from;; at = std::min(at + kPlaces, last)) {
+    auto places = static_cast<unsigned>(_mm_movemask_epi8(first_fits(at) & middle_fits(at) & last_fits(at)));
+    for (; places != 0; places &= places - 1) {
+      const std::size_t place = at + static_cast<std::size_t>(std::countr_zero(places));
+      if (text.substr(place, part.size()) == part) return place;
+    }
+    if (at == last) return std::string_view::npos;
+  }
+#else
+  return text.find(part, from);
+#endif
+}
+
+}  // namespace
+
 std::size_t find(std::string_view text, std::string_view part, std::size_t from) {
-  constexpr std::size_t kShortBytes = 16;  // up to here looking for the first byte is faster than what memmem prepares
+  constexpr std::size_t kShortBytes = 16;  // up to here looking for both ends is faster than what memmem prepares
   if (part.size() == 1) return text.find(part[0], from);
-  if (part.size() <= kShortBytes || from >= text.size()) return text.find(part, from);
+  if (part.empty() || from >= text.size()) return text.find(part, from);
+  if (part.size() <= kShortBytes) return find_by_ends(text, part, from);
   const void* const found = memmem(text.data() + from, text.size() - from, part.data(), part.size());
   return found == nullptr ? std::string_view::npos : static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
 }

@@ -63,6 +63,7 @@ LikePattern::LikePattern(std::string_view pattern, std::string_view escape) : pi
 }
 
 std::size_t LikePattern::Piece::end_from(std::string_view text, std::size_t at) const {
+  if (characters == 0) return at;
   std::string_view rest = text.substr(at);
   for (const std::string& expected : texts) {
     if (&expected != texts.data() && (rest.empty() || ends_line(take_pattern_character(rest)))) return std::string_view::npos;
@@ -84,7 +85,7 @@ bool LikePattern::matches(std::string_view text) const {
   std::size_t at = pieces_[0].end_from(text, 0);
   if (pieces_.size() == 1) return at == text.size();
   for (std::size_t i = 1; i + 1 < pieces_.size() && at != std::string_view::npos; ++i) at = pieces_[i].first_end_from(text, at);
-  if (at == std::string_view::npos) return false;
+  if (at == std::string_view::npos || pieces_.back().characters == 0) return at != std::string_view::npos;
   const std::string_view end = characters::last(text.substr(at), pieces_.back().characters);
   return pieces_.back().end_from(end, 0) == end.size();
 }
