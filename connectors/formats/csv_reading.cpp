@@ -119,34 +119,44 @@ std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std
   const ValueType& whole = *columns_[index]->type;
   const ValueType& type = present(*columns_[index]);
   const auto extend = whole.kind == Kind::Optional ? whole.elements.extend : nullptr;
-  const auto each = [&, first = records + columns_[index]->offset](auto read_usual) {
-    for (std::size_t row = 0; row < rows; ++row) {
+  const auto each = [&, first = records + columns_[index]->offset](auto read_quickly, auto read_usual) {
+    const auto carefully = [&](std::size_t row) {
       const CsvField cell = cells[row];
       void* const value = first + row * stride;
       const bool is_read = extend == nullptr ? read_usual(cell.text, value) : !cell.text.empty() && read_usual(cell.text, extend(value, 1));
-      if (!is_read && !read_cell(cell, whole, value)) [[unlikely]]
-        return row;
-    }
-    return rows;
+      return is_read || read_cell(cell, whole, value);
+    };
+    const auto quickly = [=](std::string_view text, std::size_t row) { return read_quickly(text, first + row * stride); };
+    return extend == nullptr ? cells.read(rows, quickly, carefully) : CsvCells::Column::read(rows, carefully);
   };
-  const auto numbers = [&](auto read) {
-    return each([read](std::string_view text, void* value) {
-      const char* const at = text.data();
-      return read(at, value) == at + text.size();
-    });
+  const auto whole_cell = [](auto read) {
+    return [read](std::string_view text, void* value) { return read(text.data(), value) == text.data() + text.size(); };
+  };
+  const auto integers = [&]<class Integer>(Integer) {
+    return each(whole_cell([](const char* at, void* value) { return usual_json::read_count<Integer, Masks>(at, value); }),
+                whole_cell([](const char* at, void* value) { return usual_json::read_integer<Integer, Masks>(at, value); }));
+  };
+  const auto texts = [&]<class T>(std::type_identity<T>, auto short_bytes) {
+    const auto assign = [](std::string_view text, void* value) {
+      assign_padded(*static_cast<T*>(value), text);
+      return true;
+    };
+    const auto assign_short = [=](std::string_view text, void* value) {  // without a branch on the length
+      return assign({text.data(), std::min<std::size_t>(text.size(), short_bytes)}, value) && text.size() <= short_bytes;
+    };
+    return each(assign_short, assign);
   };
   switch (is_usual_field(*columns_[index]) && is_plain_ && (&whole == &type || extend != nullptr) ? type.kind : Kind::Record) {
-    case Kind::Int32: return numbers([](const char* at, void* value) { return usual_json::read_integer<std::int32_t, Masks>(at, value); });
-    case Kind::Int64: return numbers([](const char* at, void* value) { return usual_json::read_integer<std::int64_t, Masks>(at, value); });
+    case Kind::Int32: return integers(std::int32_t{});
+    case Kind::Int64: return integers(std::int64_t{});
     case Kind::Float64:
-      return numbers([](const char* at, void* value) { return usual_json::read_real<Masks>(at, *static_cast<double*>(value)); });
+      return each(
+          whole_cell([](const char* at, void* value) { return usual_json::read_short_real<Masks>(at, *static_cast<double*>(value)); }),
+          whole_cell([](const char* at, void* value) { return usual_json::read_long_real(at, *static_cast<double*>(value)); }));
     case Kind::Text:
-      return each([is_string = type.is_string](std::string_view text, void* value) {
-        if (is_string) assign_padded(*static_cast<std::string*>(value), text);
-        else assign_padded(*static_cast<Text*>(value), text);
-        return true;
-      });
-    default: return each([](std::string_view, void*) { return false; });
+      return type.is_string ? texts(std::type_identity<std::string>(), std::integral_constant<std::size_t, kShortStringBytes>())
+                            : texts(std::type_identity<Text>(), std::integral_constant<std::size_t, Text::kInside>());
+    default: return each([](std::string_view, void*) { return false; }, [](std::string_view, void*) { return false; });
   }
 }
 

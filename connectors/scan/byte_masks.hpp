@@ -37,18 +37,14 @@ struct CharacterSet {
 
 namespace detail {
 
-template <class Masks>
-std::uint32_t* write_each_index(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
-  std::uint32_t* const end = to + std::popcount(mask);
-  const auto write = [&](std::size_t count) {
-    // Volatile keeps g++ from gathering the stores into a vector, which takes longer.
-    for (; count > 0; --count, mask &= mask - 1)
-      *static_cast<volatile std::uint32_t*>(to++) = first + static_cast<std::uint32_t>(Masks::lowest(mask));
-  };
-  write(4);                    // enough among long values
-  while (mask != 0) write(8);  // NOLINT(bugprone-infinite-loop): write() clears its bits
-  return end;
-}
+/// By byte: the indexes of the bits that are set in it.
+inline constexpr auto kIndexesOfBits = [] {
+  std::array<std::array<char, 8>, 256> indexes{};
+  for (unsigned byte = 0; byte < indexes.size(); ++byte) {
+    for (unsigned rest = byte, i = 0; rest != 0; rest &= rest - 1) indexes[byte][i++] = static_cast<char>(std::countr_zero(rest));
+  }
+  return indexes;
+}();
 
 }  // namespace detail
 
@@ -91,7 +87,13 @@ class PortableMasks {
   }
   /// Writes `first` plus the index of each bit, and returns the end. Needs room for 64 more.
   static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
-    return detail::write_each_index<PortableMasks>(to, mask, first);
+    std::uint32_t* const end = to + std::popcount(mask);
+    while (mask != 0) {
+      // Volatile keeps g++ from gathering the stores into a vector, which takes longer.
+      for (int count = 0; count < 8; ++count, mask &= mask - 1)
+        *static_cast<volatile std::uint32_t*>(to++) = first + static_cast<std::uint32_t>(lowest(mask));
+    }
+    return end;
   }
   /// The value of `digits` digits, with one other byte behind the first `whole` of them unless these are all. Both lie within 16 bytes.
   static std::int64_t number(const char* at, unsigned whole, unsigned digits) {
@@ -153,8 +155,18 @@ class Avx2Masks {
     const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<std::int64_t>(mask)), _mm_set1_epi8(-1), 0);
     return static_cast<std::uint64_t>(_mm_cvtsi128_si64(product));
   }
-  static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
-    return detail::write_each_index<Avx2Masks>(to, mask, first);
+  /// Looks each byte of the mask up. That is more work than a loop over the bits, whose end the processor would guess wrong.
+  [[WEIR_AVX2]] static std::uint32_t* write_indexes(std::uint32_t* to, std::uint64_t mask, std::uint32_t first) {
+    __m256i firsts = _mm256_set1_epi32(static_cast<int>(first));
+#pragma GCC unroll 8
+    for (int shift = 0; shift < 64; shift += 8) {
+      const std::uint64_t byte = mask >> shift & 0xff;
+      const __m256i indexes = _mm256_cvtepu8_epi32(_mm_loadl_epi64(reinterpret_cast<const __m128i*>(detail::kIndexesOfBits[byte].data())));
+      _mm256_storeu_si256(reinterpret_cast<__m256i*>(to), _mm256_add_epi32(indexes, firsts));
+      to += std::popcount(byte);
+      firsts = _mm256_add_epi32(firsts, _mm256_set1_epi32(8));
+    }
+    return to;
   }
   /// Moves the digits to the end of a vector, and joins them to pairs, fours and eights.
   [[WEIR_AVX2]] static std::int64_t number(const char* at, unsigned whole, unsigned digits) {
@@ -179,7 +191,8 @@ class Avx2Masks {
 
  private:
   [[WEIR_AVX2]] static std::uint32_t half_below_or_equal(const char* at, signed char limit, signed char flip, char c) {
-    return bits(_mm256_cmpgt_epi8(_mm256_set1_epi8(limit), load(at) ^ _mm256_set1_epi8(flip)) | _mm256_cmpeq_epi8(load(at), _mm256_set1_epi8(c)));
+    return bits(_mm256_cmpgt_epi8(_mm256_set1_epi8(limit), load(at) ^ _mm256_set1_epi8(flip)) |
+                _mm256_cmpeq_epi8(load(at), _mm256_set1_epi8(c)));
   }
   [[WEIR_AVX2]] static std::uint32_t half_among(const char* at, const CharacterSet& set) {
     const __m256i low = _mm256_shuffle_epi8(_mm256_broadcastsi128_si256(load_quarter(set.table.data())), load(at));

@@ -1,10 +1,18 @@
 #include <weir/connectors/csv_cells.hpp>
 
 #include <algorithm>
+#include <array>
 
 #include <weir/connectors/byte_masks.hpp>
 
 namespace weir {
+
+/// The masks of 64 bytes.
+struct CsvBlock {
+  std::uint64_t feeds;
+  std::uint64_t borders;  // delimiters and line feeds
+  std::uint64_t quotes;
+};
 
 /// Follows the quotes of a row from block to block.
 class CsvQuoting {
@@ -46,42 +54,83 @@ constexpr std::size_t kMostBlockBytes = 12 << 10;  // which lie in a core's firs
 CsvCells::CsvCells(const CsvSyntax& syntax, std::size_t width, InstructionSet set, InnerLines inner)
     : syntax_(syntax), width_(width), set_(set), inner_lines_(inner) {}
 
+// Three short loops are faster than a long one, since the processor overlaps more of their turns.
 template <class Masks>
 void CsvCells::find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting) {
+  constexpr std::size_t kBlocks = 32;  // at a time; those behind the last row are looked at in vain
   const char delimiter = syntax_.delimiter;
-  const char quote = syntax_.quote.value_or('\n');
-  const std::uint64_t leaves_lines = inner_lines_ == InnerLines::Leave ? ~std::uint64_t{0} : 0;
-  const char* const text = text_;
-  CsvQuoting quotes_so_far = quoting;  // these three in registers
-  Seen seen = seen_;
-  std::uint32_t* next = ends_.data() + 1 + seen.cells;
-  std::uint64_t faults = 0;
-  for (; seen.bytes < end && seen.row_ends < most && faults == 0; seen.bytes += kMaskBytes) {
-    const char* const at = text + seen.bytes;
-    std::uint64_t feeds = Masks::equal(at, '\n');
-    std::uint64_t borders = feeds | Masks::equal(at, delimiter);
-    const std::uint64_t returns = Masks::equal(at, '\r');
-    const std::uint64_t quotes = Masks::equal(at, quote) & ~feeds;
-    seen.beyond_ascii |= Masks::beyond_ascii(at);
-    seen.quotes_or_returns |= quotes | returns;
-    if (seen.quotes_or_returns != 0) {
-      const std::uint64_t inside = quotes_so_far.next<Masks>(quotes, borders | returns);
-      faults = quotes_so_far.misplaced() | (feeds & inside & leaves_lines);
-      if (returns != 0) faults |= returns & ~inside & ~Masks::equal(at + 1, '\n');
-      seen.inner_lines += static_cast<std::size_t>(std::popcount(feeds & inside));
-      seen.doubled_quotes |= quotes_so_far.doubled();
-      borders &= ~inside & (faults - 1) & ~faults;
-      feeds &= borders;
-    } else {
-      quotes_so_far.pass(borders);
+  const char quote = syntax_.quote.value_or('"');
+  const std::uint64_t is_quote = syntax_.quote ? ~std::uint64_t{0} : 0;
+  std::array<CsvBlock, kBlocks> blocks;
+  while (seen_.bytes < end && seen_.row_ends < most && !seen_.has_fault) {
+    const char* const text = text_ + seen_.bytes;
+    std::span<CsvBlock> some(blocks.data(), std::min(kBlocks, (end - seen_.bytes + kMaskBytes - 1) / kMaskBytes));
+    std::uint64_t any_quotes = 0;
+    std::uint64_t any_rare = 0;  // CR, or not ASCII
+    for (const char* at = text; CsvBlock& block : some) {
+      const std::uint64_t feeds = Masks::equal(at, '\n');
+      const std::uint64_t quotes = Masks::equal(at, quote) & is_quote;
+      any_quotes |= quotes;
+      any_rare |= Masks::below_or_equal(at, 0, 0, '\r');
+      block = {feeds, feeds | Masks::equal(at, delimiter), quotes};
+      at += kMaskBytes;
     }
-    next = Masks::write_indexes(next, borders, static_cast<std::uint32_t>(seen.bytes));
-    seen.row_ends += static_cast<std::size_t>(std::popcount(feeds));
+    std::uint64_t any_returns = 0;
+    std::uint64_t any_high = 0;
+    for (std::size_t index = 0; any_rare != 0 && index < some.size(); ++index) {
+      any_returns |= Masks::equal(text + index * kMaskBytes, '\r');
+      any_high |= Masks::beyond_ascii(text + index * kMaskBytes);
+    }
+    seen_.beyond_ascii |= any_high;
+    seen_.quotes_or_returns |= any_quotes | any_returns;
+    if (any_returns != 0) some = some.first(drop_quoted<Masks, true>(some, quoting));
+    else if (seen_.quotes_or_returns != 0) some = some.first(drop_quoted<Masks, false>(some, quoting));
+    else quoting.pass(some.back().borders);
+    write_ends<Masks>(some);
   }
-  seen.cells = static_cast<std::size_t>(next - ends_.data() - 1);
-  seen.has_fault = faults != 0;
+}
+
+template <class Masks, bool HasReturns>
+std::size_t CsvCells::drop_quoted(std::span<CsvBlock> blocks, CsvQuoting& quoting) {
+  const std::uint64_t leaves_lines = inner_lines_ == InnerLines::Leave ? ~std::uint64_t{0} : 0;
+  const char* at = text_ + seen_.bytes;
+  CsvQuoting so_far = quoting;  // these two in registers
+  Seen seen = seen_;
+  std::size_t count = 0;
+  for (; count < blocks.size() && !seen.has_fault; at += kMaskBytes) {
+    CsvBlock& block = blocks[count++];
+    const std::uint64_t returns = HasReturns ? Masks::equal(at, '\r') : 0;
+    const std::uint64_t inside = so_far.next<Masks>(block.quotes, block.borders | returns);
+    std::uint64_t faults = so_far.misplaced() | (block.feeds & inside & leaves_lines);
+    if constexpr (HasReturns) faults |= returns & ~inside & ~Masks::equal(at + 1, '\n');
+    seen.inner_lines += static_cast<std::size_t>(std::popcount(block.feeds & inside));
+    seen.doubled_quotes |= so_far.doubled();
+    block.borders &= ~inside;
+    if (faults == 0) [[likely]]
+      continue;
+    block.borders &= (faults - 1) & ~faults;
+    seen.has_fault = true;
+  }
   seen_ = seen;
-  quoting = quotes_so_far;
+  quoting = so_far;
+  return count;
+}
+
+template <class Masks>
+void CsvCells::write_ends(std::span<CsvBlock> blocks) {
+  RowSet bordered = 0;  // those within a long cell are not
+  std::size_t row_ends = 0;
+  for (std::size_t index = 0; index < blocks.size(); ++index) {
+    bordered |= RowSet{blocks[index].borders != 0} << index;
+    row_ends += static_cast<std::size_t>(std::popcount(blocks[index].feeds & blocks[index].borders));
+  }
+  std::uint32_t* next = ends_.data() + 1 + seen_.cells;
+  for_rows(bordered, [&, first = seen_.bytes](std::size_t index) {
+    next = Masks::write_indexes(next, blocks[index].borders, static_cast<std::uint32_t>(first + index * kMaskBytes));
+  });
+  seen_.cells = static_cast<std::size_t>(next - ends_.data() - 1);
+  seen_.row_ends += row_ends;
+  seen_.bytes += blocks.size() * kMaskBytes;
 }
 
 std::size_t CsvCells::split(std::string_view text, std::size_t most, std::size_t bytes_before) {

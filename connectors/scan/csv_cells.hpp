@@ -5,7 +5,9 @@
 // Any other row is left to a reader that can say what is wrong with it. One thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,9 +15,11 @@
 #include <weir/connectors/csv_row.hpp>
 #include <weir/connectors/csv_syntax.hpp>
 #include <weir/connectors/instruction_set.hpp>
+#include <weir/connectors/row_set.hpp>
 
 namespace weir {
 
+struct CsvBlock;
 class CsvQuoting;
 
 class CsvCells {
@@ -30,12 +34,33 @@ class CsvCells {
    public:
     /// Valid until the next call, and kPadding bytes behind the text can be read.
     [[gnu::always_inline]] CsvField operator[](std::size_t row) const {
-      const std::uint32_t begin = ends_[row * width_] + 1;
-      std::string_view text(text_ + begin, ends_[row * width_ + 1] - begin);
-      if (may_have_cr_ && text.ends_with('\r')) text.remove_suffix(1);
-      if (!may_be_quoted_ || text_[begin] != quote_) return {text, begin, false};
-      const std::string_view inner(text.data() + 1, text.size() - 2);
-      return {may_have_doubled_quotes_ ? cells_->undoubled(inner) : inner, begin, true};
+      CsvField cell = as_written(row);
+      if (cell.quoted && may_have_doubled_quotes_) cell.text = cells_->undoubled(cell.text);
+      return cell;
+    }
+
+    /// Reads the cells of some rows, and returns how many are right. `bool quickly(text, row)` gets each first, in a loop that should have
+    /// no call. `bool carefully(row)` then gets those that it has not taken, in order.
+    template <class Quickly, class Carefully>
+    [[gnu::always_inline]] std::size_t read(std::size_t rows, Quickly quickly, Carefully carefully) const {
+      const Column self = *this;  // in registers
+      for (std::size_t first = 0; first < rows; first += kLockstepRows) {
+        RowSet left = 0;
+        for (std::size_t row = first; row < std::min(rows, first + kLockstepRows); ++row) {
+          const CsvField cell = self.as_written(row);
+          left |= RowSet{(cell.quoted && self.may_have_doubled_quotes_) || !quickly(cell.text, row)} << (row % kLockstepRows);
+        }
+        for (; left != 0; left &= left - 1) {
+          if (!carefully(first + first_row(left))) return first + first_row(left);
+        }
+      }
+      return rows;
+    }
+    template <class Carefully>
+    static std::size_t read(std::size_t rows, Carefully carefully) {
+      std::size_t row = 0;
+      while (row < rows && carefully(row)) ++row;
+      return row;
     }
 
    private:
@@ -49,6 +74,15 @@ class CsvCells {
           may_have_cr_(cells.seen_.quotes_or_returns != 0 && index + 1 == width_),
           may_be_quoted_(cells.seen_.quotes_or_returns != 0 && cells.syntax_.quote),
           may_have_doubled_quotes_(cells.seen_.doubled_quotes != 0) {}
+
+    /// Without its outer quotes.
+    [[gnu::always_inline]] CsvField as_written(std::size_t row) const {
+      const std::uint32_t begin = ends_[row * width_] + 1;
+      std::string_view text(text_ + begin, ends_[row * width_ + 1] - begin);
+      if (may_have_cr_ && text.ends_with('\r')) text.remove_suffix(1);
+      if (!may_be_quoted_ || text_[begin] != quote_) return {text, begin, false};
+      return {{text.data() + 1, text.size() - 2}, begin, true};
+    }
 
     CsvCells* cells_;
     const char* text_;
@@ -103,6 +137,11 @@ class CsvCells {
   /// Goes on up to the byte `end`, or until it has `most` rows.
   template <class Masks>
   void find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting);
+  /// Takes the borders within quotes out of the next blocks. Returns how many of these go up to the first fault.
+  template <class Masks, bool HasReturns>
+  std::size_t drop_quoted(std::span<CsvBlock> blocks, CsvQuoting& quoting);
+  template <class Masks>
+  void write_ends(std::span<CsvBlock> blocks);
   /// The rows before the first that is empty, or of another width.
   std::size_t count_usual_rows() const;
   std::size_t bytes_of(std::size_t rows) const { return ends_[rows * width_] + 1U; }

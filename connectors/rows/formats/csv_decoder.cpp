@@ -228,18 +228,43 @@ class CsvDecoder final : public RowDecoder {
     ReadColumn& column = place.reader->column();
     const CsvCells::Column cells = cells_->column(index);
     const bool is_text = place.reader->usual() == FieldReader::Usual::Text && !dialect_.null_literal;
-    for (std::size_t row = 0; row < rows; ++row) {
+    const auto carefully = [&](std::size_t row) {
       const std::string_view text = cells[row].text;
       const char* const at = text.data();
-      if (is_text && !text.empty()) {
-        assign_padded(column.entry<Text>(first + row), text);
-      } else if (text.starts_with(dialect_.quote.value_or('"')) || usual_value<Masks>(place, at, first + row) != at + text.size()) {
-        if (!read_cell(place, text, first + row)) return row;
-        continue;
-      }
+      if (is_text && !text.empty()) assign_padded(column.entry<Text>(first + row), text);
+      else if (text.starts_with(dialect_.quote.value_or('"')) || usual_value<Masks>(place, at, first + row) != at + text.size())
+        return read_cell(place, text, first + row);
       column.mark(first + row);
+      return true;
+    };
+    // All entries are marked, and those that are not read quickly are cleared again.
+    const auto each = [&]<class T>(std::type_identity<T>, auto read) {
+      column.mark(first, rows);
+      return cells.read(
+          rows, [read, entries = &column.entry<T>(first)](std::string_view text, std::size_t row) { return read(text, entries[row]); },
+          [&](std::size_t row) {
+            column.clear(first + row);
+            return carefully(row);
+          });
+    };
+    const auto counts = []<class Integer>(std::string_view text, Integer& entry) {
+      return usual_json::read_count<Integer, Masks>(text.data(), &entry) == text.data() + text.size();
+    };
+    if (is_text) {
+      return each(std::type_identity<Text>(), [](std::string_view text, Text& entry) {
+        entry = Text::inside(text.data(), static_cast<std::uint32_t>(std::min<std::size_t>(text.size(), Text::kInside)));
+        return text.size() - 1 < Text::kInside;
+      });
     }
-    return rows;
+    switch (place.usual) {
+      case FieldReader::Usual::Int: return each(std::type_identity<std::int32_t>(), counts);
+      case FieldReader::Usual::BigInt: return each(std::type_identity<std::int64_t>(), counts);
+      case FieldReader::Usual::Double:
+        return each(std::type_identity<double>(), [](std::string_view text, double& entry) {
+          return usual_json::read_short_real<Masks>(text.data(), entry) == text.data() + text.size();
+        });
+      default: return CsvCells::Column::read(rows, carefully);
+    }
   }
 
   [[gnu::noinline]] bool read_cell(Place& place, std::string_view text, std::size_t row) {

@@ -8,6 +8,7 @@
 // One thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -35,6 +36,7 @@ class ReadColumn {
   }
   /// Says that the entry, the ROW or the list is not NULL.
   void mark(std::size_t row) { absent_[row] = 0; }
+  void mark(std::size_t first, std::size_t count) { std::fill_n(absent_.data() + first, count, 0); }
   bool has(std::size_t row) const { return absent_[row] == 0; }
   template <class T>
   void put(std::size_t row, T value) {
