@@ -161,9 +161,9 @@ if(WEIR_BUILD_TESTS)
     add_dependencies(e2e ${programs})
   endif()
   weir_add_tests(fuzz TIMEOUT 300 LINK weir_sql)
-  # Processors without AVX-512 take escapes out of texts in another way.
-  add_test(NAME fuzz/direct_json_portable COMMAND fuzz "--source-file=*/tests/fuzz/direct_json.cpp")
-  set_tests_properties(fuzz/direct_json_portable PROPERTIES LABELS fuzz TIMEOUT 1200 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR_VECTORS=portable")
+  # Some of these cases take the instruction set that a job would.
+  add_test(NAME fuzz/vector_paths_portable COMMAND fuzz "--source-file=*/tests/fuzz/vector_paths.cpp")
+  set_tests_properties(fuzz/vector_paths_portable PROPERTIES LABELS fuzz TIMEOUT 1200 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR_VECTORS=portable")
 
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME layering COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py")

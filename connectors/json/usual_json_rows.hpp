@@ -3,8 +3,8 @@
 //   cut down to what is wanted     json_projection.hpp, if it is wide
 //   read by following its shape    json_shapes.hpp; otherwise member by member, and then its shape is learned
 //
-// Up to 64 rows go through both in lockstep (row_set.hpp). A row with a value that is not usual, such as a list, stops there. Such rows
-// are finished one after the other, so lists and warnings keep the order of the rows. What becomes of the values is the business of a
+// Up to 64 rows go through both in lockstep (row_set.hpp). A row with a wanted value that is not usual, such as a list, stops there. Such
+// rows are finished one after the other, so lists and warnings keep the order of the rows. What becomes of the values is the business of a
 // `Rows`:
 //
 //   std::size_t add(most, read)        begins up to `most` rows, and keeps as many as `read(values, begun)` returns
@@ -148,7 +148,16 @@ class UsualJsonRows {
     if (step.what != JsonStep::What::Skipped) return values.read(step, rows, lockstep, room());
     const RowSet quoted = lockstep.quoted(rows);
     const auto scalar = [](const char* at, std::size_t) { return json_skipping::scalar<Masks>(at); };
-    return lockstep.skip_texts(quoted) | lockstep.read_values(rows & ~quoted, scalar);
+    const RowSet usual = lockstep.skip_texts(quoted) | lockstep.read_values(rows & ~quoted, scalar);
+    return usual | lockstep.read_values(rows & ~usual, [&](const char* at, std::size_t row) {
+      return skip_any(step, row, {at, lockstep.end_of(row)}, values);
+    });
+  }
+
+  /// Skipping changes nothing, so it need not wait for the row's turn.
+  template <class Values>
+  [[gnu::noinline]] static const char* skip_any(const JsonStep& step, std::size_t row, std::string_view rest, Values values) {
+    return values.any(step, row, rest);
   }
 
   /// Whether the rest of a row leads from a step to the end of a shape.

@@ -102,7 +102,8 @@ class JsonAutomaton::StretchReader {
     const std::size_t last = std::min(rest_.size(), kMostStretchBytes);
     std::size_t end = at_;
     for (; end < last && rest_[end] != '"'; end += rest_[end] == '\\' ? 2 : 1) {
-      if (rest_[end] == '\\' ? !json_skipping::is_escape(&rest_[end] + 1) : static_cast<unsigned char>(rest_[end]) < 0x20) return Next::Fault;
+      if (rest_[end] == '\\' ? !json_skipping::is_escape(&rest_[end] + 1) : static_cast<unsigned char>(rest_[end]) < 0x20)
+        return Next::Fault;
     }
     if (end >= last) return Next::Fault;
     const std::string_view name = rest_.substr(at_, end - at_);

@@ -27,6 +27,8 @@ class JsonLockstep {
  public:
   JsonLockstep(RowCursors& cursors, JsonStretch stretch) : cursors_(&cursors), stretch_(stretch) {}
 
+  const char* end_of(std::size_t row) const { return cursors_->end[row]; }
+
   // These three move no cursor.
 
   RowSet matching(RowSet rows) const {

@@ -10,7 +10,8 @@ namespace weir {
 template <class Masks>
 class JsonProjection::Walk {
  public:
-  Walk(JsonAutomaton& automaton, RowCursors& cursors, ByRow<char*>& written) : automaton_(automaton), cursors_(cursors), written_(written) {}
+  Walk(JsonAutomaton& automaton, RowCursors& cursors, ByRow<char*>& written)
+      : automaton_(automaton), cursors_(cursors), written_(written) {}
 
   Walked run(RowSet rows) {
     for (go_to(automaton_.start(), rows); waiting_ > 0;) {

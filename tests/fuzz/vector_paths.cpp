@@ -13,6 +13,8 @@
 #include <weir/connectors/json_format.hpp>
 #include <weir/connectors/json_projection.hpp>
 #include <weir/connectors/json_usual.hpp>
+#include <weir/rows/characters.hpp>
+#include <weir/tables/json_columns.hpp>
 
 using namespace weir;
 
@@ -127,8 +129,9 @@ struct Kinds {
   std::optional<double> maybe = 7;
   std::optional<std::string> note;
   std::optional<Owner> owner;
+  std::optional<std::vector<std::int64_t>> counts;
 };
-WEIR_RECORD(Kinds, large, small, real, flag, name, label, at, maybe, note, owner);
+WEIR_RECORD(Kinds, large, small, real, flag, name, label, at, maybe, note, owner, counts);
 
 /// The members of a right row, each behind a comma.
 std::string members_of_kinds(Draw& draw) {
@@ -138,10 +141,22 @@ std::string members_of_kinds(Draw& draw) {
   const auto or_null = [&](const std::string& value) { return draw.below(3) == 0 ? "null" : value; };
   std::string row = R"(,"large":)" + std::to_string(static_cast<std::int64_t>(draw.bits()) >> draw.below(64));
   row += R"(,"small":)" + std::to_string(static_cast<std::int32_t>(draw.bits()) >> draw.below(32)) + R"(,"real":)" + draw.number();
+  if (draw.below(4) == 0) row += R"(,"counts":)" + draw.one_of({"null", "[]", "[1]", "[2,3]"});
   row +=
       R"(,"flag":)" + draw.one_of({"true", "false"}) + R"(,"other":)" + draw.json(0) + R"(,"name":)" + text() + R"(, "label": )" + text();
   row += R"(,"at":)" + draw.one_of({"1713339000000", R"("2024-04-17T09:30:00Z")"}) + R"(,"maybe":)" + or_null(draw.number());
   return row + R"(,"note":)" + or_null(text()) + R"(,"owner":)" + or_null(R"({"name":)" + text() + "}");
+}
+
+/// One in `damaged_among` is damaged, unless that is 0.
+std::string lines_of_kinds(Draw& draw, std::size_t lines, std::size_t damaged_among, bool is_wide) {
+  const std::string line_end = draw.one_of({"\n", "\n", "\r\n"});
+  std::string text;
+  for (; lines > 0; --lines) {
+    const std::string line = is_wide ? draw.wide(members_of_kinds(draw)) : R"({"n":1)" + members_of_kinds(draw) + '}';
+    text += (damaged_among != 0 && draw.below(damaged_among) == 0 ? draw.damaged(line) : line) + line_end;
+  }
+  return text;
 }
 
 std::string json_of(const auto& value) {
@@ -225,17 +240,14 @@ TEST_CASE("lines of JSON that are read together give the records of the general 
       for (std::uint64_t seed = 1; seed <= rounds(400); ++seed) {
         Draw draw(seed);
         const bool is_damaged = seed % 4 != 0;
-        std::string text;
-        for (int row = 0; row < 10; ++row) {
-          const std::string line = is_wide ? draw.wide(members_of_kinds(draw)) : R"({"n":1)" + members_of_kinds(draw) + '}';
-          text += (is_damaged && draw.below(5) == 0 ? draw.damaged(line) : line) + (seed % 3 == 0 ? "\r\n" : "\n");
-        }
+        const std::size_t most = seed % 5 == 0 ? 150 : 9;
+        const std::string text = lines_of_kinds(draw, most + 1, is_damaged ? most / 2 : 0, is_wide);
         CAPTURE(text);
         std::vector<char> exact(text.begin(), text.end());
         exact.resize(exact.size() + usual_json::kPadding, draw.one_of({"\"", "\\", "7", "\n"})[0]);
         std::vector<Kinds> read;
-        const ParsedRows done = direct.read_lines({exact.data(), exact.size()}, 9, value_type<std::vector<Kinds>>(), &read, times);
-        REQUIRE((read.size() == done.rows && done.lines == done.rows && (is_damaged || done.rows == 9)));
+        const ParsedRows done = direct.read_lines({exact.data(), exact.size()}, most, value_type<std::vector<Kinds>>(), &read, times);
+        REQUIRE((read.size() == done.rows && done.lines == done.rows && (is_damaged || done.rows == most)));
         std::size_t begin = 0;
         for (const Kinds& record : read) {
           const std::string_view line = std::string_view(text).substr(begin, text.find('\n', begin) - begin);
@@ -249,6 +261,69 @@ TEST_CASE("lines of JSON that are read together give the records of the general 
         REQUIRE(done.bytes == begin);
       }
     }
+  }
+}
+
+TEST_CASE("lines of JSON give the same columns, errors and warnings together as one by one") {
+  using namespace vector_paths_fuzz;
+  using namespace rows;
+  const Fields fields = {{"large", DataType::of(TypeId::BigInt)},
+                         {"small", DataType::of(TypeId::Int)},
+                         {"real", DataType::of(TypeId::Double)},
+                         {"counts", DataType::array(DataType::of(TypeId::BigInt))},
+                         {"flag", DataType::of(TypeId::Boolean)},
+                         {"name", DataType::of(TypeId::VarChar)},
+                         {"maybe", DataType::of(TypeId::Double)},
+                         {"note", DataType::of(TypeId::VarChar)},
+                         {"owner", DataType::row({{"name", DataType::of(TypeId::VarChar)}})}};
+  std::vector<FieldPath> wanted;
+  for (std::uint32_t index = 0; index < fields.size(); ++index) wanted.push_back({index});
+  for (std::uint64_t seed = 1; seed <= rounds(150); ++seed) {
+    CAPTURE(seed);
+    Draw draw(seed);
+    const std::string text = lines_of_kinds(draw, 400, 2 + draw.below(100), seed % 2 == 0);
+    const std::string padded = text + std::string(usual_json::kPadding, '7');
+    JsonRules rules;
+    rules.ignores_errors = seed % 3 == 0;
+    const auto read = [&](std::size_t together, std::string& said) {
+      JsonColumns columns("lines", fields, wanted, rules);
+      for (std::size_t at = 0; at < text.size();) {
+        at += columns.read_lines(std::string_view(padded).substr(at), together).bytes;
+        if (at == text.size()) break;
+        const std::size_t end = text.find('\n', at);
+        const std::string_view line = std::string_view(text).substr(at, end - at - (end > at && text[end - 1] == '\r' ? 1 : 0));
+        const auto error = columns.read({.text = line, .begin = {at, at + 1}});
+        said += (error ? error->message : "") + columns.take_warning();
+        at = end + 1;
+      }
+      return columns.columns().take();
+    };
+    std::array<std::string, 2> said;
+    const Vectors expected = read(0, said[0]);
+    const Vectors found = read(1000, said[1]);
+    REQUIRE(said[1] == said[0]);
+    for (std::size_t column = 0; column < fields.size(); ++column) {
+      REQUIRE((found[column]->size() == expected[column]->size() && found[column]->size() > 100));
+      for (std::size_t row = 0; row < found[column]->size(); ++row) REQUIRE(compare(*found[column], row, *expected[column], row) == 0);
+    }
+  }
+}
+
+TEST_CASE("searching a text finds what string_view finds") {
+  using namespace vector_paths_fuzz;
+  for (std::uint64_t seed = 1; seed <= rounds(30'000); ++seed) {
+    Draw draw(seed);
+    const auto letters = [&](std::size_t most) {
+      std::vector<char> exact(draw.below(most));
+      for (char& letter : exact) letter = "aab\xc3"[draw.below(seed % 4 + 1)];
+      return exact;
+    };
+    const std::vector<char> text = letters(70);
+    const std::vector<char> part = letters(seed % 2 == 0 ? 5 : 20);
+    const std::string_view whole(text.begin(), text.end());
+    const std::string_view wanted(part.begin(), part.end());
+    const std::size_t from = draw.below(2) * draw.below(75);
+    REQUIRE(rows::characters::find(whole, wanted, from) == whole.find(wanted, from));
   }
 }
 
@@ -284,7 +359,8 @@ TEST_CASE("masks find the rows, lines and cells that the scanner of CSV finds") 
     const CsvQuotes quotes = seed % 10 == 0 ? CsvQuotes::Plain : CsvQuotes::Enclose;
     const std::size_t width = 2 + draw.below(seed % 7 == 0 ? 90 : 5);
     std::string text;
-    for (std::size_t cell = 1; cell <= 3 * width; ++cell) {
+    const std::size_t lines = seed % 25 < 2 ? 90 : 3;
+    for (std::size_t cell = 1; cell <= lines * width; ++cell) {
       if (draw.below(width) < 5) text += draw.csv_cell(delimiter);
       text += cell % width == 0 ? draw.one_of({"\n", "\r\n"}) : std::string(1, delimiter);
     }
@@ -295,7 +371,7 @@ TEST_CASE("masks find the rows, lines and cells that the scanner of CSV finds") 
       CsvScanner scanner(CsvRule(delimiter, quotes));
       scanner.feed(text);
       CsvCells cells({delimiter, quotes == CsvQuotes::Plain ? std::nullopt : std::optional('"')}, width, set);
-      const ParsedRows done = cells.for_blocks({exact.data(), exact.size()}, 9, [&](std::size_t rows) {
+      const ParsedRows done = cells.for_blocks({exact.data(), exact.size()}, 99, [&](std::size_t rows) {
         for (std::size_t number = 0; number < rows; ++number) {
           const Row row = scanner.next().value();
           std::string scratch;
@@ -312,7 +388,7 @@ TEST_CASE("masks find the rows, lines and cells that the scanner of CSV finds") 
         return rows;
       });
       REQUIRE(scanner.position() == FilePosition{done.bytes, done.lines + 1});
-      if (seed % 2 == 1) REQUIRE(done.rows == 3);
+      if (seed % 2 == 1) REQUIRE(done.rows == lines);
     }
   }
 }
