@@ -53,6 +53,9 @@ class NumberedParser final : public RowParser {
     }
     return error;
   }
+  ParsedRows parse_usual_lines(std::string_view text, std::size_t most, const ValueType& type, void* records) {
+    return parser_.parse_usual_rows(text, most, type, records);
+  }
   std::string take_warning() override { return parser_.take_warning(); }
   RowContent content() const override { return parser_.content(); }
 
@@ -78,6 +81,10 @@ class JsonMessageParser final : public RowParser {
     // Spaces take the place of the schema's id, so that errors name the right byte.
     unframed_.assign(kHeadBytes, ' ').append(row.text.substr(kHeadBytes));
     return parse_json({.text = unframed_, .begin = row.begin}, type, records);
+  }
+  /// Each line is a message.
+  ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& type, void* records) override {
+    return looked_ ? parser_.parse_usual_lines(text, most, type, records) : ParsedRows{};
   }
   std::string take_warning() override { return warning_.empty() ? parser_.take_warning() : std::exchange(warning_, {}); }
   RowContent content() const override { return parser_.content(); }

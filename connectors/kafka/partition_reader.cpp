@@ -118,6 +118,7 @@ ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* r
   if (!at_end() && std::exchange(options_.starts_now, false)) return ReadResult::store_position();
   if (!at_end()) heed_watch();
   const ReadResult result = queue_ && !at_end() ? read_messages(batch, type, records, max_records) : wait();
+  gathered_.flush({*parser_, type, records, bad_rows_});
   options_.view->next.store(next_, std::memory_order_relaxed);
   bad_rows_.flush();
   pass_on_warning(*parser_);
@@ -194,7 +195,7 @@ ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type
     if (!recognize(message)) return ReadResult::more();
     unchecked_ = awaits_last_ = false;
     if (is_new) {
-      if (taker_ != nullptr ? next_ == first : batch.size() == 0) batch.origin.position = message.offset();
+      if (taker_ != nullptr ? next_ == first : batch.size() == 0 && gathered_.empty()) batch.origin.position = message.offset();
       next_ = message.offset() + 1;
       add(message, type, records);
       ++messages;
@@ -248,6 +249,7 @@ void PartitionReader::add(const FetchedMessage& message, const ValueType& type, 
   if (deletes && !options_.whole_messages && taker_ == nullptr) return;
   Row row = message_row(message.value().value_or(std::string_view()), static_cast<std::uint64_t>(message.offset()));
   row.behind = message.behind_value();
+  if (gathers_) return gathered_.add(row, {*parser_, type, records, bad_rows_});
   const auto error = taker_ != nullptr         ? taker_->take(message)
                      : options_.whole_messages ? read_whole(message, row, type, records)
                                                : parser_->parse(row, type, records);

@@ -20,6 +20,7 @@
 #include <weir/dataflow/source.hpp>
 #include <weir/kafka/client.hpp>
 #include <weir/kafka/direct_choice.hpp>
+#include <weir/kafka/gathered_values.hpp>
 
 namespace weir {
 
@@ -128,6 +129,8 @@ class PartitionReader {
   CodecParser* key_codec_;  // likewise
   MessageTaker* taker_;     // the parser, if it takes whole messages
   BadRowHandler bad_rows_;
+  const bool gathers_ = codec_ == nullptr && taker_ == nullptr && !options_.whole_messages && parser_->content() == RowContent::JsonObjects;
+  kafka::GatheredValues gathered_;  // empty between two reads
   Stage stage_ = Stage::Fetching;
   std::int64_t next_;                             // offset; negative: the beginning
   std::int64_t fetched_ = -1;                     // the offset that was last asked for

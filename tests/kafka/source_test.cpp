@@ -1,6 +1,7 @@
 // Reading a topic of a real broker: every message once, whatever is killed meanwhile, and what is wrong in one line.
 #include <doctest/doctest.h>
 
+#include <array>
 #include <csignal>
 
 #include <weir/kafka/kafka.hpp>
@@ -178,6 +179,37 @@ TEST_CASE("a message that cannot be read is named by topic, partition and offset
   CHECK(rows[0].line == 1);
   CHECK(rows[1].line == 2);
   CHECK(rows[1].message.starts_with("bad/1:2, line 3:"));
+}
+
+TEST_CASE("among many usual messages each odd one is one record or one bad row, in its place") {
+  WEIR_NEEDS_BROKER();
+  const std::string address = broker().address();
+  broker().create("odd", 1);
+  std::vector<TestMessage> messages;
+  std::vector<std::int64_t> prices;
+  std::vector<std::uint64_t> bad_offsets;
+  for (std::int64_t offset = 0; offset < 3000; ++offset) {
+    const std::string channel = offset == 1500 ? std::string(200'000, 'c') : "a";
+    const std::string usual = R"({"channel":")" + channel + R"(","price":)" + std::to_string(offset) + "}";
+    const std::array<std::string, 4> wrong = {usual + "\n" + usual, "", usual.substr(0, 20), usual + usual};
+    const std::array<std::string, 4> right = {usual + "\r", std::string("\0\0\0\0\1", 5) + usual, " " + usual, "{\n" + usual.substr(1)};
+    const bool is_wrong = offset % 89 == 88 || (offset > 1000 && offset < 1200);
+    messages.push_back({.value = is_wrong ? wrong[offset % 4] : offset % 97 == 96 ? right[offset % (offset > 2500 ? 4 : 3)] : usual});
+    if (is_wrong) bad_offsets.push_back(offset);
+    else prices.push_back(offset);
+  }
+  write_topic(address, "odd", messages);
+
+  Pipeline pipeline("read");
+  Collected<std::int64_t> read_prices;
+  Collected<std::uint64_t> read_bad;
+  const auto read = pipeline.source(
+      "messages", Kafka<Bid>{.brokers = address, .topic = "odd", .end = KafkaEnd::Now, .errors = {.rows = BadRows::Collect}});
+  read.map([](const Bid& bid) { return bid.price; }).sink("prices", read_prices);
+  read.bad_rows().map([](const BadRow& row) { return static_cast<std::uint64_t>(row.line); }).sink("bad", read_bad);
+  pipeline.run();
+  CHECK(read_prices.records() == prices);
+  CHECK(read_bad.records() == bad_offsets);
 }
 
 TEST_CASE("what is wrong at the start is told in one line") {
