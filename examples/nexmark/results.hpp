@@ -6,6 +6,7 @@
 #include <compare>
 #include <cstdint>
 
+#include <weir/record/decimal.hpp>
 #include <weir/record/record.hpp>
 
 namespace nexmark {
@@ -21,11 +22,11 @@ struct PlainBid {
 };
 WEIR_RECORD(PlainBid, auction, bidder, price, date_time, extra);
 
-/// q1: the price in another currency, as a decimal number with exactly three decimals.
+/// q1: the price in another currency, with three decimals.
 struct ConvertedBid {
   std::int64_t auction = 0;
   std::int64_t bidder = 0;
-  weir::Text price;
+  weir::Decimal<18, 3> price;
   std::int64_t date_time = 0;
   weir::Text extra;
   friend auto operator<=>(const ConvertedBid&, const ConvertedBid&) = default;
@@ -128,7 +129,7 @@ struct AnnotatedBid {
 };
 WEIR_RECORD(AnnotatedBid, auction, bidder, price, date_time, value);
 
-/// q14: the price as in q1.
+/// q14: the price of q1, as a text.
 struct ClassifiedBid {
   std::int64_t auction = 0;
   std::int64_t bidder = 0;

@@ -75,7 +75,7 @@ void q0(const Site& site, const Output& output) { output.append(site.bids(plain)
 /// Prices in another currency.
 void q1(const Site& site, const Output& output) {
   output.append(site.bids([](const Bid& bid) {
-    return ConvertedBid{bid.auction, bid.bidder, decimal(converted(bid.price)), bid.date_time.ms, bid.extra};
+    return ConvertedBid{bid.auction, bid.bidder, weir::Decimal<18, 3>::from_units(converted(bid.price)), bid.date_time.ms, bid.extra};
   }));
 }
 

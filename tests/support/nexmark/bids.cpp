@@ -75,7 +75,7 @@ std::vector<ConvertedBid> q1(const Events& events) {
   for (const Event& event : events) {
     if (!event.bid) continue;
     const Bid& bid = *event.bid;
-    rows.push_back({bid.auction, bid.bidder, converted(bid.price), bid.date_time.ms, bid.extra});
+    rows.push_back({bid.auction, bid.bidder, weir::Decimal<18, 3>(converted(bid.price)), bid.date_time.ms, bid.extra});
   }
   return rows;
 }

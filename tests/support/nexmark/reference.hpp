@@ -51,6 +51,7 @@ std::vector<TradingBidder> q23(const Events& events);
 
 inline std::string_view text_of(const weir::Text& field) { return field; }
 inline std::string text_of(std::int64_t field) { return std::to_string(field); }
+inline std::string text_of(weir::Decimal<18, 3> field) { return weir::to_text(field); }
 
 /// The names of a row's columns: a CSV file's first line.
 template <class Row>

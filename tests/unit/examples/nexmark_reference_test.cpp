@@ -38,9 +38,9 @@ Event auction(std::int64_t id, std::int64_t seller, std::int64_t from_ms, std::i
 TEST_CASE("a converted price has exactly three decimals") {
   const Events events = {bid(1, 1, 32'530'001, 0), bid(1, 1, 1'000, 0), bid(1, 1, 5, 0)};
   const auto rows = reference::q1(events);
-  CHECK(rows[0].price == "29537240.908");
-  CHECK(rows[1].price == "908.000");
-  CHECK(rows[2].price == "4.540");
+  CHECK(weir::to_text(rows[0].price) == "29537240.908");
+  CHECK(weir::to_text(rows[1].price) == "908.000");
+  CHECK(weir::to_text(rows[2].price) == "4.540");
 }
 
 TEST_CASE("a bid belongs to five sliding windows and ties are kept") {
