@@ -34,6 +34,7 @@ PcreOwner<T> pcre_owned(T* made, void (*free)(T*)) {
 }
 
 std::string pcre_message(int code) {
+  if (code == PCRE2_ERROR_LOOKBEHIND_NOT_FIXED_LENGTH) return "lookbehind assertion is not fixed length";  // its own words vary by version
   std::array<PCRE2_UCHAR, 256> message{};
   pcre2_get_error_message(code, message.data(), message.size());
   return reinterpret_cast<const char*>(message.data());
