@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Feeds in the shapes of real ones, on Weir, DuckDB, ClickHouse and a loop with simdjson. Run by deploy/test --bench peers --feeds.
+"""Feeds in the shapes of real ones, on Weir, DuckDB, ClickHouse and a plain loop. Run by deploy/test --bench peers --feeds.
 
 All engines must give equal answers on a small file. Then they run in turns on that and on a large one, which repeats its rows. A figure
 is the difference in processor time, so start-up does not count. Weir takes a checkpoint every second; the others have one thread.
@@ -18,7 +18,7 @@ from statistics import median
 from feeds.catalog import FEEDS
 from feeds.engines import ENGINES, WORK, Run
 from feeds.generators import Rows
-from peers import ROOT, Failure, call
+from peers import ROOT, Failure, call, into_page_cache
 from peers_report import geometric_mean, markdown
 
 SMALL_BYTES = 4_000_000  # too many rows for a processor to learn their branches
@@ -76,6 +76,7 @@ def processor_seconds(engine, run):
         return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
 
     run.clear()
+    into_page_cache(run.input)
     before = used()
     ENGINES[engine](run)
     return used() - before
@@ -84,8 +85,8 @@ def processor_seconds(engine, run):
 def measure(name, options):
     """Returns the bytes of a row, and each engine's nanoseconds for it in each round."""
     small, large, rows = write_files(name, options)
-    is_wide_json = FEEDS[name].format == "json" and not FEEDS[name].written_as
-    engines = [engine for engine in ENGINES if engine != "simdjson" or is_wide_json]
+    has_loop = FEEDS[name].format != "csv" and not FEEDS[name].written_as
+    engines = [engine for engine in ENGINES if engine != "a loop" or has_loop]
     check(Run(name, small, options.programs, is_timed=False), engines)
     costs = {engine: [] for engine in engines}
     for number in range(options.rounds):
@@ -101,11 +102,11 @@ def report(results):
         cells = {engine: f"{median(times):.0f} ({min(times):.0f} to {max(times):.0f})" for engine, times in costs.items()}
         ratios = {engine: median(times) / median(costs["Weir"]) for engine, times in costs.items()}
         to_databases.append(min(ratios["DuckDB"], ratios["ClickHouse"]))
-        to_loop += [ratios["simdjson"]] if "simdjson" in ratios else []
-        loop = f"{to_loop[-1]:.2f}" if "simdjson" in ratios else ""
+        to_loop += [ratios["a loop"]] if "a loop" in ratios and FEEDS[name].format == "json" else []
+        loop = f"{ratios['a loop']:.2f}" if "a loop" in ratios else ""
         lines.append([name, f"{row_bytes:.0f}", *(cells.get(engine, "") for engine in ENGINES), f"{to_databases[-1]:.2f}", loop])
-    means = [f"{geometric_mean(ratios):.2f}" if ratios else "" for ratios in (to_databases, to_loop)]
-    header = ["ns a row", "bytes", *ENGINES, "the better database to Weir", "simdjson to Weir"]
+    means = [f"{geometric_mean(to_databases):.2f}", f"{geometric_mean(to_loop):.2f} on JSON" if to_loop else ""]
+    header = ["ns a row", "bytes", *ENGINES, "the better database to Weir", "the loop to Weir"]
     return markdown(header, [*lines, ["geometric mean", "", *[""] * len(ENGINES), *means]])
 
 
@@ -116,12 +117,12 @@ def main():
     parser.add_argument("--megabytes", type=int, default=450, help="of the large file; a third of it where rows are written")
     parser.add_argument("--rounds", type=int, choices=range(1, 100), metavar="N", default=5)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--programs", type=Path, help="a folder with weir, feeds and simdjson_loop; otherwise they are built")
+    parser.add_argument("--programs", type=Path, help="a folder with weir, feeds and the two loops; otherwise they are built")
     options = parser.parse_args()
     if options.input and len(options.only) != 1:
         parser.error("--input needs --only with one feed")
     if not options.programs:
-        call([ROOT / "deploy/build", "weir", "feeds", "simdjson_loop"])
+        call([ROOT / "deploy/build", "weir", "feeds", "simdjson_loop", "log_loop"])
         options.programs = ROOT / "build/bin"
     WORK.mkdir(parents=True, exist_ok=True)
     results = {}

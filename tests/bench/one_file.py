@@ -2,11 +2,13 @@
 """One large file at parallelism 2, by the clock, beside the same job on one core. Run by deploy/test --bench peers --one-file.
 
 Two cores of a virtual machine may share more than they seem to. So two copies of the job also run at once, each on a core of its own: no
-engine can gain more than these do.
+engine can gain more than these do. And the job reads two files, one in each task: that is what the exchange by key leaves of two cores
+when no thread parses for another.
 """
 
 import argparse
 import os
+import shutil
 import subprocess
 import sys
 import time
@@ -16,7 +18,7 @@ from statistics import median
 from feed_peers import write_files
 from feeds.catalog import FEEDS
 from feeds.engines import WORK, Run
-from peers import ROOT, Failure, call
+from peers import ROOT, Failure, call, into_page_cache
 from peers_report import geometric_mean, markdown
 
 CORES = sorted(os.sched_getaffinity(0))[:2]
@@ -36,15 +38,29 @@ def seconds(run, parallelism, core_sets):
     return time.monotonic() - began
 
 
+def twice(file):
+    """A pattern for two names of the file, which fall to different tasks."""
+    folder = WORK / f"twice-{file.stem.rpartition('-')[2]}"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    for number in range(2):
+        os.link(file, folder / f"{number}{file.suffix}")
+    return folder / "*"
+
+
 def measure(name, options):
-    """Returns for each round how many times the rate of one core parallelism 2 has, and two copies have."""
+    """Returns for each round how many times the rate of one core these have: one file at parallelism 2, two files, two copies."""
     small, large, _ = write_files(name, options)
+    once, both = (large, small), (twice(large), twice(small))
 
-    def more_seconds(*how):
-        return seconds(Run(name, large, options.programs), *how) - seconds(Run(name, small, options.programs), *how)
+    def more_seconds(files, *how):
+        into_page_cache(large, small)
+        of_large, of_small = (seconds(Run(name, file, options.programs), *how) for file in files)
+        return of_large - of_small
 
-    rounds = [[more_seconds(*how) for how in ((1, [CORES[:1]]), (2, [CORES]), (1, [CORES[:1], CORES[1:]]))] for _ in range(options.rounds)]
-    return [one / shared for one, shared, _ in rounds], [2 * one / copies for one, _, copies in rounds]
+    ways = (once, 1, [CORES[:1]]), (once, 2, [CORES]), (both, 2, [CORES]), (once, 1, [CORES[:1], CORES[1:]])
+    rounds = [[more_seconds(*way) for way in ways] for _ in range(options.rounds)]
+    return [[files * times[0] / times[way] for times in rounds] for way, files in ((1, 1), (2, 2), (3, 2))]
 
 
 def main():
@@ -63,9 +79,10 @@ def main():
         options.programs = ROOT / "build/bin"
     WORK.mkdir(parents=True, exist_ok=True)
     results = {name: measure(name, options) for name in options.only}
-    lines = [[name, *(f"{median(gains):.2f} ({min(gains):.2f} to {max(gains):.2f})" for gains in both)] for name, both in results.items()]
-    means = [f"{geometric_mean([median(both[column]) for both in results.values()]):.2f}" for column in (0, 1)]
-    print(markdown(["Rate to that of one core", "parallelism 2", "two copies of the job"], [*lines, ["geometric mean", *means]]))
+    lines = [[name, *(f"{median(gains):.2f} ({min(gains):.2f} to {max(gains):.2f})" for gains in ways)] for name, ways in results.items()]
+    means = [f"{geometric_mean([median(ways[column]) for ways in results.values()]):.2f}" for column in range(3)]
+    header = ["Rate to that of one core", "one file", "two files", "two copies of the job"]
+    print(markdown(header, [*lines, ["geometric mean", *means]]))
 
 
 if __name__ == "__main__":

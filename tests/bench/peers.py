@@ -43,6 +43,11 @@ def call(command, **options):
     return done.stdout
 
 
+def into_page_cache(*files):
+    """Before each timed run, since a virtual machine's host may take back pages that were not used of late."""
+    subprocess.run(["cat", *files], stdout=subprocess.DEVNULL, check=True)
+
+
 def build_flink():
     """Flink is fetched and the queries are compiled when they have changed."""
     sources = ROOT / "tests/bench/flink"
@@ -247,6 +252,8 @@ def measure(query, source, parallelism, engines, options):
                 engine.run(large)
         for number in range(options.rounds):
             for engine in running if number % 2 == 0 else reversed(running):
+                if source == "json":
+                    into_page_cache(*json_files(large, parallelism), *json_files(small, parallelism))
                 runs = {size: engine.run(events) for size, events in (("large", large), ("small", small))}
                 yield {"query": query, "source": source, "parallelism": parallelism, "engine": engine.name, "round": number,
                        "events": {"large": large, "small": small}, **runs}

@@ -91,8 +91,9 @@ def clickhouse(run):
     wheel("chdb").query(f"INSERT INTO FUNCTION file('{run.output}', {formats[run.feed.written_as or 'csv']}) {query} SETTINGS {settings}")
 
 
-def simdjson(run):
-    run.output.write_text(call([run.programs / "simdjson_loop", run.name, run.input]))
+def loop(run):
+    program = [run.programs / "log_loop"] if run.feed.format == "raw" else [run.programs / "simdjson_loop", run.name]
+    run.output.write_text(call([*program, run.input]))
 
 
-ENGINES = {"Weir": weir, "Weir SQL": weir_sql, "DuckDB": duckdb, "ClickHouse": clickhouse, "simdjson": simdjson}
+ENGINES = {"Weir": weir, "Weir SQL": weir_sql, "DuckDB": duckdb, "ClickHouse": clickhouse, "a loop": loop}
