@@ -167,6 +167,18 @@ inline constexpr std::array<char, 256> kEscapes = [] {
 }();
 inline char unescaped(char escaped) { return kEscapes[static_cast<unsigned char>(escaped)]; }
 
+/// The value of four hexadecimal digits; negative if they are none.
+inline std::int32_t code_unit(const char* at) {
+  static constexpr std::array<std::int8_t, 256> kValues = [] {
+    std::array<std::int8_t, 256> values{};
+    values.fill(-1);
+    for (std::int8_t value = 0; value < 16; ++value) values["0123456789abcdef"[value]] = values["0123456789ABCDEF"[value]] = value;
+    return values;
+  }();
+  const auto digit = [at](int index) { return std::int32_t{kValues[static_cast<unsigned char>(at[index])]}; };
+  return digit(0) << 12 | digit(1) << 8 | digit(2) << 4 | digit(3);
+}
+
 /// Goes from within a text behind its closing quote. Calls `plain(from, size)` with up to a window of characters that stand for themselves,
 /// and `escaped(character)` with the others.
 template <class Plain, class Escaped>

@@ -175,10 +175,10 @@ class JsonValues {
     return true;
   }
   bool hex(std::uint32_t& code) {
-    if (end_ - at_ < 4) return false;
-    const auto [end, error] = std::from_chars(at_, at_ + 4, code, 16);
-    if (end != at_ + 4) return false;
-    at_ = end;
+    const std::int32_t unit = end_ - at_ < 4 ? -1 : usual_json::code_unit(at_);
+    if (unit < 0) return false;
+    code = static_cast<std::uint32_t>(unit);
+    at_ += 4;
     return true;
   }
 

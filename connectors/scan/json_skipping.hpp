@@ -39,15 +39,7 @@ inline const char* word(const char* at) {
 }
 
 /// Whether what follows a backslash is an escape. Half a surrogate pair is one, as for all of Weir's readers.
-inline bool is_escape(const char* at) {
-  static constexpr std::array<std::uint8_t, 256> kIsHex = [] {
-    std::array<std::uint8_t, 256> is_hex{};
-    for (const char c : std::string_view("0123456789abcdefABCDEF")) is_hex[static_cast<unsigned char>(c)] = 1;
-    return is_hex;
-  }();
-  const auto hex = [at](int index) { return kIsHex[static_cast<unsigned char>(at[index])]; };
-  return *at == 'u' ? (hex(1) & hex(2) & hex(3) & hex(4)) != 0 : usual_json::unescaped(*at) != '\0';
-}
+inline bool is_escape(const char* at) { return *at == 'u' ? usual_json::code_unit(at + 1) >= 0 : usual_json::unescaped(*at) != '\0'; }
 
 /// Among 32 bytes.
 template <class Masks>

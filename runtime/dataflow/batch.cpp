@@ -60,7 +60,9 @@ std::vector<std::uint32_t> prepare_parts(const AnyBatch& from, const std::vector
   std::vector<std::uint32_t> counts(to.size());
   if (to.size() <= kFewParts) {
     for (std::uint32_t part = 0; part < to.size(); ++part) {
-      for (const std::uint32_t target : targets) counts[part] += target == part ? 1 : 0;
+      std::uint32_t count = 0;  // in a register, so that the loop takes vectors
+      for (const std::uint32_t target : targets) count += target == part ? 1 : 0;
+      counts[part] = count;
     }
   } else {
     for (const std::uint32_t target : targets) ++counts[target];

@@ -153,6 +153,7 @@ std::optional<WrittenNumber> split_written(std::string_view text) {
 std::string to_text(DecimalType type) { return "decimal(" + std::to_string(type.precision) + "," + std::to_string(type.scale) + ")"; }
 
 Result<Int128> rescale(Scaled number, DecimalType to, Rounding rounding) {
+  if (number.scale == to.scale && magnitude_of(number.units) < ten_to(to.precision)) return number.units;
   return fitted_units(LongNumber::of(number.units), number.scale, to, rounding);
 }
 

@@ -75,6 +75,9 @@ def processor_seconds(engine, run):
     def used():
         return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
 
+    if run.feed.written_as:  # once untimed: a virtual machine pays its host for memory that it has not used of late
+        run.clear()
+        ENGINES[engine](run)
     run.clear()
     into_page_cache(run.input)
     before = used()
