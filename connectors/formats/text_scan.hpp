@@ -34,9 +34,8 @@ class ShortText {
   }
 
   std::size_t size() const { return size_; }
-  /// kSize bytes, and a bit for each that belongs to it.
+  /// kSize bytes can be read there.
   const char* data() const { return bytes_.data(); }
-  std::uint32_t mask() const { return used_; }
   friend bool operator==(const ShortText&, const ShortText&) = default;
 
   /// Whether the bytes from `at` to `end` begin with it. Quicker where 32 can be read.

@@ -122,7 +122,7 @@ class UsualJsonRows {
       const Party party = parties[--waiting];
       const JsonStep& step = steps[party.step];
       const auto size = static_cast<std::uint32_t>(step.before.size());
-      const JsonLockstep<Masks> lockstep(block.cursors, {step.before.data(), step.before.mask(), size, party.lead});
+      const JsonLockstep<Masks> lockstep(block.cursors, {step.before.data(), size, party.lead});
       RowSet stopped = party.rows;
       if (party.step != 0) {
         const RowSet tried = step.other != 0 ? lockstep.matching(party.rows) : party.rows;

@@ -62,6 +62,14 @@ class PortableMasks {
   static std::uint64_t below_or_equal(const char* at, signed char limit, signed char flip, char c) {
     return mask([=](int from) { return ((load(at + from) ^ flip) < limit) | (load(at + from) == static_cast<signed char>(c)); });
   }
+  /// The index of its lowest bit, or 64.
+  static std::size_t first_below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    for (std::size_t from = 0; from < kMaskBytes; from += sizeof(Vector)) {
+      const auto [low, high] = words(((load(at + from) ^ flip) < limit) | (load(at + from) == static_cast<signed char>(c)));
+      if ((low | high) != 0) return from + (low != 0 ? lowest(low) : 64 + lowest(high)) / 8;
+    }
+    return kMaskBytes;
+  }
   static std::uint64_t beyond_ascii(const char* at) { return below(at, 0); }
   static std::uint64_t among(const char* at, const CharacterSet& set) {
     return mask([&](int from) {
@@ -75,8 +83,14 @@ class PortableMasks {
   static std::uint32_t half_below(const char* at, signed char limit, signed char flip = 0) {
     return static_cast<std::uint32_t>(below(at, limit, flip));
   }
-  static std::uint32_t same(const char* at, const char* other) {
-    return static_cast<std::uint32_t>(bits(load(at) == load(other)) | bits(load(at + 16) == load(other + 16)) << 16);
+  /// Whether the first `size` of them are those of `other`.
+  static bool same(const char* at, const char* other, std::uint32_t size) {
+    constexpr Vector kPlaces = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15};
+    const auto differences = [=](int from) {
+      return (load(at + from) != load(other + from)) & (kPlaces < static_cast<signed char>(static_cast<int>(size) - from));
+    };
+    const auto [low, high] = words(differences(0) | differences(16));
+    return (low | high) == 0;
   }
   /// The index of the lowest bit, or at least 63 if there is none; std::countr_zero would branch on that.
   static std::size_t lowest(std::uint64_t mask) { return static_cast<std::size_t>(__builtin_ctzll(mask | std::uint64_t{1} << 63)); }
@@ -120,10 +134,11 @@ class PortableMasks {
     std::memcpy(&bytes, at, sizeof bytes);
     return bytes;
   }
+  static std::array<std::uint64_t, 2> words(auto truths) { return std::bit_cast<std::array<std::uint64_t, 2>>(truths); }
   static std::uint64_t bits(auto truths) {
     const auto gather = [](std::uint64_t word) { return (word & 0x8040201008040201) * 0x0101010101010101 >> 56; };
-    const auto words = std::bit_cast<std::array<std::uint64_t, 2>>(truths);
-    return gather(words[0]) | gather(words[1]) << 8;
+    const auto [low, high] = words(truths);
+    return gather(low) | gather(high) << 8;
   }
   static std::uint64_t mask(auto test) { return bits(test(0)) | bits(test(16)) << 16 | bits(test(32)) << 32 | bits(test(48)) << 48; }
 };
@@ -141,6 +156,9 @@ class Avx2Masks {
   static std::uint64_t below_or_equal(const char* at, signed char limit, signed char flip, char c) {
     return half_below_or_equal(at, limit, flip, c) | std::uint64_t{half_below_or_equal(at + 32, limit, flip, c)} << 32;
   }
+  static std::size_t first_below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    return lowest(below_or_equal(at, limit, flip, c));
+  }
   [[WEIR_AVX2]] static std::uint64_t beyond_ascii(const char* at) { return bits(load(at)) | std::uint64_t{bits(load(at + 32))} << 32; }
   static std::uint64_t among(const char* at, const CharacterSet& set) {
     return half_among(at, set) | std::uint64_t{half_among(at + 32, set)} << 32;
@@ -149,7 +167,9 @@ class Avx2Masks {
   [[WEIR_AVX2]] static std::uint32_t half_below(const char* at, signed char limit, signed char flip = 0) {
     return bits(_mm256_cmpgt_epi8(_mm256_set1_epi8(limit), load(at) ^ _mm256_set1_epi8(flip)));
   }
-  [[WEIR_AVX2]] static std::uint32_t same(const char* at, const char* other) { return bits(_mm256_cmpeq_epi8(load(at), load(other))); }
+  [[WEIR_AVX2]] static bool same(const char* at, const char* other, std::uint32_t size) {
+    return (~bits(_mm256_cmpeq_epi8(load(at), load(other))) & _bzhi_u32(~0U, size)) == 0;
+  }
   [[WEIR_AVX2]] static std::size_t lowest(std::uint64_t mask) { return _tzcnt_u64(mask); }
   [[WEIR_AVX2]] static std::uint64_t prefix_xor(std::uint64_t mask) {
     const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi64_si128(static_cast<std::int64_t>(mask)), _mm_set1_epi8(-1), 0);
@@ -215,6 +235,9 @@ class Avx512Masks : public Avx2Masks {
   }
   static std::uint64_t below_or_equal(const char* at, signed char limit, signed char flip, char c) {
     return below(at, limit, flip) | equal(at, c);
+  }
+  static std::size_t first_below_or_equal(const char* at, signed char limit, signed char flip, char c) {
+    return lowest(below_or_equal(at, limit, flip, c));
   }
   [[WEIR_AVX512]] static std::uint64_t beyond_ascii(const char* at) { return _mm512_movepi8_mask(_mm512_loadu_si512(at)); }
   [[WEIR_AVX512]] static std::uint64_t among(const char* at, const CharacterSet& set) {

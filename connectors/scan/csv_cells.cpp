@@ -57,14 +57,15 @@ CsvCells::CsvCells(const CsvSyntax& syntax, std::size_t width, InstructionSet se
 // Three short loops are faster than a long one, since the processor overlaps more of their turns.
 template <class Masks>
 void CsvCells::find_ends(std::size_t end, std::size_t most, CsvQuoting& quoting) {
-  constexpr std::size_t kBlocks = 32;  // at a time; those behind the last row are looked at in vain
+  constexpr std::size_t kPartBytes = 8 * kMaskBytes;  // of the step for each block at a time; those behind a fault are looked at in vain
+  const std::size_t together = (end - seen_.bytes + kPartBytes - 1) / kPartBytes;
   const char delimiter = syntax_.delimiter;
   const char quote = syntax_.quote.value_or('"');
   const std::uint64_t is_quote = syntax_.quote ? ~std::uint64_t{0} : 0;
-  std::array<CsvBlock, kBlocks> blocks;
+  std::array<CsvBlock, kMostBlockBytes / kPartBytes> blocks;
   while (seen_.bytes < end && seen_.row_ends < most && !seen_.has_fault) {
     const char* const text = text_ + seen_.bytes;
-    std::span<CsvBlock> some(blocks.data(), std::min(kBlocks, (end - seen_.bytes + kMaskBytes - 1) / kMaskBytes));
+    std::span<CsvBlock> some(blocks.data(), std::min(together, (end - seen_.bytes + kMaskBytes - 1) / kMaskBytes));
     std::uint64_t any_quotes = 0;
     std::uint64_t any_rare = 0;  // CR, or not ASCII
     for (const char* at = text; CsvBlock& block : some) {

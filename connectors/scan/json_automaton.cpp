@@ -40,7 +40,6 @@ class JsonAutomaton::StretchReader {
     made_.stretch = rest_.substr(0, at_);
     const std::size_t tail_bytes = std::min(at_, made_.tail.size());
     made_.stretch.copy(made_.tail.data(), tail_bytes, at_ - tail_bytes);
-    made_.tail_mask = static_cast<std::uint32_t>(first_bits(tail_bytes));
     made_.to = state_;
     made_.is_kept = state_->interest != JsonInterest::None;
     made_.kept_bytes = made_.kept.size();

@@ -40,7 +40,6 @@ class JsonAutomaton {
 
     // What most values need lies in one cache line.
     std::array<char, kTailBytes> tail{};  // of the stretch
-    std::uint32_t tail_mask = 0;          // a bit for each byte that counts
     std::uint16_t bytes = 0;              // of the stretch
     Value value = Value::End;
     bool is_passed = false;       // nothing of the stretch or the value is kept, and it does not choose

@@ -14,9 +14,8 @@ namespace weir {
 
 /// The bytes that stand before a value, or the last of them.
 struct JsonStretch {
-  const char* bytes;   // 32
-  std::uint32_t mask;  // a bit for each that counts
-  std::uint32_t size;
+  const char* bytes;   // 32 can be read there
+  std::uint32_t size;  // up to 32
   std::uint32_t lead;  // bytes from a cursor to the stretch
 };
 
@@ -84,6 +83,13 @@ class JsonLockstep {
     return found.plain | (found.unusual & ~failed);
   }
 
+  /// For a row alone: the end of the text that begins at `at`, or null.
+  static const char* behind_text(const char* at) {
+    if (*at != '"') return nullptr;
+    at = first_stop(at + 1) + 1;
+    return at[-1] == '"' || pass_escapes(at) ? at : nullptr;
+  }
+
  private:
   struct Texts {
     RowSet plain;
@@ -96,9 +102,16 @@ class JsonLockstep {
 
   /// Quotes, backslashes and control characters.
   static std::uint64_t stops_at(const char* at) { return Masks::below_or_equal(at, kBehindQuote, kFlip, '\\'); }
+  /// Before the first of them, and 64 at most.
+  static std::size_t plain_bytes(const char* at) { return Masks::first_below_or_equal(at, kBehindQuote, kFlip, '\\'); }
+  static const char* first_stop(const char* at) {
+    std::size_t plain = plain_bytes(at);
+    while (plain == kMaskBytes) plain = plain_bytes(at += kMaskBytes);
+    return at + plain;
+  }
 
   std::size_t value_offset() const { return std::size_t{stretch_.lead} + stretch_.size; }
-  bool matches(const char* cursor) const { return (~Masks::same(cursor + stretch_.lead, stretch_.bytes) & stretch_.mask) == 0; }
+  bool matches(const char* cursor) const { return Masks::same(cursor + stretch_.lead, stretch_.bytes, stretch_.size); }
 
   /// Returns the rows that lack the stretch, or whose value `take(at, row)` refuses.
   template <class Take>
@@ -120,17 +133,14 @@ class JsonLockstep {
     RowSet plain = 0;
     rows &= ~for_values(rows, [&](const char* at, std::size_t row) {
       if (*at != '"') return false;
-      const char* const stop = at + 1 + Masks::lowest(stops_at(at + 1));
+      const char* const stop = at + 1 + plain_bytes(at + 1);
       begins[row] = at + 1;
       cursors.at[row] = stop + 1;
       plain |= RowSet{*stop == '"'} << row;
       return true;
     });
     plain |= rows_where(rows & ~plain, [&](std::size_t row) {
-      const char* stop = cursors.at[row] - 1;
-      std::uint64_t found = stops_at(stop);
-      while (found == 0) found = stops_at(stop += kMaskBytes);
-      stop += Masks::lowest(found);
+      const char* const stop = first_stop(cursors.at[row] - 1);
       cursors.at[row] = stop + 1;
       return *stop == '"';
     });

@@ -17,6 +17,10 @@ class JsonProjection::Walk {
     for (go_to(automaton_.start(), rows); waiting_ > 0;) {
       State& state = *agenda_[--waiting_];
       rows = std::exchange(state.rows, 0);
+      if (std::popcount(rows) <= kFewRows) {
+        const std::uint32_t meeting_rank = waiting_ == 0 ? UINT32_MAX : agenda_[waiting_ - 1]->rank;
+        rows = rows_where(rows, [&](std::size_t row) { return !pass_alone(state, row, meeting_rank); });
+      }
       for (const Transition* known = state.first; rows != 0;) {
         const bool is_known = known != nullptr;
         const std::size_t row = first_row(rows);
@@ -34,6 +38,7 @@ class JsonProjection::Walk {
   using Lockstep = JsonLockstep<Masks>;
 
   static constexpr std::size_t kTail = Transition::kTailBytes;
+  static constexpr int kFewRows = 2;  // which are faster one after the other
 
   void go_to(State& state, RowSet rows) {
     if (std::exchange(state.rows, state.rows | rows) != 0) return;
@@ -47,13 +52,61 @@ class JsonProjection::Walk {
     return cursors_.at[row] < cursors_.end[row] ? automaton_.learn(state, {cursors_.at[row], cursors_.end[row]}) : nullptr;
   }
 
+  /// Passes values of which nothing is kept, as in one row's long list, up to the rank at which others wait. Returns whether it has passed any.
+  bool pass_alone(State& from, std::size_t row, std::uint32_t meeting_rank) {
+    const char* at = cursors_.at[row];
+    State* state = &from;
+    std::size_t values = 0;
+    for (const Transition* transition = state->first; transition != nullptr;) {
+      const char* const behind = behind_value(*transition, at);
+      if (behind == nullptr) {
+        transition = transition->other;
+        continue;
+      }
+      State* next = transition->to;
+      if (!transition->is_passed) {
+        const bool only_chooses = transition->chooses && transition->kept_bytes == 0;
+        next = only_chooses ? automaton_.behind_name(*transition, {at + transition->bytes + 1, behind - 1}) : nullptr;
+      }
+      if (next == nullptr) break;
+      const bool is_irregular = transition != state->first && transition != state->first->other;  // others will not stay with it
+      at = behind;
+      state = next;
+      ++values;
+      transition = state->rank < meeting_rank || is_irregular ? state->first : nullptr;
+    }
+    if (values == 0) return false;
+    cursors_.at[row] = at;
+    walked_.values += values;
+    go_to(*state, only_row(row));
+    return true;
+  }
+
+  /// Null if the row goes on otherwise, or ends.
+  static const char* behind_value(const Transition& transition, const char* at) {
+    const std::uint32_t lead = transition.bytes - std::min<std::uint32_t>(transition.bytes, kTail);
+    for (std::uint32_t done = 0; done < lead; done += kTail) {
+      if (!Masks::same(at + done, transition.stretch.data() + done, kTail)) return nullptr;
+    }
+    if (!Masks::same(at + lead, transition.tail.data(), transition.bytes - lead)) return nullptr;
+    at += transition.bytes;
+    switch (transition.value) {
+      case Transition::Value::Text: return Lockstep::behind_text(at);
+      case Transition::Value::Word: return json_skipping::word(at);
+      case Transition::Value::Count: return json_skipping::count<Masks>(at);
+      case Transition::Value::Scalar: return json_skipping::scalar<Masks>(at);
+      case Transition::Value::End: break;
+    }
+    return nullptr;
+  }
+
   /// Returns the rows that went this way.
   RowSet follow(const Transition& transition, RowSet rows) {
     const std::uint32_t tail_bytes = std::min<std::uint32_t>(transition.bytes, kTail);
     const std::uint32_t lead = transition.bytes - tail_bytes;
     for (std::uint32_t done = 0; done < lead; done += kTail)
-      rows = Lockstep(cursors_, {transition.stretch.data() + done, ~0U, kTail, done}).matching(rows);
-    const Lockstep lockstep(cursors_, {transition.tail.data(), transition.tail_mask, tail_bytes, lead});
+      rows = Lockstep(cursors_, {transition.stretch.data() + done, kTail, done}).matching(rows);
+    const Lockstep lockstep(cursors_, {transition.tail.data(), tail_bytes, lead});
     if (transition.other != nullptr) rows = sort_out(transition, lockstep, rows);
     if (rows == 0) return 0;
     if (!transition.is_passed) for_rows(rows, [&](std::size_t row) { values_[row] = cursors_.at[row] + transition.bytes; });
