@@ -130,7 +130,10 @@ std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std
     return extend == nullptr ? cells.read(rows, quickly, carefully) : CsvCells::Column::read(rows, carefully);
   };
   const auto whole_cell = [](auto read) {
-    return [read](std::string_view text, void* value) { return read(text.data(), value) == text.data() + text.size(); };
+    return [read](std::string_view text, void* value) {
+      const char* const at = text.data();
+      return read(at, value) == at + text.size();
+    };
   };
   const auto integers = [&]<class Integer>(Integer) {
     return each(whole_cell([](const char* at, void* value) { return usual_json::read_count<Integer, Masks>(at, value); }),
@@ -142,7 +145,8 @@ std::size_t CsvRowParser::read_column(std::size_t index, std::byte* records, std
       return true;
     };
     const auto assign_short = [=](std::string_view text, void* value) {  // without a branch on the length
-      return assign({text.data(), std::min<std::size_t>(text.size(), short_bytes)}, value) && text.size() <= short_bytes;
+      return assign(std::string_view(text.begin(), text.begin() + std::min<std::size_t>(text.size(), short_bytes)), value) &&
+             text.size() <= short_bytes;
     };
     return each(assign_short, assign);
   };

@@ -269,14 +269,13 @@ class DirectJson::Reading : private JsonValues {
 
   bool tuple(Place& place, void* tuple) {
     auto next = place.parts.begin();
-    return elements('[', ']',
-                    [&] {
-                      if (next == place.parts.end()) return false;
-                      const bool read = part(*next, static_cast<std::byte*>(tuple) + next->offset);
-                      ++next;
-                      return read;
-                    }) &&
-           next == place.parts.end();
+    const bool is_read = elements('[', ']', [&] {
+      if (next == place.parts.end()) return false;
+      const bool read = part(*next, static_cast<std::byte*>(tuple) + next->offset);
+      ++next;
+      return read;
+    });
+    return is_read && next == place.parts.end();
   }
 
   /// What no field asks for is checked all the same: a row that is no JSON is refused.

@@ -51,6 +51,7 @@ def twice(file):
 def measure(name, options):
     """Returns for each round how many times the rate of one core these have: one file at parallelism 2, two files, two copies."""
     small, large, _ = write_files(name, options)
+    os.sync()  # or the first round shares its cores with the writing
     once, both = (large, small), (twice(large), twice(small))
 
     def more_seconds(files, *how):

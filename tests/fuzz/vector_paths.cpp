@@ -276,8 +276,8 @@ TEST_CASE("lines of JSON give the same columns, errors and warnings together as 
                          {"maybe", DataType::of(TypeId::Double)},
                          {"note", DataType::of(TypeId::VarChar)},
                          {"owner", DataType::row({{"name", DataType::of(TypeId::VarChar)}})}};
-  std::vector<FieldPath> wanted;
-  for (std::uint32_t index = 0; index < fields.size(); ++index) wanted.push_back({index});
+  std::vector<FieldPath> wanted(fields.size());
+  for (std::uint32_t index = 0; index < fields.size(); ++index) wanted[index] = {index};
   for (std::uint64_t seed = 1; seed <= rounds(150); ++seed) {
     CAPTURE(seed);
     Draw draw(seed);

@@ -191,7 +191,7 @@ TEST_CASE("among many usual messages each odd one is one record or one bad row, 
   for (std::int64_t offset = 0; offset < 3000; ++offset) {
     const std::string channel = offset == 1500 ? std::string(200'000, 'c') : "a";
     const std::string usual = R"({"channel":")" + channel + R"(","price":)" + std::to_string(offset) + "}";
-    const std::array<std::string, 4> wrong = {usual + "\n" + usual, "", usual.substr(0, 20), usual + usual};
+    const std::array<std::string, 4> wrong = {(usual + '\n').append(usual), "", usual.substr(0, 20), usual + usual};
     const std::array<std::string, 4> right = {usual + "\r", std::string("\0\0\0\0\1", 5) + usual, " " + usual, "{\n" + usual.substr(1)};
     const bool is_wrong = offset % 89 == 88 || (offset > 1000 && offset < 1200);
     messages.push_back({.value = is_wrong ? wrong[offset % 4] : offset % 97 == 96 ? right[offset % (offset > 2500 ? 4 : 3)] : usual});

@@ -248,11 +248,13 @@ class CsvDecoder final : public RowDecoder {
           });
     };
     const auto counts = []<class Integer>(std::string_view text, Integer& entry) {
-      return usual_json::read_count<Integer, Masks>(text.data(), &entry) == text.data() + text.size();
+      const char* const at = text.data();
+      return usual_json::read_count<Integer, Masks>(at, &entry) == at + text.size();
     };
     if (is_text) {
       return each(std::type_identity<Text>(), [](std::string_view text, Text& entry) {
-        entry = Text::inside(text.data(), static_cast<std::uint32_t>(std::min<std::size_t>(text.size(), Text::kInside)));
+        const char* const at = text.data();
+        entry = Text::inside(at, static_cast<std::uint32_t>(std::min<std::size_t>(text.size(), Text::kInside)));
         return text.size() - 1 < Text::kInside;
       });
     }
@@ -261,7 +263,8 @@ class CsvDecoder final : public RowDecoder {
       case FieldReader::Usual::BigInt: return each(std::type_identity<std::int64_t>(), counts);
       case FieldReader::Usual::Double:
         return each(std::type_identity<double>(), [](std::string_view text, double& entry) {
-          return usual_json::read_short_real<Masks>(text.data(), entry) == text.data() + text.size();
+          const char* const at = text.data();
+          return usual_json::read_short_real<Masks>(at, entry) == at + text.size();
         });
       default: return CsvCells::Column::read(rows, carefully);
     }
