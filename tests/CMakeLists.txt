@@ -162,8 +162,10 @@ if(WEIR_BUILD_TESTS)
   endif()
   weir_add_tests(fuzz TIMEOUT 300 LINK weir_sql)
   # Some of these cases take the instruction set that a job would.
-  add_test(NAME fuzz/vector_paths_portable COMMAND fuzz "--source-file=*/tests/fuzz/vector_paths.cpp")
-  set_tests_properties(fuzz/vector_paths_portable PROPERTIES LABELS fuzz TIMEOUT 1200 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR_VECTORS=portable")
+  foreach(file direct_json vector_paths)
+    add_test(NAME fuzz/${file}_portable COMMAND fuzz "--source-file=*/tests/fuzz/${file}.cpp")
+    set_tests_properties(fuzz/${file}_portable PROPERTIES LABELS fuzz TIMEOUT 1200 ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR_VECTORS=portable")
+  endforeach()
 
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME layering COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py")
