@@ -10,6 +10,7 @@
 #include <charconv>
 #include <cstring>
 
+#include <weir/base/hex.hpp>
 #include <weir/connectors/byte_masks.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/record/text.hpp>
@@ -172,7 +173,7 @@ inline std::int32_t code_unit(const char* at) {
   static constexpr std::array<std::int8_t, 256> kValues = [] {
     std::array<std::int8_t, 256> values{};
     values.fill(-1);
-    for (std::int8_t value = 0; value < 16; ++value) values["0123456789abcdef"[value]] = values["0123456789ABCDEF"[value]] = value;
+    for (std::int8_t value = 0; value < 16; ++value) values[kHexDigits[value]] = values[kUpperHexDigits[value]] = value;
     return values;
   }();
   const auto digit = [at](int index) { return std::int32_t{kValues[static_cast<unsigned char>(at[index])]}; };

@@ -223,8 +223,7 @@ class JsonColumns::Reading : public JsonScan {
     const bool is_read = member(place, row);
     found_ = found;
     const auto what = !is_wanted ? JsonStep::What::Skipped : place->reader ? JsonStep::What::Simple : JsonStep::What::Value;
-    const FieldReader::Usual usual = what == JsonStep::What::Simple ? place->reader->usual() : FieldReader::Usual::None;
-    found_->push_back({begin, at_, what, 0, nullptr, is_wanted ? place : nullptr, static_cast<std::uint8_t>(usual)});
+    found_->push_back({begin, at_, what, 0, nullptr, is_wanted ? place : nullptr});
     return is_read;
   }
 
