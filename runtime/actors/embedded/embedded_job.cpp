@@ -16,6 +16,7 @@
 #include <weir/actors/embedded_views.hpp>
 #include <weir/actors/job_actor.hpp>
 #include <weir/actors/messages.hpp>
+#include <weir/actors/scheduler.hpp>
 #include <weir/actors/writer_actor.hpp>
 
 namespace weir {
@@ -57,7 +58,7 @@ caf::actor_system_config make_config(std::uint32_t threads) {
   require_threads(threads);
   config.set("scheduler.max-threads", static_cast<std::size_t>(threads));
   config.set("scheduler.max-throughput", std::size_t{32});  // messages before another actor gets its turn
-  config.set("scheduler.policy", caf::atom("sharing"));     // beats stealing on few cores
+  use_run_queue(config);
   return config;
 }
 

@@ -11,6 +11,7 @@
 #include <caf/io/all.hpp>
 
 #include <weir/actors/remote_messages.hpp>
+#include <weir/actors/scheduler.hpp>
 
 /// Takes the place of CAF's own function, which returns the id of the root file system. By a hash of that and of the network's hardware
 /// addresses, and by the process id, CAF tells processes apart; in containers that share their host's network all of it is the same.
@@ -28,7 +29,7 @@ ActorProcessConfig::ActorProcessConfig(const ActorProcessOptions& options) {
   const std::uint32_t threads = options.threads > 0 ? options.threads : std::max(1U, std::thread::hardware_concurrency());
   set("scheduler.max-threads", static_cast<std::size_t>(threads));
   set("scheduler.max-throughput", std::size_t{6});   // messages before another actor gets its turn; a task's may take 2 ms each
-  set("scheduler.policy", caf::atom("sharing"));     // beats stealing on few cores
+  use_run_queue(*this);
   set("middleman.enable-automatic-connections", false);
   set("middleman.heartbeat-interval", std::chrono::duration_cast<caf::timespan>(options.heartbeat));
   set("middleman.connection-timeout", caf::timespan(0));  // a long message would be silence; connection_watch.hpp knows better

@@ -1,56 +1,43 @@
 #include <weir/actors/stand_in.hpp>
 
-#include <mutex>
 #include <system_error>
 #include <thread>
 
 #include <caf/actor_system.hpp>
 #include <caf/execution_unit.hpp>
-#include <caf/policy/work_sharing.hpp>
-#include <caf/scheduler/coordinator.hpp>
+#include <caf/scheduler/abstract_coordinator.hpp>
+
+#include <weir/actors/run_queue.hpp>
+#include <weir/actors/scheduler.hpp>
 
 namespace weir {
 
-using Scheduler = caf::scheduler::coordinator<caf::policy::work_sharing>;
-
 class StandIn::Unit final : public caf::execution_unit {
  public:
-  explicit Unit(Scheduler& scheduler) : execution_unit(&scheduler.system()), scheduler_(scheduler) {}
+  Unit(caf::actor_system& system, RunQueue& queue) : execution_unit(&system), queue_(queue) { queue_.open(place_); }
 
-  void exec_later(caf::resumable* actor) override { system().scheduler().enqueue(actor); }
+  void exec_later(caf::resumable* actor) override { queue_.add(actor); }
 
   void run() {
-    while (caf::resumable* actor = next()) {
-      if (actor->resume(this, scheduler_.max_throughput()) == caf::resumable::resume_later) exec_later(actor);
+    while (caf::resumable* actor = queue_.take(place_)) {
+      const auto result = actor->resume(this, system().scheduler().max_throughput());
+      queue_.end_turn(actor);
+      if (result == caf::resumable::resume_later) exec_later(actor);
       else intrusive_ptr_release(actor);
     }
   }
 
-  void stop() {
-    const std::lock_guard lock(scheduler_.data().lock);
-    stopped_ = true;
-    scheduler_.data().cv.notify_all();
-  }
+  void stop() { queue_.close(place_); }
 
  private:
-  caf::resumable* next() {
-    auto& shared = scheduler_.data();
-    std::unique_lock lock(shared.lock);
-    shared.cv.wait(lock, [&] { return stopped_ || !shared.queue.empty(); });
-    if (stopped_) return nullptr;
-    caf::resumable* actor = shared.queue.front();
-    shared.queue.pop_front();
-    return actor;
-  }
-
-  Scheduler& scheduler_;
-  bool stopped_ = false;  // guarded by the scheduler's lock
+  RunQueue& queue_;
+  RunQueue::StandInPlace place_;
 };
 
 std::unique_ptr<StandIn> StandIn::start(caf::actor_system& system) {
-  auto* scheduler = dynamic_cast<Scheduler*>(&system.scheduler());
-  if (scheduler == nullptr) return nullptr;
-  auto unit = std::make_shared<Unit>(*scheduler);
+  RunQueue* const queue = run_queue_of(system);
+  if (queue == nullptr) return nullptr;
+  auto unit = std::make_shared<Unit>(system, *queue);
   system.inc_detached_threads();  // the system waits for it before it goes
   try {
     std::thread([unit, &system] {
@@ -58,6 +45,7 @@ std::unique_ptr<StandIn> StandIn::start(caf::actor_system& system) {
       system.dec_detached_threads();
     }).detach();
   } catch (const std::system_error&) {
+    unit->stop();
     system.dec_detached_threads();
     return nullptr;
   }

@@ -10,7 +10,7 @@ namespace weir {
 
 class StandIn {
  public:
-  /// Null when the operating system refuses a thread, or the scheduler has no queue that all its threads share.
+  /// Null when the operating system refuses a thread, or the scheduler has no RunQueue.
   static std::unique_ptr<StandIn> start(caf::actor_system& system);
   /// Returns at once; the thread ends after the turn of the actor it runs.
   ~StandIn();

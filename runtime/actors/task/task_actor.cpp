@@ -12,6 +12,8 @@
 #include <weir/actors/link_actor.hpp>
 #include <weir/actors/messages.hpp>
 #include <weir/actors/parcels.hpp>
+#include <weir/actors/run_queue.hpp>
+#include <weir/actors/scheduler.hpp>
 #include <weir/actors/task_reporter.hpp>
 #include <weir/actors/task_views.hpp>
 #include <weir/base/clock.hpp>
@@ -182,6 +184,7 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
 
   void go() {
     running_ = true;
+    choose_aim();
     if (task_ && !failed_) reporter_.start(ticks_ns());
     schedule();
   }
@@ -290,6 +293,12 @@ class TaskShell final : public TaskEnvironment, public LatePublishing, public Ch
   std::int64_t call_began_ns() { return cell().call.began_ns.load(std::memory_order_relaxed); }
 
   void limit_alignment(Task& task) { task.set_alignment_limit(views_.alignment_limit(options_.task.alignment_limit, now())); }
+
+  /// A parallelism above 1 asks for more cores, whatever they cost. A process runs one job.
+  void choose_aim() {
+    const bool is_parallel = options_.plan->tasks.size() > options_.plan->vertices.size();
+    if (RunQueue* queue = run_queue_of(self_->system())) queue->aim_at(is_parallel ? RunQueue::Aim::Speed : RunQueue::Aim::Economy);
+  }
 
   /// Whether all is published; only then does the job hear of it.
   bool publish(Task& task, CheckpointId checkpoint) {
