@@ -52,6 +52,9 @@ weir::Collection<Event> prepared(const GeneratorOptions& options) {
   return weir::collection(std::move(events), kSplits);
 }
 
+/// A lambda is inlined into the operator's loop, unlike a pointer to the member function.
+constexpr auto time_of = [](const Event& event) { return event.date_time(); };
+
 std::array<weir::Stream<Event>, 3> kinds(const weir::Stream<Event>& events) {
   return events.split([](const Event& event) { return event.event_type == EventType::Bid; },
                       [](const Event& event) { return event.event_type == EventType::Auction; });
@@ -78,7 +81,6 @@ weir::Duration Events::out_of_orderness() const {
 }
 
 Site::Site(weir::Pipeline& pipeline, const Events& events)
-    : pipeline_(pipeline),
-      kinds_(kinds(events.read(pipeline).event_time(&Event::date_time, {.out_of_orderness = events.out_of_orderness()}))) {}
+    : pipeline_(pipeline), kinds_(kinds(events.read(pipeline).event_time(time_of, {.out_of_orderness = events.out_of_orderness()}))) {}
 
 }  // namespace nexmark

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include <weir/base/make_as.hpp>
 #include <weir/operators/stream.hpp>
@@ -20,24 +21,15 @@ class AssignEventTime final : public WatermarkMaker {
   void process(BatchPtr batch, std::uint32_t) override {
     auto& in = batch_of<T>(*batch);
     SplitTimes::Entry& split = split_of(in);
+    read_times(in);
     EventTime greatest = split.second.greatest;
     std::size_t start = 0;
-    const T* const records = in.records.data();
-    for (std::size_t i = 0; sizeof(T) > kLine && i < std::min(kAhead, in.records.size()); ++i) prefetch(records + i);
-    for (std::size_t i = 0; i < in.records.size(); ++i) {
-      // Often the first to read records, which may come from far away; how far ahead is not critical.
-      if (i + kAhead < in.records.size()) prefetch(records + i + kAhead);
-      const EventTime time = weir::event_time_of(std::invoke(time_of_, in.records[i]));
-      in.times[i] = time;
-      if (time.ms <= bound(greatest).ms) {
-        if (time == EventTime::min()) fail_no_time();  // always found here: no bound is less
-        if (advance(split, greatest)) {
-          emit_range(in, start, i);
-          start = i;
-          tell();
-        }
+    for (std::size_t i = 0; (i = find_late(in.times, i, greatest)) < in.times.size(); ++i) {
+      if (advance(split, greatest)) {
+        emit_range(in, std::exchange(start, i), i);
+        tell();
       }
-      greatest = std::max(greatest, time);
+      greatest = std::max(greatest, in.times[i]);
     }
     const bool rose = advance(split, greatest);
     if (start == 0) context().emit(0, std::move(batch));
@@ -54,6 +46,18 @@ class AssignEventTime final : public WatermarkMaker {
     __builtin_prefetch(record);
     if constexpr (sizeof(T) > kLine) __builtin_prefetch(reinterpret_cast<const char*>(record) + kLine);
     if constexpr (sizeof(T) > 2 * kLine) __builtin_prefetch(reinterpret_cast<const char*>(record) + 3 * kLine / 2);
+  }
+
+  /// Often the first to read records, which may come from far away; how far ahead it fetches them is not critical.
+  void read_times(Batch<T>& in) {
+    const T* const records = in.records.data();
+    const std::size_t count = in.records.size();
+    EventTime* const times = in.times.data();
+    for (std::size_t i = 0; sizeof(T) > kLine && i < std::min(kAhead, count); ++i) prefetch(records + i);
+    for (std::size_t i = 0; i < count; ++i) {
+      if (i + kAhead < count) prefetch(records + i + kAhead);
+      times[i] = weir::event_time_of(std::invoke(time_of_, records[i]));
+    }
   }
 
   EventTime time_of_first(const AnyBatch& batch) const override {

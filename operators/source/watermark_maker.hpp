@@ -72,6 +72,8 @@ class WatermarkMaker : public ContextOperator {
   EventTime bound(EventTime greatest) const {
     return greatest == EventTime::min() ? greatest : greatest - options_.out_of_orderness - Duration(1);
   }
+  /// The first time from `from` on that the greatest before it makes late, or their number. Raises `greatest` by those before it.
+  std::size_t find_late(const std::vector<EventTime>& times, std::size_t from, EventTime& greatest) const;
   /// The least time stands for none.
   [[noreturn]] static void fail_no_time();
 
