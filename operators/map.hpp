@@ -1,6 +1,8 @@
 // One record in, one record out; the event time stays.
 #pragma once
 
+#include <new>
+
 #include <weir/operators/stream.hpp>
 #include <weir/operators/typed_operator.hpp>
 
@@ -20,10 +22,12 @@ struct Made {
 template <class Out, class In, class F>
 std::vector<Out> map_records(Records<In>& records, F& function) {
   std::vector<Out> made;
-  made.reserve(records.size());
+  if constexpr (Records<Out>::kPicked) made.reserve(records.size());
+  else made.resize(records.size());  // to overwrite a small record is cheaper than to append it
+  [[maybe_unused]] Out* next = made.data();
   const auto add = [&]<class R>(R&& record) {
     if constexpr (Records<Out>::kPicked) made.emplace_back(detail::Made<Out, F, R>{function, std::forward<R>(record)});
-    else made.push_back(std::invoke(function, std::forward<R>(record)));
+    else ::new (static_cast<void*>(next++)) Out(std::invoke(function, std::forward<R>(record)));
   };
   records.consume([&]<class R>(R&& record) {
     if constexpr (std::invocable<F&, R>) add(std::forward<R>(record));

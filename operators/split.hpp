@@ -21,8 +21,8 @@ class Split final : public ContextOperator {
 
   void process(BatchPtr batch, std::uint32_t) override {
     const auto& in = batch_of<T>(*batch);
-    targets_.clear();
-    for (const T& record : in.records) targets_.push_back(port_of(record, std::index_sequence_for<F...>()));
+    targets_.resize(in.records.size());
+    for (std::uint32_t* next = targets_.data(); const T& record : in.records) *next++ = port_of(record, std::index_sequence_for<F...>());
     std::vector<BatchPtr> parts(sizeof...(F) + 1);
     record_type<T>().scatter(*batch, targets_, parts);
     for (std::uint32_t port = 0; port < parts.size(); ++port) this->context().emit(port, std::move(parts[port]));

@@ -134,6 +134,13 @@ class SliceBuffer {
   template <class Fresh>
   void find_run(const KeyRow<K>& keys, std::size_t begin, std::size_t end, Slice slice, Accumulator** found, Fresh& fresh) {
     Bucket& bucket = table_->bucket(chunk_of(slice));
+    if constexpr (std::is_empty_v<K>) {  // all records have the same key
+      const Lookup lookup{hash_of<K>(keys[begin])};
+      const Found at = find(bucket, keys[begin], lookup, slice);
+      std::fill(found + begin, found + end, &at.accumulator);
+      if (at.fresh) fresh(bucket, at.entry, lookup.hash);
+      return;
+    }
     hash_each<K>(
         end - begin, [&](std::size_t i) -> decltype(auto) { return keys[begin + i]; },
         [&](std::size_t i, std::uint64_t hash) { bucket.prefetch(lookups_[begin + i].hash = hash); });

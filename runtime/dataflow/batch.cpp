@@ -28,30 +28,32 @@ std::string to_text(const Origin& origin) {
 namespace detail {
 namespace {
 
-// A counter or a place for each part lies in memory, where each record waits for the one before it. A pass for each part is quicker.
-constexpr std::size_t kFewParts = 3;
+// A counter for each part lies in memory, where each record waits for the one before it. Those of a few parts fit into one register.
+constexpr std::size_t kFewParts = 4;
+constexpr unsigned kCounterBits = 16;
 
-/// Writes `value(i)` for each record of a part; `to` has as many places.
+/// Writes `value(i)` to the next place of the part targets[i]. `next` has the first place of each.
 template <class Value, class ValueOf>
-void gather_part(const std::vector<std::uint32_t>& targets, std::uint32_t part, std::span<Value> to, ValueOf value) {
-  for (std::size_t i = 0, done = 0; done < to.size(); ++i) {
-    to[done] = value(i);
-    done += targets[i] == part ? 1 : 0;
+void deal_values(std::span<const std::uint32_t> targets, std::vector<Value*> next, ValueOf value) {
+  if (next.size() > kFewParts || targets.size() >> kCounterBits != 0) {
+    for (std::size_t i = 0; i < targets.size(); ++i) *next[targets[i]]++ = value(i);
+    return;
+  }
+  std::uint64_t counters = 0;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const unsigned shift = targets[i] * kCounterBits;
+    next[targets[i]][static_cast<std::uint16_t>(counters >> shift)] = value(i);
+    counters += std::uint64_t{1} << shift;
   }
 }
 
 }  // namespace
 
 void deal_numbers(const std::vector<std::uint32_t>& targets, std::span<const std::span<std::uint32_t>> numbers) {
-  if (numbers.size() <= kFewParts) {
-    for (std::uint32_t part = 0; part < numbers.size(); ++part)
-      gather_part(targets, part, numbers[part], [](std::size_t i) { return static_cast<std::uint32_t>(i); });
-    return;
-  }
   std::vector<std::uint32_t*> next;
   next.reserve(numbers.size());
   for (const std::span<std::uint32_t> part : numbers) next.push_back(part.data());
-  for (std::uint32_t i = 0; i < targets.size(); ++i) *next[targets[i]]++ = i;
+  deal_values(targets, std::move(next), [](std::size_t i) { return static_cast<std::uint32_t>(i); });
 }
 
 void append_times(const AnyBatch& from, AnyBatch& to) { to.times.insert(to.times.end(), from.times.begin(), from.times.end()); }
@@ -82,12 +84,8 @@ void deal_times(const AnyBatch& from, const std::vector<std::uint32_t>& targets,
     const std::size_t before = times.size();
     times.resize(to[part]->size());  // the records are there already
     next[part] = times.data() + before;
-    if (to.size() <= kFewParts)
-      gather_part(targets, static_cast<std::uint32_t>(part), std::span(times).subspan(before),
-                  [&](std::size_t i) { return from.times[i]; });
   }
-  if (to.size() <= kFewParts) return;
-  for (std::size_t i = 0; i < targets.size(); ++i) *next[targets[i]]++ = from.times[i];
+  deal_values(targets, std::move(next), [times = from.times.data()](std::size_t i) { return times[i]; });
 }
 
 void write_rest(const AnyBatch& batch, Columns& block, std::size_t origin) {

@@ -171,8 +171,8 @@ class Records {
   [[gnu::always_inline]] void push_back(T&& record) { own().push_back(std::move(record)); }
 
  private:
-  /// For few records the others are not kept in memory: a batch holds four times what it needs at the most.
-  bool few(std::size_t count) const { return count * 4 < (owner_ ? size_ : own_.size()); }
+  /// For few records the others are not kept in memory: a batch holds four times what it needs at the most. A collection stays anyway.
+  bool few(std::size_t count) const { return count == 0 || count * 4 < (!owner_ ? own_.size() : released_ != nullptr ? size_ : 0); }
   std::uint32_t place(std::size_t i) const { return picks_.empty() ? static_cast<std::uint32_t>(i) : picks_[i]; }
 
   /// Where records may be moved from; nullptr when others read them too.

@@ -204,3 +204,25 @@ TEST_CASE("whatever is done to batches that share records, each has what a vecto
     CHECK(*collection == untouched);
   }
 }
+
+TEST_CASE("records and their times are dealt out in order, to few parts or many, from small batches or huge ones") {
+  std::mt19937 random(1);
+  for (const std::uint32_t parts : {2, 4, 5}) {
+    for (const std::size_t size : {1, 1000, 65'535, 65'536, 140'000}) {
+      Batch<std::string> batch;
+      std::vector<std::uint32_t> targets;
+      std::vector<Texts> texts(parts);
+      std::vector<std::vector<EventTime>> times(parts);
+      for (std::size_t i = 0; i < size; ++i) {
+        const std::uint32_t target = targets.emplace_back(random() % 50 == 0 ? random() % parts : parts - 1);
+        batch.push(texts[target].emplace_back(std::to_string(i)), times[target].emplace_back(EventTime{static_cast<std::int64_t>(i)}));
+      }
+      std::vector<BatchPtr> dealt(parts);
+      batch.type().scatter(batch, targets, dealt);
+      for (std::uint32_t part = 0; part < parts; ++part) {
+        CHECK(batch_of<std::string>(*dealt[part]).records == texts[part]);
+        CHECK(dealt[part]->times == times[part]);
+      }
+    }
+  }
+}
