@@ -6,6 +6,7 @@
 #include <string>
 #include <type_traits>
 
+#include <weir/record/short_strings.hpp>
 #include <weir/state/state_key.hpp>
 
 namespace weir {
@@ -62,7 +63,8 @@ std::string key_bytes(const K& key) {
 /// The key's own ==, and also true of keys that are alike but for the sign or the payload of a NaN.
 template <class K>
 bool keys_equal(const K& a, const K& b) {
-  if constexpr (!detail::has_reals<K>()) return a == b;
+  if constexpr (std::is_same_v<K, std::string>) return strings_equal(a, b);
+  else if constexpr (!detail::has_reals<K>()) return a == b;
   else if constexpr (std::is_floating_point_v<K>) return a == b || (detail::holds_nan(a) && detail::holds_nan(b));
   else return a == b || (detail::holds_nan(a) && detail::key_bytes(a) == detail::key_bytes(b));
 }

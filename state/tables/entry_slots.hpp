@@ -1,11 +1,9 @@
-// Entries found by key that keep their address for life: they live in slots of slabs that never move, and a hash index
-// maps keys to slots. A slab has as many slots as all before it together, so a table of few entries is small, and one of
-// many has few slabs. Owns the entries. One thread.
+// Entries found by key that keep their address for life: they live in slots of slabs (slab_sizes.hpp), and a hash index
+// maps keys to slots. Owns the entries. One thread.
 #pragma once
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <cstdint>
 #include <memory>
 #include <type_traits>
@@ -15,6 +13,7 @@
 #include <weir/base/check.hpp>
 #include <weir/base/page_allocator.hpp>
 #include <weir/state/key_comparison.hpp>
+#include <weir/state/slab_sizes.hpp>
 #include <weir/state/slot_index.hpp>
 #include <weir/state/slot_marks.hpp>
 
@@ -50,7 +49,7 @@ class EntrySlots {
   const Entry& at(std::uint32_t slot) const { return *entry(slot); }
 
   /// Whether the entry of the next slot lies right behind that of this one.
-  static bool adjacent(std::uint32_t slot) { return slab_of(slot) == slab_of(slot + 1); }
+  static bool adjacent(std::uint32_t slot) { return SlabSizes::slab_of(slot) == SlabSizes::slab_of(slot + 1); }
 
   /// The slot of a key; SlotIndex::kNone when it has none.
   std::uint32_t find(const K& key, std::uint64_t hash) const {
@@ -138,30 +137,20 @@ class EntrySlots {
   }
 
   /// How many entries there is memory for.
-  std::size_t capacity() const { return capacity_of(slab_count_); }
+  std::size_t capacity() const { return SlabSizes::capacity_of(slab_count_); }
 
   std::size_t memory_bytes() const {
     return marks_.size() * sizeof(Entry) + marks_.memory_bytes() + index_.memory_bytes() + free_.capacity() * sizeof(std::uint32_t);
   }
 
  private:
-  static constexpr std::uint32_t kFirstSlab = 8;   // entries
-  static constexpr std::size_t kMostSlabs = 30;    // as many as slots have numbers
   static constexpr std::size_t kCached = 1 << 14;  // entries: some hundred kilobytes, which a second-level cache holds
   static constexpr std::size_t kFreeAhead = 8;     // free slots are all over the slabs too
   static constexpr std::size_t kAhead = 16;        // look-ups: as long as memory takes, and as many misses as a core can have
 
-  /// The bit width of slot / kFirstSlab, from the exponent of a double: the instruction for it that every x86 has is slow on AMD's.
-  static std::size_t slab_of(std::uint32_t slot) {
-    constexpr auto kExponent = [](std::uint32_t number) { return std::bit_cast<std::uint64_t>(static_cast<double>(number)) >> 52; };
-    return kExponent(slot | (kFirstSlab - 1)) - kExponent(kFirstSlab - 1);
-  }
-  static std::size_t capacity_of(std::size_t slabs) { return slabs == 0 ? 0 : std::size_t{kFirstSlab} << (slabs - 1); }
-  static std::size_t size_of(std::size_t slab) { return capacity_of(slab + 1) - capacity_of(slab); }
-
   /// Slabs are addressed as if slot 0 were in them.
   Entry* entry(std::uint32_t slot) const {
-    return reinterpret_cast<Entry*>(slabs_[slab_of(slot)] + std::uintptr_t{slot} * sizeof(Entry));
+    return reinterpret_cast<Entry*>(slabs_[SlabSizes::slab_of(slot)] + std::uintptr_t{slot} * sizeof(Entry));
   }
 
   std::uint32_t take_slot() {
@@ -176,20 +165,20 @@ class EntrySlots {
   }
 
   [[gnu::noinline]] void add_slab() {
-    WEIR_CHECK(slab_count_ < kMostSlabs, "a table is full:", marks_.size());
-    Entry* const memory = PageAllocator<Entry>().allocate(size_of(slab_count_));
+    WEIR_CHECK(slab_count_ < SlabSizes::kMost, "a table is full:", marks_.size());
+    Entry* const memory = PageAllocator<Entry>().allocate(SlabSizes::size_of(slab_count_));
     slabs_[slab_count_] = reinterpret_cast<std::uintptr_t>(memory) - capacity() * sizeof(Entry);
     ++slab_count_;
   }
   void free_slab() {
     --slab_count_;
     const std::uintptr_t memory = slabs_[slab_count_] + capacity() * sizeof(Entry);
-    PageAllocator<Entry>().deallocate(reinterpret_cast<Entry*>(memory), size_of(slab_count_));
+    PageAllocator<Entry>().deallocate(reinterpret_cast<Entry*>(memory), SlabSizes::size_of(slab_count_));
   }
 
   SlotMarks marks_;
   SlotIndex index_;
-  std::array<std::uintptr_t, kMostSlabs> slabs_;
+  std::array<std::uintptr_t, SlabSizes::kMost> slabs_;
   std::size_t slab_count_ = 0;
   std::vector<std::uint32_t> free_;
 };

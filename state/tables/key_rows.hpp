@@ -13,7 +13,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -25,6 +24,7 @@
 #include <vector>
 
 #include <weir/state/entry_slots.hpp>
+#include <weir/state/slab_sizes.hpp>
 #include <weir/state/snapshot_marks.hpp>
 #include <weir/state/state_key.hpp>
 
@@ -60,17 +60,6 @@ class KeyBytes {
 
   alignas(std::string_view) char inside_[kInside];  // or where the bytes are
   std::uint8_t size_;
-};
-
-/// How many rows slabs have: each as many as all before it together.
-struct SlabSizes {
-  static constexpr std::uint32_t kFirst = 8;
-  static constexpr std::size_t kMost = 30;  // slabs: as many as slots have numbers
-
-  static std::size_t slab_of(std::uint32_t slot) { return static_cast<std::size_t>(std::bit_width(slot / kFirst)); }
-  /// The rows of so many slabs.
-  static std::size_t capacity_of(std::size_t slabs) { return slabs == 0 ? 0 : std::size_t{kFirst} << (slabs - 1); }
-  static std::size_t size_of(std::size_t slab) { return capacity_of(slab + 1) - capacity_of(slab); }
 };
 
 class KeyRows {
