@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cmath>
 
 #include <weir/base/digits.hpp>
+#include <weir/rows/value_text.hpp>
 
 namespace weir::rows {
 namespace {
@@ -33,15 +33,9 @@ char* write_java_decimal(char* to, std::string_view digits, std::int64_t scale) 
   return std::to_chars(to, to + kIntegerBytes, exponent).ptr;
 }
 
-/// As append_real(), and without a copy in the range where Java writes no exponent.
 template <class Real>
 char* write_real(char* to, Real number, std::string& scratch) {
-  if (std::abs(number) >= static_cast<Real>(1e-3) && std::abs(number) < static_cast<Real>(1e7)) [[likely]] {
-    to = write_fixed(to, number);
-    to[0] = '.';
-    to[1] = '0';
-    return to + (static_cast<Real>(static_cast<std::int32_t>(number)) == number ? 2 : 0);
-  }
+  if (char* const end = write_usual_real(to, number)) return end;
   scratch.clear();
   append_real(scratch, number);
   return std::copy(scratch.begin(), scratch.end(), to);

@@ -61,28 +61,30 @@ void append_whole_real(std::string& out, double value, int significant_bits) {
 /// Java writes the shortest digits that tell the number apart, at least two, and an exponent below 10^-3 and from 10^7 on.
 template <class Real>
 void append_as_java(std::string& out, Real value) {
+  std::array<char, kDigitsRoom + 2> room{};
+  char* const first = room.data();
+  if (char* const end = write_usual_real(first, value)) {
+    out.append(first, end);
+    return;
+  }
   if (!std::isfinite(value)) {
     out += std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
+    return;
+  }
+  if (value == 0) {
+    out += std::signbit(value) ? "-0.0" : "0.0";
     return;
   }
   if (std::abs(value) >= static_cast<Real>(1e7) && std::abs(value) < static_cast<Real>(0x1p63) && value == std::trunc(value)) {
     return append_whole_real(out, value, std::numeric_limits<Real>::digits);
   }
-  const bool plain = value == 0 || (std::abs(value) >= static_cast<Real>(1e-3) && std::abs(value) < static_cast<Real>(1e7));
-  std::array<char, kDigitsRoom> room{};
-  char* const first = room.data();
-  const char* end =
-      plain && value != 0
-          ? write_fixed(first, value)
-          : std::to_chars(first, first + room.size(), value, plain ? std::chars_format::fixed : std::chars_format::scientific).ptr;
-  if (!plain && std::string_view(first, end).find('.') == std::string_view::npos) {
+  const char* end = std::to_chars(first, first + room.size(), value, std::chars_format::scientific).ptr;
+  if (std::string_view(first, end).find('.') == std::string_view::npos) {
     end = std::to_chars(first, first + room.size(), value, std::chars_format::scientific, 1).ptr;
   }
   const std::string_view text(first, end);
   const std::string_view digits = text.substr(0, text.find('e'));
   out += digits;
-  if (digits.find('.') == std::string_view::npos) out += ".0";
-  if (plain) return;
   int exponent = 0;
   std::from_chars(first + digits.size() + 2, end, exponent);
   out += text[digits.size() + 1] == '-' ? "E-" : "E";

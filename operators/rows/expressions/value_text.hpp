@@ -1,11 +1,14 @@
 // Values as the text that CAST(x AS STRING) gives in Flink, and such texts as values. Any thread.
 #pragma once
 
+#include <cmath>
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include <weir/base/digits.hpp>
 #include <weir/rows/time_zone.hpp>
 #include <weir/rows/vector.hpp>
 
@@ -19,6 +22,15 @@ void append_value(std::string& out, const Vector& vector, std::size_t row, const
 /// As Java writes them: 100.0, 1.0E7, NaN, -Infinity.
 void append_real(std::string& out, double value);
 void append_real(std::string& out, float value);
+/// The same without a copy, for a value that needs no exponent and is not zero; otherwise null. Needs kDigitsRoom + 2 bytes.
+template <std::floating_point Real>
+char* write_usual_real(char* to, Real value) {
+  if (!(std::abs(value) >= static_cast<Real>(1e-3) && std::abs(value) < static_cast<Real>(1e7))) return nullptr;
+  to = write_fixed(to, value);
+  to[0] = '.';
+  to[1] = '0';
+  return to + (static_cast<Real>(static_cast<std::int32_t>(value)) == value ? 2 : 0);
+}
 void append_date(std::string& out, std::int64_t days);
 /// With up to `precision` digits of the second, and at least one unless that is 0.
 void append_time(std::string& out, std::int32_t ms_of_day, int precision);
