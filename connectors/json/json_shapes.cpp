@@ -5,7 +5,7 @@ namespace weir {
 void JsonShapes::learn(std::string_view row, const std::vector<Found>& values) {
   const std::size_t most = values.size() + 1 + row.size() / ShortText::kSize;
   if (!useful() || steps_.size() + most > kMostSteps) return;
-  spans_lines_ = spans_lines_ || row.find('\n') != std::string_view::npos;
+  spans_lines_ = spans_lines_ || row.find_first_of("\r\n") != std::string_view::npos;
   std::uint32_t at = 0;
   const char* from = row.data();
   for (const Found& value : values) {

@@ -66,7 +66,7 @@ class JsonShapes {
 
   /// Of steps.
   std::size_t size() const { return steps_.size(); }
-  /// Whether a shape has a line feed, so that a row may be more than a line.
+  /// Whether a shape has a line feed or a CR, so that it may match beyond the end of a line.
   bool spans_lines() const { return spans_lines_; }
   /// The steps; a row begins with the `next` of the first.
   const JsonStep* steps() const { return steps_.data(); }

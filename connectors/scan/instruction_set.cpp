@@ -23,7 +23,7 @@ std::vector<InstructionSet> supported_instruction_sets() {
 
 InstructionSet chosen_instruction_set() {
   constexpr std::array<std::string_view, 3> kNames = {"portable", "avx2", "avx512"};
-  const InstructionSet widest = supported_instruction_sets().back();
+  static const InstructionSet widest = supported_instruction_sets().back();
   const char* const name = std::getenv("WEIR_VECTORS");
   if (name == nullptr || *name == '\0') return widest;
   const auto named = std::ranges::find(kNames, name);

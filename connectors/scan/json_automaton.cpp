@@ -162,7 +162,7 @@ JsonAutomaton::Transition* JsonAutomaton::learn(State& from, std::string_view re
   StretchReader reader(*this, from, rest, branches);
   std::optional<Transition> made = reader.read();
   if (!made) return nullptr;
-  spans_lines_ = spans_lines_ || made->stretch.find('\n') != std::string::npos;
+  spans_lines_ = spans_lines_ || made->stretch.find_first_of("\r\n") != std::string::npos;
   if (made->value != Transition::Value::End) rank_behind(from, *made->to);
   if (reader.has_found_map() || branches >= kMostBranches) from.first = nullptr;
   Transition** place = &from.first;

@@ -78,7 +78,7 @@ class JsonAutomaton {
   [[gnu::noinline]] State& start();
   /// Adds the transition that the rest of a row begins with. Null if that is no JSON, is rare, or finds no room.
   [[gnu::noinline]] Transition* learn(State& from, std::string_view rest);
-  /// Whether a stretch has a line feed, so that a row may be more than a line.
+  /// Whether a stretch has a line feed or a CR, so that it may match beyond the end of a line.
   bool spans_lines() const { return spans_lines_; }
   /// Null if there is no room.
   [[gnu::noinline]] State* behind_name(const Transition& choosing, std::string_view name);

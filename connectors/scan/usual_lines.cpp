@@ -1,5 +1,7 @@
 #include <weir/connectors/usual_lines.hpp>
 
+#include <utility>
+
 #include <weir/connectors/byte_masks.hpp>
 
 namespace weir {
@@ -22,9 +24,9 @@ std::span<const std::uint32_t> LineFeeds::find(std::string_view text, std::size_
       }
       std::uint64_t feeds = Masks::equal(bytes + from, '\n');
       beyond_ascii |= Masks::beyond_ascii(bytes + from);
+      std::uint32_t* to = std::exchange(next, next + std::popcount(feeds));
       do {  // once, unless lines are short
-        *next = static_cast<std::uint32_t>(from + Masks::lowest(feeds));
-        next += feeds != 0 ? 1 : 0;
+        *to++ = static_cast<std::uint32_t>(from + Masks::lowest(feeds));
         feeds &= feeds - 1;
       } while (feeds != 0);
     }

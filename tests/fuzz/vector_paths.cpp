@@ -22,6 +22,11 @@ namespace vector_paths_fuzz {
 
 using Texts = std::vector<std::string>;
 
+struct Counted {
+  std::int64_t count = 0;
+};
+WEIR_RECORD(Counted, count);
+
 std::uint64_t rounds(std::uint64_t few) { return std::getenv("WEIR_TEST_LONG") != nullptr ? 30 * few : few; }
 
 class Draw {
@@ -261,6 +266,19 @@ TEST_CASE("lines of JSON that are read together give the records of the general 
         REQUIRE(done.bytes == begin);
       }
     }
+  }
+}
+
+TEST_CASE("a CR that was learned as a blank does not match the end of a line") {
+  using namespace vector_paths_fuzz;
+  for (const InstructionSet set : supported_instruction_sets()) {
+    DirectJson direct(value_type<Counted>(), set);
+    TimeNumbers times(TimeUnit::Milliseconds);
+    std::string text;
+    for (int row = 0; row < 100; ++row) text += "{\"count\":1,\"other\":\r[]}\n";
+    text += "{\"count\":1,\"other\":\r\n[]}\n" + std::string(usual_json::kPadding + kMaskBytes, ' ');
+    std::vector<Counted> read;
+    CHECK(direct.read_lines(text, 200, value_type<std::vector<Counted>>(), &read, times).rows == 100);
   }
 }
 
