@@ -26,7 +26,7 @@ struct StagedKafkaMessage {
 };
 
 /// The one that begins at `offset`.
-inline StagedKafkaMessage staged_message_at(std::string_view rows, std::size_t offset, std::string_view layout) {
+[[gnu::always_inline]] inline StagedKafkaMessage staged_message_at(std::string_view rows, std::size_t offset, std::string_view layout) {
   StagedFields fields(rows.substr(offset));
   StagedKafkaMessage message{.key = fields.optional_field(), .value = fields.optional_field(), .offset = offset};
   if (const std::string_view bytes = fields.field(); !bytes.empty()) {
