@@ -19,7 +19,7 @@ void RunQueue::add(Actor actor) {
 void RunQueue::hand_on(Actor actor) {
   const std::lock_guard lock(mutex_);
   const bool may_wait = aim_ == Aim::Economy && loads_.has_dominant_actor() && stand_ins_ == 0;
-  entries_.push_back({actor, may_wait ? Clock::now() + patience_ : Clock::time_point()});
+  entries_.push_back({actor, may_wait ? Clock::now() + kPatience : Clock::time_point()});
   was_handed_on_ |= may_wait;
   if (!may_wait || !is_watched_) changed_.notify_one();
 }
@@ -49,7 +49,7 @@ void RunQueue::wait(std::unique_lock<std::mutex>& lock) {
   if (is_watched_ || (entries_.empty() && !was_handed_on_)) return changed_.wait(lock);
   is_watched_ = true;
   was_handed_on_ = false;
-  changed_.wait_until(lock, entries_.empty() ? Clock::now() + patience_ : entries_.front().due);
+  changed_.wait_until(lock, entries_.empty() ? Clock::now() + kPatience : entries_.front().due);
   is_watched_ = false;
 }
 

@@ -3,7 +3,7 @@
 // A batch that goes to another core costs a wake-up, and its records travel from one cache to the other. Where one task has most of the work,
 // a second thread wins little time for much work. So while one actor is dominant (actor_loads.hpp), an actor that gets a message from another
 // one may wait for the sender's thread, as in Tokio's LIFO slot or Go's runnext. That thread may be held up in user code, so one idle thread
-// watches, and takes whatever has waited for `patience`.
+// watches, and takes whatever has waited for kPatience.
 //
 // Owns no actor. All functions are for any thread.
 #pragma once
@@ -29,8 +29,8 @@ class RunQueue {
     Economy,  // as above
   };
 
-  /// By default longer than most tasks take to use up their credit.
-  explicit RunQueue(std::chrono::milliseconds patience = std::chrono::milliseconds(2)) : patience_(patience) {}
+  /// Longer than most tasks take to use up their credit.
+  static constexpr std::chrono::milliseconds kPatience{2};
 
   void aim_at(Aim aim);
 
@@ -67,14 +67,13 @@ class RunQueue {
   Actor begin_turn(const std::deque<Entry>::iterator& entry);
   void wait(std::unique_lock<std::mutex>& lock);
 
-  const std::chrono::milliseconds patience_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Entry> entries_;
   ActorLoads loads_;
   Aim aim_ = Aim::Speed;
   int stand_ins_ = 0;
-  bool is_watched_ = false;     // an idle thread will look again within the patience
+  bool is_watched_ = false;     // an idle thread will look again within kPatience
   bool was_handed_on_ = false;  // since the watch began
 };
 

@@ -3,7 +3,6 @@
 
 #include <array>
 #include <atomic>
-#include <random>
 #include <semaphore>
 #include <thread>
 
@@ -108,13 +107,13 @@ TEST_CASE("every actor gets as many turns as it was queued, while stand-ins come
   REQUIRE(queue.take() == actor(0));
   const RunQueue::StandInPlace always{.is_open = true};
   std::array threads{std::thread(run, always), std::thread(run, always), std::thread(run, always)};
-  std::mt19937 random(1);
+  std::size_t round = 0;
   for_three_periods([&] {
     RunQueue::StandInPlace place;
-    if (random() % 4 == 0) queue.open(place);
+    if (++round % 3 == 0) queue.open(place);
     const bool has_stand_in = place.is_open;
     std::thread stand_in(run, std::cref(place));
-    const std::size_t first = 2 + random() % (places.size() - 2);
+    const std::size_t first = 2 + round % (places.size() - 2);
     queued += first - 1;
     queue.hand_on(actor(first));
     if (has_stand_in) queue.close(place);

@@ -206,8 +206,8 @@ TEST_CASE("whatever is done to batches that share records, each has what a vecto
 }
 
 TEST_CASE("records and their times are dealt out in order, to few parts or many, from small batches or huge ones") {
-  std::mt19937 random(1);
   for (const std::uint32_t parts : {2, 4, 5}) {
+    std::mt19937 random(parts);
     for (const std::size_t size : {1, 1000, 65'535, 65'536, 140'000}) {
       Batch<std::string> batch;
       std::vector<std::uint32_t> targets;
