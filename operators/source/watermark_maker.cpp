@@ -1,7 +1,6 @@
 #include <weir/operators/watermark_maker.hpp>
 
 #include <weir/dataflow/operator_profile.hpp>
-#include <weir/record/decimal_units.hpp>
 
 namespace weir {
 namespace {
@@ -157,19 +156,6 @@ void WatermarkMaker::tell() {
   untold_ = false;
   idle_ = false;
   context().emit_watermark(*watermark_);
-}
-
-std::size_t WatermarkMaker::find_late(const std::vector<EventTime>& times, std::size_t from, EventTime& greatest) const {
-  const std::int64_t allowed = options_.out_of_orderness.count();
-  std::int64_t most = greatest.ms;
-  for (; from < times.size(); ++from) {
-    const std::int64_t time = times[from].ms;
-    if (time == EventTime::min().ms) fail_no_time();
-    if (Int128{most} - time > allowed) break;  // as bound() has it, without its tests for overflow
-    most = std::max(most, time);
-  }
-  greatest = {most};
-  return from;
 }
 
 void WatermarkMaker::fail_no_time() {

@@ -24,6 +24,7 @@
 #include <weir/graph/live.hpp>
 #include <weir/operators/split_times.hpp>
 #include <weir/operators/typed_operator.hpp>
+#include <weir/record/decimal_units.hpp>
 
 namespace weir {
 
@@ -73,7 +74,18 @@ class WatermarkMaker : public ContextOperator {
     return greatest == EventTime::min() ? greatest : greatest - options_.out_of_orderness - Duration(1);
   }
   /// The first time from `from` on that the greatest before it makes late, or their number. Raises `greatest` by those before it.
-  std::size_t find_late(const std::vector<EventTime>& times, std::size_t from, EventTime& greatest) const;
+  std::size_t find_late(const std::vector<EventTime>& times, std::size_t from, EventTime& greatest) const {
+    const std::int64_t allowed = options_.out_of_orderness.count();
+    std::int64_t most = greatest.ms;
+    for (; from < times.size(); ++from) {
+      const std::int64_t time = times[from].ms;
+      if (time == EventTime::min().ms) fail_no_time();
+      if (Int128{most} - time > allowed) break;  // as bound() has it, without its tests for overflow
+      most = std::max(most, time);
+    }
+    greatest = {most};
+    return from;
+  }
   /// The least time stands for none.
   [[noreturn]] static void fail_no_time();
 
