@@ -19,17 +19,10 @@ namespace weir {
 class WorkerClaim {
  public:
   /// Throws PermanentFailure naming the file when a program writes it.
-  void open(OperatorContext& context, const WrittenFiles& files) {
-    context_ = &context;
-    if (const auto job = context.attempt().job; job != 0) lock_ = OutputLock::of_worker(context.name(), files, job);
-  }
-  void before_snapshot(CheckpointId checkpoint) {
-    last_ = context_->last_snapshot() ? std::optional(checkpoint) : std::nullopt;  // the job goes on when that one fails
-  }
+  void open(OperatorContext& context, const WrittenFiles& files);
+  void before_snapshot(CheckpointId checkpoint);
   /// All that the checkpoint covers is published.
-  void on_complete(CheckpointId checkpoint) {
-    if (lock_ && last_ && checkpoint >= *last_) std::exchange(lock_, nullptr)->remove();
-  }
+  void on_complete(CheckpointId checkpoint);
 
  private:
   OperatorContext* context_ = nullptr;

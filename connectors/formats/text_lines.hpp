@@ -32,10 +32,7 @@ class TextReader {
 
   bool expects_header() const { return false; }
   std::optional<FormatError> bind(const Row&) { return std::nullopt; }
-  Parsed<std::string> parse(const Row& row) const {
-    if (row.cut) return row_too_long(file_, row);
-    return std::string(row.text);
-  }
+  Parsed<std::string> parse(const Row& row) const;
 
  private:
   std::string file_;
@@ -58,7 +55,5 @@ class TextFormat {
  private:
   TextOptions options_;
 };
-
-static_assert(Format<TextFormat, std::string>);
 
 }  // namespace weir

@@ -4,6 +4,8 @@
 
 namespace weir {
 
+SplitTimes::SplitTimes(std::optional<Duration> idle_after) : idle_after_(idle_after) {}
+
 Duration SplitTimes::ask_every() const { return std::max(Duration(1), *idle_after_ / 4); }
 
 SplitTimes::Entry* SplitTimes::find(const std::string& name) {

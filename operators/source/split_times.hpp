@@ -28,7 +28,7 @@ class SplitTimes {
   using Entry = std::pair<const std::string, Split>;
 
   /// Without `idle_after` silence makes no split idle.
-  explicit SplitTimes(std::optional<Duration> idle_after = {}) : idle_after_(idle_after) {}
+  explicit SplitTimes(std::optional<Duration> idle_after = {});
 
   /// How often splits must be asked for all of their silence to count. Needs `idle_after`.
   Duration ask_every() const;

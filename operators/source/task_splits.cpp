@@ -59,6 +59,8 @@ std::vector<SplitRecord> take_set_aside(Splits& known) {
 
 }  // namespace
 
+TaskSplits::TaskSplits(AnySource& source) : source_(source) {}
+
 void TaskSplits::open(OperatorContext& context) {
   context_ = &context;
   if (FollowedSplits* files = files_of(source_)) files->begin(context);

@@ -36,7 +36,7 @@ class TaskSplits {
     bool gone = false;
   };
 
-  explicit TaskSplits(AnySource& source) : source_(source) {}
+  explicit TaskSplits(AnySource& source);
 
   /// Throws Failure when a split that was not read to its end is gone.
   void open(OperatorContext& context);

@@ -52,7 +52,7 @@ class FollowedSplits {
   /// What has a name now.
   virtual std::optional<FoundSplit> look_at(const std::string& name) = 0;
   /// All that exist in the folders of these, also under names that look() leaves out: a split may have been renamed to one.
-  virtual std::vector<FoundSplit> beside(const std::vector<std::string>& /*names*/) { return {}; }
+  virtual std::vector<FoundSplit> beside(const std::vector<std::string>& names);
   /// A hash of the first bytes.
   virtual std::uint64_t hash_of_head(const std::string& name, std::uint64_t bytes) = 0;
   /// A hash of some bytes before `end`.
@@ -64,7 +64,7 @@ class FollowedSplits {
   /// Now, as births are counted; 0 where they are not.
   virtual std::int64_t clock_ns() { return 0; }
   /// Those that were born or written after that time, oldest first. Comes after a look().
-  virtual std::vector<RotatedSplit> rotated_since(std::int64_t /*born_ns*/) { return {}; }
+  virtual std::vector<RotatedSplit> rotated_since(std::int64_t born_ns);
 };
 
 }  // namespace weir

@@ -147,4 +147,9 @@ void KeyRows::fail_without_key() {
   throw Failure("keyed state was used where there is no key; use it in process() and on_timer(), not in open()");
 }
 
+const std::vector<std::uint32_t>& KeyRows::slots_of(std::uint64_t group) {
+  index_.find_all(group, [&](std::uint32_t slot) { return head(slot).group == group; }, found_);
+  return found_;
+}
+
 }  // namespace weir

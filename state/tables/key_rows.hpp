@@ -179,10 +179,7 @@ class KeyRows {
     return index_.find(key.group, [&](std::uint32_t slot) { return head(slot).key.view() == key.bytes; });
   }
   /// Of all keys with this hash. Valid until the next call.
-  const std::vector<std::uint32_t>& slots_of(std::uint64_t group) {
-    index_.find_all(group, [&](std::uint32_t slot) { return head(slot).group == group; }, found_);
-    return found_;
-  }
+  const std::vector<std::uint32_t>& slots_of(std::uint64_t group);
   /// As find(). When there is no row, makes one, and one of its parts must be made at once.
   std::uint32_t find_or_add(const StateKey& key) {
     const std::uint32_t slot = find(key);

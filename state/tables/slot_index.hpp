@@ -117,10 +117,7 @@ class SlotIndex {
   }
 
   /// Forgets all slots and keeps the memory.
-  void clear() {
-    std::fill(entries_.begin(), entries_.end(), Entry{});
-    size_ = 0;
-  }
+  void clear();
 
  private:
   struct Entry {
@@ -136,14 +133,7 @@ class SlotIndex {
     entries_[at] = entry;
   }
 
-  void grow() {
-    Entries old(entries_.empty() ? 16 : entries_.size() * 2);
-    old.swap(entries_);
-    mask_ = entries_.size() - 1;
-    for (const Entry& entry : old) {
-      if (entry.slot != kNone) place(entry);
-    }
-  }
+  void grow();
 
   Entries entries_;  // a power of two, or empty
   std::size_t mask_ = 0;
