@@ -36,6 +36,12 @@ bool is_empty_file(const SplitRecord& record, FollowedSplits* files) {
   return now && now->bytes == 0;
 }
 
+/// Whether a file under a split's name has other bytes than those that were read, or more of them.
+bool has_changed(const SplitRecord& record, FollowedSplits& files) {
+  const auto now = files.look_at(record.split);
+  return now && (now->bytes != static_cast<std::uint64_t>(record.position.offset) || !has_bytes_of(record, files, *now));
+}
+
 template <class Splits>
 std::map<std::string, std::string> ids_by_name(const Splits& splits) {
   std::map<std::string, std::string> ids;
@@ -92,10 +98,15 @@ void TaskSplits::open(OperatorContext& context) {
 
 void TaskSplits::restore_last_look() {
   const std::string name = "last_look";
-  // A source that followed its files may be resumed as one that does not.
+  // A source that followed its files may be resumed as one that does not. It had read them to their end only for the time being.
   if (!followed_ && std::ranges::count(context_->state().unclaimed(), name) == 0) return;
   std::vector<std::int64_t>& looks = context_->state().list<std::int64_t>(name, ChunkKind::Union);
-  if (!followed_) return looks.clear();
+  if (!followed_) {
+    if (FollowedSplits* files = looks.empty() ? nullptr : files_of(source_)) {
+      for (auto& [id, split] : known_) split.record.ended = split.record.ended && !has_changed(split.record, *files);
+    }
+    return looks.clear();
+  }
   stored_looks_ = &looks;
   if (!looks.empty()) looked_ns_ = std::ranges::min(looks);
 }

@@ -40,8 +40,8 @@ void make_old(const std::filesystem::path& path) {
 class Follower {
  public:
   explicit Follower(const std::filesystem::path& path, std::uint32_t parallelism = 1, const std::vector<Snapshot>& stored = {},
-                    AttemptId attempt = {}) {
-    const TextLines source{.path = path, .follow = Follow::NewFiles};
+                    AttemptId attempt = {}, Follow follow = Follow::NewFiles) {
+    const TextLines source{.path = path, .follow = follow};
     std::vector<const Snapshot*> from;
     for (const Snapshot& snapshot : stored) from.push_back(&snapshot);
     for (std::uint32_t task = 0; task < parallelism; ++task) {
@@ -225,6 +225,24 @@ TEST_CASE("a resumed job knows files that were renamed while it stood still") {
   append(log, "a3\n");
   rotate(log, "b1\n");
   CHECK(Follower(directory.path(), 3, stored).look() == Lines{"a3", "b1"});
+}
+
+TEST_CASE("a job that is resumed without following reads what its files have gained") {
+  const TemporaryDirectory directory;
+  put(directory / "a.log", "a1\n");
+  put(directory / "b.log", "b1\n");
+  put(directory / "c.log", "");
+  std::vector<Snapshot> stored;
+  {
+    Follower tasks(directory.path(), 2);
+    CHECK(tasks.look() == Lines{"a1", "b1"});
+    stored = tasks.snapshot();
+  }
+  append(directory / "a.log", "a2\n");
+  append(directory / "c.log", "c1\n");
+  CHECK(Follower(directory.path(), 3, stored, {}, Follow::No).look() == Lines{"a2", "c1"});
+  put(directory / "b.log", "another log\n");
+  CHECK_THROWS_WITH_AS(Follower(directory.path(), 1, stored, {}, Follow::No), doctest::Contains("b.log is no longer the same"), Failure);
 }
 
 TEST_CASE("a resumed job knows files that were copied to another disk by their names and first bytes") {
