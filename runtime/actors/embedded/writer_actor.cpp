@@ -11,7 +11,7 @@
 namespace weir {
 namespace {
 
-constexpr std::size_t kTransactionBytes = 32 << 20;  // larger ones gain nothing and cost memory
+constexpr std::size_t kTransactionBytes = 8 << 20;  // each costs a sync; larger ones leave the cache between their copies
 
 class Writer {
  public:

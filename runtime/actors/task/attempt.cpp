@@ -11,8 +11,8 @@ namespace weir {
 namespace {
 
 // What may wait for the checkpoint writer, of all tasks together: more than one of its transactions, so that it never idles.
-constexpr std::size_t kStoringBytes = 64 << 20;
-constexpr std::size_t kClusterStoringBytes = 16 << 20;  // the thread that sends them also sends the job's records
+// In a cluster, the thread that sends them also sends the job's records.
+constexpr std::size_t kStoringBytes = 16 << 20;
 constexpr std::size_t kLeastStoringBytes = 1 << 20;  // of a task: two chunks
 
 /// Each task of a vertex has its share of a rate.
@@ -46,7 +46,7 @@ Attempt::Attempt(caf::event_based_actor* supervisor, AttemptOptions options) : s
 void Attempt::spawn(const std::vector<bool>& here, const TaskOptions& common, const Predecessors& before) {
   common_ = common;
   sampler_.emplace(options_.board, here);
-  const std::size_t together = within_memory_limit(options_.id.job == 0 ? kStoringBytes : kClusterStoringBytes);
+  const std::size_t together = within_memory_limit(kStoringBytes);
   storing_bytes_ = std::max(kLeastStoringBytes, together / std::max<std::size_t>(1, std::count(here.begin(), here.end(), true)));
   const auto same = before.plan ? options_.plan->same_tasks(*before.plan) : std::vector<std::optional<std::uint32_t>>(here.size());
   tasks_.resize(here.size());

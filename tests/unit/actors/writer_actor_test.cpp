@@ -121,10 +121,10 @@ TEST_CASE("what a dead attempt left without a complete checkpoint is dropped") {
 }
 
 TEST_CASE("a checkpoint that does not fit is given up, and the next one that fits is complete") {
-  Bench bench(8 << 20);
+  Bench bench(4 << 20);
   CHECK(bench.begin(1) == 0);
   bench.complete(1);
-  for (int i = 0; i < 10; ++i) bench.chunk(2, 1 << 20);
+  for (int i = 0; i < 6; ++i) bench.chunk(2, 1 << 20);  // in one transaction, which their end begins
   bench.done(2);
   const auto failed = bench.receive<message::StoreFailed>();
   CHECK(failed.attempt == 1);
