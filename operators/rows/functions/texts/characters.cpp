@@ -101,8 +101,8 @@ void append_valid(std::string& out, std::string_view bytes) {
 
 namespace {
 
-/// Compares only where the first, the middle and the last byte fit, which it finds 16 places at a time (Muła, "SIMD-friendly algorithms for
-/// substring searching"). The part has two bytes or more.
+/// Compares only where the first and the last byte fit, and two between them, which it finds 16 places at a time (Muła, "SIMD-friendly
+/// algorithms for substring searching"). The part has two bytes or more.
 std::size_t find_by_ends(std::string_view text, std::string_view part, std::size_t from) {
 #ifdef __SSE2__
   constexpr std::size_t kPlaces = sizeof(__m128i);
@@ -113,11 +113,12 @@ std::size_t find_by_ends(std::string_view text, std::string_view part, std::size
     };
   };
   const auto first_fits = test_of(0);
-  const auto middle_fits = test_of(part.size() / 2);
+  const auto early_fits = test_of(part.size() / 3);
+  const auto late_fits = test_of(2 * part.size() / 3);
   const auto last_fits = test_of(part.size() - 1);
   const std::size_t last = text.size() - part.size() - (kPlaces - 1);
   for (std::size_t at = from;; at = std::min(at + kPlaces, last)) {
-    auto places = static_cast<unsigned>(_mm_movemask_epi8(first_fits(at) & middle_fits(at) & last_fits(at)));
+    auto places = static_cast<unsigned>(_mm_movemask_epi8(first_fits(at) & early_fits(at) & late_fits(at) & last_fits(at)));
     for (; places != 0; places &= places - 1) {
       const std::size_t place = at + static_cast<std::size_t>(std::countr_zero(places));
       if (text.substr(place, part.size()) == part) return place;
