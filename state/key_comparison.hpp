@@ -20,6 +20,8 @@ constexpr bool has_reals() {
     return []<class... F>(const std::tuple<F...>*) {
       return (has_reals<typename F::type>() || ...);
     }(static_cast<const decltype(fields_of<T>())*>(nullptr));
+  } else if constexpr (NamedVariant<T>) {
+    return has_reals<typename Alternatives<T>::Optionals>();
   } else if constexpr (IsOptional<T>::value || IsVector<T>::value || IsMap<T>::value) {
     return has_reals<std::remove_const_t<typename T::value_type>>();
   } else if constexpr (IsTuple<T>::value) {
@@ -39,6 +41,8 @@ bool holds_nan(const T& value) {
     return __builtin_isnan(value);
   } else if constexpr (IsOptional<T>::value) {
     return value && holds_nan(*value);
+  } else if constexpr (NamedVariant<T>) {
+    return holds_nan(Alternatives<T>::optionals(value));
   } else if constexpr (IsTuple<T>::value) {
     return std::apply([](const auto&... part) { return (holds_nan(part) || ...); }, value);
   } else if constexpr (NamedRecord<T>) {
@@ -112,6 +116,10 @@ template <class K>
 bool joins_nothing(const K& key) {
   if constexpr (detail::IsOptional<K>::value) {
     return !key || joins_nothing(*key);
+  } else if constexpr (NamedVariant<K>) {
+    bool is_null = true;
+    Alternatives<K>::visit(key, [&](const auto& held) { is_null = joins_nothing(held); });
+    return is_null;
   } else if constexpr (detail::IsTuple<K>::value) {
     return std::apply([](const auto&... part) { return (joins_nothing(part) || ...); }, key);
   } else if constexpr (NamedRecord<K>) {

@@ -80,6 +80,8 @@ void append_key(std::string& bytes, const T& value) {
       append_key(bytes, key);
       append_key(bytes, mapped);
     }
+  } else if constexpr (NamedVariant<T>) {
+    append_key(bytes, Alternatives<T>::optionals(value));
   } else if constexpr (detail::IsTuple<T>::value) {
     std::apply([&](const auto&... part) { (append_key(bytes, part), ...); }, value);
   } else {

@@ -4,6 +4,7 @@
 
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/json_document.hpp>
+#include <weir/connectors/json_reading.hpp>
 #include <weir/connectors/json_values.hpp>
 #include <weir/connectors/put_texts.hpp>
 #include <weir/connectors/usual_json_rows.hpp>
@@ -55,6 +56,7 @@ struct DirectJson::Place {
     }
     form = form_of(*type);
     for (const ValuePart& inner : type->parts) parts.emplace_back(inner);
+    for (Place& inner : parts) inner.variant = type->is_variant() ? type : nullptr;
     if (type->element != nullptr) parts.emplace_back(ValuePart{{}, 0, type->element});
     required = static_cast<std::size_t>(std::count_if(parts.begin(), parts.end(), [](const Place& p) { return p.optional == nullptr; }));
   }
@@ -72,6 +74,7 @@ struct DirectJson::Place {
   std::size_t offset;
   const ValueType* type;  // within the optional, if it is one
   const ValueType* optional = nullptr;
+  const ValueType* variant = nullptr;  // of which that optional is an alternative
   Form form = Form::Simple;
   bool had_near_miss = false;   // of its name
   std::vector<Place> parts;     // of a record or tuple; or the one element of a list or map
@@ -102,7 +105,7 @@ class DirectJson::Reading : private JsonValues {
     switch (step.what) {
       case JsonStep::What::Simple: return simple(*step.type, value) ? at_ : nullptr;
       case JsonStep::What::Value: return part(*place, value) ? at_ : nullptr;
-      case JsonStep::What::Object: return place->optional->add(value, [](void*) { return true; }) ? at_ : nullptr;
+      case JsonStep::What::Object: return put(*place, value, [](void*) { return true; }) ? at_ : nullptr;
       default: return skip(kDepth) ? at_ : nullptr;
     }
   }
@@ -119,7 +122,14 @@ class DirectJson::Reading : private JsonValues {
       place.optional->clear(value);
       return take("null");
     }
-    return place.optional->add(value, [&](void* inner) { return plain(place, inner); });
+    return put(place, value, [&](void* inner) { return plain(place, inner); });
+  }
+
+  /// Gives an optional its value, unless that would be a variant's second.
+  template <class Fill>
+  static bool put(const Place& place, void* value, Fill fill) {
+    if (place.variant != nullptr && other_alternative(*place.variant, *place.optional, value) != nullptr) return false;
+    return place.optional->add(value, fill);
   }
 
   [[gnu::always_inline]] bool plain(Place& place, void* value) {
@@ -147,7 +157,7 @@ class DirectJson::Reading : private JsonValues {
     if (is_record && place.optional == nullptr) return record(place, value);
     if (is_record && peek() == '{') {
       found_->push_back({at_ + 1, at_ + 1, JsonStep::What::Object, offset_of(value), nullptr, &place});
-      return place.optional->add(value, [&](void* inner) { return record(place, inner); });
+      return put(place, value, [&](void* inner) { return record(place, inner); });
     }
     if (is_record && !holds(*place.optional, value)) return maybe(place, value);  // it stays without one: null is like a bracket
     const char* const begin = at_;
@@ -323,8 +333,10 @@ class DirectJson::Following {
     ValuesByRow values{records_.first + step.offset, records_.stride};
     RowSet nulls = 0;
     if (step.what != JsonStep::What::Simple) {
-      const ValueType* const optional = static_cast<const Place*>(step.place)->optional;
+      const auto* const place = static_cast<const Place*>(step.place);
+      const ValueType* const optional = place->optional;
       if (optional == nullptr || optional->elements.extend == nullptr) return 0;
+      if (place->variant != nullptr && step.what == JsonStep::What::Value) return 0;  // the shape does not say which are null
       rows = lockstep.matching(rows);
       if (step.what == JsonStep::What::Value) nulls = lockstep.skip_nulls(rows);
       for_rows(nulls, [&](std::size_t row) { optional->clear(values[row]); });

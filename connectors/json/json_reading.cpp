@@ -115,6 +115,14 @@ struct StrictReading {
 
 }  // namespace
 
+const ValuePart* other_alternative(const ValueType& variant, const ValueType& wanted, const void* value) {
+  const ValuePart* other = nullptr;
+  for (const ValuePart& part : variant.parts) {
+    if (part.type != &wanted) part.type->each(value, [&](const void*) { other = &part; });
+  }
+  return other;
+}
+
 Result<void> read_strict_json(std::string_view text, const ValueType& type, void* value, UnknownMembers unknown) {
   JsonDocument document;
   if (document.parse(text)) return Error{"this is not JSON"};
@@ -207,14 +215,21 @@ bool JsonReading::read_record(std::uint32_t at, const ValueType& type, void* rec
       part = std::find_if(parts.begin(), guess, has_name);
       if (part == guess) continue;
     }
-    if (!read_field(key + 1, *part, record)) return false;
+    if (!read_field(key + 1, type, *part, record)) return false;
     next = static_cast<std::size_t>(part - parts.begin()) + 1;
     seen[next - 1] = true;
   }
   return std::ranges::find(seen, false) == seen.end() || read_other_members(at, type, record, seen);
 }
 
-bool JsonReading::read_field(std::uint32_t at, const ValuePart& field, void* record) {
+bool JsonReading::read_field(std::uint32_t at, const ValueType& type, const ValuePart& field, void* record) {
+  const ValuePart* const other = type.is_variant() ? other_alternative(type, *field.type, record) : nullptr;
+  if (other != nullptr && !is_absent(at, *field.type->element)) {
+    complaint_ = "is not allowed";
+    advice_ = "; a variant holds one alternative at most, and '" + std::string(other->name) + "' has a value";
+    refuse(at, Fault::Misread, field.type->element->kind);
+    return within(field.name);
+  }
   const std::size_t outer_size = outer_.size();
   (outer_ += field.name) += '.';
   const bool is_read = read(at, *field.type, field.of(record));
@@ -232,7 +247,7 @@ bool JsonReading::read_other_members(std::uint32_t at, const ValueType& type, vo
       const std::string_view name = document_.text(key);
       if (is_near_miss(name, field, type.parts)) advice = name_advice(type, field, name, outer_);
       if (likeness(name, field.name) != Likeness::Alike || field_for(name, type.parts) != i) continue;
-      if (!read_field(key + 1, field, record)) return false;
+      if (!read_field(key + 1, type, field, record)) return false;
       is_found = true;
     }
     if (is_found) continue;

@@ -14,6 +14,9 @@
 
 namespace weir {
 
+/// Of a variant that holds another alternative than the one with the type `wanted`: that one. Otherwise null.
+const ValuePart* other_alternative(const ValueType& variant, const ValueType& wanted, const void* value);
+
 /// One reading of a document, and where it failed.
 class JsonReading {
  public:
@@ -36,7 +39,7 @@ class JsonReading {
   const JsonNode& node(std::uint32_t at) const { return document_.node(at); }
 
   bool read_record(std::uint32_t at, const ValueType& type, void* record);
-  bool read_field(std::uint32_t at, const ValuePart& field, void* record);
+  bool read_field(std::uint32_t at, const ValueType& type, const ValuePart& field, void* record);
   /// Reads the members that are only spelled like a field without a value, and says what is missing after that.
   bool read_other_members(std::uint32_t at, const ValueType& type, void* record, const std::vector<bool>& seen);
   bool is_absent(std::uint32_t at, const ValueType& wanted) const;

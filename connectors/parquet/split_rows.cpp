@@ -14,7 +14,7 @@ class ParquetRecords final : public UntypedReader {
     return split_->read(max_records, [&](const ParquetColumn& rows) {
       for (std::size_t row = 0; row < rows.size(); ++row) {
         type.add(records, [&](void* record) {
-          load_value(rows, row, *type.element, record);
+          load_row(rows, row, *type.element, record);
           return true;
         });
       }
@@ -24,6 +24,15 @@ class ParquetRecords final : public UntypedReader {
   SplitPosition position() const override { return split_->position(); }
 
  private:
+  /// The reader has checked each value, but a variant may refuse two of them together.
+  void load_row(const ParquetColumn& rows, std::size_t row, const ValueType& type, void* record) const {
+    try {
+      load_value(rows, row, type, record);
+    } catch (const PermanentFailure& failure) {
+      throw PermanentFailure(split_->name() + ": " + failure.what());
+    }
+  }
+
   const std::unique_ptr<ParquetSplit> split_;
 };
 

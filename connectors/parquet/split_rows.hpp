@@ -27,6 +27,7 @@ class ParquetSplit {
 
   /// Hands up to `most` rows to `take`, if there are any.
   ReadResult read(std::size_t most, const std::function<void(const ParquetColumn&)>& take);
+  const std::string& name() const { return name_; }
   SplitPosition position() const { return {reader_->position().footer_hash, reader_->position().rows}; }
 
  private:

@@ -381,6 +381,8 @@ std::uint64_t hash_of(const T& value) {
       ((hash = hash_join(hash, hash_of(part))), ...);
       return hash;
     }, value);
+  } else if constexpr (NamedVariant<T>) {
+    return hash_of(Alternatives<T>::optionals(value));
   } else if constexpr (detail::IsMap<T>::value) {
     std::uint64_t hash = value.size();
     for (const auto& [key, mapped] : value) hash = hash_join(hash_join(hash, hash_of(key)), hash_of(mapped));

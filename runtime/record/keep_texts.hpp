@@ -18,6 +18,8 @@ constexpr bool has_texts() {
   } else if constexpr (NamedRecord<T>) {
     return std::apply([](const auto&... field) { return (has_texts<typename std::decay_t<decltype(field)>::type>() || ...); },
                       fields_of<T>());
+  } else if constexpr (NamedVariant<T>) {
+    return has_texts<typename Alternatives<T>::Optionals>();
   } else if constexpr (detail::IsOptional<T>::value || detail::IsVector<T>::value) {
     return has_texts<typename T::value_type>();
   } else if constexpr (detail::IsMap<T>::value) {
@@ -38,6 +40,8 @@ void keep_texts(T& value) {
     value.keep();
   } else if constexpr (NamedRecord<T>) {
     for_each_field<T>([&](const auto& field) { keep_texts(value.*field.member); });
+  } else if constexpr (NamedVariant<T>) {
+    Alternatives<T>::visit(value, [](auto& held) { keep_texts(held); });
   } else if constexpr (detail::IsOptional<T>::value) {
     if (value) keep_texts(*value);
   } else if constexpr (detail::IsVector<T>::value) {

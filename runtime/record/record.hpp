@@ -6,6 +6,7 @@
 //
 // Everything else is derived. Fields are scalars, texts (std::string, or Text, which is cheaper), enums, event times,
 // durations, decimals, dates, times of day, timestamps, optionals, vectors, maps, pairs, tuples and other records, which are named first.
+// For variants see variant.hpp.
 // A record is default-constructible: a field that stored bytes do not have keeps its default.
 #pragma once
 
@@ -73,6 +74,12 @@ struct EnumSymbol {
 template <class T>
 concept NamedEnum = std::is_enum_v<T> && requires(const T* value) { weir_symbols(value); };
 
+/// A std::variant whose alternatives WEIR_VARIANT names. variant.hpp has that, and Alternatives.
+template <class T>
+concept NamedVariant = requires(const T* value) { weir_alternatives(value); };
+template <class T>
+struct Alternatives;
+
 /// Decimals, dates, times of day and timestamps. The bytes of such a value are its entry in a column.
 template <class T>
 concept LogicalType = detail::kIsDecimal<T> || std::same_as<T, Date> || std::same_as<T, TimeOfDay> || std::same_as<T, Timestamp>;
@@ -115,6 +122,8 @@ constexpr bool is_record() {
     return true;
   } else if constexpr (NamedRecord<T>) {
     return all_members(static_cast<const decltype(fields_of<T>())*>(nullptr));
+  } else if constexpr (NamedVariant<T>) {
+    return is_record<typename Alternatives<T>::Optionals>();
   } else if constexpr (IsOptional<T>::value || IsVector<T>::value) {
     return is_record<typename T::value_type>();
   } else if constexpr (IsMap<T>::value) {

@@ -68,6 +68,12 @@ struct ValueType {
 
   bool is_enum = false;  // also of one whose symbols are not named
 
+  /// A variant is a record of optionals that lie in one place. Adding to one of them throws Failure while another is present.
+  bool is_variant() const {
+    const auto is_alternative = [this](std::size_t i) { return parts[i].offset == 0 && parts[i].type->kind == Kind::Optional; };
+    return parts.size() > 1 && is_alternative(0) && is_alternative(1);
+  }
+
   std::string_view text(const void* value) const {
     return is_string ? std::string_view(*static_cast<const std::string*>(value)) : static_cast<const Text*>(value)->view();
   }
@@ -177,6 +183,8 @@ ValueType make_value_type() {
   if constexpr (NamedRecord<T>) {
     const T whole{};
     for_each_field<T>([&](const auto& field) { add_part(type, field.name, whole, whole.*field.member); });
+  } else if constexpr (NamedVariant<T>) {
+    Alternatives<T>::add_parts(type);
   } else if constexpr (IsTuple<T>::value) {
     type.kind = Kind::Tuple;
     const T whole{};

@@ -24,6 +24,10 @@ std::size_t heap_bytes(const T& value) {
     return room <= kInside ? 0 : room + sizeof(std::uint64_t);
   } else if constexpr (detail::IsOptional<T>::value) {
     return value ? heap_bytes(*value) : 0;
+  } else if constexpr (NamedVariant<T>) {
+    std::size_t bytes = 0;
+    Alternatives<T>::visit(value, [&](const auto& held) { bytes = heap_bytes(held); });
+    return bytes;
   } else if constexpr (detail::IsVector<T>::value) {
     using Element = typename T::value_type;
     return value.capacity() * sizeof(Element) + (value.empty() ? 0 : value.size() * heap_bytes<Element>(value[value.size() / 2]));

@@ -134,6 +134,12 @@ mistake 'weir::mean(&Reading::cpu)' 'weir::mean(&Reading::host)' 'mean: give a m
 mistake "$window" '.window(5min)' 'window: give tumbling(5min)'
 mistake "$key" '.flat_map([](const Reading& r, auto&& out) { out(r); }).key_by(&Reading::host)' \
   'flat_map: give the type of what it yields, as in flat_map<Word>(...)'
+variants=$'#include <weir/record/variant.hpp>\n'
+mistake "$key" "$key" 'begins with std::monostate' "$variants"'using V = std::variant<Reading, int>; WEIR_VARIANT(V, reading, n);'
+mistake "$key" "$key" 'give a name to each alternative' "$variants"'using V = std::variant<std::monostate, Reading, int>; WEIR_VARIANT(V, n);'
+mistake "$key" "$key" 'without quotes' "$variants"'using V = std::variant<std::monostate, Reading>; WEIR_VARIANT(V, "reading");'
+mistake "$key" "$key" 'names that differ' "$variants"'using V = std::variant<std::monostate, Reading, int>; WEIR_VARIANT(V, n, n);'
+mistake "$key" "$key" 'derive a struct from the variant' "$variants"'using V = std::variant<std::monostate, int>; WEIR_VARIANT(V, n);'
 
 # What the compiler cannot see is refused when the program starts.
 sed -i '/\.event_time(/d' cpu_average.cpp

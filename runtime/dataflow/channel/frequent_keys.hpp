@@ -57,6 +57,8 @@ std::string key_text(const K& key) {
     return to_text(key);
   } else if constexpr (detail::IsOptional<K>::value) {
     return key ? key_text(*key) : "none";
+  } else if constexpr (NamedVariant<K>) {
+    return key_text(Alternatives<K>::optionals(key));
   } else if constexpr (detail::IsTuple<K>::value || NamedRecord<K>) {
     std::string text;
     const auto add = [&text](const auto& part) { text.append(text.empty() ? "" : ", ").append(key_text(part)); };
