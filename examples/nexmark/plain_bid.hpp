@@ -6,6 +6,6 @@
 
 namespace nexmark {
 
-inline PlainBid plain(const Bid& bid) { return {bid.auction, bid.bidder, bid.price, bid.date_time.ms, bid.extra}; }
+inline constexpr auto plain = [](const Bid& bid) { return PlainBid{bid.auction, bid.bidder, bid.price, bid.date_time.ms, bid.extra}; };
 
 }  // namespace nexmark

@@ -2,7 +2,8 @@
 // are read from one source and have event times.
 //
 // A query says what it needs of a record: site.bids(plain), site.auctions(&Auction::seller). Events are large and
-// most of their texts are needed by few; so what is not asked for is never copied.
+// most of their texts are needed by few; so what is not asked for is never copied. A lambda is inlined into the loop over a batch, unlike
+// a pointer to a function.
 //
 // One sequence of generated events is dealt out to kSplits splits, whatever the parallelism: results and
 // stored positions do not depend on how many tasks read them.
@@ -11,8 +12,8 @@
 #include <array>
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
+#include <variant>
 
 #include <weir/weir.hpp>
 
@@ -31,7 +32,7 @@ struct Events {
   std::string files;       // to read instead, as JSON lines; a path or a pattern
 
   /// Throws Failure when the generator's options are wrong.
-  weir::Stream<Event> read(weir::Pipeline& pipeline) const;
+  weir::Stream<SiteEvent> read(weir::Pipeline& pipeline) const;
   /// One after the other, as they arrive.
   weir::Stream<Event> read_in_order(weir::Pipeline& pipeline) const;
 
@@ -47,25 +48,25 @@ class Site {
 
   template <class F>
   auto bids(F part) const {
-    return parts(kinds_[0], "bids", &Event::bid, part);
+    return parts<Bid>(kinds_[0], "bids", part);
   }
   template <class F>
   auto auctions(F part) const {
-    return parts(kinds_[1], "auctions", &Event::auction, part);
+    return parts<Auction>(kinds_[1], "auctions", part);
   }
   template <class F>
   auto persons(F part) const {
-    return parts(kinds_[2], "persons", &Event::person, part);
+    return parts<Person>(kinds_[2], "persons", part);
   }
 
  private:
   template <class Record, class F>
-  static auto parts(const weir::Stream<Event>& events, const char* name, std::optional<Record> Event::*record, F part) {
-    return events.map([=](const Event& event) { return std::invoke(part, *(event.*record)); }, {.name = name});
+  static auto parts(const weir::Stream<SiteEvent>& events, const char* name, F part) {
+    return events.map([=](const SiteEvent& event) { return std::invoke(part, std::get<Record>(event)); }, {.name = name});
   }
 
   weir::Pipeline& pipeline_;
-  std::array<weir::Stream<Event>, 3> kinds_;
+  std::array<weir::Stream<SiteEvent>, 3> kinds_;
 };
 
 }  // namespace nexmark

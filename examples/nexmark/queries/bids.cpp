@@ -14,7 +14,7 @@
 namespace nexmark {
 namespace {
 
-AuctionPrice price(const Bid& bid) { return {bid.auction, bid.price}; }
+constexpr auto price = [](const Bid& bid) { return AuctionPrice{bid.auction, bid.price}; };
 
 /// Thousandths of a cent: prices times 0.908, without the errors of floating point.
 constexpr std::int64_t converted(std::int64_t price) { return price * 908; }

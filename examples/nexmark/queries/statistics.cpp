@@ -20,7 +20,7 @@ struct Offer {
 };
 WEIR_RECORD(Offer, auction, bidder, price, at, channel);
 
-Offer offer_of(const Bid& bid) { return {bid.auction, bid.bidder, bid.price, bid.date_time, bid.channel}; }
+constexpr auto offer_of = [](const Bid& bid) { return Offer{bid.auction, bid.bidder, bid.price, bid.date_time, bid.channel}; };
 
 /// 1 for the cheap, 3 for the dear.
 constexpr unsigned rank_of(std::int64_t price) {

@@ -24,7 +24,7 @@ WEIR_RECORD(Arrival, id, name);
 
 constexpr auto itself = [](std::int64_t id) { return id; };
 
-HighestBid highest_bid(const Bid& bid) { return {0, bid.auction, bid.bidder, bid.price, bid.date_time.ms}; }
+constexpr auto highest_bid = [](const Bid& bid) { return HighestBid{0, bid.auction, bid.bidder, bid.price, bid.date_time.ms}; };
 HighestBid in_window(HighestBid bid, weir::EventTime window_start) {
   bid.window_start = window_start.ms;
   return bid;
