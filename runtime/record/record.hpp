@@ -147,7 +147,7 @@ constexpr bool require_record() {
   static_assert(is,
                 "this type is not a Record; name its fields with WEIR_RECORD(Type, fields...), which may be numbers, bool, "
                 "enums, std::string, EventTime, Duration, Decimal, Date, TimeOfDay, Timestamp, and optional, vector, map, pair and tuple "
-                "of these or other records");
+                "of these or other records; for a std::variant see weir/record/variant.hpp");
   return is;
 }
 }  // namespace detail
