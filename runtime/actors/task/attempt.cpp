@@ -11,7 +11,7 @@ namespace weir {
 namespace {
 
 // What may wait for the checkpoint writer, of all tasks together: more than one of its transactions, so that it never idles.
-// In a cluster, the thread that sends them also sends the job's records.
+// More would delay a cluster's records, which the same thread sends.
 constexpr std::size_t kStoringBytes = 16 << 20;
 constexpr std::size_t kLeastStoringBytes = 1 << 20;  // of a task: two chunks
 

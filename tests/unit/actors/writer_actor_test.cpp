@@ -124,7 +124,7 @@ TEST_CASE("a checkpoint that does not fit is given up, and the next one that fit
   Bench bench(4 << 20);
   CHECK(bench.begin(1) == 0);
   bench.complete(1);
-  for (int i = 0; i < 6; ++i) bench.chunk(2, 1 << 20);  // in one transaction, which their end begins
+  for (int i = 0; i < 6; ++i) bench.chunk(2, 1 << 20);  // less than a transaction, so done() has them written
   bench.done(2);
   const auto failed = bench.receive<message::StoreFailed>();
   CHECK(failed.attempt == 1);
