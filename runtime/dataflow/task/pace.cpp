@@ -45,16 +45,24 @@ void Pace::end_step(std::int64_t spent_ns) {
   }
 }
 
+std::size_t Pace::polled(std::size_t records, std::int64_t spent_ns) {
+  poll_cost_.observe(records, spent_ns);
+  return poll_cost_.least_records();
+}
+
 void Pace::adapt(Allowance& allowance, std::int64_t spent_ns) const {
   const auto got = static_cast<std::int64_t>(std::exchange(allowance.got, 0));
   if (got == 0 || allowance.most == SIZE_MAX) return;
   const auto fits = static_cast<std::size_t>(spent_ns * kAllowanceGrowth <= turn_ns_ ? got * kAllowanceGrowth : got * turn_ns_ / spent_ns);
-  allowance.most = std::max({fits, least_, spent_ns > turn_ns_ ? 0 : allowance.most});
+  allowance.cost.observe(static_cast<std::size_t>(got), spent_ns);
+  allowance.most = std::max({fits, least_, allowance.cost.least_records(), spent_ns > turn_ns_ ? 0 : allowance.most});
 }
 
 void Pace::halve(Allowance& allowance) {
   const std::size_t got = std::exchange(allowance.got, 0);
-  if (got > 0 && allowance.most != SIZE_MAX) allowance.most = std::max<std::size_t>(1, std::min(got, allowance.most) / 2);
+  if (got == 0 || allowance.most == SIZE_MAX) return;
+  allowance.most = std::max<std::size_t>(1, std::min(got, allowance.most) / 2);
+  allowance.cost.limit(allowance.most);
 }
 
 }  // namespace weir

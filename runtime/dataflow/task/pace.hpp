@@ -5,13 +5,17 @@
 // An allowance starts small and grows eightfold with each quick step, so a fast operator never meets it after its first four steps. It
 // grows only when it is used: a slow step behind a window starts small when the window first fires.
 //
+// An allowance does not shrink below the size that amortizes the fixed cost of a call (call_cost.hpp), since that would not shorten the step.
+//
 // The head has a second allowance, for work that no batch brings: how often it may ask whether there is room, as it does between two
 // timers or two lots of a window's keys. A value.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
+#include <weir/dataflow/call_cost.hpp>
 #include <weir/dataflow/credit.hpp>
 
 namespace weir {
@@ -41,12 +45,18 @@ class Pace {
   bool used() const { return used_; }
   void end_step(std::int64_t spent_ns);
 
-  TurnSize turn_size() const { return {least_, nodes_.front().most}; }
+  TurnSize turn_size() const { return {std::max(least_, nodes_.front().cost.least_records()), nodes_.front().most}; }
+
+  /// A source has read so many records, and the chain has processed them. Returns the least that the next poll should ask for.
+  std::size_t polled(std::size_t records, std::int64_t spent_ns);
+  /// The chain could not take all that a poll has read, so the next poll asks for no more than `records`.
+  void limit_poll(std::size_t records) { poll_cost_.limit(records); }
 
  private:
   struct Allowance {
     std::size_t most = SIZE_MAX;  // which never changes
     std::size_t got = 0;
+    CallCost cost;
   };
 
   void adapt(Allowance& allowance, std::int64_t spent_ns) const;
@@ -54,6 +64,7 @@ class Pace {
 
   std::vector<Allowance> nodes_;
   Allowance firing_;
+  CallCost poll_cost_;
   std::int64_t turn_ns_ = 0;
   std::size_t smallest_write_ = 1;  // records
   std::size_t least_ = 1;           // records

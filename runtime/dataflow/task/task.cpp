@@ -274,6 +274,7 @@ void Task::wait_for_memory() {
   counter.name = kMemoryWaitsMetric;
   ++nodes_[0].metrics->metric(counter)->count;
   poll_records_ = 1;
+  pace_.limit_poll(1);
   source_waits_ = true;
   environment_.wake_at(environment_.now() + kLookAgain);
 }
@@ -300,8 +301,15 @@ bool Task::step_source() {
   const std::uint64_t read_before = metrics_.records_read;
   const SourceOperator::Poll poll = source_->poll(records);
   if (limit_) limit_->read(metrics_.records_read - read_before);
-  if (postponed_.empty()) adapt_poll(time_or_bytes(lap(), step_bytes_));
-  else poll_records_ = std::max<std::size_t>(1, poll_records_ / 2);  // barriers wait for what is postponed, too
+  if (postponed_.empty()) {
+    const std::int64_t spent_ns = time_or_bytes(lap(), step_bytes_);
+    adapt_poll(spent_ns);
+    const std::size_t least = pace_.polled(metrics_.records_read - read_before, spent_ns);
+    poll_records_ = std::max(poll_records_, std::min<std::size_t>(least, options_.credit.batch_records));
+  } else {
+    poll_records_ = std::max<std::size_t>(1, poll_records_ / 2);  // barriers wait for what is postponed, too
+    pace_.limit_poll(poll_records_);
+  }
   switch (poll.state) {
     case SourceOperator::Poll::State::More: return true;
     case SourceOperator::Poll::State::Wait:
