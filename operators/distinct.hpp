@@ -28,11 +28,12 @@ class Deduplicate final : public ContextOperator {
   using K = KeyOfResult<T, KeyOf>;
 
   Deduplicate(KeyOf key_of, Keep keep, const StateOptions& options)
-      : key_of_(std::move(key_of)), keep_(keep), time_to_live_(options) {}
+      : key_of_(std::move(key_of)), keep_(keep), options_(options), time_to_live_(options) {}
 
   bool opens_ahead() const override { return true; }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
+    declare_time_to_live(context.state(), "seen", options_, [&context] { return context.now(); });
     seen_ = &context.state().large_table<K, Kept<EventTime>>("seen", [this](auto& table) {
       if (time_to_live_.limited())
         table.page_by(PageBy::Key, [](const K&, const Kept<EventTime>& seen) { return expiry_at(seen.expires_ms); });
@@ -80,6 +81,7 @@ class Deduplicate final : public ContextOperator {
 
   KeyOf key_of_;
   Keep keep_;
+  StateOptions options_;
   TimeToLive time_to_live_;
   StateTable<K, Kept<EventTime>>* seen_ = nullptr;
   std::vector<Lookup> lookups_;

@@ -3,13 +3,21 @@
 #include <algorithm>
 
 #include <weir/base/operator_warning.hpp>
+#include <weir/state/annotations.hpp>
 #include <weir/state/large_tables.hpp>
+#include <weir/state/stored_time_to_live.hpp>
 
 namespace weir {
 namespace {
 
 void finish_restore_of(Table* table) {
   if (table != nullptr) table->finish_restore();
+}
+
+/// Null for a table that has not declared one.
+StoredTimeToLive* time_to_live_among(const std::map<std::string, std::unique_ptr<Table>>& tables, const std::string& table) {
+  const auto found = tables.find(StoredTimeToLive::name_for(table));
+  return found == tables.end() ? nullptr : dynamic_cast<StoredTimeToLive*>(found->second.get());
 }
 
 }  // namespace
@@ -25,12 +33,18 @@ OperatorState::OperatorState(OperatorState&&) noexcept = default;
 
 bool OperatorState::is_passed_over(const StateChunk& chunk) {
   if (large_ && chunk.table == kStoreCopies) large_->note_copies(chunk);
-  return is_chain_mark(chunk.kind) || chunk.table == kStoreCopies || (!large_ && chunk.table.starts_with(kOnlyOnDisk));
+  const bool needs_disk = chunk.table.starts_with(kOnlyOnDisk) && !is_annotation(chunk.table);
+  return is_chain_mark(chunk.kind) || chunk.table == kStoreCopies || (!large_ && needs_disk);
 }
 
 void OperatorState::insert_large(const std::string& name, std::unique_ptr<Table> table) {
   if (!large_ || tables_.contains(name)) return insert(name, std::move(table));
-  auto paged = large_->add(name, std::unique_ptr<HotTable>(static_cast<HotTable*>(table.release())));
+  std::unique_ptr<HotTable> hot(static_cast<HotTable*>(table.release()));
+  if (const StoredTimeToLive* life = time_to_live_among(tables_, name)) {
+    hot->paging.form += life->form();
+    if (life->has_changed()) hot->note_rewritten();
+  }
+  auto paged = large_->add(name, std::move(hot));
   PagedTable& added = *paged;
   insert(name, std::move(paged));
   added.allow_spilling();
@@ -39,7 +53,9 @@ void OperatorState::insert_large(const std::string& name, std::unique_ptr<Table>
 void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table) {
   if (name.empty()) throw Failure("operator '" + scope_.operator_name + "' declares state without a name; name it");
   if (tables_.contains(name)) {
-    throw Failure("operator '" + scope_.operator_name + "' declares state '" + name + "' twice; rename one");
+    const std::string prefix = StoredTimeToLive::name_for("");  // a table's time to live is declared before the table
+    const std::string taken = name.starts_with(prefix) ? name.substr(prefix.size()) : name;
+    throw Failure("operator '" + scope_.operator_name + "' declares state '" + taken + "' twice; rename one");
   }
   if (large_) large_->watch(name, *table);
   tables_.emplace(name, std::move(table));
@@ -50,7 +66,7 @@ void OperatorState::insert(const std::string& name, std::unique_ptr<Table> table
 std::optional<std::string> OperatorState::label(const std::string& name, const std::string& text) {
   const std::vector<std::string> stored = std::exchange(list<std::string>(name, ChunkKind::Union), {text});
   labels_.insert(name);
-  declared_.labels[name] = text;
+  if (!is_annotation(name)) declared_.labels[name] = text;
   const auto other = std::ranges::find_if(stored, [&](const std::string& before) { return before != text; });
   return other == stored.end() ? std::nullopt : std::optional(*other);
 }
@@ -62,7 +78,7 @@ void OperatorState::setting(const std::string& name, std::string value, std::str
 StateOutline OperatorState::outline() const {
   StateOutline outline = declared_;
   for (const auto& [name, table] : tables_) {
-    if (!labels_.contains(name)) outline.tables[name] = table->row_schema();
+    if (!labels_.contains(name) && !is_annotation(name)) outline.tables[name] = table->row_schema();
   }
   return outline;
 }
@@ -82,6 +98,8 @@ void OperatorState::restore(StateChunk chunk) {
   const auto found = tables_.find(is_beside ? name_beside(chunk.table) : chunk.table);
   if (found == tables_.end()) return restored_.push_back(std::move(chunk));
   if (labels_.contains(chunk.table)) return;
+  StoredTimeToLive* const life = time_to_live_among(tables_, chunk.table);
+  if (life != nullptr && life->convert(chunk, [this](StateChunk converted) { restore(std::move(converted)); })) return;
   if (restoring_ != found->second.get()) finish_restore_of(restoring_);  // tables share rows: one at a time may have some half made
   restoring_ = found->second.get();
   try {

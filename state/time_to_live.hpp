@@ -2,13 +2,15 @@
 // it has not been written (or, if wanted, read) for that long, in processing time. An expired entry is never visible;
 // it is removed when it is come across, and a little of each table is looked through with every batch and checkpoint.
 //
-// The deadline is stored with the entry. Entries written while the state had no time to live never expire; when
-// the time to live is taken away, none do any more.
+// The deadline is stored with the entry, and moves when a restored job has another time to live. Entries written while the
+// state had none count as written at that restore; when the time to live is removed, no entry expires any more.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <optional>
+#include <string>
 
 #include <weir/record/codec.hpp>
 
@@ -34,6 +36,12 @@ constexpr auto weir_fields(const Kept<T>*) {
 }
 template <class T>
 constexpr std::string_view weir_record_name(const Kept<T>*) { return "Kept"; }
+
+class OperatorState;
+
+/// Makes the restored deadlines of a table whose rows end in a Kept follow these options. Call it before the table is declared.
+void declare_time_to_live(OperatorState& state, const std::string& table, const StateOptions& options,
+                          std::function<ProcessingTime()> clock);
 
 /// The rules of StateOptions. A value.
 class TimeToLive {

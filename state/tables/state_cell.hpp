@@ -30,6 +30,7 @@ class CellContext {
   /// Declares a table that has a part in the rows.
   template <class Table>
   Table& table(const std::string& name, const StateOptions& options = {}) {
+    declare_time_to_live(state_, name, options, clock_);
     auto made = std::make_unique<Table>(name, state_.scope(), rows_);
     made->paging.by = PageBy::Group;
     made->paging.has_dues = options.time_to_live.has_value();
