@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(Weir VERSION 0.11.1 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
+project(Weir VERSION 0.12.0 LANGUAGES C CXX)  # C: Cap'n Proto's CMake package needs it
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/deploy/cmake")
 include(GNUInstallDirs)
@@ -90,6 +90,12 @@ weir_add_module(postgres CONNECTORS postgres)
 weir_add_module_base(stores CONNECTORS s3 hdfs)
 weir_add_module(objects BASE stores CONNECTORS s3 hdfs objects)
 weir_add_module(parquet BASE stores CONNECTORS lake parquet s3 hdfs objects)
+
+# Bounds are checked in all layers but those with the inner loops over records: see deploy/README.md.
+foreach(layer graph coordination coordination_cluster wire wire_cluster consensus actors actors_cluster node node_cluster testing cli admin
+    tables sql shell messages_module kafka_module queues_module postgres_module stores_module objects_module parquet_module)
+  weir_check_bounds(weir_${layer})
+endforeach()
 
 if(WEIR_BUILD_EXAMPLES)
   add_subdirectory(examples)

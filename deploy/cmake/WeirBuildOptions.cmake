@@ -41,8 +41,18 @@ elseif(NOT WEIR_SANITIZE STREQUAL "off")
 endif()
 if(weir_sanitizers)
   add_compile_options(${weir_sanitizers} -O1 -g1 -fno-omit-frame-pointer)
+  add_compile_definitions(_GLIBCXX_ASSERTIONS)
   add_link_options(${weir_sanitizers})
 endif()
+
+# weir_check_bounds(<target>...): the standard library checks indexes and other preconditions, and aborts the process if one is violated.
+function(weir_check_bounds)
+  foreach(target IN LISTS ARGN)
+    if(TARGET ${target})
+      target_compile_definitions(${target} PRIVATE _GLIBCXX_ASSERTIONS)
+    endif()
+  endforeach()
+endfunction()
 
 # weir_optimize_less(<target> <level> [GROUP <folder>]): in a release build; with GROUP, only that group of the target's sources.
 # At -O1 g++ takes the unused alternatives of a std::variant or std::optional for uninitialised variables.
