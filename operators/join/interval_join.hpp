@@ -62,6 +62,7 @@ class IntervalJoin final : public ContextOperator {
   }
 
   bool opens_ahead() const override { return true; }
+  std::optional<Duration> lateness_horizon() const override { return Duration(0); }
   void catch_up() override {
     left_.catch_up();
     right_.catch_up();

@@ -112,6 +112,7 @@ class PatternOperator final : public ContextOperator, private MatcherClient {
     if (done < in.records.size()) context().postpone(std::move(batch), done, input);
   }
 
+  std::optional<Duration> lateness_horizon() const override { return by_clock() ? std::nullopt : std::optional(Duration(0)); }
   Progress on_watermark(EventTime time) override { return by_clock() ? Progress::Done : fire(time); }
   Progress on_processing_time(ProcessingTime now) override { return by_clock() && !ended_ ? fire(EventTime{now.ms}) : Progress::Done; }
   Progress finish() override {

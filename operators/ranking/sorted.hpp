@@ -30,6 +30,7 @@ class SortByTime final : public ContextOperator {
   explicit SortByTime(KeyOf key_of) : key_of_(std::move(key_of)) {}
 
   bool opens_ahead() const override { return true; }
+  std::optional<Duration> lateness_horizon() const override { return Duration(0); }
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
     results_.open(context);

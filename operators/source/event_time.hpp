@@ -23,14 +23,21 @@ class AssignEventTime final : public WatermarkMaker {
     SplitTimes::Entry& split = split_of(in);
     read_times(in);
     EventTime greatest = split.second.greatest;
+    std::vector<EventTime> trusted;
+    if (has_untrusted(in)) trusted = trusted_times(in, greatest);
+    const std::vector<EventTime>& times = trusted.empty() ? in.times : trusted;
     std::size_t start = 0;
-    for (std::size_t i = 0; (i = find_late(in.times, i, greatest)) < in.times.size(); ++i) {
-      if (advance(split, greatest)) {
-        emit_range(in, std::exchange(start, i), i);
-        tell();
-      }
-      greatest = std::max(greatest, in.times[i]);
+    Found found = Found::NoLateRecord;
+    in.origin.watermark = EventTime::min();
+    for (std::size_t i = 0; (i = find_late(times, i, greatest)) < times.size(); ++i) {
+      const bool moved = greatest > split.second.greatest && is_late_per_split();
+      const bool rose = advance(split, greatest);
+      if (rose || moved) emit_range(in, std::exchange(start, i), i);
+      if (rose) tell();
+      in.origin.watermark = split_watermark(greatest);
+      found = Found::LateRecord;
     }
+    watch_future(in, greatest, found);
     const bool rose = advance(split, greatest);
     if (start == 0) context().emit(0, std::move(batch));
     else emit_range(in, start, in.records.size());

@@ -11,6 +11,7 @@ namespace weir {
 namespace {
 
 constexpr Duration kRequestAgain{500};  // for a checkpoint: the request was dropped, or the checkpoint given up
+constexpr Duration kReportAgain{2000};  // of idleness with an unchanged listing: machines may see a directory differently
 constexpr int kMostOpenings = 16;       // of a split whose name is never the same before and after
 
 /// A followed split is opened by its name, and may be rotated at that very moment. In a cluster, its name is all that it is known by.
@@ -35,6 +36,7 @@ void ReadSplits::open(OperatorContext& context) {
 SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   if (turn_ == 0) timed();  // tells the operators behind this one that they have a source in their task, also if it has no split
   task_splits_.look_if_due();
+  context_->set_listing(task_splits_.listing());
   announce();
   if (begin_next()) return {};
   std::optional<Duration> wait;
@@ -72,9 +74,10 @@ SourceOperator::Poll ReadSplits::poll(std::size_t max_records) {
   } else if (splits_.empty() && !idle_) {
     // What grows is read to its end again and again. Its next records are found within a look, and must not be late.
     if (!idle_at_) idle_at_ = context_->now() + (task_splits_.may_grow() ? 2 * *look_every : Duration(0));
-    idle_ = context_->now() >= *idle_at_;
-    if (idle_) context_->emit_idle();
+    if (context_->now() >= *idle_at_) report_idle();
     else waiting.wake_at = idle_at_;
+  } else if (splits_.empty()) {
+    report_idle();
   }
   const auto next_look = task_splits_.next_look();
   if (next_look && (!waiting.wake_at || *next_look < *waiting.wake_at)) waiting.wake_at = next_look;
@@ -119,6 +122,25 @@ void ReadSplits::show_figures() {
   if (OperatorMetrics* metrics = context_->metrics()) metrics->show([&](OperatorProfile& profile) { profile.lag = lag; });
 }
 
+void ReadSplits::report_idle() {
+  const Listing listing = task_splits_.idle_listing();
+  const bool is_newer = listing.fingerprint != reported_.fingerprint || listing.time >= reported_.time + kReportAgain;
+  if (std::exchange(idle_, true) && !(listing.exists() && is_newer)) return;
+  reported_ = listing;
+  context_->emit_idle_as_of(listing);
+}
+
+SplitEvent::Input ReadSplits::input() const {
+  if (bounded_.value_or(false)) return SplitEvent::Input::Bounded;
+  return task_splits_.found() == 1 ? SplitEvent::Input::OneSplit : SplitEvent::Input::SeveralSplits;
+}
+
+bool ReadSplits::is_bounded(const Split& split) const {
+  if (source_->rediscover()) return false;
+  return dynamic_cast<FollowedSplits*>(source_.get()) != nullptr || split.reader->split_lag().bounded ||
+         source_->split_lag_at(split.known->record.split, split.position).bounded;
+}
+
 void ReadSplits::end_idleness() {
   idle_at_.reset();
   if (std::exchange(idle_, false)) context_->emit_watermark(EventTime::min());
@@ -129,7 +151,7 @@ void ReadSplits::announce() {
   if (announced_ == waiting.size()) return;
   const std::size_t places = source_->can_pause() ? waiting.size() : source_->concurrent_splits() - open_;
   for (; announced_ < std::min(places, waiting.size()); ++announced_) {
-    context_->forward({SplitEvent::Kind::Opened, waiting[announced_]->title});
+    context_->forward({SplitEvent::Kind::Opened, waiting[announced_]->title, nullptr, input()});
   }
 }
 
@@ -145,6 +167,7 @@ bool ReadSplits::begin_next() {
   Split split{&known, known.title, nullptr, {}, known.record.position};
   lag_->begin(known);
   open(split);
+  if (by_time && !bounded_) bounded_ = is_bounded(split);
   AnyBatch* first = nullptr;
   if (by_time && !only) {
     split.ahead = next_of(split, 1);
@@ -153,7 +176,7 @@ bool ReadSplits::begin_next() {
   }
   idle_ = false;
   idle_at_.reset();
-  context_->forward({SplitEvent::Kind::Opened, split.name, first});
+  context_->forward({SplitEvent::Kind::Opened, split.name, first, input()});
   const Place place{time_of(split), ++turn_};
   splits_.emplace(place, std::move(split));
   return true;

@@ -65,7 +65,11 @@ class ReadSplits final : public SourceOperator, public PauseListener {
   /// Holds a split until its position is stored, and asks for the checkpoint that will.
   ReadResult await_checkpoint(Split& split);
   /// Keeps a split that cannot be read from being taken for silent.
-  void hold_watermark(const Split& split) { context_->forward({SplitEvent::Kind::Opened, split.name}); }
+  void hold_watermark(const Split& split) { context_->forward({SplitEvent::Kind::Opened, split.name, nullptr, input()}); }
+  SplitEvent::Input input() const;
+  bool is_bounded(const Split& split) const;
+  /// Says that the task is idle, and says so again when downstream may be waiting for a newer listing.
+  void report_idle();
   /// Has downstream wait for a task that has no open split, and cannot look for one.
   void end_idleness();
   Read next_of(Split& split, std::size_t max_records);
@@ -82,6 +86,9 @@ class ReadSplits final : public SourceOperator, public PauseListener {
   std::optional<ProcessingTime> idle_at_;  // when downstream hears of that, unless one begins
   std::optional<ProcessingTime> requested_;  // when a checkpoint was last asked for
   std::unique_ptr<LagMeter> lag_;
+
+  Listing reported_;             // with the last report of idleness
+  std::optional<bool> bounded_;  // known once a split has begun
 };
 
 /// ReadSplits is the same for all records.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/hash.hpp>
 #include <weir/dataflow/log_splits.hpp>
 #include <weir/operators/lost_logs.hpp>
 #include <weir/operators/split_files.hpp>
@@ -152,6 +153,7 @@ bool TaskSplits::mine(const FoundSplit& split) const {
 void TaskSplits::look() {
   if (const LogSplits* log = log_of(source_)) saw_all_ = log->can_discover();
   std::optional<std::vector<FoundSplit>> found;
+  look_began_ = context_->now();
   const std::int64_t began_ns = followed_ ? followed_->clock_ns() : 0;
   if (followed_) {
     found = followed_->look();
@@ -163,6 +165,7 @@ void TaskSplits::look() {
   std::vector<FoundSplit> unseen;
   if (found) {
     for (FoundSplit& split : *found) split.name = own_name(split.name);
+    note_listing(*found);
     unseen = unseen_rotations();
     match(*found);
   }
@@ -178,6 +181,16 @@ void TaskSplits::look() {
   for (const FoundSplit& split : found ? *std::move(found) : std::vector<FoundSplit>()) deal_unread(id_of(split));
   // From now on, since a look at very many files takes long, and they are to be read, too.
   if (const auto every = source_.rediscover()) next_look_ = context_->now() + *every;
+}
+
+/// A new partition of a log does not continue the event time of another one, so its tasks need not wait for each other's listings.
+void TaskSplits::note_listing(const std::vector<FoundSplit>& found) {
+  found_ = found.size();
+  if (!source_.rediscover() || log_of(source_) != nullptr || context_->parallelism() == 1) return;
+  std::uint64_t sum = 0;
+  for (const FoundSplit& split : found) sum += hash_bytes(split.name);
+  const std::uint32_t fingerprint = static_cast<std::uint32_t>(sum) | 1U;
+  if (fingerprint != listing_.fingerprint) listing_ = {fingerprint, context_->now()};
 }
 
 /// Logs that fall to this task, and that came and were rotated since its last look.

@@ -47,6 +47,12 @@ class TaskSplits {
   /// Whether the last look could have found every split that there is.
   bool saw_all() const { return saw_all_; }
 
+  /// The number of splits that the last look found, for all tasks together.
+  std::size_t found() const { return found_; }
+  /// The last look, as a watermark and as idleness carry it. There is none unless the source discovers files or objects.
+  const Listing& listing() const { return listing_; }
+  Listing idle_listing() const { return {listing_.fingerprint, look_began_}; }
+
   /// Those to be read, in order. Whoever begins one takes it out; it stays where it is until end().
   std::deque<Split*>& waiting() { return waiting_; }
   /// Call before a split is opened by its name, which may have changed. Throws Failure when it is gone.
@@ -70,6 +76,7 @@ class TaskSplits {
 
   void restore_last_look();
   void look();
+  void note_listing(const std::vector<FoundSplit>& found);
   std::vector<FoundSplit> unseen_rotations() const;
   void match(const std::vector<FoundSplit>& found);
   bool is_same(const SplitRecord& record, const FoundSplit& now) const;
@@ -95,6 +102,9 @@ class TaskSplits {
   OperatorContext* context_ = nullptr;
   bool opened_ = false;
   bool saw_all_ = true;
+  std::size_t found_ = 0;
+  Listing listing_;
+  ProcessingTime look_began_;
   Splits known_;
   std::int64_t looked_ns_ = 0;  // when the last listing of followed splits began; 0 before the first
   std::string grown_up_to_;  // the last split that was asked whether it has grown

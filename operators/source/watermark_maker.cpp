@@ -1,9 +1,18 @@
 #include <weir/operators/watermark_maker.hpp>
 
+#include <weir/base/operator_warning.hpp>
 #include <weir/dataflow/operator_profile.hpp>
 
 namespace weir {
 namespace {
+
+constexpr Duration kFarFuture = 24h;                       // more than any time zone is ahead of UTC
+constexpr ProcessingTime kEarliestClock{946'684'800'000};  // the year 2000; the clocks of tests begin in 1970
+constexpr std::size_t kFewDormant = 64;                    // splits, which are not worth pruning
+
+std::size_t first_after(const AnyBatch& batch, EventTime limit) {
+  return static_cast<std::size_t>(std::ranges::find_if(batch.times, [&](EventTime time) { return time > limit; }) - batch.times.begin());
+}
 
 void read_live(EventTimeOptions& options) {
   if (options.live_out_of_orderness) options.out_of_orderness = std::max(Duration(0), (*options.live_out_of_orderness)());
@@ -19,15 +28,24 @@ void WatermarkMaker::open(OperatorContext& context) {
   ContextOperator::open(context);
   stored_ = &context.state().list<SplitProgress>("progress", ChunkKind::Union);
   emitted_ = &context.state().list<EventTime>("watermark", ChunkKind::Union);
-  for (const SplitProgress& progress : *stored_) {
-    // Tasks that tracked no splits all stored the empty name: the least of them is safe for each.
-    const auto [entry, added] = restored_.emplace(progress.split, progress.greatest);
-    if (!added) entry->second = std::min(entry->second, progress.greatest);
-  }
+  restore_progress();
   for (const EventTime time : *emitted_) watermark_ = watermark_ ? std::min(*watermark_, time) : time;
-  if (const auto all = restored_.find(std::string()); all != restored_.end()) greatest_ = all->second;
   untold_ = watermark_ && *watermark_ != EventTime::min();
   if (untold_ || options_.idle_after) context.wake_at(context.now());
+}
+
+/// The greatest time of each earlier task goes to one task, so that the watermark reaches it when all tasks are idle. A task that tracks no
+/// splits begins at the least of these times, since it may now get the records of any earlier task.
+void WatermarkMaker::restore_progress() {
+  for (const SplitProgress& progress : *stored_) {
+    const bool is_of_task = progress.split.empty();
+    const auto heir = static_cast<std::uint32_t>(std::max<std::int64_t>(progress.task, 0) % context().parallelism());
+    if (is_of_task && heir == context().task()) greatest_ = std::max(greatest_, progress.greatest);
+    SplitProgress& known = dormant_.try_emplace(progress.split, progress).first->second;
+    known.greatest = is_of_task ? std::min(known.greatest, progress.greatest) : std::max(known.greatest, progress.greatest);
+    known.pending = std::max(known.pending, progress.pending);
+  }
+  if (const auto least = dormant_.find(std::string()); least != dormant_.end()) greatest_ = std::max(greatest_, least->second.greatest);
 }
 
 Progress WatermarkMaker::on_watermark(EventTime time) {
@@ -46,16 +64,35 @@ void WatermarkMaker::on_split(const SplitEvent& event) {
     case SplitEvent::Kind::Opened: {
       // Raises nothing yet: after a restore the splits that hold the watermark may not all be open.
       know_splits();
-      const bool news = event.first != nullptr || splits_.find(*event.split) == nullptr;
+      input_ = event.input;
+      const bool continues = dormant_.contains(*event.split);
       SplitTimes::Entry& split = open_split(*event.split);
       splits_.answer(split, context().now());
-      if (event.first) splits_.advance(split, time_of_first(*event.first));
-      if (news && restored_.contains(*event.split)) context().wake_at(context().now());
+      const EventTime first = event.first ? time_of_first(*event.first) : EventTime::min();
+      if (first <= latest_trusted()) splits_.advance(split, first);
+      if (continues) context().wake_at(context().now());
       return end_idleness();
     }
-    case SplitEvent::Kind::Closed: splits_.close(*event.split); break;
+    case SplitEvent::Kind::Closed: close_split(*event.split); break;
   }
   if (advance()) tell();
+}
+
+void WatermarkMaker::close_split(const std::string& name) {
+  const SplitTimes::Entry* split = splits_.find(name);
+  if (split != nullptr && input_ != SplitEvent::Input::Bounded) dormant_[name] = {name, split->second.greatest};
+  splits_.close(name);
+  if (dormant_.size() > std::max(prune_at_, kFewDormant)) prune_dormant();
+}
+
+/// The progress of a split says nothing once the task's watermark has passed it.
+void WatermarkMaker::prune_dormant() {
+  const EventTime watermark = watermark_.value_or(EventTime::min());
+  std::erase_if(dormant_, [&](const auto& split) {
+    const EventTime reached = std::max(split.second.greatest, split.second.pending);
+    return !split.first.empty() && (reached == EventTime::min() || bound(reached) < watermark);
+  });
+  prune_at_ = 2 * dormant_.size();
 }
 
 std::optional<EventTime> WatermarkMaker::split_time(const std::string& name) {
@@ -129,9 +166,14 @@ Progress WatermarkMaker::on_processing_time(ProcessingTime now) {
 
 void WatermarkMaker::before_snapshot(CheckpointId) {
   stored_->clear();
-  if (greatest_ != EventTime::min()) stored_->push_back({std::string(), greatest_});
+  const std::int64_t task = context().task();
+  if (greatest_ != EventTime::min()) stored_->push_back({std::string(), greatest_, EventTime::min(), task});
   for (const auto& [name, split] : splits_.all()) {
-    if (!name.empty()) stored_->push_back({name, split.greatest});
+    if (!name.empty()) stored_->push_back({name, split.greatest, split.pending, task});
+  }
+  prune_dormant();
+  for (const auto& [name, split] : dormant_) {
+    if (!name.empty()) stored_->push_back({name, split.greatest, split.pending, task});
   }
   emitted_->clear();
   emitted_->push_back(watermark_.value_or(EventTime::min()));
@@ -164,8 +206,62 @@ void WatermarkMaker::fail_no_time() {
 }
 
 SplitTimes::Entry& WatermarkMaker::open_split(const std::string& name) {
-  const auto stored = restored_.find(name);
-  return splits_.open(name, stored == restored_.end() ? EventTime::min() : stored->second, context().now());
+  const auto dormant = dormant_.extract(name);
+  SplitTimes::Entry& split = splits_.open(name, EventTime::min(), context().now());
+  if (!dormant) return split;
+  splits_.advance(split, dormant.mapped().greatest);
+  split.second.pending = dormant.mapped().pending;
+  return split;
+}
+
+bool WatermarkMaker::is_late_per_split() const {
+  if (options_.lateness != Lateness::Automatic) return options_.lateness == Lateness::PerSplit;
+  return input_ != SplitEvent::Input::SeveralSplits;
+}
+
+EventTime WatermarkMaker::latest_trusted() const {
+  return options_.max_future ? EventTime{context().now().ms} + *options_.max_future : EventTime::max();
+}
+
+bool WatermarkMaker::has_untrusted(const AnyBatch& batch) {
+  if (!options_.max_future) return false;
+  const std::size_t record = first_after(batch, latest_trusted());
+  if (record == batch.size()) return false;
+  if (!std::exchange(warned_of_untrusted_, true)) {
+    warn(context().name(), "the watermark ignores timestamps that are further in the future than " + max_future_option() +
+                               " allows. The first is " + describe(batch, record));
+  }
+  return true;
+}
+
+std::vector<EventTime> WatermarkMaker::trusted_times(const AnyBatch& batch, EventTime greatest) const {
+  const EventTime limit = latest_trusted();
+  greatest = std::max(greatest, EventTime::min() + Duration(1));
+  std::vector<EventTime> times = batch.times;
+  for (EventTime& time : times) {
+    if (time > limit) time = greatest;
+    else greatest = std::max(greatest, time);
+  }
+  return times;
+}
+
+void WatermarkMaker::watch_future(const AnyBatch& batch, EventTime greatest, Found found) {
+  const ProcessingTime now = context().now();
+  const EventTime far = EventTime{now.ms} + kFarFuture;
+  if (greatest <= far || warned_of_future_ || now < kEarliestClock) return;
+  if (const std::size_t record = first_after(batch, far); future_record_.empty() && record < batch.size())
+    future_record_ = describe(batch, record);
+  if (found == Found::NoLateRecord && input_ == SplitEvent::Input::Bounded) return;
+  warned_of_future_ = true;
+  warn(context().name(), "the watermark is far in the future, at " + to_text(bound(greatest)) +
+                             ", so records with ordinary timestamps are late. Set " + max_future_option() +
+                             " to ignore such timestamps, and resume with --drop-state '" + watermark_state() +
+                             "' to reset the watermark and keep all other state. " +
+                             (future_record_.empty() ? "It was restored from a checkpoint" : "It was moved by " + future_record_));
+}
+
+std::string WatermarkMaker::describe(const AnyBatch& batch, std::size_t record) const {
+  return to_text(batch.times[record]) + (record == 0 ? ", at " : ", at or after ") + to_text(batch.origin);
 }
 
 bool WatermarkMaker::advance() {

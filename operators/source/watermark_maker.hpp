@@ -13,6 +13,8 @@
 // than that, so that what waits downstream for the slow one (an interval join's buffers) stays bounded. Idle splits hold nobody up; a
 // quiet one does until `idle_after`, so give both. Tasks, and sources, are not aligned with one another. Only in a source's task;
 // elsewhere there are no splits, and it has no effect.
+//
+// With per-split lateness, a batch that has a record behind its own split's watermark carries that watermark: dataflow/late_records.hpp.
 #pragma once
 
 #include <algorithm>
@@ -28,19 +30,31 @@
 
 namespace weir {
 
+/// Which watermark decides whether a record is late.
+enum class Lateness : std::uint8_t {
+  Automatic,  // PerSplit if the source is bounded or has one split; otherwise Combined
+  PerSplit,   // that of the record's own split just before it: the result does not depend on how fast splits are read
+  Combined,   // the minimum over all splits when the record arrives, as in Flink: fewer records are late, but not the same in every run
+};
+
 struct EventTimeOptions {
   Duration out_of_orderness{0};             // how far records may lag behind the greatest time seen
   std::optional<Duration> idle_after = {};  // processing time without a record; empty: never idle
   std::optional<Duration> max_drift = {};   // event time by which a split may be ahead of others; empty: any
   /// In the place of out_of_orderness, to be set while the job runs. When it grows the watermark waits; it never goes back.
   std::optional<Live<Duration>> live_out_of_orderness = {};
+  Lateness lateness = Lateness::Automatic;
+  /// A record that is further ahead of the clock than this does not move the watermark. It is passed on. Empty: no limit.
+  std::optional<Duration> max_future = {};
 };
 
 struct SplitProgress {
   std::string split;  // empty: the whole task
   EventTime greatest;
+  EventTime pending = EventTime::min();  // as SplitTimes has it
+  std::int64_t task = -1;                // that stored it; releases before 0.12 did not say
 };
-WEIR_LAZY_RECORD(SplitProgress, split, greatest);
+WEIR_LAZY_RECORD(SplitProgress, split, greatest, pending, task);
 
 /// What assigning event times is for records of any type; AssignEventTime does the rest.
 class WatermarkMaker : public ContextOperator {
@@ -89,7 +103,32 @@ class WatermarkMaker : public ContextOperator {
   /// The least time stands for none.
   [[noreturn]] static void fail_no_time();
 
+  SplitTimes::Entry* find_split(const std::string& name) { return splits_.find(name); }
+  /// Whether a record's own split decides that it is late.
+  bool is_late_per_split() const;
+  /// Origin::watermark for a late record, when the greatest time before it in its split is this.
+  EventTime split_watermark(EventTime greatest) const { return is_late_per_split() ? bound(greatest) : EventTime::min(); }
+
+  /// The latest time that may move the watermark now.
+  EventTime latest_trusted() const;
+  /// Whether a record of the batch is later than that. Warns of the first such record.
+  bool has_untrusted(const AnyBatch& batch);
+  /// The batch's times, with those that may not move the watermark replaced by the greatest time before them.
+  std::vector<EventTime> trusted_times(const AnyBatch& batch, EventTime greatest) const;
+  /// Warns once when a split's greatest time lies far in the future. Bounded input is worth a warning only once it has late records.
+  enum class Found : std::uint8_t { NoLateRecord, LateRecord };
+  void watch_future(const AnyBatch& batch, EventTime greatest, Found found);
+  /// For these warnings: the record's time, and how to find it.
+  virtual std::string describe(const AnyBatch& batch, std::size_t record) const;
+  /// The name of the option that sets max_future.
+  virtual std::string max_future_option() const { return "event_time's .max_future"; }
+  /// The name for --drop-state that resets the watermark.
+  virtual std::string watermark_state() const { return context().name() + "/watermark"; }
+
  private:
+  void restore_progress();
+  void close_split(const std::string& name);
+  void prune_dormant();
   SplitTimes::Entry& open_split(const std::string& name);
   /// A source has shown that it shares the task. Its splits take the place of the one without a name.
   void know_splits();
@@ -105,7 +144,13 @@ class WatermarkMaker : public ContextOperator {
   bool by_split_ = false;  // it shares the task of a source
   SplitTimes splits_;
   EventTime greatest_ = EventTime::min();  // of all records: how far the watermark may go when no split is active
-  std::map<std::string, EventTime> restored_;
+  /// The progress of splits that are not open, and may be opened here: restored ones, and files that may grow.
+  std::map<std::string, SplitProgress> dormant_;
+  std::size_t prune_at_ = 0;  // entries of dormant_
+  SplitEvent::Input input_ = SplitEvent::Input::SeveralSplits;
+  std::string future_record_;  // that moved the watermark far into the future
+  bool warned_of_future_ = false;
+  bool warned_of_untrusted_ = false;
   std::optional<EventTime> watermark_;
   bool untold_ = false;  // the watermark is that of the run restored from, and nobody was told in this one
   bool ended_ = false;   // the end of time was told

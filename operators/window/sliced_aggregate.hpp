@@ -58,8 +58,12 @@ class SlicedAggregate final : public ContextOperator {
   using Windows = SlicedWindows<K, Accumulator>;
   using Results = SlicedResults<K, Accumulator>;
 
-  SlicedAggregate(KeyOf key_of, A aggregate, std::unique_ptr<Windows> windows, std::unique_ptr<Results> results)
-      : key_of_(std::move(key_of)), aggregate_(std::move(aggregate)), results_(std::move(results)), windows_(std::move(windows)) {}
+  SlicedAggregate(KeyOf key_of, A aggregate, std::unique_ptr<Windows> windows, std::unique_ptr<Results> results, Duration horizon)
+      : key_of_(std::move(key_of)),
+        aggregate_(std::move(aggregate)),
+        results_(std::move(results)),
+        windows_(std::move(windows)),
+        horizon_(horizon) {}
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
@@ -71,6 +75,7 @@ class SlicedAggregate final : public ContextOperator {
 
   bool opens_ahead() const override { return true; }
   void catch_up() override { windows_->catch_up(); }
+  std::optional<Duration> lateness_horizon() const override { return horizon_; }
 
   void process(BatchPtr batch, std::uint32_t) override {
     auto& in = batch_of<T>(*batch);
@@ -121,6 +126,7 @@ class SlicedAggregate final : public ContextOperator {
   A aggregate_;
   std::unique_ptr<Results> results_;
   std::unique_ptr<Windows> windows_;
+  Duration horizon_;  // the size of a window and the allowed lateness
   std::array<K, kKeyIsField ? 0 : kLookups> keys_{};
   Emitter<T> late_{1};
 };

@@ -58,6 +58,13 @@ class WindowCore : public ContextOperator {
     wake();
   }
 
+  std::optional<Duration> lateness_horizon() const override {
+    if constexpr (!kEventAligned) return std::nullopt;
+    else if constexpr (requires { assigner_.grid.size(); })
+      return Duration(detail::saturating_add(assigner_.grid.size().count(), lateness_.count()));
+    else return Duration::max();
+  }
+
   Progress on_watermark(EventTime watermark) override {
     watermark_ = std::max(watermark_, watermark);
     if (watermark == EventTime::max()) reach_end_of_time();

@@ -269,7 +269,8 @@ class Windowed {
     return [key_of = key_of_, aggregate, make, slices, grid = assigner_.grid, lateness = lateness()] {
       auto windows = slices(merging_of(aggregate), grid, lateness);
       auto results = sliced_results<Out>(aggregate, make);
-      return make_as<Operator, SlicedAggregate<T, KeyOf, A>>(key_of, aggregate, std::move(windows), std::move(results));
+      const Duration horizon(detail::saturating_add(grid.size().count(), lateness.count()));
+      return make_as<Operator, SlicedAggregate<T, KeyOf, A>>(key_of, aggregate, std::move(windows), std::move(results), horizon);
     };
   }
 

@@ -1,6 +1,8 @@
 #include <weir/dataflow/batch.hpp>
 
 #include <bit>
+#include <charconv>
+#include <string_view>
 
 namespace weir {
 
@@ -31,6 +33,26 @@ namespace {
 // A counter for each part lies in memory, where each record waits for the one before it. Those of a few parts fit into one register.
 constexpr std::size_t kFewParts = 4;
 constexpr unsigned kCounterBits = 16;
+
+// A split's watermark is appended to its name, so that stored batches keep the schema that earlier releases gave them.
+constexpr std::string_view kWatermarkTag{"\0watermark ", 11};
+
+StoredOrigin stored_origin(const Origin& origin) {
+  if (origin.watermark == EventTime::min()) return origin.split ? StoredOrigin({*origin.split, origin.position}) : std::nullopt;
+  std::string name = origin.split ? *origin.split : std::string();
+  return std::pair(name.append(kWatermarkTag).append(std::to_string(origin.watermark.ms)), origin.position);
+}
+
+Origin restored_origin(std::string name, std::int64_t position) {
+  Origin origin{nullptr, position};
+  if (const std::size_t tag = name.rfind(kWatermarkTag); tag != std::string::npos) {
+    std::from_chars(name.data() + tag + kWatermarkTag.size(), name.data() + name.size(), origin.watermark.ms);
+    name.resize(tag);
+    if (name.empty()) return origin;
+  }
+  origin.split = std::make_shared<const std::string>(std::move(name));
+  return origin;
+}
 
 /// Writes `value(i)` to the next place of the part targets[i]. `next` has the first place of each.
 template <class Value, class ValueOf>
@@ -91,8 +113,7 @@ void deal_times(const AnyBatch& from, const std::vector<std::uint32_t>& targets,
 void write_rest(const AnyBatch& batch, Columns& block, std::size_t origin) {
   const std::size_t count = batch.size();
   write_run<EventTime>(block, 0, count, [&](std::size_t i) -> const EventTime& { return batch.times[i]; });
-  StoredOrigin stored;
-  if (batch.origin.split) stored.emplace(*batch.origin.split, batch.origin.position);
+  StoredOrigin stored = stored_origin(batch.origin);
   for (std::size_t i = 0; i < count; ++i) {
     Codec<StoredOrigin>::write(block, origin, stored);
     stored.reset();
@@ -112,7 +133,7 @@ void read_times(Cursors& in, std::uint32_t rows, AnyBatch& batch) {
 void read_origin(Cursors& in, std::uint32_t rows, std::size_t origin, AnyBatch& batch) {
   StoredOrigin stored;
   if (rows > 0) Codec<StoredOrigin>::read(in, origin, stored);
-  if (stored) batch.origin = {std::make_shared<const std::string>(std::move(stored->first)), stored->second};
+  if (stored) batch.origin = restored_origin(std::move(stored->first), stored->second);
 }
 
 }  // namespace detail

@@ -28,6 +28,9 @@ struct Origin {
   std::shared_ptr<const std::string> split;  // owned by all batches of the split
   std::int64_t position = 0;
   std::int64_t read_ns = 0;  // when it was read, by this process's steady clock; 0: unknown. For latency, and never stored
+  /// Set if the batch has records that are late in their own split: that split's watermark just before them. The batch's other
+  /// records are all later than this. See task/late_records.hpp.
+  EventTime watermark = EventTime::min();
 };
 
 /// "flights.csv:1042", or "unknown position".
@@ -106,7 +109,8 @@ class Batch final : public AnyBatch {
 namespace detail {
 
 // What operations on batches do whatever the records are.
-using StoredOrigin = std::optional<std::pair<std::string, std::int64_t>>;  // split and position
+//   StoredOrigin := (split ["\0watermark " milliseconds], position)
+using StoredOrigin = std::optional<std::pair<std::string, std::int64_t>>;
 
 void append_times(const AnyBatch& from, AnyBatch& to);
 /// Makes the batches that are missing, and room for the times. Returns how many records each gets.

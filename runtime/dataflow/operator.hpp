@@ -33,6 +33,9 @@ struct SplitEvent {
   /// Of Opened, which is told again when it is known: what the split begins with, unless an operator in between may change it. Comes
   /// again as a batch.
   AnyBatch* first = nullptr;
+  /// Of Opened: what the source's whole input is, over all of its tasks.
+  enum class Input : std::uint8_t { SeveralSplits, OneSplit, Bounded };
+  Input input = Input::SeveralSplits;
 };
 
 /// Which attempt at running which job; later ones of a job are greater. Job 0 is one that has its process to itself.
@@ -77,6 +80,10 @@ class OperatorContext {
   /// Emits a watermark of the operator's own making; it takes the place of those from upstream.
   virtual void emit_watermark(EventTime time) = 0;
   virtual void emit_idle() = 0;
+  /// For a source that discovers splits: the task's watermarks are based on this listing from now on.
+  virtual void set_listing(const Listing&) {}
+  /// For the same source: the task is idle, because it has read all of its splits in this listing.
+  virtual void emit_idle_as_of(const Listing&) { emit_idle(); }
 
   /// Whether a barrier waits at the task's inputs until other channels have brought it too: what an operator does not
   /// accept now holds the checkpoint up.
@@ -148,6 +155,10 @@ class Operator {
   virtual bool makes_watermarks() const { return false; }
   /// Of an operator that makes them of its own: what holds them back, for messages. Empty: nothing, or what holds its input's.
   virtual std::string watermark_holder() const { return {}; }
+  /// Set by an operator whose results depend on which records are behind the watermark. The task then delivers a record that is late in
+  /// its own split when the operator's watermark equals that split's (task/late_records.hpp). The value says how far behind the watermark
+  /// a record must be for every later watermark to treat it alike, such as a window's size; Duration::max() if no distance suffices.
+  virtual std::optional<Duration> lateness_horizon() const { return std::nullopt; }
   /// Whether no record that came in will still come out without any further input; a wait for a certain time aside. What
   /// a loop asks before it ends.
   virtual bool drained() const { return true; }

@@ -82,6 +82,8 @@ struct GraphEdge {
   const RecordType* type = nullptr;
   InputChannel::Kind channel = InputChannel::Kind::Ordinary;
   bool in_loop = false;             // both ends belong to the same loop
+  /// Of a forward edge whose records are already partitioned by the receiver's key: the routing that would partition them so.
+  std::optional<Routing> key_routing = {};
 };
 
 /// A restore adds an empty chunk of this name to a lookup's state when it leaves the lookup the table of another run.

@@ -193,6 +193,16 @@ bool is_dealable(const Plan& plan, const PlanEdge& edge) {
   return kind == Key || kind == Custom || kind == Shuffle;
 }
 
+std::vector<NodeInput> inputs_of_node(const JobGraph& graph, NodeId node, const EdgeShape& shape) {
+  std::vector<NodeInput> inputs;
+  for (const GraphEdge& edge : graph.edges) {
+    if (edge.to != node) continue;
+    if (edge.input >= inputs.size()) inputs.resize(edge.input + 1);
+    inputs[edge.input] = {edge.type, [routing = edge.key_routing.value_or(edge.routing), shape] { return routing.partitioner(shape)(0); }};
+  }
+  return inputs;
+}
+
 }  // namespace
 
 Plan Plan::make(JobGraph graph, const PlanOptions& options) {
@@ -266,6 +276,9 @@ std::vector<TaskNode> Plan::make_nodes(std::uint32_t task) const {
     TaskNode& node = made.emplace_back(make_node(graph.nodes[ids[index]].name, graph.nodes[ids[index]].make));
     node.ports = std::move(ports[index]);
     node.keeps_time_open = graph.keeps_time_open && graph.nodes[ids[index]].kind == GraphNode::Kind::Operator;
+    node.assigns_times = graph.nodes[ids[index]].times == GraphNode::Times::Given;
+    const KeyRanges keys = ranges(tasks[task].vertex);
+    node.inputs = inputs_of_node(graph, ids[index], {1, keys.tasks, keys.groups, keys.cuts});
     if (index == 0) continue;
     const GraphEdge& only = *std::ranges::find(graph.edges, ids[index], &GraphEdge::to);
     node.input_type = only.type;
@@ -304,7 +317,7 @@ std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
     const GraphEdge& e = graph_edge(edge);
     const bool together = vertices[edge.from].idle_together && e.channel != InputChannel::Kind::Feedback;
     const InputChannel spec{e.input, e.channel, together ? std::optional(wiring.input_edges[channel]) : std::nullopt,
-                            is_dealable(*this, edge)};
+                            is_dealable(*this, edge), edge.one_to_one};
     inputs.push_back({spec,
                       channel_label(*this, edge, tasks[wiring.senders[channel].task].index, wiring.index),
                       {},

@@ -35,6 +35,13 @@ std::int64_t read_at(std::uint64_t age, std::int64_t now_ns) {
   return age == 0 || age > kOldest || now_ns == 0 ? 0 : now_ns - static_cast<std::int64_t>(age - 1);
 }
 
+void write_listing(const Listing& listing, FrameItem& item) {
+  item.edge = listing.fingerprint;
+  item.base = static_cast<std::uint64_t>(listing.time.ms);
+}
+
+Listing listing_of(const FrameItem& item) { return {item.edge, {static_cast<std::int64_t>(item.base)}}; }
+
 class ReceivedBatch final : public PackedBatch {
  public:
   ReceivedBatch(std::shared_ptr<const std::vector<std::byte>> frame, std::span<const std::byte> blob, const RecordType& type,
@@ -74,8 +81,10 @@ EncodedItem encode_element(std::uint32_t task, std::uint32_t channel, const Elem
     item.kind = Kind::Watermark;
     item.number = watermark->time.ms;
     item.second = age_of(watermark->read_ns, now_ns);
-  } else if (std::holds_alternative<Idle>(element)) {
+    write_listing(watermark->listing, item);
+  } else if (const auto* idle = std::get_if<Idle>(&element)) {
     item.kind = Kind::Idle;
+    write_listing(idle->listing, item);
   } else if (const auto* barrier = std::get_if<Barrier>(&element)) {
     item.kind = Kind::Barrier;
     item.number = static_cast<std::int64_t>(barrier->checkpoint);
@@ -140,8 +149,8 @@ Element decode_element(const FrameItem& item, std::span<const std::byte> blob, c
   using Kind = FrameItem::Kind;
   switch (item.kind) {
     case Kind::Batch: return decode_batch(blob, type);
-    case Kind::Watermark: return Watermark{EventTime{item.number}};
-    case Kind::Idle: return Idle{};
+    case Kind::Watermark: return Watermark{EventTime{item.number}, 0, listing_of(item)};
+    case Kind::Idle: return Idle{listing_of(item)};
     case Kind::Barrier:
       return Barrier{static_cast<CheckpointId>(item.number), item.second,
                      checked_enum(item.edge % 256, Barrier::Mode::Draining, "barrier mode"),
@@ -155,7 +164,7 @@ Element decode_element(const FrameItem& item, std::span<const std::byte> blob, c
 
 Element receive_element(const FrameItem& item, std::shared_ptr<const std::vector<std::byte>> frame, std::span<const std::byte> blob,
                         const RecordType& type, std::int64_t now_ns) {
-  if (item.kind == FrameItem::Kind::Watermark) return Watermark{EventTime{item.number}, read_at(item.second, now_ns)};
+  if (item.kind == FrameItem::Kind::Watermark) return Watermark{EventTime{item.number}, read_at(item.second, now_ns), listing_of(item)};
   if (item.kind != FrameItem::Kind::Batch) return decode_element(item, blob, type);
   return std::make_unique<const ReceivedBatch>(std::move(frame), blob, type, read_at(item.second, now_ns));
 }

@@ -81,12 +81,9 @@ class Soak(ClusterTest):
                 lines.append(f"{visitor},{self.now + timedelta(minutes=30)}\n")
                 self.wanted[visitor, str(self.now)] += 1
             self.now += timedelta(hours=1)
-        self.tell_the_time("".join(lines))
-
-    def tell_the_time(self, after=""):
         self.wanted["clock", str(self.now)] += 1
         with self.log.open("a") as log:
-            log.write(f"{after}clock,{self.now}\n")
+            log.write("".join(lines) + f"clock,{self.now}\n")
 
     def has_all_hours(self):
         """Takes away what is published, as a consumer does."""
@@ -107,7 +104,6 @@ class Soak(ClusterTest):
             self.visit(visits_an_hour)
             if trouble and visits_an_hour == max(VISITS_AN_HOUR):
                 trouble()
-                self.tell_the_time()  # at another parallelism a source begins with the least watermark of all tasks
             self.wait_until(self.has_all_hours, f"the hours before {self.now}")
         self.log.replace(f"{self.log}.1")
         self.log.touch()

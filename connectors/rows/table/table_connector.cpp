@@ -18,6 +18,8 @@ OptionRules rules_of_all_tables() {
           {"scan.parallelism"},
           {"sink.parallelism"},
           {"scan.watermark.idle-timeout"},
+          {"scan.watermark.lateness"},
+          {"scan.watermark.max-future"},
           {"scan.watermark.alignment.max-drift"},
           {"scan.watermark.alignment.group"},
           {"scan.watermark.alignment.update-interval", Tuning},
@@ -107,6 +109,8 @@ ReadFacts ConnectedTable::reading() const {
   }
   if (const auto idle = table_.options.duration("scan.watermark.idle-timeout"); idle && *idle > Duration(0)) facts.idle_timeout = idle;
   facts.max_drift = table_.options.duration("scan.watermark.alignment.max-drift");
+  facts.max_future = table_.options.duration("scan.watermark.max-future");
+  if (const auto rule = table_.options.choice("scan.watermark.lateness", {"per-split", "combined"})) facts.late_per_split = *rule == 0;
   return facts;
 }
 

@@ -65,6 +65,8 @@ struct ReadFacts {
   std::vector<FieldPath> ascending = {};
   std::optional<Duration> idle_timeout = {};  // 'scan.watermark.idle-timeout'
   std::optional<Duration> max_drift = {};     // 'scan.watermark.alignment.max-drift'
+  std::optional<Duration> max_future = {};    // 'scan.watermark.max-future'
+  std::optional<bool> late_per_split = {};    // 'scan.watermark.lateness'
   /// What reading uses up, so that a job can have only one source of it: "the slot 'orders' of db:5432". Mostly empty.
   std::string consumes = {};
 };

@@ -158,6 +158,13 @@ Progress WindowOperatorBase::on_watermark(EventTime time) {
   return close_until(slicer_.clock().closed_until(time.ms));
 }
 
+/// A changelog is not held back, since a retraction must not overtake its row.
+std::optional<Duration> WindowOperatorBase::lateness_horizon() const {
+  if (windows().clock != Windows::Clock::Watermark || spec_.aggregate.input->has_signs()) return std::nullopt;
+  if (windows().kind == Windows::Kind::Session || windows().kind == Windows::Kind::Given) return Duration::max();
+  return Duration(windows().size_ms) + (windows().zone.is_fixed() ? 0h : 24h);  // a change of the zone's offset lengthens a window
+}
+
 Progress WindowOperatorBase::on_processing_time(ProcessingTime /*now*/) {
   const Progress progress = close_until(slicer_.clock().closed_until(now() - 1));
   wake_for_timers();

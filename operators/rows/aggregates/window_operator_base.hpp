@@ -54,6 +54,7 @@ class WindowOperatorBase : public ContextOperator {
   void process(BatchPtr batch, std::uint32_t input) final;
   Progress on_watermark(EventTime time) final;
   Progress on_processing_time(ProcessingTime now) final;
+  std::optional<Duration> lateness_horizon() const final;
 
  protected:
   /// Returns how many rows were late.

@@ -1,11 +1,11 @@
 #include <weir/rows/row_event_time.hpp>
 
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <utility>
 
 #include <weir/dataflow/operator_profile.hpp>
-#include <weir/operators/watermark_maker.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/evaluator.hpp>
 #include <weir/rows/row_batch.hpp>
@@ -23,7 +23,11 @@ Expression in_milliseconds(const Expression& time) {
 class RowEventTime final : public WatermarkMaker {
  public:
   explicit RowEventTime(const RowEventTimeSpec& spec)
-      : WatermarkMaker({.idle_after = spec.idle_after, .max_drift = spec.max_drift}),
+      : WatermarkMaker({.idle_after = spec.idle_after,
+                        .max_drift = spec.max_drift,
+                        .lateness = spec.lateness == Lateness::Automatic && spec.bounded ? Lateness::PerSplit : spec.lateness,
+                        .max_future = spec.max_future}),
+        bounded_(spec.bounded),
         name_of_time_(to_text(spec.time)),
         step_(spec.step),
         grid_ms_(spec.grid.count()),
@@ -39,35 +43,28 @@ class RowEventTime final : public WatermarkMaker {
     const Vectors values = evaluator_.evaluate(in.columns, in.size());
     assign_times(*values[0], in);
     const Vector& marks = *values[1];
-    const std::int64_t* const mark = marks.values<std::int64_t>().data();
-    const std::uint8_t* const unmarked = marks.has_nulls() ? marks.nulls().data() : nullptr;
     const std::span<const EventTime> times = in.times;
-    if (!times.empty() && !marks.is_null(0)) delay_ms_ = std::max(0.0, static_cast<double>(times[0].ms) - static_cast<double>(mark[0]));
+    if (!times.empty() && !marks.is_null(0))
+      delay_ms_ = std::max(0.0, static_cast<double>(times[0].ms) - static_cast<double>(marks.values<std::int64_t>()[0]));
 
     SplitTimes::Entry& split = split_of(in);
-    EventTime greatest = split.second.greatest;
-    EventTime next_step = greatest + step_;
+    const bool follows_rows = !bounded_ && step_.count() > 0 && is_late_per_split();
     EventTime highest = EventTime::min();
-    std::size_t start = 0;
-    bool passed_grid = false;
-    for (std::size_t row = 0; row < times.size(); ++row) {
-      if ((std::exchange(passed_grid, false) || times[row] < greatest) && advance(split, greatest)) [[unlikely]] {
-        if (row > start) context().emit(0, in.slice(start, row - start));
-        start = row;
-        tell();
+    const std::int64_t* const mark = usable_marks(marks, in).data();
+    in.origin.watermark = EventTime::min();
+    if (!follows_rows) {
+      highest = step_through(std::move(batch), split, mark, step_);
+    } else {
+      capped_.resize(times.size());
+      for (std::size_t row = 0; row < times.size(); ++row) {
+        highest.ms = std::max(highest.ms, mark[row]);
+        capped_[row] = std::min(mark[row], (times[row] - Duration(1)).ms);
       }
-      if (unmarked != nullptr && unmarked[row] != 0) continue;
-      highest.ms = std::max(highest.ms, mark[row]);
-      if (mark[row] < next_step.ms) continue;
-      const EventTime before = std::exchange(greatest, EventTime{mark[row]} + Duration(1));
-      passed_grid = grid_ms_ > 0 && cell_of(before) != cell_of(greatest);
-      next_step = greatest + step_;
+      step_through(std::move(batch), split, capped_.data(), Duration(0));
     }
-    const bool rose = advance(split, greatest);
-    if (start == 0) context().emit(0, std::move(batch));
-    else context().emit(0, in.slice(start, in.size() - start));
-    if (rose) tell();
-    if (highest != EventTime::min()) note_lag(split, highest + Duration(1));
+    if (highest == EventTime::min()) return;
+    split.second.pending = std::max(split.second.pending, highest + Duration(1));
+    watch_silence(split);
   }
 
   /// The bound on out-of-orderness is whatever the expression takes off a row's time, and WatermarkMaker knows the times without it.
@@ -85,8 +82,13 @@ class RowEventTime final : public WatermarkMaker {
   }
 
   void on_split(const SplitEvent& event) override {
-    if (const auto lag = lags_.find(*event.split); lag != lags_.end() && event.kind == SplitEvent::Kind::Closed) end_lag(lag);
+    const bool is_open = find_split(*event.split) != nullptr;
+    if (event.kind == SplitEvent::Kind::Closed && is_open) {
+      catch_up_split(*find_split(*event.split));
+      lags_.erase(*event.split);
+    }
     WatermarkMaker::on_split(event);
+    if (event.kind == SplitEvent::Kind::Opened && !is_open) watch_silence(*find_split(*event.split));  // it may be restored
   }
 
   Progress on_processing_time(ProcessingTime now) override {
@@ -101,22 +103,87 @@ class RowEventTime final : public WatermarkMaker {
  private:
   /// Silence is counted in looks at the clock, between which the source is polled: a task that was held up has not found a split silent.
   static constexpr int kLooksInStep = 4;
+  static constexpr std::int64_t kNoMark = std::numeric_limits<std::int64_t>::min();
 
   /// A split whose rows have got further than its last step.
   struct Lag {
     SplitTimes::Entry* split = nullptr;
-    EventTime highest = EventTime::min();
     int looks = 0;  // since its last batch
   };
   using Lags = std::map<std::string, Lag>;
 
   std::int64_t cell_of(EventTime time) const { return time.ms / grid_ms_ - (time.ms % grid_ms_ < 0 ? 1 : 0); }
 
-  void note_lag(SplitTimes::Entry& split, EventTime highest) {
-    Lag& lag = lags_[split.first];
-    lag = {.split = &split, .highest = std::max(lag.highest, highest)};
+  /// The watermark of each row, or kNoMark if that is NULL or the row lies too far in the future.
+  std::span<const std::int64_t> usable_marks(const Vector& marks, const RowBatch& in) {
+    const std::span<const std::int64_t> values = marks.values<std::int64_t>();
+    if (!has_untrusted(in) && !marks.has_nulls()) return values;
+    const EventTime limit = latest_trusted();
+    usable_.resize(in.size());
+    for (std::size_t row = 0; row < in.size(); ++row) usable_[row] = marks.is_null(row) || in.times[row] > limit ? kNoMark : values[row];
+    return usable_;
+  }
+
+  /// Emits the batch, cut before each late row for which the split's watermark has moved. Returns the greatest of the rows' watermarks.
+  EventTime step_through(BatchPtr batch, SplitTimes::Entry& split, const std::int64_t* mark, Duration step) {
+    RowBatch& in = rows_of(*batch);
+    const std::span<const EventTime> times = in.times;
+    EventTime greatest = split.second.greatest;
+    EventTime next_step = std::max(greatest + step, EventTime{kNoMark + 1});
+    EventTime highest = EventTime::min();
+    std::size_t start = 0;
+    Found found = Found::NoLateRecord;
+    bool passed_grid = false;
+    for (std::size_t row = 0; row < times.size(); ++row) {
+      if (std::exchange(passed_grid, false) || times[row] < greatest) [[unlikely]] {
+        start = cut(in, {start, row}, split, greatest);
+        if (times[row] < greatest) found = Found::LateRecord;
+      }
+      highest.ms = std::max(highest.ms, mark[row]);
+      if (mark[row] < next_step.ms) continue;
+      const EventTime before = std::exchange(greatest, EventTime{mark[row]} + Duration(1));
+      passed_grid = grid_ms_ > 0 && cell_of(before) != cell_of(greatest);
+      next_step = greatest + step;
+    }
+    watch_future(in, greatest, found);
+    const bool rose = advance(split, greatest);
+    if (start == 0) context().emit(0, std::move(batch));
+    else context().emit(0, in.slice(start, in.size() - start));
+    if (rose) tell();
+    return highest;
+  }
+
+  /// The rows from `start` up to `row` have not been emitted, and `row` must see the split's watermark. Returns the new start.
+  std::size_t cut(RowBatch& in, std::pair<std::size_t, std::size_t> rows, SplitTimes::Entry& split, EventTime greatest) {
+    auto [start, row] = rows;
+    const bool moved = greatest > split.second.greatest && is_late_per_split();
+    const bool rose = advance(split, greatest);
+    if (rose || moved) {
+      if (row > start) context().emit(0, in.slice(start, row - start));
+      start = row;
+      in.origin.watermark = EventTime::min();
+    }
+    if (rose) tell();
+    if (in.times[row] < greatest) in.origin.watermark = split_watermark(greatest);
+    return start;
+  }
+
+  void watch_silence(SplitTimes::Entry& split) {
+    if (bounded_ || split.second.pending <= split.second.greatest) return;
+    lags_[split.first] = {.split = &split};
     if (!next_look_) look_soon();
   }
+
+  void catch_up_split(SplitTimes::Entry& split) {
+    if (split.second.pending > split.second.greatest && advance(split, split.second.pending)) tell();
+  }
+
+  std::string describe(const AnyBatch& batch, std::size_t record) const override {
+    const RowBatch& rows = rows_of(batch);
+    return WatermarkMaker::describe(batch, record) + shown_row(rows.row_type->fields(), rows.columns, record);
+  }
+  std::string max_future_option() const override { return "'scan.watermark.max-future'"; }
+  std::string watermark_state() const override { return context().name(); }
 
   void look_soon() {
     if (!next_look_) next_look_ = context().now() + std::max(step_ / kLooksInStep, Duration(1));
@@ -124,8 +191,7 @@ class RowEventTime final : public WatermarkMaker {
   }
 
   Lags::iterator end_lag(Lags::iterator lag) {
-    SplitTimes::Entry& split = *lag->second.split;
-    if (lag->second.highest > split.second.greatest && advance(split, lag->second.highest)) tell();
+    catch_up_split(*lag->second.split);
     return lags_.erase(lag);
   }
 
@@ -145,12 +211,15 @@ class RowEventTime final : public WatermarkMaker {
     return std::min(EventTime{values[0]->values<std::int64_t>()[0]}, EventTime{values[1]->values<std::int64_t>()[0]} - step_);
   }
 
+  bool bounded_;
   std::string name_of_time_;
   Duration step_;
   std::int64_t grid_ms_;
   mutable Evaluator evaluator_;
   double delay_ms_ = 0;  // of a recent row's watermark behind its time
   Lags lags_;
+  std::vector<std::int64_t> usable_;  // the watermarks of one batch
+  std::vector<std::int64_t> capped_;  // likewise
   std::optional<ProcessingTime> next_look_;
 };
 

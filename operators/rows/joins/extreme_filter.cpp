@@ -47,7 +47,7 @@ class ExtremeFilter final : public ContextOperator {
       if (time < start || time >= end) {
         start = floor_div(time - spec_.offset_ms, spec_.size_ms) * spec_.size_ms + spec_.offset_ms;
         end = start + spec_.size_ms;
-        const bool is_closed = end - 1 <= context().watermark().ms;
+        const bool is_closed = end - 1 <= std::max(context().watermark(), in.origin.watermark).ms;
         best = is_closed ? nullptr : &best_.try_emplace(end, std::numeric_limits<std::int64_t>::min()).first->second;
       }
       const std::int64_t value = numbers[row] ^ flip;

@@ -51,6 +51,8 @@ class TemporalJoin final : public ContextOperator {
     emit_taken();
   }
 
+  std::optional<Duration> lateness_horizon() const override { return Duration::max(); }
+
   Progress on_watermark(EventTime watermark) override {
     std::size_t room = context().batch_records();
     for (; room > 0; --room) {

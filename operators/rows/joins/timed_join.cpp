@@ -58,6 +58,12 @@ class TimedJoin final : public ContextOperator {
 
   bool makes_watermarks() const override { return delay_ms() > 0; }
   void on_idle() override { context().emit_idle(); }
+  std::optional<Duration> lateness_horizon() const override {
+    if (!spec_.times) return std::nullopt;
+    if (window_zone_ || tells_of_lone_rows(kLeftSide) || tells_of_lone_rows(kRightSide)) return Duration::max();
+    const std::int64_t reach = moved_by(std::max<std::int64_t>(delay_ms(), 0), 1);
+    return Duration(moved_by(reach, reach));  // such a row has no partner left, and is not kept
+  }
 
   Progress on_watermark(EventTime time) override {
     if (spec_.times && time != EventTime::min() && expire(time.ms) == Progress::More) return Progress::More;

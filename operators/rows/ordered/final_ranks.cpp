@@ -36,6 +36,9 @@ class FinalRanks final : public PartitionedOperator {
     due_.follow(sorted_.table());
   }
   void catch_up() override { passed_.read(); }
+  std::optional<Duration> lateness_horizon() const override {
+    return window_ && !partitioning().input->has_signs() ? std::optional(Duration::max()) : std::nullopt;
+  }
   void before_snapshot(CheckpointId) override { passed_.save(); }
 
   void process(BatchPtr batch, std::uint32_t) override {

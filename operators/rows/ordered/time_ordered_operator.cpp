@@ -103,6 +103,11 @@ Progress TimeOrderedOperator::on_watermark(EventTime time) {
   return reach_deadlines(time);
 }
 
+/// Some of these operators accept a row at any distance behind the watermark, if its partition has had no later one.
+std::optional<Duration> TimeOrderedOperator::lateness_horizon() const {
+  return by_event_time() && !order_.at_end ? std::optional(Duration::max()) : std::nullopt;
+}
+
 Progress TimeOrderedOperator::reach_deadlines(EventTime time) {
   constexpr std::size_t kDeadlinesPerStep = 1024;
   std::size_t reached = 0;

@@ -29,6 +29,7 @@ class TimeOrderedOperator : public PartitionedOperator {
   void before_snapshot(CheckpointId checkpoint) override;
   void process(BatchPtr batch, std::uint32_t input) final;
   Progress on_watermark(EventTime time) final;
+  std::optional<Duration> lateness_horizon() const final;
 
  protected:
   TimeOrderedOperator(Partitioning partitioning, TimeOrder order)

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/coordination/watermark_reset.hpp>
+
 namespace weir {
 
 std::uint32_t JobPlan::slots() const {
@@ -28,6 +30,7 @@ JobPlan after(JobPlan plan, const PlanStep& step) {
     plan.options.erase(name);
     if (value) plan.options[name] = *value;
   }
+  if (step.is_upgrade()) std::erase_if(plan.drop_state, names_watermark);  // only the upgrade that asks for it resets a watermark
   plan.drop_state.insert(plan.drop_state.end(), step.drop_state.begin(), step.drop_state.end());
   if (step.parallelism) {
     plan.parallelism = *step.parallelism;

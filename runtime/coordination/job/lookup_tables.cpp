@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <weir/coordination/watermark_reset.hpp>
+
 namespace weir {
 namespace {
 
@@ -76,6 +78,7 @@ std::string kept_table_text(const std::string& lookup, const std::string& why) {
 }
 
 void renew_tables(const Plan& plan, StoredJob& stored) {
+  reset_watermarks(plan, stored);
   const LookupTables tables = lookup_tables(plan.graph, plan.options.drop_state);
   std::vector<std::string> channels;  // how the chunks begin that hold rows of those tables in flight
   for (std::size_t number = 0; number < plan.graph.edges.size(); ++number) {

@@ -31,7 +31,7 @@ LookupTables lookup_tables(const JobGraph& graph, const std::vector<std::string>
 /// "lookup 'price' keeps its table, since ...", with the way to have it read anew.
 std::string kept_table_text(const std::string& lookup, const std::string& why);
 
-/// Prepares a checkpoint of another run, or any piece of it, for this plan.
+/// Prepares a checkpoint of another run, or any piece of it, for this plan. Also resets the watermarks that the plan asks for.
 void renew_tables(const Plan& plan, StoredJob& stored);
 
 }  // namespace weir

@@ -16,15 +16,31 @@ namespace weir {
 
 using CheckpointId = std::uint64_t;  // counts from 1 in a job's life
 
+/// Identifies one listing of a monitored directory by one source task. Each task lists the directory by its own clock, so an idle task may
+/// not yet have seen a file whose successor another task is already reading. Watermarks and idleness therefore carry their listing, and a
+/// channel counts as idle only if its listing covers those of the other channels' watermarks.
+struct Listing {
+  std::uint32_t fingerprint = 0;  // of the names found; 0: there is no listing
+  ProcessingTime time = {};       // of a watermark: when these names were first found; of idleness: when the listing began
+
+  bool exists() const { return fingerprint != 0; }
+  /// Whether this listing of an idle task has found every split that a watermark's listing has.
+  bool covers(const Listing& other) const { return !exists() || !other.exists() || fingerprint == other.fingerprint || time > other.time; }
+  friend bool operator==(const Listing&, const Listing&) = default;
+};
+
 /// No record with an event time at or before `time` follows, except late ones. One of the least time says only that the channel is not idle.
 struct Watermark {
   EventTime time;
   std::int64_t read_ns = 0;  // of the record that moved it, as Origin has it
+  Listing listing = {};
 };
 
 /// Nothing may follow for long: do not wait for this channel's watermark. The next watermark ends it; a batch does not, since what is idle
 /// may still emit: timers of processing time.
-struct Idle {};
+struct Idle {
+  Listing listing = {};
+};
 
 /// Cuts the stream: what is before belongs to the checkpoint, what is behind does not.
 struct Barrier {

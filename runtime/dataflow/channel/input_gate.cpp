@@ -162,6 +162,7 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
   }
   if (const auto* watermark = std::get_if<Watermark>(&element)) {
     channel.idle = false;
+    channel.listing = watermark->listing;
     if (watermark->time == EventTime::max()) channel.at_end_of_time = true;
     else channel.watermark = std::max(channel.watermark, watermark->time);
     const bool was_idle = std::exchange(idle_reported_, false);
@@ -173,16 +174,40 @@ std::optional<GateEvent> InputGate::take(std::uint32_t index) {
     event->time = EventTime::min();
     return event;
   }
-  if (std::holds_alternative<Idle>(element)) {
-    channel.idle = true;
-    return update_watermark();
-  }
+  if (const auto* idle = std::get_if<Idle>(&element)) return become_idle(channel, *idle);
   if (const auto* barrier = std::get_if<Barrier>(&element)) return reach(index, *barrier);
   if (const auto* probe = std::get_if<Probe>(&element)) {
     channel.probes.push_back(*probe);
     return report_probe();
   }
   return end(index);
+}
+
+std::optional<GateEvent> InputGate::become_idle(Channel& channel, const Idle& idle) {
+  const bool is_news = channel.spec.one_to_one && idle.listing != channel.idle_listing;
+  channel.idle = true;
+  channel.idle_listing = idle.listing;
+  std::optional<GateEvent> event = update_watermark();
+  if (!event && is_news && idle_reported_) event.emplace().kind = GateEvent::Kind::Idle;
+  return event;
+}
+
+Listing InputGate::listing() const {
+  Listing newest;
+  for (const Channel& channel : channels_) {
+    if (!channel.spec.one_to_one || !channel.listing.exists()) continue;
+    if (!newest.exists() || channel.listing.time > newest.time) newest = channel.listing;
+  }
+  return newest;
+}
+
+Listing InputGate::idle_listing() const {
+  Listing oldest;
+  for (const Channel& channel : channels_) {
+    if (!channel.spec.one_to_one || !channel.idle || channel.ended || !channel.idle_listing.exists()) continue;
+    if (!oldest.exists() || channel.idle_listing.time < oldest.time) oldest = channel.idle_listing;
+  }
+  return oldest;
 }
 
 std::optional<GateEvent> InputGate::end(std::uint32_t index) {
@@ -356,15 +381,17 @@ void InputGate::abandon(CheckpointId checkpoint) {
 }
 
 /// One on which a watermark has come is back, also before that is taken.
-bool InputGate::is_idle(const Channel& channel) {
-  return channel.idle && !channel.ended && !channel.at_end_of_time &&
-         std::none_of(channel.queue.begin(), channel.queue.end(), ends_idleness);
+bool InputGate::is_idle(const Channel& channel) const {
+  if (!channel.idle || channel.ended || channel.at_end_of_time) return false;
+  if (std::any_of(channel.queue.begin(), channel.queue.end(), ends_idleness)) return false;
+  const auto is_covered = [&](const Channel& other) { return channel.idle_listing.covers(other.listing); };
+  return !channel.idle_listing.exists() || std::ranges::all_of(channels_, is_covered);
 }
 
 std::optional<std::pair<std::uint32_t, EventTime>> InputGate::holding() const {
   // An idle channel counts all the same when one of those that it is idle with does not.
   std::vector<std::uint32_t> awake;
-  if (std::any_of(channels_.begin(), channels_.end(), is_idle)) {
+  if (std::ranges::any_of(channels_, [this](const Channel& channel) { return is_idle(channel); })) {
     for (const Channel& channel : channels_) {
       if (!channel.spec.together || is_idle(channel)) continue;
       if (awake.empty() || awake.back() != *channel.spec.together) awake.push_back(*channel.spec.together);

@@ -20,7 +20,7 @@
 // whichever fell silent first; and when all have reached the end of time, so has the task. A channel that ended before that was
 // stopped: it holds its watermark, since the records that it still had will come when the job is resumed. Watermarks cost no credit, so
 // of two that are queued with nothing between them only the later is kept: what a slow task has queued is bounded by its batches and
-// barriers.
+// barriers. An idle channel whose listing is out of date stays active: see Listing.
 //
 // Turns. Channels take turns, but one that is behind in event time goes first: what the others bring would only wait for it, as state.
 // So sources that are not equally dense go through event time together, held back by their credit.
@@ -48,6 +48,9 @@ struct InputChannel {
   std::optional<std::uint32_t> together = {};
   /// Whether its records in flight can be dealt to other tasks of the operator, and each key's order is kept.
   bool dealable = true;
+  /// Whether the sender has no other channel on this edge. The task then passes its listings on, since it cannot compare them with those
+  /// of the sender's sibling tasks.
+  bool one_to_one = false;
 
   bool copies() const { return kind == Kind::Copies || kind == Kind::Table; }
   /// Whether the task's event time follows this channel's.
@@ -120,6 +123,10 @@ class InputGate {
   /// The channel that holds the joint watermark back, and how far it is; empty when none is active.
   std::optional<std::pair<std::uint32_t, EventTime>> holding() const;
 
+  /// The listings that the task's own watermarks and its idleness are based on: those of its one-to-one channels.
+  Listing listing() const;
+  Listing idle_listing() const;
+
   std::size_t channels() const { return channels_.size(); }
   std::size_t queued_batches(std::uint32_t channel) const { return channels_[channel].queued_batches; }
   bool all_ended() const { return open_ == 0; }
@@ -138,6 +145,9 @@ class InputGate {
     Fifo<Probe> probes;           // taken from the queue, not reported
     CheckpointId reached = 0;     // the latest barrier taken from the queue, or overtaken
     CheckpointId recording = 0;   // elements that arrive before this barrier are recorded
+
+    Listing listing;       // of its last watermark
+    Listing idle_listing;  // while it is idle
   };
 
   /// Where the last batch came from.
@@ -159,7 +169,8 @@ class InputGate {
   std::optional<GateEvent> report_if_aligned();
   std::optional<GateEvent> report_probe();
   bool held_by_loop(const Channel& channel) const;
-  static bool is_idle(const Channel& channel);
+  bool is_idle(const Channel& channel) const;
+  std::optional<GateEvent> become_idle(Channel& channel, const Idle& idle);
   bool still_held() const;
   std::optional<GateEvent> update_watermark();
   void start_recording(Channel& channel, std::uint32_t index, CheckpointId checkpoint);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <utility>
 
 namespace weir {
 namespace {
@@ -28,6 +29,7 @@ OutputEdge::OutputEdge(std::unique_ptr<Partitioner> partitioner, std::uint32_t c
 
 void OutputEdge::accept(BatchPtr batch) {
   if (batch->size() == 0) return;
+  if (std::exchange(split_watermark_, batch->origin.watermark) != batch->origin.watermark) flush_all();
   const std::uint32_t count = channels();
   if (partitioner_->broadcasts()) {
     for (std::uint32_t index = 0; index + 1 < count; ++index) collect(index, batch->type().copy(*batch));

@@ -103,6 +103,7 @@ class OutputEdge {
   std::vector<std::uint32_t> targets_;
   std::vector<BatchPtr> scattered_;
   SpentRecords spent_;
+  EventTime split_watermark_ = EventTime::min();  // of the partial batches, as Origin has it
 };
 
 }  // namespace weir

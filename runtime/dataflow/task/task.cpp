@@ -31,6 +31,7 @@ Task::Task(TaskOptions options, std::vector<TaskNode> nodes, std::vector<TaskInp
   make_contexts();
   restore_meta();
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) open(index);
+  restore_late_records();
   restore_channels();
 }
 
@@ -225,14 +226,13 @@ bool Task::step_work() {
     }
     return true;
   }
-  if (step_time()) return true;
+  if (step_time() || release_due(0)) return true;
   if (head_watermark_) {
     enter(0);
     origin_.read_ns = watermark_read_ns_;
     const EventTime time = *head_watermark_;
     const bool withheld = time == EventTime::max() && nodes_[0].keeps_time_open && !nodes_[0].op->makes_watermarks();
-    if (!withheld) contexts_[0]->watermark_ = time;
-    if (withheld || nodes_[0].op->on_watermark(time) == Progress::Done) {
+    if (withheld || advance(0, time) == Progress::Done) {
       head_watermark_.reset();
       if (!nodes_[0].op->makes_watermarks()) forward_watermark(0, time);
     }
@@ -338,9 +338,14 @@ bool Task::step_gate() {
     case GateEvent::Kind::Batch: consume(std::move(event)); break;
     case GateEvent::Kind::Watermark:
       watermark_read_ns_ = event.read_ns;
+      listing_ = gate_.listing();
+      idle_listing_ = {};
       on_watermark_event(event.time);
       break;
-    case GateEvent::Kind::Idle: idle_reached(0); break;
+    case GateEvent::Kind::Idle:
+      idle_listing_ = gate_.idle_listing();
+      idle_reached(0);
+      break;
     case GateEvent::Kind::Barrier: snapshot(event.barrier); break;
     case GateEvent::Kind::InputEnded: on_input_end(event.input, event.time); break;
     case GateEvent::Kind::Probe: on_probe(event.probe); break;

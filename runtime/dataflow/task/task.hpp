@@ -44,6 +44,7 @@
 
 namespace weir {
 
+class LateRecords;
 class MemoryLimit;
 class TaskMeter;
 struct TimeState;
@@ -272,6 +273,11 @@ class Task {
   void activate(std::uint32_t node);
   void note_phase(CheckpointId checkpoint, wire::CheckpointPhase phase);
   void call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input);
+  void call_operator(std::uint32_t node, BatchPtr batch, std::uint32_t input);
+  void hold_late_records(std::uint32_t node);
+  void restore_late_records();
+  bool release_due(std::uint32_t node);
+  Progress advance(std::uint32_t node, EventTime watermark);
   void count_unread(std::uint32_t node, std::uint32_t port, const AnyBatch& batch);
   void deliver(std::uint32_t node, BatchPtr batch, std::uint32_t input);
   void process(std::uint32_t node, BatchPtr batch, std::uint32_t input);
@@ -368,6 +374,9 @@ class Task {
   TaskMeter* meter_ = nullptr;
   std::int64_t watermark_read_ns_ = 0;  // of the record that caused head_watermark_
   bool awaits_server_ = false;          // why the source waits
+
+  Listing listing_;       // that its watermarks are based on
+  Listing idle_listing_;  // that its idleness is based on
 
   Pace pace_;
   std::vector<bool> feeds_watermarks_;      // of each operator: whether it or one behind it makes watermarks

@@ -51,6 +51,7 @@ void Task::take_over(TaskChunks chunks, std::vector<TaskInput> inputs, std::vect
   for (std::uint32_t index = 0; index < nodes_.size(); ++index) {
     if (!nodes_[index].op->opens_ahead()) open(index);
   }
+  restore_late_records();
   restore_channels();
 }
 
@@ -76,9 +77,9 @@ void Task::greet_receivers() {
   for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
     const TimeSaid& said = contexts_[node]->said_;
     for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) {
-      if (said.watermark != EventTime::min()) edges_[edge]->broadcast(Watermark{said.watermark});
+      if (said.watermark != EventTime::min()) edges_[edge]->broadcast(Watermark{said.watermark, 0, listing_});
       if (said.at_end) edges_[edge]->broadcast(Watermark{EventTime::max()});
-      if (said.idle) edges_[edge]->broadcast(Idle{});
+      if (said.idle) edges_[edge]->broadcast(Idle{idle_listing_});
       if (finished_) edges_[edge]->broadcast(End{});
     }
   }

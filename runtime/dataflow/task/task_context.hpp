@@ -7,6 +7,7 @@
 #include <weir/dataflow/buffer_limits.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/dataflow/late_publishing.hpp>
+#include <weir/dataflow/late_records.hpp>
 #include <weir/dataflow/memory_limit.hpp>
 #include <weir/dataflow/rejecting_sink.hpp>
 #include <weir/dataflow/snapshot_context.hpp>
@@ -59,6 +60,14 @@ class Task::Context final : public OperatorContext,
     idle_ = true;
     task_.forward_idle(node_);
   }
+  void set_listing(const Listing& listing) override {
+    task_.listing_ = listing;
+    if (!idle_) task_.idle_listing_ = {};
+  }
+  void emit_idle_as_of(const Listing& listing) override {
+    task_.idle_listing_ = listing;
+    emit_idle();
+  }
   EventTime watermark() const override { return watermark_; }
   ProcessingTime now() const override { return task_.environment_.now(); }
   void wake_at(ProcessingTime time) override {
@@ -89,6 +98,10 @@ class Task::Context final : public OperatorContext,
   std::optional<ProcessingTime> wake_;
   TimeSaid said_;  // to what reads the operator's outputs
   std::size_t emitted_ = 0;  // records, since the task got its channels
+
+  LateRecords* late_ = nullptr;                     // a table of its state; null unless the operator has a lateness horizon
+  bool releasing_ = false;                          // the batch being processed came from there
+  EventTime results_watermark_ = EventTime::min();  // Origin::watermark for the results of that batch
 
  private:
   void end_idleness() {

@@ -39,7 +39,13 @@ void Task::process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
 void Task::call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   activate(node);
   if (overdrawn_) pace_.took(node, batch->size());
-  if (!writes_records(nodes_[node])) return nodes_[node].op->process(std::move(batch), input);
+  if (LateRecords* late = contexts_[node]->late_; late != nullptr && !late->passes(*batch)) {
+    late->add(std::move(batch), input);
+    while (node > 0 && release_due(node)) {  // the head takes them in steps of their own
+    }
+    return;
+  }
+  if (!writes_records(nodes_[node])) return call_operator(node, std::move(batch), input);
   metrics_.records_written += batch->size();
   if (watcher_) watcher_(node, 0, *batch);
   if (meter_ && overdrawn_) meter_->writes(node, batch->size(), batch->origin.read_ns);
@@ -63,8 +69,10 @@ void Task::emit(std::uint32_t node, std::uint32_t port, BatchPtr batch) {
   if (batch->size() == 0) return;
   if (meter_) meter_->emitted(node, batch->size());
   if (batch->origin.read_ns == 0) batch->origin.read_ns = origin_.read_ns;
+  const EventTime split_watermark = std::max(batch->origin.watermark, contexts_[node]->results_watermark_);
   if (!batch->origin.split) batch->origin = origin_;
   else if (node == 0 && source_) origin_ = batch->origin;
+  batch->origin.watermark = split_watermark;
   if (source_) was_finished_ = false;
   if (overdrawn_ && (blocked() || !postponed_.empty()) && (*overdrawn_ += batch->size()) > kOverdraft) make_room();
   const auto& targets = ports[port];
@@ -108,6 +116,7 @@ void Task::postpone(std::uint32_t node, BatchPtr batch, std::size_t first, std::
   std::fill_n(targets.begin(), first, 0);
   std::vector<BatchPtr> parts(2);
   batch->type().scatter(*batch, targets, parts);
+  if (contexts_[node]->releasing_) return contexts_[node]->late_->put_back({std::move(parts[1]), input});
   if (meter_) meter_->gave_back(node, parts[1]->size());
   if (node == 0) put_back(std::move(parts[1]));
   else postponed_.push_back({node, input, std::move(parts[1]), {}});
@@ -149,7 +158,8 @@ void Task::forward_watermark(std::uint32_t node, EventTime time) {
   said.idle = false;
   if (time == EventTime::max()) said.at_end = true;
   else said.watermark = std::max(said.watermark, time);
-  for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) edges_[edge]->broadcast(Watermark{time, origin_.read_ns});
+  const Watermark watermark{time, origin_.read_ns, listing_};
+  for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) edges_[edge]->broadcast(watermark);
   for (const std::uint32_t child : targets(node, PortTarget::Kind::Operator)) watermark_reached(child, time);
   activate(node);
 }
@@ -166,16 +176,14 @@ void Task::watermark_reached(std::uint32_t node, EventTime time) {
   const Origin origin = origin_;  // of the batch in which the watermark was made, which goes on afterwards
   enter(node);
   origin_.read_ns = origin.read_ns;
-  contexts_[node]->watermark_ = time;
-  while (nodes_[node].op->on_watermark(time) == Progress::More) {
-  }
+  while (advance(node, time) == Progress::More) {}
   if (!nodes_[node].op->makes_watermarks()) forward_watermark(node, time);
   origin_ = origin;
 }
 
 void Task::forward_idle(std::uint32_t node) {
   contexts_[node]->said_.idle = true;
-  for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) edges_[edge]->broadcast(Idle{});
+  for (const std::uint32_t edge : targets(node, PortTarget::Kind::Edge)) edges_[edge]->broadcast(Idle{idle_listing_});
   for (const std::uint32_t child : targets(node, PortTarget::Kind::Operator)) idle_reached(child);
 }
 
@@ -195,7 +203,7 @@ void Task::forward_split(std::uint32_t node, const SplitEvent& event) {
       nodes_[child].op->on_split(event);
       continue;
     }
-    const SplitEvent later{event.kind, event.split};
+    const SplitEvent later{event.kind, event.split, nullptr, event.input};
     postponed_.push_back({child, 0, nullptr, [=, this] { nodes_[child].op->on_split(later); }});
   }
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,6 +21,12 @@ struct PortTarget {
   std::uint32_t input = 0;  // of an operator
 };
 
+/// An input of an operator, for records that the task holds back and stores on its behalf.
+struct NodeInput {
+  const RecordType* type = nullptr;
+  std::function<std::unique_ptr<Partitioner>()> owners;  // makes a partitioner that names the task of each record's key
+};
+
 struct TaskNode {
   std::string name;
   // Owned with who looks at them, and the functions. They outlive the operator, whose connector's thread reports until it is joined.
@@ -32,6 +39,9 @@ struct TaskNode {
   std::uint32_t input = 0;
   std::string input_label = {};  // of its edge
   bool keeps_time_open = false;  // as a head it is not told of the end of time, unless it makes watermarks
+  bool assigns_times = false;    // the event times of its results are not those of its input
+
+  std::vector<NodeInput> inputs = {};  // by number; if empty, late records are not held back
 };
 
 /// A node with its operator, whose functions find their metrics.
@@ -60,5 +70,7 @@ using TaskPorts = std::vector<std::vector<std::vector<PortTarget>>>;
 
 /// The table, among the state of a task's head, that holds the task's own. No operator's name for a table begins so.
 constexpr const char* kTaskTable = "~task";
+/// The table, among the state of an operator, with the late records that its task holds back.
+constexpr const char* kLateTable = "~late";
 
 }  // namespace weir

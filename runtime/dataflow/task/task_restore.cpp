@@ -39,6 +39,7 @@ void Task::open(std::uint32_t node) {
   const MetricScope scope(nodes_[node].metrics.get());
   nodes_[node].op->open(*contexts_[node]);
   nodes_[node].metrics->check();
+  hold_late_records(node);
   refuse_unclaimed(node);
 }
 

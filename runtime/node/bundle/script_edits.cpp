@@ -93,7 +93,7 @@ StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& s
   if (now != nullptr && now->tables.empty()) return outline;
   for (const PartReference& part : stored.parts) {
     if (part.rows == 0 || part.kind == ChunkKind::InFlight || part.kind == ChunkKind::Tombstones || part.table == kTaskTable) continue;
-    if (part.table.starts_with(kOnlyOnDisk)) continue;
+    if (part.table.starts_with(kOnlyOnDisk) || part.table == kLateTable) continue;
     if (outline.labels.contains(part.table)) outline.labels[part.table] = stored_texts(store, part).front();
     else if (has_fields(part) || !outline.tables.contains(part.table)) outline.tables[part.table] = part.schema;
     if (part.table == premises::kTable) outline.settings = stored_settings(stored_texts(store, part));

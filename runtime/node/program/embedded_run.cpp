@@ -20,6 +20,7 @@
 #include <weir/node/exit_status.hpp>
 #include <weir/node/free_port.hpp>
 #include <weir/node/job_plan.hpp>
+#include <weir/node/late_watch.hpp>
 #include <weir/node/operator_report.hpp>
 #include <weir/node/output_claims.hpp>
 #include <weir/node/output_files.hpp>
@@ -153,12 +154,16 @@ void take_savepoint(EmbeddedJob& job, const RunOptions& options, spdlog::logger&
   job.take_savepoint(directory);
 }
 
+JobLanguage language_of(const RunOptions& options) { return options.is_script ? JobLanguage::Sql : JobLanguage::Cpp; }
+
 /// Waits for the end; an interrupt stops the job.
 JobOutcome watch(EmbeddedJob& job, ProgressReport& progress, const RunOptions& options, spdlog::logger& log) {
   bool stopping = false;
+  LateWatch late(progress, language_of(options));
   for (;;) {
     if (auto outcome = job.wait_for(kLook)) return *outcome;
     progress.update();
+    for (const std::string& line : late.new_warnings()) log.warn("warning: {}", without_escape_codes(line));
     if (savepoint_wanted.exchange(false)) take_savepoint(job, options, log);
     if (interrupted_ms == 0 || std::exchange(stopping, true)) continue;
     log.info("stopping{}; a second interrupt ends it at once", options.state_dir.empty() ? "" : " with a last checkpoint");
@@ -213,7 +218,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     progress.clear();
     summary = progress.summary(outcome.state);
     for (const std::string& line : metric_lines(progress.operators())) log->info("{}", line);
-    const JobLanguage language = options.is_script ? JobLanguage::Sql : JobLanguage::Cpp;
+    const JobLanguage language = language_of(options);
     for (const std::string& line : late_lines(progress.operators(), language)) log->warn("warning: {}", without_escape_codes(line));
     if (!options.stats.empty()) progress.write(options.stats);
   }

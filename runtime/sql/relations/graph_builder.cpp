@@ -94,6 +94,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
                                                                   : InputChannel::Kind::Ordinary;
     graph_.edges.push_back(
         {input.stream.node, 0, id, number, holding(routing_of(input, node, fusable), input.stream.type), input.stream.type.get(), channel});
+    if (input.kind == RowInput::Kind::Dealt) graph_.edges.back().key_routing = rows::key_routing(input.dealt_by);
   }
   const bool is_view = node.kind == GraphNode::Kind::Sink && node.name.starts_with(kViewPrefix);
   if (node.kind == GraphNode::Kind::Source || is_view) states_[building_].push_back(id);

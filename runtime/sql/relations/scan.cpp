@@ -118,12 +118,17 @@ ScannedStream add_event_time(GraphBuilder& builder, const Scan::Spec& spec, Scan
   GraphNode node;
   node.name = table.table.connected.spec().name + "/watermark";
   node.times = GraphNode::Times::Given;
+  const std::optional<bool> per_split = table.reading.late_per_split;
+  const Lateness lateness = !per_split ? Lateness::Automatic : *per_split ? Lateness::PerSplit : Lateness::Combined;
   node.make = rows::row_event_time({.time = Expression::column(places[time], table.watermark->time.type(), table.watermark->name),
                                     .watermark = rows::renumber(watermark, places),
                                     .step = table.watermark->step,
                                     .idle_after = table.reading.idle_timeout,
                                     .max_drift = table.reading.max_drift,
-                                    .grid = spec.watermark_grid});
+                                    .grid = spec.watermark_grid,
+                                    .bounded = table.reading.bounded && !reads_standard_input(table),
+                                    .lateness = lateness,
+                                    .max_future = table.reading.max_future});
   return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};
 }
 
@@ -148,6 +153,11 @@ class HoldWatermark final : public ContextOperator {
 };
 
 }  // namespace
+
+bool reads_standard_input(const ScannedTable& table) {
+  const rows::ConnectedTable& connected = table.table.connected;
+  return connected.connector() == "filesystem" && connected.spec().options.text("path") == "-";
+}
 
 void OpenTable::fail(const rows::TableError& error, const Place& otherwise) const { fail_table(*entry, options, error, otherwise); }
 

@@ -52,6 +52,9 @@ struct ScannedTable {
 /// Which of `paths` a field of a ROW is, such as `a.b.c`, where column i is the path numbers[i]; kNoColumn for any other value.
 std::uint32_t number_of_field(const ScannedTable& table, const Expression& value, const ColumnList& numbers);
 
+/// Such a table ends, but may be silent for any time before.
+bool reads_standard_input(const ScannedTable& table);
+
 class Scan final : public Relation {
  public:
   struct Spec {

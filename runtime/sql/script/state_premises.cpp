@@ -64,6 +64,7 @@ class PremisedOperator final : public Operator, public OperatorWrapper {
   double capacity_in_use() const override { return inner_->capacity_in_use(); }
   bool makes_watermarks() const override { return inner_->makes_watermarks(); }
   std::string watermark_holder() const override { return inner_->watermark_holder(); }
+  std::optional<Duration> lateness_horizon() const override { return inner_->lateness_horizon(); }
   void show_figures() override { inner_->show_figures(); }
   bool drained() const override { return inner_->drained(); }
   void on_complete(CheckpointId checkpoint) override { inner_->on_complete(checkpoint); }

@@ -598,5 +598,52 @@ TEST_CASE("a bound that is set while the job runs counts from the next batch, an
   CHECK(task.take_log<std::int64_t>() == std::vector<std::string>{"100@100", "watermark 89", "120@120", "130@130", "watermark 129"});
 }
 
+TEST_CASE("a record that is too far ahead of the clock is passed on, and does not move the watermark") {
+  constexpr std::int64_t kYear2999 = 32'472'144'000'000;
+  const std::string wrong = std::to_string(kYear2999) + "@" + std::to_string(kYear2999);
+  TaskHarness task(assign({.max_future = 1h}));
+  task.push<std::int64_t>({{kYear2999}, {100}, {kYear2999}, {120}});
+  CHECK(task.take_log<std::int64_t>() == std::vector<std::string>{wrong, "100@100", wrong, "120@120", "watermark 119"});
+}
+
+TEST_CASE("with per-split lateness, sliding windows give the same counts in any schedule, also after a restore at another parallelism") {
+  using Counts = std::map<std::pair<std::int64_t, std::int64_t>, std::int64_t>;  // by key and the window's end
+  const auto shelves = std::make_shared<Shelves>();
+  Counts wanted;
+  for (std::int64_t split = 0; split < 3; ++split) {
+    std::int64_t greatest = 0;
+    for (std::int64_t number = 0; number < 60; ++number) {
+      const std::int64_t time = 100 + (number * (3 + split)) - (number % 4 == split ? number * 7 % 45 : 0);
+      shelves->add(std::to_string(split), {time});
+      for (std::int64_t end = (time / 10 * 10) + 10; end <= time + 30; end += 10) {
+        if (end > greatest) ++wanted[{time % 3, end}];
+      }
+      greatest = std::max(greatest, time);
+    }
+  }
+  for (std::uint32_t seed = 1; seed <= 30; ++seed) {
+    CAPTURE(seed);
+    const auto counts = std::make_shared<Counts>();
+    Pipeline pipeline("job");
+    receive(pipeline.source("shelves", FromShelves{shelves})
+                .event_time(its_time, {.lateness = Lateness::PerSplit})
+                .key_by([](std::int64_t time) { return time % 3; })
+                .window(sliding(30ms, 10ms))
+                .aggregate("count", count())
+                .filter([counts](const WindowResult<std::int64_t, std::int64_t>& result) {
+                  CHECK(counts->try_emplace({result.key, result.end.ms}, result.value).first->second == result.value);
+                  return true;
+                }),
+            "all");
+    PlanRunner before(pipeline.graph(), {.parallelism = 1 + (seed % 3)}, seed);
+    before.run_moves(std::size_t{10} * seed);
+    before.trigger();
+    before.run([&] { return before.checkpoint() != nullptr; });
+    PlanRunner after(pipeline.graph(), {.parallelism = 1 + (seed % 5)}, seed, before.checkpoint());
+    after.run();
+    CHECK(*counts == wanted);
+  }
+}
+
 }  // namespace
 }  // namespace weir::testing
