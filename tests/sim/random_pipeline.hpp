@@ -2,19 +2,16 @@
 // results are computed from the same records, step by step, on plain vectors.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <memory>
 #include <random>
 #include <string>
 #include <vector>
 
+#include "sim/scheduler/sim_job.hpp"
 #include "sim/steps.hpp"
 
 namespace weir::sim {
-
-/// Steps belong to one of three classes; all steps of a class have the same parallelism.
-using Parallelism = std::array<std::uint32_t, 3>;
 
 /// What a sink must have in the end.
 struct Expected {

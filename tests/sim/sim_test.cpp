@@ -2,31 +2,82 @@
 // that many, from WEIR_FIRST_SEED on.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <iostream>
+#include <map>
+#include <memory>
+#include <random>
 #include <string>
 
-#include "sim/sim_job.hpp"
+#include "sim/random_pipeline.hpp"
+#include "sim/scheduler/sim_job.hpp"
 #include "support/seeds.hpp"
 
-using weir::sim::SimResult;
-using weir::sim::simulate;
-using weir::testing::Seeds;
+namespace weir::sim {
+namespace {
+
+std::map<std::int64_t, Events> by_key(const Events& events) {
+  std::map<std::int64_t, Events> keys;
+  for (const Event& event : events) keys[event.key].push_back(event);
+  return keys;
+}
+
+std::string difference(const std::string& where, Events expected, Events published) {
+  std::sort(expected.begin(), expected.end());
+  std::sort(published.begin(), published.end());
+  Events missing;
+  Events extra;
+  std::set_difference(expected.begin(), expected.end(), published.begin(), published.end(), std::back_inserter(missing));
+  std::set_difference(published.begin(), published.end(), expected.begin(), expected.end(), std::back_inserter(extra));
+  if (missing.empty() && extra.empty()) return {};
+  std::string text = where + " lacks " + std::to_string(missing.size()) + " of " + std::to_string(expected.size()) + " records and has " +
+                     std::to_string(extra.size()) + " too many:";
+  for (std::size_t i = 0; i < std::min<std::size_t>(5, missing.size()); ++i) text += "\n  missing " + to_text(missing[i]);
+  for (std::size_t i = 0; i < std::min<std::size_t>(5, extra.size()); ++i) text += "\n  extra   " + to_text(extra[i]);
+  return text;
+}
+
+std::string first_fault(const Ledger& ledger, const std::vector<Expected>& sinks) {
+  if (!ledger.faults.empty()) return ledger.faults.front();
+  for (const Expected& expected : sinks) {
+    const Events published = ledger.events(expected.sink);
+    if (auto fault = difference("sink '" + expected.sink + "'", expected.events, published); !fault.empty()) return fault;
+    if (!expected.ordered) continue;
+    if (by_key(expected.events) != by_key(published)) return "sink '" + expected.sink + "' has records of a key out of order";
+  }
+  return {};
+}
+
+SimResult simulate_pipeline(std::uint64_t seed, Schedule::State state) {
+  const auto random = std::make_shared<std::mt19937_64>(hash_integer(seed + 1));  // shared with the sources
+  Schedule schedule = Schedule::random(*random);
+  schedule.state = state;
+  Ledger ledger;
+  RandomPipeline pipeline;
+  Workload workload;
+  workload.graph = [&](const Parallelism& parallelism) {
+    pipeline = make_pipeline({seed, parallelism, random, &ledger});
+    return std::move(pipeline.graph);
+  };
+  workload.on_complete = [&](CheckpointId checkpoint) { ledger.complete = checkpoint; };
+  workload.order_matters = [&] { return pipeline.order_matters; };
+  SimResult result = simulate(workload, schedule, *random);
+  if (result.fault.empty()) result.fault = first_fault(ledger, pipeline.expected);
+  for (const Expected& expected : pipeline.expected) result.results += ledger.events(expected.sink).size();
+  return result;
+}
+
+}  // namespace
+
+using testing::Seeds;
 
 TEST_CASE("a random pipeline under a random schedule gives exactly the reference's results") {
   const Seeds seeds(500);
   SimResult total;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
-    const SimResult result = simulate(seed);
-    total.steps += result.steps;
-    total.checkpoints += result.checkpoints;
-    total.in_flight += result.in_flight;
-    total.kills += result.kills;
-    total.rescaled += result.rescaled;
-    total.changes += result.changes;
-    total.overtaking_changes += result.overtaking_changes;
-    total.stayed += result.stayed;
-    total.results += result.results;
-    if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault);
+    const SimResult result = simulate_pipeline(seed, Schedule::State::InMemory);
+    total.add(result);
+    if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault << "\n" << result.history);
   }
   std::cout << seeds.count << " seeds: " << total.steps << " steps, " << total.checkpoints << " checkpoints with " << total.in_flight
             << " elements in flight, " << total.kills << " kills, " << total.rescaled << " changes of parallelism, " << total.changes
@@ -45,9 +96,11 @@ TEST_CASE("the same holds with state on disk, whose checkpoints build on those b
   const Seeds seeds(300);
   std::uint64_t inherited = 0;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
-    const SimResult result = simulate(seed, weir::sim::State::OnDisk);
+    const SimResult result = simulate_pipeline(seed, Schedule::State::OnDisk);
     inherited += result.inherited;
-    if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault);
+    if (!result.fault.empty()) FAIL_CHECK("WEIR_SEED=" << seed << ": " << result.fault << "\n" << result.history);
   }
   if (!seeds.replay) CHECK(inherited > seeds.count);
 }
+
+}  // namespace weir::sim

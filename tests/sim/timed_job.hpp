@@ -12,7 +12,7 @@
 #include <weir/coordination/change_driver.hpp>
 
 #include "sim/ledger.hpp"
-#include "sim/sim_store.hpp"
+#include "sim/scheduler/sim_store.hpp"
 
 namespace weir::sim {
 

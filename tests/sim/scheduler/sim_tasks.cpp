@@ -1,4 +1,4 @@
-#include "sim/sim_tasks.hpp"
+#include "sim/scheduler/sim_tasks.hpp"
 
 #include <algorithm>
 #include <sstream>

@@ -1,4 +1,4 @@
-#include "sim/sim_store.hpp"
+#include "sim/scheduler/sim_store.hpp"
 
 #include <utility>
 

@@ -1,0 +1,98 @@
+#include "sim/sql/result_table.hpp"
+
+#include <memory>
+#include <sstream>
+#include <vector>
+
+#include <weir/rows/value_text.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::sim {
+
+struct StagedChanges {
+  CheckpointId checkpoint = 0;
+  std::uint32_t task = 0;
+  std::string changes;
+};
+WEIR_RECORD(StagedChanges, checkpoint, task, changes);
+
+namespace {
+
+class ResultWriter final : public rows::RowWriter {
+ public:
+  explicit ResultWriter(ResultTable& table) : table_(table) {}
+
+  void open(OperatorContext& context) override {
+    task_ = context.task();
+    staged_ = &context.state().list<StagedChanges>("staged", ChunkKind::Split);
+  }
+  void write(rows::RowBatch& batch) override {
+    const rows::Fields& fields = batch.row_type->fields();
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      changes_ += batch.sign(row) < 0 ? '-' : '+';
+      for (std::size_t i = 0; i < fields.size(); ++i) {
+        // Times are milliseconds, as in the input and in the models.
+        const bool is_time = fields[i].type.id == rows::TypeId::Timestamp || fields[i].type.id == rows::TypeId::TimestampLtz;
+        const rows::DataType type = is_time ? rows::DataType::of(rows::TypeId::BigInt) : fields[i].type;
+        rows::append_value(changes_, batch.column(i), row, type, zone_);
+        changes_ += i + 1 < fields.size() ? ',' : '\n';
+      }
+    }
+  }
+  void before_snapshot(CheckpointId checkpoint) override {
+    if (!changes_.empty()) staged_->push_back({checkpoint, task_, std::exchange(changes_, {})});
+  }
+  void on_complete(CheckpointId checkpoint) override {
+    const auto is_covered = [&](const StagedChanges& staged) { return staged.checkpoint <= checkpoint; };
+    for (const StagedChanges& staged : *staged_) {
+      if (is_covered(staged)) table_.publish(staged.checkpoint, staged.task, staged.changes);
+    }
+    std::erase_if(*staged_, is_covered);
+  }
+
+ private:
+  ResultTable& table_;
+  const rows::TimeZone zone_ = {};
+  std::uint32_t task_ = 0;
+  std::vector<StagedChanges>* staged_ = nullptr;
+  std::string changes_;
+};
+
+class ResultConnector final : public rows::TableConnector {
+ public:
+  explicit ResultConnector(ResultTable& table) : table_(table) {}
+
+  rows::OptionRules options(const rows::TableSpec& /*table*/) const override { return {}; }
+  rows::WriteFacts writing(const rows::TableSpec& /*table*/) const override { return {.takes = rows::RowChanges::Changes}; }
+  GraphNode sink(const rows::TableSpec& /*table*/, const rows::WritePlan& plan) const override {
+    return rows::sink_node(plan.name, [&table = table_] { return std::make_unique<ResultWriter>(table); });
+  }
+
+ private:
+  ResultTable& table_;
+};
+
+}  // namespace
+
+rows::TableConnectors ResultTable::connectors() {
+  rows::TableConnectors connectors = rows::builtin_connectors();
+  connectors.by_name["print"] = std::make_shared<ResultConnector>(*this);
+  return connectors;
+}
+
+void ResultTable::publish(CheckpointId checkpoint, std::uint32_t task, const std::string& changes) {
+  const std::string& known = published_.try_emplace({checkpoint, task}, changes).first->second;
+  WEIR_CHECK(known == changes, "a checkpoint was published twice, with different rows:", checkpoint, task);
+}
+
+RowCounts ResultTable::take() {
+  RowCounts counts;
+  for (const auto& [transaction, changes] : std::exchange(published_, {})) {
+    std::istringstream lines(changes);
+    for (std::string line; std::getline(lines, line);) counts[line.substr(1)] += line.front() == '+' ? 1 : -1;
+  }
+  std::erase_if(counts, [](const auto& entry) { return entry.second == 0; });
+  return counts;
+}
+
+}  // namespace weir::sim
