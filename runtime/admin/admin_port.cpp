@@ -1,4 +1,5 @@
 // A program answers as a cluster does that has one job, number 1: the part of the HTTP API that shows and changes it.
+#include <weir/base/operator_warning.hpp>
 #include <weir/node/admin_port.hpp>
 
 #include <weir/admin/program_jobs.hpp>
@@ -38,7 +39,9 @@ class ProgramPort final : public AdminPort {
     server.certificate = options.secrets.certificate;
     server.key = options.secrets.key;
     server.ca = options.secrets.ca;
-    if (!options.secrets.token_file.empty()) server.routes.token = read_token(options.secrets.token_file).or_throw();
+    const auto log_warning = [](const std::string& line) { warn("weir", line); };
+    if (!options.secrets.token_file.empty())
+      server.routes.token = AccessToken::from_file(options.secrets.token_file, log_warning).or_throw();
     server.routes.queries = queries_.get();
     server.routes.features = {"steer", "tap"};
     if (!options.state_dir.empty()) server.routes.features.emplace_back("rescale");

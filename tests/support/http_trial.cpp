@@ -25,7 +25,8 @@ std::string fake_bundle(const std::string& version) {
   return std::string(reinterpret_cast<const char*>(&header), sizeof header) + "code" + mark + "more code";
 }
 
-HttpTrial::HttpTrial(HttpServerOptions options) : bundles_(BundleStore::open(directory_ / "bundles").value()), token_(options.routes.token) {
+HttpTrial::HttpTrial(HttpServerOptions options)
+    : bundles_(BundleStore::open(directory_ / "bundles").value()), token_(options.routes.token.current()) {
   options.address = "127.0.0.1:0";
   options.routes.node = "a";
   options.routes.logs = directory_ / "logs";

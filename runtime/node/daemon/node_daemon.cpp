@@ -31,7 +31,6 @@
 #include <weir/node/node_identity.hpp>
 #include <weir/node/repeated_signal.hpp>
 #include <weir/node/systemd.hpp>
-#include <weir/node/tls_files.hpp>
 
 namespace weir {
 namespace {
@@ -187,7 +186,8 @@ int run(const NodeOptions& options, const std::string& program, const StartQueri
   http_options.certificate = options.tls.certificate;
   http_options.key = options.tls.key;
   http_options.ca = options.tls.ca;
-  if (!options.token_file.empty()) http_options.routes.token = read_token(options.token_file).or_throw();
+  const auto log_warning = [&services](const std::string& line) { services->log(NodeServices::Level::Warning, line); };
+  if (!options.token_file.empty()) http_options.routes.token = AccessToken::from_file(options.token_file, log_warning).or_throw();
   http_options.routes.node = self.node.name;
   http_options.routes.logs = services->logs();
   http_options.routes.recent = &services->recent();

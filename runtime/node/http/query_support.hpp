@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <weir/base/result.hpp>
+#include <weir/node/access_token.hpp>
 #include <weir/node/node_options.hpp>
 #include <weir/node/script_bundle.hpp>
 #include <weir/node/script_types.hpp>
@@ -60,6 +61,6 @@ class QueryService {
 };
 
 /// Also opens the port of --postgres; an empty token is not asked for. Throws Failure.
-using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, const std::string& token, AskTasks ask)>;
+using StartQueries = std::function<std::unique_ptr<QueryService>(const NodeOptions& options, const AccessToken& token, AskTasks ask)>;
 
 }  // namespace weir

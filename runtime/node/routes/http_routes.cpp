@@ -60,7 +60,11 @@ std::optional<HttpAnswer> HttpRoutes::refuse_stranger(const HttpRequest& request
     if (options_.names == HttpRoutesOptions::Names::Any || is_own_name(request.head.host)) return {};
     return http_error(http::kForbidden, "a node without a token is reached as localhost or by its address, not by another name");
   }
-  if (has_token(request.head.authorization, options_.token) || is_page_path(request.path) || request.path == kServerPath) return {};
+  if (is_page_path(request.path) || options_.token.accepts(request.head.authorization)) return {};
+  const bool tries_token = !request.head.authorization.empty();
+  if (tries_token || request.path != kServerPath)
+    options_.token.log_refusal(request.socket, tries_token ? "an HTTP request with a wrong token" : "an HTTP request without a token");
+  if (request.path == kServerPath) return {};
   return http_error(http::kUnauthorized, "the node's token is wanted: Authorization: Bearer TOKEN");
 }
 

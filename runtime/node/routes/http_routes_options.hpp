@@ -13,6 +13,7 @@
 #include <weir/actors/bundle_call.hpp>
 #include <weir/actors/log_call.hpp>
 #include <weir/base/result.hpp>
+#include <weir/node/access_token.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/bundle_store.hpp>
 #include <weir/node/job_check.hpp>
@@ -23,7 +24,7 @@ namespace weir {
 class RecentLog;
 
 struct HttpRoutesOptions {
-  std::string token;  // empty: none is asked for
+  AccessToken token;  // empty: none is asked for
   /// What this machine may be called in a request, where there is no token. Over TLS its certificate vouches for its name.
   enum class Names : std::uint8_t { Local, Any } names = Names::Local;
   std::string node;                                                // this one's name

@@ -41,8 +41,7 @@ HttpAnswer ServerRoutes::description(const HttpCall&) { return {http::kOk, std::
 
 HttpAnswer ServerRoutes::server(const HttpCall& call) {
   const bool token_required = !options_.token.empty();
-  api::ServerInfo info{.token_required = token_required,
-                       .authorized = !token_required || has_token(call.head.authorization, options_.token)};
+  api::ServerInfo info{.token_required = token_required, .authorized = options_.token.accepts(call.head.authorization)};
   if (!info.authorized) return http_json(info);
   info.kind = options_.is_node() ? "cluster" : "program";
   info.version = kVersion;

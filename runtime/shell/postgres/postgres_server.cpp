@@ -13,7 +13,6 @@
 
 #include <weir/actors/tcp_socket.hpp>
 #include <weir/base/exception_text.hpp>
-#include <weir/node/request_origin.hpp>
 #include <weir/shell/postgres_dialect.hpp>
 #include <weir/shell/postgres_session.hpp>
 #include <weir/shell/postgres_text.hpp>
@@ -80,7 +79,7 @@ void welcome(PostgresChannel& channel, const std::string& key) {
 
 }  // namespace
 
-PostgresServer::PostgresServer(const NodeOptions& options, std::string token, QueryRunner& runner)
+PostgresServer::PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner)
     : token_(std::move(token)), runner_(runner), listener_(listening_socket(options.postgres.value_or(Address())).or_throw()) {
   if (options.tls.given()) {
     using Clients = TlsContextOptions::Clients;
@@ -190,7 +189,8 @@ bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup)
     channel.flush();
     if (channel.read(1) != "p") return false;
     const std::string body = channel.read_body(kLongestGreeting);
-    if (!has_token("Bearer " + PostgresFields(body).text(), token_))
+    if (!token_.accepts("Bearer " + PostgresFields(body).text())) {
+      token_.log_refusal(channel.socket(), "a PostgreSQL login with a wrong password");
       return turn_away(channel, "28P01", "the password is not the node's token");
   }
   channel.read_until(std::nullopt);

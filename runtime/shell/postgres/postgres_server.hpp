@@ -20,7 +20,7 @@ namespace weir::shell {
 class PostgresServer {
  public:
   /// The options name an address. `runner` outlives the server. Throws Failure.
-  PostgresServer(const NodeOptions& options, std::string token, QueryRunner& runner);
+  PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner);
   ~PostgresServer();
   PostgresServer(const PostgresServer&) = delete;
   PostgresServer& operator=(const PostgresServer&) = delete;
@@ -41,7 +41,7 @@ class PostgresServer {
   void cancel(std::string_view key);
   std::string read_startup(PostgresChannel& channel);
 
-  const std::string token_;
+  const AccessToken token_;
   QueryRunner& runner_;
   std::mutex tls_mutex_;
   std::unique_ptr<TlsIdentity> tls_;  // null without certificates

@@ -50,7 +50,7 @@ api::QueryResult api_result(QueryRows found) {
 
 class NodeQueries final : public QueryService {
  public:
-  NodeQueries(const NodeOptions& options, const std::string& token, AskTasks ask) : runner_(std::move(ask)) {
+  NodeQueries(const NodeOptions& options, const AccessToken& token, AskTasks ask) : runner_(std::move(ask)) {
     if (options.postgres) postgres_.emplace(options, token, runner_);
   }
   NodeQueries(AskTasks ask, sql::Reading usual) : runner_(std::move(ask)), usual_(usual) {}
@@ -165,7 +165,7 @@ std::shared_ptr<const std::string> QueryRunner::counted(std::string rows) {
           }};
 }
 
-std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const std::string& token, AskTasks ask) {
+std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, AskTasks ask) {
   return std::make_unique<NodeQueries>(options, token, std::move(ask));
 }
 

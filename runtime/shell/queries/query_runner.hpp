@@ -64,7 +64,7 @@ class QueryRunner {
 };
 
 /// A StartQueries.
-std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const std::string& token, AskTasks ask);
+std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, AskTasks ask);
 
 /// For the one job of `weir sql`. Without checkpoints there are only its newest rows, so a query that does not say reads those.
 std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading usual);

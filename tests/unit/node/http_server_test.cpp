@@ -42,7 +42,7 @@ std::string error_of(const HttpReply& reply) { return read<api::ErrorInfo>(reply
 
 HttpServerOptions with_token(const std::string& token) {
   HttpServerOptions options;
-  options.routes.token = token;
+  options.routes.token = AccessToken(token);
   return options;
 }
 
@@ -660,7 +660,7 @@ TEST_CASE("over TLS only those with the token or the right certificate get in") 
     CHECK(trial.asked() == 1);
   }
   SUBCASE("a token") {
-    options.routes.token = "correct-horse-battery";
+    options.routes.token = AccessToken("correct-horse-battery");
     HttpTrial trial(options);
     const std::string token = "Authorization: Bearer correct-horse-battery\r\n";
     CHECK(answered(trial.port(), none, token) == 200);
@@ -685,7 +685,7 @@ TEST_CASE("a certificate that is replaced while the server runs is shown to clie
   options.certificate = node.certificate;
   options.key = node.key;
   options.ca = authority.ca();
-  options.routes.token = "correct-horse-battery";
+  options.routes.token = AccessToken("correct-horse-battery");
   HttpTrial trial(options);
   const auto copy_of_ca = trial.directory() / "ca.pem";
   std::filesystem::copy_file(authority.ca(), copy_of_ca);
