@@ -184,7 +184,7 @@ class PostgresPort(shop.ShopTest):
         )
         self.assertIn("did you mean 'by_shop'", self.psql("SELECT * FROM by_shp"))
         self.assertIn("only reads materialized views", self.psql("DROP VIEW by_shop"))
-        self.assertIn("does not support this SET", self.psql("SET TIME ZONE 'Asia/Tokyo'"))
+        self.assertIn("does not support this SET", self.psql("SET DateStyle TO German, ISO"))
         self.assertIn("does not support this query of pg_catalog", self.psql(r"\df"))
         self.assertIn("not the node's token", self.psql("SELECT 1", PGPASSWORD=TOKEN[:-1]))
         self.assertIn("no password supplied", self.psql("SELECT 1", PGPASSWORD=""))

@@ -139,17 +139,18 @@ std::optional<std::string> question_of_grafana(const std::string& query) {
          name + " IN (" + view + ", 'public.' || " + view + ") ORDER BY ordinal_position";
 }
 
-std::optional<std::string> question_of_session(const std::string& query) {
-  static const std::map<std::vector<std::string>, std::string> answers = {
+std::optional<std::string> question_of_session(const std::string& query, const SessionSettings& settings) {
+  const std::map<std::vector<std::string>, std::string> answers = {
       {{"SELECT", "VERSION"}, std::string("PostgreSQL ") + kPostgresVersion + " protocol, Weir " + std::string(kVersion)},
-      {{"SELECT", "CURRENT_SCHEMA"}, kPublicSchema},
+      {{"SELECT", "CURRENT_SCHEMA"}, settings.current_schema()},
       {{"SELECT", "CURRENT_DATABASE"}, kCatalogName},
       {{"SELECT", "CURRENT_CATALOG"}, kCatalogName},
-      {{"SHOW", "SEARCH_PATH"}, kPublicSchema},
+      {{"SHOW", "SEARCH_PATH"}, joined(settings.search_path, ", ")},
       {{"SHOW", "SERVER_VERSION_NUM"}, "150000"},
       {{"SHOW", "SERVER_VERSION"}, kPostgresVersion},
       {{"SHOW", "STANDARD_CONFORMING_STRINGS"}, "on"},
-      {{"SHOW", "TIMEZONE"}, "UTC"},
+      {{"SHOW", "TIMEZONE"}, settings.zone_name},
+      {{"SHOW", "TIME", "ZONE"}, settings.zone_name},
       {{"SHOW", "TRANSACTION", "ISOLATION", "LEVEL"}, "read committed"}};
   std::vector<std::string> words = first_words(query);
   std::erase(words, "PG_CATALOG");
@@ -162,8 +163,8 @@ std::optional<std::string> question_of_session(const std::string& query) {
 
 }  // namespace
 
-std::string in_weir_sql(const std::string& query) {
-  if (auto known = question_of_session(query)) return *known;
+std::string in_weir_sql(const std::string& query, const SessionSettings& settings) {
+  if (auto known = question_of_session(query, settings)) return *known;
   const std::vector<std::string_view> pieces = pieces_of(query);
   const auto names = [&](std::string_view word) { return std::ranges::count(pieces, word) > 0; };
   if (names("current_setting") || names("pg_extension")) {

@@ -4,12 +4,14 @@
 
 #include <string>
 
+#include <weir/shell/postgres_settings.hpp>
+
 namespace weir::shell {
 
 /// The version whose clients' questions are known.
 inline constexpr const char* kPostgresVersion = "15.0";
 
 /// The query itself, respelled, unless it is a known one. Throws Failure for another one about pg_catalog.
-std::string in_weir_sql(const std::string& query);
+std::string in_weir_sql(const std::string& query, const SessionSettings& settings);
 
 }  // namespace weir::shell

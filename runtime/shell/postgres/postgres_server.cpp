@@ -47,28 +47,12 @@ std::string new_session_key() {
   return key;
 }
 
-/// Of the parameter `options`, such as `-c read=live -c statement_timeout=2000`. Other settings there are ignored.
-SessionSettings settings_at_start(const std::string& startup) {
-  SessionSettings settings;
-  PostgresFields fields(startup);
-  fields.number(4);
-  for (std::string name = fields.text(); !name.empty(); name = fields.text()) {
-    const std::vector<std::string> words = first_words(fields.text());
-    for (std::size_t i = 1; name == "options" && i < words.size(); ++i) {
-      if (words[i - 1] != "READ" && words[i - 1] != "STATEMENT_TIMEOUT") continue;
-      settings = settings_after("SET " + words[i - 1] + " " + words[i], settings, {});
-    }
-  }
-  return settings;
-}
-
 void welcome(PostgresChannel& channel, const std::string& key) {
   channel.send('R', big_endian(0, 4));
   for (const auto& [name, value] : {std::pair<const char*, const char*>{"server_version", kPostgresVersion},
                                     {"server_encoding", "UTF8"},
                                     {"client_encoding", "UTF8"},
                                     {"DateStyle", "ISO, MDY"},
-                                    {"TimeZone", "UTC"},
                                     {"integer_datetimes", "on"},
                                     {"standard_conforming_strings", "on"},
                                     {"default_transaction_read_only", "on"}}) {
@@ -141,7 +125,7 @@ void PostgresServer::serve(Client& client) {
       client.key = new_session_key();
       client.stage = Stage::Admitted;
       if (++sessions_ > kMostSessions) throw Failure("the node has " + std::to_string(kMostSessions) + " sessions already");
-      const SessionStart start{settings_at_start(startup), client.cancelled};
+      const SessionStart start{startup_settings(startup), client.cancelled};
       welcome(channel, client.key);
       run_postgres_session(channel, runner_, start);
     }
@@ -192,6 +176,7 @@ bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup)
     if (!token_.accepts("Bearer " + PostgresFields(body).text())) {
       token_.log_refusal(channel.socket(), "a PostgreSQL login with a wrong password");
       return turn_away(channel, "28P01", "the password is not the node's token");
+    }
   }
   channel.read_until(std::nullopt);
   return true;

@@ -59,9 +59,10 @@ std::vector<std::uint32_t> oids_of(const rows::Fields& fields) {
 class PostgresSession {
  public:
   PostgresSession(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start)
-      : channel_(channel), runner_(runner), start_(start), settings_(start.settings) {}
+      : channel_(channel), runner_(runner), start_(start), state_(start.startup.settings) {}
 
   void run() {
+    for (const std::string& warning : start_.startup.warnings) warn(warning);
     ready();
     for (char kind = channel_.read(1)[0]; kind != 'X'; kind = channel_.read(1)[0]) {
       const std::string body = channel_.read_body(kLongestClientMessage);
@@ -126,10 +127,17 @@ class PostgresSession {
     return found->second;
   }
 
+  void warn(const std::string& message) { channel_.send('N', error_fields({"WARNING", "01000", message})); }
+
   void ready() {
     skipping_ = false;
-    if (!in_transaction_) portals_.clear();
-    channel_.send('Z', in_transaction_ ? "T" : "I");
+    state_.end_implicit_transaction();
+    if (!state_.in_transaction()) portals_.clear();
+    if (reported_zone_ != state_.settings().zone_name) {
+      reported_zone_ = state_.settings().zone_name;
+      channel_.send('S', terminated("TimeZone") + terminated(reported_zone_));
+    }
+    channel_.send('Z', state_.in_transaction() ? "T" : "I");
     channel_.flush();
   }
 
@@ -181,12 +189,16 @@ class PostgresSession {
   static bool has_rows(const std::string& text) { return !text.empty() && !session_tag(text); }
 
   QueryRows answer(QueryOrder order) {
-    order.sql = in_weir_sql(order.sql);
-    order.live = settings_.reading == sql::Reading::Live;
+    const SessionSettings& settings = state_.settings();
+    order.sql = in_weir_sql(order.sql, settings);
+    order.live = settings.reading == sql::Reading::Live;
+    order.from_postgres_client = true;
+    order.time_zone = settings.zone.name();
+    order.search_path = settings.search_path;
     start_.cancelled = false;
-    auto found = runner_.answer(std::move(order), {channel_.socket(), &start_.cancelled, settings_.time_limit});
+    auto found = runner_.answer(std::move(order), {channel_.socket(), &start_.cancelled, settings.time_limit});
     if (!found) throw QueryFailed(found.error());
-    for (const std::string& notice : found->notices) channel_.send('N', error_fields({"WARNING", "01000", notice}));
+    for (const std::string& notice : found->notices) warn(notice);
     return std::move(*found);
   }
 
@@ -243,7 +255,10 @@ class PostgresSession {
       std::string body = count_field(result.fields.size());
       for (std::size_t i = 0; i < result.fields.size(); ++i) {
         const std::optional<std::string> text = take_text(portal.unsent);
-        const std::string value = text ? postgres_value(*text, result.fields[i].type, format_at(portal.formats, i)) : "";
+        const rows::DataType& type = result.fields[i].type;
+        std::string value;
+        if (text && format_at(portal.formats, i) == PostgresFormat::Binary) value = binary_value(*text, type);
+        else if (text) value = text_value(*text, type, state_.settings().zone);
         body.append(big_endian(text ? static_cast<std::int64_t>(value.size()) : -1, 4)).append(value);
       }
       channel_.send('D', body);
@@ -252,9 +267,7 @@ class PostgresSession {
   }
 
   void carry_out(const std::string& tag, const std::string& text) {
-    settings_ = settings_after(text, settings_, start_.settings);
-    const bool to_savepoint = tag == "ROLLBACK" && std::ranges::count(first_words(text), "TO") > 0;
-    if (tag == "BEGIN" || tag == "COMMIT" || tag == "ROLLBACK") in_transaction_ = tag == "BEGIN" || to_savepoint;
+    state_.execute(text);
     const std::string last_word = text.substr(text.rfind(' ') + 1);
     if (tag == "DEALLOCATE") prepared_.erase(last_word);
     if ((tag == "DEALLOCATE" || tag == "DISCARD ALL") && (last_word == "ALL" || last_word == "all")) prepared_.clear();
@@ -264,10 +277,10 @@ class PostgresSession {
   PostgresChannel& channel_;
   QueryRunner& runner_;
   const SessionStart& start_;
-  SessionSettings settings_;
+  SessionState state_;
+  std::string reported_zone_;
   std::map<std::string, Prepared> prepared_;
   std::map<std::string, Portal> portals_;
-  bool in_transaction_ = false;
   bool skipping_ = false;
 };
 

@@ -9,7 +9,7 @@
 namespace weir::shell {
 
 struct SessionStart {
-  SessionSettings settings;
+  StartupSettings startup;
   std::atomic<bool>& cancelled;  // another connection sets it, to end the query that is running
 };
 

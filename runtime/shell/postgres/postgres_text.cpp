@@ -47,7 +47,7 @@ std::size_t parameter_number(std::string_view piece) {
 
 std::string respelled_type(std::string_view name) {
   static const std::map<std::string, std::string> types = {{"TEXT", "STRING"},  {"INT2", "SMALLINT"}, {"INT4", "INT"},
-                                                           {"INT8", "BIGINT"},  {"FLOAT4", "FLOAT"},  {"FLOAT8", "DOUBLE"},
+                                                           {"INT8", "BIGINT"},  {"FLOAT4", "REAL"},   {"FLOAT8", "DOUBLE"},
                                                            {"BOOL", "BOOLEAN"}, {"BYTEA", "BYTES"},   {"TIMESTAMPTZ", "TIMESTAMP_LTZ"}};
   const auto found = types.find(sql::in_capitals(name));
   return found == types.end() ? std::string(name) : found->second;
@@ -70,6 +70,12 @@ std::string respelled_interval(std::string_view literal) {
 std::vector<std::string_view> pieces_of(std::string_view text) {
   std::vector<std::string_view> pieces;
   for (; !text.empty(); text.remove_prefix(pieces.back().size())) pieces.push_back(text.substr(0, piece_size(text)));
+  return pieces;
+}
+
+std::vector<std::string_view> pieces_without_blanks(std::string_view text) {
+  std::vector<std::string_view> pieces = pieces_of(text);
+  std::erase_if(pieces, is_blank_piece);
   return pieces;
 }
 
@@ -116,8 +122,13 @@ std::string respelled(std::string_view statement) {
   std::string text;
   std::string_view last;  // of the pieces that are not blank
   std::string_view before_last;
+  std::vector<bool> of_cast = {false};  // for each open parenthesis
   for (const std::string_view piece : pieces_of(statement)) {
-    if (last == ":" && before_last == ":") text += respelled_type(piece);
+    if (piece == "(") of_cast.push_back(sql::equal_but_for_case(last, "CAST"));
+    if (piece == ")" && of_cast.size() > 1) of_cast.pop_back();
+    if ((last == ":" && before_last == ":") || (of_cast.back() && sql::equal_but_for_case(last, "AS"))) text += respelled_type(piece);
+    else if (piece == "]" && text.ends_with('[') && !sql::equal_but_for_case(before_last, "ARRAY"))
+      text.replace(text.size() - 1, 1, " ARRAY ");
     else if (sql::equal_but_for_case(last, "INTERVAL")) text += respelled_interval(piece);
     else text += piece;
     if (!is_blank_piece(piece)) before_last = std::exchange(last, piece);

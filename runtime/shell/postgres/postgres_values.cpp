@@ -1,15 +1,16 @@
 #include <weir/shell/postgres_values.hpp>
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <charconv>
+#include <cmath>
 #include <map>
 
 #include <weir/base/hex.hpp>
-#include <weir/base/text.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/shell/information_schema.hpp>
 #include <weir/shell/postgres_channel.hpp>
-#include <weir/sql/lexer.hpp>
 
 namespace weir::shell {
 namespace {
@@ -61,6 +62,125 @@ std::string binary_numeric(std::string_view text) {
   return bytes;
 }
 
+/// The other way than binary_numeric().
+std::string text_of_numeric(const std::string& bytes) {
+  constexpr std::int64_t kMostGroups = 10;  // of four digits, on either side of the point
+  if (bytes.size() < 8 || bytes.size() != 8 + 2 * PostgresFields(bytes).count()) throw Failure("a parameter is no numeric");
+  PostgresFields fields(std::string_view(bytes).substr(2));
+  const std::int64_t weight = fields.number(2);
+  const std::size_t sign = fields.count();
+  const std::size_t scale = fields.count();
+  if ((sign != 0 && sign != 0x4000) || std::abs(weight) > kMostGroups || scale > 4 * kMostGroups) {
+    throw Failure("a numeric parameter is finite, and has at most 38 digits");
+  }
+  std::string digits(static_cast<std::size_t>(4 * std::max<std::int64_t>(-weight, 0)), '0');
+  while (!fields.empty()) digits += std::to_string(10'000 + fields.count() % 10'000).substr(1);
+  const auto point = static_cast<std::size_t>(4 * (std::max<std::int64_t>(weight, 0) + 1));
+  digits.resize(point + scale, '0');
+  if (scale > 0) digits.insert(point, ".");
+  return (sign == 0 ? "" : "-") + digits.erase(0, std::min(digits.find_first_not_of('0'), point - 1));
+}
+
+/// The shortest digits that read back as the same value, with an exponent only for very small and very large ones.
+template <class Real>
+std::string real_text(Real value) {
+  constexpr auto kLeastFixed = static_cast<Real>(1e-4);
+  constexpr auto kBeyondFixed = static_cast<Real>(std::is_same_v<Real, float> ? 1e6 : 1e15);
+  const bool is_fixed = value == 0 || (std::abs(value) >= kLeastFixed && std::abs(value) < kBeyondFixed);
+  std::array<char, 32> text{};
+  const auto format = is_fixed ? std::chars_format::fixed : std::chars_format::scientific;
+  return {text.data(), std::to_chars(text.data(), text.data() + text.size(), value, format).ptr};
+}
+
+/// The local time of an instant, with its offset from UTC.
+std::string zoned_text(const std::string& utc, int precision, const rows::TimeZone& zone) {
+  const std::optional<rows::Moment> moment = rows::timestamp_from(utc);
+  if (!moment) return utc + "+00";  // its year has more than four digits
+  const std::int64_t offset_ms = zone.offset_ms(moment->ms);
+  std::string text;
+  rows::append_timestamp(text, {moment->ms + offset_ms, moment->nanos}, std::min(precision, 6));
+  text += offset_ms < 0 ? '-' : '+';
+  rows::append_time(text, static_cast<std::int32_t>(std::abs(offset_ms)), 0);
+  while (text.ends_with(":00")) text.resize(text.size() - 3);
+  return text;
+}
+
+/// Of an array type; empty for any other.
+std::optional<std::uint32_t> element_type(std::uint32_t type) {
+  static const std::map<std::uint32_t, std::uint32_t> elements = {{1000, kBool}, {1001, kBytea},  {1003, kName},        {1005, kInt2},
+                                                                  {1007, kInt4}, {1009, kText},   {1014, kChar},        {1015, kVarChar},
+                                                                  {1016, kInt8}, {1021, kFloat4}, {1022, kFloat8},      {1115, kTimestamp},
+                                                                  {1182, kDate}, {1183, kTime},   {1185, kTimestampTz}, {1231, kNumeric}};
+  const auto found = elements.find(type);
+  return found == elements.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
+  const auto number = [&](std::size_t size) {
+    if (bytes.size() != size) throw Failure("a parameter has " + std::to_string(bytes.size()) + " bytes, not " + std::to_string(size));
+    return PostgresFields(bytes).number(size);
+  };
+  std::string text;
+  switch (type) {
+    case kBool: return number(1) != 0 ? "true" : "false";
+    case kInt2: return std::to_string(number(2));
+    case kInt4: return std::to_string(number(4));
+    case kInt8: return std::to_string(number(8));
+    case kFloat4: rows::append_real(text, std::bit_cast<float>(static_cast<std::int32_t>(number(4)))); return text;
+    case kFloat8: rows::append_real(text, std::bit_cast<double>(number(8))); return text;
+    case kDate: rows::append_date(text, number(4) + kEpochDays); return text;
+    case kTimestampTz:
+    case kTimestamp:
+      rows::append_timestamp(text, rows::Moment::of_nanos((Int128{number(8)} + kEpochMicros) * 1000), 6);
+      return type == kTimestampTz ? text + "+00" : text;
+    case kTime:
+      rows::append_time(text, static_cast<std::int32_t>(static_cast<std::uint64_t>(number(8)) / 1000 % 86'400'000), 3);
+      return text;
+    case kNumeric: return text_of_numeric(bytes);
+    case kBytea: return "\\x" + hex_text(bytes);
+    default: return bytes;
+  }
+}
+
+/// array := dimensions:4 flags:4 element_type:4 [length:4 lower_bound:4 (size:4 bytes)*]
+std::string text_of_binary_array(const std::string& bytes, std::uint32_t element) {
+  PostgresFields fields(bytes);
+  const std::int64_t dimensions = fields.number(4);
+  if (dimensions != 0 && dimensions != 1) throw Failure("an array parameter has at most one dimension");
+  fields.bytes(dimensions == 0 ? 8 : 16);
+  std::string text = "{";
+  while (!fields.empty()) {
+    if (text.size() > 1) text += ',';
+    const std::int64_t size = fields.number(4);
+    if (size < 0) {
+      text += "NULL";
+      continue;
+    }
+    text += '"';
+    for (const char c : text_of_binary(std::string(fields.bytes(static_cast<std::size_t>(size))), element)) {
+      if (c == '"' || c == '\\') text += '\\';
+      text += c;
+    }
+    text += '"';
+  }
+  return text + "}";
+}
+
+}  // namespace
+
+std::string text_value(const std::string& text, const rows::DataType& type, const rows::TimeZone& zone) {
+  using enum rows::TypeId;
+  if (type.is_real() && (text == "NaN" || text.ends_with("Infinity"))) return text;
+  switch (type.id) {
+    case Boolean: return text == "TRUE" ? "t" : "f";
+    case Float: return real_text(required(rows::float_from(text)));
+    case Double: return real_text(required(rows::double_from(text)));
+    case Timestamp: return text.substr(0, std::min(text.find('.'), text.size()) + 7);
+    case TimestampLtz: return zoned_text(text, type.precision, zone);
+    default: return text;
+  }
+}
+
 std::string binary_value(const std::string& text, const rows::DataType& type) {
   using enum rows::TypeId;
   if (type.is_integer()) return big_endian(std::stoll(text), static_cast<std::size_t>(postgres_type(type).bytes));
@@ -83,72 +203,6 @@ std::string binary_value(const std::string& text, const rows::DataType& type) {
   }
 }
 
-/// The other way than binary_numeric().
-std::string text_of_numeric(const std::string& bytes) {
-  constexpr std::int64_t kMostGroups = 10;  // of four digits, on either side of the point
-  if (bytes.size() < 8 || bytes.size() != 8 + 2 * PostgresFields(bytes).count()) throw Failure("a parameter is no numeric");
-  PostgresFields fields(std::string_view(bytes).substr(2));
-  const std::int64_t weight = fields.number(2);
-  const std::size_t sign = fields.count();
-  const std::size_t scale = fields.count();
-  if ((sign != 0 && sign != 0x4000) || std::abs(weight) > kMostGroups || scale > 4 * kMostGroups) {
-    throw Failure("a numeric parameter is finite, and has at most 38 digits");
-  }
-  std::string digits(static_cast<std::size_t>(4 * std::max<std::int64_t>(-weight, 0)), '0');
-  while (!fields.empty()) digits += std::to_string(10'000 + fields.count() % 10'000).substr(1);
-  const auto point = static_cast<std::size_t>(4 * (std::max<std::int64_t>(weight, 0) + 1));
-  digits.resize(point + scale, '0');
-  if (scale > 0) digits.insert(point, ".");
-  return (sign == 0 ? "" : "-") + digits.erase(0, std::min(digits.find_first_not_of('0'), point - 1));
-}
-
-/// PostgreSQL writes an instant with its offset from UTC, which CAST does not take. A session has UTC.
-std::string in_utc(const std::string& text) {
-  constexpr std::size_t kDateBytes = 10;
-  const std::size_t zone = std::min(text.find_first_of("Z+-", kDateBytes), text.size());
-  const std::optional<EventTime> epoch = parse_event_time("1970-01-01T00:00:00" + text.substr(zone));
-  const std::optional<rows::Moment> moment = rows::timestamp_from(text.substr(0, zone));
-  if (!epoch || !moment) throw Failure("a parameter is no timestamp: " + text_literal(text));
-  std::string utc;
-  rows::append_timestamp(utc, {moment->ms + epoch->ms, moment->nanos}, 6);
-  return utc;
-}
-
-std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
-  const auto number = [&](std::size_t size) {
-    if (bytes.size() != size) throw Failure("a parameter has " + std::to_string(bytes.size()) + " bytes, not " + std::to_string(size));
-    return PostgresFields(bytes).number(size);
-  };
-  std::string text;
-  switch (type) {
-    case kBool: return number(1) != 0 ? "true" : "false";
-    case kInt2: return std::to_string(number(2));
-    case kInt4: return std::to_string(number(4));
-    case kInt8: return std::to_string(number(8));
-    case kFloat4: rows::append_real(text, std::bit_cast<float>(static_cast<std::int32_t>(number(4)))); return text;
-    case kFloat8: rows::append_real(text, std::bit_cast<double>(number(8))); return text;
-    case kDate: rows::append_date(text, number(4) + kEpochDays); return text;
-    case kTimestampTz:
-    case kTimestamp: rows::append_timestamp(text, rows::Moment::of_nanos((Int128{number(8)} + kEpochMicros) * 1000), 6); return text;
-    case kTime:
-      rows::append_time(text, static_cast<std::int32_t>(static_cast<std::uint64_t>(number(8)) / 1000 % 86'400'000), 3);
-      return text;
-    case kNumeric: return text_of_numeric(bytes);
-    case kBytea: return "\\x" + hex_text(bytes);
-    default: return bytes;
-  }
-}
-
-}  // namespace
-
-std::string postgres_value(const std::string& text, const rows::DataType& type, PostgresFormat format) {
-  if (format == PostgresFormat::Binary) return binary_value(text, type);
-  if (type.id == rows::TypeId::Boolean) return text == "TRUE" ? "t" : "f";
-  if (!type.is_timestamp()) return text;
-  const std::string micros = text.substr(0, std::min(text.find('.'), text.size()) + 7);
-  return type.id == rows::TypeId::TimestampLtz ? micros + "+00" : micros;
-}
-
 std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format) {
   static const std::map<std::uint32_t, std::string> names = {{kOpen, "STRING"},
                                                              {kUnknown, "STRING"},
@@ -160,7 +214,7 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
                                                              {kInt2, "INT"},
                                                              {kInt4, "INT"},
                                                              {kInt8, "BIGINT"},
-                                                             {kFloat4, "FLOAT"},
+                                                             {kFloat4, "REAL"},
                                                              {kFloat8, "DOUBLE"},
                                                              {kNumeric, "DECIMAL"},
                                                              {kDate, "DATE"},
@@ -168,20 +222,19 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
                                                              {kTimestamp, "TIMESTAMP(6)"},
                                                              {kTimestampTz, "TIMESTAMP_LTZ(6)"},
                                                              {kBytea, "BYTES"}};
-  const auto found = names.find(type);
+  const std::optional<std::uint32_t> element = element_type(type);
+  const auto found = names.find(element.value_or(type));
   if (found == names.end()) throw Failure("Weir takes no parameter of the type " + std::to_string(type) + "; send it as text, and CAST it");
-  const std::string& name = found->second;
+  const std::string name = found->second + (element ? " ARRAY" : "");
   if (!value) return type == kOpen ? "NULL" : "CAST(NULL AS " + name + ")";
-  const std::string text = format == PostgresFormat::Binary ? text_of_binary(*value, type) : *value;
+  std::string text = *value;
+  if (format == PostgresFormat::Binary) text = element ? text_of_binary_array(*value, *element) : text_of_binary(*value, type);
   if (name == "STRING") return text_literal(text);
-  if (type == kTimestampTz) return "CAST(" + text_literal(in_utc(text)) + " AS " + name + ")";
-  if (type == kBytea && !text.starts_with("\\x")) throw Failure("a parameter of the type bytea is hexadecimal, behind \\x");
-  if (type == kBytea) return " x" + text_literal(text.substr(2));
-  if (!name.ends_with("INT") && type != kNumeric) return "CAST(" + text_literal(text) + " AS " + name + ")";
+  if (!name.ends_with("INT")) return "CAST(" + text_literal(text) + " AS " + name + ")";
   if (text.empty() || text.find_first_not_of("0123456789.", text.size() > 1 && text[0] == '-' ? 1 : 0) != std::string::npos) {
     throw Failure("a parameter is no plain number: " + text_literal(text));
   }
-  return " " + text + " ";
+  return type == kInt8 ? "CAST(" + text + " AS BIGINT)" : " " + text + " ";
 }
 
 /// LIMIT takes no NULL.
@@ -192,9 +245,7 @@ std::string sample_literal(std::uint32_t type) {
 
 std::string text_literal(const std::string& text) {
   std::string literal = "'";
-  for (std::string_view rest = text; !rest.empty(); rest.remove_prefix(1)) {
-    literal.append(rest[0] == '\'' || sql::placeholder_size(rest) > 0 ? 2 : 1, rest[0]);
-  }
+  for (const char c : text) literal.append(c == '\'' ? 2 : 1, c);
   return literal + "'";
 }
 

@@ -24,7 +24,7 @@ ClusterViews::ClusterViews(const std::vector<wire::TaskViews>& survey, const Ask
   }
 }
 
-std::vector<sql::QueriedView> ClusterViews::views() {
+std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>& search_path) {
   std::map<std::string, std::map<std::uint64_t, std::string>> columns;  // by view and job
   for (const auto& [job, tasks] : jobs_) {
     for (const wire::TaskViews& task : tasks) {
@@ -45,11 +45,15 @@ std::vector<sql::QueriedView> ClusterViews::views() {
     }
     sql::QueriedView plain = views.back();
     if (of_jobs.size() > 1) plain.refusal = "several jobs have a view of this name; write " + full_names;
-    for (const char* database : {"", kPublicSchema}) views.emplace_back(plain).database = database;
+    views.emplace_back(std::move(plain)).database = kPublicSchema;
   }
   for (sql::QueriedView& view : information_schema(listed)) views.push_back(std::move(view));
-  for (std::size_t i = 0, count = views.size(); i < count; ++i) {
-    if (!views[i].database.empty()) views.emplace_back(views[i]).catalog = kCatalogName;
+  const std::size_t count = views.size();
+  for (std::size_t i = 0; i < count; ++i) views.emplace_back(views[i]).catalog = kCatalogName;
+  for (const std::string& schema : search_path) {
+    for (std::size_t i = 0; i < count; ++i) {
+      if (views[i].database == schema) views.emplace_back(views[i]).database.clear();
+    }
   }
   return views;
 }

@@ -24,8 +24,9 @@ class ClusterViews {
   ClusterViews(const ClusterViews&) = delete;
   ClusterViews& operator=(const ClusterViews&) = delete;
 
-  /// Each under its name, in `public` and in `job_7`; and information_schema. They borrow this, and their pages throw ViewUnavailable.
-  std::vector<sql::QueriedView> views();
+  /// Each in `public` and in `job_7`, and information_schema. Those in the schemas of the search path come once more without a schema, in
+  /// the order of the path. They borrow this, and their pages throw ViewUnavailable.
+  std::vector<sql::QueriedView> views(const std::vector<std::string>& search_path);
   /// Before any page is read.
   void set_reading(sql::Reading reading) { reading_ = reading; }
   /// Of the jobs whose pages were read.

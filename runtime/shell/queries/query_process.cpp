@@ -35,7 +35,8 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
   const auto failed = [](std::string_view error) { return QueryProcess::Outcome{{}, {.error = std::string(error)}}; };
   try {
     ClusterViews cluster(order.survey, ask);
-    sql::ViewQuery query(order.sql, cluster.views());
+    const sql::Dialect dialect = order.from_postgres_client ? sql::Dialect::Postgres : sql::Dialect::Query;
+    sql::ViewQuery query(order.sql, cluster.views(order.search_path), {dialect, order.time_zone});
     if (query.reading() == sql::Reading::Checkpoint && !order.has_checkpoints)
       return failed("this job takes no checkpoints, since it runs without --state-dir; give it that option, or SET 'read' = 'live'");
     cluster.set_reading(query.reading().value_or(order.live || !order.has_checkpoints ? sql::Reading::Live : sql::Reading::Checkpoint));

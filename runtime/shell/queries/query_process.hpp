@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <weir/node/query_support.hpp>
+#include <weir/shell/information_schema.hpp>
 #include <weir/shell/limited_process.hpp>
 #include <weir/shell/postgres_channel.hpp>
 
@@ -28,8 +29,11 @@ struct QueryOrder {
   bool only_plans = false;  // the fields are wanted, and no rows
   std::vector<wire::TaskViews> survey = {};
   bool has_checkpoints = true;
+  bool from_postgres_client = false;
+  std::string time_zone = "UTC";
+  std::vector<std::string> search_path = {kPublicSchema};
 };
-WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints);
+WEIR_LAZY_RECORD(QueryOrder, sql, live, only_plans, survey, has_checkpoints, from_postgres_client, time_zone, search_path);
 
 struct QueryReport {
   std::string columns = {};  // packed

@@ -5,7 +5,9 @@
 
 #include <weir/rows/calls.hpp>
 #include <weir/rows/json_writer.hpp>
+#include <weir/rows/type_rules.hpp>
 #include <weir/rows/value_text.hpp>
+#include <weir/sql/postgres_calls.hpp>
 
 namespace weir::sql {
 namespace {
@@ -82,8 +84,12 @@ class AggregateBinder {
     }
     if (kind == AggregateKind::Count && !call_.distinct)
       std::erase_if(arguments, [](const Expression& one) { return !one.type().nullable; });
+    const bool widens = context_.dialect != Dialect::Script && kind >= AggregateKind::Sum && kind <= AggregateKind::StddevSamp;
+    if (widens) arguments.front() = widened(arguments.front());
 
     BoundAggregate bound = aggregate_of(kind, std::move(arguments), call_.place);
+    if (widens && kind == AggregateKind::Avg && bound.call.type.id == rows::TypeId::Decimal)
+      bound.call.type.scale = std::max(bound.call.type.scale, kNumericScale);
     bound.call.distinct = call_.distinct && kind != AggregateKind::Min && kind != AggregateKind::Max;
     bound.call.overflow_fails = context_.session.overflow_fails;
     if (kind == AggregateKind::ArrayAgg) bound.call.keeps_nulls = !call_.ignore_nulls;
@@ -97,6 +103,18 @@ class AggregateBinder {
  private:
   [[noreturn]] void fail(std::size_t argument, const std::string& message) const {
     throw SqlError(argument < written_.size() ? written_[argument].place : call_.place, call_.text + " " + message);
+  }
+
+  /// In a query over views a sum of integers does not wrap, and their mean and variance have a fraction.
+  Expression widened(const Expression& number) const {
+    const rows::DataType& type = number.type();
+    const auto as = [&](rows::TypeId id) { return rows::cast_to(number, rows::DataType::of(id), context_.session); };
+    const bool is_sum = function_.kind == AggregateKind::Sum || function_.kind == AggregateKind::Sum0;
+    if (type.id == rows::TypeId::Float && !is_sum) return as(rows::TypeId::Double);
+    if (!type.is_integer()) return number;
+    if (is_sum && (type.id != rows::TypeId::BigInt || context_.dialect != Dialect::Postgres)) return as(rows::TypeId::BigInt);
+    if (!is_sum && function_.kind != AggregateKind::Avg) return as(rows::TypeId::Double);
+    return rows::cast_to(number, rows::as_decimal(type), context_.session);
   }
 
   bool counts_rows() const {

@@ -85,7 +85,7 @@ QueryBinder::QueryBinder(const Catalog& catalog, const ScriptSettings& settings,
       settings_(settings),
       script_ttl_(settings.state_ttl),
       named_(named),
-      context_{session_of(settings), &catalog, catalog.current(), &notices} {}
+      context_{session_of(settings), &catalog, catalog.current(), &notices, settings.dialect} {}
 
 QueryBinder::~QueryBinder() = default;
 

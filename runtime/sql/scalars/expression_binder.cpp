@@ -8,6 +8,7 @@
 #include <weir/rows/function.hpp>
 #include <weir/rows/type_rules.hpp>
 #include <weir/sql/literals.hpp>
+#include <weir/sql/postgres_calls.hpp>
 #include <weir/sql/type_names.hpp>
 
 namespace weir::sql {
@@ -77,6 +78,11 @@ std::string_view remark_on_lacking(std::string_view function) {
   return function.starts_with("OBJECT_") ? ", nor structured types; a ROW has named fields" : "";
 }
 
+rows::Expression call_in_dialect(std::string_view name, rows::Expressions arguments, const ExpressionContext& context) {
+  if (context.dialect == Dialect::Postgres) return postgres_call(name, std::move(arguments), context.session);
+  return rows::make_call(name, std::move(arguments), context.session);
+}
+
 class ExpressionBinder {
  public:
   /// A function whose body is being bound, and those that called it.
@@ -111,7 +117,7 @@ class ExpressionBinder {
     switch (expression.kind) {
       case Kind::Name: return bind_name(expression.path);
       case Kind::Field: return bind_field(bind(expression.arguments.front()), expression.path.front());
-      case Kind::Call: return bind_function(expression);
+      case Kind::Call: return expression.is_quantified() ? bind_quantified(expression) : bind_function(expression);
       case Kind::Star: throw SqlError(expression.place, "* stands only in the list of a SELECT and in COUNT(*)");
       default: throw SqlError(expression.place, "a subquery is not allowed here");
     }
@@ -146,14 +152,41 @@ class ExpressionBinder {
     for (const syntax::Expr& argument : call.arguments) arguments.push_back(bind(argument));
     try {
       if (own && own->body) return inline_function(*own, std::move(arguments), call.place);
-      const std::optional<rows::DataType> returning = call.type ? std::optional(type_of(*call.type)) : std::nullopt;
       const std::string name = own ? function_of_class(*own, call.place) : call.text;
-      const rows::Expression value = rows::make_call(name, std::move(arguments), context_.session, returning);
-      return call.type && call.type->name == "BINARY" ? padded_with_zeros(value) : value;
+      if (!call.type) return call_in_dialect(name, std::move(arguments), context_);
+      const rows::Expression value = is_postgres_cast(call)
+                                         ? postgres_cast(arguments.front(), *call.type, context_.session)
+                                         : rows::make_call(name, std::move(arguments), context_.session, type_of(*call.type));
+      if (call.is_call("CAST") && !named) note_lost_fraction(call, value.type());
+      return call.type->name == "BINARY" ? padded_with_zeros(value) : value;
     } catch (const rows::CallError& error) {
       const std::size_t argument = error.argument().value_or(call.arguments.size());
       const bool written = argument < call.arguments.size() && call.arguments[argument].place.script != nullptr;
       throw SqlError(written ? call.arguments[argument].place : call.place, error.what());
+    }
+  }
+
+  bool is_postgres_cast(const syntax::Expr& call) const {
+    return call.is_call("CAST") && (context_.dialect == Dialect::Postgres || (context_.dialect == Dialect::Query && call.path.empty()));
+  }
+
+  /// Users of PostgreSQL write `x::numeric` to keep all digits.
+  void note_lost_fraction(const syntax::Expr& cast, const rows::DataType& type) const {
+    if (context_.dialect != Dialect::Script || context_.notices == nullptr) return;
+    if (type.id != rows::TypeId::Decimal || !cast.type->numbers.empty()) return;
+    context_.notices->push_back({cast.type->place, "in a script this type is DECIMAL(10, 0), which has no fraction; write DECIMAL(p, s)"});
+  }
+
+  /// `x = ANY (y)`. Unless y is an array, it is a list of one value.
+  rows::Expression bind_quantified(const syntax::Expr& call) {
+    const rows::Expressions sides = {bind(call.arguments[0]), bind(call.arguments[1])};
+    try {
+      if (context_.dialect != Dialect::Script) {
+        if (auto result = compared_with_elements(call.text, sides[0], sides[1], context_.session)) return std::move(*result);
+      }
+      return call_in_dialect(call.text.substr(0, call.text.find(' ')), sides, context_);
+    } catch (const rows::CallError& error) {
+      throw SqlError(call.place, error.what());
     }
   }
 
@@ -254,7 +287,7 @@ rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionC
 
 rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Place& place, const ExpressionContext& context) {
   try {
-    return rows::make_call(name, std::move(arguments), context.session);
+    return call_in_dialect(name, std::move(arguments), context);
   } catch (const rows::CallError& error) {
     throw SqlError(place, error.what());
   }

@@ -35,6 +35,7 @@ struct ExpressionContext {
   const Catalog* catalog = nullptr;  // for the script's own functions
   Database database = {};            // in which these are looked for
   std::vector<Notice>* notices = nullptr;
+  Dialect dialect = Dialect::Script;
 };
 
 /// Reads the time zone's rules.

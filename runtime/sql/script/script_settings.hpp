@@ -12,6 +12,13 @@
 
 namespace weir::sql {
 
+/// Whose rules apply where Flink and PostgreSQL give different results for the same expression.
+enum class Dialect : std::uint8_t {
+  Script,    // Flink's
+  Query,     // over views: SUM and AVG widen integers, `::` is PostgreSQL's cast, and ANY and ALL take arrays
+  Postgres,  // on PostgreSQL's port: CAST is PostgreSQL's too, and a text constant takes the type of its context
+};
+
 struct ScriptSettings {
   using Milliseconds = std::chrono::milliseconds;
 
@@ -32,6 +39,8 @@ struct ScriptSettings {
   std::optional<Milliseconds> checkpoint_interval = {};  // execution.checkpointing.interval
   std::string checkpoint_directory = {};                 // execution.checkpointing.dir
   std::string savepoint = {};                            // execution.state-recovery.path
+
+  Dialect dialect = Dialect::Script;  // no SET changes it
 
   /// All that was set, also what has no member above.
   std::map<std::string, std::string> given = {};

@@ -93,10 +93,14 @@ Expr parse_compared_list(TokenCursor& cursor, const Expr& left, std::string_view
   cursor.add_link();
   std::vector<Expr> values = parse_expressions(cursor);
   cursor.expect(")");
+  if (values.size() == 1) {
+    const std::string name = std::string(comparison) + (connective == "AND" ? " ALL" : " ANY");
+    return operation(name, cursor.since(left.place), left, std::move(values[0]));
+  }
   cursor.count_copies(left, values.size() - 1);
   Expr list = operation(connective, cursor.since(left.place));
   for (Expr& value : values) list.arguments.push_back(operation(comparison, list.place, left, std::move(value)));
-  return std::move(values.size() == 1 ? list.arguments[0] : list);
+  return list;
 }
 
 /// `x > ALL (query)`

@@ -83,6 +83,7 @@ std::string operator_text(const Expr& e) {
   if (binding == Binding::Predicate) return predicate_text(e);
   if (e.text.starts_with("CASE")) return case_text(e);
   if (e.text == "TIME SPAN") return "((" + operand(a[0], Binding::Sum) + " - " + operand(a[1], Binding::Product) + ") " + a[2].text + ")";
+  if (e.is_quantified()) return operand(a[0], binding) + " " + e.text + " (" + text_of(a[1]) + ")";
   if (e.text == "ITEM") return operand(a[0], Binding::Suffix) + "[" + text_of(a[1]) + "]";
   if (e.text == "ARRAY" || e.text == "MAP") return e.text + "[" + list_of(a) + "]";
   if (e.text == "CAST") return "CAST(" + text_of(a[0]) + " AS " + text_of(*e.type) + ")";

@@ -193,7 +193,7 @@ class Lexer {
   void read_word() {
     bool filled = false;
     while (at_ < text_.size() && continues_word(text_[at_]) && !rest().starts_with("\xC2\xA0")) {
-      const std::size_t size = placeholder_size(rest());
+      const std::size_t size = placeholders_ ? placeholder_size(rest()) : 0;
       filled = filled || size > 0;
       at_ += std::max<std::size_t>(size, 1);
     }
@@ -292,6 +292,7 @@ class Lexer {
   }
 
   std::string with_values(std::string_view text) const {
+    if (!placeholders_) return std::string(text);
     std::string out;
     for (std::size_t at = 0; at < text.size();) {
       const bool escaped = text[at] == '$' && placeholder_size(text.substr(at + 1)) > 0;

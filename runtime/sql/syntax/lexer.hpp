@@ -39,7 +39,7 @@ struct Token {
   Place place = {};
 };
 
-/// The value of `${name}`.
+/// The value of `${name}`. With an empty function the text has no placeholders, and nothing escapes one.
 using Placeholders = std::function<std::string(const std::string& name)>;
 
 /// The last token is End. Hides the values of options that hold passwords in `script`.

@@ -64,6 +64,7 @@ struct Over;
 ///   IS NULL, IS TRUE, IS FALSE (x)   IS DISTINCT FROM (a, b)   IS JSON (x, <VALUE|SCALAR|ARRAY|OBJECT>)
 ///   BETWEEN, BETWEEN SYMMETRIC (x, low, high)   IN (x, a, b, ...)   LIKE, ILIKE, SIMILAR TO (x, pattern [, escape])
 ///   OVERLAPS (begin, end, begin, end)   ITEM (array or map, index)   ROW, ARRAY (a, b, ...)   MAP (key, value, ...); `(a, b)` is a ROW
+///   = ANY, < ALL and so on (x, y), where the parentheses hold one value, which may be an array
 ///   CASE (when, then, ..., else)   CASE OF (x, when, then, ..., else)
 ///   CAST, TRY_CAST (x) with `type`; also `x::type`   CURRENT_TIMESTAMP and its like, with or without parentheses
 ///   TRIM (<BOTH|LEADING|TRAILING>, characters, text)   SUBSTRING (text, from [, length])   POSITION (part, text [, from])
@@ -112,6 +113,7 @@ struct Expr {
   bool ignore_nulls = false;  // f(x IGNORE NULLS), f(x) IGNORE NULLS
 
   bool is_call(std::string_view name) const { return kind == Kind::Call && text == name; }
+  bool is_quantified() const { return kind == Kind::Call && path.empty() && (text.ends_with(" ANY") || text.ends_with(" ALL")); }
 };
 
 struct SortKey {

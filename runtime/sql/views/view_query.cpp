@@ -16,8 +16,10 @@ namespace weir::sql {
 namespace {
 
 std::optional<std::size_t> written_limit(const syntax::Query& query) {
-  if (!query.limit || query.limit->kind != syntax::Expr::Kind::Number) return std::nullopt;
-  const std::string_view digits = query.limit->text;
+  if (!query.limit) return std::nullopt;
+  const syntax::Expr& count = query.limit->is_call("CAST") ? query.limit->arguments.front() : *query.limit;  // a BIGINT parameter is cast
+  if (count.kind != syntax::Expr::Kind::Number) return std::nullopt;
+  const std::string_view digits = count.text;
   std::size_t limit = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), limit);
   return error == std::errc() && end == digits.data() + digits.size() ? std::optional(limit) : std::nullopt;
@@ -37,9 +39,9 @@ std::optional<Reading> reading_named(std::string_view name) {
   return equal_but_for_case(name, "checkpoint") ? std::optional(Reading::Checkpoint) : std::nullopt;
 }
 
-ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views) : text_("query", text) {
+ViewQuery::ViewQuery(const std::string& text, std::vector<QueriedView> views, const QuerySettings& settings) : text_("query", text) {
   for (QueriedView& view : views) add(std::move(view));
-  run_on_deep_stack([&] { plan(); });
+  run_on_deep_stack([&] { plan(settings); });
 }
 
 void ViewQuery::add(QueriedView view) {
@@ -54,7 +56,7 @@ void ViewQuery::add(QueriedView view) {
 }
 
 syntax::Statement ViewQuery::statement_in(ScriptText& text) {
-  ParsedScript parsed = parse_script(text, [](const std::string& name) { return "${" + name + "}"; });
+  ParsedScript parsed = parse_script(text, Placeholders());
   if (!parsed.errors.empty()) throw SqlError(parsed.errors.front());
   auto first = parsed.statements.begin();
   for (; first != parsed.statements.end() && first->kind == syntax::Statement::Kind::Set && !first->table.options.empty(); ++first) {
@@ -65,7 +67,7 @@ syntax::Statement ViewQuery::statement_in(ScriptText& text) {
   return std::move(*first);
 }
 
-void ViewQuery::plan() {
+void ViewQuery::plan(const QuerySettings& settings) {
   using Kind = syntax::Statement::Kind;
   ScriptText listing("SHOW VIEWS", "SELECT table_name AS `view`, job FROM information_schema.views ORDER BY table_name, job");
   syntax::Statement statement = statement_in(text_);
@@ -77,7 +79,8 @@ void ViewQuery::plan() {
   }
   reach_of(*statement.query, catalog_);
   JobPlanner planner(query_connectors(tables_));
-  planner.add_select(*statement.query, catalog_, {.batch = true});
+  planner.add_select(*statement.query, catalog_,
+                     {.time_zone = settings.time_zone, .batch = true, .overflow_fails = true, .dialect = settings.dialect});
   graph_ = planner.plan().graph;
   graph_.name = "query";
   limit_ = written_limit(*statement.query);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <weir/sql/catalog.hpp>
+#include <weir/sql/script_settings.hpp>
 #include <weir/sql/statement.hpp>
 #include <weir/sql/view_tables.hpp>
 
@@ -20,11 +21,16 @@ enum class Reading : std::uint8_t { Checkpoint, Live };
 /// Empty for a text that is not 'checkpoint' or 'live'.
 std::optional<Reading> reading_named(std::string_view name);
 
+struct QuerySettings {
+  Dialect dialect = Dialect::Query;
+  std::string time_zone = "UTC";  // of its expressions; the result shows a TIMESTAMP_LTZ in UTC
+};
+
 class ViewQuery {
  public:
   /// Also takes SHOW VIEWS, SHOW TABLES and DESCRIBE, which need `information_schema.views` among the views. Before the
   /// statement there may be `SET 'read' = 'live';`.
-  ViewQuery(const std::string& text, std::vector<QueriedView> views);
+  ViewQuery(const std::string& text, std::vector<QueriedView> views, const QuerySettings& settings);
   ViewQuery(const ViewQuery&) = delete;
   ViewQuery& operator=(const ViewQuery&) = delete;
 
@@ -37,7 +43,7 @@ class ViewQuery {
  private:
   void add(QueriedView view);
   syntax::Statement statement_in(ScriptText& text);
-  void plan();
+  void plan(const QuerySettings& settings);
   void describe(const CatalogEntry& view);
 
   ScriptText text_;

@@ -1,0 +1,151 @@
+#include <weir/sql/postgres_calls.hpp>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/characters.hpp>
+#include <weir/rows/type_rules.hpp>
+#include <weir/sql/postgres_input.hpp>
+#include <weir/sql/type_names.hpp>
+
+namespace weir::sql {
+namespace {
+
+using rows::DataType;
+using rows::Expression;
+using rows::Expressions;
+using rows::TypeId;
+
+bool is_arithmetic(std::string_view name) { return name == "+" || name == "-" || name == "*" || name == "/" || name == "%"; }
+
+bool has_operands_of_one_type(std::string_view name) {
+  constexpr std::array<std::string_view, 14> kNames = {
+      "=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "BETWEEN", "BETWEEN SYMMETRIC", "IN", "NULLIF", "COALESCE", "GREATEST", "LEAST"};
+  return std::ranges::find(kNames, name) != kNames.end();
+}
+
+/// Gives text constants the type of the first operand that varies, or else of the first that has a type.
+void type_text_constants(std::string_view name, Expressions& arguments, const rows::Session& session) {
+  if (name == "CASE OF") {
+    for (std::size_t i = 1; i + 1 < arguments.size(); i += 2) arguments[i] = postgres_input(arguments[i], arguments[0].type(), session);
+    return;
+  }
+  const auto has_type = [](const Expression& one) { return !constant_text(one) && one.type().id != TypeId::Null; };
+  auto typed = std::ranges::find_if_not(arguments, &Expression::is_constant);
+  if (typed == arguments.end()) typed = std::ranges::find_if(arguments, has_type);
+  if (typed == arguments.end()) return;
+  const DataType type = typed->type();
+  if (!has_operands_of_one_type(name) && !(is_arithmetic(name) && type.is_number())) return;
+  for (Expression& argument : arguments) argument = postgres_input(argument, type, session);
+}
+
+/// Flink's `=` casts both sides to a DECIMAL of at most 38 digits, which can round one of them.
+bool equality_rounds(const DataType& a, const DataType& b) {
+  return a.is_exact() && b.is_exact() && rows::common_type(a, b).value_or(a).scale < std::max(a.scale, b.scale);
+}
+
+/// Whether the first argument equals one of the others. The comparisons of BETWEEN never round.
+Expression equals_any_exactly(const Expressions& arguments, const rows::Session& session) {
+  Expressions alternatives;
+  for (std::size_t i = 1; i < arguments.size(); ++i)
+    alternatives.push_back(rows::make_call("BETWEEN", {arguments[0], arguments[i], arguments[i]}, session));
+  return rows::any_of(std::move(alternatives));
+}
+
+/// Flink keeps as few as six digits of the fraction of a decimal result. The kernels compute exactly, and round to the type of their call.
+Expression decimal_arithmetic(std::string_view name, Expressions operands, const rows::Session& session) {
+  const DataType a = operands[0].type();
+  const DataType b = operands[1].type();
+  const int scale = std::min(kNumericScale, name == "/" ? kNumericScale : name == "*" ? a.scale + b.scale : std::max(a.scale, b.scale));
+  const Expression usual = rows::make_call(name, {Expression::column(0, a), Expression::column(1, b)}, session);
+  if (!usual.is_call(name) || usual.type().scale >= scale) return rows::make_call(name, std::move(operands), session);
+  const int precision = std::min(kMaxPrecision, usual.type().precision - usual.type().scale + scale);
+  return Expression::call(usual.function(), std::move(operands), DataType::of(TypeId::Decimal, precision, scale), usual.session());
+}
+
+/// PostgreSQL rounds a decimal half away from zero, and a floating-point number half to even.
+Expression rounded_to_integer(const Expression& number, const rows::Session& session) {
+  const auto call = [&](std::string_view name, Expressions arguments) { return rows::make_call(name, std::move(arguments), session); };
+  if (!number.type().is_real()) return call("ROUND", {number});
+  const Expression two = rows::integer_of(2);
+  const Expression is_half = call("=", {call("*", {call("-", {number, call("FLOOR", {number})}), two}), rows::integer_of(1)});
+  return rows::if_else(is_half, call("*", {call("ROUND", {call("/", {number, two})}), two}), call("ROUND", {number}));
+}
+
+Expression as_numeric(const Expression& value, const rows::Session& session) {
+  const DataType& type = value.type();
+  if (type.is_exact()) return rows::cast_to(value, rows::as_decimal(type), session);
+  // The shortest text of a FLOAT lacks the digits that widening it to a DOUBLE would add.
+  const Expression digits = type.id == TypeId::Float ? rows::cast_to(value, DataType::of(TypeId::VarChar), session) : value;
+  return rows::cast_to(digits, DataType::of(TypeId::Decimal, kMaxPrecision, kNumericScale), session);
+}
+
+Expression array_from_text(std::string_view text, const syntax::TypeName& name, const rows::Session& session) {
+  Expressions elements = postgres_array_elements(text);
+  if (elements.empty()) return Expression::constant(rows::Datum::of_parts({}), type_of(name));
+  for (Expression& element : elements) element = postgres_cast(element, name.children.front(), session);
+  return rows::make_call("ARRAY", std::move(elements), session);
+}
+
+std::optional<Expressions> elements_of(const Expression& array) {
+  if (const auto text = constant_text(array)) {
+    const std::string_view trimmed = rows::characters::trimmed(*text);
+    if (!trimmed.starts_with('{') && !trimmed.starts_with('[')) return std::nullopt;
+    return postgres_array_elements(trimmed);
+  }
+  if (array.is_call("ARRAY")) return array.arguments();
+  if (array.type().id != TypeId::Array || !array.is_constant()) return std::nullopt;
+  if (array.is_null()) return Expressions{Expression()};
+  Expressions elements;
+  for (const rows::Datum& part : array.value().parts()) elements.push_back(Expression::constant(part, array.type().element()));
+  return elements;
+}
+
+}  // namespace
+
+Expression postgres_call(std::string_view name, Expressions arguments, const rows::Session& session) {
+  type_text_constants(name, arguments, session);
+  const auto rounds = [&](const Expression& other) { return equality_rounds(arguments[0].type(), other.type()); };
+  if ((name == "=" || name == "<>" || name == "IN") && std::ranges::any_of(arguments, rounds)) {
+    const Expression equal = equals_any_exactly(arguments, session);
+    return name == "<>" ? rows::negation_of(equal) : equal;
+  }
+  const auto is_exact = [](const Expression& one) { return one.type().is_exact(); };
+  const auto is_decimal = [](const Expression& one) { return one.type().id == TypeId::Decimal; };
+  const bool of_decimals = arguments.size() == 2 && std::ranges::all_of(arguments, is_exact) && std::ranges::any_of(arguments, is_decimal);
+  if (of_decimals && is_arithmetic(name) && name != "%") return decimal_arithmetic(name, std::move(arguments), session);
+  return rows::make_call(name, std::move(arguments), session);
+}
+
+Expression postgres_cast(const Expression& value, const syntax::TypeName& name, const rows::Session& session) {
+  DataType type = type_of(name);
+  const std::optional<std::string_view> text = constant_text(value);
+  if (text && type.id == TypeId::Array) return array_from_text(*text, name, session);
+  if (type.id == TypeId::Float && equal_but_for_case(name.place.words().substr(0, 5), "FLOAT")) type = DataType::of(TypeId::Double);
+  if (type.id == TypeId::Time && name.numbers.empty()) type.precision = rows::kMillisPrecision;
+  const Expression input = postgres_input(value, type, session);
+  if (type.id == TypeId::Decimal && name.numbers.empty()) return as_numeric(input, session);
+  if (type.is_integer() && input.type().is_number() && !input.type().is_integer()) {
+    if (text) throw rows::CallError("invalid input for type integer: '" + std::string(*text) + "'");
+    return rows::cast_to(rounded_to_integer(input, session), type, session);
+  }
+  const Expression cast = rows::cast_to(input, type, session);
+  return type.id == TypeId::VarChar && input.type().id == TypeId::Boolean ? rows::make_call("LOWER", {cast}, session) : cast;
+}
+
+std::optional<Expression> compared_with_elements(std::string_view name, const Expression& value, const Expression& array,
+                                                 const rows::Session& session) {
+  std::optional<Expressions> elements = value.type().id == TypeId::Array ? std::nullopt : elements_of(array);
+  if (!elements) return std::nullopt;
+  if (!elements->empty() && (name == "= ANY" || name == "<> ALL")) {
+    elements->insert(elements->begin(), value);
+    const Expression is_among = postgres_call("IN", std::move(*elements), session);
+    return name == "= ANY" ? is_among : rows::negation_of(is_among);
+  }
+  for (Expression& element : *elements) element = postgres_call(name.substr(0, name.find(' ')), {value, element}, session);
+  return name.ends_with("ALL") ? rows::all_of(std::move(*elements)) : rows::any_of(std::move(*elements));
+}
+
+}  // namespace weir::sql

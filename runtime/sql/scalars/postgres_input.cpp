@@ -1,0 +1,144 @@
+#include <weir/sql/postgres_input.hpp>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <weir/rows/calls.hpp>
+#include <weir/rows/characters.hpp>
+#include <weir/rows/value_text.hpp>
+#include <weir/sql/literals.hpp>
+
+namespace weir::sql {
+namespace {
+
+[[noreturn]] void refuse_input(std::string_view text, const std::string& type) {
+  throw rows::CallError("invalid input for type " + type + ": '" + std::string(text) + "'");
+}
+
+std::string_view take_while_in(std::string_view& text, std::string_view characters) {
+  const std::string_view taken = text.substr(0, text.find_first_not_of(characters));
+  text.remove_prefix(taken.size());
+  return taken;
+}
+
+/// The same value and type as the number would have without its quotes.
+rows::Expression number_input(std::string_view text) {
+  const bool is_number = text.find_first_not_of("0123456789+-.eE") == std::string_view::npos && rows::double_from(text);
+  if (!is_number) refuse_input(text, "numeric");
+  const syntax::Expr literal{.kind = syntax::Expr::Kind::Number, .text = std::string(text.substr(text.starts_with('+') ? 1 : 0))};
+  return bind_literal(literal, {}).value_or(rows::Expression());
+}
+
+/// timestamp := date [(' ' | 'T') hours ':' minutes [':' seconds]] [' '] [offset | zone]
+rows::Expression timestamp_input(std::string_view text, rows::TypeId id, const rows::Session& session) {
+  std::string_view rest = text;
+  const std::string day(take_while_in(rest, "0123456789-"));
+  take_while_in(rest, " T");
+  std::string clock(take_while_in(rest, "0123456789:."));
+  if (clock.empty()) clock = "00:00";
+  if (std::ranges::count(clock, ':') == 1) clock += ":00";
+  take_while_in(rest, " ");
+  // In PostgreSQL 'UTC+3' is west of Greenwich, and in Java east.
+  const bool is_ambiguous = rest.find_first_of("+-", 1) != std::string_view::npos;
+  const std::optional<rows::TimeZone> zone = rest.empty() ? session.zone : rows::TimeZone::named(rest);
+  std::optional<rows::Moment> moment = rows::timestamp_from(day + " " + clock);
+  if (!moment || !rows::date_from(day) || !zone || is_ambiguous) refuse_input(text, "timestamp");
+  if (id == rows::TypeId::TimestampLtz) moment->ms = zone->to_later_instant(moment->ms);
+  constexpr int kNanosecondDigits = 9;
+  return rows::Expression::constant(rows::Datum::of_integer(moment->all_nanos()), rows::DataType::of(id, kNanosecondDigits).not_null());
+}
+
+/// Either `\x` and pairs of hexadecimal digits, or bytes without a backslash.
+rows::Expression bytes_input(std::string_view text) {
+  std::string bytes(text);
+  if (text.find('\\') != std::string_view::npos) {
+    const bool is_hex = text.starts_with("\\x") && text.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
+    if (!is_hex || text.size() % 2 != 0) refuse_input(text, "bytea");
+    bytes.clear();
+    for (std::size_t at = 2; at < text.size(); at += 2) bytes += static_cast<char>(std::stoi(std::string(text.substr(at, 2)), nullptr, 16));
+  }
+  return rows::Expression::constant(rows::Datum::of_text(bytes), rows::DataType::of(rows::TypeId::Bytes).not_null());
+}
+
+rows::Expression row_input(const rows::Expression& row, const rows::DataType& type, const rows::Session& session) {
+  const bool is_written = row.is_call("ROW") || (row.type().id == rows::TypeId::Row && row.is_constant() && !row.is_null());
+  if (!is_written || row.type().fields.size() != type.fields.size()) return row;
+  rows::Expressions fields;
+  bool changed = false;
+  for (std::size_t i = 0; i < type.fields.size(); ++i) {
+    const rows::Expression field = rows::field_of(row, i);
+    fields.push_back(postgres_input(field, type.fields[i].type, session));
+    changed = changed || fields.back() != field;
+  }
+  return changed ? rows::make_call("ROW", std::move(fields), session) : row;
+}
+
+/// Removes one element from the front of `rest`. Empty if it is malformed.
+std::optional<rows::Expression> take_array_element(std::string_view& rest) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  take_while_in(rest, kBlanks);
+  const bool is_quoted = rest.starts_with('"');
+  const std::string_view ends = is_quoted ? "\"" : ",{}\"";
+  std::string element;
+  std::size_t escaped_size = 0;  // up to the last escaped character, which is never trimmed
+  for (rest.remove_prefix(is_quoted ? 1 : 0); !rest.empty() && ends.find(rest[0]) == std::string_view::npos; rest.remove_prefix(1)) {
+    if (rest[0] == '\\' && rest.size() > 1) {
+      rest.remove_prefix(1);
+      escaped_size = element.size() + 1;
+    }
+    element += rest[0];
+  }
+  if (is_quoted) {
+    if (rest.empty()) return std::nullopt;
+    rest.remove_prefix(1);
+    take_while_in(rest, kBlanks);
+    return rows::text_of(element);
+  }
+  element.resize(std::max(escaped_size, element.find_last_not_of(kBlanks) + 1));
+  if (element.empty()) return std::nullopt;
+  return escaped_size == 0 && equal_but_for_case(element, "NULL") ? rows::Expression() : rows::text_of(element);
+}
+
+}  // namespace
+
+std::optional<std::string_view> constant_text(const rows::Expression& value) {
+  if (!value.is_constant() || value.is_null() || !value.type().is_text()) return std::nullopt;
+  return value.value().text().view();
+}
+
+rows::Expression postgres_input(const rows::Expression& value, const rows::DataType& type, const rows::Session& session) {
+  if (type.id == rows::TypeId::Row) return row_input(value, type, session);
+  const std::optional<std::string_view> written = constant_text(value);
+  if (!written) return value;
+  const std::string_view text = rows::characters::trimmed(*written);
+  if (type.is_exact()) return number_input(text);
+  if (type.is_timestamp()) return timestamp_input(text, type.id, session);
+  const auto cast = [&](std::string_view part, const rows::DataType& to) { return rows::cast_to(rows::text_of(part), to, session); };
+  switch (type.id) {
+    case rows::TypeId::Boolean:
+    case rows::TypeId::Float:
+    case rows::TypeId::Double: return cast(text, type);
+    case rows::TypeId::Date: return cast(text.substr(0, text.find_first_of(" TZ+")), type);
+    case rows::TypeId::Time: return cast(text.substr(0, text.find_first_of("Z+-")), rows::DataType::of(type.id, rows::kMillisPrecision));
+    case rows::TypeId::Bytes: return bytes_input(*written);
+    default: return value;
+  }
+}
+
+rows::Expressions postgres_array_elements(std::string_view text) {
+  std::string_view rest = rows::characters::trimmed(text);
+  const std::string type = "one-dimensional array";
+  if (!rest.starts_with('{') || !rest.ends_with('}')) refuse_input(text, type);
+  rest = rest.substr(1, rest.size() - 2);
+  rows::Expressions elements;
+  if (rows::characters::trimmed(rest).empty()) return elements;
+  for (;; rest.remove_prefix(1)) {
+    std::optional<rows::Expression> element = take_array_element(rest);
+    if (!element || !(rest.empty() || rest.starts_with(','))) refuse_input(text, type);
+    elements.push_back(std::move(*element));
+    if (rest.empty()) return elements;
+  }
+}
+
+}  // namespace weir::sql
