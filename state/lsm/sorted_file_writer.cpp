@@ -22,7 +22,7 @@ void append_as_in_memory(std::string& bytes, const Value& value) {
 }  // namespace
 
 SortedFileWriter::SortedFileWriter(StoreFolder& folder)
-    : folder_(folder), id_(random_id()), file_(::open(folder.path_of(id_).c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)) {
+    : folder_(folder), id_(random_id()), file_(::open(folder.path_of(id_).c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)) {
   if (!file_.valid()) folder_.fail(errno);
 }
 

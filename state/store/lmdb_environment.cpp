@@ -28,7 +28,7 @@ constexpr std::uint64_t kShrinkingRoom = 4ULL
 constexpr std::uint64_t kWritingRoom = 1ULL
                                        << 20;  // bytes; branch, leaf and free-list pages of a write
 constexpr std::string_view kAgeKey = "a";      // rewritten to let freed pages age
-constexpr mdb_mode_t kFileMode = 0644;
+constexpr mdb_mode_t kFileMode = 0600;         // state holds the users' data
 
 MDB_val to_val(std::string_view text) { return {text.size(), const_cast<char*>(text.data())}; }
 

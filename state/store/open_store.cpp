@@ -1,4 +1,5 @@
 // How a checkpoint store is made and opened.
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <system_error>
@@ -7,6 +8,7 @@
 #include <weir/base/durable_file.hpp>
 #include <weir/state/checkpoint_store.hpp>
 #include <weir/state/lmdb_environment.hpp>
+#include <weir/state/state_backend.hpp>
 #include <weir/state/store_layout.hpp>
 #include <weir/state/store_lock.hpp>
 
@@ -23,6 +25,19 @@ Result<void> make_directory(const fs::path& directory) {
   if (fs::exists(directory, unknown))
     return Error{directory.string() + " is not a directory: name one for the job's state"};
   return Error{"cannot make directory " + directory.string() + ": " + error.message()};
+}
+
+/// Also for a store of an earlier release. A directory that holds other files, such as a job's output, keeps its mode.
+void restrict_store_to_owner(const fs::path& directory) {
+  constexpr fs::perms kOthers = fs::perms::group_all | fs::perms::others_all;
+  std::error_code ignored;  // some file systems have no modes
+  fs::permissions(directory / "data.mdb", kOthers, fs::perm_options::remove, ignored);
+  const auto is_own = [](const fs::directory_entry& entry) {
+    const fs::path name = entry.path().filename();
+    return name == "data.mdb" || name == "lock" || name == "finished" || name == kScratchDirectory;
+  };
+  if (std::ranges::all_of(fs::directory_iterator(directory, ignored), is_own))
+    fs::permissions(directory, kOthers, fs::perm_options::remove, ignored);
 }
 
 /// Whoever only reads was given the directory as a savepoint.
@@ -92,6 +107,7 @@ Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(const fs::path& d
   if (writes && !fs::exists(file, error)) {
     if (auto made = make_store(directory, options); !made.ok()) return made.error();
   }
+  if (writes) restrict_store_to_owner(directory);
   auto environment = writes ? LmdbEnvironment::open(file, lmdb_options(options))
                             : LmdbEnvironment::open_read_only(file);
   if (!environment.ok()) return environment.error();

@@ -128,6 +128,9 @@ Result<void> CheckpointStore::export_savepoint(const Manifest& manifest,
   auto written = [&]() -> Result<void> {
     auto environment = LmdbEnvironment::open(unfinished / "data.mdb");
     if (!environment.ok()) return environment.error();
+    // A savepoint is output that other users may need to read, so it follows the umask, as its directory does.
+    const fs::perms readers = fs::status(unfinished, error).permissions() & (fs::perms::group_read | fs::perms::others_read);
+    fs::permissions(unfinished / "data.mdb", readers, fs::perm_options::add, error);
     return fill(*this, manifest, **environment);
   }();
   if (written.ok()) written = sync_directory(unfinished);

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iomanip>
 #include <random>
+#include <set>
 #include <sstream>
 
 #include <weir/base/clock.hpp>
@@ -37,6 +38,21 @@ Result<void> write_identity(const std::filesystem::path& data, const NodeIdentit
   return sync_directory(data);
 }
 
+/// Also for the data of an earlier release. If the directory holds other files, such as a job's output, only its parts are restricted.
+void restrict_data_to_owner(const std::filesystem::path& data) {
+  namespace fs = std::filesystem;
+  constexpr fs::perms kOthers = fs::perms::group_all | fs::perms::others_all;
+  std::error_code ignored;  // some file systems have no modes
+  std::set<fs::path> own = {"identity", "identity.new", "lock", "lost+found"};
+  for (const char* part : {"bundles", "jobs", "log", "logs"}) {
+    fs::create_directory(data / part, ignored);
+    fs::permissions(data / part, kOthers, fs::perm_options::remove, ignored);
+    own.emplace(part);
+  }
+  const auto is_own = [&](const fs::directory_entry& entry) { return own.contains(entry.path().filename()); };
+  if (std::ranges::all_of(fs::directory_iterator(data, ignored), is_own)) fs::permissions(data, kOthers, fs::perm_options::remove, ignored);
+}
+
 }  // namespace
 
 Result<std::unique_ptr<StoreLock>> claim_data_directory(const std::filesystem::path& data) {
@@ -45,6 +61,7 @@ Result<std::unique_ptr<StoreLock>> claim_data_directory(const std::filesystem::p
   if (error) return cannot(data, "made", error.message());
   auto locked = StoreLock::exclusive(data, "give this node a directory of its own");
   if (!locked) return Error{"--data: " + locked.error().message};
+  restrict_data_to_owner(data);
   return locked;
 }
 

@@ -161,7 +161,7 @@ class WorkerProcesses::Thread {
     ::kill(worker.process, SIGKILL);
   }
   static Descriptor open_log(const std::filesystem::path& file) {
-    return Descriptor(::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+    return Descriptor(::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   }
   static void begin_log_anew(Running& worker) {
     std::error_code ignored;  // it then goes on growing
