@@ -43,7 +43,8 @@ class TableFileSource final : public AnySource, public FileRows {
   const RecordType& any_type() const override { return *scan_.plan().type; }
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    const auto make = [this, file = scanned_file(split)](const OpenRows& open) {
+    const auto make = [this, file = scanned_file(split), metrics = context.metrics()](const OpenRows& open) {
+      const MetricScope scope(metrics);  // the readers of a large file are made after it was opened
       return scan_.reader(file, [&](auto scanner, auto parser) { return open({std::move(scanner), std::move(parser)}); });
     };
     return open_reader(split, from, make, context);

@@ -6,6 +6,7 @@
 #include <weir/connectors/csv_columns.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/record/short_strings.hpp>
+#include <weir/tables/bad_fields.hpp>
 #include <weir/tables/csv_dialect.hpp>
 #include <weir/tables/field_reader.hpp>
 #include <weir/tables/row_faults.hpp>
@@ -109,7 +110,10 @@ class CsvDecoder final : public RowDecoder {
         right = with_masks(cells_->instruction_set(), [=, this]<class Masks>(Masks) { return read_column<Masks>(index, first, right); });
       }
       columns_.keep_rows(rows);
-      if (right < rows) columns_.drop_rows(first + right);
+      if (right < rows) {
+        columns_.drop_rows(first + right);
+        bad_fields_.keep_rows(first + right);
+      }
       return right;
     });
   }
@@ -119,6 +123,7 @@ class CsvDecoder final : public RowDecoder {
   std::size_t size() const override { return columns_.size(); }
   DecodedRows take() override {
     const std::size_t rows = size();
+    bad_fields_.publish(rows);
     return {.columns = columns_.take(), .signs = {}, .size = rows};
   }
   std::string take_warning() override { return std::exchange(warning_, {}); }
@@ -191,6 +196,7 @@ class CsvDecoder final : public RowDecoder {
       return std::nullopt;
     }
     columns_.drop_rows(columns_.size());
+    bad_fields_.keep_rows(columns_.size());
     error.swallows_lines = fault_->message == kOpenQuote;
     error.empty = part.find_first_not_of(' ') == std::string_view::npos;
     return error;
@@ -349,7 +355,7 @@ class CsvDecoder final : public RowDecoder {
     if (!place.parts.empty()) return read_elements(place, field, row, begin);
     if (is_null(field)) return true;
     if (place.reader->usual() != FieldReader::Usual::Text)
-      return place.reader->read(field, row) || refuse(place, *place.reader, field, begin);
+      return place.reader->read(field, row) || refuse(place, *place.reader, field, row, begin);
     assign_padded(place.reader->column().entry<Text>(row), field);
     place.reader->column().mark(row);
     return true;
@@ -368,7 +374,7 @@ class CsvDecoder final : public RowDecoder {
       at = end + dialect_.between_elements.size();
       std::optional<FieldReader>& reader = place.parts[is_array ? 0 : count];
       const std::size_t its_row = is_array ? column.add_element(row) : row;
-      if (reader && !is_null(element) && !reader->read(element, its_row) && !refuse(place, *reader, element, begin)) return false;
+      if (reader && !is_null(element) && !reader->read(element, its_row) && !refuse(place, *reader, element, row, begin)) return false;
     }
     if (count >= place.parts.size() || dialect_.ignores_errors) return true;
     return fail(begin,
@@ -376,7 +382,8 @@ class CsvDecoder final : public RowDecoder {
   }
 
   /// Whether reading goes on.
-  [[gnu::noinline]] bool refuse(const Place& place, const FieldReader& reader, std::string_view text, const char* begin) {
+  [[gnu::noinline]] bool refuse(const Place& place, const FieldReader& reader, std::string_view text, std::size_t row, const char* begin) {
+    if (!text.empty()) bad_fields_.add(row, place.name);  // an empty field loses nothing as NULL
     if (!fault_ && !has_warned_) fault_ = {begin, place.name + ": " + reader.complaint(text)};
     return dialect_.ignores_errors;
   }
@@ -398,6 +405,7 @@ class CsvDecoder final : public RowDecoder {
   std::string padded_;      // for a row behind which too little can be read
   std::string with_feeds_;  // a row whose CRs are LFs
   std::string warning_;
+  BadFields bad_fields_;
   bool has_warned_of_lines_ = false;
   bool has_warned_ = false;
 };

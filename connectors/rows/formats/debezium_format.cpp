@@ -75,7 +75,7 @@ class DebeziumDecoder final : public RowDecoder {
 
   DecodedRows take() override {
     const auto messages = static_cast<std::uint32_t>(json_.columns().size());
-    const Vectors read = json_.columns().take();
+    const Vectors read = json_.take(envelope_ == Envelope::WithSchema ? 2 : 1);
     DecodedRows rows;
     RowNumbers of_messages;
     RowNumbers of_sides;  // in the rows after, followed by those before

@@ -104,6 +104,7 @@ class JsonColumns::Reading : public JsonScan {
       place->column->mark(row);
       return at_;
     }
+    row_ = row;
     const bool is_read = step.what == JsonStep::What::Skipped ? skip_value() : value(*place, row);
     return is_read && (!fault_ || owner_.has_warned_) ? at_ : nullptr;
   }
@@ -111,6 +112,7 @@ class JsonColumns::Reading : public JsonScan {
   /// Reads an object member by member. With `found`, notes where its values stand.
   bool look(std::size_t row, std::vector<JsonShapes::Found>* found) {
     found_ = found;
+    row_ = row;
     return peek() == '{' && object(*owner_.root_, row);
   }
 
@@ -235,12 +237,14 @@ class JsonColumns::Reading : public JsonScan {
   /// Whether reading goes on.
   bool refuse(const char* at, const Place& place, const std::string& complaint) {
     if (!fault_) fault_ = {at, place.path + ": " + complaint};
+    if (!std::string_view(at, at_).starts_with("\"\"")) owner_.bad_fields_.add(row_, place.path);  // an empty text loses nothing as NULL
     return owner_.rules_.ignores_errors;
   }
 
   JsonColumns& owner_;
   std::vector<JsonShapes::Found>* found_ = nullptr;  // where values are noted, unless they are in a list
   std::optional<Fault> fault_;
+  std::size_t row_ = 0;  // of the table; elements of arrays and maps have their own numbers
   bool is_usual_ = true;
 };
 
@@ -255,7 +259,10 @@ class JsonColumns::Target {
     first_ = columns.begin_rows(most);
     const std::size_t kept = read(*this, most);
     columns.keep_rows(most);
-    if (kept < most) columns.drop_rows(first_ + kept);
+    if (kept < most) {
+      columns.drop_rows(first_ + kept);
+      owner_->bad_fields_.keep_rows(first_ + kept);
+    }
     return kept;
   }
 
@@ -340,6 +347,11 @@ ParsedRows JsonColumns::read_lines(std::string_view text, std::size_t most) {
   return usual_.read_lines(text, most, target);
 }
 
+Vectors JsonColumns::take(std::size_t envelope_levels) {
+  bad_fields_.publish(columns_.size(), envelope_levels);
+  return columns_.take();
+}
+
 std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::string_view text) {
   const std::size_t before = columns_.size();
   Reading reading(*this, text);
@@ -355,6 +367,7 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
     return format_error(place_, row, static_cast<std::size_t>(at - text.data()), message);
   };
   const auto& fault = reading.fault();
+  bad_fields_.keep_rows(columns_.size());
   if (is_read) {
     if (fault && !std::exchange(has_warned_, true))
       warning_ = error_at(fault->at, fault->message).message + "; such fields are read as NULL";

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <weir/connectors/usual_json_rows.hpp>
+#include <weir/tables/bad_fields.hpp>
 #include <weir/tables/json_rules.hpp>
 #include <weir/tables/json_scan.hpp>
 #include <weir/tables/read_columns.hpp>
@@ -31,6 +32,8 @@ class JsonColumns {
 
   ReadColumns& columns() { return columns_; }
   const ReadColumns& columns() const { return columns_; }
+  /// The rows that were read. Their bad fields are counted now; see BadFields::publish().
+  Vectors take(std::size_t envelope_levels = 0);
   const std::string& place() const { return place_; }
   /// About the first field that became NULL for being bad; afterwards nothing.
   std::string take_warning() { return std::exchange(warning_, {}); }
@@ -49,6 +52,7 @@ class JsonColumns {
   std::unique_ptr<Place> root_;
   UsualJsonRows usual_;
   TimeNumbers times_;  // that JsonValues asks for; Flink reads no numbers as times
+  BadFields bad_fields_;
   std::string warning_;
   bool has_warned_ = false;
 };

@@ -22,7 +22,7 @@ class JsonDecoder final : public RowDecoder {
   std::size_t size() const override { return json_.columns().size(); }
   DecodedRows take() override {
     DecodedRows rows{.columns = {}, .signs = {}, .size = size()};
-    rows.columns = json_.columns().take();
+    rows.columns = json_.take();
     rows.columns.resize(columns_);
     return rows;
   }

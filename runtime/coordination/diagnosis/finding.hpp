@@ -28,6 +28,7 @@ enum class Cause : std::uint8_t {
   Restarts,
   FailingCheckpoints,
   SilentPartition,
+  SlowEventTime,
   ExplodingJoin,  // from here to Backpressure: bottlenecks
   HotKey,
   Skew,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include <weir/coordination/bad_field_watch.hpp>
 #include <weir/coordination/phrases.hpp>
 
 namespace weir::diagnosis {
@@ -95,6 +96,7 @@ api::HealthInfo GoodHealth::observe(const JobPicture& picture, const Bottleneck*
                                                        : "little room for more";
     health.sentence = (limited ? "keeping up with its rate limit: " : "keeping up: ") + rate + ", with " + room;
   }
+  add_bad_fields(picture, health.facts);
   add_state_on_disk(picture, health.facts);
   return health;
 }

@@ -71,6 +71,8 @@ RunningRules::Result RunningRules::find(const JobPicture& picture, Findings& fin
   watermarks_.find(picture, findings);
   find_late_data(picture, findings);
   find_unreadable_input(picture, findings);
+  bad_fields_.find(picture, findings);
+  event_pace_.find(picture, findings);
   find_full_state_disk(picture, findings);
   if (!picture.covers(kLeastEvidence)) return {};
   joins_.observe(picture);

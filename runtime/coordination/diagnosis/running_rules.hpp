@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include <weir/coordination/bad_field_watch.hpp>
+#include <weir/coordination/event_pace_watch.hpp>
 #include <weir/coordination/event_time_watch.hpp>
 #include <weir/coordination/good_health.hpp>
 #include <weir/coordination/memory_watch.hpp>
@@ -35,6 +37,8 @@ class RunningRules {
   JoinWatch joins_;
   WatermarkWatch watermarks_;
   MemoryWatch memory_;
+  EventPaceWatch event_pace_;
+  BadFieldWatch bad_fields_;
   GoodHealth good_;
   std::string blocked_;  // the operator whose code blocked at the last look
 };

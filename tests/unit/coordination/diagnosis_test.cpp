@@ -354,6 +354,21 @@ TEST_CASE("a partition that never had a record is named, also when the others ha
   CHECK(job.run(15).cause == "silent_partition");
 }
 
+TEST_CASE("event time that hardly advances is named with the watermark") {
+  Windowed job;
+  job.each_second = [&, windows = job.each_second] {
+    windows();
+    const std::int64_t event_ms = job.seen.now_ms / 1000;
+    for (const std::uint32_t task : {0, 1}) job.figures[task].chain[1].event_time = {"orders/2", 0, event_ms, event_ms, 0, {}, 4};
+    for (const std::uint32_t task : {2, 3}) job.figures[task].watermark_ms = event_ms;
+  };
+  job.run(10);
+  CHECK(job.causes.empty());
+  const api::HealthInfo& health = job.run(20);
+  CHECK(health.cause == "slow_event_time");
+  CHECK(health.sentence.find("the watermark is at 1970-01-") != std::string::npos);
+}
+
 TEST_CASE("late records are named with how late they are, but not a stray one") {
   Windowed job;
   job.run(20);

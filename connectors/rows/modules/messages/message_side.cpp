@@ -67,7 +67,10 @@ void MessageSide::check_writing(const std::string& topic) const {
 
 MakeDecoder MessageSide::decoders(const FormatReading& reading, OperatorContext& context) const {
   if (avro_) return avro_->decoders(reading.columns, context);
-  return [format = format_, reading](const std::string& place, const std::string&) { return format->decoder(place, reading); };
+  return [format = format_, reading, metrics = context.metrics()](const std::string& place, const std::string&) {
+    const MetricScope scope(metrics);
+    return format->decoder(place, reading);
+  };
 }
 
 std::unique_ptr<RowEncoder> MessageSide::encoder(const std::string& topic) const {
