@@ -36,7 +36,7 @@ void list(const Invocation& invocation) {
                    {"ID"},
                    {has_problems ? "PROBLEM" : ""}});
   for (const api::NodeInfo& node : nodes) {
-    const std::string role = node.leader ? "leader" : node.eligible ? "eligible" : "worker";
+    const std::string role = node.leader ? "leader" : node.votes.value_or(false) ? "voter" : node.eligible ? "eligible" : "worker";
     table.add({node.name, node.status, role, std::to_string(node.slots), std::to_string(node.slots_used), node.address, node.http,
                node.version, node.id, node.problem ? node.problem->sentence : ""});
   }

@@ -61,6 +61,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     if (admitted || std::holds_alternative<command::ForgetNode>(logged.command)) tell_known_nodes();
     if (const auto* forget = std::get_if<command::ForgetJob>(&logged.command)) last_seen_.erase(forget->job);
     if (leading_) leading_->on_applied(logged.command, *applied);
+    if (leading_ && std::holds_alternative<command::ForgetNode>(logged.command)) change_votes();
     if (applied->job != 0) options_.admin->changed(applied->job);
     if (applied->job != 0) monitor_.on_applied(applied->job, moment());
   }
@@ -132,6 +133,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
   const std::vector<ClusterMember>& members() const override { return members_; }
   bool has_left(ClusterNodeId node) const override { return left_.contains(node); }
   std::size_t voters() const override { return options_.voters().size(); }
+  std::map<VoterId, std::string> voter_addresses() const override { return options_.voters(); }
   bool vote_is_needed(const NodeAnnouncement& node) const override { return votes_.needs(node.voter, voters_in_sight()); }
   const LiveJob* live(JobId job) const override {
     const LiveJob* live = leading_ ? leading_->live(job) : nullptr;
@@ -212,6 +214,17 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
     }
   }
 
+  /// Voters at whose address the cluster remembers no node.
+  std::set<VoterId> voters_forgotten(const std::map<VoterId, std::string>& voters) const {
+    if (!state_.nodes().contains(options_.self.node.id)) return {};  // the cluster has not admitted its nodes yet
+    std::set<VoterId> forgotten;
+    for (const auto& voter : voters) {
+      const auto is_there = [&](const auto& node) { return node.second.address == voter.second; };
+      if (std::ranges::none_of(state_.nodes(), is_there)) forgotten.insert(voter.first);
+    }
+    return forgotten;
+  }
+
   VotersInSight voters_in_sight() const {
     const std::map<VoterId, std::string> log = options_.voters();
     const std::map<VoterId, NodeAnnouncement> up = may_vote(options_.self, members_);
@@ -221,6 +234,7 @@ class Coordinator final : public ChangeControl, public LeaderSurroundings {
       return all;
     };
     VotersInSight seen{options_.self.voter, ids(log), ids(up), voters_draining(members_), voters_replaced(log, up)};
+    seen.replaced.merge(voters_forgotten(log));
     for (const auto& [node, voter] : left_) seen.leaving.insert(voter);
     if (ends_soon_) seen.leaving.insert(options_.self.voter);
     return seen;

@@ -108,6 +108,8 @@ class ClusterControl {
   virtual bool has_left(ClusterNodeId node) const = 0;
   /// How many nodes vote on who leads: the cluster survives the loss of less than half of them.
   virtual std::size_t voters() const = 0;
+  /// By their ids in the replicated log.
+  virtual std::map<std::uint64_t, std::string> voter_addresses() const { return {}; }
   /// Null when the job does not run.
   virtual const LiveJob* live(JobId job) const = 0;
   /// Health and history. Null where none are kept.

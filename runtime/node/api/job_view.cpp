@@ -231,6 +231,14 @@ api::NodeList node_list(const ClusterControl& control) {
   const NodeAnnouncement& self = control.self();
   nodes[self.node.id] = present(self, "up");
   nodes[self.node.id].leader = true;  // whoever answers leads
+  // Only a node that is present tells its id in the log. The other votes belong to the absent nodes at their addresses.
+  std::map<std::uint64_t, std::string> voters = control.voter_addresses();
+  nodes[self.node.id].votes = voters.erase(self.voter) > 0;
+  for (const ClusterMember& member : control.members()) nodes[member.node.node.id].votes = voters.erase(member.node.voter) > 0;
+  for (auto& [id, node] : nodes) {
+    if (!node.votes)
+      node.votes = std::ranges::any_of(voters, [&address = node.address](const auto& voter) { return voter.second == address; });
+  }
   for (const auto& [id, record] : control.state().jobs()) {
     const LiveJob* live = record.ended() ? nullptr : control.live(id);
     if (live == nullptr) continue;

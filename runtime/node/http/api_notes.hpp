@@ -25,6 +25,7 @@ constexpr ApiNote kApiNotes[] = {
     {"NodeInfo.http", "HOST:PORT, for people and scripts"},
     {"NodeInfo.status", "", R"({"enum": ["up", "suspect", "draining", "left", "away"]})"},
     {"NodeInfo.eligible", "it may lead"},
+    {"NodeInfo.votes", "it has a vote: the cluster needs a majority of these nodes"},
     {"NodeInfo.slots", "0 while it is away"},
     {"NodeInfo.slots_used", "by jobs that have not ended"},
     {"NodeInfo.version", "of Weir; empty while it is away"},

@@ -48,8 +48,9 @@ struct NodeInfo {
   std::string version;           // of Weir; empty while it is away
   std::optional<MachineInfo> machine = {};  // absent while it does not answer
   std::optional<HealthInfo> problem = {};   // absent: it has none
+  std::optional<bool> votes = {};           // absent: the leader is of an earlier release
 };
-WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem);
+WEIR_LAZY_RECORD(NodeInfo, id, name, address, http, status, leader, eligible, slots, slots_used, version, machine, problem, votes);
 
 struct NodeList {
   std::vector<NodeInfo> nodes;
