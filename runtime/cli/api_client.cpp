@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
+#include <iostream>
 #include <iterator>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include <weir/base/http_status.hpp>
 #include <weir/base/ignored_signal.hpp>
 #include <weir/base/text.hpp>
+#include <weir/cli/printable.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/tls_files.hpp>
 
@@ -166,6 +168,10 @@ std::string ApiClient::post_file(const std::string& path, const std::filesystem:
 
 std::string ApiClient::post_bytes(const std::string& path, std::string bytes) {
   return send({"POST", path, std::move(bytes), "application/octet-stream"});
+}
+
+void ApiClient::warn_once(const std::string& warning) {
+  if (warnings_.insert(warning).second) std::cerr << printable("weir: warning: " + warning) << '\n';
 }
 
 void ApiClient::try_next_node() { std::rotate(nodes_.begin(), nodes_.begin() + 1, nodes_.end()); }

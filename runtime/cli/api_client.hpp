@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,8 @@ class ApiClient {
   std::string post_bytes(const std::string& path, std::string bytes);
   /// The node that answered last is asked last from now on: it may be cut off from the others.
   void try_next_node();
+  /// Prints a warning about an answer on standard error, unless it was printed before.
+  void warn_once(const std::string& warning);
   /// How long a node has to answer a GET, in place of 15 s.
   void set_patience(Duration patience) { patience_ = patience; }
 
@@ -65,6 +68,7 @@ class ApiClient {
 
   std::vector<Address> nodes_;  // the one that answered last first: a bundle is where it was sent to
   std::string token_;
+  std::set<std::string> warnings_;
   std::string ca_;
   std::optional<Duration> patience_;
 };

@@ -36,7 +36,7 @@ declare namespace Api {
     newest_checkpoint?: Checkpoint; from_savepoint?: string; savepoint?: string;
     live_savepoint?: { directory: string; status: string; message: string };
     records_read: number; records_written: number; last_lines: string[]; operators: OperatorFigures[];
-    health?: Health; rates?: Rates; trend?: (number | null)[]; paused?: string[]; live_options?: Option[];
+    health?: Health; rates?: Rates; trend?: (number | null)[]; paused?: string[]; live_options?: Option[]; warning?: string;
   }
   interface JobList { jobs: Job[]; now_ms?: number }
 

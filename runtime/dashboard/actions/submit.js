@@ -33,7 +33,7 @@ async function submit(action, code) {
   const job = await run(last, '',
     (now) => now.status !== 'running' && performance.now() < until && `${job_label(now)} is ${now.status}… ${now.message}`);
   return [h('a', { href: link(['jobs', job.id]), onclick: close_dialog }, job_label(job)),
-    ` is submitted, and ${job.status}. ${job.message}`];
+    ` is submitted, and ${job.status}. ${job.warning ?? job.message}`];
 }
 
 /** @param {import('./code.js').Edited} [edited] absent: the user chooses a file */

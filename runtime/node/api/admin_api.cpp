@@ -64,15 +64,28 @@ void refuse_command(const std::shared_ptr<AdminCall>& call, const NotApplied& wh
   refuse_call(call, http::kNoAnswer, "it may have been done or not; look, and try again: " + why.message);
 }
 
+/// A deployment that is repeated submits its job twice.
+std::optional<std::string> name_in_use_warning(const ClusterState& state, const JobRecord& job) {
+  for (const auto& [id, other] : state.jobs()) {
+    if (id == job.id || other.ended() || other.spec.name != job.spec.name) continue;
+    return "job " + std::to_string(id) + " has the name '" + job.spec.name + "' too and has not ended, so results may be written twice; " +
+           "'weir upgrade' replaces a job's code, and 'weir cancel " + std::to_string(job.id) + "' ends the new job";
+  }
+  return std::nullopt;
+}
+
 /// Logs the command and answers with the job as it then is.
 void propose(const LeaderCall& asked, ClusterCommand command, std::uint32_t if_changed, std::uint32_t if_so_already) {
+  const bool submits = std::holds_alternative<command::Submit>(command);
   asked.control.propose(std::move(command),
-                        [call = asked.call, control = &asked.control, if_changed, if_so_already](const Logged& applied) {
+                        [call = asked.call, control = &asked.control, if_changed, if_so_already, submits](const Logged& applied) {
                           if (!applied) return refuse_command(call, applied.error());
                           const std::uint32_t status = applied->effect == Applied::Effect::Changed ? if_changed : if_so_already;
                           const JobRecord* job = control->state().job(applied->job);
                           if (job == nullptr) return call->answer(http::kNoContent, "");
-                          call->answer(status, api::to_json(job_info(*job, control->live(job->id))));
+                          api::JobInfo info = job_info(*job, control->live(job->id));
+                          if (submits) info.warning = name_in_use_warning(control->state(), *job);
+                          call->answer(status, api::to_json(info));
                         });
 }
 

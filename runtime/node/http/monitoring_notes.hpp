@@ -15,6 +15,7 @@ constexpr ApiNote kMonitoringNotes[] = {
     {"CheckpointList.now_ms", kServerTime},
     {"RecentLogInfo.now_ms", kServerTime},
     {"JobInfo.now_ms", "in the answer to a GET of this job alone; milliseconds since 1970"},
+    {"JobInfo.warning", "in the answer to a submission, if another job that has not ended has the same name"},
     {"JobInfo.trend", "records read a second, in each of the last 60 stretches of 10 s; null is a gap", R"({"items": {"nullable": true}})"},
     {"JobInfo.paused", "sources; absent: none is"},
     {"LiveOptionInfo", "an option that can be set while its job runs"},

@@ -141,10 +141,11 @@ struct JobInfo {
   std::optional<std::vector<std::string>> paused = {};           // sources; absent: none is
   std::optional<std::vector<LiveOptionInfo>> live_options = {};  // absent: none is known
   std::optional<std::int64_t> now_ms = {};                       // where it is asked for by itself
+  std::optional<std::string> warning = {};                       // in the answer to its submission
 };
 WEIR_LAZY_RECORD(JobInfo, id, name, status, message, bundle, options, parallelism, key_groups, attempt, restarts, submitted_ms, ended_ms,
                  newest_checkpoint, from_savepoint, savepoint, live_savepoint, records_read, records_written, last_lines, operators, health,
-                 rates, trend, paused, live_options, now_ms);
+                 rates, trend, paused, live_options, now_ms, warning);
 
 struct JobList {
   std::vector<JobInfo> jobs;  // by id
