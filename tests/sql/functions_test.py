@@ -41,6 +41,12 @@ class FunctionsTest(WeirTest):
     def test_a_long_text_has_room_to_backtrack(self):
         self.assertEqual(self.rows("SELECT REGEXP(REPEAT(p, 50000), '^(b|c)*$') FROM texts WHERE id = 6"), [["true"]])
 
+    def test_a_byte_that_is_no_utf8_matches_as_one_character(self):
+        (self.folder / "bytes.csv").write_bytes(b"a\xffb \xc3\xa9\xe6\x9d \xed\xa0\x80\x80\n")
+        table = "CREATE TABLE bytes (s STRING) WITH ('connector' = 'filesystem', 'path' = 'bytes.csv', 'format' = 'raw');"
+        calls = r"REGEXP(s, '^a.b'), REGEXP_COUNT(s, '\S+'), REGEXP_EXTRACT(s, 'b (\p{L})', 1), REGEXP_REPLACE(s, '[^ab ]+', '?')"
+        self.assertEqual(self.rows(f"{table} SELECT {calls} FROM bytes"), [["true", "3", "é", "a?b ? ?"]])
+
     def test_error_on_error_names_the_text(self):
         self.fails("JSON_VALUE(s, '$.a' ERROR ON ERROR)", "the text is no JSON", "'abcabcabc'")
 

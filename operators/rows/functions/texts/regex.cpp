@@ -40,6 +40,25 @@ std::string pcre_message(int code) {
   return reinterpret_cast<const char*>(message.data());
 }
 
+/// Returns the text if it is valid UTF-8, and otherwise a copy in `buffer` in which each invalid byte is ASCII's substitute character. So
+/// offsets stay the same, and an invalid byte matches `.` and `\S`, as U+FFFD does in Java.
+///
+/// PCRE2_MATCH_INVALID_UTF would need no check, but before version 10.43 it keeps `\S`, `\W` and `\D` from matching beyond ASCII.
+std::string_view as_valid_utf8(std::string_view text, std::string& buffer) {
+  constexpr char kSubstitute = '\x1a';
+  constexpr std::string_view kEncodedReplacement = "\xef\xbf\xbd";
+  if (characters::is_ascii(text)) return text;
+  buffer.clear();
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view before = rest;
+    if (characters::take(rest) != characters::kReplacement || before.starts_with(kEncodedReplacement)) continue;
+    if (buffer.empty()) buffer = text;
+    const std::size_t size = before.size() - rest.size();
+    buffer.replace(text.size() - before.size(), size, size, kSubstitute);
+  }
+  return buffer.empty() ? text : buffer;
+}
+
 }  // namespace
 
 struct Regex::Compiled {
@@ -52,6 +71,8 @@ struct Regex::Compiled {
   PcreOwner<pcre2_jit_stack> stack{nullptr, pcre2_jit_stack_free};  // made when that of the thread does not suffice
   const PCRE2_SIZE* offsets = pcre2_get_ovector_pointer(match.get());
   std::size_t groups_set = 0;
+  std::string_view subject = {};  // the text as PCRE2 sees it, which must be valid UTF-8
+  std::string repaired = {};      // holds the subject if the text is not valid
 };
 
 Regex::Regex(std::string_view pattern) {
@@ -59,7 +80,7 @@ Regex::Regex(std::string_view pattern) {
   if (!translated) return;
   const auto context = pcre_owned(pcre2_compile_context_create(nullptr), pcre2_compile_context_free);
   pcre2_set_newline(context.get(), PCRE2_NEWLINE_ANYCRLF);
-  const std::uint32_t options = PCRE2_UTF | PCRE2_MATCH_INVALID_UTF | (translated->unicode_classes ? PCRE2_UCP : 0);
+  const std::uint32_t options = PCRE2_UTF | (translated->unicode_classes ? PCRE2_UCP : 0);
   int error = 0;
   PCRE2_SIZE place = 0;
   pcre2_code* const code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(translated->pattern.data()), translated->pattern.size(), options,
@@ -80,15 +101,17 @@ std::size_t Regex::groups() const { return is_valid() ? pcre2_get_ovector_count(
 bool Regex::find_from(std::string_view text, std::size_t from) {
   if (!is_valid()) return false;
   Compiled& compiled = *compiled_;
+  const bool is_new_text = from == 0;  // find_next() always advances
   text_ = text.data() == nullptr ? "" : text;
   if (const TranslatedRegex& hints = compiled.translated; !hints.landmark.empty()) {
     std::size_t at = characters::find(text_, hints.landmark, from);
     if (at == std::string_view::npos) return false;
     if (hints.most_before_landmark) from = at - characters::last(text_.substr(from, at - from), *hints.most_before_landmark).size();
   }
+  if (is_new_text) compiled.subject = as_valid_utf8(text_, compiled.repaired);
   const auto search = [&] {
-    const auto* const subject = reinterpret_cast<PCRE2_SPTR>(text_.data());
-    return (compiled.is_machine_code ? pcre2_jit_match : pcre2_match)(compiled.code.get(), subject, text_.size(), from, 0,
+    const auto* const subject = reinterpret_cast<PCRE2_SPTR>(compiled.subject.data());
+    return (compiled.is_machine_code ? pcre2_jit_match : pcre2_match)(compiled.code.get(), subject, text_.size(), from, PCRE2_NO_UTF_CHECK,
                                                                       compiled.match.get(), compiled.context.get());
   };
   int found = search();
