@@ -2,6 +2,7 @@
 #include <array>
 #include <charconv>
 #include <numeric>
+#include <utility>
 
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
@@ -305,13 +306,42 @@ bool quote(std::string& out, std::string_view text) {
   return true;
 }
 
-/// What is no string of JSON stays as it is.
+/// Decodes the escapes of JSON. Empty if one is invalid.
+std::optional<std::string> without_escapes(std::string_view text) {
+  constexpr std::size_t kCodeDigits = 4;
+  std::string out;
+  std::u16string units;  // of the escapes since the last plain character, which may form surrogate pairs
+  while (!text.empty()) {
+    if (text[0] != '\\' || text.size() == 1) {
+      characters::append_utf16(out, std::exchange(units, {}));
+      out += text[0];
+      text.remove_prefix(1);
+      continue;
+    }
+    const char letter = text[1];
+    text.remove_prefix(2);
+    if (const std::size_t known = std::string_view("\"\\/bfnrt").find(letter); known != std::string_view::npos) {
+      units += u"\"\\/\b\f\n\r\t"[known];
+      continue;
+    }
+    if (letter != 'u' || text.size() < kCodeDigits) return std::nullopt;
+    std::uint16_t unit = 0;
+    if (std::from_chars(text.data(), text.data() + kCodeDigits, unit, 16).ptr != text.data() + kCodeDigits) return std::nullopt;
+    units += static_cast<char16_t>(unit);
+    text.remove_prefix(kCodeDigits);
+  }
+  characters::append_utf16(out, units);
+  return out;
+}
+
+/// A text stays as it is unless it is in quotes and begins with a JSON string. As in Flink, it may go on behind that string.
 KernelPtr unquote_kernel(const Expression& /*call*/) {
   return each_row<Text, Text>([document = JsonDocument()](const Text& text) mutable -> Text {
     const Json* const value = text.view().starts_with('"') && text.view().ends_with('"') ? document.parse(text) : nullptr;
     if (value == nullptr) return text;
     if (document.rest().empty()) return value->text;
-    return (std::string(value->text) + '"').append(document.rest().substr(0, document.rest().size() - 1));
+    const std::optional<std::string> decoded = without_escapes(text.view().substr(1, text.view().size() - 2));
+    return decoded ? Text(*decoded) : text;
   });
 }
 
