@@ -47,6 +47,9 @@ class FunctionsTest(WeirTest):
         calls = r"REGEXP(s, '^a.b'), REGEXP_COUNT(s, '\S+'), REGEXP_EXTRACT(s, 'b (\p{L})', 1), REGEXP_REPLACE(s, '[^ab ]+', '?')"
         self.assertEqual(self.rows(f"{table} SELECT {calls} FROM bytes"), [["true", "3", "é", "a?b ? ?"]])
 
+    def test_a_cast_beside_an_equality_of_the_same_text_still_fails(self):
+        self.fails("s = DATE '2025-03-04', CAST(s AS DATE)", "invalid DATE")
+
     def test_error_on_error_names_the_text(self):
         self.fails("JSON_VALUE(s, '$.a' ERROR ON ERROR)", "the text is no JSON", "'abcabcabc'")
 

@@ -84,6 +84,7 @@ constexpr std::array<Function, 3> kCastOperators = {{
     {.name = "TYPEOF", .bind = &bind_typeof},
 }};
 constexpr Function kCheapCast = {.name = "CAST", .bind = &bind_cast_call, .kernel = &cast_kernel, .cost = Function::Cost::Cheap};
+constexpr Function kComparedCast = {.name = "COMPARED_CAST", .kernel = &cast_kernel};
 constexpr Function kSaturatingCast = {
     .name = "RESCALE", .kernel = [](const Expression&) { return kernel_of(&rescale_saturating); }, .cost = Function::Cost::Cheap};
 
@@ -117,6 +118,11 @@ Expression cast_to(const Expression& value, const DataType& type, const Session&
 
 Expression with_entries_of(const Expression& value, const DataType& type, const Session& session) {
   return keeps_entries(value.type(), type) ? value : cast_to(value, type, session);
+}
+
+Expression time_for_equality(const Expression& text, const DataType& type, const Session& session) {
+  const Expression cast = cast_to(text, type, session);
+  return Expression::call(kComparedCast, cast.arguments(), cast.type().or_null(), cast.session());
 }
 
 Expression rescaled_for_comparison(const Expression& number, int scale) {

@@ -208,13 +208,19 @@ Expressions comparable_sides(const Call& call) {
   if (auto constant = as_constant_of(a, b.type())) return {std::move(*constant), b};
   auto type = comparison_type(a.type(), b.type());
   if (!type) throw CallError(name_of(a.type()) + " cannot be compared with " + name_of(b.type()));
-  if (call.function().name != "=" && call.function().name != "<>") {
+  const bool tests_equality = call.function().name == "=" || call.function().name == "<>";
+  if (!tests_equality) {
     const auto either_is = [&](TypeId id) { return a.type().id == id || b.type().id == id; };
     if (type->id == TypeId::Decimal) type->scale = std::max(a.type().scale, b.type().scale);
     if (either_is(TypeId::Double)) type->id = TypeId::Double;
     if (either_is(TypeId::TimestampLtz)) type->id = ordering_type_of(a.type(), b.type(), call.session());
   }
-  return {as_compared(a, *type, call.session()), as_compared(b, *type, call.session())};
+  const bool of_times = type->is_timestamp() || type->id == TypeId::Date || type->id == TypeId::Time;
+  const auto compared = [&](const Expression& side) {
+    const bool may_be_no_time = tests_equality && of_times && side.type().is_text() && !side.is_constant();
+    return may_be_no_time ? time_for_equality(side, *type, call.session()) : as_compared(side, *type, call.session());
+  };
+  return {compared(a), compared(b)};
 }
 
 bool is_written_row(const Expression& value) {

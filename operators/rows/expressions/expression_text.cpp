@@ -122,7 +122,7 @@ class ExpressionWriter {
   }
 
   void write_whole(const Expression& call) {
-    const std::string_view name = call.name();
+    const std::string_view name = call.is_call("COMPARED_CAST") ? "CAST" : call.name();
     const Expressions& parts = call.arguments();
     if (name == "CASE") return write_case(parts);
     if (name == "FIELD" || name == "ITEM") {

@@ -24,6 +24,10 @@ Expression folded(const Expression& expression);
 /// The value as it is if it has the entries of that type, or else its cast.
 Expression with_entries_of(const Expression& value, const DataType& type, const Session& session);
 
+/// A text as a date or time for = and <>: NULL where it is none. Its name is COMPARED_CAST, so that it is never taken for a CAST of the same
+/// text, but it is written as CAST, since checkpoints store the texts of conditions.
+Expression time_for_equality(const Expression& text, const DataType& type, const Session& session);
+
 /// An exact number as a DECIMAL(38, scale) to be compared. One that does not fit becomes greater, or less, than all that do.
 Expression rescaled_for_comparison(const Expression& number, int scale);
 

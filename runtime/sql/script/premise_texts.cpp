@@ -30,7 +30,8 @@ bool goes_by_zone(const Expression& call) {
   if (call.is_call("FROM_UNIXTIME") || call.is_call("UNIX_TIMESTAMP")) return true;
   if (!call.is_call() || std::ranges::count(kSameInAllZones, call.name()) > 0) return false;
   const auto is_instant = [](const Expression& value) { return value.type().id == rows::TypeId::TimestampLtz; };
-  if (call.is_call("CAST") || call.is_call("TRY_CAST")) return is_instant(call) != is_instant(call.argument(0));
+  if (call.is_call("CAST") || call.is_call("TRY_CAST") || call.is_call("COMPARED_CAST"))
+    return is_instant(call) != is_instant(call.argument(0));
   if (call.is_call("TO_TIMESTAMP_LTZ") && call.argument(0).type().is_number()) return false;
   return is_instant(call) || std::ranges::any_of(call.arguments(), is_instant);
 }
