@@ -22,8 +22,9 @@ struct AggregateName {
 };
 
 // Plans call a kind by its first name.
-constexpr std::array<AggregateName, 21> kAggregateNames = {{
+constexpr std::array<AggregateName, 22> kAggregateNames = {{
     {"COUNT", AggregateKind::Count, 64},
+    {"APPROX_COUNT_DISTINCT", AggregateKind::Count},  // counts exactly
     {"SUM", AggregateKind::Sum, 1, "a number"},
     {"$SUM0", AggregateKind::Sum0, 1, "a number"},
     {"AVG", AggregateKind::Avg, 1, "a number"},
@@ -82,7 +83,7 @@ class AggregateBinder {
     if (!arguments.empty() && !rows::aggregate_type(kind, arguments.front().type())) {
       fail(0, "takes " + std::string(function_.takes) + ", not " + to_text(arguments.front().type().or_null()));
     }
-    if (kind == AggregateKind::Count && !call_.distinct)
+    if (kind == AggregateKind::Count && !is_distinct())
       std::erase_if(arguments, [](const Expression& one) { return !one.type().nullable; });
     const bool widens = context_.dialect != Dialect::Script && kind >= AggregateKind::Sum && kind <= AggregateKind::StddevSamp;
     if (widens) arguments.front() = widened(arguments.front());
@@ -90,7 +91,7 @@ class AggregateBinder {
     BoundAggregate bound = aggregate_of(kind, std::move(arguments), call_.place);
     if (widens && kind == AggregateKind::Avg && bound.call.type.id == rows::TypeId::Decimal)
       bound.call.type.scale = std::max(bound.call.type.scale, kNumericScale);
-    bound.call.distinct = call_.distinct && kind != AggregateKind::Min && kind != AggregateKind::Max;
+    bound.call.distinct = is_distinct() && kind != AggregateKind::Min && kind != AggregateKind::Max;
     bound.call.overflow_fails = context_.session.overflow_fails;
     if (kind == AggregateKind::ArrayAgg) bound.call.keeps_nulls = !call_.ignore_nulls;
     if (kind == AggregateKind::ListAgg && written_.size() == 2) take_separator(bound);
@@ -117,8 +118,10 @@ class AggregateBinder {
     return rows::cast_to(number, rows::as_decimal(type), context_.session);
   }
 
+  bool is_distinct() const { return call_.distinct || function_.name == "APPROX_COUNT_DISTINCT"; }
+
   bool counts_rows() const {
-    return function_.kind == AggregateKind::Count && written_.size() == 1 && written_.front().path.empty() && !call_.distinct;
+    return function_.kind == AggregateKind::Count && written_.size() == 1 && written_.front().path.empty() && !is_distinct();
   }
 
   void check_words() const {

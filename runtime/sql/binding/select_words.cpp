@@ -8,6 +8,28 @@
 #include <weir/sql/clauses.hpp>
 
 namespace weir::sql {
+namespace {
+
+/// The number that a key is written as, or 0 if that is too large.
+std::optional<std::size_t> written_position(const syntax::Expr& key) {
+  if (key.kind != syntax::Expr::Kind::Number || key.text.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
+  std::size_t position = 0;
+  std::from_chars(key.text.data(), key.text.data() + key.text.size(), position);
+  return position;
+}
+
+/// A number in GROUP BY is a constant, as in Flink, unless it is the position of an item that can be a key.
+bool is_constant_key(const syntax::Expr& key, const syntax::Query& query) {
+  const std::optional<std::size_t> position = written_position(key);
+  if (!position) return false;
+  if (*position >= 1 && *position <= query.items.size()) return any_part(query.items[*position - 1].value, &is_group_call);
+  // With no other key a listed column could not be bound, and the wrong position is the likelier mistake.
+  const auto is_column = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Name; };
+  const auto is_star = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Star; };
+  return std::ranges::none_of(query.items, is_star) && (query.group_by.size() > 1 || std::ranges::none_of(query.items, is_column));
+}
+
+}  // namespace
 
 void add_conjuncts(const syntax::Expr& condition, std::vector<const syntax::Expr*>& conjuncts) {
   if (!condition.is_call("AND")) return conjuncts.push_back(&condition);
@@ -39,12 +61,11 @@ void add_window_calls(const syntax::Expr& expression, std::vector<const syntax::
 }
 
 std::optional<std::size_t> listed_position(const syntax::Expr& key, std::size_t count) {
-  if (key.kind != syntax::Expr::Kind::Number || key.text.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
-  std::size_t position = 0;
-  std::from_chars(key.text.data(), key.text.data() + key.text.size(), position);
-  if (position == 0 || position > count)
+  const std::optional<std::size_t> position = written_position(key);
+  if (!position) return std::nullopt;
+  if (*position == 0 || *position > count)
     throw SqlError(key.place, "the list has no item " + key.text + "; it has " + std::to_string(count));
-  return position - 1;
+  return *position - 1;
 }
 
 void number_twins(std::vector<std::string>& names) {
@@ -68,6 +89,7 @@ std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& sc
     }
   };
   for (syntax::Expr& key : keys) {
+    if (is_constant_key(key, query)) continue;
     const std::optional<std::size_t> position = listed_position(key, query.items.size());
     if (!position) {
       replace_alias(key);
