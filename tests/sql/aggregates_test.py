@@ -274,6 +274,26 @@ class Aggregates(ClusterTest):
             self.assertEqual(status, 1, said)
             self.assertRegex(said, r"aggregates\.sql:3:\d+: " + message)
 
+    def test_a_retracted_infinity_leaves_no_trace(self):
+        stays = {0: [], 1: ["Infinity"], 2: ["-Infinity"], 3: ["Infinity", "-Infinity"], 4: ["NaN"]}
+        passing = ["Infinity", "NaN", "-Infinity", "Infinity"]
+        changes = [("c", k, x) for k, more in stays.items() for x in ["1", *passing, *more, "3"]]
+        changes += [("d", k, x) for k in stays for x in passing]
+        records = [{"op": op, "before" if op == "d" else "after": {"k": k, "x": x}} for op, k, x in changes]
+        (self.folder / "reals.jsonl").write_text("".join(json.dumps(record) + "\n" for record in records))
+        script = """CREATE TABLE t (k INT, x STRING) WITH ('connector' = 'filesystem', 'path' = 'reals.jsonl', 'format' = 'debezium-json');
+            SELECT k, SUM(d), AVG(d), SUM(CAST(d AS FLOAT)), VAR_POP(d) FROM (SELECT k, CAST(x AS DOUBLE) AS d FROM t) GROUP BY k ORDER BY k"""
+        self.assertEqual(
+            self.weir("sql", "-e", script, "--quiet", "--parallelism", "1").splitlines(),
+            [
+                "+I[0, 4.0, 2.0, 4.0, 1.0]",
+                "+I[1, Infinity, Infinity, Infinity, NaN]",
+                "+I[2, -Infinity, -Infinity, -Infinity, NaN]",
+                "+I[3, NaN, NaN, NaN, NaN]",
+                "+I[4, NaN, NaN, NaN, NaN]",
+            ],
+        )
+
     def continued(self, before, after, prelude="", options=()):
         """Runs a query on the first rows, and another from its savepoint on the others. Returns what the second adds, and what it says."""
         self.write_rows(self.rows[: ROWS // 2])

@@ -4,12 +4,15 @@
 //   SUM, AVG                count sum            an int64 or a double; of decimals an Int128, and an int64 of how often that has wrapped
 //   VAR, STDDEV             count mean squares   doubles
 //   MIN, MAX, FIRST_VALUE…  count value          an int64, an Int128 or a double; count is 0, 1, or -1 for a NULL that is kept
+//
+// The count of a floating-point sum, mean or variance is a ValueTally.
 #include <cmath>
 #include <limits>
 #include <numeric>
 #include <type_traits>
 
 #include <weir/rows/aggregator.hpp>
+#include <weir/rows/value_tally.hpp>
 
 namespace weir::rows {
 namespace {
@@ -173,10 +176,12 @@ class ExactSumCell final : public Aggregator {
 template <class T, class Sum>
 class RealSumCell final : public Aggregator {
  public:
-  explicit RealSumCell(const AggregateCall& of) : Aggregator(of, {.shape = "real sum", .cell_bytes = 2 * kWordBytes}) {}
+  RealSumCell(const AggregateCall& of, RowType::Signs signs)
+      : Aggregator(of, {.shape = "real sum", .cell_bytes = 2 * kWordBytes}), retracts_(signs == RowType::Signs::Some) {}
 
   void add(const WeightedRows& rows) override {
     const T* const values = argument_of<T>(call, rows);
+    if (retracts_) return add_retractable(rows, values);
     for (std::size_t i = 0; i < rows.weights.size(); ++i) {
       const Sign weight = rows.weights[i];
       if (weight != 0) add_one(rows.groups[i].cells + offset, weight, weight > 0 ? values[i] : -values[i]);
@@ -184,14 +189,14 @@ class RealSumCell final : public Aggregator {
   }
   void merge(Group to, Group from) override {
     const char* const other = from.cells + offset;
-    if (count_in(other) != 0) add_one(to.cells + offset, count_in(other), load_cell<double>(other + kWordBytes));
+    if (count_in(other) != 0) add_tallied(to.cells + offset, ValueTally::of(count_in(other)), load_cell<double>(other + kWordBytes));
   }
   void append_results(std::span<const Group> groups, Vector& out) override {
     for (const Group& group : groups) {
-      const std::int64_t count = count_in(group.cells + offset);
-      const auto sum = load_cell<double>(group.cells + offset + kWordBytes);
-      if (count <= 0 && call.kind != AggregateKind::Sum0) out.push_null();
-      else out.push(static_cast<T>(call.kind == AggregateKind::Avg ? sum / static_cast<double>(count) : sum));
+      const ValueTally tally = ValueTally::of(count_in(group.cells + offset));
+      const double sum = total_of(tally, load_cell<double>(group.cells + offset + kWordBytes));
+      if (tally.count <= 0 && call.kind != AggregateKind::Sum0) out.push_null();
+      else out.push(static_cast<T>(call.kind == AggregateKind::Avg ? sum / static_cast<double>(tally.count) : sum));
     }
   }
 
@@ -201,37 +206,64 @@ class RealSumCell final : public Aggregator {
     const Sum sum = static_cast<Sum>(load_cell<double>(cell + kWordBytes)) + static_cast<Sum>(value);
     store_cell<double>(cell + kWordBytes, count_in(cell) == 0 ? 0 : sum);  // what rounding left over goes with the last value
   }
+
+  void add_retractable(const WeightedRows& rows, const T* values) {
+    for (std::size_t i = 0; i < rows.weights.size(); ++i) {
+      const Sign weight = rows.weights[i];
+      if (weight == 0) continue;
+      char* const cell = rows.groups[i].cells + offset;
+      const T value = values[i];
+      if (std::isfinite(value)) add_tallied(cell, {weight}, weight > 0 ? value : -value);
+      else add_tallied(cell, {weight, value < 0 ? 0 : weight, value > 0 ? 0 : weight}, 0);
+    }
+  }
+
+  /// Where the tally overflows, its infinities go into the sum and can no longer be retracted.
+  static void add_tallied(char* cell, const ValueTally& more, double finite) {
+    if (ValueTally::is_plain(count_in(cell)) && more.positive == 0 && more.negative == 0) return add_one(cell, more.count, finite);
+    const ValueTally tally = ValueTally::of(count_in(cell)) + more;
+    const std::optional<std::int64_t> word = tally.word();
+    store_cell<std::int64_t>(cell, 0);
+    add_one(cell, word.value_or(tally.count), word ? finite : total_of(tally, finite));
+  }
+
+  static double total_of(const ValueTally& tally, double finite) {
+    constexpr double kInfinity = std::numeric_limits<double>::infinity();
+    if (tally.positive != 0) finite += tally.positive > 0 ? kInfinity : -kInfinity;
+    if (tally.negative != 0) finite -= tally.negative > 0 ? kInfinity : -kInfinity;
+    return finite;
+  }
+
+  bool retracts_;
 };
 
 /// Welford's updates (Technometrics 4(3), 1962), and for merging those of Chan, Golub and LeVeque (1979).
 class SpreadCell final : public Aggregator {
  public:
-  SpreadCell(const AggregateCall& of, int scale) : Aggregator(of, {.shape = "spread", .cell_bytes = sizeof(Moments)}), scale_(scale) {}
+  SpreadCell(const AggregateCall& of, int scale, RowType::Signs signs)
+      : Aggregator(of, {.shape = "spread", .cell_bytes = sizeof(Moments)}), scale_(scale), retracts_(signs == RowType::Signs::Some) {}
 
   void add(const WeightedRows& rows) override {
     const Vector& values = *rows.columns[call.arguments.front()];
     for (std::size_t i = 0; i < rows.weights.size(); ++i) {
       if (rows.weights[i] == 0) continue;
       char* const cell = rows.groups[i].cells + offset;
-      store_cell(cell, changed(load_cell<Moments>(cell), real_at(values, rows.first + i), rows.weights[i]));
+      const double value = real_at(values, rows.first + i);
+      const auto [moments, not_finite] = load(cell);
+      if (retracts_ && !std::isfinite(value)) store(cell, {moments, not_finite + rows.weights[i]});
+      else store(cell, {changed(moments, value, rows.weights[i]), not_finite});
     }
   }
   void merge(Group to, Group from) override {
-    const auto a = load_cell<Moments>(to.cells + offset);
-    const auto b = load_cell<Moments>(from.cells + offset);
-    if (b.count <= 0) return;
-    if (a.count <= 0) return store_cell(to.cells + offset, b);
-    const auto in_a = static_cast<double>(a.count);
-    const auto in_b = static_cast<double>(b.count);
-    const double distance = b.mean - a.mean;
-    store_cell(to.cells + offset, Moments{a.count + b.count, a.mean + in_b / (in_a + in_b) * distance,
-                                          a.squares + b.squares + in_a * in_b / (in_a + in_b) * distance * distance});
+    const Spread a = load(to.cells + offset);
+    const Spread b = load(from.cells + offset);
+    store(to.cells + offset, {merged(a.moments, b.moments), a.not_finite + b.not_finite});
   }
   void append_results(std::span<const Group> groups, Vector& out) override {
     const bool of_sample = call.kind == AggregateKind::VarSamp || call.kind == AggregateKind::StddevSamp;
     const bool is_root = call.kind == AggregateKind::StddevPop || call.kind == AggregateKind::StddevSamp;
     for (const Group& group : groups) {
-      const auto moments = load_cell<Moments>(group.cells + offset);
+      const Moments moments = of_all_values(load(group.cells + offset));
       const std::int64_t divisor = moments.count - (of_sample ? 1 : 0);
       const double variance = variance_of(moments, static_cast<double>(divisor));
       if (divisor <= 0) out.push_null();
@@ -246,6 +278,38 @@ class SpreadCell final : public Aggregator {
     double squares;  // of the distances from the mean
   };
 
+  struct Spread {
+    Moments moments;  // of the finite values
+    std::int64_t not_finite;
+  };
+
+  static Spread load(const char* cell) {
+    auto moments = load_cell<Moments>(cell);
+    const ValueTally tally = ValueTally::of(moments.count);
+    moments.count = tally.count;
+    return {moments, tally.positive};
+  }
+  /// Where the tally overflows, the moments become NaN until the last value is retracted.
+  static void store(char* cell, const Spread& spread) {
+    const std::optional<std::int64_t> word = ValueTally{spread.moments.count, spread.not_finite}.word();
+    store_cell(cell, word ? Moments{*word, spread.moments.mean, spread.moments.squares} : of_all_values(spread));
+  }
+  static Moments of_all_values(const Spread& spread) {
+    constexpr double kNan = std::numeric_limits<double>::quiet_NaN();
+    if (spread.not_finite == 0) return spread.moments;
+    const std::int64_t count = spread.moments.count + spread.not_finite;
+    return count > 0 ? Moments{count, kNan, kNan} : Moments{};
+  }
+
+  static Moments merged(const Moments& a, const Moments& b) {
+    if (b.count <= 0) return a;
+    if (a.count <= 0) return b;
+    const auto in_a = static_cast<double>(a.count);
+    const auto in_b = static_cast<double>(b.count);
+    const double distance = b.mean - a.mean;
+    return {a.count + b.count, a.mean + in_b / (in_a + in_b) * distance,
+            a.squares + b.squares + in_a * in_b / (in_a + in_b) * distance * distance};
+  }
   static Moments changed(Moments old, double value, Sign weight) {
     const std::int64_t count = old.count + weight;
     if (count <= 0) return {};
@@ -279,6 +343,7 @@ class SpreadCell final : public Aggregator {
   }
 
   int scale_;
+  bool retracts_;
 };
 
 /// MIN, MAX, FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of rows that only append.
@@ -340,10 +405,10 @@ class KeptValueCell final : public Aggregator {
   }
 };
 
-std::unique_ptr<Aggregator> make_sum_cell(const AggregateCall& call, const DataType& argument) {
-  if (argument.id == TypeId::Double) return std::make_unique<RealSumCell<double, double>>(call);
-  if (argument.id == TypeId::Float && call.kind == AggregateKind::Avg) return std::make_unique<RealSumCell<float, double>>(call);
-  if (argument.id == TypeId::Float) return std::make_unique<RealSumCell<float, float>>(call);
+std::unique_ptr<Aggregator> make_sum_cell(const AggregateCall& call, const DataType& argument, RowType::Signs signs) {
+  if (argument.id == TypeId::Double) return std::make_unique<RealSumCell<double, double>>(call, signs);
+  if (argument.id == TypeId::Float && call.kind == AggregateKind::Avg) return std::make_unique<RealSumCell<float, double>>(call, signs);
+  if (argument.id == TypeId::Float) return std::make_unique<RealSumCell<float, float>>(call, signs);
   if (argument.id == TypeId::Decimal || call.overflow_fails) return std::make_unique<ExactSumCell>(call, argument.scale);
   if (argument.id == TypeId::BigInt) return std::make_unique<IntegerSumCell<std::int64_t>>(call);
   return std::make_unique<IntegerSumCell<std::int32_t>>(call);
@@ -365,11 +430,11 @@ std::unique_ptr<Aggregator> make_cell_aggregator(const AggregateCall& call, cons
   switch (call.kind) {
     case AggregateKind::Sum:
     case AggregateKind::Sum0:
-    case AggregateKind::Avg: return make_sum_cell(call, argument);
+    case AggregateKind::Avg: return make_sum_cell(call, argument, signs);
     case AggregateKind::VarPop:
     case AggregateKind::VarSamp:
     case AggregateKind::StddevPop:
-    case AggregateKind::StddevSamp: return std::make_unique<SpreadCell>(call, argument.scale);
+    case AggregateKind::StddevSamp: return std::make_unique<SpreadCell>(call, argument.scale, signs);
     case AggregateKind::Min:
     case AggregateKind::Max:
     case AggregateKind::FirstValue:
