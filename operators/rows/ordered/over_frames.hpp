@@ -18,7 +18,7 @@ struct Positions {
   std::size_t end = 0;
 };
 
-/// A number that ascends in the order of a column of Int32 or Int64, and keeps distances. NULL is the least or the greatest.
+/// A number that ascends in the order of a column of numbers. For Int32 and Int64 it keeps distances. NULL is the least or the greatest.
 std::int64_t measure_of(const Vector& column, std::size_t row, const SortColumn& order);
 
 class OverFrames {
@@ -40,6 +40,7 @@ class OverFrames {
  private:
   std::size_t first_within(std::size_t position, Slot row, std::int64_t distance) const;
   std::size_t end_within(std::size_t position, Slot row, std::int64_t distance) const;
+  double real_distance(Slot from, Slot to) const;
   bool is_measured(Slot row, std::int64_t distance) const;
 
   const SortedPartitions& sorted_;

@@ -23,9 +23,14 @@ struct OverFrame {
   // From the current row, negative for PRECEDING. Empty: UNBOUNDED.
   std::optional<std::int64_t> from = {};
   std::optional<std::int64_t> to = 0;
+  bool is_real = false;  // a RANGE over FLOAT or DOUBLE, whose distances are written by measure_of_real()
 
   friend bool operator==(const OverFrame&, const OverFrame&) = default;
 };
+
+/// An integer that orders as the number does, and is negated with it. NaN is the greatest.
+std::int64_t measure_of_real(double number);
+double real_of_measure(std::int64_t measure);
 
 struct OverCall {
   enum class Kind : std::uint8_t { Aggregate, Shift, RowNumber, Rank, DenseRank, PercentRank, CumeDist, Ntile };
@@ -35,6 +40,7 @@ struct OverCall {
   std::uint32_t value = 0;                     // of Shift, which is LAG and LEAD: a column
   std::optional<std::uint32_t> fallback = {};  // of Shift: the column that is taken where there is no such row
   std::int64_t number = 0;                     // of Shift: rows, negative for LAG; of Ntile: how many tiles
+  std::optional<std::uint32_t> offset = {};    // of Shift: an integer column by which `number` is multiplied; NULL gives NULL
 
   friend bool operator==(const OverCall&, const OverCall&) = default;
 };
@@ -62,7 +68,7 @@ struct OverSpec {
 OperatorFactory over_by_time(OverSpec spec, std::optional<std::uint32_t> time_column);
 
 /// In any order, for any input. A result is corrected when the rows around it change. A RANGE with a distance needs a first column of the
-/// order whose storage is Int32 or Int64. State: all rows.
+/// order whose storage is Int32, Int64, Float or Double. State: all rows.
 OperatorFactory over_sorted(OverSpec spec, RowOrder order);
 
 /// Those of the kind Aggregate, in their order.

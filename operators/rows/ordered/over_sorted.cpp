@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <weir/rows/accumulator.hpp>
+#include <weir/rows/frame_magnitudes.hpp>
 #include <weir/rows/over_frames.hpp>
 #include <weir/rows/packed_emitter.hpp>
 
@@ -37,6 +38,7 @@ class OverSorted final : public PartitionedOperator {
         functions_(aggregates_, partitioning().input->fields(), frame_.from ? RowType::Signs::Some : RowType::Signs::None),
         small_sums_(keeps_no_values(aggregates_, RowType::Signs::None)),
         sliding_(functions_.make()),
+        magnitudes_(aggregates_, partitioning().input->fields()),
         sorted_(order) {
     if (frame_.unit == OverFrame::Unit::Range && (frame_.from.value_or(0) != 0 || frame_.to.value_or(0) != 0))
       measured_ = order.columns.at(0);
@@ -224,7 +226,8 @@ class OverSorted final : public PartitionedOperator {
     };
     stretch.loaded = stretch.computed;
     for (const OverCall& call : calls_) {
-      if (call.kind == OverCall::Kind::Shift) extend(frames.moved(first, call.number), frames.moved(end, call.number));
+      if (call.offset) extend(0, rows.size());
+      else if (call.kind == OverCall::Kind::Shift) extend(frames.moved(first, call.number), frames.moved(end, call.number));
     }
     if (!aggregates_.empty()) {
       Positions frame = frames.frame_of(first, rows.at(first));
@@ -268,11 +271,16 @@ class OverSorted final : public PartitionedOperator {
     std::vector<Prefix>* const prefixes = frame_.from ? nullptr : &prefixes_[stretch.partition];
     Positions held;
     functions_.clear(sliding_);
+    magnitudes_.clear();
     for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
       const Positions frame = frames.frame_of(position, loaded_[stretch.row_of(position)]);
       if (prefixes != nullptr) {
         functions_.append_results(extended_prefix(*prefixes, frame.end, stretch, columns), out);
         continue;
+      }
+      if (magnitudes_.slide(columns, stretch.row_of(frame.first), stretch.row_of(std::max(frame.first, frame.end)))) {
+        functions_.clear(sliding_);
+        held = {};
       }
       const std::size_t leaving = std::min(frame.first, held.end) - held.first;
       if (leaving > 0) functions_.take_back(sliding_, columns, stretch.row_of(held.first), leaving);
@@ -301,9 +309,14 @@ class OverSorted final : public PartitionedOperator {
   void shift(const Stretch& stretch, const OverCall& call, const Vectors& columns, Vector& out) const {
     const std::size_t size = sorted_.rows(stretch.partition).size();
     for (std::size_t position = stretch.computed.first; position < stretch.computed.end; ++position) {
-      const std::size_t other = position + static_cast<std::size_t>(call.number);  // wraps around before the first
-      if (other < size) out.append(*columns[call.value], stretch.row_of(other), 1);
-      else if (call.fallback) out.append(*columns[*call.fallback], stretch.row_of(position), 1);
+      const std::size_t row = stretch.row_of(position);
+      if (call.offset && columns[*call.offset]->is_null(row)) {
+        out.push_null();
+        continue;
+      }
+      const Int128 other = Int128{position} + call.number * (call.offset ? columns[*call.offset]->integer(row) : 1);
+      if (other >= 0 && other < Int128{size}) out.append(*columns[call.value], stretch.row_of(static_cast<std::size_t>(other)), 1);
+      else if (call.fallback) out.append(*columns[*call.fallback], row, 1);
       else out.push_null();
     }
   }
@@ -363,6 +376,7 @@ class OverSorted final : public PartitionedOperator {
   Accumulators functions_;
   bool small_sums_;
   Accumulator sliding_;
+  FrameMagnitudes magnitudes_;                    // of the rows in sliding_
   std::map<Slot, std::vector<Prefix>> prefixes_;  // by partition, ascending; in memory only
 
   SortedPartitions sorted_;

@@ -1,6 +1,7 @@
 // Calls with OVER. Those with one window become one OverWindow.
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
 #include <weir/rows/calls.hpp>
@@ -50,6 +51,7 @@ class OverBinder {
     ColumnList keys = {};
     ColumnList order = {};
     ColumnList arguments = {};
+    std::optional<std::uint32_t> offset = {};  // of LAG and LEAD, unless it is a constant
     OverWindow::Call call = {};
     BoundAggregate aggregate = {};
   };
@@ -102,12 +104,18 @@ class OverBinder {
       binder_.notice(call.place, "LAG does not pass over NULLs, as in Flink; LAST_VALUE does");
     }
     const Expression value = value_of(call.arguments[0]);
-    const std::int64_t rows =
-        call.arguments.size() > 1 ? bind_row_count(call.arguments[1], binder_.context(), "the offset of " + call.text) : 1;
+    const Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
+    if (!offset.type().is_exact() || offset.type().scale != 0)
+      throw SqlError(call.arguments[1].place, "the offset of " + call.text + " must be a whole number");
+    std::int64_t rows = 1;
+    if (offset.is_constant() && !offset.is_null())
+      rows = static_cast<std::int64_t>(std::clamp<Int128>(offset.value().integer(), -kMostRowsCounted, kMostRowsCounted));
+    else bound.offset = add_value(offset);
     bound.arguments.push_back(add_value(value));
     bound.call.call = {.kind = Kind::Shift, .number = call.text == "LAG" ? -rows : rows};
     bound.call.result.type = value.type().or_null();
-    bound.call.result.origin = call.text + "(" + block_.relation->text_of(value) + ", " + std::to_string(rows);
+    bound.call.result.origin =
+        call.text + "(" + block_.relation->text_of(value) + ", " + (bound.offset ? block_.relation->text_of(offset) : std::to_string(rows));
     if (call.arguments.size() == 3) {
       const Expression fallback = value_of(call.arguments[2]);
       if (!rows::common_type(value.type(), fallback.type())) {
@@ -145,14 +153,25 @@ class OverBinder {
     bound.call.result.origin = call.text + "(" + (tiles ? std::to_string(made.number) : "") + ")";
   }
 
+  double real_range_distance(const syntax::Expr& distance) const {
+    const Expression given = bind_constant(distance, binder_.context(), "the distance of a RANGE");
+    if (given.is_null() || !given.type().is_number()) throw SqlError(distance.place, "the distance of this RANGE must be a number");
+    const double real = rows::cast_to(given, rows::DataType::of(rows::TypeId::Double), binder_.session()).value().real();
+    if (!std::isfinite(real) || real < 0) throw SqlError(distance.place, "the distance of a RANGE must be finite and not negative");
+    return real;
+  }
+
   /// In the units of the column that a RANGE goes by.
   std::int64_t range_distance(const syntax::Expr& distance, const Bound& bound) const {
     if (bound.order.size() != 1) throw SqlError(distance.place, "a RANGE with a distance needs ORDER BY one value");
     const rows::DataType& sorted = values_[bound.order.front()].type();
+    if (sorted.is_real()) return rows::measure_of_real(real_range_distance(distance));
     const bool is_time = sorted.is_timestamp() || sorted.id == rows::TypeId::Date || sorted.id == rows::TypeId::Time;
     if ((!is_time && !sorted.is_exact()) || sorted.storage() == rows::Storage::Int128) {
-      throw SqlError(distance.place, "Weir has no RANGE with a distance over a " + rows::to_text(sorted.or_null()) +
-                                         "; it has one over integers, decimals of up to 18 digits, dates, and times to the millisecond");
+      throw SqlError(
+          distance.place,
+          "Weir has no RANGE with a distance over a " + rows::to_text(sorted.or_null()) +
+              "; it has one over integers, floating-point numbers, decimals of up to 18 digits, dates, and times to the millisecond");
     }
     const Expression given = bind_constant(distance, binder_.context(), "the distance of a RANGE");
     if (given.is_null() || (is_time ? given.type().id != rows::TypeId::IntervalMillis : !given.type().is_exact())) {
@@ -181,8 +200,10 @@ class OverBinder {
   rows::OverFrame bind_frame(const Bound& bound) const {
     const syntax::Over& over = *bound.syntax->over;
     if (is_number(bound.call)) return {.unit = rows::OverFrame::Unit::Rows};
-    const rows::OverFrame frame{over.frame == syntax::Over::Frame::Rows ? rows::OverFrame::Unit::Rows : rows::OverFrame::Unit::Range,
-                                bind_bound(over.from, bound), bind_bound(over.to, bound)};
+    rows::OverFrame frame{over.frame == syntax::Over::Frame::Rows ? rows::OverFrame::Unit::Rows : rows::OverFrame::Unit::Range,
+                          bind_bound(over.from, bound), bind_bound(over.to, bound)};
+    const bool has_distance = frame.unit == rows::OverFrame::Unit::Range && (frame.from.value_or(0) != 0 || frame.to.value_or(0) != 0);
+    frame.is_real = has_distance && values_[bound.order.front()].type().is_real();
     if (over.from.kind == syntax::FrameBound::Kind::UnboundedFollowing || over.to.kind == syntax::FrameBound::Kind::UnboundedPreceding ||
         (frame.from && frame.to && *frame.from > *frame.to)) {
       throw SqlError(over.place, "the frame ends before it begins");
@@ -197,6 +218,7 @@ class OverBinder {
     if (call.call.kind == Kind::Aggregate) call.call.aggregate = bound.aggregate.in_columns(arguments, input);
     if (call.call.kind == Kind::Shift) call.call.value = arguments.front();
     if (call.call.kind == Kind::Shift && arguments.size() == 2) call.call.fallback = arguments.back();
+    if (bound.offset) call.call.offset = columns_[*bound.offset];
     ColumnList keys = block_.correlation;
     std::ranges::copy(renumbered(bound.keys, columns_), std::back_inserter(keys));
     const Partitions partitions = Partitions::of(input, keys, bound.syntax->over->order_by, renumbered(bound.order, columns_));

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/rows/value_text.hpp>
+
 namespace weir::sql {
 namespace {
 
@@ -13,7 +15,7 @@ bool goes_by_time(const Relation& input, const OverWindow::Spec& spec) {
   const Partitions& partitions = spec.partitions;
   const bool by_time_alone = partitions.ascends_in_time(input) && partitions.order.columns.size() == (partitions.by_arrival ? 0U : 1U);
   const auto looks_back_only = [](const OverWindow::Call& one) {
-    return one.call.kind == OverKind::Shift ? one.call.number <= 0 : one.call.kind <= OverKind::DenseRank;
+    return one.call.kind == OverKind::Shift ? one.call.number <= 0 && !one.call.offset : one.call.kind <= OverKind::DenseRank;
   };
   return by_time_alone && input.facts().appends() && !spec.settings.batch && spec.frame.to == 0 && spec.frame.from.value_or(0) <= 0 &&
          std::ranges::all_of(spec.calls, looks_back_only);
@@ -43,6 +45,7 @@ ColumnList columns_of_call(const rows::OverCall& call) {
   ColumnList columns = columns_of(call.aggregate);
   if (call.kind == OverKind::Shift) columns.push_back(call.value);
   if (call.fallback) columns.push_back(*call.fallback);
+  if (call.offset) columns.push_back(*call.offset);
   return columns;
 }
 
@@ -66,10 +69,13 @@ bool narrow_ranks(rows::RankRange& ranks, const Expression& conjunct, std::uint3
   return true;
 }
 
-std::string text_of_bound(const std::optional<std::int64_t>& bound, const std::string& unbounded) {
+std::string text_of_bound(const rows::OverFrame& frame, const std::optional<std::int64_t>& bound, const std::string& unbounded) {
   if (!bound) return unbounded;
   if (*bound == 0) return "current";
-  return *bound < 0 ? std::to_string(-*bound) + " preceding" : std::to_string(*bound) + " following";
+  std::string distance;
+  if (frame.is_real) rows::append_real(distance, rows::real_of_measure(std::abs(*bound)));
+  else distance = std::to_string(std::abs(*bound));
+  return distance + (*bound < 0 ? " preceding" : " following");
 }
 
 }  // namespace
@@ -113,7 +119,7 @@ std::string OverWindow::identity() const {
   if (spec_.limit) text += ";call " + std::to_string(spec_.limit->call) + " up to " + std::to_string(spec_.limit->last);
   for (const Call& one : spec_.calls) {
     text += ";" + std::to_string(static_cast<int>(one.call.kind)) + " " + identity_of(one.call.aggregate) + " " +
-            identity_of(columns_of_call(one.call)) + " " + std::to_string(one.call.number);
+            identity_of(columns_of_call(one.call)) + " " + std::to_string(one.call.number) + (one.call.offset ? " times" : "");
   }
   return text;
 }
@@ -141,6 +147,7 @@ Rebuilt OverWindow::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>
     call.aggregate = renumbered(call.aggregate, source.places);
     if (call.kind == OverKind::Shift) call.value = source.places[call.value];
     if (call.fallback) call.fallback = source.places[*call.fallback];
+    if (call.offset) call.offset = source.places[*call.offset];
   }
   if (calls.empty()) return {source.relation, std::move(places)};
   const auto limit = calls.size() == spec_.calls.size() ? spec_.limit : std::nullopt;
@@ -174,7 +181,8 @@ std::string OverWindow::text_of_calls() const {
 
 std::string OverWindow::text_of_window() const {
   return std::string(spec_.frame.unit == rows::OverFrame::Unit::Rows ? "over rows " : "over range ") +
-         text_of_bound(spec_.frame.from, "first") + " to " + text_of_bound(spec_.frame.to, "last") + spec_.partitions.text(input());
+         text_of_bound(spec_.frame, spec_.frame.from, "first") + " to " + text_of_bound(spec_.frame, spec_.frame.to, "last") +
+         spec_.partitions.text(input());
 }
 
 StateNote OverWindow::state_by_time() const {
