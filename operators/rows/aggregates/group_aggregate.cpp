@@ -4,6 +4,7 @@
 
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/batch_groups.hpp>
+#include <weir/rows/packed_emitter.hpp>
 #include <weir/rows/slot_timers.hpp>
 
 namespace weir::rows {
@@ -33,8 +34,9 @@ class GroupAggregate final : public ContextOperator {
       table.due = [this](const GroupHead& head) { return expiry_of(head); };
       table.form = std::to_string(options_.time_to_live->count());
     }
+    if (options_.at_end) track_withheld(table);
     table_.emplace(context, aggregates_, std::move(table));
-    expiry_.follow(table_->groups());
+    (options_.at_end ? withheld_ : expiry_).follow(table_->groups());
     wake_for_expiry();
   }
   bool opens_ahead() const override { return true; }
@@ -42,12 +44,16 @@ class GroupAggregate final : public ContextOperator {
     table_->catch_up();
     wake_for_expiry();
   }
-  void before_snapshot(CheckpointId checkpoint) override { table_->before_snapshot(checkpoint); }
+  void before_snapshot(CheckpointId checkpoint) override {
+    table_->before_snapshot(checkpoint);
+    if (withheld_marker_ != nullptr) withheld_marker_->resize(withheld_.earliest() ? 1 : 0);
+  }
 
   void process(BatchPtr batch, std::uint32_t /*input*/) override {
     const RowBatch& rows = rows_of(*batch);
     if (options_.has_row_for_no_rows) begin_without_rows();
     const Vectors key = find_groups(rows);
+    if (options_.at_end) return add_withheld(rows, key);
     std::vector<Vector> results = aggregates_.make_results();
     for (Vector& result : results) result.reserve(groups_.size() + (needs_old_ ? known_.size() : 0));
     if (needs_old_) aggregates_.append_results(known_, results);
@@ -59,7 +65,13 @@ class GroupAggregate final : public ContextOperator {
   }
 
   Progress on_watermark(EventTime time) override {
-    if (time == EventTime::max() && options_.has_row_for_no_rows) begin_without_rows();
+    if (time != EventTime::max()) return Progress::Done;
+    if (options_.has_row_for_no_rows) begin_without_rows();
+    return options_.at_end ? release_withheld() : Progress::Done;
+  }
+  /// Rows may follow the end of event time where a resumed source has more input.
+  Progress finish() override {
+    while (options_.at_end && on_watermark(context().watermark()) == Progress::More) {}
     return Progress::Done;
   }
 
@@ -72,9 +84,12 @@ class GroupAggregate final : public ContextOperator {
 
  private:
   static constexpr std::size_t kWritten = 0;  // in GroupHead::times: when the last row came, by the clock
+  static constexpr std::size_t kWithheld = 1;  // in GroupHead::times: 1 while downstream has no result of the group, otherwise 0
   static constexpr std::size_t kExpiriesInOneStep = 4096;
 
   bool has_result(Group group) const { return head_of(group).rows > 0 || options_.has_row_for_no_rows; }
+
+  bool has_emitted(Group group) const { return has_result(group) && head_of(group).times[kWithheld] == 0; }
 
   /// Returns the key of each group of the batch.
   Vectors find_groups(const RowBatch& rows) {
@@ -92,7 +107,7 @@ class GroupAggregate final : public ContextOperator {
     for (const RowKey& one : keys_.all()) {
       slots_.push_back(table_->find_or_add(one).first);
       groups_.push_back(table_->edit(slots_.back()));
-      old_rows_.push_back(has_result(groups_.back()) ? static_cast<std::uint32_t>(known_.size()) : kNoRow);
+      old_rows_.push_back(has_emitted(groups_.back()) ? static_cast<std::uint32_t>(known_.size()) : kNoRow);
       if (old_rows_.back() != kNoRow) known_.push_back(groups_.back());
     }
     return key;
@@ -156,10 +171,64 @@ class GroupAggregate final : public ContextOperator {
     keys_.assign({}, {}, 1);
     table_->groups().fetch(keys_[0].hash);
     if (table_->size() > 0 || !context().state().scope().ownership.owns(keys_[0].hash)) return;
-    const Group group = table_->edit(table_->find_or_add(keys_[0]).first);
+    const Slot slot = table_->find_or_add(keys_[0]).first;
+    const Group group = table_->edit(slot);
+    if (options_.at_end) return withhold(slot, group);
     std::vector<Vector> results = aggregates_.make_results();
     aggregates_.append_results({&group, 1}, results);
     context().emit(0, make_batch(spec_.output, share(std::move(results)), 1));
+  }
+
+  void track_withheld(GroupTable::Options& table) {
+    // A job in streaming mode would never emit these groups. It does not declare the marker, so it refuses a checkpoint that has some.
+    withheld_marker_ = &context().state().list<std::string>("results withheld in batch mode", ChunkKind::Union);
+    table.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { withheld_.cancel(slot); };
+    table.restored = [this](Slot slot, const RowKey&, const GroupHead& head) {
+      if (head.times[kWithheld] != 0) withheld_.set(slot, 0);
+    };
+    table.due = [](const GroupHead& head) { return head.times[kWithheld] != 0 ? 0 : RowTable::Due(); };
+    table.form = "at the end";
+  }
+
+  void withhold(Slot slot, Group group) {
+    head_of(group).times[kWithheld] = 1;
+    withheld_.set(slot, 0);
+  }
+
+  /// Adds a batch without computing new results, and retracts those that its groups have emitted.
+  void add_withheld(const RowBatch& rows, const Vectors& key) {
+    std::vector<Vector> emitted = aggregates_.make_results();
+    aggregates_.append_results(known_, emitted);
+    adder_.add(rows, 0, in_batch_.numbers(), groups_);
+    for (std::uint32_t group = 0; group < groups_.size(); ++group) {
+      if (old_rows_[group] != kNoRow) list_change(group, old_rows_[group], -1);
+      if (has_result(groups_[group])) withhold(slots_[group], groups_[group]);
+      else withheld_.cancel(slots_[group]);
+    }
+    note_times();
+    send(key, share(std::move(emitted)));
+  }
+
+  /// Emits one batch of results.
+  Progress release_withheld() {
+    std::vector<std::string_view> keys;
+    groups_.clear();
+    withheld_.wake_some(0);
+    for (const std::size_t most = context().batch_records(); groups_.size() < most;) {
+      const Slot slot = withheld_.take_due(0);
+      if (slot == kNoSlot) break;
+      groups_.push_back(table_->edit(slot));
+      head_of(groups_.back()).times[kWithheld] = 0;
+      keys.push_back(table_->key(slot).bytes);
+    }
+    if (!groups_.empty()) {
+      Vectors columns = unpacked_columns(spec_.key_fields(), keys);
+      std::vector<Vector> results = aggregates_.make_results();
+      aggregates_.append_results(groups_, results);
+      for (Vector& result : results) columns.push_back(share(std::move(result)));
+      context().emit(0, make_batch(spec_.output, std::move(columns), groups_.size()));
+    }
+    return withheld_.earliest() ? Progress::More : Progress::Done;
   }
 
   std::int64_t expiry_of(const GroupHead& head) const { return (ProcessingTime{head.times[kWritten]} + *options_.time_to_live).ms; }
@@ -188,6 +257,8 @@ class GroupAggregate final : public ContextOperator {
   Aggregates aggregates_;
   RowAdder adder_;
   SlotTimers expiry_;
+  SlotTimers withheld_;                                  // in batch mode: the groups whose results are still to be emitted, all due at 0
+  std::vector<std::string>* withheld_marker_ = nullptr;  // has an item while there are such groups
   std::optional<GroupTable> table_;
 
   // For each group of a batch.

@@ -30,6 +30,9 @@ struct GroupAggregateSpec {
   /// sent again, so that it does not expire downstream.
   std::optional<Duration> time_to_live = {};
   bool has_row_for_no_rows = false;  // only without a key: there is always a result, from the first row or the end of the input on
+  /// Batch mode: a group's result is withheld until event time ends. Only a result that was emitted before the job was restored is ever
+  /// retracted. Excludes a time to live.
+  bool at_end = false;
 };
 
 /// State: a group for each key.

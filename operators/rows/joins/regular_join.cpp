@@ -9,6 +9,7 @@
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/row_log.hpp>
+#include <weir/rows/withheld_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -47,7 +48,11 @@ class KeptSide {
 class RegularJoin final : public ContextOperator {
  public:
   explicit RegularJoin(const RegularJoinSpec& spec)
-      : spec_(spec.join), retention_(spec.retention), inputs_{JoinInput(spec_, kLeftSide), JoinInput(spec_, kRightSide)}, output_(spec_) {}
+      : spec_(spec.join),
+        retention_(spec.retention),
+        at_end_(spec.at_end),
+        inputs_{JoinInput(spec_, kLeftSide), JoinInput(spec_, kRightSide)},
+        output_(spec_) {}
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
@@ -56,6 +61,8 @@ class RegularJoin final : public ContextOperator {
       kept_[side].open(context.state(), spec_, side, retention_[side]);
       const bool rows_stay = context.state().scope().disk == nullptr;
       if (rows_stay && HotPartners::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
+      if (at_end_ && counts_partners(spec_.type, side) && spec_.type != JoinType::Semi)
+        unmatched_[side].emplace(context.state(), spec_.state_of(side) + ", without a partner");
     }
   }
   bool opens_ahead() const override { return true; }
@@ -90,6 +97,11 @@ class RegularJoin final : public ContextOperator {
       if (!goes_by_watermark(side) || time == EventTime::max()) continue;
       if (kept_[side].log()->forget(time.ms) == Progress::More) return Progress::More;
     }
+    return time == EventTime::max() ? release_unmatched() : Progress::Done;
+  }
+  /// Rows may follow the end of event time where a resumed source has more input.
+  Progress finish() override {
+    while (context().watermark() == EventTime::max() && release_unmatched() == Progress::More) {}
     return Progress::Done;
   }
 
@@ -156,8 +168,9 @@ class RegularJoin final : public ContextOperator {
   void join(const RowBatch& in, std::uint32_t side, const Probe& probe, std::span<const Partner> partners) {
     const Sign sign = in.sign(probe.row);
     if (makes_pairs(spec_.type)) return keep(in, side, probe, pair(side, probe.row, sign, partners));
-    if (side == kRightSide) return correct_left_rows(sign, partners);
-    output_.add_left(probe.row, {}, sign, partners.empty() ? JoinOutput::Partnered::No : JoinOutput::Partnered::Yes);
+    if (side == kRightSide) return correct_left_rows(probe.row, sign, partners);
+    if (!partners.empty()) output_.add_left(probe.row, {}, sign, JoinOutput::Partnered::Yes);
+    else if (!withholds_probe(side, probe.row, sign)) output_.add_left(probe.row, {}, sign, JoinOutput::Partnered::No);
     const bool is_settled = !partners.empty() && kept_[kLeftSide].log() != nullptr;
     if (!is_settled) keep(in, side, probe, std::ssize(partners));
   }
@@ -171,14 +184,38 @@ class RegularJoin final : public ContextOperator {
       const std::int64_t before = other_is_preserved ? other.count_partner(partner, sign) : -1;
       if (side == kRightSide && before > 0 && sign > 0) refuse_second_partner();
       for (std::int64_t copies = other.count_of(partner); copies > 0; --copies, ++matches) {
-        if (sign > 0 && before == 0) output_.add(kNoRow, partner.row, -1);
+        if (sign > 0 && before == 0 && !withholds_partner(side, row, partner, -1)) output_.add(kNoRow, partner.row, -1);
         output_.add(row, partner.row, sign);
-        if (sign < 0 && before == 1) output_.add(kNoRow, partner.row, 1);
+        if (sign < 0 && before == 1 && !withholds_partner(side, row, partner, 1)) output_.add(kNoRow, partner.row, 1);
       }
     }
     if (side == kLeftSide && matches > 1) refuse_second_partner();
-    if (matches == 0 && preserves(spec_.type, side)) output_.add(row, {}, sign);
+    if (matches == 0 && preserves(spec_.type, side) && !withholds_probe(side, row, sign)) output_.add(row, {}, sign);
     return matches;
+  }
+
+  /// These two offer unmatched_ the result of a row without a partner: of the probe, or of a stored row with the probe's key. They return
+  /// false if the result must be emitted now.
+  bool withholds_probe(std::uint32_t side, std::uint32_t probe, Sign sign) {
+    return unmatched_[side] && unmatched_[side]->withhold(inputs_[side].key(probe), inputs_[side].packed(probe), sign);
+  }
+  bool withholds_partner(std::uint32_t side, std::uint32_t probe, const Partner& partner, Sign sign) {
+    return unmatched_[1 - side] && unmatched_[1 - side]->withhold(inputs_[side].key(probe), partner.row, sign);
+  }
+
+  Progress release_unmatched() {
+    for (const std::uint32_t side : {kLeftSide, kRightSide}) {
+      const auto emit = [&](std::span<const std::string_view> rows) {
+        output_.begin_with_stored(side);
+        for (const std::string_view row : rows) {
+          if (makes_pairs(spec_.type)) output_.add(kNoRow, row, 1);
+          else output_.add_left(kNoRow, row, 1, JoinOutput::Partnered::No);
+        }
+        output_.flush();
+      };
+      if (unmatched_[side] && unmatched_[side]->release(context().batch_records(), emit) == Progress::More) return Progress::More;
+    }
+    return Progress::Done;
   }
 
   void refuse_second_partner() const {
@@ -186,14 +223,14 @@ class RegularJoin final : public ContextOperator {
   }
 
   /// A right row of a join that makes no pairs has come for the first time, or has gone for the last.
-  void correct_left_rows(Sign sign, std::span<const Partner> partners) {
+  void correct_left_rows(std::uint32_t probe, Sign sign, std::span<const Partner> partners) {
     using enum JoinOutput::Partnered;
     KeptSide& left = kept_[kLeftSide];
     for (const Partner& partner : partners) {
       if (left.count_partner(partner, sign) != (sign > 0 ? 0 : 1)) continue;
       for (std::int64_t copies = left.count_of(partner); copies > 0; --copies) {
-        output_.add_left(kNoRow, partner.row, -1, sign > 0 ? No : Yes);
-        output_.add_left(kNoRow, partner.row, 1, sign > 0 ? Yes : No);
+        if (sign < 0 || !withholds_partner(kRightSide, probe, partner, -1)) output_.add_left(kNoRow, partner.row, -1, sign > 0 ? No : Yes);
+        if (sign > 0 || !withholds_partner(kRightSide, probe, partner, 1)) output_.add_left(kNoRow, partner.row, 1, sign > 0 ? Yes : No);
       }
     }
   }
@@ -233,10 +270,12 @@ class RegularJoin final : public ContextOperator {
 
   JoinSpec spec_;
   std::array<Retention, 2> retention_;
+  bool at_end_;
   std::array<JoinInput, 2> inputs_;
   std::array<KeptSide, 2> kept_;
   JoinOutput output_;
   std::array<std::optional<HotPartners>, 2> hot_;
+  std::array<std::optional<WithheldRows>, 2> unmatched_;                      // in batch mode: the rows that have no partner so far
   std::array<std::int64_t, 2> end_of_life_ = {kEarliestTime, kEarliestTime};  // of a row that comes now
 
   std::vector<Probe> probes_;

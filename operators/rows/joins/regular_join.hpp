@@ -31,6 +31,9 @@ struct Retention {
 struct RegularJoinSpec {
   JoinSpec join;
   std::array<Retention, 2> retention = {};
+  /// Batch mode: the results of rows without a partner are withheld until event time ends. Inputs that only add rows then give an output
+  /// that only adds rows.
+  bool at_end = false;
 };
 
 OperatorFactory regular_join(RegularJoinSpec spec);

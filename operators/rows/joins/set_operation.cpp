@@ -7,7 +7,9 @@
 #include <utility>
 
 #include <weir/operators/typed_operator.hpp>
+#include <weir/rows/packed_emitter.hpp>
 #include <weir/rows/slot_timers.hpp>
+#include <weir/rows/withheld_rows.hpp>
 
 namespace weir::rows {
 namespace {
@@ -24,6 +26,9 @@ class SetOperator final : public ContextOperator {
                                  .restored = [this](const RowTable& table, Slot slot) { set_end(slot, read(table, slot).until); },
                                  .on_disk = on_disk()});
     ends_.follow(*table_);
+    const bool subtracts = spec_.operation == SetOperation::Except || spec_.operation == SetOperation::ExceptAll;
+    if (spec_.at_end && subtracts) withheld_.emplace(context.state(), "withheld results");
+    released_.open(context, spec_.output);
     wake_for_ends();
   }
   bool opens_ahead() const override { return true; }
@@ -38,13 +43,26 @@ class SetOperator final : public ContextOperator {
     std::vector<Sign> signs;
     for (std::uint32_t row = 0; row < in.size(); ++row) {
       const Sign sign = count(keys_[row], input, in.sign(row), until);
-      if (sign == 0) continue;
+      if (sign == 0 || (withheld_ && withheld_->withhold({keys_[row].hash, {}}, keys_[row].bytes, sign))) continue;
       changed.push_back(row);
       signs.push_back(sign);
     }
     RowBatchPtr out = make_batch(spec_.output, gather(in.columns, changed), changed.size());
     if (spec_.output->has_signs()) out->signs = std::move(signs);
     context().emit(0, std::move(out));
+  }
+
+  Progress on_watermark(EventTime time) override {
+    if (!withheld_ || time != EventTime::max()) return Progress::Done;
+    return withheld_->release(context().batch_records(), [this](std::span<const std::string_view> rows) {
+      for (const std::string_view row : rows) released_.add(1, row);
+      released_.flush();
+    });
+  }
+  /// Rows may follow the end of event time where a resumed source has more input.
+  Progress finish() override {
+    while (on_watermark(context().watermark()) == Progress::More) {}
+    return Progress::Done;
   }
 
   Progress on_processing_time(ProcessingTime now) override {
@@ -121,6 +139,8 @@ class SetOperator final : public ContextOperator {
   RowTable* table_ = nullptr;
   SlotTimers ends_;
   RowKeys keys_;
+  std::optional<WithheldRows> withheld_;
+  PackedEmitter released_;
 };
 
 }  // namespace

@@ -21,6 +21,7 @@ struct SetOperationSpec {
   KeyColumns key;  // all columns
   RowTypePtr output;
   std::optional<Duration> time_to_live = {};  // of an entry, since it last changed
+  bool at_end = false;                        // batch mode: EXCEPT withholds its rows until event time ends
 };
 
 OperatorFactory set_operation(SetOperationSpec spec);

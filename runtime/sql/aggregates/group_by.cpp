@@ -74,7 +74,7 @@ std::string GroupBy::identity() const {
   for (const BoundAggregate& call : spec_.calls) text += ";" + call.identity();
   if (spec_.windowing) text += ";" + spec_.windowing->identity() + (spec_.newest_slice_first ? " backwards" : "");
   if (spec_.time_to_live) text += ";for " + duration_text(spec_.time_to_live->count());
-  return text + (spec_.has_row_for_no_rows ? ";always" : "") + (spec_.upserts ? ";upserts" : "");
+  return text + (spec_.has_row_for_no_rows ? ";always" : "") + (spec_.upserts ? ";upserts" : "") + (spec_.at_end ? ";at the end" : "");
 }
 
 ColumnList GroupBy::calls_in(const ColumnList& columns) const {
@@ -185,7 +185,8 @@ OperatorFactory GroupBy::make_operator(const rows::AggregateSpec& aggregate) con
     return rows::group_aggregate({.aggregate = aggregate,
                                   .upserts = spec_.upserts,
                                   .time_to_live = spec_.time_to_live,
-                                  .has_row_for_no_rows = spec_.has_row_for_no_rows});
+                                  .has_row_for_no_rows = spec_.has_row_for_no_rows,
+                                  .at_end = spec_.at_end && !spec_.calls.empty()});
   }
   const rows::WindowAggregateSpec spec{aggregate, spec_.windowing->windows(), spec_.newest_slice_first};
   return spec.windows.kind == rows::Windows::Kind::Session ? rows::session_aggregate(spec) : rows::slice_aggregate(spec);

@@ -20,9 +20,10 @@ class GroupBy final : public Relation {
     std::vector<BoundAggregate> calls = {};  // of columns
     std::optional<Windowing> windowing = {};
     bool newest_slice_first = false;            // see WindowAggregateSpec
-    std::optional<Duration> time_to_live = {};  // this and the next two without windows: see GroupAggregateSpec
+    std::optional<Duration> time_to_live = {};  // this and the next three without windows: see GroupAggregateSpec
     bool has_row_for_no_rows = false;
     bool upserts = false;
+    bool at_end = false;
   };
 
   GroupBy(const RelationPtr& input, Spec spec, const Place& place);

@@ -45,6 +45,7 @@ class GroupPlanner {
     spec.windowing = windowing_;
     if (!windowing_ && !binder_.settings().batch) spec.time_to_live = binder_.settings().state_ttl;
     spec.has_row_for_no_rows = binder_.settings().batch && spec.keys.empty() && !windowing_;
+    spec.at_end = binder_.settings().batch && !windowing_;
     RelationPtr groups = std::make_shared<GroupBy>(input_, spec, place_);
     if (binder_.settings().batch && sets_.size() > 1 && key_count() == 0 && !windowing_)
       groups = with_rows_for_no_rows(groups, with_values.relation);
@@ -141,7 +142,7 @@ class GroupPlanner {
 
   /// Of grouping sets that are all empty: the groups, and a row for each set while there are no rows.
   RelationPtr with_rows_for_no_rows(const RelationPtr& groups, const RelationPtr& rows) const {
-    const GroupBy::Spec count{.calls = {aggregate_of(rows::AggregateKind::Count, {}, place_)}, .has_row_for_no_rows = true};
+    const GroupBy::Spec count{.calls = {aggregate_of(rows::AggregateKind::Count, {}, place_)}, .has_row_for_no_rows = true, .at_end = true};
     const RelationPtr counted = std::make_shared<GroupBy>(rows, count, place_);
     const RelationPtr none = filtered(counted, rows::equals(counted->column(0), rows::integer_of(0)), place_);
     std::vector<std::string> names;

@@ -195,6 +195,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
   if (settings.batch && !table->reading.bounded) {
     throw SqlError(use.place, use.table->short_name() + " has no end, and 'execution.runtime-mode' = 'batch' needs one");
   }
+  table->batch = settings.batch;
   if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;
   if (!settings.batch && table->reading.changes == rows::RowChanges::Upserts) table->time_to_live = settings.state_ttl;
   if (const auto pace = settings.given.find("weir.source.rows-per-second"); pace != settings.given.end()) {

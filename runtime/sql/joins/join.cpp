@@ -98,6 +98,7 @@ std::string Join::identity() const {
   std::string text = "join " + std::to_string(static_cast<int>(clause_.type)) + " " + rows::identity_of(clause_.condition) + " " +
                      identity_of(results_) + " " + clause_.zone.name() + (clause_.single_partner ? " single" : "");
   for (const auto& life : clause_.time_to_live) text += " " + std::to_string(life.value_or(Duration(0)).count());
+  if (clause_.batch) text += " batch";
   if (clause_.reading == Reading::Versions) text += " as of " + identity_of({clause_.times[0], clause_.times[1]});
   if (clause_.reading == Reading::Lookup) text += " in " + identity_of_table(clause_.side(kRightSide));
   if (clause_.retry.times > 0) text += " again " + std::to_string(clause_.retry.times) + " " + std::to_string(clause_.retry.delay.count());

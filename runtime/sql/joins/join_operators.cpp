@@ -119,7 +119,7 @@ OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpe
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       if (auto& until = retention[side].until) until->column = sides[side].places[until->column];
     }
-    return rows::regular_join({spec, retention});
+    return rows::regular_join({spec, retention, join.clause.batch});
   }
   const std::array times{sides[kLeftSide].places[plan.times[kLeftSide]], sides[kRightSide].places[plan.times[kRightSide]]};
   const Attribute& left_time = join.clause.side(kLeftSide).columns()[plan.times[kLeftSide]];

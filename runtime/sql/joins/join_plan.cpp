@@ -230,9 +230,9 @@ JoinPlan plan_join(const JoinClause& clause) {
   }
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
     rows::Retention& retention = plan.retention[side];
-    retention.time_to_live = clause.time_to_live[side];
+    if (!clause.batch) retention.time_to_live = clause.time_to_live[side];
     if (!both_append || (side == kRightSide && !rows::makes_pairs(clause.type))) continue;
-    if (!retention.time_to_live) retention.until = until_of(clause, side);
+    if (!clause.time_to_live[side]) retention.until = until_of(clause, side);
     retention.other_key_is_unique = has_unique_key(clause, plan, 1 - side);
   }
   return plan;

@@ -31,6 +31,7 @@ struct JoinClause {
   rows::TimeZone zone = {};
   std::array<std::optional<Duration>, 2> time_to_live = {};
   bool single_partner = false;  // a scalar subquery that may have more rows than one, which fails the job
+  bool batch = false;           // only final rows are emitted, and no row expires
 
   Reading reading = Reading::Stream;
   std::array<std::uint32_t, 2> times = {};  // of Versions: each side's column

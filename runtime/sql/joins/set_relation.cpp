@@ -30,12 +30,13 @@ class SetRelation final : public Relation {
   struct Spec {
     SetOperation operation;
     std::optional<Duration> time_to_live;
+    bool batch;
   };
 
   SetRelation(const Relations& inputs, const Spec& spec, const Place& place)
       : Relation(inputs, set_facts(inputs, spec.operation, place), place), spec_(spec) {}
 
-  std::string identity() const override { return verb() + " " + text_of_life(spec_.time_to_live); }
+  std::string identity() const override { return verb() + " " + text_of_life(spec_.time_to_live) + (spec_.batch ? " batch" : ""); }
   std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(width()), first_columns(width())}; }
 
   Rebuilt rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) const override {
@@ -54,7 +55,7 @@ class SetRelation final : public Relation {
     const ColumnList all = first_columns(width());
     const rows::RowTypePtr type = row_type();
     return builder.add({.name = builder.state_name(verb() + " of " + text_of(all)),
-                        .make = rows::set_operation({spec_.operation, {all, all}, type, spec_.time_to_live}),
+                        .make = rows::set_operation({spec_.operation, {all, all}, type, spec_.time_to_live, spec_.batch}),
                         .inputs = {dealt_by(builder.stream_of(input(0)), all), dealt_by(builder.stream_of(input(1)), all)},
                         .type = type,
                         .dealt_by = {all}});
@@ -74,7 +75,8 @@ class SetRelation final : public Relation {
 RelationPtr bind_except_or_intersect(QueryBinder& binder, const syntax::Query& query, Relations inputs) {
   const SetOperation distinct = query.kind == syntax::Query::Kind::Except ? SetOperation::Except : SetOperation::Intersect;
   const SetOperation all = query.kind == syntax::Query::Kind::Except ? SetOperation::ExceptAll : SetOperation::IntersectAll;
-  const SetRelation::Spec spec{query.all ? all : distinct, binder.settings().state_ttl};
+  const bool batch = binder.settings().batch;
+  const SetRelation::Spec spec{query.all ? all : distinct, batch ? std::nullopt : binder.settings().state_ttl, batch};
   RelationPtr result = inputs.front();
   for (std::size_t i = 1; i < inputs.size(); ++i)
     result = std::make_shared<SetRelation>(Relations{result, std::move(inputs[i])}, spec, query.place);

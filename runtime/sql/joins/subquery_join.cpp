@@ -8,7 +8,12 @@ namespace weir::sql {
 
 JoinClause cross_join_of(const QueryBinder& binder, RelationPtr left, RelationPtr right, const Place& place) {
   const std::optional<Duration> life = binder.settings().state_ttl;
-  return {{std::move(left), std::move(right)}, JoinType::Inner, rows::boolean_of(true), place, binder.session().zone, {life, life}};
+  return {.sides = {std::move(left), std::move(right)},
+          .condition = rows::boolean_of(true),
+          .place = place,
+          .zone = binder.session().zone,
+          .time_to_live = {life, life},
+          .batch = binder.settings().batch};
 }
 
 Expressions values_of_left_join(JoinClause& clause, const Expressions& values, const Expressions& otherwise) {

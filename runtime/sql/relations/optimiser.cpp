@@ -10,6 +10,7 @@
 #include <weir/rows/json_writer.hpp>
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/changing_windows.hpp>
 #include <weir/sql/filter_pushdown.hpp>
 #include <weir/sql/over_window.hpp>
@@ -270,10 +271,12 @@ class Optimiser {
       timed.insert(relation->get());
       for (const RelationPtr& input : (*relation)->inputs()) timed.insert(input.get());
     }
+    const std::set<const Relation*> compacted = scans_to_compact(plan_.sinks);
     rewrite([&](const Relation& old, RelationPtr now) {
       if (dynamic_cast<const Scan*>(now.get()) == nullptr) return now;
       Scan::Spec spec = static_cast<const Scan&>(*now).spec();
       spec.timed = timed.contains(&old);
+      spec.compacted = compacted.contains(&old);
       spec.watermark_grid = Duration(grids.at(&old));
       const auto scan = std::make_shared<Scan>(std::move(spec), now->place());
       const RelationPtr promised = scan->promising(common_conjuncts(readers.at(&old)));

@@ -8,6 +8,7 @@
 #include <weir/rows/row_event_time.hpp>
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
+#include <weir/sql/changelog_compaction.hpp>
 #include <weir/sql/graph_builder.hpp>
 #include <weir/sql/partitions.hpp>
 
@@ -264,6 +265,7 @@ Description Scan::describe() const {
   if (!spec_.promised.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.promised), names);
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
   if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key), until_unused_for(table().time_to_live)});
+  if (spec_.compacted) description.states.push_back({"all rows that are not retracted", "until the input ends"});
   return description;
 }
 
@@ -303,7 +305,8 @@ RowStream Scan::build(GraphBuilder& builder) const {
                                .type = read.stream.type,
                                .dealt_by = {key}});
   }
-  return select_numbers(builder, table(), read, spec_.columns).stream;
+  const RowStream stream = select_numbers(builder, table(), read, spec_.columns).stream;
+  return spec_.compacted ? add_compaction(builder, stream, connected.spec().name) : stream;
 }
 
 bool is_unique_but_for_null(const Relation& relation, std::uint32_t column) {

@@ -47,6 +47,7 @@ struct ScannedTable {
   double rows_per_second = 0;  // as in a ReadPlan
   std::string identity = {};
   std::optional<Duration> time_to_live = {};  // of the newest rows of a table of upserts
+  bool batch = false;                         // the runtime mode
 };
 
 /// Which of `paths` a field of a ROW is, such as `a.b.c`, where column i is the path numbers[i]; kNoColumn for any other value.
@@ -65,6 +66,7 @@ class Scan final : public Relation {
     bool as_upserts = false;
     bool timed = true;           // false where no reader looks at the watermark
     Duration watermark_grid{0};  // see RowEventTimeSpec
+    bool compacted = false;      // a changelog in batch mode: only the rows that remain are emitted, at its end
   };
 
   Scan(Spec spec, const Place& place);
