@@ -9,15 +9,6 @@
 
 namespace weir {
 
-struct StoredLateBatch {
-  std::uint32_t input = 0;
-  EventTime watermark;
-  bool in_order = false;
-  std::string schema;
-  std::string rows;
-};
-WEIR_RECORD(StoredLateBatch, input, watermark, in_order, schema, rows);
-
 namespace {
 
 constexpr std::size_t kBatchWeight = 8;        // a batch takes about as much memory as this many of its records

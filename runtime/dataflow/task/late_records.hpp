@@ -27,7 +27,14 @@
 
 namespace weir {
 
-struct StoredLateBatch;
+struct StoredLateBatch {
+  std::uint32_t input = 0;
+  EventTime watermark;
+  bool in_order = false;
+  std::string schema;
+  std::string rows;
+};
+WEIR_LAZY_RECORD(StoredLateBatch, input, watermark, in_order, schema, rows);
 
 class LateRecords final : public Table {
  public:
