@@ -10,8 +10,6 @@
 namespace weir::sim {
 namespace {
 
-constexpr std::int64_t kStepMs = 200;  // the default of 'pipeline.auto-watermark-interval'
-
 struct ModelRow : InputRow {
   std::string table;
   std::int64_t period = 0;        // how many pauses came before it
@@ -90,11 +88,11 @@ class Model {
   }
 
  private:
-  /// The watermark of a bounded file moves in steps, as in Flink. That of a monitored file follows each row, but stays before its time.
+  /// The watermark of a bounded file moves in steps, as in Flink. That of a monitored file follows each row.
   std::int64_t watermark_after(const InputRow& row, std::int64_t watermark) const {
     const std::int64_t allowed = row.ms - scenario_.watermark_delay.count();
-    if (scenario_.is_bounded()) return allowed > watermark + kStepMs ? allowed : watermark;
-    return std::max(watermark, std::min(allowed, row.ms - 1));
+    const std::int64_t step = scenario_.is_bounded() ? scenario_.watermark_step.count() : 0;
+    return allowed > watermark + step ? allowed : watermark;
   }
 
   /// That of the slowest table, or of the fastest if tables fall idle.

@@ -126,6 +126,10 @@ Scenario Scenario::random(const Query& query, std::mt19937_64& random) {
   if (query.reads("ttl") && random() % 2 == 0) scenario.layout = Pausing;
   scenario.watermark_delay = Duration(1000 * (random() % 3));
   scenario.has_late_rows = random() % 3 != 0;
+  // Otherwise the watermark of a monitored file without a delay reaches the last row's time only when the reader finds no further row.
+  const bool needs_exact_watermark = !scenario.is_bounded() && scenario.has_late_rows && scenario.watermark_delay == Duration(0);
+  if (random() % 4 == 0 || needs_exact_watermark) scenario.watermark_step = Duration(0);
+  scenario.has_old_folders = random() % 2 == 0;
   scenario.monitor_interval = Duration(std::array{500, 1000, 4000}[random() % 3]);
   const bool may_idle = scenario.layout != Stream || scenario.tables.size() == 1;
   if (may_idle && random() % 3 == 0) scenario.idle_timeout = Duration(std::array{100, 1000, 3000}[random() % 3]);
@@ -135,7 +139,7 @@ Scenario Scenario::random(const Query& query, std::mt19937_64& random) {
 }
 
 std::string Scenario::definitions(const std::string& folder) const {
-  std::string text;
+  std::string text = "SET 'pipeline.auto-watermark-interval' = '" + std::to_string(watermark_step.count()) + " ms';\n";
   for (const std::string& table : tables) {
     text.append("CREATE TABLE ").append(table).append(" (id BIGINT, k INT, v INT, ms BIGINT, ts AS TO_TIMESTAMP_LTZ(ms, 3),\n");
     text.append("  WATERMARK FOR ts AS ts - INTERVAL '").append(std::to_string(watermark_delay.count() / 1000)).append("' SECOND)\n");

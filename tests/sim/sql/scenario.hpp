@@ -50,14 +50,16 @@ struct Scenario {
   Layout layout = Layout::Bounded;
   std::vector<std::string> tables;  // that the query reads
   Duration watermark_delay{0};
+  Duration watermark_step{200};  // 'pipeline.auto-watermark-interval'
   bool has_late_rows = false;
   Duration monitor_interval{0};
+  bool has_old_folders = false;  // by their modification time, so that the connector lists them only when that changes
   std::optional<Duration> idle_timeout;
   std::optional<Duration> max_drift;
   std::vector<Wave> waves;
 
   bool is_bounded() const { return layout == Layout::Bounded; }
-  /// The CREATE TABLE statements. Each table is a folder of its name within `folder`.
+  /// The settings and the CREATE TABLE statements. Each table is a folder of its name within `folder`.
   std::string definitions(const std::string& folder) const;
   /// One line, without the rows.
   std::string summary() const;

@@ -1,6 +1,7 @@
 #include "sim/sql/sql_simulation.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -21,10 +22,15 @@ constexpr const char* kWorkingDirectory = "/proc/self/cwd";
 constexpr int kCatchUpIntervals = 6;  // of monitoring: a file is found within one, and its task falls idle a few later
 constexpr int kMostDifferences = 8;   // rows that a fault lists
 
-void write_wave(const Wave& wave) {
+void write_wave(const Scenario& scenario, const Wave& wave) {
   for (const FileWrite& write : wave.writes) {
-    std::ofstream file(write.table + "/" + write.file, std::ios::app);
-    WEIR_CHECK(static_cast<bool>(file << csv_of(write.rows) << std::flush), "cannot write the input file", write.file);
+    const std::string name = write.table + "/" + write.file;
+    const bool is_new = !std::filesystem::exists(name);
+    std::ofstream file(name, std::ios::app);
+    WEIR_CHECK(static_cast<bool>(file << csv_of(write.rows) << std::flush), "cannot write the input file", name);
+    if (is_new && scenario.has_old_folders) {
+      std::filesystem::last_write_time(write.table, std::filesystem::file_time_type::clock::now() - std::chrono::hours(1));
+    }
   }
 }
 
@@ -32,7 +38,7 @@ Workload workload_of(const Scenario& scenario, const JobGraph& graph) {
   using enum Arrival::Since;
   Workload workload{.graph = [&graph](const Parallelism&) { return graph; }};
   for (const Wave& wave : scenario.waves) {
-    Arrival arrival{.happen = [&wave] { write_wave(wave); }};
+    Arrival arrival{.happen = [&scenario, &wave] { write_wave(scenario, wave); }};
     if (scenario.layout == Scenario::Layout::Stream) arrival.delay = wave.delay;
     else if (!workload.arrivals.empty()) arrival.since = CaughtUp;
     // The pause is an arrival of its own, so that a checkpoint records what has expired before the next rows come.
