@@ -1,6 +1,38 @@
 #include <weir/state/keyed_state.hpp>
 
+#include <algorithm>
+#include <utility>
+
+#include <weir/state/annotations.hpp>
+
 namespace weir {
+namespace {
+
+/// The name of a field, at any depth, that both keys have at different positions. The keys have the same shape.
+std::optional<std::string> moved_key_field(const Schema& stored, const Schema& mine) {
+  const bool have_names = stored.kind == Kind::Record && mine.kind == Kind::Record;
+  for (std::size_t i = 0; i < std::min(stored.fields.size(), mine.fields.size()); ++i) {
+    const auto& [name, field] = mine.fields[i];
+    const auto same = std::ranges::find(stored.fields, name, &std::pair<std::string, Schema>::first);
+    if (have_names && same != stored.fields.end() && stored.fields[i].first != name) return name;
+    if (const auto inner = moved_key_field(stored.fields[i].second, field)) return have_names ? name + "." + *inner : inner;
+  }
+  return std::nullopt;
+}
+
+/// The bytes of a key hold its fields by position, so a key whose fields have changed places would find the state of another key.
+void require_same_field_order(OperatorState& state, const Schema& key) {
+  const std::string text = to_text(key);
+  state.setting("key", text, "its fields may be renamed or widened, but another order is refused");
+  const auto before = state.label(annotation_name("key"), text);
+  if (const auto field = before ? moved_key_field(parse_schema(*before).or_throw(), key) : std::nullopt) {
+    throw Failure("operator '" + state.scope().operator_name + "' cannot restore its state: the field '" + *field +
+                  "' of its key has another position; keep the order of the fields, or give the operator another name to start anew. " +
+                  "The key was " + *before + " and is now " + text);
+  }
+}
+
+}  // namespace
 
 KeyedState::KeyedState(OperatorState& state, std::function<ProcessingTime()> clock) : context_(state, std::move(clock)) {}
 
@@ -11,6 +43,7 @@ void KeyedState::opened(const Schema& key) {
     throw Failure("operator '" + context_.state().scope().operator_name + "' was keyed by " + *before + " and is now keyed by " + shape +
                   ": its state cannot be restored; give it another name to start anew");
   }
+  if (!key.fields.empty()) require_same_field_order(context_.state(), key);
 }
 
 }  // namespace weir

@@ -358,6 +358,69 @@ TEST_CASE("state with keys of another type is refused when it is restored") {
                        "give it another name to start anew", Failure);
 }
 
+TEST_CASE("a key whose fields have changed places is refused, and one whose fields were renamed is not") {
+  const auto key_of = [](const std::string& first, const std::string& second) {
+    const Schema route = parse_schema("record:Route{" + first + " text," + second + " text}").or_throw();
+    return Schema{Kind::Record, "Trip", {{"route", route}}};
+  };
+  const auto open = [](Host& host, const Schema& key) {
+    host.state.value<std::int64_t>("value");
+    host.state.opened(key);
+  };
+  Host host;
+  open(host, key_of("from", "to"));
+  Host swapped(host.snapshot());
+  CHECK_THROWS_WITH_AS(open(swapped, key_of("to", "from")),
+                       doctest::Contains("operator 'op' cannot restore its state: the field 'route.to' of its key has another position"),
+                       Failure);
+  Host renamed(host.snapshot());
+  CHECK_NOTHROW(open(renamed, key_of("origin", "to")));
+
+  std::vector<StateChunk> without_names = host.snapshot();
+  CHECK(std::erase_if(without_names, [](const StateChunk& chunk) { return chunk.table.starts_with(kOnlyOnDisk); }) == 1);
+  Host earlier(std::move(without_names));
+  CHECK_NOTHROW(open(earlier, key_of("to", "from")));
+}
+
+TEST_CASE("restored entries expire by the time to live that the state has now") {
+  using Life = std::optional<Duration>;
+  struct Edit {
+    std::vector<Life> lives;  // of runs that begin 4 s apart; the first writes the entries
+    Duration end;             // since the first run
+  };
+  for (const Edit& edit : std::vector<Edit>{{{10s, 10s, 10s}, 10s},
+                                            {{10s, 30s}, 30s},
+                                            {{30s, 10s}, 10s},
+                                            {{10s, 1h, 20s}, 20s},
+                                            {{Life(), 10s, 10s}, 14s},
+                                            {{5s, Life(), 10s}, 18s}}) {
+    std::vector<StateChunk> chunks;
+    for (std::size_t run = 0; run < edit.lives.size(); ++run) {
+      Host host(std::move(chunks));
+      const Duration begin = 4s * static_cast<int>(run);
+      host.clock.advance(begin);
+      const StateOptions options{.time_to_live = edit.lives[run]};
+      auto value = host.state.value<std::int64_t>("value", options);
+      auto list = host.state.list<std::int64_t>("list", options);
+      auto map = host.state.map<std::int64_t, std::int64_t>("map", options);
+      CHECK(host.tables.unclaimed().empty());
+      host.enter("a");
+      if (run == 0) {
+        value.set(1);
+        list.add(1);
+        map.put(1, 1);
+      }
+      chunks = host.snapshot();
+      if (run + 1 < edit.lives.size()) continue;
+      const auto entries = [&] { return (value ? 1U : 0U) + list.size() + map.size(); };
+      host.clock.advance(edit.end - begin - 1ms);
+      CHECK(entries() == 3);
+      host.clock.advance(1ms);
+      CHECK(entries() == 0);
+    }
+  }
+}
+
 TEST_CASE("a key whose integers became wider finds its state") {
   std::string narrow;
   std::string wide;
@@ -423,7 +486,8 @@ TEST_CASE("the form in which functions' state is stored stays as it is, so that 
   CHECK(*map.find("pi") == 3.14);
   CHECK(*value == 42);
   const std::vector<StateChunk> expected = stored();
-  const std::vector<StateChunk> written = host.snapshot();
+  std::vector<StateChunk> written = host.snapshot();
+  std::erase_if(written, [](const StateChunk& chunk) { return chunk.table.starts_with(kOnlyOnDisk); });  // every version skips these
   REQUIRE(written.size() == expected.size());
   for (std::size_t i = 0; i < expected.size(); ++i) {
     CHECK(written[i].table == expected[i].table);
