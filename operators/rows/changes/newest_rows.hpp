@@ -4,7 +4,7 @@
 //   upserts   +row replaces the row of its key, if there is one; -row deletes it, and only its key counts
 //
 // Each sends rows of the type that it is given, which has the columns of its input, and reads an input that is dealt by `key.dealt_by`.
-// With a time to live, a key is forgotten that long after its last change, or after the start of the job if that is later.
+// With a time to live, a key is forgotten that long after its last change.
 #pragma once
 
 #include <optional>

@@ -1,82 +1,108 @@
 #include <weir/rows/expiring_table.hpp>
 
-#include <algorithm>
 #include <cstring>
 #include <utility>
+#include <vector>
+
+#include <weir/rows/entry_chunks.hpp>
+#include <weir/state/annotations.hpp>
+#include <weir/state/snapshot_rows.hpp>
+#include <weir/state/stored_time_to_live.hpp>
 
 namespace weir::rows {
+namespace {
+
+std::string last_uses_of(const std::string& table) { return annotation_name("last use of " + table); }
+
+std::string_view bytes_of_time(const ProcessingTime& time) { return {reinterpret_cast<const char*>(&time.ms), sizeof time.ms}; }
+
+/// Sends the chunk, and for a checkpoint without the times of last use also a chunk of those.
+void add_last_uses(const StateChunk& chunk, const TimeToLiveChange& change, const ChunkSink& sink) {
+  sink({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
+  if (change.stored) return;
+  if (chunk.kind == ChunkKind::Tombstones) return sink({last_uses_of(chunk.table), chunk.kind, chunk.schema, chunk.block.copy()});
+  EntryChunks uses(last_uses_of(chunk.table), RowTable::entry_schema(), Codec<StateKey>::columns + 1);
+  const auto add = [&](const StateKey& key, const std::string&) {
+    uses.add(key.group, std::string_view(key.bytes), bytes_of_time(change.now));
+  };
+  SnapshotRows<StateKey, std::string>(chunk.table).read(chunk, add, [](const StateKey&) {});
+  uses.send_all(sink);
+}
+
+}  // namespace
 
 ExpiringTable::ExpiringTable(OperatorContext& context, const std::string& name, std::optional<Duration> time_to_live,
                              RowTable::OnDisk on_disk)
     : context_(context), time_to_live_(time_to_live) {
-  OperatorState& state = context.state();
-  if (!time_to_live) {
-    entries_ = &RowTable::declare(state, name, {.on_disk = std::move(on_disk)});
-    return;
-  }
-  end_of_restored_ = (context.now() + *time_to_live).ms;
-  if (state.scope().disk != nullptr) {
-    stored_ends_ =
-        &RowTable::declare(state, std::string(kOnlyOnDisk) + "ends of " + name, {.usual_bytes = 24, .on_disk = RowTable::OnDisk()});
-  }
-  on_disk = {.due = [this, life = *time_to_live](std::string_view, std::string_view) { return (context_.now() + life).ms; },
-             .due_in_memory = [this](Slot slot) { return ends_.time_of(slot); },
-             .form = std::to_string(time_to_live->count())};
-  entries_ = &RowTable::declare(state, name,
-                                {.forgetting = [this](const RowTable& table, Slot slot) { on_forgetting(table, slot); },
-                                 .restored = [this](const RowTable& table, Slot slot) { on_restored(table, slot); },
-                                 .on_disk = std::move(on_disk)});
-  ends_.follow(*entries_);
-  if (const auto next = ends_.earliest()) context.wake_at({*next});
+  if (time_to_live) declare_last_uses(name);
+  entries_ = &RowTable::declare(context.state(), name, {.on_disk = std::move(on_disk)});
 }
 
-void ExpiringTable::on_restored(const RowTable& table, Slot slot) {
-  if (!table.is_paging()) end_of_restored_ = (context_.now() + *time_to_live_).ms;
-  std::int64_t end = end_of_restored_;
-  if (const Slot stored = table.is_paging() ? stored_ends_->find(table.key(slot)) : kNoSlot; stored != kNoSlot) {
-    std::memcpy(&end, stored_ends_->value(stored).data(), sizeof end);
-    end = std::max(end, end_of_restored_);
-  }
-  ends_.set(slot, end);
-  context_.wake_at({end});
+void ExpiringTable::declare_last_uses(const std::string& name) {
+  constexpr std::size_t kUsualBytes = 24;  // a short key and the time
+  OperatorState& state = context_.state();
+  const auto& stored = StoredTimeToLive::declare(state, name, {time_to_live_, [this] { return context_.now(); }, add_last_uses});
+  RowTable::OnDisk on_disk{.due = [this](std::string_view, std::string_view value) { return deadline_of(value); }, .form = stored.form()};
+  last_uses_ = &RowTable::declare(state, last_uses_of(name),
+                                  {.usual_bytes = kUsualBytes,
+                                   .forgetting = [this](const RowTable&, Slot use) { deadlines_.cancel(use); },
+                                   .restored = [this](const RowTable& table, Slot use) { set_timer(table, use); },
+                                   .on_disk = std::move(on_disk)});
+  if (stored.has_changed()) last_uses_->note_rewritten();
+  deadlines_.follow(*last_uses_);
+  if (const auto next = deadlines_.earliest()) context_.wake_at({*next});
 }
 
-void ExpiringTable::on_forgetting(const RowTable& table, Slot slot) {
-  const std::int64_t end = ends_.time_of(slot).value_or(end_of_restored_);
-  ends_.cancel(slot);
-  if (!table.is_paging() || end <= end_of_restored_) return;
-  const Slot stored = stored_ends_->find_or_add(table.key(slot), sizeof end).first;
-  if (std::memcmp(stored_ends_->value(stored).data(), &end, sizeof end) != 0)
-    std::memcpy(stored_ends_->edit(stored).data(), &end, sizeof end);
+std::int64_t ExpiringTable::deadline_of(std::string_view last_use) const {
+  ProcessingTime time;
+  last_use.copy(reinterpret_cast<char*>(&time.ms), sizeof time.ms);
+  return (time + *time_to_live_).ms;
 }
 
-void ExpiringTable::fetch_from_disk(std::span<const RowKey> keys) {
-  if (stored_ends_ != nullptr) stored_ends_->fetch_all(keys);
-  entries_->fetch_all(keys);
-  if (time_to_live_) expire_in_memory(context_.now());
+void ExpiringTable::set_timer(const RowTable& last_uses, Slot use) {
+  const std::int64_t deadline = deadline_of(last_uses.value(use));
+  deadlines_.set(use, deadline);
+  context_.wake_at({deadline});
+}
+
+void ExpiringTable::erase_expired_among(std::span<const RowKey> keys) {
+  last_uses_->fetch_all(keys);
+  expire_in_memory(context_.now());
 }
 
 void ExpiringTable::prolong(Slot slot, ProcessingTime now) {
-  const ProcessingTime end = now + *time_to_live_;
-  ends_.set(slot, end.ms);
-  context_.wake_at(end);
+  const Slot use = last_uses_->find_or_add(entries_->key(slot), sizeof now.ms).first;
+  last_uses_->assign(use, bytes_of_time(now));
+  set_timer(*last_uses_, use);
 }
 
 void ExpiringTable::erase(Slot slot) {
-  ends_.cancel(slot);
-  if (const Slot stored = stored_ends_ != nullptr ? stored_ends_->find(entries_->key(slot)) : kNoSlot; stored != kNoSlot)
-    stored_ends_->erase(stored);
+  if (const Slot use = last_uses_ != nullptr ? last_uses_->find(entries_->key(slot)) : kNoSlot; use != kNoSlot) {
+    deadlines_.cancel(use);
+    last_uses_->erase(use);
+  }
   entries_->erase(slot);
 }
 
 void ExpiringTable::expire_in_memory(ProcessingTime now) {
-  for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) erase(slot);
+  std::vector<Slot> uses;
+  std::vector<RowKey> keys;
+  for (Slot use = deadlines_.take_due(now.ms); use != kNoSlot; use = deadlines_.take_due(now.ms)) {
+    uses.push_back(use);
+    keys.push_back(last_uses_->key(use));
+  }
+  entries_->fetch_all(keys);
+  for (const Slot use : uses) {
+    if (const Slot slot = entries_->find(last_uses_->key(use)); slot != kNoSlot) entries_->erase(slot);
+    last_uses_->erase(use);
+  }
 }
 
 void ExpiringTable::expire(ProcessingTime now) {
-  ends_.wake_some(now.ms);
+  if (!time_to_live_) return;
+  deadlines_.wake_some(now.ms);
   expire_in_memory(now);
-  if (const auto next = ends_.earliest()) context_.wake_at({*next});
+  if (const auto next = deadlines_.earliest()) context_.wake_at({*next});
 }
 
 }  // namespace weir::rows

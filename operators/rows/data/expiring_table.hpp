@@ -1,8 +1,9 @@
-// A RowTable whose entries may have a time to live. When a life ends is not in the entry, so that using one changes nothing in checkpoints;
-// after a restore each entry lives anew. For entries that have gone to disk a second table has these times:
+// A RowTable whose entries may have a time to live. The time of an entry's last use is in a second table, so that using a large entry adds
+// little to the next checkpoint, and entries have one format with and without a time to live:
 //
-//   "~disk ends of NAME":  key -> time      of 8 bytes
+//   annotation "last use of NAME" := key -> time      of 8 bytes
 //
+// That table exists only with a time to live. Entries that are restored without it count as used at the restore.
 // Declares its tables, and borrows the context. One thread.
 #pragma once
 
@@ -17,7 +18,6 @@ namespace weir::rows {
 
 class ExpiringTable {
  public:
-  /// Without a time to live, entries are due on disk as `on_disk` says.
   ExpiringTable(OperatorContext& context, const std::string& name, std::optional<Duration> time_to_live, RowTable::OnDisk on_disk = {});
   ExpiringTable(const ExpiringTable&) = delete;
   ExpiringTable& operator=(const ExpiringTable&) = delete;
@@ -25,11 +25,12 @@ class ExpiringTable {
   RowTable& entries() const { return *entries_; }
   bool expires() const { return time_to_live_.has_value(); }
 
-  /// Before entries are looked up. Reads them from disk together, and erases those whose life has ended there.
+  /// Before entries are looked up. Reads them from disk together, and erases those that have expired.
   void fetch(std::span<const RowKey> keys) {
-    if (entries_->is_on_disk()) fetch_from_disk(keys);
+    entries_->fetch_all(keys);
+    if (time_to_live_) erase_expired_among(keys);
   }
-  /// Its life starts anew. Must be called for each entry that is made.
+  /// Restarts its time to live. Must be called for each entry that is made.
   void prolong(Slot slot) {
     if (time_to_live_) prolong(slot, context_.now());
   }
@@ -39,17 +40,17 @@ class ExpiringTable {
   void expire(ProcessingTime now);
 
  private:
-  void fetch_from_disk(std::span<const RowKey> keys);
+  void declare_last_uses(const std::string& name);
+  std::int64_t deadline_of(std::string_view last_use) const;
+  void set_timer(const RowTable& last_uses, Slot use);
+  void erase_expired_among(std::span<const RowKey> keys);
   void expire_in_memory(ProcessingTime now);
-  void on_restored(const RowTable& table, Slot slot);
-  void on_forgetting(const RowTable& table, Slot slot);
 
   OperatorContext& context_;
   std::optional<Duration> time_to_live_;
-  std::int64_t end_of_restored_ = 0;  // no life ends before
-  SlotTimers ends_;                   // of the entries in memory
   RowTable* entries_ = nullptr;
-  RowTable* stored_ends_ = nullptr;  // if entries expire and may go to disk
+  RowTable* last_uses_ = nullptr;  // null without a time to live
+  SlotTimers deadlines_;           // by the slots of last_uses_
 };
 
 }  // namespace weir::rows

@@ -1,15 +1,19 @@
 #include <weir/rows/counted_rows.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstring>
+
+#include <weir/state/stored_time_to_live.hpp>
 
 namespace weir::rows {
 
 CountedRows::CountedRows(OperatorState& state, const std::string& name) {
+  static_assert(offsetof(Value, until) == kDeadlineOffset);
   constexpr std::size_t kUsualRowBytes = 40;  // with its key: some numbers and a short text
   const auto end_of_life = [](std::string_view, std::string_view value) {
     const std::int64_t until = read(value).until;
-    return until == kLatestTime ? RowTable::Due() : until;
+    return is_endless(until) ? RowTable::Due() : until;
   };
   table_ = &RowTable::declare(state, name,
                               {.usual_bytes = sizeof(Value) + kUsualRowBytes,
@@ -35,11 +39,11 @@ void CountedRows::link(Slot slot, const Value& value) {
   links_[slot] = {newest, oldest};
   links_[newest].later = slot;
   links_[oldest].earlier = slot;
-  if (value.until != kLatestTime) ends_.set(slot, value.until);
+  if (!is_endless(value.until)) ends_.set(slot, value.until);
 }
 
 void CountedRows::unlink(Slot slot, const Value& value) {
-  if (value.until != kLatestTime) ends_.cancel(slot);
+  if (!is_endless(value.until)) ends_.cancel(slot);
   const Links links = links_[slot];
   if (links.later == slot) return oldest_.erase(value.key_hash, slot);
   links_[links.earlier].later = links.later;
@@ -67,7 +71,8 @@ bool CountedRows::change(const RowKey& key, std::string_view row, const Change& 
   const Value value{old.count + 1, change.partners, change.until, static_cast<std::uint32_t>(key.hash)};
   write(slot, value);
   if (is_new) link(slot, value);
-  else if (value.until != old.until) ends_.set(slot, value.until);
+  else if (!is_endless(value.until)) ends_.set(slot, value.until);
+  else if (!is_endless(old.until)) ends_.cancel(slot);
   return is_new;
 }
 

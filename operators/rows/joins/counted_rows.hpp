@@ -20,6 +20,8 @@ namespace weir::rows {
 
 class CountedRows {
  public:
+  static constexpr std::size_t kDeadlineOffset = 2 * sizeof(std::int64_t);  // bytes, in a value
+
   /// Declares its table. The state must not be used once this is gone.
   CountedRows(OperatorState& state, const std::string& name);
   CountedRows(const CountedRows&) = delete;
@@ -28,7 +30,7 @@ class CountedRows {
   struct Change {
     Sign sign = 1;
     std::int64_t partners = 0;         // that the row has now
-    std::int64_t until = kLatestTime;  // the end of its life
+    std::int64_t until = kLatestTime;  // its deadline: see stored_deadlines.hpp
   };
   /// Adds a row or takes one back. True if it is the first such row, or was the last. Taking back what is not there does nothing.
   bool change(const RowKey& key, std::string_view row, const Change& change);

@@ -4,6 +4,7 @@
 
 #include <weir/operators/wake_first.hpp>
 #include <weir/rows/entry_chunks.hpp>
+#include <weir/state/stored_time_to_live.hpp>
 
 namespace weir::rows {
 
@@ -22,7 +23,7 @@ RowTable::Options PagedRowLog::table_options() {
   RowTable::OnDisk disk{.by_partition = true};
   disk.due = [](std::string_view key, std::string_view value) {
     const std::int64_t time = PagedKeys::is_mark(key) ? kLatestTime : PagedRow::of(value).time;
-    return time == kLatestTime ? RowTable::Due() : time;
+    return is_endless(time) ? RowTable::Due() : time;
   };
   disk.translate = [this](const StateChunk& chunk, const ChunkSink& sink) { translate(chunk, sink); };
   disk.settle = [this] { erase_passed(); };
@@ -58,7 +59,7 @@ void PagedRowLog::enqueue(const RowTable& table, Slot slot) {
   if (PagedKeys::is_mark(table.key(slot).bytes)) return;
   const Queued queued{PagedRow::of(table.value(slot)).time, PagedKeys::number_of(table.key(slot).bytes), slot};
   next_number_ = std::max(next_number_, queued.number + 1);
-  if (queued.time == kLatestTime) return;
+  if (is_endless(queued.time)) return;
   queue_.push_back(queued);
   std::ranges::push_heap(queue_, std::greater());
 }

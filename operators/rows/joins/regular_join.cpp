@@ -9,6 +9,7 @@
 #include <weir/rows/join_input.hpp>
 #include <weir/rows/join_output.hpp>
 #include <weir/rows/row_log.hpp>
+#include <weir/rows/stored_deadlines.hpp>
 #include <weir/rows/withheld_rows.hpp>
 
 namespace weir::rows {
@@ -17,12 +18,19 @@ namespace {
 /// The stored rows of a side: a log where they and their partners only come, counted rows otherwise.
 class KeptSide {
  public:
-  void open(OperatorState& state, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
+  void open(OperatorContext& context, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
     const bool loses_partners = counts_partners(spec.type, side) && spec.sides[1 - side].type->has_signs();
     const bool each_once = !makes_pairs(spec.type) && side == kRightSide;
     const std::string name = spec.state_of(side);
-    if (spec.sides[side].type->has_signs() || loses_partners || each_once) counted_.emplace(state, name + ", counted");
-    else log_ = &JoinLog::declare(state, name + (retention.until && !retention.time_to_live ? ", until the watermark" : ""));
+    if (spec.sides[side].type->has_signs() || loses_partners || each_once) {
+      declare_entry_deadlines(context, name + ", counted", retention.time_to_live, CountedRows::kDeadlineOffset);
+      counted_.emplace(context.state(), name + ", counted");
+    } else if (retention.until && !retention.time_to_live) {
+      log_ = &JoinLog::declare(context.state(), name + ", until the watermark");
+    } else {
+      declare_log_deadlines(context, name, retention.time_to_live);
+      log_ = &JoinLog::declare(context.state(), name);
+    }
   }
   JoinLog* log() const { return log_; }
   CountedRows& counted() { return *counted_; }
@@ -58,12 +66,13 @@ class RegularJoin final : public ContextOperator {
     ContextOperator::open(context);
     output_.open(context);
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      kept_[side].open(context.state(), spec_, side, retention_[side]);
+      kept_[side].open(context, spec_, side, retention_[side]);
       const bool rows_stay = context.state().scope().disk == nullptr;
       if (rows_stay && HotPartners::helps(spec_)) hot_[side].emplace(spec_, side, kept_[side].stored(), output_);
       if (at_end_ && counts_partners(spec_.type, side) && spec_.type != JoinType::Semi)
         unmatched_[side].emplace(context.state(), spec_.state_of(side) + ", without a partner");
     }
+    if (lives_end()) context.wake_at(context.now());  // restored rows expire also without input
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
@@ -77,7 +86,7 @@ class RegularJoin final : public ContextOperator {
     const RowBatch& in = rows_of(*batch);
     inputs_[side].assign(in);
     for (KeptSide& kept : kept_) kept.fetch(inputs_[side].keys());
-    if (lives_end()) expire(context().now(), std::numeric_limits<std::size_t>::max());
+    expire(context().now(), std::numeric_limits<std::size_t>::max());
     output_.begin(side, in.columns, in.size());
     std::size_t row = 0;
     for (std::size_t seen = 0; row < in.size() && seen < kPartnersPerCall && (row == 0 || !context().output_full());) {
@@ -128,8 +137,8 @@ class RegularJoin final : public ContextOperator {
   void expire(ProcessingTime now, std::size_t most) {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       const std::optional<Duration>& life = retention_[side].time_to_live;
+      end_of_life_[side] = std::max(end_of_life_[side], (now + life.value_or(kEndlessLife)).ms);
       if (!life) continue;
-      end_of_life_[side] = std::max(end_of_life_[side], (now + *life).ms);
       if (JoinLog* log = kept_[side].log()) {
         if (log->forget(now.ms) == Progress::More) context().wake_at(now);
       } else if (const auto next = kept_[side].counted().expire(now.ms, most)) {
@@ -235,8 +244,6 @@ class RegularJoin final : public ContextOperator {
     }
   }
 
-  std::int64_t end_of_life(std::uint32_t side) const { return retention_[side].time_to_live ? end_of_life_[side] : kLatestTime; }
-
   void keep(const RowBatch& in, std::uint32_t side, const Probe& probe, std::int64_t matches) {
     JoinInput& input = inputs_[side];
     const Retention& retention = retention_[side];
@@ -247,7 +254,7 @@ class RegularJoin final : public ContextOperator {
       change_counted(in, side, probe.row, matches);
       return;
     }
-    std::int64_t until = end_of_life(side);
+    std::int64_t until = end_of_life_[side];
     if (goes_by_watermark(side)) {
       const Vector& times = in.column(retention.until->column);
       if (times.is_null(probe.row)) return;
@@ -263,7 +270,7 @@ class RegularJoin final : public ContextOperator {
   bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t matches) {
     const RowKey& key = inputs_[side].key(row);
     const std::string_view packed = inputs_[side].packed(row);
-    const bool is_only = kept_[side].counted().change(key, packed, {in.sign(row), matches, end_of_life(side)});
+    const bool is_only = kept_[side].counted().change(key, packed, {in.sign(row), matches, end_of_life_[side]});
     if (hot_[side] && is_only && in.sign(row) > 0) hot_[side]->added(in, row, key, {packed});
     return is_only;
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstring>
 #include <memory>
 #include <utility>
@@ -9,6 +10,7 @@
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/packed_emitter.hpp>
 #include <weir/rows/slot_timers.hpp>
+#include <weir/rows/stored_deadlines.hpp>
 #include <weir/rows/withheld_rows.hpp>
 
 namespace weir::rows {
@@ -20,6 +22,7 @@ class SetOperator final : public ContextOperator {
 
   void open(OperatorContext& context) override {
     ContextOperator::open(context);
+    declare_entry_deadlines(context, "counts", spec_.time_to_live, offsetof(Counts, until));
     table_ = &RowTable::declare(context.state(), "counts",
                                 {.usual_bytes = 2 * sizeof(Counts),
                                  .forgetting = [this](const RowTable&, Slot slot) { cancel_end(slot); },
@@ -36,9 +39,11 @@ class SetOperator final : public ContextOperator {
 
   void process(BatchPtr batch, std::uint32_t input) override {
     const RowBatch& in = rows_of(*batch);
-    const ProcessingTime until = spec_.time_to_live ? context().now() + *spec_.time_to_live : ProcessingTime::max();
+    const ProcessingTime now = context().now();
+    const ProcessingTime until = now + spec_.time_to_live.value_or(kEndlessLife);
     keys_.assign(in, spec_.key);
     table_->prefetch(keys_.all());
+    expire(now);
     RowNumbers changed;
     std::vector<Sign> signs;
     for (std::uint32_t row = 0; row < in.size(); ++row) {
@@ -67,7 +72,7 @@ class SetOperator final : public ContextOperator {
 
   Progress on_processing_time(ProcessingTime now) override {
     ends_.wake_some(now.ms);
-    for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) table_->erase(slot);
+    expire(now);
     wake_for_ends();
     return Progress::Done;
   }
@@ -80,10 +85,11 @@ class SetOperator final : public ContextOperator {
 
   RowTable::OnDisk on_disk() const {
     if (!spec_.time_to_live) return {};
-    return {.due = [](std::string_view, std::string_view value) {
-      const std::int64_t until = read(value).until;
-      return until == ProcessingTime::max().ms ? RowTable::Due() : until;
-    }};
+    return {.due = [](std::string_view, std::string_view value) { return read(value).until; }};
+  }
+
+  void expire(ProcessingTime now) {
+    for (Slot slot = ends_.take_due(now.ms); slot != kNoSlot; slot = ends_.take_due(now.ms)) table_->erase(slot);
   }
 
   void wake_for_ends() {
@@ -127,7 +133,7 @@ class SetOperator final : public ContextOperator {
   }
 
   void set_end(Slot slot, std::int64_t until) {
-    if (!spec_.time_to_live || until == ProcessingTime::max().ms) return;
+    if (!spec_.time_to_live) return;
     ends_.set(slot, until);
     context().wake_at({until});
   }

@@ -29,10 +29,12 @@ class TemporalJoin final : public ContextOperator {
     if (spec_.remembers_versions) {
       joined_.emplace(context, spec_.join.state_of(kLeftSide) + ", joined with " + spec_.join.state_of(kRightSide), spec_.time_to_live);
     }
+    erase_stored_deletions();
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
     for (JoinLog* log : waiting_) log->catch_up();
+    erase_stored_deletions();
   }
 
   void process(BatchPtr batch, std::uint32_t side) override {
@@ -114,14 +116,27 @@ class TemporalJoin final : public ContextOperator {
   JoinedVersions::Version version_at(const RowKey& key, std::int64_t time) {
     const Slot slot = versions_->find(key);
     if (slot == kNoSlot || time_of(slot) > time) return std::nullopt;
+    if (is_deletion(slot)) {
+      lives_->erase(slot);
+      return std::nullopt;
+    }
     lives_->prolong(slot);
-    const std::string_view version = versions_->value(slot).substr(kTimeBytes);
-    return static_cast<Sign>(version.front()) < 0 ? JoinedVersions::Version() : version.substr(1);
+    return versions_->value(slot).substr(kTimeBytes + 1);
+  }
+
+  /// Releases up to 0.11 have stored a deletion as the version of its key.
+  bool is_deletion(Slot slot) const { return static_cast<Sign>(versions_->value(slot).at(kTimeBytes)) < 0; }
+  /// Those on disk are erased when their keys are used.
+  void erase_stored_deletions() {
+    for (Slot slot = 0; slot < versions_->slots(); ++slot) {
+      if (versions_->is_live(slot) && is_deletion(slot)) lives_->erase(slot);
+    }
   }
 
   void put_version(const RowKey& key, std::int64_t time, std::string_view signed_row) {
     const auto [slot, is_new] = versions_->find_or_add(key);
     if (!is_new && time_of(slot) > time) return;
+    if (static_cast<Sign>(signed_row.front()) < 0) return lives_->erase(slot);
     const std::span<char> version = versions_->resize(slot, kTimeBytes + signed_row.size());
     std::memcpy(version.data(), &time, kTimeBytes);
     std::memcpy(version.data() + kTimeBytes, signed_row.data(), signed_row.size());

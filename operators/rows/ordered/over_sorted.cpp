@@ -135,6 +135,7 @@ class OverSorted final : public PartitionedOperator {
       if (!sorted_.note(taken).empty()) out_.add(-1, sorted_.row_and_note(taken));
       changed_.emplace_back(partition, taken);
     }
+    if (in.sign(row) < 0 && partitioning().time_to_live) sorted_.note_write(partition, now);
     written(partition, now);
   }
 

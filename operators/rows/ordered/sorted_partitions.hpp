@@ -68,6 +68,10 @@ class SortedPartitions {
 
   const Head& head(Slot row) const { return head_in<Head>(table_->value(row)); }
   Head& edit_head(Slot row) { return head_in<Head>(table_->edit(row)); }
+  /// Stores the time of a write that adds no row in a row that stays, so that a restored partition expires when it would have.
+  void note_write(Slot partition, std::int64_t time) {
+    if (!rows(partition).empty()) edit_head(rows(partition).at(0)).time = time;
+  }
   std::string_view row(Slot row) const { return table_->value(row).substr(sizeof(Head), head(row).row_bytes); }
   std::string_view note(Slot row) const { return table_->value(row).substr(sizeof(Head) + head(row).row_bytes); }
   std::string_view row_and_note(Slot row) const { return table_->value(row).substr(sizeof(Head)); }

@@ -73,6 +73,7 @@ class TopRows final : public PartitionedOperator {
     if (numbered_) remember_from(partition, *position);
     else count_crossings(partition, *position, -1);
     sorted_.take(partition, *position);
+    if (partitioning().time_to_live) sorted_.note_write(partition, now_);
     written(partition, now_);
   }
 

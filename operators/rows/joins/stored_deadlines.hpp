@@ -1,0 +1,20 @@
+// Joins and set operations store a deadline with each row: its arrival plus the time to live, or plus kEndlessLife if there is none. These
+// functions make restored deadlines follow the time to live of the running job. Call them before the table is declared.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include <weir/dataflow/operator.hpp>
+#include <weir/state/stored_time_to_live.hpp>
+
+namespace weir::rows {
+
+/// For a RowTable whose values have the deadline at `offset_bytes`.
+void declare_entry_deadlines(OperatorContext& context, const std::string& table, std::optional<Duration> time_to_live,
+                             std::size_t offset_bytes);
+/// For a JoinLog whose times are deadlines.
+void declare_log_deadlines(OperatorContext& context, const std::string& log, std::optional<Duration> time_to_live);
+
+}  // namespace weir::rows
