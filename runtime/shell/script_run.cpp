@@ -10,6 +10,7 @@
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/node/exit_status.hpp>
 #include <weir/node/job_plan.hpp>
+#include <weir/node/script_edits.hpp>
 #include <weir/shell/query_runner.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/state_changes.hpp>
@@ -69,16 +70,24 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   const auto line = parse(given_.contains("state-dir") ? std::vector<std::string>() : std::vector<std::string>{"--state-dir", "-"});
   if (!line) return;
   explains_ = line->wanted == CommandLine::Wanted::Explain;
-  const Options options(line->job_options, explains_ ? Options::Mode::Explain : Options::Mode::Run);
   rows::TableConnectors connectors = python.connectors();
-  connectors.rows_to = options.get(kRowsTo, {.fallback = ""});
-  try {
-    planned_ = plan_with_options(script, options, connectors);
-  } catch (const MissingOption&) {
-    throw Failure(missing_options(described_, line->job_options));
-  }
-  prepare_jobs(std::filesystem::path(script.name).stem().string());
-  for (Job& job : jobs_) job.plan.live = options.live_options();
+  connectors.rows_to = Options(line->job_options).get(kRowsTo, {.fallback = ""});
+  const auto plan = [&](const sql::Script& planned) {
+    const Options options(line->job_options, explains_ ? Options::Mode::Explain : Options::Mode::Run);
+    try {
+      planned_ = plan_with_options(planned, options, connectors);
+    } catch (const MissingOption&) {
+      throw Failure(missing_options(described_, line->job_options));
+    }
+    jobs_.clear();
+    prepare_jobs(std::filesystem::path(script.name).stem().string());
+    for (Job& job : jobs_) job.plan.live = options.live_options();
+  };
+  plan(script);
+  // Only the plan tells where the state is.
+  sql::Script restored = script;
+  restored.stored_states = stored_joins_if_edited();
+  if (!restored.stored_states.empty()) plan(restored);
 }
 
 std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more) {
@@ -141,11 +150,31 @@ void ScriptRun::prepare_jobs(const std::string& name) {
 }
 
 // The job goes on from its state directory if that has a checkpoint, and else from the savepoint.
-void ScriptRun::check_stored_state(const Job& job) const {
+std::filesystem::path ScriptRun::stored_state_of(const Job& job) {
   const RunOptions& options = job.options;
   const bool resumes = options.start == StartMode::Resume && !state_directory_of(job.plan, options).newest().empty();
-  if (!resumes && options.from_savepoint.empty()) return;
-  tell_state_changes(changes_of_stored_state(resumes ? options.state_dir : options.from_savepoint, job.plan), accepted_);
+  return resumes ? options.state_dir : options.from_savepoint;
+}
+
+std::set<std::string> ScriptRun::stored_joins_if_edited() const {
+  std::set<std::string> all;
+  bool is_edited = false;
+  for (const Job& job : jobs_) {
+    std::set<std::string> planned;
+    for (const GraphNode& node : job.plan.graph.nodes) planned.insert(node.name);
+    const std::filesystem::path stored = joins_among(planned).empty() ? std::filesystem::path() : stored_state_of(job);
+    if (stored.empty()) continue;
+    for (const std::string& name : joins_among(stored_operators(stored))) {
+      is_edited = is_edited || !planned.contains(name);
+      all.insert(name);
+    }
+  }
+  return is_edited ? all : std::set<std::string>();
+}
+
+void ScriptRun::check_stored_state(const Job& job) const {
+  const std::filesystem::path stored = stored_state_of(job);
+  if (!stored.empty()) tell_state_changes(changes_of_stored_state(stored, job.plan), accepted_);
 }
 
 // Flink begins anew with every run, so a script that names its own directory may run again once it has finished. All jobs' state goes

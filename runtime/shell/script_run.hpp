@@ -7,6 +7,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,10 @@ class ScriptRun {
   std::optional<CommandLine> parse(const std::vector<std::string>& more);
   std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
   void prepare_jobs(const std::string& name);
+  /// Where the job's state is restored from; empty if it starts without any.
+  static std::filesystem::path stored_state_of(const Job& job);
+  /// The names of stored joins, if a job lacks one of them; otherwise empty.
+  std::set<std::string> stored_joins_if_edited() const;
   void check_stored_state(const Job& job) const;
   void begin_anew_where_due();
   void explain() const;

@@ -1,10 +1,13 @@
 #include <weir/shell/sql_support.hpp>
 
 #include <iostream>
+#include <sstream>
 #include <utility>
 
+#include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/node/api_types.hpp>
+#include <weir/node/script_edits.hpp>
 #include <weir/shell/python_job.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
@@ -13,7 +16,13 @@
 namespace weir::shell {
 namespace {
 
-sql::Script script_in(const ScriptBundle& bundle) { return {bundle.file, bundle.text, bundle.time_zone}; }
+sql::Script script_in(const ScriptBundle& bundle, const Options& options) {
+  sql::Script script{bundle.file, bundle.text, bundle.time_zone};
+  if (!options.has(kStoredJoinsOption)) return script;
+  std::istringstream lines(options.get(kStoredJoinsOption, {.help = "set by the cluster: the joins whose key order is kept"}));
+  for (std::string name; std::getline(lines, name);) script.stored_states.insert(name);
+  return script;
+}
 
 ScriptBundle read_for_cluster(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options) {
   if (file.extension() == ".py") return read_python_job(file, options);
@@ -38,7 +47,8 @@ cli::PackedJob packed_job(ScriptBundle bundle, const sql::PlannedScript& planned
 
 std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const std::map<std::string, std::string>& options) {
   try {
-    const sql::PlannedScript planned = plan_with_options(script_in(bundle), Options(options), PythonJob(bundle.python).connectors());
+    const Options given(options);
+    const sql::PlannedScript planned = plan_with_options(script_in(bundle, given), given, PythonJob(bundle.python).connectors());
     refuse_secrets(planned);
     print_notices(planned);
     std::vector<cli::PackedJob> jobs;
@@ -64,7 +74,7 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
   const auto build = [bundle, python = PythonJob(bundle.python)](const Options& options) {
     try {
       python.declare(options);
-      const sql::PlannedScript planned = plan_with_options(script_in(bundle), options, python.connectors());
+      const sql::PlannedScript planned = plan_with_options(script_in(bundle, options), options, python.connectors());
       refuse_secrets(planned);
       python.check();
       if (bundle.number >= planned.jobs().size()) throw Failure(bundle.file + " has no job number " + std::to_string(bundle.number + 1));
@@ -82,7 +92,10 @@ void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request,
   std::error_code error;
   if (!std::filesystem::is_directory(*request.from_savepoint, error)) return;  // the node compares too, but lists only what it refuses
   const PlanOptions options{.drop_state = request.drop_state.value_or(std::vector<std::string>())};
-  const Plan plan = Plan::make(job_of_bundle(job).build(Options(request.options)), options);
+  const std::set<std::string> joins = joins_among(stored_operators(*request.from_savepoint));
+  std::map<std::string, std::string> given = request.options;
+  given[kStoredJoinsOption] = joined(std::vector<std::string>(joins.begin(), joins.end()), "\n");
+  const Plan plan = Plan::make(job_of_bundle(job).build(Options(given)), options);
   tell_state_changes(changes_of_stored_state(*request.from_savepoint, plan), accepted);
 }
 

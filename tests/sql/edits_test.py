@@ -162,6 +162,27 @@ class Edits(WeirTest):
         self.save(script)
         self.assertIn("wants --accept 'result/final rows", self.go_on(script.replace("COUNT(*)", "2 * COUNT(*)"), status=2))
 
+    def test_the_conditions_of_a_join_may_change_places(self):
+        keys = ["a.k = b.k", "MOD(a.v, 2) = MOD(b.w / 10, 2)"]
+        long_keys = [f"CONCAT(CAST(a.k AS STRING), '{n * 40}') = CONCAT(CAST(b.k AS STRING), '{n * 40}')" for n in "xyz"]
+        pairs = [(a, b) for a in range(9) for b in range(9) if a % 6 == b % 6]
+        for query, conditions, rows in [
+            ("SELECT a.id, b.w / 10 AS x FROM t a JOIN t b ON {}", keys, pairs),
+            ("SELECT a.id, b.w / 10 AS x FROM t a JOIN t b ON {}", keys + long_keys, pairs),
+            ("SELECT a.id, b.w / 10 AS x FROM t a LEFT JOIN t b ON {}", [*keys, "a.v <= b.w", "a.w + b.v >= 0"], [pair for pair in pairs if pair != (6, 0)]),
+            ("SELECT a.k, COUNT(*) AS n FROM t a JOIN t b ON {} GROUP BY a.k, a.v", ["a.k = b.k", "a.v = b.v"], [(n % 3, 1) for n in range(9)]),
+        ]:
+            for stored in conditions, conditions[::-1]:
+                with self.subTest(query=query, stored=stored):
+                    script = self.edited(query.format(" AND ".join(stored)), " AND ".join(stored), " AND ".join(stored[::-1]))
+                    self.assertEqual(self.go_on(script, "--savepoint=again"), "")
+                    self.assertEqual(self.rows(), sorted(rows))
+                    self.assertEqual(self.run_script(script, "--from-savepoint=again"), "")
+
+    def test_the_keys_of_a_group_may_change_places(self):
+        self.assertEqual(self.go_on(self.edited("SELECT k, COUNT(*) AS n FROM t GROUP BY k, v / 9", "k, v / 9", "v / 9, k")), "")
+        self.assertEqual(self.rows(), [(0, 3), (1, 3), (2, 3)])
+
     def test_a_time_to_live_may_come_and_go(self):
         life = "SET 'table.exec.state.ttl' = '1 d';"
         for before, after in ("", life), (life, ""):
@@ -292,6 +313,27 @@ class Nodes(ClusterTest):
 
         self.weir("savepoint", "totals", str(self.folder / "saved"), "--wait")
         self.assert_asked_for("jobs", {"bundle": self.bundle(TOTALS), "from_savepoint": str(self.folder / "saved")})
+        self.sell()
+        self.wait_for_totals()
+        self.weir("cancel", "totals")
+
+    def test_a_join_keeps_its_state_when_its_keys_change_places(self):
+        def script(condition):
+            ones = "(SELECT DISTINCT shop, qty FROM sales)"
+            joined = f"(SELECT s.* FROM sales s JOIN {ones} o ON {condition})"
+            return self.script("totals.sql", TOTALS.replace("FROM sales", f"FROM {joined}"))
+
+        self.start_nodes(1)
+        self.weir("submit", script("s.shop = o.shop AND s.qty = o.qty"))
+        self.sell()
+        self.wait_for_totals()
+        swapped = script("s.qty = o.qty AND s.shop = o.shop")
+        self.weir("upgrade", "totals", swapped)
+        self.sell()
+        self.wait_for_totals()
+        self.weir("savepoint", "totals", str(self.folder / "saved"), "--wait")
+        self.weir("cancel", "totals")
+        self.weir("submit", swapped, "--from-savepoint", str(self.folder / "saved"))
         self.sell()
         self.wait_for_totals()
         self.weir("cancel", "totals")

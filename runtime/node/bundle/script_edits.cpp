@@ -103,6 +103,21 @@ StateOutline stored_outline(const CheckpointStore& store, const OperatorParts& s
 
 }  // namespace
 
+std::set<std::string> stored_operators(const std::filesystem::path& directory) {
+  std::set<std::string> names;
+  const auto take = [&](const Manifest& manifest) -> Result<void> {
+    for (const OperatorParts& stored : manifest.operators) names.insert(stored.name);
+    return {};
+  };
+  open_to_read(directory)->newest(take).or_throw();
+  return names;
+}
+
+std::set<std::string> joins_among(std::set<std::string> operators) {
+  std::erase_if(operators, [](const std::string& name) { return name.find("join ") == std::string::npos; });
+  return operators;
+}
+
 std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now) {
   std::vector<std::string> notes;
   for (const auto& [name, state] : now.operators) {

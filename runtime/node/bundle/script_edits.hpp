@@ -3,12 +3,22 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
 #include <weir/node/job_outline.hpp>
 
 namespace weir {
+
+/// The option by which a node tells a script the names of its stored joins, one per line. A join whose conditions an edit has reordered
+/// keeps its state only if it is planned with these.
+inline constexpr const char* kStoredJoinsOption = "stored-joins";
+
+/// The operators of the newest checkpoint of a state directory or savepoint. Throws Failure when that cannot be read.
+std::set<std::string> stored_operators(const std::filesystem::path& directory);
+/// The names of joins among those of operators.
+std::set<std::string> joins_among(std::set<std::string> operators);
 
 /// What only scripts need beside the comparison of each operator: state that would lose rows which it never had, and state that
 /// has only got another name.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/text.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/node/admin_api.hpp>
 #include <weir/node/script_edits.hpp>
@@ -22,6 +23,20 @@ Result<void> check_saved_state(const api::SubmitRequest& request, const JobOutli
   } catch (const Failure&) {
     return {};
   }
+}
+
+std::set<std::string> saved_operators(const std::filesystem::path& savepoint) {
+  try {
+    return stored_operators(savepoint);
+  } catch (const Failure&) {
+    return {};
+  }
+}
+
+std::set<std::string> operators_of(const JobOutline& outline) {
+  std::set<std::string> names;
+  for (const auto& [name, state] : outline.operators) names.insert(name);
+  return names;
 }
 
 api::SubmitRequest with_defaults(api::SubmitRequest request, const api::SubmitRequest& defaults) {
@@ -63,6 +78,8 @@ Result<api::SubmitRequest> JobRoutes::checked(api::SubmitRequest request) {
   if (!job) return job.error();
   request.writes = std::move(job->writes);
   if (request.from_savepoint && is_of_script(*mark) && options_.outline) {
+    if (const auto joins = stored_joins_for({request, file}, saved_operators(*request.from_savepoint)))
+      request.options[kStoredJoinsOption] = *joins;
     const auto now = bundles_.outline(*file, request);
     if (!now) return now.error();
     if (const auto fits = check_saved_state(request, *now); !fits) return fits.error();
@@ -87,14 +104,32 @@ HttpAnswer JobRoutes::change(const HttpCall& call) {
   const Version before{
       {.bundle = job.bundle, .options = job.options, .parallelism = job.parallelism, .key_groups = job.key_groups, .writes = {}},
       bundles_.file(job.bundle)};
-  const Version now{after_change(before.job, *request), request->bundle ? bundles_.file(*request->bundle) : before.file};
+  Version now{after_change(before.job, *request), request->bundle ? bundles_.file(*request->bundle) : before.file};
   if (now.file) {  // otherwise its workers look at it
     auto made = bundles_.check(*now.file, now.job);
     if (!made) return bad_request(made.error());
     request->writes = std::move(made->writes);
+    const auto mark = bundles_.mark(*now.file);
+    const auto old = options_.outline && mark && is_of_script(*mark) ? outline(before) : Result<JobOutline>(JobOutline());
+    if (const auto joins = old ? stored_joins_for(now, operators_of(*old)) : std::nullopt)
+      request->options[kStoredJoinsOption] = now.job.options[kStoredJoinsOption] = *joins;
   }
   if (options_.outline) request->effects = effects(before, now, request->drop_state.value_or(std::vector<std::string>()));
   return cluster_.ask({.method = "POST", .path = call.path, .body = api::to_json(*request), .socket = call.socket});
+}
+
+std::optional<std::string> JobRoutes::stored_joins_for(Version script, const std::set<std::string>& stored) const {
+  const std::set<std::string> joins = joins_among(stored);
+  if (joins.empty()) return std::nullopt;
+  const auto count_kept = [&] {
+    const auto planned = outline(script);
+    return std::ranges::count_if(joins, [&](const std::string& name) { return planned && planned->operators.contains(name); });
+  };
+  const auto kept = count_kept();
+  if (kept == std::ssize(joins)) return std::nullopt;
+  const std::string lines = joined(std::vector<std::string>(joins.begin(), joins.end()), "\n");
+  script.job.options[kStoredJoinsOption] = lines;
+  return count_kept() > kept ? std::optional(lines) : std::nullopt;
 }
 
 Result<JobOutline> JobRoutes::outline(const Version& version) const {

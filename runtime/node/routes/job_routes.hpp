@@ -22,6 +22,8 @@ class JobRoutes {
   };
 
   Result<api::SubmitRequest> checked(api::SubmitRequest request);
+  /// The value of kStoredJoinsOption with which a script keeps more of these operators' state; nothing if it needs none, or no other.
+  std::optional<std::string> stored_joins_for(Version script, const std::set<std::string>& stored) const;
   Result<JobOutline> outline(const Version& version) const;
   api::StateEffects effects(const Version& before, const Version& now, const std::vector<std::string>& drop_state) const;
 

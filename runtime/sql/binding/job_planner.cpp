@@ -137,11 +137,13 @@ bool JobPlanner::bounded() const {
                              [](const RelationPtr& relation) { return !relation->inputs().empty() || relation->facts().bounded; });
 }
 
-PlannedJob JobPlanner::plan() {
+PlannedJob JobPlanner::plan(std::set<std::string> stored_states) {
   const Place place = empty() ? Place() : parts_->plan.sinks.front()->place();
   return at_place(place, [&] {
     const LogicalPlan plan = optimise(parts_->plan);
     GraphBuilder builder;
+    for (const auto& [planned, stored] : parts_->state_names) stored_states.insert(planned);
+    builder.set_stored_states(std::move(stored_states));
     for (const auto& [relation, owner] : plan.owners) builder.set_owner(*relation, owner);
     if (std::ranges::any_of(plan.sinks, has_several_watermarks)) builder.set_watermarks_meet();
     if (!parts_->sets_parallelism) builder.keep_in_one_task(racing_with_windows(plan.sinks));

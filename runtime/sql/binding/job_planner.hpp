@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,8 +60,8 @@ class JobPlanner {
   /// Whether all that they read has an end.
   bool bounded() const;
 
-  /// Of all statements that were added.
-  PlannedJob plan();
+  /// Of all statements that were added. `stored_states` is as in Script.
+  PlannedJob plan(std::set<std::string> stored_states = {});
   /// Those since the last call, each once.
   std::vector<Notice> take_notices();
 

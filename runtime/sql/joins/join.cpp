@@ -7,6 +7,7 @@
 #include <weir/sql/calc.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/join_text.hpp>
+#include <weir/sql/stored_join_order.hpp>
 
 namespace weir::sql {
 namespace {
@@ -177,7 +178,8 @@ Description Join::describe() const { return describe_join(clause_, plan_); }
 RowStream Join::build(GraphBuilder& builder) const {
   ColumnList results = results_;
   if (clause_.type == JoinType::Mark) std::ranges::replace(results, clause_.first_column(kRightSide), clause_.width());
-  return add_join(builder, {clause_, plan_, std::move(results), row_type()});
+  const NamedJoinPlan named = in_stored_order(builder, clause_, plan_);
+  return add_join(builder, {clause_, named.plan, std::move(results), row_type(), named.name});
 }
 
 }  // namespace weir::sql

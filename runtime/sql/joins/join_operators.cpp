@@ -203,11 +203,7 @@ RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
   } catch (const rows::TableError& error) {
     scan.table().table.fail(error, clause.place);
   }
-  return builder.add({.name = builder.state_name(name_of_join(clause, join.plan)),
-                      .make = server_lookup(std::move(spec)),
-                      .inputs = {in},
-                      .type = join.output,
-                      .starts_task = true});
+  return builder.add({.name = join.name, .make = server_lookup(std::move(spec)), .inputs = {in}, .type = join.output, .starts_task = true});
 }
 
 }  // namespace
@@ -228,7 +224,7 @@ RowStream add_join(GraphBuilder& builder, const JoinToBuild& join) {
 
   const std::array sides{build_side(builder, join, kLeftSide), build_side(builder, join, kRightSide)};
   const rows::JoinSpec spec = spec_of_join(join, sides);
-  NewOperator made{.name = builder.state_name(name_of_join(clause, join.plan)), .make = {}, .inputs = {}, .type = join.output};
+  NewOperator made{.name = join.name, .make = {}, .inputs = {}, .type = join.output};
   if (looks_up) {
     made.inputs = {stream_of_lookup(clause, sides[kLeftSide]), broadcast(sides[kRightSide].stream)};
     made.make = rows::bounded_lookup({spec, made.inputs.front().dealt_by});

@@ -14,6 +14,7 @@ struct JoinToBuild {
   const JoinPlan& plan;
   ColumnList results;  // as in rows::JoinSpec
   rows::RowTypePtr output;
+  std::string name;  // of its state
 };
 
 /// Throws SqlError for a join that cannot run.

@@ -80,13 +80,15 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
   return description;
 }
 
+std::string text_of_join_key(const JoinClause& clause, const JoinKey& key) {
+  return clause.side(kLeftSide).text_of(key.values[kLeftSide]) + (key.null_matches ? " is " : " = ") +
+         clause.side(kRightSide).text_of(key.values[kRightSide]);
+}
+
 std::string name_of_join(const JoinClause& clause, const JoinPlan& plan) {
   std::string name = verb_of_join(clause, plan);
   const char* separator = " ";
-  for (const JoinKey& key : plan.keys) {
-    name += std::exchange(separator, ", ") + clause.side(kLeftSide).text_of(key.values[kLeftSide]) + (key.null_matches ? " is " : " = ") +
-            clause.side(kRightSide).text_of(key.values[kRightSide]);
-  }
+  for (const JoinKey& key : plan.keys) name += std::exchange(separator, ", ") + text_of_join_key(clause, key);
   if (plan.way == JoinPlan::Way::Lookup) return name;
   if (plan.way != JoinPlan::Way::Regular) {
     name += " by " + clause.side(kLeftSide).text_of(ColumnList{plan.times[kLeftSide]}) + ", " +

@@ -79,7 +79,7 @@ RowStream GraphBuilder::add(NewOperator spec) {
 
 RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs, rows::RowTypePtr type) {
   const auto id = static_cast<NodeId>(graph_.nodes.size());
-  const std::string wanted = shortened(node.name, kLongestName);
+  const std::string wanted = node_name(node.name);
   node.name = next_name(wanted);
   if (node.name != wanted) ++names_[wanted];
   ++names_[node.name];
@@ -163,6 +163,8 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
   if (input.stream.type->has_signs()) return rows::key_routing(first_columns(input.stream.type->fields().size()));
   return rebalance_routing();
 }
+
+std::string GraphBuilder::node_name(std::string name) { return shortened(std::move(name), kLongestName); }
 
 std::string GraphBuilder::next_name(const std::string& name) const {
   const auto taken = names_.find(name);

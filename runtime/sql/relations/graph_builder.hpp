@@ -81,6 +81,8 @@ class GraphBuilder {
   std::string state_name(const std::string& what) const;
   std::string state_name(const std::string& verb, const Relation& keyed, const ColumnList& keys) const;
 
+  /// The name as a node has it, before it is numbered: a long one is truncated.
+  static std::string node_name(std::string name);
   /// The name that add() would give a node of this name now.
   std::string next_name(const std::string& name) const;
 
@@ -91,6 +93,9 @@ class GraphBuilder {
   bool watermarks_meet() const { return watermarks_meet_; }
   /// Says, before anything is built, whose keyed operators have one task.
   void keep_in_one_task(std::set<const Relation*> relations) { in_one_task_ = std::move(relations); }
+  /// Says, before anything is built, the names of the states that the job may be restored from.
+  void set_stored_states(std::set<std::string> names) { stored_states_ = std::move(names); }
+  const std::set<std::string>& stored_states() const { return stored_states_; }
   /// Of a relation that was built: how rows reach its operators, for EXPLAIN.
   std::vector<std::string> exchanges_of(const Relation& relation) const;
   /// The sources, and the operators that were named by state_name(), by the relations that added them.
@@ -110,6 +115,7 @@ class GraphBuilder {
   std::map<const Relation*, std::vector<NodeId>> states_;
   std::map<std::string, int> names_;  // how often each was asked for
   std::set<const Relation*> in_one_task_;
+  std::set<std::string> stored_states_;
   std::vector<NodeId> funnels_;
   const Relation* building_ = nullptr;
   bool watermarks_meet_ = false;

@@ -202,7 +202,8 @@ class ScriptPlanner {
     const std::unique_ptr<JobPlanner> ended = std::exchange(job_, std::make_unique<JobPlanner>(connectors_));
     read_.clear();
     written_.clear();
-    if (!ended->empty() && errors_.empty()) planned_.steps.push_back({.job = ScriptJob{ended->plan(), job_settings_, job_place_}});
+    if (!ended->empty() && errors_.empty())
+      planned_.steps.push_back({.job = ScriptJob{ended->plan(script_.stored_states), job_settings_, job_place_}});
     take_notices(*ended);
   }
 

@@ -8,6 +8,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,8 @@ struct Script {
   std::string name;  // in messages
   std::string text;
   std::string time_zone = "UTC";  // until SET says otherwise
+  /// The names of the states that its jobs are restored from. A join orders its keys as its stored state does.
+  std::set<std::string> stored_states = {};
 };
 
 struct ScriptJob {
