@@ -25,6 +25,8 @@ struct Load {
   std::chrono::nanoseconds cost{0};  // of a record in the slow step
   Duration longest_wait{0};          // in the pipeline beside
   bool beats = true;                 // that pipeline goes on
+  std::size_t requests = 0;          // of a RemoteSink
+  std::size_t written = 0;           // records, by those
 
   Orders slow(const Orders& orders, Fuse fuse = Fuse::Yes) {
     return orders.map([this](const Event& order) { return time.spend(cost), order; }, {.name = "slow", .fuse = fuse});
@@ -78,6 +80,25 @@ struct SlowReport {
   void process(auto& window, auto& out) {
     load->time.spend(load->cost);
     out(Event{window.key, static_cast<std::int64_t>(window.elements.size()), window.window.start.ms, {}, {}, window.window.start});
+  }
+};
+
+/// Makes one request for a batch of any size.
+struct RemoteSink {
+  Load* load;
+
+  struct Writer final : SinkWriter<Event> {
+    explicit Writer(Load& load) : load(load) {}
+    void write(Batch<Event>& batch) override {
+      load.time.spend(load.cost);
+      ++load.requests;
+      load.written += batch.size();
+    }
+    Load& load;
+  };
+  template <class T>
+  std::unique_ptr<SinkWriter<T>> make() const {
+    return std::make_unique<Writer>(*load);
   }
 };
 
@@ -247,4 +268,27 @@ TEST_CASE("a job whose step becomes slow while its channels are full is rescaled
   overloaded.job.run_for(1s);
   CHECK(overloaded.load.longest_wait.count() < 200);
   overloaded.check_results(shape);
+}
+
+TEST_CASE("a sink whose requests have a fixed cost gets large batches") {
+  const std::map<std::string, std::function<Orders(const Orders&)>> steps = {
+      {"a source", [](const Orders& in) { return in; }},
+      {"a keyed edge", keyed},
+      {"a keyed step", folded},
+      {"a keyed step and a keyed edge", [](const Orders& in) { return keyed(folded(in)); }},
+      {"a flat_map", [](const Orders& in) { return items(folded(in), 3); }},
+  };
+  for (const auto& [name, step] : steps) {
+    for (const Duration cost : {4ms, 20ms, 200ms}) {
+      Load load{{}, cost};
+      auto splits = std::make_shared<Splits>(2);
+      for (std::int64_t n = 0; n < 20'000; ++n) (*splits)[n % 2].push_back({n % 1200, 1, n, {}, {}, EventTime{n}});
+      Pipeline pipeline("remote");
+      step(pipeline.source("orders", SplitSource{splits, std::make_shared<std::mt19937_64>(1)})).sink("remote", RemoteSink{&load});
+      Ledger ledger;
+      TimedJob(pipeline.graph(), 2, load.time, ledger).run_to_end();
+      INFO("behind ", name, ", at ", cost.count(), " ms: ", load.requests, " requests for ", load.written);
+      CHECK(load.written / load.requests > 20);
+    }
+  }
 }

@@ -4,8 +4,10 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
+#include <weir/dataflow/call_cost.hpp>
 #include <weir/operators/typed_operator.hpp>
 #include <weir/rows/row_batch.hpp>
 
@@ -17,15 +19,15 @@ class GatheringOperator : public ContextOperator {
     const bool is_full = batch->size() >= kFullRows;
     if (held_) batch->type().append(*batch, *held_);
     else held_ = std::move(batch);
-    if (is_full && held_->size() < wanted_rows_) context().wake_at(context().now() + kLongestWait);
+    if (is_full && held_->size() < std::min(wanted_rows_, affordable_rows_)) context().wake_at(context().now() + kLongestWait);
     else release();
   }
 
   Progress on_watermark(EventTime) final { return release(); }
   Progress on_processing_time(ProcessingTime) final { return release(); }
   void on_idle() final { release(); }
-  void before_snapshot(CheckpointId) final { release(); }
-  Progress finish() final { return release(); }
+  void before_snapshot(CheckpointId) override { release(); }
+  Progress finish() override { return release(); }
   bool drained() const final { return held_ == nullptr; }
 
  protected:
@@ -37,6 +39,7 @@ class GatheringOperator : public ContextOperator {
   static constexpr std::size_t kMostRows = 65536;  // columns of numbers still fit into a core's cache
   static constexpr Duration kQuickCall{2};         // in a longer one the price of calling does not count
   static constexpr Duration kLongestWait{5};
+  static constexpr Duration kLongestCall{300};  // of gathered rows, unless the fixed cost of a call justifies more
 
   Progress release() {
     if (const BatchPtr in = std::exchange(held_, nullptr)) {
@@ -50,12 +53,16 @@ class GatheringOperator : public ContextOperator {
   }
 
   void adapt(std::size_t rows, Duration took) {
+    cost_.observe(rows, std::chrono::nanoseconds(took).count());
+    affordable_rows_ = std::max(cost_.least_records(), rows * static_cast<std::size_t>(kLongestCall / std::max(took, Duration(1))));
     if (took > 4 * kQuickCall) wanted_rows_ = std::max(kFewestRows, wanted_rows_ / 2);
     else if (took <= kQuickCall && rows >= wanted_rows_) wanted_rows_ = std::min(kMostRows, wanted_rows_ * 2);
   }
 
   BatchPtr held_;
   std::size_t wanted_rows_ = kFewestRows;
+  CallCost cost_;
+  std::size_t affordable_rows_ = kMostRows;
 };
 
 }  // namespace weir::rows

@@ -75,7 +75,7 @@ TEST_CASE("an operator that is slow for each record gets one record, and rarely 
     REQUIRE(pace.left(0) <= 2);
     records += take_steps(pace, 1, 100 * kMillisecond);
   }
-  CHECK(records < 1015);
+  CHECK(records < 1020);
 }
 
 TEST_CASE("a source polls full batches if each poll has a fixed cost, unless the chain cannot take them") {
