@@ -102,6 +102,7 @@ class IntegerSumCell final : public Aggregator {
       const std::int64_t count = count_in(group.cells + offset);
       const auto sum = load_cell<std::int64_t>(group.cells + offset + kWordBytes);
       if (count <= 0 && call.kind != AggregateKind::Sum0) out.push_null();
+      else if (std::is_same_v<T, std::int32_t> && call.type.id == TypeId::BigInt) out.push(sum);
       else out.push(static_cast<T>(cut_to(call.type.id, call.kind == AggregateKind::Avg ? sum / count : sum)));
     }
   }

@@ -21,11 +21,15 @@ struct AggregateName {
   std::string_view takes = {};  // for the message about an argument's type
 };
 
+// A SUM whose result is a BIGINT for every type of integer. Its state is that of SUM, which has 64 bits anyway.
+constexpr std::string_view kWideSum = "$SUM64";
+
 // Plans call a kind by its first name.
 constexpr std::array<AggregateName, 22> kAggregateNames = {{
     {"COUNT", AggregateKind::Count, 64},
     {"APPROX_COUNT_DISTINCT", AggregateKind::Count},  // counts exactly
     {"SUM", AggregateKind::Sum, 1, "a number"},
+    {kWideSum, AggregateKind::Sum, 1, "a number"},
     {"$SUM0", AggregateKind::Sum0, 1, "a number"},
     {"AVG", AggregateKind::Avg, 1, "a number"},
     {"VAR_POP", AggregateKind::VarPop, 1, "a number"},
@@ -93,6 +97,7 @@ class AggregateBinder {
       bound.call.type.scale = std::max(bound.call.type.scale, kNumericScale);
     bound.call.distinct = is_distinct() && kind != AggregateKind::Min && kind != AggregateKind::Max;
     bound.call.overflow_fails = context_.session.overflow_fails;
+    if (function_.name == kWideSum && bound.call.type.is_integer()) bound.call.type = rows::DataType::of(rows::TypeId::BigInt).or_null();
     if (kind == AggregateKind::ArrayAgg) bound.call.keeps_nulls = !call_.ignore_nulls;
     if (kind == AggregateKind::ListAgg && written_.size() == 2) take_separator(bound);
     if (kind == AggregateKind::JsonObject) make_member(bound);

@@ -11,6 +11,15 @@
 #include <weir/sql/values.hpp>
 
 namespace weir::sql {
+namespace {
+
+/// Whether a top-n is followed by a sort of the rows that remain at the end of the input.
+bool sorts_final_rows(const Relation& top, const ScriptSettings& settings) {
+  const auto given = settings.given.find("weir.sort-top-n");
+  return given != settings.given.end() && equal_but_for_case(given->second, "true") && top.facts().bounded && !top.facts().appends();
+}
+
+}  // namespace
 
 BoundQuery BoundQuery::of(RelationPtr relation) {
   BoundQuery query{std::move(relation), {}, {}};
@@ -266,6 +275,10 @@ BoundQuery SelectBinder::finish() {
   const ColumnList keys = project(sort_keys);
   if (query_.distinct) block_.relation = bind_distinct(binder_, block_.relation, query_.place);
   if (has_order()) block_.relation = bind_order(binder_, query_, {block_.relation, keys, block_.correlation});
+  if (binder_.outermost_ == &query_ && !keys.empty() && sorts_final_rows(*block_.relation, binder_.settings())) {
+    const syntax::Query unlimited{.place = query_.place, .order_by = query_.order_by};
+    block_.relation = bind_order(binder_, unlimited, {block_.relation, keys, block_.correlation});
+  }
   result_.correlated = correlation_.condition();
   result_.relation = std::move(block_.relation);
   return std::move(result_);
