@@ -172,9 +172,13 @@ std::set<std::string> ScriptRun::stored_joins_if_edited() const {
   return is_edited ? all : std::set<std::string>();
 }
 
-void ScriptRun::check_stored_state(const Job& job) const {
+std::vector<std::string> ScriptRun::state_changes(const Job& job) {
   const std::filesystem::path stored = stored_state_of(job);
-  if (!stored.empty()) tell_state_changes(changes_of_stored_state(stored, job.plan), accepted_);
+  return stored.empty() ? std::vector<std::string>() : changes_of_stored_state(stored, job.plan);
+}
+
+std::vector<std::string> ScriptRun::state_changes() const {
+  return jobs_.empty() ? std::vector<std::string>() : state_changes(jobs_.back());
 }
 
 // Flink begins anew with every run, so a script that names its own directory may run again once it has finished. All jobs' state goes
@@ -199,7 +203,7 @@ int ScriptRun::run() && {
   std::cout << help_;
   print_notices(planned_);
   const std::size_t first_job = jobs_.empty() || jobs_.back().options.from_savepoint.empty() ? 0 : jobs_.size() - 1;
-  for (std::size_t i = first_job; i < jobs_.size(); ++i) check_stored_state(jobs_[i]);
+  for (std::size_t i = first_job; i < jobs_.size(); ++i) tell_state_changes(state_changes(jobs_[i]), accepted_);
   if (explains_) {
     explain();
     return kDone;

@@ -22,6 +22,9 @@ class ScriptRun {
   /// Checks and plans everything, and changes nothing. Throws ScriptErrors and Failure.
   ScriptRun(const sql::Script& script, std::vector<std::string> words, const PythonJob& python);
 
+  /// How the script differs from the one that stored the state of its last job. Throws as run() does.
+  std::vector<std::string> state_changes() const;
+
   /// Returns the exit status. Throws ScriptRefused for state that wants --accept, and Failure when state or output cannot be used.
   int run() &&;
 
@@ -40,7 +43,7 @@ class ScriptRun {
   static std::filesystem::path stored_state_of(const Job& job);
   /// The names of stored joins, if a job lacks one of them; otherwise empty.
   std::set<std::string> stored_joins_if_edited() const;
-  void check_stored_state(const Job& job) const;
+  static std::vector<std::string> state_changes(const Job& job);
   void begin_anew_where_due();
   void explain() const;
 

@@ -44,6 +44,18 @@ int sql_ended(int status, const std::string& message) {
   return status;
 }
 
+/// Before 0.12 a job in Python had the machine's time zone. It keeps that zone if the state which it restores depends on it.
+void keep_zone_of_stored_state(sql::Script& script, const std::vector<std::string>& words, const PythonJob& python) {
+  sql::Script local = script;
+  local.time_zone = machine_time_zone();
+  if (local.time_zone == script.time_zone) return;
+  const std::size_t changes = ScriptRun(script, words, python).state_changes().size();
+  if (changes == 0 || ScriptRun(local, words, python).state_changes().size() >= changes) return;
+  std::cerr << "weir: warning: the job keeps this machine's time zone, with which its state was stored; set time_zone=\"" << local.time_zone
+            << "\" to make that explicit\n";
+  script = std::move(local);
+}
+
 /// The one catch site. Without a script it is taken from the words.
 int run_script(std::vector<std::string> words, std::optional<sql::Script> script, const PythonJob& python) {
   int status_of_failure = kMisused;
@@ -53,6 +65,7 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
       run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed, python); });
       return kDone;
     }
+    if (python.connectors().by_name.contains("python")) keep_zone_of_stored_state(*script, words, python);
     ScriptRun run(*script, std::move(words), python);
     status_of_failure = kFailed;
     return std::move(run).run();

@@ -6,6 +6,7 @@ import datetime
 import heapq
 import os
 import random
+import time
 import typing
 
 import numpy
@@ -323,3 +324,19 @@ def test_a_nested_value_that_does_not_fit_fails_the_job(type_, value, message):
 )
 def test_values_of_numpy_and_pandas_are_results(type_, function, wanted):
     assert numbers(1).map(function, y=type_).select("y").collect() == [{"y": wanted}]
+
+
+@pytest.mark.parametrize("keyed", [False, True])
+def test_a_function_whose_calls_have_a_fixed_cost_gets_large_batches(keyed):
+    @weir.batch(size=int)
+    def remote(batch):
+        time.sleep(0.02)
+        return [batch.size] * batch.size
+
+    class Passes:
+        def process(self, row, context):
+            return row.x
+
+    rows = numbers(20_000).key_by("key").process(Passes, x=int) if keyed else numbers(20_000)
+    sizes = rows.map(remote).to_arrow(parallelism=2 if keyed else 1)["size"].to_numpy()
+    assert (1 / sizes).sum() < 1000  # the number of calls

@@ -1,9 +1,18 @@
 //   of a source:  question := first row, most rows;  answer := size, columns.  No rows: the table has ended
 //   of a sink:    question := size, columns;         answer := nothing
+//
+// Rows wait in the program until its loop has processed them. So a sink with checkpoints stores the waiting rows, in chunks that only
+// Python reads, and sends these events (python_channel.hpp):
+//
+//   "restore", chunk*   at the start
+//   "checkpoint"        answer := the number of stored chunks that stay, chunk*
+//   "finish"            at the end of the input. The answer waits for the loop, because a finished job is not resumed.
 #include <weir/tables/python_table.hpp>
 
+#include <algorithm>
 #include <utility>
 
+#include <weir/state/operator_state.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -64,16 +73,35 @@ class PythonWriter final : public RowWriter {
  public:
   PythonWriter(PythonCode code, const Fields& fields) : channel_(std::move(code), "sink", std::vector<Fields>(1, fields)) {}
 
-  void open(OperatorContext& context) override { context_ = &context; }
+  void open(OperatorContext& context) override {
+    context_ = &context;
+    if (!context.checkpointed()) return;
+    undelivered_ = &context.state().list<std::string>("undelivered rows", ChunkKind::Split);
+    MessageWriter event = python_event("restore");
+    for (const std::string& chunk : *undelivered_) event.add(chunk);
+    channel_.ask(event, context);
+  }
   void write(RowBatch& batch) override {
     MessageWriter question;
     write_columns(question.add_number(static_cast<std::int64_t>(batch.size())), batch.columns, batch.row_type->fields());
     channel_.ask(question, *context_);
   }
+  void before_snapshot(CheckpointId) override {
+    if (undelivered_ == nullptr) return;
+    stops_ = stops_ || context_->last_snapshot();
+    MessageReader answer = channel_.ask(python_event("checkpoint"), *context_);
+    undelivered_->resize(std::min(answer.take_count(), undelivered_->size()));
+    while (!answer.at_end()) undelivered_->emplace_back(answer.take());
+  }
+  void finish() override {
+    if (undelivered_ != nullptr && !stops_) channel_.ask(python_event("finish"), *context_);
+  }
 
  private:
   PythonChannel channel_;
   OperatorContext* context_ = nullptr;
+  std::vector<std::string>* undelivered_ = nullptr;  // null without checkpoints
+  bool stops_ = false;                               // with a checkpoint that has the waiting rows
 };
 
 }  // namespace

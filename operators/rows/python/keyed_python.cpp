@@ -60,6 +60,12 @@ class KeyedPython final : public ContextOperator {
   }
   Progress on_processing_time(ProcessingTime time) override { return fire(clock_timers_, time.ms); }
 
+  void before_snapshot(CheckpointId) override { channel_.notify("checkpoint", context()); }
+  Progress finish() override {
+    channel_.notify("finish", context());
+    return Progress::Done;
+  }
+
  private:
   static constexpr std::uint8_t kSets = 1;
   static constexpr std::uint8_t kOfClock = 2;

@@ -14,10 +14,20 @@ MessageReader PythonChannel::ask(const MessageWriter& question, const OperatorCo
     first.add(kind_).add(code_.name);
     for (const Fields& fields : fields_) write_fields(first, fields);
     send_message(socket_.get(), first);
-    receive_answer(socket_.get());
+    wants_events_ = !receive_answer(socket_.get()).at_end();
   }
   send_message(socket_.get(), question);  // a process that is gone gives no answer either
   return receive_answer(socket_.get());
+}
+
+void PythonChannel::notify(std::string_view event, const OperatorContext& context) {
+  if (wants_events_) ask(python_event(event), context);
+}
+
+MessageWriter python_event(std::string_view name) {
+  MessageWriter event;
+  event.add_number(-1).add(name);
+  return event;
 }
 
 MessageReader receive_answer(int socket) {

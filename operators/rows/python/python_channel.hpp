@@ -1,6 +1,8 @@
 // Python's functions run in processes of their own. An operator has a channel to one of them, and asks it once for each batch.
 //
 //   first question := the kind of operator, the function's name in the job, fields*
+//   first answer   := "ok", ["events"]                       with "events", Python wants to know of checkpoints and of the end
+//   event          := -1, its name, ...                      a question; no other begins with a negative number
 //   answer         := "ok", what was asked for  |  "raised", a traceback  |  "refused", why trying again is of no use
 #pragma once
 
@@ -35,13 +37,19 @@ class PythonChannel {
 
   /// Waits for the answer, and returns what follows its "ok". Throws Failure.
   MessageReader ask(const MessageWriter& question, const OperatorContext& context);
+  /// Sends an event, "checkpoint" or "finish", and waits until it is handled. Does nothing unless Python has asked for events.
+  void notify(std::string_view event, const OperatorContext& context);
 
  private:
   PythonCode code_;
   std::string kind_;
   std::vector<Fields> fields_;
   Descriptor socket_;
+  bool wants_events_ = false;
 };
+
+/// The beginning of a question that is an event.
+MessageWriter python_event(std::string_view name);
 
 /// What follows the "ok" of the next answer. Throws Failure for any other.
 MessageReader receive_answer(int socket);

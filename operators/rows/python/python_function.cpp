@@ -21,6 +21,16 @@ class PythonFunction final : public GatheringOperator {
 
   bool opens_ahead() const override { return true; }
 
+  void before_snapshot(CheckpointId checkpoint) override {
+    GatheringOperator::before_snapshot(checkpoint);
+    channel_.notify("checkpoint", context());
+  }
+  Progress finish() override {
+    const Progress progress = GatheringOperator::finish();
+    channel_.notify("finish", context());
+    return progress;
+  }
+
  private:
   RowBatchPtr results_of(const RowBatch& in) override {
     MessageWriter question;

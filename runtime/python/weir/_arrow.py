@@ -1,6 +1,7 @@
 """Between Weir's types and Arrow's. Importing pyarrow takes a tenth of a second, so this module is imported only where it is needed."""
 
 import dataclasses
+import warnings
 from typing import Any
 
 import numpy as np
@@ -26,6 +27,10 @@ _PLAIN = {
     "INTERVAL": pa.duration("ms"),
 }
 _STORED_AS = {"BOOLEAN": pa.uint8(), "TINYINT": pa.int32(), "SMALLINT": pa.int32()}
+_NUMBERS = (int, float, np.integer, np.floating)
+_TIMES = ("TIMESTAMP", "TIMESTAMP_LTZ", "DATE", "TIME")
+_EXACT_IN_FLOATS = 2**53
+_PRESENT_SECONDS = (1e9, 4e9)  # since the epoch: the years 2001 to 2096
 MISFITS = (pa.ArrowException, TypeError, ValueError, OverflowError)
 
 
@@ -83,6 +88,57 @@ def array_from(type_: ColumnType, size: int, nulls: memoryview, buffers: list[me
     return array.cast(wanted) if type_.kind in _STORED_AS else array
 
 
+def batch_to_bytes(batch: Any) -> bytes:
+    sink = pa.BufferOutputStream()
+    with pa.ipc.new_stream(sink, batch.schema) as writer:
+        writer.write_batch(batch)
+    return bytes(sink.getvalue())
+
+
+def batch_from_bytes(stored: memoryview) -> Any:
+    return pa.ipc.open_stream(stored).read_next_batch()
+
+
+def loses_digits(array: Any) -> bool:
+    """Whether integers would, also nested ones, if they became floats for the sake of a NULL."""
+    if isinstance(array, pa.ChunkedArray):
+        return (pa.types.is_nested(array.type) or array.null_count > 0) and loses_digits(array.combine_chunks())
+    if pa.types.is_struct(array.type):
+        return any(map(loses_digits, array.flatten()))
+    if pa.types.is_nested(array.type):
+        return loses_digits(array.values)
+    if array.type != pa.int64() or not array.null_count:
+        return False
+    numbers = array.drop_null().to_numpy()
+    return bool(((numbers > _EXACT_IN_FLOATS) | (numbers < -_EXACT_IN_FLOATS)).any())
+
+
+def to_pandas(data: Any) -> Any:
+    """Of a table or a batch. A column with NULLs has objects where floats would not hold its integers."""
+    frame = data.to_pandas()
+    for name, column in zip(data.column_names, data.columns, strict=True):
+        if loses_digits(column):
+            frame[name] = column.to_pandas(integer_object_nulls=True)
+    return frame
+
+
+def _check_numbers_as_times(numbers: Any, wanted: Any) -> None:
+    """Arrow takes a number for a count of the type's unit. A program may know that, unless the number is a present time in another unit."""
+    unit = {"ms": "milliseconds", "us": "microseconds"}.get(getattr(wanted, "unit", ""), "days")
+    numbers = np.asarray(numbers, float)
+    numbers = numbers[~np.isnan(numbers)]
+    for per_second, other in (1, "seconds"), (1e3, "milliseconds"), (1e6, "microseconds"), (1e9, "nanoseconds"):
+        present = numbers[(numbers >= _PRESENT_SECONDS[0] * per_second) & (numbers < _PRESENT_SECONDS[1] * per_second)]
+        if other != unit and len(present):
+            raise TypeError(f"a number is no time, and {present[0]:.0f} would count as {unit}; convert it, as by datetime.fromtimestamp()")
+    if len(numbers):
+        warnings.warn(f"a number in a column of times or dates counts as {unit}; give a datetime, a date or a time instead", stacklevel=1)
+
+
+def _is_time(wanted: Any) -> bool:
+    return bool(pa.types.is_temporal(wanted) and not pa.types.is_duration(wanted))
+
+
 def _plain_scalar(value: Any) -> Any:
     """In place of those of NumPy and pandas that pyarrow does not take."""
     if isinstance(value, np.datetime64):
@@ -104,6 +160,8 @@ def _as_plain(value: Any, type_: ColumnType) -> Any:
         return {_as_plain(key, keys): _as_plain(each, values) for key, each in dict(value).items()}
     if type_.kind == "ROW":
         return _plain_row(value, type_)
+    if type_.kind in _TIMES and isinstance(value, _NUMBERS):
+        _check_numbers_as_times([value], arrow_type(type_))
     if type_.kind.endswith("INT") and isinstance(value, float | np.floating) and not value.is_integer():
         raise ValueError(f"{value} is no integer")
     return value
@@ -123,6 +181,8 @@ def _plain_row(value: Any, type_: ColumnType) -> dict[str, Any]:
 def _array_of_list(values: Any, wanted: Any) -> Any:
     if pa.types.is_integer(wanted):  # told the type, pyarrow would cut 1.5 to 1
         return _cast(pa.array(values), wanted)
+    if _is_time(wanted) and any(issubclass(each, _NUMBERS) for each in set(map(type, values))):
+        _check_numbers_as_times([each for each in values if isinstance(each, _NUMBERS)], wanted)
     return pa.array(values, wanted)
 
 
@@ -145,9 +205,24 @@ def array_of(values: Any, type_: ColumnType) -> Any:
     return _cast(values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values, wanted)
 
 
+def _check_units(array: Any, wanted: Any) -> None:
+    """Of a cast between numbers and times, also nested ones."""
+    if pa.types.is_struct(array.type) and pa.types.is_struct(wanted):
+        for field, child in zip(array.type, array.flatten(), strict=True):
+            if field.name in wanted.names:
+                _check_units(child, wanted.field(field.name).type)
+    elif hasattr(array, "values") and pa.types.is_nested(wanted):
+        _check_units(array.values, wanted.field(0).type)
+    elif _is_time(wanted) and (pa.types.is_integer(array.type) or pa.types.is_floating(array.type)):
+        _check_numbers_as_times(array.drop_null().to_numpy(), wanted)
+    elif pa.types.is_temporal(array.type) and pa.types.is_integer(wanted):
+        warnings.warn(f"a time in a column of integers becomes a count of the unit of {array.type}; convert it first", stacklevel=1)
+
+
 def _cast(array: Any, wanted: Any) -> Any:
     if array.type == wanted:
         return array
+    _check_units(array, wanted)
     if pa.types.is_string(array.type) and (pa.types.is_integer(wanted) or pa.types.is_floating(wanted)):
         raise TypeError("a text is no number")
     rounds = pa.types.is_floating(wanted) or (pa.types.is_temporal(wanted) and pa.types.is_temporal(array.type))

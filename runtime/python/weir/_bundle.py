@@ -1,11 +1,12 @@
 """A job's functions on their way to the processes that run them.
 
-    bundle := JSON, a line end, a pickle
+    bundle := JSON, a line end, three pickles: the functions, the classes of __main__, the configuration of logging
 
 The JSON has what must fit before anything is unpickled, the sources of the user's own modules, and the lines for tracebacks. What the
 job's file or notebook defines is pickled by value.
 """
 
+import contextlib
 import importlib
 import importlib.abc
 import importlib.util
@@ -21,9 +22,10 @@ import sysconfig
 import types
 from typing import Any
 
+from weir import _logging
 from weir.errors import PipelineError
 
-_FORMAT = 1
+_FORMAT = 2
 _PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 
 
@@ -69,6 +71,7 @@ def pack(codes: dict[str, Any], *, here: bool) -> bytes:
         pickler.dump(list(classes))
     except (TypeError, pickle.PicklingError) as error:
         raise PipelineError(f"a function uses what cannot go to another process; make it in the open() of a class: {error}") from None
+    pickler.dump(_logging.describe())
     own = _own_modules()
     packages = {name.partition(".")[0] for name in modules - own.keys() if name in sys.modules} - {"__main__", "weir"}
     mark = {
@@ -111,7 +114,7 @@ def _require_packages(packages: dict[str, str]) -> None:
 def unpack(bundle: bytes) -> dict[str, Any]:
     head, _, pickled = bundle.partition(b"\n")
     mark = json.loads(head)
-    if mark["format"] != _FORMAT:
+    if mark["format"] > _FORMAT:
         raise PipelineError(f"a newer Weir has packed the job; upgrade the package weir of {sys.executable}")
     if mark["python"] != _PYTHON:
         raise PipelineError(f"the job was packed by Python {mark['python']}, but {sys.executable} is Python {_PYTHON}")
@@ -124,4 +127,6 @@ def unpack(bundle: bytes) -> dict[str, Any]:
     codes: dict[str, Any] = unpickler.load()
     for each in unpickler.load():  # where pickle looks for the classes of weir.Pickled
         setattr(sys.modules["__main__"], each.__qualname__, each)
+    with contextlib.suppress(EOFError):  # a bundle of format 1 ends here
+        _logging.configure(unpickler.load())
     return codes

@@ -8,7 +8,6 @@ from weir._wire import Part, Reader
 from weir.column_types import Columns, ColumnType
 
 _NUMBERS = {"BOOLEAN": np.bool_, "INT": np.int32, "BIGINT": np.int64, "FLOAT": np.float32, "DOUBLE": np.float64}
-_EXACT_IN_FLOATS = 2**53
 
 
 class Misfit(Exception):
@@ -38,16 +37,10 @@ class Column:
     def numpy(self) -> Any:
         if self._type.kind in _NUMBERS and not self._nulls:
             return np.frombuffer(self._buffers[0], _NUMBERS[self._type.kind])
-        if self.loses_digits():
-            return np.array(self.arrow().to_pylist(), object)
-        return self.arrow().to_numpy(zero_copy_only=False)
+        from weir import _arrow
 
-    def loses_digits(self) -> bool:
-        """Whether integers would, if they became floats for the sake of a NULL."""
-        if self._type.kind != "BIGINT" or not self._nulls:
-            return False
-        numbers = np.frombuffer(self._buffers[0], np.int64)[np.frombuffer(self._nulls, np.uint8) == 0]
-        return bool(((numbers > _EXACT_IN_FLOATS) | (numbers < -_EXACT_IN_FLOATS)).any())
+        array = self.arrow()
+        return np.fromiter(array.to_pylist(), object) if _arrow.loses_digits(array) else array.to_numpy(zero_copy_only=False)
 
     def values(self) -> list[Any]:
         kind = self._type.kind

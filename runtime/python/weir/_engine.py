@@ -32,7 +32,7 @@ def start(word: str, options: list[str], **how: Any) -> tuple[subprocess.Popen[b
     with theirs:
         words = [binary(), word, str(theirs.fileno()), *options]
         environment = os.environ | _OF_THIS_PYTHON
-        return subprocess.Popen(words, pass_fds=[theirs.fileno()], stdin=subprocess.DEVNULL, env=environment, **how), ours
+        return subprocess.Popen(words, pass_fds=[theirs.fileno()], env=environment, **how), ours
 
 
 class Planned(NamedTuple):
@@ -48,7 +48,7 @@ _planning = threading.Lock()
 def plan(script: str) -> Planned:
     """Raises PipelineError."""
     with _planning:
-        planner = _planners.pop(os.getpid(), None) or start("python-plan", [], start_new_session=True)
+        planner = _planners.pop(os.getpid(), None) or start("python-plan", [], stdin=subprocess.DEVNULL, start_new_session=True)
         planner[1].sendall(encode([script]))
         answer = receive(planner[1])
         _planners[os.getpid()] = planner  # not after Ctrl-C, when an answer may be on its way

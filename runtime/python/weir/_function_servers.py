@@ -12,7 +12,7 @@ from weir._wire import Part, Reader
 from weir.batches import Batch
 from weir.column_types import Columns
 
-Server = Callable[[Reader], list[Part]]
+Answer = Callable[[Reader], list[Part]]
 
 
 def _named_columns(result: Any, adds: Columns) -> Any:
@@ -40,7 +40,7 @@ def _by_index(values: Any) -> Any:
     return values.iloc[order] if np.array_equal(numbers[order], np.arange(len(order))) else values
 
 
-def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Server:
+def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Columns) -> Answer:
     convert = None if form == "numpy" else getattr(Batch, f"to_{form}")
 
     def answer(question: Reader) -> list[Part]:
@@ -57,7 +57,7 @@ def serve_batches(kind: str, function: Any, form: str, reads: Columns, adds: Col
     return answer
 
 
-def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Server:
+def serve_rows(kind: str, function: Any, reads: Columns, adds: Columns) -> Answer:
     def answer(question: Reader) -> list[Part]:
         size = question.number()
         rows = rows_of(read_columns(question, reads, size), size)

@@ -5,14 +5,28 @@ import signal
 import socket
 
 from weir import _bundle
-from weir._serving import serve_all, users_traceback
+from weir._serving import Connection, serve_all, users_traceback
 from weir._wire import encode, receive
 from weir.errors import PipelineError
+
+_EXIT_SECONDS = 10  # for close() and the handlers of atexit; the engine may be gone, and cannot kill the process then
+_LOOK_SECONDS = 0.01
+
+
+def _await_closing(connections: list[Connection]) -> None:
+    """A function that is in the middle of a call has lost its engine, and is not waited for."""
+    signal.signal(signal.SIGALRM, signal.SIG_DFL)
+    signal.alarm(_EXIT_SECONDS)
+    for connection in connections:
+        while connection.is_alive() and not connection.is_answering:
+            connection.join(_LOOK_SECONDS)
 
 
 def main() -> None:
     for number in (signal.SIGINT, signal.SIGTERM):  # a job that stops needs its functions to the last
         signal.signal(number, lambda *_: None)
+    with open(os.devnull) as nothing:  # standard input belongs to the job's sources
+        os.dup2(nothing.fileno(), 0)
     control = socket.socket(fileno=3)
     control.set_inheritable(False)
     try:
@@ -21,5 +35,6 @@ def main() -> None:
         control.sendall(encode(["refused", str(error) if isinstance(error, PipelineError) else users_traceback(error)]))
         return
     control.sendall(encode(["ok"]))
-    serve_all(control, codes)
-    os._exit(0)
+    connections = serve_all(control, codes)
+    control.detach()  # the engine waits until the socket is closed, which must be when the process has ended
+    _await_closing(connections)

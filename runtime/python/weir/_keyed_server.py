@@ -4,11 +4,14 @@ The function's `__dict__` is swapped for that of each row's key, so declared att
 """
 
 import array
+import contextlib
 import heapq
 import inspect
+import pickle
 from typing import Any
 
 from weir._columns import Column, Misfit, read_columns, write_column
+from weir._originals import ORIGINALS
 from weir._rows import as_it_is_now, rows_of, write_results
 from weir._wire import Part, Reader
 from weir.column_types import Columns
@@ -29,12 +32,14 @@ def _moments(keys: list[int], times: list[int]) -> list[Part]:
 
 class KeyedServer:
     def __init__(self, function: Any, reads: Columns, adds: Columns, keys: Columns, time: Columns, values: Columns) -> None:
-        self._reads, self._adds, self._keys, self._values = reads, adds, keys, values
+        self._reads, self._adds, self._keys = reads, adds, keys
+        self._values = {name: type_ for name, type_ in values.items() if name != ORIGINALS}
+        self._originals_type = values.get(ORIGINALS)  # the last value; a job that was submitted before 0.12 lacks it
         self._declared = declared_in(function)
         self._context = Context(next((each.kind for each in time.values()), None))
-        # What all keys share becomes attributes of a class.
-        shared = {name: staticmethod(value) if callable(value) else value for name, value in vars(function).items()}
-        self._function: Any = object.__new__(type(type(function).__name__, (type(function),), shared))
+        self._shared = function
+        self._function: Any = object.__new__(type(type(function).__name__, (type(function),), {}))
+        self.share_attributes()
         self._states: list[dict[str, Any]] = []
         self._results: list[Any] = []
         self._sources: list[int] = []  # for each result, the number of its row or timer
@@ -42,6 +47,11 @@ class KeyedServer:
         self._times: list[int] = []
         self._may_fire = 0
         self._time_of_clock_ms = 0  # the event time of what the clock's timers give
+
+    def share_attributes(self) -> None:
+        """What all keys share becomes attributes of a class."""
+        for name, value in vars(self._shared).items():
+            setattr(type(self._function), name, staticmethod(value) if callable(value) else value)
 
     def __call__(self, question: Reader) -> list[Part]:
         context = self._context
@@ -74,14 +84,39 @@ class KeyedServer:
             values = self._declared[name]._load(question.take(), Column(question, type_, count).values())
             for state, value in zip(self._states, values, strict=True):
                 state[name] = value
+        if self._originals_type:
+            present, column = question.take(), Column(question, self._originals_type, count)
+            if any(present):
+                self._load_originals(column.values())
+
+    def _load_originals(self, stored: list[bytes | None]) -> None:
+        for state, originals in zip(self._states, stored, strict=True):
+            for (name, sql), original in (pickle.loads(originals) if originals else {}).items():
+                if name in self._values and self._declared[name].type.sql == sql:
+                    with contextlib.suppress(AttributeError, ImportError):  # an upgrade has removed the class, so the plain value stays
+                        state[name] = pickle.loads(original)
 
     def _store(self, parts: list[Part]) -> None:
         for name in set().union(*self._states) - self._values.keys():
             raise Misfit(f"self.{name} would be lost: declare it in the class, as in `{name} = weir.Value(int)`, or set it in open()")
+        originals: dict[int, dict[tuple[str, str], bytes]] = {}  # by the key's number
         for name, type_ in self._values.items():
-            present, values = self._declared[name]._store([state[name] for state in self._states])
+            declared, held = self._declared[name], [state[name] for state in self._states]
+            present, values = declared._store(held)
             parts.append(present)
             write_column(parts, name, type_, values, len(values))
+            for key, original in declared._originals(name, held, present).items():
+                originals.setdefault(key, {})[name, declared.type.sql] = original
+        if self._originals_type:
+            stored: list[bytes | None] = [None] * len(self._states)
+            has_originals = bytearray(len(stored))
+            for key, each in originals.items():
+                stored[key], has_originals[key] = pickle.dumps(each), True
+            parts.append(has_originals)
+            if originals:
+                write_column(parts, ORIGINALS, self._originals_type, stored, len(stored))
+            else:  # no NULLs, offsets of zero and no bytes; this spares a function of numbers the import of pyarrow
+                parts += (b"", bytes(4 * len(stored) + 4), b"")
 
     def _take(self, given: Any, number: int) -> None:
         for result in given if inspect.isgenerator(given) else (given,):

@@ -1,6 +1,12 @@
-"""Batches on their way from a job's sink to the program's loop."""
+"""Batches on their way from a job's sink to the program.
+
+A row counts as delivered when the loop asks for the next one. A checkpoint stores the rows that are not yet delivered, and a resumed job
+delivers them first. connectors/rows/builtin/python_table.cpp has the sink's questions.
+"""
 
 import collections
+import dataclasses
+import operator
 import re
 import sys
 import threading
@@ -8,32 +14,46 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from weir._embedded import EmbeddedRun
+from weir._serving import Server
+from weir._wire import Part, Reader
+from weir.column_types import Columns
 from weir.errors import JobFailed
 
 _MOST_BATCHES = 16  # then the sink waits
 _LOOK_SECONDS = 0.01  # how often the loop asks whether the job has ended
 
 
+@dataclasses.dataclass(eq=False)
+class _Entry:
+    sink: "_SinkTask"
+    batch: Any
+    is_stored: bool = False  # whether the sink's state has all of the batch
+
+
 class Results:
-    def __init__(self) -> None:
-        self._batches: collections.deque[Any] = collections.deque()
+    """With `at_end` the program gets all rows at once, so none is delivered before the job has finished."""
+
+    def __init__(self, *, at_end: bool) -> None:
+        self._at_end = at_end
         self._changed = threading.Condition()
+        self._waiting: collections.deque[_Entry] = collections.deque()
+        self._taken: list[_Entry] = []  # by the loop, and not yet delivered
+        self._items: Iterator[Any] | None = None  # the rows that the loop has yet to get of the batch that it took last
+        self._checkpointed: set[_SinkTask] = set()  # those that have not finished
         self._closed = False
 
-    def put(self, batch: Any) -> None:
-        """From the threads that serve the sink's tasks."""
-        with self._changed:
-            self._changed.wait_for(lambda: self._closed or len(self._batches) < _MOST_BATCHES)
-            if not self._closed:
-                self._batches.append(batch)
-                self._changed.notify_all()
+    def server(self, fields: Columns) -> Server:
+        return _SinkTask(self, fields)
 
-    def of(self, start: Callable[[], EmbeddedRun]) -> Iterator[Any]:
+    def of(self, start: Callable[[], EmbeddedRun], *, as_rows: bool = False) -> Iterator[Any]:
         """The job must not restart, which would give rows twice."""
         run = start()
         try:
-            while not run.has_ended() or self._batches:
-                yield from self._take()
+            while not run.has_ended() or self._waiting:
+                if entry := self._take():
+                    self._items = iter(entry.batch.to_pylist(maps_as_pydicts="strict")) if as_rows else None
+                    yield from self._items or [entry.batch]
+                    self._acknowledge()
             run.wait()
         except JobFailed as failure:  # only a second attempt would go row by row, and find the one at fault
             raise JobFailed(re.sub(r" failed at (or after )?", " failed near ", str(failure), count=1)) from None
@@ -42,15 +62,90 @@ class Results:
                 self._close()
                 run.stop()
 
+    def _take(self) -> _Entry | None:
+        with self._changed:
+            if not self._changed.wait_for(lambda: self._waiting, _LOOK_SECONDS):
+                return None
+            self._taken.append(self._waiting.popleft())
+            self._changed.notify_all()
+            return self._taken[-1]
+
+    def _acknowledge(self) -> None:
+        with self._changed:
+            self._items = None
+            if not self._at_end:
+                self._taken.clear()
+                self._changed.notify_all()
+
     def _close(self) -> None:
         with self._changed:
             self._closed = True
             self._changed.notify_all()
 
-    def _take(self) -> list[Any]:
+    # The threads that serve the sink's tasks call the rest.
+
+    def put(self, sink: "_SinkTask", batch: Any) -> None:
         with self._changed:
-            self._changed.wait_for(lambda: self._batches, _LOOK_SECONDS)
-            taken = list(self._batches)
-            self._batches.clear()
+            self._changed.wait_for(lambda: self._closed or len(self._waiting) < _MOST_BATCHES)
+            if not self._closed or sink in self._checkpointed:
+                self._waiting.append(_Entry(sink, batch))
+                self._changed.notify_all()
+
+    def restore(self, sink: "_SinkTask", batches: list[Any]) -> None:
+        with self._changed:
+            self._checkpointed.add(sink)
+            self._waiting.extend(_Entry(sink, batch, is_stored=True) for batch in batches)
             self._changed.notify_all()
-        return taken
+
+    def snapshot(self, sink: "_SinkTask") -> tuple[int, list[Any]]:
+        """The task's undelivered rows: how many of its stored batches stay, and the batches that follow them."""
+        with self._changed:
+            entries = self._undelivered(sink) if self._checkpointed else []
+            if self._at_end:
+                added = [entry for entry in entries if not entry.is_stored]
+                for entry in added:
+                    entry.is_stored = True
+                return len(entries) - len(added), [entry.batch for entry in added]
+            batches = [entry.batch for entry in entries]
+            if self._items and entries and entries[0] in self._taken:  # the loop is at one row of this batch
+                batches[0] = batches[0].slice(max(0, len(batches[0]) - operator.length_hint(self._items) - 1))
+            return 0, batches
+
+    def finish(self, sink: "_SinkTask") -> None:
+        with self._changed:
+            if not self._at_end:
+                self._changed.wait_for(lambda: self._closed or not self._undelivered(sink))
+            if self._closed and self._undelivered(sink):
+                raise RuntimeError("the program has stopped reading the results, so the job must not count as finished")
+            self._checkpointed.remove(sink)
+
+    def _undelivered(self, sink: "_SinkTask") -> list[_Entry]:
+        return [entry for entry in (*self._taken, *self._waiting) if entry.sink is sink]
+
+
+class _SinkTask(Server):
+    wants_events = True
+
+    def __init__(self, results: Results, fields: Columns) -> None:
+        self._results, self._fields = results, fields
+
+    def answer(self, question: Reader) -> list[Part]:
+        import pyarrow
+
+        from weir._columns import read_columns
+
+        columns = read_columns(question, self._fields, question.number())
+        self._results.put(self, pyarrow.record_batch({name: each.arrow() for name, each in columns.items()}))
+        return ["ok"]
+
+    def on_event(self, event: str, question: Reader) -> list[Part]:
+        from weir import _arrow
+
+        if event == "checkpoint":
+            kept, batches = self._results.snapshot(self)
+            return ["ok", kept, *map(_arrow.batch_to_bytes, batches)]
+        if event == "restore":
+            self._results.restore(self, [_arrow.batch_from_bytes(chunk) for chunk in question.rest()])
+        elif event == "finish":
+            self._results.finish(self)
+        return ["ok"]

@@ -7,6 +7,7 @@ import datetime
 import decimal
 import functools
 import itertools
+import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -17,6 +18,25 @@ from weir.column_types import Columns
 _UNCHANGING = frozenset({int, float, str, bytes, bool, type(None), datetime.datetime, datetime.date, datetime.time, decimal.Decimal})
 
 
+class _ByName:
+    """What a row has of a dict. It is a tuple otherwise, so a loop over it gives its values. A column hides a method of the same name."""
+
+    __slots__ = ()
+    _fields: tuple[str, ...]
+
+    def keys(self) -> tuple[str, ...]:
+        return self._fields
+
+    def values(self: Any) -> tuple[Any, ...]:
+        return tuple(self)
+
+    def items(self: Any) -> Any:
+        return self._asdict().items()
+
+    def get(self: Any, name: str, default: Any = None) -> Any:
+        return self[name] if name in self._fields else default
+
+
 @functools.cache
 def _row_class(names: tuple[str, ...]) -> Any:
     places = {name: place for place, name in enumerate(names)}
@@ -24,8 +44,33 @@ def _row_class(names: tuple[str, ...]) -> Any:
     def item(self: Any, key: Any) -> Any:
         return tuple.__getitem__(self, places[key] if isinstance(key, str) else key)
 
-    base = collections.namedtuple("Row", names, rename=True)  # type: ignore[misc]
-    return type("Row", (base,), {"__slots__": (), "__getitem__": item, "__reduce__": lambda self: (_row, (names, tuple(self)))})
+    def contains(self: Any, key: Any) -> bool:
+        if not isinstance(key, str):
+            return tuple.__contains__(self, key)
+        if key not in places and any(isinstance(value, str) and value == key for value in self):
+            warnings.warn("`text in row` looks for a column's name; write `text in tuple(row)` to look for a value", stacklevel=2)
+        return key in places
+
+    def replace(self: Any, /, **values: Any) -> Any:
+        if unknown := values.keys() - places.keys():
+            raise ValueError(f"the row has no column {min(unknown)!r}")
+        return _row(names, tuple((self._asdict() | values).values()))
+
+    base: Any = collections.namedtuple("Row", names, rename=True)  # type: ignore[misc]
+    members = {
+        "__slots__": (),
+        "__getitem__": item,
+        "__contains__": contains,
+        "__reduce__": lambda self: (_row, (names, tuple(self))),
+        "__repr__": lambda self: f"Row({', '.join(f'{name}={value!r}' for name, value in zip(names, self, strict=True))})",
+        "_fields": names,
+        "_replace": replace,
+    }
+    # namedtuple has renamed the columns that are no identifiers, or begin with an underscore.
+    fields: tuple[str, ...] = base._fields
+    renamed = {name: vars(base)[field] for name, field in zip(names, fields, strict=True) if name != field}
+    attributes = {name: getter for name, getter in renamed.items() if not name.endswith("__") and name not in ("_asdict", "_make")}
+    return type("Row", (base, _ByName), attributes | members)
 
 
 def _row(names: tuple[str, ...], values: tuple[Any, ...]) -> Any:

@@ -1,16 +1,20 @@
 """Serves the engine's operators, each in a thread. operators/rows/python/python_channel.hpp has the first question and the answers."""
 
 import contextlib
-import copy
 import os
 import socket
+import sys
 import threading
 import traceback
 from collections.abc import Mapping
 from typing import Any
 
+from weir._lifecycle import Lifecycle
+from weir._script import Function
 from weir._wire import Part, Reader, encode, receive
 from weir.column_types import Columns, ColumnType, read_fields
+
+_EVENT = -1  # the first part of a question that is an event
 
 
 def users_traceback(error: BaseException) -> str:
@@ -21,70 +25,130 @@ def users_traceback(error: BaseException) -> str:
     return "".join(traceback.format_exception(type(error), error, frames or error.__traceback__)).rstrip()
 
 
-def _table_server(kind: str, table: Any, fields: Columns) -> Any:
-    import pyarrow
+class Server:
+    """Answers one operator of one task."""
 
-    from weir._columns import read_columns, write_column
+    wants_events = False
 
-    def read(question: Reader) -> list[Part]:
-        rows = table.slice(question.number(), question.number())
+    def answer(self, question: Reader) -> list[Part]:
+        raise NotImplementedError
+
+    def on_event(self, event: str, question: Reader) -> list[Part]:
+        return ["ok"]
+
+    def close(self) -> None:
+        """The operator is gone, whether or not it has finished."""
+
+
+class _TableServer(Server):
+    def __init__(self, table: Any, fields: Columns) -> None:
+        self._table, self._fields = table, fields
+
+    def answer(self, question: Reader) -> list[Part]:
+        from weir._columns import write_column
+
+        rows = self._table.slice(question.number(), question.number())
         parts: list[Part] = ["ok", len(rows)]
-        for name, type_ in fields.items():
+        for name, type_ in self._fields.items():
             write_column(parts, name, type_, rows[name], len(rows))
         return parts
 
-    def write(question: Reader) -> list[Part]:
-        table.put(pyarrow.record_batch({name: each.arrow() for name, each in read_columns(question, fields, question.number()).items()}))
+
+class _FunctionServer(Server):
+    wants_events = True
+
+    def __init__(self, kind: str, code: Function, listed: list[list[tuple[str, ColumnType]]]) -> None:
+        from weir import _function_servers
+        from weir._keyed_server import KeyedServer
+
+        fields = [dict(each) for each in listed]
+        # The planner has looked through aliases, so its names for the input's columns are others, and may come twice.
+        fields[0] = {name: type_ for name, (_, type_) in zip(code.reads, listed[0], strict=True)}
+        self._lifecycle = Lifecycle(code.call)
+        function = self._lifecycle.function
+        self._answer: Any
+        if kind == "process":
+            fields[2] = {str(number): type_ for number, (_, type_) in enumerate(listed[2])}
+            self._answer = KeyedServer(function, *fields)
+        elif code.form == "row":
+            self._answer = _function_servers.serve_rows(kind, function, *fields)
+        elif code.form == "predicate":
+            self._answer = _function_servers.serve_rows(kind, lambda row: bool(function(row)), *fields)
+        else:
+            self._answer = _function_servers.serve_batches(kind, function, code.form, *fields)
+
+    def answer(self, question: Reader) -> list[Part]:
+        parts: list[Part] = self._answer(question)
+        return parts
+
+    def on_event(self, event: str, question: Reader) -> list[Part]:
+        if event == "checkpoint":
+            self._lifecycle.checkpoint()
+            if hasattr(self._answer, "share_attributes"):
+                self._answer.share_attributes()
+        elif event == "finish":
+            self.close()
         return ["ok"]
 
-    return read if kind == "source" else write
+    def close(self) -> None:
+        self._lifecycle.close()
 
 
-def _server_for(kind: str, code: Any, listed: list[list[tuple[str, ColumnType]]]) -> Any:
-    fields = [dict(each) for each in listed]
-    if kind in ("source", "sink"):
-        return _table_server(kind, code, fields[0])
-    from weir import _function_servers
-    from weir._keyed_server import KeyedServer
+class Connection(threading.Thread):
+    def __init__(self, channel: socket.socket, codes: Mapping[str, Any]) -> None:
+        super().__init__(daemon=True)
+        self._channel, self._codes = channel, codes
+        self._server: Server | None = None
+        self.is_answering = False
 
-    # The planner has looked through aliases, so its names for the input's columns are others, and may come twice.
-    fields[0] = {name: type_ for name, (_, type_) in zip(code.reads, listed[0], strict=True)}
-    function = code.call
-    if hasattr(function, "open"):
-        function = copy.copy(function)
-        function.open()
-    if kind == "process":
-        fields[2] = {str(number): type_ for number, (_, type_) in enumerate(listed[2])}
-        return KeyedServer(function, *fields)
-    if code.form == "row":
-        return _function_servers.serve_rows(kind, function, *fields)
-    return _function_servers.serve_batches(kind, function, code.form, *fields)
+    def run(self) -> None:
+        with self._channel, contextlib.suppress(EOFError, OSError):
+            while True:
+                self._channel.sendall(encode(self._guarded_answer(receive(self._channel))))
+        server, self._server = self._server, None
+        try:
+            if server:
+                server.close()
+        except Exception as error:  # no operator is left to fail
+            print(f"weir: warning: close() has raised an exception:\n{users_traceback(error)}", file=sys.stderr)
 
+    def _guarded_answer(self, question: Reader) -> list[Part]:
+        from weir._columns import Misfit
 
-def _serve(channel: socket.socket, codes: Mapping[str, Any]) -> None:
-    from weir._columns import Misfit
+        self.is_answering = True
+        try:
+            return self._answer(question)
+        except Misfit as error:
+            return ["refused", str(error)]
+        except BaseException as error:  # also SystemExit, which would only end this thread
+            return ["raised", "Python has raised an exception:\n" + users_traceback(error) + "\n"]
+        finally:
+            self.is_answering = False
 
-    with channel, contextlib.suppress(EOFError, OSError):
-        first = receive(channel)
-        kind, name = first.text(), first.text()
-        fields = []
+    def _answer(self, question: Reader) -> list[Part]:
+        if self._server is None:
+            self._server = self._server_for(question)
+            return ["ok", "events"] if self._server.wants_events else ["ok"]
+        if question.take_if(_EVENT):
+            return self._server.on_event(question.text(), question)
+        return self._server.answer(question)
+
+    def _server_for(self, first: Reader) -> Server:
+        kind, code = first.text(), self._codes[first.text()]
+        listed = []
         while not first.at_end():
-            fields.append(read_fields(first))
-        server = None
-        while True:
-            question = receive(channel) if server else first
-            try:
-                answer = server(question) if server else ["ok"]
-                server = server or _server_for(kind, codes[name], fields)
-            except Misfit as error:
-                answer = ["refused", str(error)]
-            except BaseException as error:  # also SystemExit, which would only end this thread
-                answer = ["raised", "Python has raised an exception:\n" + users_traceback(error) + "\n"]
-            channel.sendall(encode(answer))
+            listed.append(read_fields(first))
+        if kind == "source":
+            return _TableServer(code, dict(listed[0]))
+        server: Server = code.server(dict(listed[0])) if kind == "sink" else _FunctionServer(kind, code, listed)
+        return server
 
 
-def serve_all(control: socket.socket, codes: Mapping[str, Any]) -> None:
-    """Until the engine has ended."""
+def serve_all(control: socket.socket, codes: Mapping[str, Any]) -> list[Connection]:
+    """Until the engine has ended. Returns the connections that may still be open."""
+    connections: list[Connection] = []
     with contextlib.suppress(OSError):
         while numbers := socket.recv_fds(control, 1, 1)[1]:
-            threading.Thread(target=_serve, args=(socket.socket(fileno=numbers[0]), codes), daemon=True).start()
+            connections = [*filter(Connection.is_alive, connections), Connection(socket.socket(fileno=numbers[0]), codes)]
+            connections[-1].start()
+    return connections

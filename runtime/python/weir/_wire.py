@@ -39,6 +39,19 @@ class Reader:
         self._at = at + (size + 7 & -8)
         return self._body[at : at + size]
 
+    def take_if(self, number: int) -> bool:
+        """Takes the next part, which is a number, only if it is this one."""
+        if struct.unpack_from("<q", self._body, self._at)[0] != number:
+            return False
+        self.take()
+        return True
+
+    def rest(self) -> list[memoryview]:
+        parts = []
+        while not self.at_end():
+            parts.append(self.take())
+        return parts
+
     def text(self) -> str:
         return str(self.take(), "utf-8", "replace")
 

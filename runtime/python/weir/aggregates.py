@@ -12,7 +12,8 @@ def count_distinct(value: Value) -> Expression:
 
 
 def sum(value: Value) -> Expression:
-    return call("SUM", column(value))
+    """Of integers it has 64 bits, however few they have."""
+    return Expression(f"$SUM64({column(value).sql})")
 
 
 def mean(value: Value) -> Expression:

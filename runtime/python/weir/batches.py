@@ -38,7 +38,9 @@ class Batch(Mapping[str, Any]):
         return pyarrow.record_batch({name: column.arrow() for name, column in self._columns.items()})
 
     def to_pandas(self) -> Any:
-        return self.to_arrow().to_pandas(integer_object_nulls=any(column.loses_digits() for column in self._columns.values()))
+        from weir import _arrow
+
+        return _arrow.to_pandas(self.to_arrow())
 
     def to_polars(self) -> Any:
         import polars

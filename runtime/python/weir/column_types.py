@@ -42,7 +42,7 @@ class ColumnType:
 Columns = dict[str, ColumnType]
 
 Time = ColumnType("TIMESTAMP(3)", 3)
-"""A datetime in milliseconds, without a zone. Weir takes it for UTC."""
+"""A datetime in milliseconds, without a zone. Weir takes it for UTC, unless the job has another time_zone."""
 Instant = ColumnType("TIMESTAMP_LTZ(3)", 3)
 """A datetime in milliseconds that has the zone UTC."""
 Int32 = ColumnType("INT")

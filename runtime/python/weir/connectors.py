@@ -45,7 +45,7 @@ class Table:
 
 def _files(path: Path, format_: str) -> dict[str, str]:
     place = os.fspath(path)
-    return {"connector": "filesystem", "path": place if "://" in place else os.path.abspath(place), "format": format_}
+    return {"connector": "filesystem", "path": place if "://" in place or place == "-" else os.path.abspath(place), "format": format_}
 
 
 _JSON = {"json.timestamp-format.standard": "ANY", "json.exact-values": "true", "json.encode.decimal-as-plain-number": "true"}
@@ -61,7 +61,7 @@ def Csv(path: Path, /, **columns: Any) -> Table:
 
 
 def JsonFile(path: Path, /, **columns: Any) -> Table:
-    """JSON lines in a file, a folder or a pattern; as a sink, a folder."""
+    """JSON lines in a file, a folder or a pattern; as a sink, a folder. The path "-" reads standard input."""
     return Table(_files(path, "json") | _JSON, **columns)
 
 

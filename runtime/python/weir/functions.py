@@ -1,4 +1,13 @@
-"""Functions of one's own. They run in Python processes beside the engine, one for each task."""
+"""Functions of one's own. They run in Python processes beside the engine, one for each task.
+
+A function may be an object. Each task then has a copy of it, and calls these methods if it has them:
+
+    open()            before the first row: make connections and load files here
+    on_checkpoint()   before each checkpoint: write what is buffered, because a resumed job does not repeat these rows
+    close()           after the last row, and when the task stops, fails or moves
+
+Files that are attributes of the object are flushed at each checkpoint and at the end.
+"""
 
 from collections.abc import Callable
 from typing import Any, Literal, TypeVar
@@ -42,6 +51,7 @@ def row(**adds: Any) -> Callable[[F], F]:
         def domain(row):
             return row.email.partition("@")[2]
 
-    A row has its columns as `row.name` and `row["name"]`. A result is a dict, a tuple or a dataclass; for one column also just the value.
+    A row has its columns as `row.name` and `row["name"]`; `"name" in row`, `row.get` and `dict(row)` work as for a dict.
+    A result is a dict, a tuple or a dataclass; for one column also just the value.
     """
     return _declaring("row", adds)

@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from weir import _quoting
-from weir.column_types import row_of
+from weir._originals import ORIGINALS
+from weir.column_types import row_of, type_of
 from weir.errors import PipelineError
 from weir.expressions import Expression
 from weir.learning import Learner
@@ -46,7 +47,7 @@ class KeyedStream:
         if not hasattr(called, "process"):
             raise PipelineError("process takes a class or an object that has a method process(self, row, context)")
         values = {attribute: value.type for attribute, value in declared_in(called).items()}
-        state = f", state => CAST(NULL AS {row_of(values).sql})" if values else ""
+        state = f", state => CAST(NULL AS {row_of(values | {ORIGINALS: type_of(bytes)}).sql})" if values else ""
         return self._stream._call(Step("process", name, called, adds, reads, state), self._partitions + self._stream._order(in_order))
 
     def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> Stream:

@@ -1,5 +1,6 @@
 """Running a job: in a process beside this one, or by `weir submit FILE.py` on a cluster."""
 
+import contextlib
 import os
 import signal
 import sys
@@ -14,6 +15,7 @@ from weir.column_types import Columns
 from weir.connectors import Table
 from weir.errors import PipelineError
 
+_TRUTH = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0", ""), False)
 _asked: dict[str, tuple[str, str, int]] = {}  # the options' help and values, and whether they are required
 _packing = False  # for a cluster; see _pack.py
 
@@ -23,25 +25,41 @@ class _Packed(BaseException):
 
 
 class Output:
-    """A stream and its sink."""
+    """A stream and its sink. `query` gives the sink's `columns`."""
 
     def __init__(self, name: str, table: Table, columns: Columns, query: str, needs: Needs) -> None:
-        self._needs = merged(needs, [Definition(name, table._definition(name, table.columns or columns))])
-        self._insert = f"INSERT INTO {_quoting.name(name)} SELECT {', '.join(map(_quoting.name, table.columns or columns))} FROM ({query})"
+        self._needs = merged(needs, [Definition(name, table._definition(name, columns))])
+        self._insert = f"INSERT INTO {_quoting.name(name)} {query}"
         _engine.plan(script_of(self._needs, self._insert))
 
 
-def option(name: str, default: Any = None, help: str = "", type: Callable[[str], Any] = str) -> Any:
-    """The value of `--NAME VALUE`, or on a cluster of `--set NAME=VALUE`. Without a default it is required."""
+def option(name: str, default: Any = None, help: str = "", type: Callable[[str], Any] | None = None) -> Any:
+    """The value of `--NAME VALUE`, or on a cluster of `--set NAME=VALUE`. Without a default it is required.
+
+    `type` converts the text; a default that is no text is returned as it is. Without `type`, a default that is a bool or a number gives
+    the type. A bool is written as true or false, yes or no, on or off, 1 or 0.
+    """
     words = [part for word in sys.argv[1:] for part in (word.split("=", 1) if word.startswith("--") else [word])]
     if f"--{name}" in words[:-1]:
-        value = words[words.index(f"--{name}") + 1]
+        text = words[words.index(f"--{name}") + 1]
+    elif f"--{name}" in words:
+        raise SystemExit(f"the option --{name} needs a value")
     elif default is not None or "--help" in words:
-        value = "0" if default is None else str(default)
+        text = "0" if default is None else str(default)
     else:
         raise SystemExit(f"the option --{name} is required" + (f": {help}" if help else ""))
-    _asked[name] = (help, value, int(default is None))
-    return type(value)
+    _asked[name] = (help, text, int(default is None))
+    if not isinstance(default, str | None) and text == str(default):
+        return default
+    if type is bool or (type is None and isinstance(default, bool)):
+        if text.lower() not in _TRUTH:
+            raise SystemExit(f"the option --{name} is true or false, not '{text}'")
+        return _TRUTH[text.lower()]
+    if type is None and isinstance(default, int | float):
+        for number in (int, float) if isinstance(default, int) else (float,):
+            with contextlib.suppress(ValueError):
+                return number(text)
+    return type(text) if type else text
 
 
 def _python_part(code: bytes) -> bytes:
@@ -49,12 +67,13 @@ def _python_part(code: bytes) -> bytes:
     return encode([code, *(part for name, asked in _asked.items() for part in (name, *asked))])
 
 
-def _job_of(outputs: Sequence[Output]) -> tuple[str, dict[str, Any]]:
+def _job_of(outputs: Sequence[Output], time_zone: str | None) -> tuple[str, dict[str, Any]]:
     if not outputs or not all(isinstance(each, Output) for each in outputs):
         raise PipelineError("a job needs one or more results of stream.sink(name, table)")
     needs = merged(*(each._needs for each in outputs))
     inserts = "EXECUTE STATEMENT SET BEGIN\n" + "".join(f"{each._insert};\n" for each in outputs) + "END"
-    return script_of(needs, inserts), {each.name: each.code for each in needs if not each.sql}
+    zone = "" if time_zone is None else f"SET 'table.local-time-zone' = {_quoting.text(str(time_zone))};\n"
+    return zone + script_of(needs, inserts), {each.name: each.code for each in needs if not each.sql}
 
 
 def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
@@ -65,15 +84,15 @@ def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
     return _bundle.pack(codes, here=here)
 
 
-def _job_here(outputs: Sequence[Output], name: str, wrap: Callable[[bytes], bytes]) -> Job:
-    script, codes = _job_of(outputs)
+def _job_here(outputs: Sequence[Output], name: str, time_zone: str | None, wrap: Callable[[bytes], bytes]) -> Job:
+    script, codes = _job_of(outputs, time_zone)
     functions = {key: each for key, each in codes.items() if isinstance(each, Function)}
     return Job(name, script, wrap(_pickled(functions, here=True)), codes)
 
 
 def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun:
     given = {key.replace("_", "-"): value for key, value in options.items() if value is not None and value is not False}
-    job = _job_here(outputs, given.pop("name", "job"), lambda code: encode([code]))
+    job = _job_here(outputs, given.pop("name", "job"), given.pop("time-zone", None), lambda code: encode([code]))
     return EmbeddedRun(job, [f"--{key}" if value is True else f"--{key}={value}" for key, value in given.items()])
 
 
@@ -81,26 +100,29 @@ def run(*outputs: Output, **options: Any) -> None:
     """Runs a job to its end. Raises JobFailed. Ctrl-C stops it with a last checkpoint, and a second one at once.
 
     The options are those of every job's command line, such as parallelism=4, state_dir="state", checkpoint_interval="1s", resume=True
-    and dashboard=True, and its `name`.
+    and dashboard=True, and its `name` and `time_zone`; see weir.main().
     """
     if _packing:
         raise PipelineError("a file that is submitted gives its job to weir.main(), not to weir.run()")
     _embedded(outputs, options).wait()
 
 
-def main(*outputs: Output) -> None:
+def main(*outputs: Output, time_zone: str | None = None) -> None:
     """Runs a job with the options of the command line, and exits if it fails. `weir submit FILE.py` runs the same job on a cluster.
+
+    The job's time zone is UTC on every machine, unless `time_zone` names another, such as "Europe/Berlin". It decides how a Time compares
+    with an Instant, and where windows over an Instant begin.
 
     In a notebook it is weir.run(), with the options of `%run FILE.py` if there are any.
     """
     if _packing:
-        script, codes = _job_of(outputs)
+        script, codes = _job_of(outputs, time_zone)
         raise _Packed(script, _python_part(_pickled(codes, here=False)))
     if "ipykernel" in sys.modules:
         in_cell = "ipykernel" in sys.argv[0] or not os.path.isfile(sys.argv[0]) or sys.argv[1:2] == ["-f"]
         name, *words = ["job"] if in_cell else sys.argv
-        return EmbeddedRun(_job_here(outputs, name, _python_part), words).wait()
-    engine = _job_here(outputs, sys.argv[0], _python_part).start(sys.argv[1:])
+        return EmbeddedRun(_job_here(outputs, name, time_zone, _python_part), words).wait()
+    engine = _job_here(outputs, sys.argv[0], time_zone, _python_part).start(sys.argv[1:])
     forwarded = (signal.SIGINT, signal.SIGTERM, signal.SIGUSR1)
     handlers = [signal.signal(number, lambda number, _: engine.send_signal(number)) for number in forwarded]
     status = engine.wait()

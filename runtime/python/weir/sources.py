@@ -1,9 +1,11 @@
 """Where a pipeline begins."""
 
 import itertools
+import warnings
 from typing import Any
 
 from weir import _quoting
+from weir._ordering import sorted_query
 from weir._script import Needs, code_of, merged
 from weir.connectors import Table
 from weir.errors import PipelineError
@@ -22,7 +24,8 @@ def source(name: str, table: Table) -> Source:
 def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     """Rows that are in memory: a list of dicts, tuples or dataclasses, a data frame, or anything with Arrow's interface.
 
-    Without `columns` the types follow from the data; tuples need them. Without a `name` the sources are numbered.
+    Without `columns` the types follow from the data; tuples need them. Without a `name` the sources are numbered. The index of a
+    frame of pandas is a column if it has a name.
     """
     import pyarrow as pa
 
@@ -33,7 +36,10 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
     types = columns_of(columns)
     try:
         if hasattr(rows, "columns") and hasattr(rows, "index"):
-            data = pa.Table.from_pandas(rows, preserve_index=any(each is not None for each in rows.index.names))
+            is_named = any(each is not None for each in rows.index.names)
+            if not is_named and not types and len(rows) and rows.index.dtype.kind not in "iu":
+                warnings.warn("the frame's index has no name, so it is left out; frame.rename_axis('name') makes it a column", stacklevel=2)
+            data = pa.Table.from_pandas(rows, preserve_index=is_named)
         elif isinstance(rows, dict) or hasattr(rows, "__arrow_c_stream__") or hasattr(rows, "__arrow_c_array__"):
             data = pa.table(rows)
         elif types:
@@ -56,8 +62,12 @@ def sql(query: str, /, **streams: Stream) -> Stream:
     """The result of a query in Weir's SQL, which knows the streams by their keywords:
 
     weir.sql("SELECT host, MAX(cpu) AS peak FROM r GROUP BY host", r=readings)
+
+    ORDER BY sorts the results if no further step follows.
     """
     needs: Needs = merged(*(stream._needs for stream in streams.values()))
     views = ", ".join(f"{_quoting.name(name)} AS ({stream._visible()})" for name, stream in streams.items())
     query = _quoting.literally(query).strip().rstrip(";")
-    return Stream(f"WITH {views} SELECT * FROM (\n{query}\n)" if views else f"SELECT * FROM (\n{query}\n)", needs)
+    stream = Stream(f"WITH {views} SELECT * FROM (\n{query}\n)" if views else f"SELECT * FROM (\n{query}\n)", needs)
+    stream._sorted = sorted_query(views, query)
+    return stream

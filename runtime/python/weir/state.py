@@ -11,15 +11,19 @@
 
 Within `process` and `on_timer` a declared attribute holds the value of the current key. The engine keeps it, so it is checkpointed and
 rescaled. An entry whose value is its default is removed. Other attributes are set in `__init__` or `open`, and are the same for all keys.
+
+A value keeps its class. If its declared type does not preserve it, as with a deque in a List or a datetime with a zone, it is also pickled.
 """
 
 import copy
 import datetime
 import heapq
+import numbers
 import pickle
 from typing import Any
 
 from weir import _quoting
+from weir._originals import are_preserved, pickled
 from weir.column_types import ColumnType, array_of, map_of, row_of, type_of
 
 
@@ -55,6 +59,13 @@ def _revived(value: Any, type_: ColumnType) -> Any:
     return made
 
 
+def _is_like(value: Any, original: bytes, default: Any) -> bool:
+    """Of a value that is equal to the default: whether it also has the same class, zone, maxlen and so on."""
+    if type(value) is not type(default):
+        return False
+    return type(value) in (list, dict, set, tuple) or original == pickled("", default) or repr(value) == repr(default)
+
+
 class Value:
     """One value for each key."""
 
@@ -69,9 +80,29 @@ class Value:
         return [value if has else copy.deepcopy(self.default) for has, value in zip(present, stored, strict=True)]
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
+        """For each value whether it differs from the default, and the values for the column."""
+        default = self.default
         if self.type.fields:
             values = [value.tolist() if hasattr(value, "tolist") else value for value in values]  # of NumPy
-        return bytes([bool(value != self.default) for value in values]), values
+            default = default.tolist() if hasattr(default, "tolist") else default
+        return bytes([bool(value != default) for value in values]), values
+
+    def _originals(self, name: str, values: list[Any], present: bytes) -> dict[int, bytes]:
+        """The values that would not come back as they are, pickled, by their places."""
+        default = self.default
+        is_plain_default = are_preserved([default], self.type) or isinstance(default, int | float)
+        if is_plain_default and are_preserved(values, self.type):
+            return {}
+        found = {}
+        for place, value in enumerate(values):
+            if present[place] and are_preserved([value], self.type):
+                continue
+            if not present[place] and (value is default or isinstance(value, numbers.Number)):
+                continue
+            original = pickled(name, value)
+            if original and (present[place] or not _is_like(value, original, default)):
+                found[place] = original
+        return found
 
 
 class List(Value):
@@ -99,6 +130,9 @@ class Pickled(Value):
 
     def _store(self, values: list[Any]) -> tuple[bytes, list[Any]]:
         return bytes([value is not None for value in values]), [None if value is None else pickle.dumps(value) for value in values]
+
+    def _originals(self, name: str, values: list[Any], present: bytes) -> dict[int, bytes]:
+        return {}
 
 
 def declared_in(function: object) -> dict[str, Value]:

@@ -5,6 +5,7 @@ A step may have a name as its first argument. State is stored under the nearest 
 
 import dataclasses
 import inspect
+import warnings
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 
 _HIDDEN = "weir$"  # begins the names of columns that users do not see
 TIME = _HIDDEN + "time"
+_SORTED_TOP_N = Definition("weir$sort", "SET 'weir.sort-top-n' = 'true'")
 Order = bool | Sequence[str]  # whether rows go by event time; or the columns that break its ties
 
 
@@ -46,6 +48,7 @@ class Step:
     adds: dict[str, Any]
     reads: Sequence[str] | None
     more: str = ""  # further arguments of PYTHON
+    form: str | None = None  # in the place of the one that the function declares
 
 
 class Stream:
@@ -57,6 +60,7 @@ class Stream:
             query = f"SELECT * FROM {_quoting.name(name)}"
         planned = _engine.plan(script_of(needs, f"CREATE VIEW `weir$step` AS {query}", "DESCRIBE `weir$step`"))
         self._query, self._needs, self._time = query, needs, planned.time
+        self._sorted: str | None = None  # the same query with ORDER BY as its outermost clause
         self.columns = {name: type_ for name, type_ in planned.columns.items() if not name.startswith(_HIDDEN)}
         """Their types, by name."""
 
@@ -78,13 +82,14 @@ class Stream:
     def filter(self, condition: Any, *, reads: Sequence[str] | None = None) -> "Stream":
         """The rows for which an expression, or a function of a row or a batch, is true."""
         if isinstance(condition, Expression):
+            self._warn_of_lost_order()
             return Stream(f"SELECT * FROM ({self._query}) WHERE {condition.sql}", self._needs)
         if not callable(condition):
             raise PipelineError("filter takes an expression such as weir.col.cpu > 0.9, or a function")
         if inspect.isgeneratorfunction(condition) or inspect.iscoroutinefunction(condition):
             raise PipelineError("the function of a filter returns True or False; it cannot yield, or be async")
-        test = condition if getattr(condition, "weir_form", "row") != "row" else lambda row: bool(condition(row))
-        tested = self._call(Step("map", None, test, {_HIDDEN + "keep": bool}, reads))
+        form = "predicate" if getattr(condition, "weir_form", "row") == "row" else None
+        tested = self._call(Step("map", None, condition, {_HIDDEN + "keep": bool}, reads, form=form))
         return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
 
     def map(self, *function: Any, reads: Sequence[str] | None = None, deterministic: bool = False, **adds: Any) -> "Stream":
@@ -121,6 +126,7 @@ class Stream:
         if not features and not model._inputs:
             raise PipelineError("predict takes a model and the columns that it reads, as in predict(model, 'amount', 'distance')")
         self._require_free(model._adds)
+        self._warn_of_lost_order()
         flat = [one for each in features for one in ([each] if isinstance(each, Value) else each)]
         listed = ", ".join(column(each).sql for each in flat or model._inputs)
         more = f", VERSIONS => TABLE ({versions._visible()})" if versions else ""
@@ -167,7 +173,7 @@ class Stream:
 
     def sink(self, name: str, table: Table) -> running.Output:
         """Writes the rows, once the result is given to weir.main() or weir.run()."""
-        return running.Output(name, table, self.columns, self._visible(), self._needs)
+        return self._output(name, table, self._needs)
 
     def to_arrow(self, **options: Any) -> Any:
         """Runs the job to its end, and returns a pyarrow.Table. Of rows that change it has the last. Options are those of weir.run()."""
@@ -176,14 +182,17 @@ class Stream:
         from weir import _arrow
 
         schema = pyarrow.schema({name: _arrow.arrow_type(each) for name, each in self.columns.items()})
-        return pyarrow.Table.from_batches(list(self._batches({"changes": "final"}, options)), schema)
+        return pyarrow.Table.from_batches(list(self._results(options, at_end=True)), schema)
 
     def collect(self, **options: Any) -> list[dict[str, Any]]:
         """The same as a list of dicts."""
         return list(self.to_arrow(**options).to_pylist(maps_as_pydicts="strict"))
 
     def to_pandas(self, **options: Any) -> Any:
-        return self.to_arrow(**options).to_pandas()
+        """Integers with a NULL among them are floats, as in pandas; if floats cannot hold them, they are objects."""
+        from weir import _arrow
+
+        return _arrow.to_pandas(self.to_arrow(**options))
 
     def to_polars(self, **options: Any) -> Any:
         import polars
@@ -193,13 +202,14 @@ class Stream:
     def batches(self, **options: Any) -> Iterator[Any]:
         """Yields a pyarrow.RecordBatch whenever the job has results, so the input may be endless. The rows must only append.
 
-        The job waits for the loop, and stops when the loop is left.
+        The job waits for the loop, and stops when the loop is left. With `state_dir` every batch comes at least once: it counts as
+        processed when the loop asks for the next one, and a resumed job repeats what was not processed at its last checkpoint.
         """
-        return self._batches({}, options)
+        return self._results(options)
 
     def rows(self, **options: Any) -> Iterator[dict[str, Any]]:
         """The same as dicts."""
-        return (row for batch in self.batches(**options) for row in batch.to_pylist(maps_as_pydicts="strict"))
+        return self._results(options, as_rows=True)
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
         return self.to_arrow().__arrow_c_stream__(requested_schema)
@@ -208,12 +218,32 @@ class Stream:
         """The plan, with the state that each step keeps."""
         return _engine.plan(script_of(self._needs, f"EXPLAIN {self._visible()}")).printed
 
-    def _batches(self, table_options: dict[str, str], options: dict[str, Any]) -> Iterator[Any]:
-        results = _results.Results()
+    def _results(self, options: dict[str, Any], *, at_end: bool = False, as_rows: bool = False) -> Iterator[Any]:
+        results = _results.Results(at_end=at_end)
         code = code_of(results)
-        table = Table({"connector": "python", "code": code.name, **table_options})
-        output = running.Output("weir$result", table, self.columns, self._visible(), (*self._needs, code))
-        return results.of(lambda: running._embedded([output], {"quiet": True, **options, "max_failures": 1}))
+        table = Table({"connector": "python", "code": code.name} | ({"changes": "final"} if at_end else {}))
+        needs = (*self._needs, code, _SORTED_TOP_N) if self._sorted else (*self._needs, code)
+        output = self._output("weir$result", table, needs)
+        return results.of(lambda: running._embedded([output], {"quiet": True, **options, "max_failures": 1}), as_rows=as_rows)
+
+    def _output(self, name: str, table: Table, needs: Needs) -> running.Output:
+        columns = table.columns or self.columns
+        unsorted = f"SELECT {names(columns)} FROM ({self._visible()})"
+        if self._sorted is None:
+            return running.Output(name, table, columns, unsorted, needs)
+        try:
+            query = self._sorted if list(columns) == list(self.columns) else f"({names(self.columns)}) {self._sorted}"
+            if columns.keys() != self.columns.keys():
+                raise PipelineError(f"the sink '{name}' has other columns than the query")
+            return running.Output(name, table, columns, query, needs)
+        except PipelineError as error:
+            output = running.Output(name, table, columns, unsorted, needs)
+            warnings.warn(f"ORDER BY does not sort these results: {error}", stacklevel=3)
+            return output
+
+    def _warn_of_lost_order(self) -> None:
+        if self._sorted:
+            warnings.warn("the order of ORDER BY is lost in this step; to get sorted results, make weir.sql() the last step", stacklevel=3)
 
     def _learn(self, name: str, learner: Learner, partitions: str) -> "Stream":
         if not isinstance(learner, Learner):
@@ -244,6 +274,7 @@ class Stream:
         """Event time stays, if need be out of sight."""
         if not values:
             raise PipelineError("a stream needs at least one column")
+        self._warn_of_lost_order()
         if self._time and all(value.sql != _quoting.name(self._time) for value in values.values()):
             values = values | {TIME: column(self._time)}
         listed = ", ".join(f"{value.sql} AS {_quoting.name(name)}" for name, value in values.items())
@@ -267,8 +298,12 @@ class Stream:
         if not adds:
             raise PipelineError("declare the columns that the function gives, as in @weir.row(risk=float) or map(function, risk=float)")
         reads = list(dict.fromkeys(self.columns if step.reads is None else step.reads))
-        code = code_of(Function(step.function, reads, getattr(step.function, "weir_form", "row")))
+        code = code_of(Function(step.function, reads, step.form or getattr(step.function, "weir_form", "row")))
         name = step.name or getattr(step.function, "__name__", type(step.function).__name__).strip("<>")
+        if step.form == "predicate":
+            name = "lambda"  # stored state knows what feeds it by this name
+        if not partitions:
+            self._warn_of_lost_order()
         call = (
             f"PYTHON(TABLE ({self._query}){partitions}, name => {_quoting.text(name)}, code => '{code.name}', kind => '{step.kind}', "
             f"reads => DESCRIPTOR({names(reads)}), "

@@ -45,7 +45,7 @@ void end_with_python(int socket) {
 int run_python_plan(int socket) {
   const PythonJob job(rows::MessageWriter().add("").bytes(), std::make_shared<PythonProgram>(socket));
   while (auto question = rows::receive_message(socket)) {
-    const sql::Script script{"pipeline", std::string(question->take()), machine_time_zone()};
+    const sql::Script script{"pipeline", std::string(question->take()), kPythonTimeZone};
     try {
       rows::send_message(socket, answer_to_python(plan_with_options(script, Options(), job.connectors())));
     } catch (const sql::ScriptErrors& errors) {
@@ -61,7 +61,7 @@ int run_python_job(int socket, int argc, char** argv) {
   std::optional<rows::MessageReader> message = rows::receive_message(socket);
   if (!message) return kMisused;
   end_with_python(socket);
-  const sql::Script script{std::string(message->take()), std::string(message->take()), machine_time_zone()};
+  const sql::Script script{std::string(message->take()), std::string(message->take()), kPythonTimeZone};
   const PythonJob job(std::string(message->take()), std::make_shared<PythonProgram>(socket));
   return run_python_script({argv, argv + argc}, script, job);
 }

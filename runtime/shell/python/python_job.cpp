@@ -14,7 +14,7 @@ ScriptBundle read_python_job(const std::filesystem::path& file, const std::optio
   const PythonProcess process("_pack");
   try {
     rows::MessageReader answer = process.ask(question);
-    ScriptBundle bundle{.job = file.stem().string(), .file = file.string(), .time_zone = machine_time_zone()};
+    ScriptBundle bundle{.job = file.stem().string(), .file = file.string(), .time_zone = kPythonTimeZone};
     bundle.text = answer.take();
     bundle.python = answer.take();
     return bundle;

@@ -16,6 +16,9 @@
 
 namespace weir::shell {
 
+/// The time zone of a job in Python, unless its script sets another.
+inline constexpr const char* kPythonTimeZone = "UTC";
+
 /// Runs the file up to its weir.main(). Without options, only to learn which it takes.
 ScriptBundle read_python_job(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options);
 

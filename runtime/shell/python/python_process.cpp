@@ -15,6 +15,7 @@ namespace weir::shell {
 namespace {
 
 constexpr int kPythonSocket = 3;  // its number in the child
+constexpr int kPythonExitMs = 10'000;  // for close() and the handlers of atexit, before the process is killed
 
 std::array<Descriptor, 2> python_socket_pair() {
   std::array<int, 2> ends{};
@@ -70,6 +71,9 @@ PythonProcess::PythonProcess(const std::string& module) {
 }
 
 PythonProcess::~PythonProcess() {
+  ::shutdown(socket(), SHUT_WR);
+  pollfd watched{socket(), POLLRDHUP, 0};  // the process keeps its end open until it exits
+  while (::poll(&watched, 1, kPythonExitMs) < 0 && errno == EINTR) {}
   ::kill(process_, SIGKILL);
   while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {}
 }
@@ -82,6 +86,12 @@ rows::MessageReader PythonProcess::ask(const rows::MessageWriter& question) cons
 bool PythonProcess::has_ended() const {
   pollfd watched{socket(), POLLIN, 0};  // it says nothing unasked
   return ::poll(&watched, 1, 0) > 0;
+}
+
+PythonPool::~PythonPool() {
+  for (const auto& [task, process] : processes_) {
+    if (process) ::shutdown(process->socket(), SHUT_WR);
+  }
 }
 
 Descriptor PythonPool::connect(std::uint32_t task) {

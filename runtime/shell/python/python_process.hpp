@@ -17,7 +17,7 @@ namespace weir::shell {
 class PythonProcess {
  public:
   explicit PythonProcess(const std::string& module);
-  /// Kills the process.
+  /// Lets the process exit, and kills it if that takes more than ten seconds.
   ~PythonProcess();
   PythonProcess(const PythonProcess&) = delete;
   PythonProcess& operator=(const PythonProcess&) = delete;
@@ -35,6 +35,8 @@ class PythonProcess {
 class PythonPool final : public rows::PythonHost {
  public:
   explicit PythonPool(std::string code) : code_(std::move(code)) {}
+  /// The processes exit at the same time.
+  ~PythonPool() override;
   Descriptor connect(std::uint32_t task) override;
 
  private:

@@ -25,7 +25,7 @@ struct AggregateName {
 constexpr std::string_view kWideSum = "$SUM64";
 
 // Plans call a kind by its first name.
-constexpr std::array<AggregateName, 22> kAggregateNames = {{
+constexpr std::array<AggregateName, 23> kAggregateNames = {{
     {"COUNT", AggregateKind::Count, 64},
     {"APPROX_COUNT_DISTINCT", AggregateKind::Count},  // counts exactly
     {"SUM", AggregateKind::Sum, 1, "a number"},
