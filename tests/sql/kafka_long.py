@@ -5,6 +5,7 @@ import json
 import subprocess
 import unittest
 
+from changelogs import changelog, check_versions
 from run import SECONDS
 from servers import Broker, Registry, ScriptTest, rows_printed_by
 
@@ -265,6 +266,36 @@ class Writing(ScriptTest):
         rows = self.rows(changes + "SELECT * FROM changes;")
         came, went = ([row[2:] for row in rows if row[0] == sign] for sign in "+-")
         self.assertCountEqual(came, went + ["[a, 2]", "[b, 1]"])
+
+    def test_debezium_upserts_keep_their_rows_and_offsets(self):
+        broker.create("upserts", "upserts-copy")
+        messages, rows = changelog(1000)
+        broker.send("upserts", messages)
+        columns = "id INT PRIMARY KEY NOT ENFORCED, word STRING, pos BIGINT"
+        self.sql(
+            table("upserts", columns + " METADATA FROM 'offset' VIRTUAL", "'format' = 'debezium-json'", ALL)
+            + table("copied", columns, "'key.format' = 'csv', 'value.format' = 'json'", topic="upserts-copy", connector="upsert-kafka")
+            + "INSERT INTO copied SELECT * FROM upserts;"
+        )
+        newest = dict(line.split(" ", 1) for line in broker.read("upserts-copy", "%k %s"))
+        self.assertEqual(
+            {int(key): json.loads(value) for key, value in newest.items() if value != "NULL"},
+            {key: {"id": key, "word": row["word"], "pos": number} for key, (row, number) in rows.items()},
+        )
+
+    def test_debezium_versions_keep_their_offsets(self):
+        in_key = "'key.format' = 'json', 'key.fields' = 'id', 'value.fields-include' = 'EXCEPT_KEY'"
+        for topic, options in {"versions": [], "versions-by-key": [in_key]}.items():
+            broker.create(topic)
+            check_versions(
+                self,
+                lambda columns, topic=topic, options=options: table(
+                    "versions", columns, "'value.format' = 'debezium-json'", ALL, *options, topic=topic
+                ),
+                lambda messages, topic=topic: broker.send(topic, [({"id": json.loads(text)["after"]["id"]}, text) for text in messages]),
+                "BIGINT METADATA FROM 'offset' VIRTUAL",
+                str,
+            )
 
     def test_messages_and_tombstones_are_written_once_through_kills(self):
         broker.create("numbers", "copied", "sums")

@@ -3,6 +3,7 @@
 
 import unittest
 
+from changelogs import check_versions
 from queue_servers import Mosquitto, QueueTest
 from servers import rows_printed_by
 
@@ -29,6 +30,21 @@ class Topics(QueueTest):
         )
         self.assertEqual(broker.receive("listener", "copy/#", 2), ["copy/sensors/a 1.5", "copy/rest -2.0"])
         self.assertEqual(broker.receive("late", "copy/rest", 1), ["copy/rest -2.0"])
+
+    def test_debezium_versions_keep_their_topics(self):
+        def send(messages):
+            for part in range(3):
+                broker.send(f"versions/{part}", messages[40 * part : 40 * part + 40])
+
+        broker.subscribe("weir-versions", "versions/#")
+        options = "'topic' = 'versions/#', 'client-id' = 'weir-versions', 'format' = 'debezium-json', 'acknowledge' = 'on-receipt'"
+        check_versions(
+            self,
+            lambda columns: broker.table("versions", columns, options),
+            send,
+            "STRING METADATA FROM 'topic'",
+            lambda number: f"versions/{number // 40}",
+        )
 
     def test_no_message_is_lost_through_kills(self):
         broker.subscribe("weir-numbers", "numbers")

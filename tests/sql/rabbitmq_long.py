@@ -4,6 +4,7 @@
 import signal
 import unittest
 
+from changelogs import check_versions
 from harness import printed_by
 from queue_servers import QueueTest, Rabbit, Redis
 from servers import Registry, rows_printed_by
@@ -14,7 +15,7 @@ rabbit = None
 def setUpModule():
     global rabbit
     stream = {"x-queue-type": "stream"}
-    streams = dict.fromkeys(["log", "stream_in", "stream_out", "queue_out", "users"], stream)
+    streams = dict.fromkeys(["log", "stream_in", "stream_out", "queue_out", "users", "versions"], stream)
     short = stream | {"x-max-length-bytes": 20_000, "x-stream-max-segment-size-bytes": 10_000}
     rabbit = Rabbit({"sales": {}, "routed": {}, "queue_in": {"x-queue-type": "quorum"}, "short": short, **streams})
 
@@ -41,6 +42,19 @@ class Queues(QueueTest):
         self.assertEqual(self.first_rows(self.follow(log + "SELECT * FROM log;"), 2), ["+I[[-1, 0], 0]", "+I[[1], 1]"])
         as_queue = rabbit.table("log", "line BYTES", "'queue' = 'sales', 'format' = 'raw'")
         self.refused(as_queue + "CREATE TABLE u LIKE log; SELECT * FROM log UNION ALL SELECT * FROM u;", "can have only one reader")
+
+    def test_debezium_versions_keep_their_offsets(self):
+        def send(messages):
+            lines = rabbit.table("lines", "line STRING", "'stream' = 'versions', 'format' = 'raw'")
+            self.sql(lines + "INSERT INTO lines VALUES " + ", ".join(f"('{text}')" for text in messages))
+
+        check_versions(
+            self,
+            lambda columns: rabbit.table("versions", columns, "'stream' = 'versions', 'format' = 'debezium-json'"),
+            send,
+            "BIGINT METADATA FROM 'offset' VIRTUAL",
+            str,
+        )
 
     def copy_through_kills(self, kind):
         """Returns the distinct rows that were written: each number, with how often the job had read it then."""

@@ -3,6 +3,7 @@
 
 import unittest
 
+from changelogs import check_versions
 from harness import printed_by
 from queue_servers import QueueTest, Redis
 from run import SECONDS
@@ -68,6 +69,15 @@ class Streams(QueueTest):
         redis.ask("XADD changes * value ''", """XADD changes * value '{"before":{"word":"a","n":1},"after":{"word":"a","n":2},"op":"u"}'""")
         rows = self.first_rows(self.follow(changes + "SELECT * FROM changes;"), 3)
         self.assertEqual([row[0] + row[2:] for row in rows], ["+[a, 1]", "-[a, 1]", "+[a, 2]"])
+
+    def test_debezium_versions_keep_their_ids(self):
+        check_versions(
+            self,
+            lambda columns: redis.table("versions", columns, "'stream' = 'versions', 'format' = 'debezium-json'"),
+            lambda messages: redis.ask(*(f"XADD versions 1-{number} value '{text}'" for number, text in enumerate(messages))),
+            "STRING METADATA FROM 'id'",
+            lambda number: f"1-{number}",
+        )
 
     def test_a_bad_entry_fails_with_its_id_or_is_skipped(self):
         redis.ask("XADD mixed 1-0 n 1", "XADD mixed 2-7 n many", "XADD mixed 3-0 n 3")

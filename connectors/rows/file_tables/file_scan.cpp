@@ -67,8 +67,11 @@ FileScan::FileScan(FileTable table, ReadPlan plan) : table_(std::move(table)), p
     path.front() = *place;
     reading_.columns.push_back(std::move(path));
   }
-  for (const std::uint32_t column : table_.spec().primary_key) {
-    if (const auto place = place_among(table_.stored(), column); place && plan_.as_upserts) reading_.upsert_key.push_back(*place);
+  if (plan_.as_upserts) {
+    ColumnList& key = reading_.upsert_key.emplace();
+    for (const std::uint32_t column : table_.spec().primary_key) {
+      if (const auto place = place_among(table_.stored(), column)) key.push_back(*place);
+    }
   }
   if (table_.has_lines()) table_.format().decoder({}, reading_);
 }

@@ -80,7 +80,6 @@ class DebeziumDecoder final : public RowDecoder {
     RowNumbers of_messages;
     RowNumbers of_sides;  // in the rows after, followed by those before
     for (const Change& change : std::exchange(changes_, {})) {
-      if (change.is_replaced && !reading_.upsert_key.empty() && keeps_key(read, change.message)) continue;
       of_messages.push_back(change.message);
       of_sides.push_back(change.message + (change.sign < 0 ? messages : 0));
       rows.signs.push_back(change.sign);
@@ -106,7 +105,6 @@ class DebeziumDecoder final : public RowDecoder {
   struct Change {
     std::uint32_t message = 0;
     Sign sign = 1;
-    bool is_replaced = false;  // the old row of an update
   };
 
   const DebeziumMetadata* metadata_at(const FieldPath& path) const {
@@ -132,7 +130,7 @@ class DebeziumDecoder final : public RowDecoder {
   /// Two for each wanted column, after and before; the same for each column of the key; then what decode() looks at.
   std::vector<FieldPath> wanted_paths() const {
     std::vector<FieldPath> columns = reading_.columns;
-    for (const std::uint32_t column : reading_.upsert_key) columns.push_back({column});
+    for (const std::uint32_t column : reading_.upsert_key.value_or(ColumnList())) columns.push_back({column});
     if (std::ranges::all_of(columns, [&](const FieldPath& path) { return metadata_at(path); })) columns.push_back({0});  // to see the sides
     const FieldPath schema{static_cast<std::uint32_t>(message_fields().size() - 1)};
     std::vector<FieldPath> paths;
@@ -162,16 +160,16 @@ class DebeziumDecoder final : public RowDecoder {
     if (takes_back && !payload_->part(Before)->has(message))
       return "the message has no row \"before\"; a table of PostgreSQL needs REPLICA IDENTITY FULL";
     if (operation != 'd' && !payload_->part(After)->has(message)) return "the message has no row \"after\"";
-    if (takes_back) changes_.push_back({message, -1, operation == 'u'});
-    if (operation != 'd') changes_.push_back({message, 1, false});
+    if (operation == 'd' || (operation == 'u' && !is_upsert(message))) changes_.push_back({message, -1});
+    if (operation != 'd') changes_.push_back({message, 1});
     return nullptr;
   }
 
-  bool keeps_key(const Vectors& read, std::uint32_t message) const {
-    for (std::size_t i = reading_.columns.size(); i < reading_.columns.size() + reading_.upsert_key.size(); ++i) {
-      if (compare(*read[2 * i], message, *read[2 * i + 1], message) != 0) return false;
-    }
-    return true;
+  /// Whether the new row of an update replaces the old one without a retraction.
+  bool is_upsert(std::uint32_t message) const {
+    return reading_.upsert_key && std::ranges::all_of(*reading_.upsert_key, [&](std::uint32_t column) {
+             return payload_->part(Before)->part(column)->equals(message, *payload_->part(After)->part(column), message);
+           });
   }
 
   const std::vector<DebeziumMetadata> metadata_ = debezium_metadata();

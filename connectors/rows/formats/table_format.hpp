@@ -25,7 +25,9 @@ struct FormatReading {
   Fields fields;  // all that a message has
   /// Into `fields`. A first step beyond them counts on in the format's metadata().
   std::vector<FieldPath> columns;
-  ColumnList upsert_key = {};  // among `fields`, where changes are wanted as upserts
+  /// Set where changes are wanted as upserts: the columns of the primary key among `fields`. The others, such as those of a Kafka key or
+  /// of a partition's folder, are the same for all rows of a message.
+  std::optional<ColumnList> upsert_key = {};
 };
 
 struct DecodedRows {
@@ -40,7 +42,8 @@ class RowDecoder : public RowParser {
  public:
   /// Adds the rows of one line or message, which may be none or several. After an error nothing was added.
   virtual std::optional<FormatError> decode(const Row& row) = 0;
-  /// How many rows take() would give.
+  /// Exactly how many rows take() would give. Callers attach a message's key and metadata to its rows by this count, so decode() must
+  /// decide which rows a message has.
   virtual std::size_t size() const = 0;
   virtual DecodedRows take() = 0;
 

@@ -78,6 +78,30 @@ void ReadColumn::clear(std::size_t row) {
   }
 }
 
+bool ReadColumn::equals(std::size_t row, const ReadColumn& other, std::size_t other_row) const {
+  if (!has(row) || !other.has(other_row)) return has(row) == other.has(other_row);
+  if (storage_ == Storage::Row) {
+    for (std::size_t field = 0; field < parts_.size(); ++field) {
+      if (!part(field)->equals(row, *other.part(field), other_row)) return false;
+    }
+    return true;
+  }
+  if (storage_ == Storage::List) {
+    if (lengths_[row] != other.lengths_[other_row]) return false;
+    const std::size_t first = first_element(row);
+    const std::size_t other_first = other.first_element(other_row);
+    for (std::size_t i = 0; i < lengths_[row]; ++i) {
+      if (!part()->equals(first + i, *other.part(), other_first + i)) return false;
+    }
+    return true;
+  }
+  return values_ && other.values_ && compare(*values_, row, *other.values_, other_row) == 0;
+}
+
+std::size_t ReadColumn::first_element(std::size_t row) const {
+  return std::accumulate(lengths_.begin(), lengths_.begin() + static_cast<std::ptrdiff_t>(row), std::size_t{0});
+}
+
 void ReadColumn::reserve(std::size_t rows) {
   if (rows <= absent_.size()) return;
   rows = std::max({rows, kLeastRoom, rows_before_, 2 * absent_.size()});

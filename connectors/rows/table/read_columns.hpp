@@ -49,12 +49,15 @@ class ReadColumn {
   std::size_t add_element(std::size_t row);
   /// Makes the newest row NULL again.
   void clear(std::size_t row);
+  /// Compares with a value in a column of the same type. Both must be wanted whole. NULL equals NULL.
+  bool equals(std::size_t row, const ReadColumn& other, std::size_t other_row) const;
 
  private:
   friend class ReadColumns;
 
   void want(std::span<const std::uint32_t> path);
   void reserve(std::size_t rows);
+  std::size_t first_element(std::size_t row) const;
   void finish(std::size_t rows);
   Vector take_lists(std::size_t rows);
   VectorPtr finished(std::span<const std::uint32_t> path) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/check.hpp>
 #include <weir/operators/sink.hpp>
 #include <weir/operators/source.hpp>
 
@@ -31,6 +32,8 @@ GraphNode sink_node(std::string name, std::function<std::unique_ptr<RowWriter>()
 }
 
 void fill_batch(AnyBatch& batch, Vectors columns, std::size_t size) {
+  for (const VectorPtr& column : columns)
+    WEIR_CHECK(column->size() == size, "a source gave a column of another length than its batch", column->size(), size);
   rows_of(batch).columns = std::move(columns);
   batch.times.assign(size, EventTime::min());
 }

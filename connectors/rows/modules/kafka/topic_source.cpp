@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/check.hpp>
 #include <weir/connectors/message_format.hpp>
 #include <weir/kafka/topic_choice.hpp>
 #include <weir/kafka/topic_reader.hpp>
@@ -101,6 +102,7 @@ class SideRows {
   /// The rows that were kept.
   DecodedRows take() {
     DecodedRows rows = decoder_->take();
+    WEIR_CHECK(rows.size == decoded_, "a decoder gave another number of rows than it had counted", rows.size, decoded_);
     if (!in_order_ || rows.size != kept_.size()) {
       rows.columns = gather(rows.columns, kept_);
       const std::vector<Sign> signs = std::exchange(rows.signs, {});

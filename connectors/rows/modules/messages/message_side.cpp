@@ -49,9 +49,7 @@ std::optional<std::uint32_t> MessageSide::place_of(std::uint32_t column) const {
 ColumnList MessageSide::places_of(const ColumnList& columns) const {
   ColumnList places;
   for (const std::uint32_t column : columns) {
-    const auto place = place_of(column);
-    if (!place) return {};
-    places.push_back(*place);
+    if (const auto place = place_of(column)) places.push_back(*place);
   }
   return places;
 }

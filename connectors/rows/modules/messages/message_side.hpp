@@ -22,7 +22,7 @@ class MessageSide {
   const Fields& fields() const { return fields_; }
   /// Where a column of the table is among them.
   std::optional<std::uint32_t> place_of(std::uint32_t column) const;
-  /// The same for several; empty unless the side has them all.
+  /// The same for several columns, without those that the side lacks.
   ColumnList places_of(const ColumnList& columns) const;
   const TableFormat::Facts& facts() const { return facts_; }
   /// Whether no bytes at all stand for a NULL, both ways. Otherwise they are no row.
