@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -72,6 +73,9 @@ struct KafkaReading {
   std::size_t prefetch_bytes = kKafkaPrefetchBytes;
   /// If it is given, the partitions that KafkaStart::at_offsets() leaves out begin as with KafkaStart::committed(), too.
   std::optional<KafkaUncommitted> uncommitted = {};
+  bool skips_partitions_without_end = false;  // those that `end_offsets` leaves out are not read
+  /// Tests whole topic names for `pattern`, from any thread. Empty: the pattern has ECMAScript's syntax.
+  std::function<bool(const std::string&)> matches_pattern = {};
 
   bool bounded() const { return end == KafkaEnd::Now || end_time || !end_offsets.empty(); }
 };

@@ -21,6 +21,8 @@ TopicChoice::TopicChoice(const KafkaReading& reading) : names_(reading.topics), 
   if (names_.empty() && pattern_.empty()) throw PermanentFailure("Kafka: no topic is named; set .topic");
   if (pattern_.empty()) return;
   if (!names_.empty()) throw PermanentFailure("Kafka: topics are named beside a pattern; leave out .pattern, or .topic and .topics");
+  matches_ = reading.matches_pattern;
+  if (matches_) return;
   try {
     matches_ = [pattern = std::regex(pattern_)](const std::string& topic) { return std::regex_match(topic, pattern); };
   } catch (const std::regex_error& error) {

@@ -178,6 +178,7 @@ std::vector<std::string> TopicReader::find_partitions() {
 
 std::optional<std::int64_t> TopicReader::end_of(const std::string& split) const {
   if (!choice_.has(kafka::topic_of(split))) return INT64_MIN;
+  if (reading_.skips_partitions_without_end && !reading_.end_offsets.contains(split)) return INT64_MIN;
   if (const auto end = ends_.find(split); end != ends_.end()) return end->second;
   return ends_.empty() && reading_.end == KafkaEnd::Never ? std::nullopt : std::optional(INT64_MAX);  // the watch will say that it is gone
 }

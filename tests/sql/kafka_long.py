@@ -108,6 +108,31 @@ class Reading(ScriptTest):
         for tables in (logs, logs.replace("'topic' = 'log-a;log-b'", "'topic-pattern' = 'log-.'")):
             self.assertCountEqual(self.rows(tables + "SELECT * FROM logs;"), ["+I[one, log-a]", "+I[two, log-b]", "+I[null, log-b]"])
 
+    def test_a_pattern_has_javas_syntax(self):
+        broker.create("Java.1", "javax2")
+        broker.send("Java.1", [{"n": 1}])
+        broker.send("javax2", [{"n": 2}])
+        for pattern, wanted in {r"(?i)JAVA.\d": [1, 2], r"\QJava.\E\p{Digit}": [1], "javax[[:digit:]]": [2]}.items():
+            script = table("t", "n INT", "'format' = 'json'", ALL).replace("'topic' = 't'", f"'topic-pattern' = '{pattern}'")
+            self.assertCountEqual(self.rows(script + "SELECT * FROM t;"), [f"+I[{n}]" for n in wanted])
+
+    def test_a_partition_without_an_end_offset_is_not_read(self):
+        broker.create("ends")
+        for partition in range(3):
+            broker.send("ends", [{"n": 10 * partition + n} for n in range(3)], partition=partition)
+        ends = "'scan.bounded.mode' = 'specific-offsets', 'scan.bounded.specific-offsets' = 'partition:1,offset:2'"
+        script = table("ends", "n INT", "'format' = 'json', 'scan.startup.mode' = 'earliest-offset'", ends)
+        self.assertEqual(self.rows(script + "SELECT * FROM ends;"), ["+I[10]", "+I[11]"])
+
+    def test_other_properties_are_ignored_with_a_notice(self):
+        broker.create("tuned")
+        broker.send("tuned", [{"n": 1}])
+        names = "ssl.cipher.suites ssl.keymanager.algorithm ssl.provider exclude.internal.topics compression.lz4.level own.thing".split()
+        script = table("tuned", "n INT", "'format' = 'json'", ALL, *(f"'properties.{name}' = 'x'" for name in names))
+        said = self.sql(script + "SELECT * FROM tuned;")
+        for expected in ["+I[1]", *(f"'properties.{name}' only tunes Flink" for name in names)]:
+            self.assertIn(expected, said)
+
     def test_a_bad_message_fails_with_its_place_or_is_skipped(self):
         broker.create("mixed")
         broker.send("mixed", [{"n": 1}, "{broken", {"n": 3}], partition=1)
@@ -137,7 +162,8 @@ class Reading(ScriptTest):
             ("n INT PRIMARY KEY NOT ENFORCED", f"'format' = 'json', {ALL}", "use 'upsert-kafka'"),
             ("n INT, e INT METADATA FROM 'leader-epoch'", f"'format' = 'json', {ALL}", "no metadata 'leader-epoch'"),
             ("n INT", f"'format' = 'json', 'key.format' = 'json', 'key.fields' = 'm', {ALL}", "names no physical column: 'm'"),
-            ("n INT", f"'format' = 'json', 'properties.interceptor.classes' = 'a.B', {ALL}", "no option 'properties.interceptor.classes'"),
+            ("n INT", f"'format' = 'json', 'properties.interceptor.classes' = 'a.B', {ALL}", "'properties.interceptor.classes' is not supported"),
+            ("n INT", f"'format' = 'json', 'properties.isolation.levl' = 'x', {ALL}", "did you mean 'properties.isolation.level'?"),
             (
                 "n INT",
                 "'format' = 'json', 'scan.startup.mode' = 'specific-offsets', 'scan.startup.specific-offsets' = '0:1'",
@@ -258,6 +284,14 @@ class Writing(ScriptTest):
                 [row[0] + row[2:] for row in self.rows(counts + "SELECT * FROM counts;")],
                 ["+[a, 1]", "-[a, 1]", "+[a, 2]", "-[a, 2]", "+[a, 5]"],
             )
+
+    def test_csv_has_plain_decimals_by_default(self):
+        scientific = "'key.csv.write-bigdecimal-in-scientific-notation' = 'true'"
+        for topic, more, keys in [("plain", [], ["100.00", "1.50"]), ("scientific", [scientific], ["1E+2", "1.5"])]:
+            broker.create(topic)
+            prices = table("t", "d DECIMAL(6, 2)", "'format' = 'csv', 'key.format' = 'csv', 'key.fields' = 'd'", *more, topic=topic)
+            self.sql(prices + "INSERT INTO t VALUES (100.00), (1.50);")
+            self.assertCountEqual(broker.read(topic, "%k %s"), [f"{keys[0]} 100.00", f"{keys[1]} 1.50"])
 
     def test_changes_go_through_debezium(self):
         broker.create("changes")

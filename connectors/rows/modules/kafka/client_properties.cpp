@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/base/nearest_word.hpp>
 #include <weir/kafka_tables/java_store.hpp>
 
 namespace weir::rows {
@@ -78,8 +79,8 @@ constexpr std::initializer_list<const char*> kOtherProperties{"allow.auto.create
 constexpr std::initializer_list<const char*> kSecretProperties{"sasl.jaas.config", "ssl.key.password", "ssl.keystore.key",
                                                                "ssl.keystore.password", "ssl.truststore.password"};
 // Java's classes, and the logins that Weir lacks.
-constexpr std::initializer_list<const char*> kRefusedProperties{"partitioner.*", "sasl.client.callback.handler.class", "sasl.kerberos.*",
-                                                                "sasl.login.*", "sasl.oauthbearer.*"};
+constexpr std::initializer_list<const char*> kRefusedProperties{"config.providers*", "interceptor.classes", "partitioner.*", "sasl.client.callback.handler.class", "sasl.kerberos.*",
+                                                                "sasl.login.*", "sasl.oauthbearer.*", "ssl.engine.factory.class"};
 
 constexpr const char* kJaas = "properties.sasl.jaas.config";
 
@@ -204,6 +205,22 @@ KafkaCluster cluster_with(const TableOptions& options, std::initializer_list<con
   return cluster;
 }
 
+/// Unknown properties are ignored, as by Java's client, unless they look like one that has an effect.
+void refuse_misspelt_properties(const TableOptions& options) {
+  std::vector<std::string> effective{"bootstrap.servers", "group.id"};
+  for (const auto& names : {kSharedProperties, kReaderProperties, kWriterProperties, kOtherProperties, kSecretProperties})
+    effective.insert(effective.end(), names.begin(), names.end());
+  const TableOptions properties = options.under(property(""));
+  for (const auto& [name, value] : properties.all()) {
+    if (std::ranges::find(kTuningProperties, name) != kTuningProperties.end()) continue;
+    const auto nearest = nearest_word(name, effective);
+    // A longer name may be that of a secret's place, and Java has many names that differ in a word.
+    constexpr std::size_t kMostMissingLetters = 2;
+    if (!nearest || *nearest == name || std::max(name.size(), nearest->size()) - std::min(name.size(), nearest->size()) > kMostMissingLetters) continue;
+    properties.refuse(name, "is unknown; did you mean '" + property(*nearest) + "'?");
+  }
+}
+
 }  // namespace
 
 OptionRules client_properties() {
@@ -214,6 +231,7 @@ OptionRules client_properties() {
   for (const char* name : kTuningProperties) rules.push_back({property(name), OptionRule::Use::Tuning});
   for (const char* name : kSecretProperties) rules.push_back({property(name), OptionRule::Use::Secret});
   for (const char* name : kRefusedProperties) rules.push_back({property(name), OptionRule::Use::Refused});
+  rules.push_back({property("*"), OptionRule::Use::Tuning});  // behind the other rules with a star, since the first one counts
   return rules;
 }
 
@@ -232,6 +250,7 @@ KafkaCluster cluster_for_writing(const TableOptions& options) {
 
 void check_cluster(const TableOptions& options) {
   constexpr std::int64_t kLargestRequest = 1'000'000'000;  // bytes; librdkafka's limit
+  refuse_misspelt_properties(options);
   anonymous_cluster(options);
   if (options.has(kJaas) && logs_in(options)) jaas_login(options);
   options.flag(property("allow.auto.create.topics"));

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <charconv>
 #include <limits>
+#include <memory>
+#include <mutex>
 #include <utility>
 
 #include <weir/base/text.hpp>
 #include <weir/kafka/topic_choice.hpp>
 #include <weir/kafka_tables/client_properties.hpp>
+#include <weir/rows/regex.hpp>
 #include <weir/tables/row_stager.hpp>
 
 namespace weir::rows {
@@ -67,9 +70,31 @@ void choose_end(const TableOptions& options, KafkaReading& reading) {
     case 0: return;
     case 2: reading.end_time = time_of_option(options, "scan.bounded.timestamp-millis"); [[fallthrough]];
     case 1: reading.end = KafkaEnd::Now; return;
-    case 3: reading.end_offsets = specific_offsets(options, "scan.bounded.specific-offsets"); return;
+    case 3:
+      reading.end_offsets = specific_offsets(options, "scan.bounded.specific-offsets");
+      reading.skips_partitions_without_end = true;
+      return;
     default: options.refuse("scan.bounded.mode", "is not supported with 'group-offsets'");
   }
+}
+
+/// Empty if the pattern is not of Java's syntax. Earlier releases took ECMAScript's, which still serves for such patterns, and for those
+/// with a POSIX class such as [[:digit:]], which Java would read as a set of letters.
+std::function<bool(const std::string&)> java_matcher(const std::string& pattern) {
+  struct Matcher {
+    explicit Matcher(const std::string& whole) : regex(whole) {}
+
+    Regex regex;
+    std::mutex mutex;
+  };
+  if (pattern.empty() || pattern.find("[:") != std::string::npos || !Regex(pattern).is_valid()) return {};
+  const bool is_quoted = pattern.find("\\Q") != std::string::npos && pattern.find("\\E", pattern.rfind("\\Q")) == std::string::npos;
+  const auto matcher = std::make_shared<Matcher>("\\A(?:" + pattern + (is_quoted ? "\\E" : "") + ")\\z");  // owned by the function's copies
+  if (!matcher->regex.is_valid()) return {};
+  return [matcher](const std::string& topic) {
+    const std::scoped_lock lock(matcher->mutex);
+    return matcher->regex.find(topic);
+  };
 }
 
 }  // namespace
@@ -128,9 +153,10 @@ KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
   reading.topics = topics_of(options);
   reading.pattern = options.text("topic-pattern").value_or("");
   try {
+    reading.matches_pattern = java_matcher(reading.pattern);
     const kafka::TopicChoice checked(reading);
   } catch (const PermanentFailure&) {
-    options.refuse("topic-pattern", "is no regular expression of ECMAScript's syntax");
+    options.refuse("topic-pattern", "is no regular expression");
   }
   reading.group = options.text(property("group.id")).value_or("");
   if (options.flag(property("commit.offsets.on.checkpoint")) == false) reading.commit = KafkaCommit::Never;

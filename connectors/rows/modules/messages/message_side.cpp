@@ -33,7 +33,11 @@ MessageSide::MessageSide(const TableOptions& options, const std::string& key, Co
   } else {
     const std::string header = key.substr(0, key.rfind("format")) + "csv.header";
     if (options.flag(header).value_or(false)) options.refuse(header, "is not supported for messages");
-    format_ = make_format(options, key);
+    // In Flink this option is true by default only for files.
+    const std::string scientific = key.substr(0, key.rfind("format")) + "csv.write-bigdecimal-in-scientific-notation";
+    TableOptions with_defaults = options;
+    if (!options.has(scientific)) with_defaults.set(scientific, "false");
+    format_ = make_format(with_defaults, key);
     facts_ = format_->facts();
   }
 }
