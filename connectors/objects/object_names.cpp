@@ -6,7 +6,9 @@
 
 namespace weir {
 
-bool is_hidden_name(std::string_view name) { return name.starts_with('.') || name.starts_with('_') || name.ends_with("._COPYING_"); }
+bool is_hidden_name(std::string_view name) {
+  return name.starts_with('.') || (name.starts_with('_') && name.find('=') == std::string_view::npos) || name.ends_with("._COPYING_");
+}
 
 bool is_visible_path(std::string_view path) {
   while (true) {

@@ -7,7 +7,7 @@
 namespace weir {
 
 /// Whether readers leave out a file or folder of this name. By Hadoop's custom these are unfinished or hold no rows: ".x", "_SUCCESS",
-/// "x._COPYING_".
+/// "x._COPYING_". As in Spark, a partition such as "_day=1" is not hidden.
 bool is_hidden_name(std::string_view name);
 
 /// Whether no part of a relative path is empty or hidden.

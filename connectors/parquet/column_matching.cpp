@@ -32,6 +32,11 @@ bool converts(arrow::Type::type stored, ParquetType wanted) {
   return false;
 }
 
+/// Arrow gives these as plain bytes, which may happen to be UTF-8.
+bool is_binary_encoding(const parquet::LogicalType& type) {
+  return type.is_interval() || type.is_BSON() || type.is_geometry() || type.is_geography();
+}
+
 /// The field of that name, or else the only one that is spelled alike.
 const StoredField* stored_field(const std::vector<StoredField>& fields, const std::string& name) {
   for (const Likeness least : {Likeness::Exact, Likeness::Alike}) {
@@ -78,6 +83,10 @@ class ColumnMatcher {
       found_.leaves.push_back(stored.column_index);
       column.is_int96 = file_.descr->Column(stored.column_index)->physical_type() == parquet::Type::INT96;
       found_.needs_int96_nanos |= column.is_int96 && wanted.unit_ns == 1;
+      const parquet::LogicalType& meaning = *file_.descr->Column(stored.column_index)->logical_type();
+      column.is_uuid = meaning.is_UUID();
+      if (wanted.type == ParquetType::Text && is_binary_encoding(meaning))
+        throw PermanentFailure("its column '" + path + "' has the type " + meaning.ToString() + ", which is not a text; read it as bytes");
     } else if (wanted.type == ParquetType::List) {
       column.children.push_back(match(wanted.children[0], stored.children.at(0), path));
     } else if (wanted.type == ParquetType::Map) {

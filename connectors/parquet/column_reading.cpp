@@ -7,6 +7,7 @@
 #include <arrow/array/array_primitive.h>
 #include <arrow/util/float16.h>
 
+#include <weir/base/hex.hpp>
 #include <weir/connectors/text_scan.hpp>
 #include <weir/parquet/library.hpp>
 
@@ -125,10 +126,22 @@ void read_ends(const Array& array, ParquetColumn& column) {
                  [first = *offsets](std::int32_t end) { return end - first; });
 }
 
+/// Of 16 bytes, in groups of 8, 4, 4, 4 and 12 digits.
+std::string uuid_text(std::string_view bytes) {
+  std::string text = hex_text(bytes);
+  for (const std::size_t place : {8U, 13U, 18U, 23U}) text.insert(place, 1, '-');
+  return text;
+}
+
 void read_texts(const ColumnMatch& match, const arrow::Array& array, ParquetColumn& column) {
   if (array.type_id() == arrow::Type::FIXED_SIZE_BINARY) {
-    for (std::int64_t row = 0; row < array.length(); ++row)
-      column.add_text(column.nulls[row] != 0 ? "" : static_cast<const arrow::FixedSizeBinaryArray&>(array).GetView(row));
+    const bool spells_uuids = match.is_uuid && match.wanted->type == ParquetType::Text;
+    for (std::int64_t row = 0; row < array.length(); ++row) {
+      const std::string_view bytes = static_cast<const arrow::FixedSizeBinaryArray&>(array).GetView(row);
+      if (column.nulls[row] != 0) column.add_text("");
+      else if (spells_uuids) column.add_text(uuid_text(bytes));
+      else column.add_text(bytes);
+    }
   } else {
     const auto& texts = static_cast<const arrow::BinaryArray&>(array);
     read_ends(texts, column);

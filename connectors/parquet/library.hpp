@@ -18,6 +18,7 @@ struct ColumnMatch {
   bool is_int96 = false;
   std::string stored_name;
   std::vector<ColumnMatch> children;
+  bool is_uuid = false;
 };
 
 struct FileMatch {

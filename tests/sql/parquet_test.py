@@ -82,6 +82,24 @@ class Parquet(ParquetTest):
         self.assertCountEqual(self.rows(script), ["+I[1.0, null, +I[null]]", "+I[2.0, x, null]"])
         self.assertIn("has no column 'note'", self.sql(script))
 
+    def test_uuids_are_spelled_out_and_intervals_are_no_texts(self):
+        small, large = "00000000-0000-0000-0000-00000000002a", "f0000000-0000-4000-8000-0000000000ff"
+        wheel("duckdb").sql(f"""COPY (SELECT u::UUID AS u, [u::UUID] AS us, INTERVAL 1 DAY AS i
+                                      FROM (VALUES ('{small}'), (NULL), ('{large}')) v (u)) TO '{self.folder}/t' (FORMAT parquet)""")
+        self.assertEqual(
+            self.rows(files("t", "u STRING, us ARRAY<STRING>") + "SELECT * FROM t;"), [f"+I[{u}, [{u}]]" for u in (small, "null", large)]
+        )
+        self.assertEqual(self.rows(files("t", "u BYTES") + "SELECT * FROM t;")[0], f"+I[{[0] * 15 + [42]}]")
+        self.fails(files("t", "i STRING") + "SELECT * FROM t;", "its column 'i' has the type Interval, which is not a text")
+
+    def test_partitions_of_other_writers_are_read(self):
+        keys = {"the city": ["Oslo", None], "vip": [True, None], "_n": [7, None]}
+        pq.write_to_dataset(pa.table({"id": [1, 2], **keys}), self.folder / "t", partition_cols=list(keys))
+        table = files("t", "id INT, `the city` STRING, vip BOOLEAN, _n INT", parts="PARTITIONED BY (`the city`, vip, _n)")
+        self.assertCountEqual(self.rows(table + "SELECT * FROM t;"), ["+I[1, Oslo, true, 7]", "+I[2, null, null, null]"])
+        said = self.sql(table.replace("vip", "Vip") + "SELECT * FROM t;")
+        self.assertEqual(said.count("PARTITIONED BY needs the folders the city=VALUE/Vip=VALUE/_n=VALUE/"), 1, said)
+
     def test_what_does_not_fit_is_named(self):
         self.write("t", {"n": [300, None], "s": [b"\xff", b""], "d": [Decimal("1.25"), None]})
         for column, message in {

@@ -249,6 +249,20 @@ class Reading(TablesTest):
         self.put("t[1]/k=2/a", "")
         self.assertEqual(sorted(self.sql(script + "SELECT * FROM t", "--parallelism", "1").splitlines()), ["+I[5, 1]", "+I[6, null]"])
 
+    def test_a_file_outside_the_partitions_gets_a_warning(self):
+        for name in ("t/_day=mon/a", "t/_day=mon/_SUCCESS", "t/_temporary/_day=tue/a", "t/_day=mon/_x=1"):
+            self.put(name, "1\n")
+        script = files("t", "n INT, _day STRING", "csv", "_day") + "SELECT * FROM t;"
+        self.assertEqual(self.sql(script, "--parallelism", "1"), "+I[1, mon]\n")
+        self.put("t/stray", "2\n")
+        self.assertEqual(self.sql(script, "--parallelism", "3").count("t/stray and other files outside the partitions are not read"), 1)
+
+    def test_an_unknown_word_in_a_partition_is_not_false(self):
+        self.put("t/vip=NULL/a", "1\n")
+        table = files("t", "n INT, vip BOOLEAN", "csv", "vip")
+        self.assertIn("set 'partition.default-name'", self.sql(table + "SELECT * FROM t;", status=1))
+        self.assertIn("+I[1, null]", self.sql(table + "SELECT * FROM t /*+ OPTIONS('partition.default-name' = 'NULL') */;"))
+
     def test_new_partitions_are_found_and_read_once(self):
         (self.folder / "t").mkdir()
         self.put(

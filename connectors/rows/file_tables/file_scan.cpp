@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <weir/connectors/warning.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -11,6 +12,16 @@ namespace {
 std::optional<std::uint32_t> place_among(const ColumnList& columns, std::uint32_t column) {
   const auto found = std::ranges::find(columns, column);
   return found == columns.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - columns.begin()));
+}
+
+bool is_hidden_path(std::string_view path) {
+  while (!path.empty()) {
+    const std::string_view name = path.substr(0, path.find('/'));
+    const bool is_partition = name.size() < path.size() && name.find('=') != std::string_view::npos;
+    if (name.starts_with('.') || (name.starts_with('_') && !is_partition)) return true;
+    path.remove_prefix(std::min(name.size() + 1, path.size()));
+  }
+  return false;
 }
 
 class FileBatches final : public AnySplitReader {
@@ -77,14 +88,22 @@ FileScan::FileScan(FileTable table, ReadPlan plan) : table_(std::move(table)), p
 }
 
 bool FileScan::reads(const std::string& path, std::string_view below) const {
-  const std::string names = "/" + std::string(below);
-  if (names.find("/.") != std::string::npos || names.find("/_") != std::string::npos) return false;
+  if (is_hidden_path(below)) return false;
   const auto partition = table_.partition_of(std::string_view(path).substr(0, path.rfind('/')));
+  if (!partition) warn_of_stray_file(path);
   return partition && std::ranges::all_of(plan_.restrictions, [&](const Restriction& restriction) {
            const auto key = place_among(table_.spec().partition_keys, restriction.column.front());
            return !key ||
                   std::ranges::any_of(restriction.values, [&](const Datum& value) { return compare(value, (*partition)[*key]) == 0; });
          });
+}
+
+void FileScan::warn_of_stray_file(const std::string& path) const {
+  if (has_warned_->exchange(true)) return;
+  std::string folders;
+  for (const std::uint32_t key : table_.spec().partition_keys) folders += table_.spec().columns[key].name + "=VALUE/";
+  warn(table_.spec().name, path + " and other files outside the partitions are not read: PARTITIONED BY needs the folders " + folders +
+                               ", with the same spelling and case");
 }
 
 std::vector<FileConstant> FileScan::constants(const ScannedFile& file) const {

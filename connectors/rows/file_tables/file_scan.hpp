@@ -2,6 +2,7 @@
 // folders or from its metadata. Knows nothing of where files are stored. Any thread.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -47,14 +48,17 @@ class FileScan {
   std::vector<FileConstant> constants(const ScannedFile& file) const;
 
   /// Whether a file belongs to the table, and to a partition that the query needs. `below` is its path below the table's, in which names
-  /// that begin with . or _ are hidden.
+  /// that begin with . or _ are hidden, except partitions such as _day=1. Warns of the first file that is in no partition.
   bool reads(const std::string& path, std::string_view below) const;
   std::unique_ptr<AnySplitReader> reader(const ScannedFile& file, const OpenRows& open) const;
 
  private:
+  void warn_of_stray_file(const std::string& path) const;
+
   FileTable table_;
   ReadPlan plan_;
   FormatReading reading_;
+  std::shared_ptr<std::atomic<bool>> has_warned_ = std::make_shared<std::atomic<bool>>();  // owned by the copies that tasks have
 };
 
 }  // namespace weir::rows

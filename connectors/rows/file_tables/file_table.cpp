@@ -83,15 +83,32 @@ std::string spelled_value(std::string text, const DataType& type) {
 std::optional<Datum> partition_value(const DataType& type, const std::string& text) {
   if (type.id == TypeId::Bytes) return Datum::of_text(text);
   if (const auto days = type.id == TypeId::Date ? days_in(text) : std::nullopt) return Datum::of_integer(*days);
+  // Otherwise any word would be FALSE, and a decimal with too many digits NULL.
+  const FieldValues values = type.id == TypeId::Boolean || type.id == TypeId::Decimal ? FieldValues::Exact : FieldValues::AsFlink;
   for (const TimeStandard standard : {TimeStandard::Iso, TimeStandard::Sql}) {
     ReadColumns columns({{"", type}}, {{0}});
     const std::size_t row = columns.begin_row();
-    if (!FieldReader(*columns.root().part(0), FieldReader::Dialect::Csv, standard).read(text, row)) continue;
+    if (!FieldReader(*columns.root().part(0), FieldReader::Dialect::Csv, standard, values).read(text, row)) continue;
     columns.keep_row();
     return Datum::at(*columns.take().front(), row);
   }
   return type.id == TypeId::TimestampLtz ? partition_value(DataType::of(TypeId::Timestamp, type.precision), text) : std::nullopt;
 }
+
+/// The value in the last folder of a path that is named "column=value".
+std::optional<std::string> value_in_folders(std::string_view path, const std::string& column) {
+  std::optional<std::string> value;
+  while (!path.empty()) {
+    const std::string_view folder = path.substr(0, path.find('/'));
+    path.remove_prefix(std::min(folder.size() + 1, path.size()));
+    const std::size_t equals = folder.find('=');
+    if (equals != std::string_view::npos && text_of_folder(folder.substr(0, equals)) == column) value = text_of_folder(folder.substr(equals + 1));
+  }
+  return value;
+}
+
+/// How Hive, Spark, pyarrow, polars and DuckDB name the partition of NULL.
+constexpr std::string_view kHiveNullName = "__HIVE_DEFAULT_PARTITION__";
 
 }  // namespace
 
@@ -175,15 +192,11 @@ std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {
 }
 
 std::optional<std::vector<std::string>> FileTable::partition_texts(std::string_view path) const {
-  const std::string folders = "/" + std::string(path) + "/";
   std::vector<std::string> texts;
   for (const std::uint32_t key : table_.partition_keys) {
-    std::string head = "/";
-    append_folder_text(head, table_.columns[key].name);
-    const std::size_t found = folders.rfind(head += '=');
-    if (found == std::string::npos) return std::nullopt;
-    const std::size_t begin = found + head.size();
-    texts.push_back(text_of_folder(std::string_view(folders).substr(begin, folders.find('/', begin) - begin)));
+    std::optional<std::string> text = value_in_folders(path, table_.columns[key].name);
+    if (!text) return std::nullopt;
+    texts.push_back(*std::move(text));
     if (texts.back() != null_name_) texts.back() = spelled_value(texts.back(), table_.columns[key].type);
   }
   return texts;
@@ -195,10 +208,11 @@ std::optional<std::vector<Datum>> FileTable::partition_of(std::string_view path)
   std::vector<Datum> values;
   for (const std::string& text : *texts) {
     const TableColumn& column = table_.columns[table_.partition_keys[values.size()]];
-    const auto value = text == null_name_ ? Datum() : partition_value(column.type, text);
+    const bool is_null = text == null_name_ || (text == kHiveNullName && !table_.options.has("partition.default-name"));
+    const auto value = is_null ? Datum() : partition_value(column.type, text);
     if (!value) {
       throw PermanentFailure("the partition " + std::string(path) + " of " + table_.name + " cannot be read: " + quoted_excerpt(text) +
-                             " is no " + to_text(column.type.or_null()));
+                             " is no " + to_text(column.type.or_null()) + "; if it stands for NULL, set 'partition.default-name' to it");
     }
     values.push_back(*value);
   }

@@ -70,7 +70,7 @@ LocalScan::LocalScan(const FileScan& scan)
 
 bool LocalScan::reads(const std::string& name) {
   const std::string path = absolute_name(name);
-  return scan_.reads(path, path.starts_with(folder_) ? path.substr(folder_.size()) : "") && (!pattern_ || pattern_->find(path));
+  return (!pattern_ || pattern_->find(path)) && scan_.reads(path, path.starts_with(folder_) ? path.substr(folder_.size()) : "");
 }
 
 LocalWriting local_writing(const FileTable& table, const std::string& sink) {
