@@ -282,6 +282,10 @@ class Reading(TablesTest):
             self.kill(job)
         self.assertEqual(self.numbers("o"), list(range(1500)))
 
+    def test_repeated_changes_need_a_primary_key(self):
+        script = "SET 'table.exec.source.cdc-events-duplicate' = 'true';" + files("t", "n INT", "debezium-json") + "SELECT * FROM t;"
+        self.assertIn("t needs a PRIMARY KEY", self.sql(script, status=2))
+
     def test_a_header_names_the_columns(self):
         self.put("t", 'other,ts,"n"\n' + "x,2001-01-01T00:47:00Z,1\n" * 50)
         options = {"csv.header": "true", "csv.timestamp-format.standard": "ISO-8601"}

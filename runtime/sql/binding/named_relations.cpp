@@ -92,6 +92,12 @@ void set_watermark(ScannedTable& table, const ScannedTable::Watermark& declared,
   table.punctual = settings.batch || settings.no_late_rows || (ascends(table.watermark->time, table) && stays_behind(*table.watermark));
 }
 
+constexpr const char* kRepeatedChanges = "table.exec.source.cdc-events-duplicate";
+
+bool changes_may_repeat(const ScriptSettings& settings) {
+  return rows::TableOptions(rows::TableOptions::Values(settings.given.begin(), settings.given.end())).flag(kRepeatedChanges).value_or(false);
+}
+
 std::string scanned_identity(const ScannedTable& table) {
   const rows::TableSpec& spec = table.table.connected.spec();
   std::string text = std::to_string(reinterpret_cast<std::uintptr_t>(table.table.entry.get())) + " " + spec.zone.name();
@@ -100,6 +106,7 @@ std::string scanned_identity(const ScannedTable& table) {
   if (table.watermark) text += " " + rows::identity_of(table.watermark->time) + " " + rows::identity_of(table.watermark->value);
   if (table.watermark) text += " step " + std::to_string(table.watermark->step.count());
   if (table.reading.idle_timeout) text += " idle " + std::to_string(table.reading.idle_timeout->count());
+  if (table.reading.changes == rows::RowChanges::Upserts) text += " keyed";
   if (table.time_to_live) text += " for " + std::to_string(table.time_to_live->count());
   return text + (table.punctual ? " punctual" : "");
 }
@@ -197,6 +204,11 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
   }
   table->batch = settings.batch;
   if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;
+  if (table->reading.changes == rows::RowChanges::Changes && changes_may_repeat(settings)) {
+    if (table->table.connected.spec().primary_key.empty())
+      throw SqlError(use.place, use.table->short_name() + " needs a PRIMARY KEY, since '" + kRepeatedChanges + "' is set");
+    table->reading.changes = rows::RowChanges::Upserts;  // applying an upsert twice does no harm
+  }
   if (!settings.batch && table->reading.changes == rows::RowChanges::Upserts) table->time_to_live = settings.state_ttl;
   if (const auto pace = settings.given.find("weir.source.rows-per-second"); pace != settings.given.end()) {
     table->rows_per_second = std::strtod(pace->second.c_str(), nullptr);

@@ -275,7 +275,7 @@ RowStream Scan::build(GraphBuilder& builder) const {
   rows::ReadPlan plan{.columns = {}, .type = scanned_type(table(), read.numbers)};
   for (const std::uint32_t number : read.numbers) plan.columns.push_back(table().paths[number]);
   for (const Expression& promise : spec_.promised) plan.restrictions.push_back(*restriction_of(promise, table()));
-  plan.as_upserts = spec_.as_upserts && table().reading.changes == RowChanges::Changes;
+  plan.as_upserts = (spec_.as_upserts || normalises()) && connected.reading().changes == RowChanges::Changes;
   plan.rows_per_second = table().rows_per_second;
   const bool holds_watermark = table().watermark && spec_.timed && builder.watermarks_meet() && must_hold_watermark(table());
   try {

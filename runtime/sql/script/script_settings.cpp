@@ -64,6 +64,7 @@ constexpr std::array<Setting, 20> kSettings = {{
     {"table.local-time-zone", set_time_zone},
     {"table.exec.state.ttl", [](S& s, const V& v) { s.state_ttl = v.duration(); }},
     {"table.exec.source.idle-timeout", [](S& s, const V& v) { s.idle_timeout = v.duration(); }},
+    {"table.exec.source.cdc-events-duplicate", [](S&, const V& v) { v.flag(); }},
     {"table.exec.sink.not-null-enforcer", [](S& s, const V& v) { s.drop_nulls = v.choice({"ERROR", "DROP"}) == 1; }},
     {"table.exec.sink.type-length-enforcer", [](S& s, const V& v) { s.trim_and_pad = v.choice({"IGNORE", "TRIM_PAD"}) == 1; }},
     {"table.exec.resource.default-parallelism", set_parallelism},
@@ -89,7 +90,7 @@ struct FixedSetting {
   std::string_view value;
 };
 
-constexpr std::array<FixedSetting, 13> kFixedSettings = {{
+constexpr std::array<FixedSetting, 12> kFixedSettings = {{
     {"table.sql-dialect", "default"},
     {"table.builtin-catalog-name", "default_catalog"},
     {"table.builtin-database-name", "default_database"},
@@ -99,7 +100,6 @@ constexpr std::array<FixedSetting, 13> kFixedSettings = {{
     {"table.exec.emit.early-fire.enabled", "false"},
     {"table.exec.emit.late-fire.enabled", "false"},
     {"table.exec.emit.allow-lateness", "0"},
-    {"table.exec.source.cdc-events-duplicate", "false"},
     {"table.exec.sink.nested-constraint-enforcer", "ignore"},
     {"table.exec.sort.default-limit", "-1"},
     {"execution.type", "streaming"},
