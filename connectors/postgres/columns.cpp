@@ -171,7 +171,7 @@ void append_copy_row(std::string& out, const ValueType& type, const void* record
   }
 }
 
-TupleParser::TupleParser(const ValueType& record) : type_(record) {}
+TupleParser::TupleParser(const ValueType& record, Rounding decimals) : type_(record), decimals_(decimals) {}
 
 std::optional<std::string> TupleParser::parse(const Tuple& tuple, void* record) {
   WEIR_CHECK(tuple.size() == type_.parts.size(), "a tuple has other columns than were asked for:", tuple.size());
@@ -200,7 +200,8 @@ std::optional<std::string> TupleParser::read(std::string_view text, const ValueT
     return wrong;
   }
   if (is_decimal(type.kind)) {
-    const Result<void> read = parse_logical(text, type, value);
+    const Result<Int128> read = parse_decimal(text, type.digits, decimals_);
+    if (read) store_decimal(type, value, *read);
     return read ? std::nullopt : std::optional(" (" + to_text(type.digits) + "): " + quoted_excerpt(text) + " " + read.error().message);
   }
   if (is_plain(type)) return read_plain(text, type, value) ? std::nullopt : std::optional(misfit());

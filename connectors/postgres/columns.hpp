@@ -5,6 +5,7 @@
 
 #include <weir/connectors/message_format.hpp>
 #include <weir/postgres/connection.hpp>
+#include <weir/record/decimal_units.hpp>
 
 namespace weir {
 
@@ -31,7 +32,7 @@ void append_copy_row(std::string& out, const ValueType& type, const void* record
 /// Reads tuples whose columns are in the order of a record's fields. One thread.
 class TupleParser {
  public:
-  explicit TupleParser(const ValueType& record);
+  explicit TupleParser(const ValueType& record, Rounding decimals = Rounding::Refuse);
 
   /// What is wrong with the tuple, if anything is.
   std::optional<std::string> parse(const Tuple& tuple, void* record);
@@ -42,6 +43,7 @@ class TupleParser {
   std::optional<std::string> read_array(std::string_view text, const ValueType& list, void* value);
 
   const ValueType& type_;
+  Rounding decimals_;
   std::map<const ValueType*, std::unique_ptr<RowParser>> json_;
 };
 

@@ -21,14 +21,14 @@ class QueryRows final : public Rows {
   QueryRows(QueryOptions options, const ValueType& row) : options_(std::move(options)), row_(row) {
     const std::string query = options_.query.substr(0, options_.query.find_last_not_of("; \t\r\n") + 1);
     if (query.empty()) throw PermanentFailure("PostgreSQL: there is no query; set .query");
-    sql_ = "SELECT " + quote_names(column_names(row)) + " FROM (" + query + "\n) weir_query";
+    sql_ = fields_from(query);
   }
 
   void open(const std::string&, const SplitPosition& from, OperatorContext& context) override {
     source_ = context.name();
     lock_wait_.emplace(options_.server, context);
     read_ = fetched_ = from;
-    records_ = std::make_unique<RecordMaker>(kQuerySplit, row_, options_.errors, context);
+    records_ = std::make_unique<RecordMaker>(kQuerySplit, TupleParser(row_, options_.decimals), options_.errors, context);
     feed_ = std::make_unique<Feed<Fetched>>(context, [this](Feed<Fetched>& feed) { fetch(feed); });
   }
 
@@ -52,6 +52,10 @@ class QueryRows final : public Rows {
     SplitPosition behind;
   };
 
+  std::string fields_from(const std::string& query) const {
+    return "SELECT " + quote_names(column_names(row_)) + " FROM (" + query + "\n) weir_query";
+  }
+
   void fetch(Feed<Fetched>& feed) {
     Connection server(options_.server, feed.stop());
     feed.show_peer(server.title());
@@ -68,7 +72,7 @@ class QueryRows final : public Rows {
                                        std::to_string(fetched_.record) +
                                        " that were read, which an ORDER BY over rows that do not change prevents"});
     };
-    server.each_row(sql_, [&](Tuple row) {
+    server.each_row(options_.adapt ? fields_from(options_.adapt(server)) : sql_, [&](Tuple row) {
       feed.reached();
       at = behind(at, row);
       if (at.record == fetched_.record) require_same_rows();

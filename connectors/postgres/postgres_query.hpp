@@ -16,6 +16,9 @@ struct QueryOptions {
   Server server;
   std::string query;
   BadRowOptions errors;
+  Rounding decimals = Rounding::Refuse;
+  /// Gives the query that runs in the place of `query`, with the same columns. Called by the reading thread, for each connection.
+  std::function<std::string(Connection& server)> adapt = {};
 };
 
 inline constexpr const char* kQuerySplit = "query";

@@ -89,13 +89,29 @@ class TablePublisher final : public Publisher {
     }
   }
 
-  /// Looks first, since the user may not be allowed to make tables. The lock keeps tasks from making it at the same time.
   void require_markers() {
+    const std::string purpose = "; to write each row exactly once, the sink records its progress in the table '" + options_.markers + "'. ";
+    const std::string other = ", or name another table with .markers";
+    try {
+      create_markers();
+    } catch (const postgres::ServerRefusal& refusal) {
+      throw PermanentFailure(refusal.what() + purpose + "Let the user create it" + other);
+    }
+    const std::string may_write = "SELECT bool_and(has_any_column_privilege(" + quote_text(markers_) +
+                                  ", privilege)) FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) privilege";
+    if (server_.run(may_write).at(0).at(0) != "t") {
+      throw PermanentFailure(server_.title() + ": permission denied for table " + options_.markers + purpose +
+                             "Grant SELECT, INSERT, UPDATE and DELETE on it" + other);
+    }
+    may_delete_notes_ = server_.run("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')").at(0).at(0) == "t";
+  }
+
+  /// Looks first, since the user may not be allowed to make tables. The lock keeps tasks from making it at the same time.
+  void create_markers() {
     if (!server_.run("SELECT to_regclass(" + quote_text(markers_) + ")").at(0).at(0)) {
       server_.run(begin_ + "SELECT pg_advisory_xact_lock(hashtext('weir markers')); CREATE TABLE IF NOT EXISTS " + markers_ +
                   " (lane text PRIMARY KEY, number bigint NOT NULL, sink text NOT NULL, written timestamptz NOT NULL); COMMIT");
     }
-    may_delete_notes_ = server_.run("SELECT has_table_privilege(" + quote_text(markers_) + ", 'DELETE')").at(0).at(0) == "t";
   }
 
   /// Returns the marker; nothing when the rows were refused at the commit.

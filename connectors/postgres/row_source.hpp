@@ -34,8 +34,8 @@ void lift_time_limits(Connection& server);
 /// Makes records of tuples, and treats a tuple that does not fit like a bad row of a file.
 class RecordMaker {
  public:
-  RecordMaker(std::string split, const ValueType& row, const BadRowOptions& errors, OperatorContext& context)
-      : split_(std::move(split)), parser_(row), bad_rows_(split_, errors, context) {}
+  RecordMaker(std::string split, TupleParser parser, const BadRowOptions& errors, OperatorContext& context)
+      : split_(std::move(split)), parser_(std::move(parser)), bad_rows_(split_, errors, context) {}
 
   /// False for a bad row, which messages call by its `number`.
   bool fill(void* row, const Tuple& tuple, std::int64_t number);

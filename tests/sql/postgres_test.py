@@ -5,7 +5,7 @@ import shutil
 import subprocess
 import unittest
 
-from harness import WEIR
+from harness import WEIR, printed_by
 from run import SECONDS
 from servers import PASSWORD, Database, ScriptTest, make_certificate, rows_printed_by
 
@@ -78,6 +78,42 @@ class Jdbc(ScriptTest):
                 self.rows(tables + "a.item = p.item AND a.shop = p.shop;"),
                 ["+I[1, 10]", "+I[3, null]", "+I[null, null]", "+I[2, null]", "+I[1, 11]"],
             )
+
+    def test_the_blanks_of_char_do_not_hide_rows(self):
+        database.run("""CREATE DOMAIN code AS char(4); CREATE TABLE padded (c char(4), d code, v varchar(4), n int);
+                        INSERT INTO padded VALUES ('ab', 'ab', 'ab ', 1), ('abcd', 'x''y', 'ab', 2), (NULL, NULL, NULL, 3)""")
+        table = f"CREATE TABLE t (c STRING, d CHAR(4), v STRING, n INT) WITH ({database.options('padded')});"
+        for condition, numbers in {
+            "c = 'ab'": [1],
+            "c = 'ab  '": [1],
+            "c IN ('ab', 'abcd ', 'x')": [1, 2],
+            "d = 'x''y'": [2],
+            "v = 'ab'": [2],
+        }.items():
+            self.assertEqual(self.sql(table + f"SELECT n FROM t WHERE {condition};").split(), [f"+I[{n}]" for n in numbers], condition)
+        self.assertIn("column 'c' is char(n)", self.sql(table + "SELECT n FROM t WHERE c <> 'ab';"))
+        lookup = """SELECT t.c, n FROM (SELECT k, PROCTIME() AS pt FROM (VALUES ('ab')) AS x (k)) AS s
+                    LEFT JOIN t FOR SYSTEM_TIME AS OF s.pt ON """
+        for condition, row in {"k = c": "ab  , 1", "d = k AND c = 'ab '": "ab  , 1", "k = v": "abcd, 2", "k = c AND k = v": "null, null"}.items():
+            self.assertEqual(self.rows(table + lookup + condition), [f"+I[{row}]"], condition)
+
+    def test_lookups_and_arrays_are_rounded(self):
+        database.run("CREATE TABLE thirds AS SELECT 1 AS id, 20 / 3.0 AS n, ARRAY[-0.125] AS a")
+        table = f"CREATE TABLE t (id INT, n DECIMAL(5, 2), a ARRAY<DECIMAL(5, 2)>) WITH ({database.options('thirds')});"
+        for source in ("t", "(SELECT 1 AS k, PROCTIME() AS pt) AS s JOIN t FOR SYSTEM_TIME AS OF s.pt ON k = id"):
+            self.assertEqual(self.rows(table + f"SELECT n, a FROM {source};"), ["+I[6.67, [-0.13]]"])
+
+    def test_missing_rights_on_the_markers_are_explained(self):
+        database.run(f"""CREATE ROLE app LOGIN PASSWORD '{PASSWORD}'; CREATE SCHEMA closed; CREATE TABLE closed.t (n int);
+                         GRANT USAGE ON SCHEMA closed TO app; GRANT ALL ON closed.t TO app""")
+        owner = f"CREATE TABLE t (n INT) WITH ({database.options('closed.t')}); INSERT INTO t VALUES (1);"
+        app = owner.replace("'weir'", "'app'")
+        for advice in ("Let the user create it", "Grant SELECT, INSERT, UPDATE and DELETE on it"):
+            self.assertIn(f"'closed.weir_markers'. {advice}, or name another table with 'sink.markers-table'", self.sql(app, status=1))
+            self.sql(owner)
+        database.run("GRANT SELECT, INSERT, UPDATE ON closed.weir_markers TO app")
+        self.sql(app)
+        self.assertEqual(database.run("SELECT count(*) FROM closed.t"), ["3"])
 
     def test_a_lookup_that_misses_asks_again_as_often_as_its_hint_says(self):
         database.run("""CREATE SEQUENCE questions;
@@ -280,6 +316,42 @@ class Capture(ScriptTest):
         database.run("CREATE TABLE bare (id int PRIMARY KEY)")
         script = f"CREATE TABLE bare (id INT PRIMARY KEY NOT ENFORCED) WITH ({database.capture_options('bare')}); SELECT * FROM bare;"
         self.assertIn("read upserts by 'changelog-mode' = 'upsert'", self.sql(script, status=1))
+
+    def test_a_table_may_lack_a_key_and_a_column(self):
+        database.run("""CREATE TABLE loose (id int, n numeric); ALTER TABLE loose REPLICA IDENTITY FULL;
+                        INSERT INTO loose VALUES (1, 10 / 3.0), (1, 10 / 3.0)""")
+        job = self.follow(
+            f"CREATE TABLE t (id INT, n DECIMAL(5, 2), note STRING) WITH ({database.capture_options('loose')}); SELECT * FROM t;"
+        )
+        self.wait_for(job, lambda: len(rows_printed_by(job)) == 2, "the snapshot")
+        self.assertIn("it has no column 'note', which is NULL until it is added", printed_by(job))
+        database.run("""DELETE FROM loose WHERE ctid = '(0,1)'; UPDATE loose SET n = 20 / 3.0;
+                        ALTER TABLE loose ADD note text; INSERT INTO loose VALUES (NULL, 0.005, 'new')""")
+        self.assertEqual(
+            [row[0] + row[2:] for row in self.first_rows(job, 6)],
+            ["+[1, 3.33, null]"] * 2 + ["-[1, 3.33, null]"] * 2 + ["+[1, 6.67, null]", "+[null, 0.01, new]"],
+        )
+        database.run("SELECT pg_terminate_backend(active_pid, 10000) FROM pg_replication_slots WHERE slot_name = 'loose'")
+        database.run("SELECT pg_drop_replication_slot('loose')")
+
+    def test_a_table_without_a_key_resumes_only_behind_its_snapshot(self):
+        database.run("""CREATE TABLE heap AS SELECT n % 10 AS n FROM generate_series(1, 2000) n; ALTER TABLE heap REPLICA IDENTITY FULL;
+                        CREATE TABLE heap_count (k int PRIMARY KEY, n bigint)""")
+        script = f"""CREATE TABLE heap (n INT) WITH ({database.capture_options("heap")});
+            CREATE TABLE counted (k INT PRIMARY KEY NOT ENFORCED, n BIGINT) WITH ({database.options("heap_count")});
+            INSERT INTO counted SELECT 0, COUNT(n) FROM heap;"""
+        job = self.run_on("SET 'weir.source.rows-per-second' = '20';" + script, 1)
+        self.wait_for(job, lambda: database.run("SELECT n FROM heap_count WHERE n > 0"), "a part of the snapshot")
+        self.kill(job)
+        job = self.run_on(script, 1, "--resume")
+        self.assertEqual(job.wait(SECONDS), 1)
+        self.assertIn("its snapshot was interrupted", printed_by(job))
+        for start, count in [("--start-over", "2000"), (None, "1800"), ("--resume", "1600")]:
+            job = self.run_on(script, 1, start) if start else job
+            self.wait_for(job, lambda count=count: database.run("SELECT n FROM heap_count") == [count], "the count")
+            if not start:
+                self.kill(job)
+            database.run("DELETE FROM heap WHERE n = (SELECT min(n) FROM heap)")
 
     def test_metadata_says_where_and_when(self):
         database.run("""CREATE TABLE items (id int PRIMARY KEY); ALTER TABLE items REPLICA IDENTITY FULL; INSERT INTO items VALUES (1);

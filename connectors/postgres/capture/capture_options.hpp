@@ -38,6 +38,11 @@ struct CapturedTable {
   const RecordType* batch = nullptr;
   const ValueType* records = nullptr;  // a vector of them
   void* (*records_of)(AnyBatch& batch) = nullptr;
+
+  // SQL's tables are more lenient than records, as in Flink CDC.
+  Rounding decimals = Rounding::Refuse;
+  bool needs_key = true;          // otherwise a table without one is read, but an interrupted copy of it cannot continue
+  bool needs_all_columns = true;  // otherwise an optional field is empty until the table gets its column
 };
 
 struct CaptureOptions {

@@ -23,6 +23,19 @@ CaptureSession::CaptureSession(CaptureOptions options, SlotProgress progress, Op
   for (const CapturedTable& table : options_.tables) columns_.push_back(column_names(*table.row));
 }
 
+bool CaptureSession::may_lack(std::size_t index, const std::string& column) const {
+  const auto is_optional = [&](const ValuePart& field) { return field.name == column && field.type->kind == Kind::Optional; };
+  // A column that was dropped or renamed has left values in the job's results.
+  return !table(index).needs_all_columns && progress_[index].shape.column(column) == nullptr &&
+         std::ranges::any_of(table(index).row->parts, is_optional);
+}
+
+std::string CaptureSession::select_list(std::size_t index, const TableShape& shape) const {
+  std::vector<std::string> items;
+  for (const std::string& name : columns(index)) items.push_back(shape.column(name) == nullptr && may_lack(index, name) ? "NULL" : quote_name(name));
+  return joined(items, ", ");
+}
+
 std::unique_ptr<Connection> CaptureSession::connect(Connection::Mode mode) {
   auto server = std::make_unique<Connection>(options_.server, feed_->stop(), mode);
   server_ = server->title();

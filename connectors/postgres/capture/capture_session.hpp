@@ -23,6 +23,10 @@ class CaptureSession {
   const CapturedTable& table(std::size_t index) const { return options_.tables[index]; }
   /// Those that the table's record has fields for.
   const std::vector<std::string>& columns(std::size_t index) const { return columns_[index]; }
+  /// Whether the field of this name may be read as NULL while the table has no such column.
+  bool may_lack(std::size_t index, const std::string& column) const;
+  /// Selects columns() from a table of this shape, with NULL for those that it lacks and may lack.
+  std::string select_list(std::size_t index, const TableShape& shape) const;
   /// Of what the feed has taken.
   const SlotProgress& progress() const { return progress_; }
   /// Whether the job has a place in the log.

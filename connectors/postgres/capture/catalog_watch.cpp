@@ -85,7 +85,7 @@ TableShape CatalogWatch::read_same_table(Connection& server, std::size_t index) 
 
 void CatalogWatch::require_key(std::size_t index, const TableShape& shape) const {
   const CapturedTable& table = session_.table(index);
-  if (shape.key.empty()) session_.refuse("changes are read by primary key; give '" + table.name + "' one");
+  if (shape.key.empty() && (table.needs_key || table.identity == PostgresIdentity::Key)) session_.refuse("changes are read by primary key; give '" + table.name + "' one");
   for (const KeyColumn& column : shape.key) {
     if (table.identity == PostgresIdentity::Key && std::ranges::count(session_.columns(index), column.name) == 0)
       session_.refuse("upserts need the key of '" + table.name + "'; give its record the field '" + column.name + "'");
@@ -115,7 +115,7 @@ std::vector<TableShape> CatalogWatch::inspect(Connection& server) {
         session_.refuse("'" + table.name + "' is the table that the source reads as '" + read.name + "'; use only that name");
     }
     // Missing columns and rights are found before a slot is made, which would keep the log.
-    session_.run_telling_waits(server, "SELECT " + quote_names(session_.columns(index)) + " FROM " + quote_table(table.name) + " LIMIT 0");
+    session_.run_telling_waits(server, "SELECT " + session_.select_list(index, shape) + " FROM " + quote_table(table.name) + " LIMIT 0");
   }
   return shapes;
 }
@@ -136,7 +136,9 @@ void CatalogWatch::require_published(std::size_t index, const TableShape& shape)
     if (!column->published)
       session_.refuse(about + "is not in the log: it is generated, or publication '" + publication + "' leaves it out");
   };
-  for (const std::string& name : session_.columns(index)) require_column(name);
+  for (const std::string& name : session_.columns(index)) {
+    if (shape.column(name) != nullptr || !session_.may_lack(index, name)) require_column(name);
+  }
   for (const KeyColumn& column : shape.key) require_column(column.name);
 }
 
@@ -173,6 +175,9 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   }
   for (const std::string& fault : identity_faults(session_.table(index), now))
     tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there ends the job");
+  for (const std::string& name : session_.columns(index)) {
+    if (now.column(name) == nullptr) tell(Notice::Kind::Caution, about + "it has no column '" + name + "', which is NULL until it is added");
+  }
   if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' has no truncations");
   return notices;
 }

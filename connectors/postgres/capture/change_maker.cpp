@@ -32,7 +32,7 @@ void ChangeMaker::use_key(const std::vector<KeyColumn>& key) {
     key_fields_.push_back(i);
     key_type_.parts.push_back(field);
   }
-  key_parser_.emplace(key_type_);
+  key_parser_.emplace(key_type_, table_.decimals);
 }
 
 std::optional<std::string> ChangeMaker::parse_key(const Tuple& tuple, void* row) {

@@ -13,7 +13,7 @@ class ChangeMaker {
  public:
   /// The table must outlive this.
   ChangeMaker(const CapturedTable& table, const BadRowOptions& errors, OperatorContext& context)
-      : table_(table), fails_(errors.rows == BadRows::Fail), rows_(table.name, *table.row, errors, context) {}
+      : table_(table), fails_(errors.rows == BadRows::Fail), rows_(table.name, TupleParser(*table.row, table.decimals), errors, context) {}
 
   /// Whether the step is a record, unless its rows are bad.
   bool takes(const Captured& captured) const;

@@ -18,7 +18,7 @@ Transaction take_snapshot(Connection& server, CaptureSession& session, const std
 /// To a snapshot, a table that was rewritten later looks empty. The lock of a query keeps that from happening from now on.
 void hold_table(Connection& server, CaptureSession& session, CatalogWatch& watch, std::size_t index) {
   const std::string& name = session.table(index).name;
-  session.run_telling_waits(server, "SELECT " + quote_names(session.columns(index)) + " FROM " + quote_table(name) + " LIMIT 0");
+  session.run_telling_waits(server, "SELECT " + session.select_list(index, watch.shape(index)) + " FROM " + quote_table(name) + " LIMIT 0");
   std::vector<Captured> found = watch.check(server, index);
   std::vector<std::string> files{"true"};
   for (const LeafShape& leaf : watch.shape(index).leaves) {
@@ -33,21 +33,26 @@ void hold_table(Connection& server, CaptureSession& session, CatalogWatch& watch
 std::string copy_query(const CaptureSession& session, std::size_t index, const TableShape& shape) {
   const CaptureProgress& progress = session.progress()[index];
   const KeyOrder order(shape.key, progress.order);
-  std::vector<std::string> columns = session.columns(index);
-  for (const KeyColumn& column : shape.key) columns.push_back(column.name);
+  std::string columns = session.select_list(index, shape);
+  for (const KeyColumn& column : shape.key) columns += ", " + quote_name(column.name);
   std::string where = shape.publication.row_filter.empty() ? "true" : shape.publication.row_filter;
   if (!progress.last_copied.empty()) where = "(" + where + ") AND " + order.behind(progress.last_copied);
-  return "SELECT " + quote_names(columns) + " FROM " + shape.in_query(session.table(index).name) + " WHERE " + where + " ORDER BY " +
-         order.columns();
+  return "SELECT " + columns + " FROM " + shape.in_query(session.table(index).name) + " WHERE " + where +
+         (shape.key.empty() ? "" : " ORDER BY " + order.columns());
 }
 
 void copy_table(Connection& server, CaptureSession& session, std::size_t index, const std::pair<TableShape, Transaction>& as_of) {
   const Transaction& snapshot = as_of.second;
   const std::size_t fields = session.columns(index).size();
+  if (as_of.first.key.empty() && !session.progress()[index].last_copied.empty()) {
+    session.lose(session.title_of(index), PositionLoss::Expired,
+                 "its snapshot was interrupted, and only that of a table with a primary key can continue");
+  }
   session.hand_on({{index, CaptureStep::RangeBegins{snapshot.lsn}}});
   server.each_row(copy_query(session, index, as_of.first), [&](Tuple row) {
     RowKey key;
     for (std::size_t i = fields; i < row.size(); ++i) key.push_back(row[i].value_or(""));
+    if (key.empty()) key.emplace_back();  // the table has none; this still records that a row was copied
     row.resize(fields);
     session.hand_on({.step = {index, CaptureStep::Copied{std::move(key), snapshot}}, .after = std::move(row)});
   });

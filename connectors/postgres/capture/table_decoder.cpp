@@ -57,6 +57,7 @@ bool TableDecoder::has_vanished(std::uint32_t partition, const Transaction& tran
 std::optional<std::size_t> TableDecoder::find_logged(const std::string& column) const {
   const auto found = std::ranges::find(logged_, column, &LoggedColumn::name);
   if (found != logged_.end()) return static_cast<std::size_t>(found - logged_.begin());
+  if (shape().column(column) == nullptr) return std::nullopt;
   const auto former = std::ranges::find_first_of(logged_, shape().column(column)->former_names, {}, &LoggedColumn::name);
   if (former != logged_.end()) return static_cast<std::size_t>(former - logged_.begin());
   return std::nullopt;
@@ -77,6 +78,7 @@ void TableDecoder::bind() {
   for (const ValuePart& field : table().row->parts) {
     const std::string name(field.name);
     if (binding.fields.emplace_back(find_logged(name))) continue;
+    if (shape().column(name) == nullptr) continue;  // the catalog's check has accepted that it is yet to be added
     const std::string about = "column '" + name + "' of '" + table().name + "' ";
     if (!was_added_later(name)) session_.refuse(about + "is gone; remove or rename its field, and resume");
     if (field.type->kind != Kind::Optional)
@@ -155,12 +157,17 @@ std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const Row
   std::vector<std::string> same_key;
   same_key.reserve(key.size());
   for (std::size_t i = 0; i < key.size(); ++i) same_key.push_back(quote_name(shape().key.at(i).name) + " = " + quote_text(key[i]));
+  std::vector<std::string> selected;
+  selected.reserve(columns.size());
+  for (std::size_t i = 0; i < columns.size(); ++i)
+    selected.push_back(binding_->fields[i] || shape().column(columns[i]) != nullptr ? quote_name(columns[i]) : "NULL");
   auto rows =
-      connect_().run("SELECT " + quote_names(columns) + " FROM " + shape().in_query(table().name) + " WHERE " + joined(same_key, " AND "));
+      connect_().run("SELECT " + joined(selected, ", ") + " FROM " + shape().in_query(table().name) + " WHERE " + joined(same_key, " AND "));
   if (rows.empty()) return std::nullopt;
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const auto& index = binding_->fields[i];
-    const bool comparable = index && !is_omitted(index) && logged_[*index].type == shape().column(columns[i])->logged_type;
+    const ColumnShape* column = shape().column(columns[i]);  // null if it is newer than the last check
+    const bool comparable = index && !is_omitted(index) && (column == nullptr || logged_[*index].type == column->logged_type);
     if (comparable && rows[0].at(i) != fields[i]) return std::nullopt;
   }
   return std::move(rows[0]);

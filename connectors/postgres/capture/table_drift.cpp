@@ -35,6 +35,7 @@ class DriftFinder {
   void compare_columns() {
     const bool rewritten = has_new_files(before_, now_);
     for (const std::string& name : table_.columns) {
+      if (now_.column(name) == nullptr) continue;  // it is yet to be added
       const ColumnShape& column = *now_.column(name);
       const ColumnShape* was = before_.column(name);
       if (was != nullptr && was->number != column.number) {

@@ -19,7 +19,7 @@ class StagedRowWriter final : public RowWriter {
     options.encode_timed = nullptr;
     options.record = nullptr;
     sink_ = std::make_unique<StagedSink>(std::move(options));
-    sink_->open(context);
+    with_table_advice([&] { sink_->open(context); });
   }
   void write(RowBatch& batch) override {
     stager_->bind(batch);

@@ -15,6 +15,7 @@ struct AdviceWords {
 constexpr auto kAdviceWords = std::to_array<AdviceWords>({
     {".errors = {BadRows::Skip}", "'sink.errors' = 'skip'"},
     {".identity = PostgresIdentity::Key", "'changelog-mode' = 'upsert'"},
+    {"another table with .markers", "another table with 'sink.markers-table'"},
     {"another .slot", "another 'slot.name'"},
     {"make its field a std::optional", "declare the column without NOT NULL"},
     {"make the list's elements std::optional", "declare the elements without NOT NULL"},

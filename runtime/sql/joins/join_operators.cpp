@@ -160,7 +160,7 @@ rows::CalcSpec calc_of_table(const Relation& table) {
   return spec;
 }
 
-/// Asks for each stored column that must equal a value of the stream's row, or a constant. The whole condition is tested afterwards.
+/// Asks for each stored column that must equal a value of the stream's row, or a constant.
 void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookupSpec& spec, rows::LookupPlan& lookup) {
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
   const auto ask = [&](const Expression& of_table, const Expression& value) {
@@ -183,6 +183,35 @@ void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookup
   }
 }
 
+/// Removes the equalities of texts that the server tests. Its rules count, as in Flink: char(n) ignores trailing blanks, and citext case.
+/// All other conditions are tested on the rows of the answer.
+void leave_texts_to_server(const JoinClause& clause, const rows::LookupPlan& lookup, ServerLookupSpec& spec) {
+  const Scan& scan = *scan_of_table(clause.side(kRightSide));
+  const auto is_asked = [&](const Expression& of_table, const Expression& value) {
+    const rows::FieldPath* path = of_table.is_column() && of_table.type().is_text() ? scan.path_of(of_table.index()) : nullptr;
+    if (path == nullptr || path->size() != 1) return false;
+    const auto place = static_cast<std::size_t>(std::ranges::find(lookup.key, path->front()) - lookup.key.begin());
+    return place < lookup.key.size() && rows::identity_of(spec.questions[place]) == rows::identity_of(value);
+  };
+  const auto is_asked_by_join = [&](const Expression& column, const Expression& value) {
+    const std::uint32_t first = clause.first_column(kRightSide);
+    return column.is_column() && column.index() >= first && is_asked(spec.table.results[column.index() - first], value);
+  };
+  const auto is_asked_by_filter = [&](const Expression& column, const Expression& value) {
+    return value.is_constant() && is_asked(column, value);
+  };
+  const auto without = [](const Expression& condition, const auto& is_tested) {
+    Expressions conjuncts = rows::conjuncts_of(condition);
+    std::erase_if(conjuncts, [&](const Expression& conjunct) {
+      return conjunct.is_call("=") &&
+             (is_tested(conjunct.argument(0), conjunct.argument(1)) || is_tested(conjunct.argument(1), conjunct.argument(0)));
+    });
+    return rows::all_of(std::move(conjuncts));
+  };
+  spec.join.condition = without(spec.join.condition, is_asked_by_join);
+  spec.table.condition = without(spec.table.condition, is_asked_by_filter);
+}
+
 RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
   const JoinClause& clause = join.clause;
   const Relation& stream = clause.side(kLeftSide);
@@ -194,6 +223,7 @@ RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
   plan_questions(clause, join.plan, spec, lookup);
   if (lookup.key.empty())
     throw SqlError(clause.place, "a lookup needs an equality between a column of its table and a value of the stream");
+  leave_texts_to_server(clause, lookup, spec);
   for (std::uint32_t column = 0; column < scan.width(); ++column) {
     if (scan.path_of(column) == nullptr) throw SqlError(clause.place, "a lookup cannot read the computed event time of its table");
     lookup.columns.push_back(*scan.path_of(column));

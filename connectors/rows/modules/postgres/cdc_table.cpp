@@ -52,7 +52,10 @@ postgres::CaptureOptions capture_of(const TableSpec& table) {
   const postgres::CapturedTable captured{.name = address.table,
                                          .start = skips_rows ? PostgresStart::Now : PostgresStart::Snapshot,
                                          .identity = upserts ? PostgresIdentity::Key : PostgresIdentity::Full,
-                                         .events = true};
+                                         .events = true,
+                                         .decimals = Rounding::HalfAwayFromZero,
+                                         .needs_key = false,
+                                         .needs_all_columns = false};
   return {address.server, slot, {captured}, {}};
 }
 

@@ -72,7 +72,7 @@ class PostgresTableLookup final : public TableLookup {
         layout_(std::make_shared<RowLayout>(lookup_.columns)),
         key_layout_(std::make_shared<RowLayout>(lookup_.key)),
         keys_(key_layout_),
-        parser_(layout_->record()) {}
+        parser_(layout_->record(), Rounding::HalfAwayFromZero) {}
 
   void open(OperatorContext& context) override {
     waker_ = context.waker();

@@ -1,11 +1,14 @@
 #include <weir/postgres_tables/jdbc_scan.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <limits>
 #include <utility>
 
 #include <weir/base/text.hpp>
+#include <weir/connectors/warning.hpp>
 #include <weir/postgres/postgres_query.hpp>
+#include <weir/postgres_tables/padded_columns.hpp>
 #include <weir/tables/paced_reader.hpp>
 #include <weir/tables/picked_columns.hpp>
 #include <weir/tables/row_layout.hpp>
@@ -17,10 +20,13 @@ namespace {
 
 struct JdbcScan {
   postgres::Server server;
-  std::vector<std::string> queries;
+  std::string from;
+  std::vector<std::string> conditions;  // one for each split
+  Fields fields;                        // under the server's names
   PickedColumns picked;
   RowLayoutPtr layout;
   ReadPlan plan;
+  std::shared_ptr<std::atomic<bool>> has_warned = std::make_shared<std::atomic<bool>>();  // owned by the copies that tasks have
 };
 
 /// Rows outside the bounds are not read, as in Flink.
@@ -57,34 +63,67 @@ std::string restricting_conditions(const TableSpec& table, const ReadPlan& plan)
   return conditions;
 }
 
+/// Null unless all readers filter the field at this place.
+const Restriction* restriction_at(const JdbcScan& scan, std::uint32_t place) {
+  const auto found = std::ranges::find(scan.plan.restrictions, FieldPath{scan.picked.columns()[place]}, &Restriction::column);
+  return found == scan.plan.restrictions.end() ? nullptr : &*found;
+}
+
 /// Flink rounds a number to its column's scale.
-std::string select_list(const Fields& fields) {
+std::string query_of(const JdbcScan& scan, std::size_t split, const ColumnList& padded) {
   std::vector<std::string> items;
-  for (const Field& field : fields) {
+  for (const Field& field : scan.fields) {
     const std::string name = postgres::quote_name(field.name);
     const std::string scale = std::to_string(field.type.scale);
     const std::string rounded = std::string("round(").append(name).append("::numeric, ").append(scale).append(") AS ").append(name);
     items.push_back(field.type.id == TypeId::Decimal ? rounded : name);
   }
-  return joined(items, ", ");
+  for (const std::uint32_t place : padded) {
+    if (const Restriction* filter = restriction_at(scan, place)) items[place] = select_as_wanted(scan.fields[place].name, filter->values);
+  }
+  return "SELECT " + joined(items, ", ") + " FROM " + scan.from + "\nWHERE " + scan.conditions[split];
 }
 
 class QueryBatches final : public AnySplitReader {
  public:
-  QueryBatches(const JdbcScan& scan, std::unique_ptr<postgres::Rows> rows) : scan_(scan), records_(scan.layout), rows_(std::move(rows)) {}
+  QueryBatches(const JdbcScan& scan, std::size_t split, const SplitPosition& from, OperatorContext& context)
+      : scan_(scan), source_(context.name()), records_(scan.layout) {
+    postgres::QueryOptions options{scan.server, query_of(scan, split, {}), {}, Rounding::HalfAwayFromZero};
+    options.adapt = [this, split](postgres::Connection& server) {
+      if (!padded_) padded_ = find_padded_columns(server, scan_.from, scan_.fields);
+      return query_of(scan_, split, *padded_);
+    };
+    rows_ = postgres::query_rows(std::move(options), scan.layout->record());
+    rows_->open(std::to_string(split), from, context);
+  }
 
   ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
     const ReadResult result = with_table_advice([&] { return rows_->read(scan_.layout->list(), records_.list(), max_records); });
     const std::size_t size = records_.size();
-    fill_batch(batch, scan_.picked.pick(records_.take()), size);
+    const Vectors columns = records_.take();
+    if (size > 0) warn_of_padding(columns);
+    fill_batch(batch, scan_.picked.pick(columns), size);
     return result;
   }
   SplitPosition position() const override { return rows_->position(); }
 
  private:
+  void warn_of_padding(const Vectors& columns) {
+    if (!padded_ || *scan_.has_warned) return;
+    const auto is_padded = [](const Text& value) { return value.view().ends_with(' '); };
+    for (const std::uint32_t place : *padded_) {
+      if (restriction_at(scan_, place) != nullptr || std::ranges::none_of(columns[place]->values<Text>(), is_padded)) continue;
+      if (scan_.has_warned->exchange(true)) return;
+      warn(source_, "column '" + scan_.fields[place].name +
+                        "' is char(n), so its values are padded with blanks. Unlike PostgreSQL, Weir counts these when it compares; use RTRIM");
+    }
+  }
+
   const JdbcScan& scan_;
+  const std::string source_;
   RowRecords records_;
-  std::unique_ptr<postgres::Rows> rows_;
+  std::optional<ColumnList> padded_;      // the reading thread sets it once, before its first row
+  std::unique_ptr<postgres::Rows> rows_;  // its thread uses the members above
 };
 
 class JdbcSource final : public AnySource {
@@ -93,17 +132,15 @@ class JdbcSource final : public AnySource {
 
   std::vector<std::string> discover() override {
     std::vector<std::string> numbers;
-    while (numbers.size() < scan_.queries.size()) numbers.push_back(std::to_string(numbers.size()));
+    while (numbers.size() < scan_.conditions.size()) numbers.push_back(std::to_string(numbers.size()));
     return numbers;
   }
   const RecordType& any_type() const override { return *scan_.plan.type; }
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     const std::size_t number = std::stoul(split);
-    if (number >= scan_.queries.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
-    auto rows = postgres::query_rows({scan_.server, scan_.queries[number], {}}, scan_.layout->record());
-    rows->open(split, from, context);
-    return paced(std::make_unique<QueryBatches>(scan_, std::move(rows)), scan_.plan.rows_per_second, context);
+    if (number >= scan_.conditions.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
+    return paced(std::make_unique<QueryBatches>(scan_, number, from, context), scan_.plan.rows_per_second, context);
   }
 
  private:
@@ -122,11 +159,9 @@ GraphNode jdbc_scan(const TableSpec& table, const ReadPlan& plan) {
   const PostgresAddress address = jdbc_address(table.options);
   const PickedColumns picked(plan.columns, {}, 0);
   const Fields fields = server_fields_of(table, picked.columns());
-  JdbcScan scan{address.server, {}, picked, std::make_shared<RowLayout>(fields), plan};
-  const std::string query = "SELECT " + select_list(fields) + " FROM " + address.from + "\nWHERE ";
+  JdbcScan scan{address.server, address.from, {}, fields, picked, std::make_shared<RowLayout>(fields), plan};
   const std::string restrictions = restricting_conditions(table, plan);
-  for (const std::string& range : range_conditions(table.options))
-    scan.queries.push_back(std::string(query).append(range).append(restrictions));
+  for (const std::string& range : range_conditions(table.options)) scan.conditions.push_back(range + restrictions);
   GraphNode node = source_node([scan = std::move(scan)] { return std::make_unique<JdbcSource>(scan); });
   node.rereadable = true;
   return node;
