@@ -1,10 +1,12 @@
 #include <weir/shell/script_run.hpp>
 
 #include <algorithm>
+#include <array>
 #include <iostream>
 #include <ranges>
 #include <utility>
 
+#include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/dataflow/kept_view.hpp>
@@ -101,13 +103,22 @@ std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more
   return std::nullopt;
 }
 
+// Options that need state beyond this run keep asking for a directory.
+bool ScriptRun::keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const {
+  const auto is_given = [&](const char* option) { return given_.contains(option); };
+  return (settings.checkpoint_interval || is_given("checkpoint-interval")) && settings.checkpoint_directory.empty() &&
+         std::ranges::none_of(std::array{"state-dir", "resume", "start-over", "savepoint", "admin"}, is_given);
+}
+
 std::vector<std::string> ScriptRun::options_of_settings(const sql::ScriptSettings& settings) const {
   std::vector<std::string> words;
   const auto unsaid = [&](const char* option) { return !given_.contains(option); };
   if (settings.parallelism && unsaid("parallelism")) words.push_back("--parallelism=" + std::to_string(*settings.parallelism));
   if (!settings.savepoint.empty() && unsaid("from-savepoint"))
     words.push_back("--from-savepoint=" + local_path(settings.savepoint, "--from-savepoint"));
-  if (unsaid("state-dir")) {
+  if (keeps_temporary_checkpoints(settings)) {
+    words.emplace_back("--state-dir=-");  // a placeholder, so that the interval is accepted
+  } else if (unsaid("state-dir")) {
     if (settings.checkpoint_directory.empty()) return words;
     words.push_back("--state-dir=" + local_path(settings.checkpoint_directory, "--state-dir") + "/" + directory_name_);
   }
@@ -127,14 +138,21 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     // Without checkpoints of its own, a job that has finished would run again when a later one is resumed.
     if (settings.checkpoint_directory.empty()) settings.checkpoint_directory = planned.back()->settings.checkpoint_directory;
     RunOptions options = parse(options_of_settings(settings))->run;
+    if (keeps_temporary_checkpoints(settings)) options.state_dir.clear();  // run_to_end() makes one
     options.is_script = true;
     options.start_queries = queries_of_run;
     if (i + 1 < planned.size()) {
       if (!options.state_dir.empty()) options.state_dir /= "job-" + std::to_string(i + 1);
       options.savepoint = options.from_savepoint = options.stats = "";
       options.admin.reset();
-    } else if (settings.checkpoint_interval && options.state_dir.empty()) {
-      planned_.notices.push_back({planned[i]->place, "no checkpoints are taken without 'execution.checkpointing.dir' or --state-dir"});
+    } else if (keeps_temporary_checkpoints(settings)) {
+      planned_.notices.push_back({planned[i]->place,
+                                  "checkpoints go to a temporary directory, so this job cannot be resumed; to keep them, set "
+                                  "'execution.checkpointing.dir' or give --state-dir"});
+    }
+    if (const auto& sinks = planned[i]->planned.needs_checkpoints; !sinks.empty() && !options.job.checkpoint.interval && !explains_) {
+      planned_.notices.push_back({planned[i]->place, "the job has no end and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
+                                                         " until it is stopped; set 'execution.checkpointing.interval' or give --state-dir"});
     }
     JobGraph graph = planned[i]->planned.graph;
     graph.name = job_name(planned_, i, name);

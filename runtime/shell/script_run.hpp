@@ -37,6 +37,7 @@ class ScriptRun {
 
   /// Nothing if help was asked for.
   std::optional<CommandLine> parse(const std::vector<std::string>& more);
+  bool keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const;
   std::vector<std::string> options_of_settings(const sql::ScriptSettings& settings) const;
   void prepare_jobs(const std::string& name);
   /// Where the job's state is restored from; empty if it starts without any.

@@ -59,6 +59,30 @@ class CommandLine(ShopTest):
         elsewhere = "SET 'execution.checkpointing.dir' = 's3://bucket/kept'; SELECT 1;"
         self.assertIn("name one with --state-dir", self.weir("sql", stdin=elsewhere, status=2))
 
+    ENDLESS = """CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '100');
+                 CREATE TABLE kept (n INT) WITH ('connector' = 'filesystem', 'path' = 'kept', 'format' = 'csv');
+                 INSERT INTO kept SELECT n FROM ticks;"""
+
+    def test_an_interval_without_a_directory_takes_temporary_checkpoints(self):
+        self.environment["TMPDIR"] = str(self.folder)
+        for setting, words in [("SET 'execution.checkpointing.interval' = '50 ms';", []), ("", ["--checkpoint-interval", "50ms"])]:
+            before = set(self.folder.glob("kept/part-*"))
+            job = self.start("sql", "-e", setting + self.ENDLESS, *words)
+            self.wait_for(job, lambda before=before: set(self.folder.glob("kept/part-*")) > before, "a published file")
+            self.assertEqual(len(list(self.folder.glob("weir-checkpoints-*"))), 1)
+            job.terminate()
+            self.assertEqual(job.wait(SECONDS), 0)
+            self.assertIn("this job cannot be resumed", printed_by(job))
+            self.assertNotIn("--resume", printed_by(job))
+            self.assertEqual(list(self.folder.glob("weir-checkpoints-*")), [])
+            self.assertIn("needs --state-dir", self.weir("sql", "-e", setting + self.ENDLESS, *words, "--resume", status=2))
+
+    def test_an_unbounded_job_without_checkpoints_says_that_no_files_appear(self):
+        job = self.start("sql", "-e", self.ENDLESS)
+        self.wait_for(job, lambda: "no rows appear in kept until it is stopped" in printed_by(job), "the notice")
+        self.kill(job)
+        self.assertEqual(self.weir("sql", "--quiet", "-e", self.ENDLESS.replace("rows-per-second", "number-of-rows")), "")
+
 
 class Limits(ShopTest):
     def refused(self, script, words):

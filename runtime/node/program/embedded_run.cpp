@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <memory>
+#include <optional>
+#include <system_error>
 #include <utility>
 
 #include <unistd.h>
@@ -75,6 +79,28 @@ class InterruptGuard {
   struct sigaction old_int_ {};
   struct sigaction old_term_ {};
   struct sigaction old_usr1_ {};
+};
+
+/// Holds the checkpoints of a job that has an interval but no state directory, and removes them when the job ends.
+class TemporaryStateDirectory {
+ public:
+  TemporaryStateDirectory() {
+    const char* const parent = std::getenv("TMPDIR");
+    path_ = std::string(parent != nullptr && *parent != '\0' ? parent : "/tmp") + "/weir-checkpoints-XXXXXX";
+    if (::mkdtemp(path_.data()) != nullptr) return;
+    throw Failure("cannot create " + path_ + ": " + std::generic_category().message(errno) + "; name a directory with --state-dir");
+  }
+  ~TemporaryStateDirectory() {
+    std::error_code ignored;  // what remains is left to whoever cleans there
+    std::filesystem::remove_all(path_, ignored);
+  }
+  TemporaryStateDirectory(const TemporaryStateDirectory&) = delete;
+  TemporaryStateDirectory& operator=(const TemporaryStateDirectory&) = delete;
+
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
 };
 
 /// Lines on standard error: "word_count: finished in ..."; what is wrong says so itself: "word_count: warning: ...".
@@ -184,6 +210,8 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
   const std::string name = plan.graph.name;
   const InterruptGuard guard(options);
   const IgnoredSignal too_large(SIGXFSZ);
+  std::optional<TemporaryStateDirectory> temporary;
+  if (options.state_dir.empty() && options.job.checkpoint.interval) options.state_dir = temporary.emplace().path();
   check_state_backend(options.job.state, plan.graph);
   require_savepoint(name, options);
   require_free(options.savepoint);
@@ -227,6 +255,7 @@ JobOutcome::State run_to_end(Plan plan, RunOptions options) {
     write_savepoint(outcome.ended_with, name, options);
     log->info("savepoint written to {}", options.savepoint.string());
   }
+  if (temporary) options.state_dir.clear();  // nothing can be resumed
   report(outcome, summary, options, *log);
   return outcome.state;
 }

@@ -21,6 +21,16 @@ std::vector<DescribedColumn> described_columns(const Relation& relation) {
   return columns;
 }
 
+std::vector<std::string> file_sinks(const Relations& sinks) {
+  std::set<std::string> names;
+  for (const RelationPtr& relation : sinks) {
+    const auto& sink = static_cast<const Sink&>(*relation);
+    const std::string& connector = sink.table().table.connected.connector();
+    if (!sink.table().is_view && (connector == "filesystem" || connector == "delta" || connector == "iceberg")) names.insert(sink.name());
+  }
+  return {names.begin(), names.end()};
+}
+
 bool has_several_watermarks(const RelationPtr& sink) {
   const auto has_watermark = [](const RelationPtr& relation) {
     const auto* scan = dynamic_cast<const Scan*>(relation.get());
@@ -151,7 +161,7 @@ PlannedJob JobPlanner::plan(std::set<std::string> stored_states) {
     std::string text = explain(plan.sinks, builder);
     std::vector<PlannedState> states = planned_states(plan.sinks, builder);
     return PlannedJob{finish_with_premises(std::move(builder), parts_->state_names, place), std::move(text), endless_state(plan.sinks),
-                      std::move(states)};
+                      std::move(states), bounded() ? std::vector<std::string>() : file_sinks(plan.sinks)};
   });
 }
 

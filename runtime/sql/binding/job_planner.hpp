@@ -37,6 +37,8 @@ struct PlannedJob {
   /// One line that names the states which grow for ever on unbounded input; empty if there are none.
   std::string endless_state = {};
   std::vector<PlannedState> states = {};
+  /// The tables that publish files only at checkpoints and at the job's end, if the job has no end.
+  std::vector<std::string> needs_checkpoints = {};
 };
 
 class JobPlanner {
