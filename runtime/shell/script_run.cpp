@@ -151,8 +151,9 @@ void ScriptRun::prepare_jobs(const std::string& name) {
                                   "'execution.checkpointing.dir' or give --state-dir"});
     }
     if (const auto& sinks = planned[i]->planned.needs_checkpoints; !sinks.empty() && !options.job.checkpoint.interval && !explains_) {
-      planned_.notices.push_back({planned[i]->place, "the job has no end and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
-                                                         " until it is stopped; set 'execution.checkpointing.interval' or give --state-dir"});
+      planned_.notices.push_back(
+          {planned[i]->place, "the job has no end and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
+                                  " until it is stopped; set 'execution.checkpointing.interval' or give --state-dir"});
     }
     JobGraph graph = planned[i]->planned.graph;
     graph.name = job_name(planned_, i, name);

@@ -32,7 +32,8 @@ bool CaptureSession::may_lack(std::size_t index, const std::string& column) cons
 
 std::string CaptureSession::select_list(std::size_t index, const TableShape& shape) const {
   std::vector<std::string> items;
-  for (const std::string& name : columns(index)) items.push_back(shape.column(name) == nullptr && may_lack(index, name) ? "NULL" : quote_name(name));
+  for (const std::string& name : columns(index))
+    items.push_back(shape.column(name) == nullptr && may_lack(index, name) ? "NULL" : quote_name(name));
   return joined(items, ", ");
 }
 

@@ -85,7 +85,8 @@ TableShape CatalogWatch::read_same_table(Connection& server, std::size_t index) 
 
 void CatalogWatch::require_key(std::size_t index, const TableShape& shape) const {
   const CapturedTable& table = session_.table(index);
-  if (shape.key.empty() && (table.needs_key || table.identity == PostgresIdentity::Key)) session_.refuse("changes are read by primary key; give '" + table.name + "' one");
+  if (shape.key.empty() && (table.needs_key || table.identity == PostgresIdentity::Key))
+    session_.refuse("changes are read by primary key; give '" + table.name + "' one");
   for (const KeyColumn& column : shape.key) {
     if (table.identity == PostgresIdentity::Key && std::ranges::count(session_.columns(index), column.name) == 0)
       session_.refuse("upserts need the key of '" + table.name + "'; give its record the field '" + column.name + "'");
@@ -176,7 +177,8 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
   for (const std::string& fault : identity_faults(session_.table(index), now))
     tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there ends the job");
   for (const std::string& name : session_.columns(index)) {
-    if (now.column(name) == nullptr) tell(Notice::Kind::Caution, about + "it has no column '" + name + "', which is NULL until it is added");
+    if (now.column(name) == nullptr)
+      tell(Notice::Kind::Caution, about + "it has no column '" + name + "', which is NULL until it is added");
   }
   if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' has no truncations");
   return notices;

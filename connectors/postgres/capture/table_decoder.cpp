@@ -161,8 +161,8 @@ std::optional<Tuple> TableDecoder::whole_row(const LogMessage& change, const Row
   selected.reserve(columns.size());
   for (std::size_t i = 0; i < columns.size(); ++i)
     selected.push_back(binding_->fields[i] || shape().column(columns[i]) != nullptr ? quote_name(columns[i]) : "NULL");
-  auto rows =
-      connect_().run("SELECT " + joined(selected, ", ") + " FROM " + shape().in_query(table().name) + " WHERE " + joined(same_key, " AND "));
+  auto rows = connect_().run("SELECT " + joined(selected, ", ") + " FROM " + shape().in_query(table().name) + " WHERE " +
+                             joined(same_key, " AND "));
   if (rows.empty()) return std::nullopt;
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const auto& index = binding_->fields[i];

@@ -102,7 +102,8 @@ std::optional<std::string> value_in_folders(std::string_view path, const std::st
     const std::string_view folder = path.substr(0, path.find('/'));
     path.remove_prefix(std::min(folder.size() + 1, path.size()));
     const std::size_t equals = folder.find('=');
-    if (equals != std::string_view::npos && text_of_folder(folder.substr(0, equals)) == column) value = text_of_folder(folder.substr(equals + 1));
+    if (equals != std::string_view::npos && text_of_folder(folder.substr(0, equals)) == column)
+      value = text_of_folder(folder.substr(equals + 1));
   }
   return value;
 }

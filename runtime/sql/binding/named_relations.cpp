@@ -95,7 +95,9 @@ void set_watermark(ScannedTable& table, const ScannedTable::Watermark& declared,
 constexpr const char* kRepeatedChanges = "table.exec.source.cdc-events-duplicate";
 
 bool changes_may_repeat(const ScriptSettings& settings) {
-  return rows::TableOptions(rows::TableOptions::Values(settings.given.begin(), settings.given.end())).flag(kRepeatedChanges).value_or(false);
+  return rows::TableOptions(rows::TableOptions::Values(settings.given.begin(), settings.given.end()))
+      .flag(kRepeatedChanges)
+      .value_or(false);
 }
 
 std::string scanned_identity(const ScannedTable& table) {

@@ -79,8 +79,9 @@ constexpr std::initializer_list<const char*> kOtherProperties{"allow.auto.create
 constexpr std::initializer_list<const char*> kSecretProperties{"sasl.jaas.config", "ssl.key.password", "ssl.keystore.key",
                                                                "ssl.keystore.password", "ssl.truststore.password"};
 // Java's classes, and the logins that Weir lacks.
-constexpr std::initializer_list<const char*> kRefusedProperties{"config.providers*", "interceptor.classes", "partitioner.*", "sasl.client.callback.handler.class", "sasl.kerberos.*",
-                                                                "sasl.login.*", "sasl.oauthbearer.*", "ssl.engine.factory.class"};
+constexpr std::initializer_list<const char*> kRefusedProperties{
+    "config.providers*", "interceptor.classes", "partitioner.*",      "sasl.client.callback.handler.class",
+    "sasl.kerberos.*",   "sasl.login.*",        "sasl.oauthbearer.*", "ssl.engine.factory.class"};
 
 constexpr const char* kJaas = "properties.sasl.jaas.config";
 
@@ -216,7 +217,9 @@ void refuse_misspelt_properties(const TableOptions& options) {
     const auto nearest = nearest_word(name, effective);
     // A longer name may be that of a secret's place, and Java has many names that differ in a word.
     constexpr std::size_t kMostMissingLetters = 2;
-    if (!nearest || *nearest == name || std::max(name.size(), nearest->size()) - std::min(name.size(), nearest->size()) > kMostMissingLetters) continue;
+    if (!nearest || *nearest == name ||
+        std::max(name.size(), nearest->size()) - std::min(name.size(), nearest->size()) > kMostMissingLetters)
+      continue;
     properties.refuse(name, "is unknown; did you mean '" + property(*nearest) + "'?");
   }
 }

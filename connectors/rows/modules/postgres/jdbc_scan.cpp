@@ -114,8 +114,9 @@ class QueryBatches final : public AnySplitReader {
     for (const std::uint32_t place : *padded_) {
       if (restriction_at(scan_, place) != nullptr || std::ranges::none_of(columns[place]->values<Text>(), is_padded)) continue;
       if (scan_.has_warned->exchange(true)) return;
-      warn(source_, "column '" + scan_.fields[place].name +
-                        "' is char(n), so its values are padded with blanks. Unlike PostgreSQL, Weir counts these when it compares; use RTRIM");
+      warn(source_,
+           "column '" + scan_.fields[place].name +
+               "' is char(n), so its values are padded with blanks. Unlike PostgreSQL, Weir counts these when it compares; use RTRIM");
     }
   }
 
@@ -139,7 +140,8 @@ class JdbcSource final : public AnySource {
 
   std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
     const std::size_t number = std::stoul(split);
-    if (number >= scan_.conditions.size()) throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
+    if (number >= scan_.conditions.size())
+      throw PermanentFailure("the checkpoint has read more ranges than 'scan.partition.num' gives now");
     return paced(std::make_unique<QueryBatches>(scan_, number, from, context), scan_.plan.rows_per_second, context);
   }
 

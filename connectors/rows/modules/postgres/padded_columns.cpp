@@ -14,7 +14,8 @@ ColumnList find_padded_columns(postgres::Connection& server, const std::string& 
   std::vector<std::string> names;
   for (const Field& field : fields) names.push_back(field.name);
   const std::string no_rows = "(SELECT " + postgres::quote_names(names) + " FROM " + from + "\nLIMIT 0) weir_none";
-  const postgres::Tuple answer = server.run("SELECT " + joined(tests, ", ") + " FROM (SELECT) weir_one LEFT JOIN " + no_rows + " ON true").at(0);
+  const postgres::Tuple answer =
+      server.run("SELECT " + joined(tests, ", ") + " FROM (SELECT) weir_one LEFT JOIN " + no_rows + " ON true").at(0);
   ColumnList padded;
   for (std::uint32_t place = 0; place < answer.size(); ++place) {
     if (answer[place] == "t") padded.push_back(place);
