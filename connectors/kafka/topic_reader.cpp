@@ -145,6 +145,7 @@ KafkaOffsets TopicReader::committed_starts(const kafka::PartitionNames& partitio
 KafkaOffsets TopicReader::end_offsets(const kafka::PartitionNames& partitions) {
   if (!continued_) require_partitions(reading_.end_offsets, partitions, ".end_offsets");
   if (reading_.end == KafkaEnd::Never && reading_.end_offsets.empty()) return {};
+  if (reading_.skips_partitions_without_end) return reading_.end_offsets;
   KafkaOffsets ends = told(kafka::end_offsets(*asker_, partitions, kOffsetPatience));
   for (const auto& [split, given] : reading_.end_offsets) {
     const bool now_comes_first = reading_.end == KafkaEnd::Now && ends.contains(split) && ends.at(split) < given;
