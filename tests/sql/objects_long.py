@@ -149,6 +149,11 @@ class Tables:
         self.assertCountEqual(self.rows(sales + "SELECT n, dt FROM sales;"), ["+I[1, a]", "+I[2, b:c]", "+I[3, a]", "+I[4, null]"])
         self.assertEqual(self.rows(sales + "SELECT n, name LIKE 'part-%.json' FROM sales WHERE dt = 'b:c';"), ["+I[2, true]"])
 
+    def test_a_partition_column_may_begin_with_an_underscore(self):
+        days = self.table("days", "n INT, _day STRING", parts="PARTITIONED BY (_day)")
+        self.sql(days + "INSERT INTO days VALUES (1, 'mon');")
+        self.assertEqual(self.rows(days + "SELECT * FROM days;"), ["+I[1, mon]"])
+
     def test_rows_are_copied_once_through_kills(self):
         numbers = self.table("numbers", "n INT", "'format' = 'json', 'sink.compression' = 'gzip'")
         self.copy_through_kills(numbers, self.table("copied", "n INT", "'format' = 'csv'"))
