@@ -130,6 +130,12 @@ class Edits(WeirTest):
                 said = self.go_on(script, "--accept=result/group", "--drop-state=result/group", status=2)
                 self.assertRegex(said, "would take back rows that 'result/group.*' has not counted; that is refused")
 
+    def test_repeated_changes_are_dropped_from_the_start_or_never(self):
+        setting = "SET 'table.exec.source.cdc-events-duplicate' = 'true';"
+        for query in ("SELECT SUM(v) AS total FROM c", "SELECT t.id, c.v FROM t JOIN c ON t.k = c.k"):
+            self.save(TABLES + into(query))
+            self.assertIn("that is refused", self.go_on(setting + TABLES + into(query), status=2))
+
     def test_a_join_never_takes_back_pairs_that_it_has_not_made(self):
         join = "SELECT t.id, c.v FROM t JOIN c ON t.k = c.k"
         for old, new in [("t.id, c.v", "t.id, c.v, c.w"), ("= c.k", "= c.k WHERE c.v > 6"), ("t JOIN c", "c JOIN t")]:

@@ -92,6 +92,12 @@ std::string whole_rows_of(const Relation& relation) {
   return weir::joined(columns, ", ");
 }
 
+/// Whether a table of changes is read through a row per key, since its changes may come twice.
+bool drops_repeated_changes(const Relation& relation) {
+  const auto* scan = dynamic_cast<const Scan*>(&relation);
+  return scan != nullptr && !scan->spec().as_upserts && scan->table().reading.changes != scan->table().table.connected.reading().changes;
+}
+
 /// Looks down from one state to the tables, or to the next states: a change below one of those is that one's to tell.
 class PremiseFinder {
  public:
@@ -152,6 +158,7 @@ class PremiseFinder {
       if (const auto* scan = dynamic_cast<const Scan*>(below.get())) {
         // By its source's name: a second source for the table would read again what the state has counted.
         way.origins.insert(states.empty() ? scan->table().table.connected.spec().name : states.front());
+        if (drops_repeated_changes(*scan)) way.conditions.insert("changes of " + states.front() + " count once");
       } else if (!states.empty()) {
         way.origins.insert("'" + states.back() + "'");
       } else {
@@ -285,6 +292,7 @@ class PremiseFinder {
       open.pop_back();
       if (below->facts().appends() || !seen.insert(below.get()).second) continue;
       if (const std::vector<std::string> states = states_of(*below); !states.empty()) found_.taken_back_by.push_back(states.back());
+      if (drops_repeated_changes(*below)) found_.taken_back_by.push_back(states_of(*below).front());  // its rows per key may be new
       open.insert(open.end(), below->inputs().begin(), below->inputs().end());
     }
   }
