@@ -60,7 +60,7 @@ struct Setting {
 using S = ScriptSettings;
 using V = SettingValue;
 
-constexpr std::array<Setting, 20> kSettings = {{
+constexpr std::array<Setting, 21> kSettings = {{
     {"table.local-time-zone", set_time_zone},
     {"table.exec.state.ttl", [](S& s, const V& v) { s.state_ttl = v.duration(); }},
     {"table.exec.source.idle-timeout", [](S& s, const V& v) { s.idle_timeout = v.duration(); }},
