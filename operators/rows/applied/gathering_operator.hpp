@@ -17,6 +17,7 @@ class GatheringOperator : public ContextOperator {
  public:
   void process(BatchPtr batch, std::uint32_t) final {
     const bool is_full = batch->size() >= kFullRows;
+    if (held_ && held_->origin.watermark != batch->origin.watermark) release();  // it applies to the whole batch
     if (held_) batch->type().append(*batch, *held_);
     else held_ = std::move(batch);
     if (is_full && held_->size() < std::min(wanted_rows_, affordable_rows_)) context().wake_at(context().now() + kLongestWait);

@@ -4,6 +4,7 @@
 
 #include <weir/rows/batch_merge.hpp>
 #include <weir/rows/window_aggregate.hpp>
+#include <weir/sql/determinism.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -142,6 +143,11 @@ Description GroupBy::describe() const {
     const bool has_slices = kind == rows::Windows::Kind::Hop || kind == rows::Windows::Kind::Cumulate;
     per += std::string(per.empty() ? "" : " and ") + (has_slices ? "slice" : "window");
     until = spec_.windowing->batch ? "until the input ends" : has_slices ? "until its last window ends" : "until the window ends";
+  }
+  description.expires_after(spec_.time_to_live);
+  if (spec_.windowing) spec_.windowing->describe_dependencies(input(), description);
+  for (const BoundAggregate& call : spec_.calls) {
+    if (depends_on_order(call.call)) description.depends_on(Dependency::Kind::ArrivalOrder, call.text(input()));
   }
   if (!per.empty()) description.states.push_back({"a row per " + per, until});
   for (const BoundAggregate& call : spec_.calls) {

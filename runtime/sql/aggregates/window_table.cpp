@@ -62,8 +62,10 @@ std::vector<InputFilter> WindowTable::filters_below(const Expression& conjunct) 
 
 Description WindowTable::describe() const {
   const std::string text = windowing_.text(input()) + (partition_.empty() ? "" : " by " + input().text_of(partition_));
-  if (!has_sessions()) return {text};
-  return {text, {{"each row", "until its session ends"}}};
+  Description description{text};
+  if (has_sessions()) description.states.push_back({"each row", "until its session ends"});
+  if (has_sessions() || windowing_.shape.time == TimeKind::Processing) windowing_.describe_dependencies(input(), description);
+  return description;
 }
 
 RowStream WindowTable::build(GraphBuilder& builder) const {

@@ -78,6 +78,14 @@ std::string Windowing::text(const Relation& input) const {
   return shape_text(shape) + " on " + (time_column == kNoColumn ? "processing time" : input.columns()[time_column].origin) + where;
 }
 
+void Windowing::describe_dependencies(const Relation& input, Description& description) const {
+  if (shape.time == TimeKind::Processing) description.depends_on(Dependency::Kind::ProcessingTime, "windows");
+  if (shape.time != TimeKind::Event || batch || time_column == kNoColumn) return;
+  if (!input.facts().appends()) description.depends_on(Dependency::Kind::ArrivalOrder, "windows on a changelog");
+  else if (!given && input.columns()[time_column].time == TimeKind::None)
+    description.depends_on(Dependency::Kind::ArrivalOrder, "windows on a column that is no longer a time attribute");
+}
+
 std::string Windowing::identity() const {
   return shape_text(shape) + (given ? " given by " : " on ") + std::to_string(time_column) + (batch ? " at the end in " : " in ") +
          zone.name();

@@ -30,6 +30,7 @@ struct Windowing {
   /// "hop of 15 min every 5 min on sales.ts".
   std::string text(const Relation& input) const;
   std::string identity() const;
+  void describe_dependencies(const Relation& input, Description& description) const;
 };
 
 /// The intervals of TUMBLE, HOP, CUMULATE or SESSION, in the order in which they are written. Throws SqlError.

@@ -53,6 +53,9 @@ class Apply final : public Relation {
     Description description{meaning()};
     if (!spec_.function.arguments.empty()) description.text += " of " + input().text_of(spec_.function.arguments);
     if (spec_.function.state) description.states.push_back(*spec_.function.state);
+    const TableFunction& function = spec_.function;
+    if (function.by_key || function.tables_are_versions) description.depends_on(Dependency::Kind::ArrivalOrder, function.name);
+    else if (!function.state && !function.deterministic) description.depends_on(Dependency::Kind::Function, function.name);
     return description;
   }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/rows/calls.hpp>
+#include <weir/sql/determinism.hpp>
 #include <weir/sql/join_operators.hpp>
 #include <weir/sql/window_extreme.hpp>
 
@@ -68,7 +69,16 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
   description.text += clause.condition.is_true() ? " of all rows" : " on " + clause.text_of(clause.condition);
   if (plan.way == JoinPlan::Way::Lookup) {
     if (!asks_server(clause)) description.states.push_back({"the whole table", "which is read once"});
+    else description.depends_on(Dependency::Kind::ProcessingTime, "a lookup in a server");
     return description;
+  }
+  describe_varying_calls(clause.condition, description);
+  if (plan.way == JoinPlan::Way::Regular) {
+    for (const rows::Retention& retention : plan.retention) description.expires_after(retention.time_to_live);
+  } else if (plan.way == JoinPlan::Way::Temporal) {
+    description.expires_after(clause.time_to_live[kRightSide]);
+  } else if (clause.side(kLeftSide).columns()[plan.times[kLeftSide]].time == TimeKind::Processing) {
+    description.depends_on(Dependency::Kind::ProcessingTime, "an interval join");
   }
   for (const std::uint32_t side : {kLeftSide, kRightSide}) description.states.push_back(note_on_side(clause, plan, side));
   if (plan.way == JoinPlan::Way::Temporal) {

@@ -49,7 +49,11 @@ class SetRelation final : public Relation {
     return {{0, conjunct}};
   }
 
-  Description describe() const override { return {verb(), {{"each different row", text_of_life(spec_.time_to_live)}}}; }
+  Description describe() const override {
+    Description description{verb(), {{"each different row", text_of_life(spec_.time_to_live)}}};
+    description.expires_after(spec_.time_to_live);
+    return description;
+  }
 
   RowStream build(GraphBuilder& builder) const override {
     const ColumnList all = first_columns(width());

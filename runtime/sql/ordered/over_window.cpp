@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/rows/value_text.hpp>
+#include <weir/sql/determinism.hpp>
 
 namespace weir::sql {
 namespace {
@@ -198,6 +199,17 @@ StateNote OverWindow::state_by_time() const {
 
 Description OverWindow::describe() const {
   Description description{text_of_calls() + " " + text_of_window()};
+  const bool by_range = spec_.frame.unit == rows::OverFrame::Unit::Range;
+  const bool is_whole = !spec_.frame.from && !spec_.frame.to;
+  if (!(by_range && spec_.frame.from && goes_by_time(input(), spec_))) description.expires_after(spec_.settings.time_to_live);
+  if (spec_.partitions.by_arrival) description.depends_on(Dependency::Kind::ProcessingTime, "OVER");
+  for (const auto& [call, result] : spec_.calls) {
+    const bool numbers_rows = call.kind == OverKind::Shift || call.kind == OverKind::RowNumber || call.kind == OverKind::Ntile;
+    const bool is_aggregate = call.kind == OverKind::Aggregate;
+    if (is_aggregate && depends_on_order(call.aggregate)) description.depends_on(Dependency::Kind::ArrivalOrder, result.origin);
+    else if (numbers_rows || (is_aggregate && !by_range && !is_whole))
+      description.depends_on(Dependency::Kind::ArrivalOrder, "ties in OVER");
+  }
   if (!goes_by_time(input(), spec_)) {
     description.states = {{"all rows", until_unused_for(spec_.settings.time_to_live)}};
     return description;

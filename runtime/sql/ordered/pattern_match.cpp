@@ -98,6 +98,8 @@ Description PatternMatch::describe() const {
   if (looks_before && !spec_.partitions.keys.empty())
     description.states.push_back({"the rows for PREV" + spec_.partitions.per_key(input())});
   if (spec_.order.column) description.states.push_back({"all rows", "until the watermark has reached them"});
+  if (spec_.order.column) description.depends_on(Dependency::Kind::ArrivalOrder, "ties in MATCH_RECOGNIZE");
+  else description.depends_on(Dependency::Kind::ProcessingTime, "MATCH_RECOGNIZE");
   return description;
 }
 

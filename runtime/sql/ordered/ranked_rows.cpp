@@ -164,6 +164,9 @@ StateNote RankedRows::state_note() const {
 Description RankedRows::describe() const {
   Description description{text_of_ranks(spec_, input()) + (spec_.number ? ", numbered" : ""), {state_note()}};
   if (spec_.way == Way::Earliest) description.states.push_back({"rows of new keys", "until the watermark has reached them"});
+  if (spec_.way != Way::Window && spec_.way != Way::AtEnd) description.expires_after(spec_.settings.time_to_live);
+  const bool is_sorted = !spec_.partitions.order.columns.empty();
+  description.depends_on(Dependency::Kind::ArrivalOrder, is_sorted ? "ties in a ranking" : "the first or last rows to arrive");
   return description;
 }
 

@@ -7,6 +7,7 @@
 #include <weir/rows/newest_rows.hpp>
 #include <weir/rows/simplify.hpp>
 #include <weir/rows/type_rules.hpp>
+#include <weir/sql/determinism.hpp>
 #include <weir/sql/graph_builder.hpp>
 
 namespace weir::sql {
@@ -260,10 +261,17 @@ Description Calc::describe() const {
     if (!result.is_column()) computed += (computed.empty() ? "" : ", ") + input().text_of(result);
   }
   if (!computed.empty()) text += (text.empty() ? "compute " : "; compute ") + computed;
-  if (!remembers()) return {text};
-  if (!has_ordered_key(input().facts())) return {text, {{"all rows that are not taken back"}}};
-  const ColumnList& key = input().facts().unique_keys.front();
-  return {text, {{key.empty() ? "one row" : "a row per " + input().text_of(key)}}};
+  Description description{text};
+  describe_varying_calls(condition(), description);
+  for (const Expression& result : results()) describe_varying_calls(result, description);
+  if (!remembers()) return description;
+  if (!has_ordered_key(input().facts())) {
+    description.states.push_back({"all rows that are not taken back"});
+  } else {
+    const ColumnList& key = input().facts().unique_keys.front();
+    description.states.push_back({key.empty() ? "one row" : "a row per " + input().text_of(key)});
+  }
+  return description;
 }
 
 RowStream Calc::build(GraphBuilder& builder) const {

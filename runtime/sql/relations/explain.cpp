@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <weir/sql/determinism.hpp>
 #include <weir/sql/optimiser.hpp>
 #include <weir/sql/sink.hpp>
 
@@ -79,7 +80,9 @@ class PlanWriter {
 
 }  // namespace
 
-std::string explain(const Relations& sinks, const GraphBuilder& builder) { return PlanWriter(sinks, builder).text(); }
+std::string explain(const Relations& sinks, const GraphBuilder& builder) {
+  return PlanWriter(sinks, builder).text() + determinism_of(sinks) + "\n";
+}
 
 std::string endless_state(const Relations& sinks) {
   std::string listed;

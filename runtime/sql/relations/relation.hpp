@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include <weir/base/text.hpp>
 #include <weir/sql/place.hpp>
 #include <weir/sql/relation_facts.hpp>
 
@@ -48,10 +49,24 @@ struct StateNote {
   std::string until = {};  // "until the watermark is at expires"; empty: for ever
 };
 
+/// Something other than the input that can change a relation's final rows.
+struct Dependency {
+  enum class Kind : std::uint8_t { Idleness, TimeToLive, ProcessingTime, ArrivalOrder, Function };
+  Kind kind = Kind::ArrivalOrder;
+  std::string cause;  // "LAST_VALUE(price)"
+};
+
 /// A line of EXPLAIN.
 struct Description {
   std::string text;  // "max(price) by auction.id"
   std::vector<StateNote> states = {};
+  std::vector<Dependency> dependencies = {};
+
+  void depends_on(Dependency::Kind kind, std::string cause) { dependencies.push_back({kind, std::move(cause)}); }
+  /// Does nothing without a time to live.
+  void expires_after(const std::optional<Duration>& time_to_live) {
+    if (time_to_live) depends_on(Dependency::Kind::TimeToLive, weir::to_text(*time_to_live));
+  }
 };
 
 class Relation : public std::enable_shared_from_this<Relation> {

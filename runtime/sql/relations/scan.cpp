@@ -141,6 +141,25 @@ bool must_hold_watermark(const ScannedTable& table) {
          connected.spec().options.text("scan.parallelism").value_or("1") == "1";
 }
 
+/// What decides, beside the rows themselves, which of a table's rows are late.
+void describe_watermark(const ScannedTable& table, Description& description) {
+  using enum Dependency::Kind;
+  if (table.punctual) return;
+  const rows::TableSpec& spec = table.table.connected.spec();
+  const rows::ReadFacts& reading = table.reading;
+  const std::string path = spec.options.text("path").value_or("");
+  const bool is_remote = path.find("://") != std::string::npos && !path.starts_with("file://");
+  const bool ends_by_itself = reading.bounded && !reads_standard_input(table);
+  if (reading.idle_timeout) description.depends_on(Idleness, "the idle timeout of " + spec.name);
+  if (!reading.bounded && !path.empty()) description.depends_on(Idleness, "old rows in new files of " + spec.name);
+  if (reading.max_future) description.depends_on(ProcessingTime, "the bound on future times of " + spec.name);
+  if (!ends_by_itself && table.watermark->step.count() > 0 && table.watermark->value == table.watermark->time)
+    description.depends_on(ProcessingTime, "pauses between rows of equal time in " + spec.name);
+  if (is_remote || reading.late_per_split == std::optional(false)) description.depends_on(ArrivalOrder, "late rows of " + spec.name);
+  else if (!reading.bounded && !reading.late_per_split)
+    description.depends_on(ArrivalOrder, "late rows of " + spec.name + " if it has several splits");
+}
+
 /// Passes on rows and watermarks. As a maker of watermarks it is asked what to do about idleness, and does nothing.
 class HoldWatermark final : public ContextOperator {
  public:
@@ -266,6 +285,8 @@ Description Scan::describe() const {
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
   if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key), until_unused_for(table().time_to_live)});
   if (spec_.compacted) description.states.push_back({"all rows that are not retracted", "until the input ends"});
+  if (normalises()) description.expires_after(table().time_to_live);
+  if (table().watermark && spec_.timed) describe_watermark(table(), description);
   return description;
 }
 

@@ -53,6 +53,10 @@ Description Sink::describe() const {
   if (keeps_rows_by_key())
     description.states.push_back(
         {"all rows that are not taken back, by " + input().text_of(table_->key), until_unused_for(table_->time_to_live)});
+  if (keeps_rows_by_key()) {
+    description.expires_after(table_->time_to_live);
+    description.depends_on(Dependency::Kind::ArrivalOrder, "rows with the same key in " + name());
+  }
   return description;
 }
 
