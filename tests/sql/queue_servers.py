@@ -27,10 +27,13 @@ class QueueServer(Server):
     def answers(self):
         return is_open(self.port) and is_open(self.tls_port)
 
-    def table(self, name, columns, options, *, tls=False):
+    def options(self, *, tls=False):
         port = f"'{self.tls_port}', 'tls' = 'true', 'tls.authorities' = '{self.certificate}'" if tls else f"'{self.port}'"
-        return f"""CREATE TABLE {name} ({columns}) WITH ('connector' = '{self.connector}', 'host' = '127.0.0.1', 'port' = {port},
-                   'username' = '{self.user}', 'password.from-environment' = 'SHOP_PASSWORD', {options});\n"""
+        return f"""'connector' = '{self.connector}', 'host' = '127.0.0.1', 'port' = {port},
+                   'username' = '{self.user}', 'password.from-environment' = 'SHOP_PASSWORD'"""
+
+    def table(self, name, columns, options, *, tls=False):
+        return f"CREATE TABLE {name} ({columns}) WITH ({self.options(tls=tls)}, {options});\n"
 
 
 class Redis(QueueServer):

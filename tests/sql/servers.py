@@ -19,6 +19,7 @@ from shop import ShopTest
 
 TESTS = Path(__file__).resolve().parents[1]
 PASSWORD = "open sesame"
+PSQL = max(Path("/usr/lib/postgresql").glob("*/bin/psql"), default="psql")  # Debian's wrapper takes longer to start than a query
 
 
 def skip(reason):
@@ -192,7 +193,7 @@ class Database(Server):
 
     def psql(self, statements):
         return subprocess.run(
-            ["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", str(self.port), "-U", "weir", "postgres"],
+            [PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", str(self.port), "-U", "weir", "postgres"],
             input=statements,
             env={**os.environ, "PGPASSWORD": PASSWORD, "PGTZ": "UTC"},
             capture_output=True,

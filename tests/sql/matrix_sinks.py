@@ -1,0 +1,185 @@
+"""The sinks of the matrix test, and how their rows are read back without Weir. To add one, add a subclass of Sink to SINKS."""
+
+import csv
+import json
+import re
+from collections import Counter
+from datetime import datetime
+from decimal import Decimal
+
+import written_rows
+from matrix_formats import Csv
+from matrix_sources import postgres_table
+from queue_servers import Redis
+from servers import Broker, Database
+from wheels import wheel
+
+
+def value_of(kind, written):
+    """The value of a column of that type, however a sink spells it."""
+    if written is None or kind == "STRING":
+        return written
+    if kind.startswith("TIMESTAMP"):
+        return datetime.fromisoformat(str(written)).replace(tzinfo=None)
+    return Decimal(written) if kind.startswith("DECIMAL") else int(written)
+
+
+class Sink:
+    """It `takes` "changes", "upserts" by a primary key, or only "appends"."""
+
+    takes, servers = "changes", ()
+
+    def __init__(self, name, query, servers, folder):
+        self.name, self.columns, self.key, self.folder = name, query.columns, query.key, folder
+        self.server = servers[self.servers[0]] if self.servers else None
+        self.create()
+
+    def create(self):
+        pass
+
+    def options(self):
+        raise NotImplementedError
+
+    def changes(self, printed):
+        """Yields (row, +1 or -1). A row is a list of values or a dict, which may leave out NULLs."""
+        raise NotImplementedError
+
+    def drop(self):
+        """Called after a job that has ended with the right rows."""
+
+    def rows(self, printed):
+        """How often each row is there. The count is negative for a row that was retracted but never written."""
+        rows = Counter()
+        for row, sign in self.changes(printed):
+            values = map(row.get, self.columns) if isinstance(row, dict) else row
+            rows[tuple(value_of(*pair) for pair in zip(self.columns.values(), values, strict=True))] += sign
+        return rows
+
+
+def json_changes(text):
+    return [(row, sign) for _, row, sign in written_rows.changes_in(text)]
+
+
+class Print(Sink):
+    def options(self):
+        return "'connector' = 'print'"
+
+    def changes(self, printed):
+        for sign, values in re.findall(r"(?m)^(?:\d+> )?([+-])[IUD]\[(.*)\]\n", printed):
+            yield [None if value == "null" else value for value in values.split(", ")], int(sign + "1")
+
+
+class DebeziumFiles(Sink):
+    format = "'format' = 'debezium-json', 'sink.rolling-policy.rollover-interval' = '20 ms'"
+
+    def options(self):
+        return f"'connector' = 'filesystem', 'path' = '{self.folder / self.name}', {self.format}"
+
+    def changes_in(self, file):
+        return json_changes(file.read_text("utf-8"))
+
+    def changes(self, printed):
+        return [change for file in (self.folder / self.name).glob("[!._]*") for change in self.changes_in(file)]
+
+
+class CsvFiles(DebeziumFiles):
+    takes, format = "appends", Csv(servers={}).options()
+
+    def changes_in(self, file):
+        return [([None if value == Csv.NULL else value for value in row], 1) for row in csv.reader(file.read_text("utf-8").splitlines())]
+
+
+class ParquetFiles(DebeziumFiles):
+    takes, format = "appends", "'format' = 'parquet'"
+
+    def changes_in(self, file):
+        return [(row, 1) for row in wheel("pyarrow.parquet").ParquetFile(file).read().to_pylist()]
+
+
+class Jdbc(Sink):
+    takes, servers = "upserts", (Database,)
+
+    def create(self):
+        self.server.run(postgres_table(self.name, self.columns, self.key))
+
+    def options(self):
+        return self.server.options(self.name)
+
+    def changes(self, printed):
+        return [(written_rows.parse(line), 1) for line in self.server.run(f"SELECT to_json(t) FROM {self.name} t")]
+
+    def drop(self):
+        self.server.run(f"DROP TABLE {self.name}")
+
+
+class DebeziumKafka(Sink):
+    """A topic is used by several jobs in turn, since thousands of topics overload the broker."""
+
+    servers = (Broker,)
+    MOST_MESSAGES = 5000  # a topic that has more is not used again, since it is always read whole
+    free_topics = []  # each with its messages
+
+    def create(self):
+        try:
+            self.topic, self.earlier = self.free_topics.pop()
+        except IndexError:
+            self.topic, self.earlier = self.name, set()
+            self.server.create(self.topic)
+
+    def options(self):
+        return f"{self.server.options(self.topic)}, 'format' = 'debezium-json'"
+
+    def all_messages(self):
+        return self.server.read(self.topic, "%o\t%p %k\t%s")
+
+    def messages(self):
+        """The job's messages, each as its partition and key, and its value."""
+        return [message.split("\t")[1:] for message in self.all_messages() if message not in self.earlier]
+
+    def changes(self, printed):
+        return json_changes("\n".join(value for _, value in self.messages()))
+
+    def drop(self):
+        if len(messages := set(self.all_messages())) < self.MOST_MESSAGES:
+            self.free_topics.append((self.topic, messages))
+
+
+class UpsertKafka(DebeziumKafka):
+    takes = "upserts"
+
+    def options(self):
+        return f"{self.server.options(self.topic, 'upsert-kafka')}, 'key.format' = 'json', 'value.format' = 'json'"
+
+    def changes(self, printed):
+        return [(written_rows.parse(value), 1) for value in dict(self.messages()).values() if value != "NULL"]
+
+
+class RedisHashes(Sink):
+    takes, servers = "upserts", (Redis,)
+
+    def options(self):
+        return f"{self.server.options()}, 'prefix' = '{self.name}:'"
+
+    def for_each_key(self, command):
+        script = (
+            f"local all = redis.call('KEYS', '{self.name}:*') for i, key in ipairs(all) do all[i] = cjson.encode({command}) end return all"
+        )
+        return [json.loads(line) for line in self.server.ask(f'EVAL "{script}" 0') if line]
+
+    def changes(self, printed):
+        return [(dict(zip(words[::2], words[1::2], strict=True)), 1) for words in self.for_each_key("redis.call('HGETALL', key)")]
+
+    def drop(self):
+        self.for_each_key("redis.call('DEL', key)")
+
+
+SINKS = {
+    "print": Print,
+    "debezium-files": DebeziumFiles,
+    "csv-files": CsvFiles,
+    "parquet-files": ParquetFiles,
+    "jdbc": Jdbc,
+    "debezium-kafka": DebeziumKafka,
+    "upsert-kafka": UpsertKafka,
+    "redis-hashes": RedisHashes,
+}
