@@ -1,5 +1,10 @@
-"""Random queries that mean the same to Weir and to DuckDB, over tables with NULLs. Seeded."""
+"""Random queries that mean the same to Weir and to DuckDB, over tables with NULLs. Seeded.
 
+Some queries are valid only on final rows: a divisor is 0, or a scalar subquery has two rows, while the input is being read but not at its
+end. Batch mode must run them as they are. For streaming mode they have guards in comments, which `guarded` puts into effect.
+"""
+
+import re
 from dataclasses import dataclass
 
 NUMBER, TEXT, MONEY = "BIGINT", "STRING", "DECIMAL(9, 2)"
@@ -10,6 +15,18 @@ TEXTS = ["", "a", "ab", "b", "ü", "a text that lies outside its column"]
 def random_row(chance):
     row = {"k": chance.randint(0, 5), "n": chance.randint(-9, 9), "s": chance.choice(TEXTS), "m": chance.randint(-8, 8) / 4}
     return {name: None if chance.random() < 0.15 else value for name, value in row.items()}
+
+
+def guard(text):
+    return f"/*guard {text}*/"
+
+
+def guarded(text):
+    return re.sub(r"/\*guard (.*?)\*/", r"\1", text)
+
+
+def divisor(text):
+    return f"{guard('NULLIF')}({text}{guard(', 0')})"
 
 
 @dataclass
@@ -23,19 +40,22 @@ def select(items, rest):
 
 
 class Queries:
-    """An item is (text, type), and a scope a list of the items that are columns."""
+    """An item is (text, type), and a scope a list of the items that are columns. `rows_of` returns the final rows of a query."""
 
-    def __init__(self, chance, tables):
-        self.chance, self.tables, self.aliases = chance, tables, 0
+    def __init__(self, chance, tables, rows_of):
+        self.chance, self.tables, self.rows_of, self.aliases = chance, tables, rows_of, 0
 
     def query(self, depth):
         if depth == 0:
             return select(list(COLUMNS.items()), "FROM " + self.chance.choice(self.tables))
         kinds = [self.calc, self.grouped, self.grouped, self.joined, self.joined, self.subquery, self.set_operation, self.ranked]
+        kinds += [self.ratios, self.shares, self.scalar_subquery, self.grouped_join]
         return self.chance.choice(kinds)(depth - 1)
 
     def source(self, depth):
-        query = self.query(self.chance.randint(max(depth - 1, 0), depth))
+        return self.aliased(self.query(self.chance.randint(max(depth - 1, 0), depth)))
+
+    def aliased(self, query):
         self.aliases += 1
         return f"({query.text}) t{self.aliases}", [(f"t{self.aliases}.c{i}", kind) for i, kind in enumerate(query.types)]
 
@@ -90,7 +110,13 @@ class Queries:
         return self.chance.choice(forms)
 
     def grouped(self, depth):
-        source, scope = self.source(depth)
+        return self.grouping(*self.source(depth))
+
+    def grouped_join(self, depth):
+        """Outer and anti joins retract rows even if their inputs only append."""
+        return self.grouping(*self.aliased(self.chance.choice([self.joined, self.subquery])(depth)))
+
+    def grouping(self, source, scope):
         keys = self.some(scope, 2) if self.chance.random() < 0.85 else []
         names = ", ".join(text for text, _ in keys)
         groups = "GROUP BY " + self.chance.choice([names] * 4 + [f"ROLLUP ({names})", f"CUBE ({names})"]) if keys else ""
@@ -139,3 +165,43 @@ class Queries:
         numbered = select([*scope, (f"ROW_NUMBER() OVER ({partition} ORDER BY {order})", NUMBER)], "FROM " + source)
         items = [(f"r.c{i}", kind) for i, kind in enumerate(numbered.types)]
         return select(self.maybe(items, items[:-1]), f"FROM ({numbered.text}) r WHERE {items[-1][0]} <= {self.chance.randint(1, 4)}")
+
+    def quotients(self, source, dividend, nonzero):
+        """An integer quotient for each row, or the sum or mean of DOUBLE quotients. The odd offset keeps FLOOR away from rounding errors."""
+        if self.chance.random() < 0.4:
+            return select([(f"{dividend} / {divisor(nonzero)}", NUMBER)], "FROM " + source)
+        total = f"{self.chance.choice(['SUM', 'AVG'])}(CAST({dividend} AS DOUBLE) / {divisor(nonzero)})"
+        return select([(f"CAST(FLOOR({total} * 100 + 0.314159265) AS BIGINT)", NUMBER)], f"FROM {source} HAVING COUNT(*) > 0")
+
+    def ratios(self, depth):
+        """Divides a group's sum by another sum, less a number that no group ends with but that groups are likely to pass."""
+        source, scope = self.source(depth)
+        terms = [self.value(scope, NUMBER, 1), self.maybe(self.value(scope, NUMBER, 1), "1")]
+        sums = select([(f"CAST(SUM({term}) AS BIGINT)", NUMBER) for term in terms], f"FROM {source} GROUP BY {self.chance.choice(scope)[0]}")
+        final = {row[1] for row in self.rows_of(sums.text)}
+        passed = next(number for number in range(1, len(final) + 2) if number not in final)
+        groups, ((dividend, _), (total, _)) = self.aliased(sums)
+        return self.quotients(groups, dividend, f"{total} - {passed}")
+
+    def shares(self, depth):
+        """Divides by the right side of a left join in which every row has a partner in the end."""
+        rows, scope = self.source(depth)
+        key = self.chance.choice(scope)
+        groups, ((group, _), (count, _)) = self.aliased(select([key, ("COUNT(*)", NUMBER)], f"FROM {rows} GROUP BY {key[0]}"))
+        joined = f"{rows} LEFT JOIN {groups} ON {key[0]} IS NOT DISTINCT FROM {group}"
+        return self.quotients(joined, self.value(scope, NUMBER, 1), f"COALESCE({count}, 0)")
+
+    def scalar_subquery(self, depth):
+        """In the select list: an aggregate, or the key of the only group that ends with a certain count."""
+        (outer, outers), (inner, inners) = self.source(depth), self.source(depth)
+        value, kind = self.chance.choice(inners)
+        counts = [count for (count,) in self.rows_of(f"SELECT COUNT(*) FROM {inner} GROUP BY {value}")]
+        rare = next(count for count in range(1, len(counts) + 2) if counts.count(count) <= 1)
+        groups, ((key, _),) = self.aliased(select([(value, kind)], f"FROM {inner} GROUP BY {value} HAVING COUNT(*) = {rare}"))
+        related = "WHERE " + self.equality(outers, inners)
+        forms = [
+            (f"(SELECT {guard('MAX')}({key}) FROM {groups})", kind),
+            (f"(SELECT MIN({value}) FROM {inner} {self.maybe(related)})", kind),
+            (f"(SELECT COUNT({value}) FROM {inner} {related})", NUMBER),
+        ]
+        return select([*self.some(outers, 2), self.chance.choice(forms)], "FROM " + outer)
