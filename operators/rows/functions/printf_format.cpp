@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <utility>
 
 #include <weir/rows/characters.hpp>
 #include <weir/rows/decimal_digits.hpp>
@@ -162,10 +163,9 @@ class PrintfKernel final : public Kernel {
       if (piece.letter != 'n' && piece.letter != '%')
         text = printf_value(piece, in[piece.argument], row, in.call().argument(piece.argument).type());
       if (!text) return false;
+      if (characters::is_upper(piece.letter)) characters::append_upper(*text, std::exchange(*text, {}));  // may change the length
       const std::size_t blanks = piece.width == 0 ? 0 : piece.width - std::min(piece.width, characters::to_utf16(*text).size());
-      buffer_.append(piece.has('-') ? 0 : blanks, ' ');
-      if (characters::is_upper(piece.letter)) characters::append_upper(buffer_, *text);
-      else buffer_ += *text;
+      buffer_.append(piece.has('-') ? 0 : blanks, ' ') += *text;
       family::check_size(buffer_.append(piece.has('-') ? blanks : 0, ' ').size());
     }
     return true;

@@ -6,6 +6,7 @@
 #include <weir/rows/characters.hpp>
 #include <weir/rows/function_families.hpp>
 #include <weir/rows/printf_format.hpp>
+#include <weir/rows/regex.hpp>
 #include <weir/rows/value_text.hpp>
 
 namespace weir::rows {
@@ -219,21 +220,34 @@ Expression bind_choice(Call& call) {
 }
 
 bool is_all_digits(std::string_view text) { return !text.empty() && std::ranges::all_of(text, characters::is_digit); }
-
-bool is_all_letters(std::string_view text) {
-  for (std::string_view rest = text; !rest.empty();) {
-    if (!characters::is_alphabetic(characters::take(rest))) return false;
-  }
-  return !text.empty();
-}
-
+bool is_all_letters(std::string_view text) { return !text.empty() && std::ranges::all_of(text, characters::is_letter); }
 bool is_number(std::string_view text) { return double_from(text).has_value(); }
 
-/// FALSE for NULL.
-template <bool (*Test)(std::string_view)>
-Vector text_test(const Operands& in) {
-  return built_by_row(in,
-                      [&](Vector& out, std::size_t row) { out.push<std::uint8_t>(!in[0].is_null(row) && Test(in.entries<Text>(0)[row])); });
+/// IS_DIGIT, IS_ALPHA and IS_DECIMAL, which are FALSE for NULL. A function tests ASCII text, and a regular expression any other.
+class TextTest final : public Kernel {
+ public:
+  TextTest(bool (*test_ascii)(std::string_view), std::string_view pattern) : test_ascii_(test_ascii), regex_(pattern) {}
+
+  Vector run(const Operands& in) override {
+    return built_by_row(
+        in, [&](Vector& out, std::size_t row) { out.push<std::uint8_t>(!in[0].is_null(row) && test(in.entries<Text>(0)[row])); });
+  }
+
+ private:
+  /// Flink tests each unit of UTF-16, so a character of two units is neither a letter nor a digit.
+  bool test(std::string_view text) {
+    if (characters::is_ascii(text)) return test_ascii_(text);
+    return std::ranges::none_of(text, [](unsigned char byte) { return byte >= 0xf0; }) && regex_.find(text);
+  }
+
+  bool (*test_ascii_)(std::string_view);
+  Regex regex_;
+};
+
+KernelPtr test_kernel(const Expression& call) {
+  if (call.name() == "IS_DIGIT") return std::make_unique<TextTest>(&is_all_digits, R"(\A\p{Nd}++\z)");
+  if (call.name() == "IS_ALPHA") return std::make_unique<TextTest>(&is_all_letters, R"(\A\p{L}++\z)");
+  return std::make_unique<TextTest>(&is_number, R"(\A[-+]?\p{Nd}{1,18}\z)");  // Java reads other digits only as an integer
 }
 
 Expression bind_test(Call& call) {
@@ -271,9 +285,9 @@ constexpr std::array kFunctions{
     Function{"ASCII", &gives<Int, VarChar>, &by_row<&first_byte>},
     Function{"ELT", &bind_choice},
     Function{"PRINTF", &bind_printf, &printf_kernel, Function::Nulls::Seen},
-    Function{"IS_DIGIT", &bind_test, &by_batch<&text_test<&is_all_digits>>, Function::Nulls::Seen},
-    Function{"IS_ALPHA", &bind_test, &by_batch<&text_test<&is_all_letters>>, Function::Nulls::Seen},
-    Function{"IS_DECIMAL", &bind_test, &by_batch<&text_test<&is_number>>, Function::Nulls::Seen},
+    Function{"IS_DIGIT", &bind_test, &test_kernel, Function::Nulls::Seen},
+    Function{"IS_ALPHA", &bind_test, &test_kernel, Function::Nulls::Seen},
+    Function{"IS_DECIMAL", &bind_test, &test_kernel, Function::Nulls::Seen},
 };
 
 }  // namespace of_texts

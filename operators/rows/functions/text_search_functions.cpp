@@ -85,16 +85,33 @@ bool translate(std::string& out, std::string_view text, std::string_view from, s
   return true;
 }
 
+/// Java's Character.isWhitespace, which excludes the no-break spaces.
+bool is_white_space(char32_t character) {
+  constexpr std::u32string_view kSpaces =
+      U" \t\n\v\f\r\x1c\x1d\x1e\x1f\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2008\u2009\u200a\u2028\u2029\u205f\u3000";
+  return kSpaces.find(character) != std::u32string_view::npos;
+}
+
+std::optional<Text> split_index_at_white_space(std::string_view text, std::int64_t index) {
+  std::size_t from = 0;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::size_t end = text.size() - rest.size();
+    if (!is_white_space(characters::take(rest))) continue;
+    if (index-- == 0) return text.substr(from, end - from);
+    from = text.size() - rest.size();
+  }
+  return index == 0 ? std::optional<Text>(text.substr(from)) : std::nullopt;
+}
+
 /// Without a separator, each character of white space is one.
 std::optional<Text> split_index(std::string_view text, std::string_view separator, std::int64_t index) {
   if (index < 0 || text.empty()) return std::nullopt;
+  if (separator.empty()) return split_index_at_white_space(text, index);
   for (std::size_t from = 0;; --index) {
-    const std::size_t end = separator.size() == 1 ? text.find(separator[0], from)
-                            : separator.empty()   ? text.find_first_of(" \t\n\v\f\r\x1c\x1d\x1e\x1f", from)
-                                                  : characters::find(text, separator, from);
+    const std::size_t end = separator.size() == 1 ? text.find(separator[0], from) : characters::find(text, separator, from);
     if (index == 0) return text.substr(from, end - from);
     if (end == kNowhere) return std::nullopt;
-    from = end + std::max<std::size_t>(separator.size(), 1);
+    from = end + separator.size();
   }
 }
 

@@ -22,25 +22,64 @@ constexpr char32_t kFirstLowSurrogate = 0xdc00;
 constexpr char32_t kLastSurrogate = 0xdfff;
 constexpr char32_t kFirstOfTwoUnits = 0x10000;
 
-/// Letters whose capital is several letters. Those of polytonic Greek are left out.
-constexpr std::array<std::pair<char32_t, std::string_view>, 18> kLongCapitals{{{U'ß', "SS"},
-                                                                               {U'ŉ', "ʼN"},
-                                                                               {U'ǰ', "J\u030c"},
-                                                                               {U'\u0390', "Ι\u0308\u0301"},
-                                                                               {U'\u03b0', "Υ\u0308\u0301"},
-                                                                               {U'և', "ԵՒ"},
-                                                                               {U'ẖ', "H\u0331"},
-                                                                               {U'ẗ', "T\u0308"},
-                                                                               {U'ẘ', "W\u030a"},
-                                                                               {U'ẙ', "Y\u030a"},
-                                                                               {U'ẚ', "Aʾ"},
-                                                                               {U'ﬀ', "FF"},
-                                                                               {U'ﬁ', "FI"},
-                                                                               {U'ﬂ', "FL"},
-                                                                               {U'ﬃ', "FFI"},
-                                                                               {U'ﬄ', "FFL"},
-                                                                               {U'ﬅ', "ST"},
-                                                                               {U'ﬆ', "ST"}}};
+/// The letters whose upper case has several characters, by Unicode's SpecialCasing.txt, in ascending order. Those from U+1F80 to U+1FAF
+/// follow a rule, which append_upper has.
+constexpr auto kLongCapitals = std::to_array<std::pair<char32_t, std::string_view>>({
+    {0x00df, "SS"},
+    {0x0149, "\u02bcN"},
+    {0x01f0, "J\u030c"},
+    {0x0390, "\u0399\u0308\u0301"},
+    {0x03b0, "\u03a5\u0308\u0301"},
+    {0x0587, "\u0535\u0552"},
+    {0x1e96, "H\u0331"},
+    {0x1e97, "T\u0308"},
+    {0x1e98, "W\u030a"},
+    {0x1e99, "Y\u030a"},
+    {0x1e9a, "A\u02be"},
+    {0x1f50, "\u03a5\u0313"},
+    {0x1f52, "\u03a5\u0313\u0300"},
+    {0x1f54, "\u03a5\u0313\u0301"},
+    {0x1f56, "\u03a5\u0313\u0342"},
+    {0x1fb2, "\u1fba\u0399"},
+    {0x1fb3, "\u0391\u0399"},
+    {0x1fb4, "\u0386\u0399"},
+    {0x1fb6, "\u0391\u0342"},
+    {0x1fb7, "\u0391\u0342\u0399"},
+    {0x1fbc, "\u0391\u0399"},
+    {0x1fc2, "\u1fca\u0399"},
+    {0x1fc3, "\u0397\u0399"},
+    {0x1fc4, "\u0389\u0399"},
+    {0x1fc6, "\u0397\u0342"},
+    {0x1fc7, "\u0397\u0342\u0399"},
+    {0x1fcc, "\u0397\u0399"},
+    {0x1fd2, "\u0399\u0308\u0300"},
+    {0x1fd3, "\u0399\u0308\u0301"},
+    {0x1fd6, "\u0399\u0342"},
+    {0x1fd7, "\u0399\u0308\u0342"},
+    {0x1fe2, "\u03a5\u0308\u0300"},
+    {0x1fe3, "\u03a5\u0308\u0301"},
+    {0x1fe4, "\u03a1\u0313"},
+    {0x1fe6, "\u03a5\u0342"},
+    {0x1fe7, "\u03a5\u0308\u0342"},
+    {0x1ff2, "\u1ffa\u0399"},
+    {0x1ff3, "\u03a9\u0399"},
+    {0x1ff4, "\u038f\u0399"},
+    {0x1ff6, "\u03a9\u0342"},
+    {0x1ff7, "\u03a9\u0342\u0399"},
+    {0x1ffc, "\u03a9\u0399"},
+    {0xfb00, "FF"},
+    {0xfb01, "FI"},
+    {0xfb02, "FL"},
+    {0xfb03, "FFI"},
+    {0xfb04, "FFL"},
+    {0xfb05, "ST"},
+    {0xfb06, "ST"},
+    {0xfb13, "\u0544\u0546"},
+    {0xfb14, "\u0544\u0535"},
+    {0xfb15, "\u0544\u053b"},
+    {0xfb16, "\u054e\u0546"},
+    {0xfb17, "\u0544\u053d"},
+});
 
 /// The C library's tables of Unicode, whatever the locale of the process.
 locale_t unicode_locale() {
@@ -50,6 +89,26 @@ locale_t unicode_locale() {
 }
 
 bool has_case(char32_t character) { return iswupper_l(character, unicode_locale()) != 0 || iswlower_l(character, unicode_locale()) != 0; }
+
+/// Takes the last character off a text that is not empty.
+char32_t take_last(std::string_view& text) {
+  std::string_view character = text.substr(previous(text, text.size()));
+  text.remove_suffix(character.size());
+  return take(character);
+}
+
+/// Whether the word goes on to a letter with case, in the direction in which `take_next` reads. As in Java, digits, combining accents and
+/// single punctuation marks such as an apostrophe do not end a word.
+bool word_has_case(std::string_view text, char32_t (*take_next)(std::string_view&)) {
+  for (bool follows_punctuation = false; !text.empty();) {
+    const char32_t character = take_next(text);
+    if (has_case(character)) return true;
+    const bool is_punctuation = std::u32string_view(U"\"'-._").find(character) != std::u32string_view::npos;
+    const bool is_within_word = (character >= U'0' && character <= U'9') || (character >= 0x300 && character <= 0x36f);
+    if (std::exchange(follows_punctuation, is_punctuation) || !(is_punctuation || is_within_word)) return false;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -158,26 +217,27 @@ void append_upper(std::string& out, std::string_view text) {
       out += upper(static_cast<char>(character));
       continue;
     }
-    const auto* const known = std::ranges::find(kLongCapitals, character, [](const auto& entry) { return entry.first; });
-    if (known != kLongCapitals.end()) out += known->second;
+    if (character >= 0x1f80 && character <= 0x1faf) {  // alpha, eta and omega with a subscript iota, which becomes a letter
+      constexpr std::array<char32_t, 3> kFirstCapitals{0x1f08, 0x1f28, 0x1f68};
+      append(out, kFirstCapitals[(character - 0x1f80) / 16] + character % 8);
+      out += "\u0399";
+      continue;
+    }
+    const auto* const known = std::ranges::lower_bound(kLongCapitals, character, {}, [](const auto& entry) { return entry.first; });
+    if (known != kLongCapitals.end() && known->first == character) out += known->second;
     else append(out, towupper_l(character, unicode_locale()));
   }
 }
 
 void append_lower(std::string& out, std::string_view text) {
-  for (char32_t before = 0; !text.empty();) {
-    const char32_t character = take(text);
-    std::string_view rest = text;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view before = text.substr(0, text.size() - rest.size());
+    const char32_t character = take(rest);
     if (character < 0x80) out += lower(static_cast<char>(character));
     else if (character == U'İ') out += "i\u0307";
-    else if (character == U'Σ' && has_case(before) && (rest.empty() || !has_case(take(rest)))) out += "ς";
+    else if (character == U'Σ' && word_has_case(before, &take_last) && !word_has_case(rest, &take)) out += "ς";
     else append(out, towlower_l(character, unicode_locale()));
-    before = character;
   }
-}
-
-bool is_alphabetic(char32_t character) {
-  return character < 0x80 ? is_letter(static_cast<char>(character)) : iswalpha_l(character, unicode_locale()) != 0;
 }
 
 int compare_as_utf16(std::string_view a, std::string_view b) {

@@ -72,7 +72,6 @@ bool starts_without_case(std::string_view text, std::string_view ascii_start);
 /// By Unicode's rules for no particular language: ß becomes SS, and Σ at the end of a word ς.
 void append_upper(std::string& out, std::string_view text);
 void append_lower(std::string& out, std::string_view text);
-bool is_alphabetic(char32_t character);
 
 /// Below, at or above 0 in the order of Java's strings, which is that of UTF-16.
 int compare_as_utf16(std::string_view a, std::string_view b);

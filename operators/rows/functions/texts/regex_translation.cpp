@@ -29,12 +29,12 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 29> kRegexPr
      {"Cntrl", "[:cntrl:]"},
      {"XDigit", "[:xdigit:]"},
      {"Space", "[:space:]"},
-     {"javaLowerCase", "\\p{Ll}"},
-     {"javaUpperCase", "\\p{Lu}"},
+     {"javaLowerCase", "\\p{Lowercase}"},
+     {"javaUpperCase", "\\p{Uppercase}"},
      {"javaLetter", "\\p{L}"},
      {"javaDigit", "\\p{Nd}"},
      {"javaLetterOrDigit", "\\p{L}\\p{Nd}"},
-     {"javaWhitespace", "\\p{Xsp}"},
+     {"javaWhitespace", R"(\t-\r\x1c-\x20\x{1680}\x{2000}-\x{2006}\x{2008}-\x{200a}\x{2028}\x{2029}\x{205f}\x{3000})"},
      {"IsLetter", "\\p{L}"},
      {"IsDigit", "\\p{Nd}"},
      {"IsPunctuation", "\\p{P}"},
@@ -45,6 +45,13 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 29> kRegexPr
      {"InGreek", "\\x{370}-\\x{3ff}"},
      {"InCyrillic", "\\x{400}-\\x{4ff}"},
      {"InCJKUnifiedIdeographs", "\\x{4e00}-\\x{9fff}"}}};
+
+/// Java's \w under (?U), inside a class. That of PCRE2 depends on its version.
+constexpr const char* kUnicodeWordCharacters = R"(\p{Alphabetic}\p{M}\p{Nd}\p{Pc}\x{200c}\x{200d})";
+
+/// \X. That of PCRE2 10.42 takes a run of emoji for one grapheme, although only a zero-width joiner connects them.
+constexpr const char* kGrapheme =
+    R"((?>\p{Extended_Pictographic}(?:[\p{Grapheme_Extend}\p{Emoji_Modifier}\p{Mc}]|\x{200d}\p{Extended_Pictographic}?)*|\X))";
 
 class RegexTranslator {
  public:
@@ -138,16 +145,24 @@ class RegexTranslator {
     }
   }
 
+  /// As in Java 17, letters and digits of all scripts form words, with the combining marks that follow them (here up to three).
+  std::string word_boundary() const {
+    const std::string word = result_.unicode_classes ? kUnicodeWordCharacters : R"(\p{L}\p{Nd}_)";
+    const std::string end_of_word = '[' + word + R"(]|[\p{L}\p{Nd}]\p{Mn}|[\p{L}\p{Nd}]\p{Mn}{2}|[\p{L}\p{Nd}]\p{Mn}{3})";
+    return "(?:(?<=" + end_of_word + ")(?![" + word + R"(\p{Mn}])|(?=[)" + word + "])(?<!" + end_of_word + "))";
+  }
+
   /// What follows a backslash outside of classes.
   std::string escape() {
-    const std::string word = "[\\p{L}\\p{Nd}_]";
-    if (take("b")) return "(?:(?<=" + word + ")(?!" + word + ")|(?<!" + word + ")(?=" + word + "))";
-    if (take("B")) return "(?:(?<=" + word + ")(?=" + word + ")|(?<!" + word + ")(?!" + word + "))";
+    if (take("b")) return word_boundary();
+    if (take("B")) return "(?!" + word_boundary() + ')';
+    if (result_.unicode_classes && take("w")) return std::string("[") + kUnicodeWordCharacters + ']';
+    if (result_.unicode_classes && take("W")) return std::string("[^") + kUnicodeWordCharacters + ']';
     if (take("p")) return '[' + property() + ']';
     if (take("P")) return "[^" + property() + ']';
     if (rest_.empty() || std::string_view("123456789kAGZzRX").find(rest_[0]) == std::string_view::npos) return plain_escape();
     has_landmarks_ = false;
-    return '\\' + std::string(take_bytes(1));
+    return take("X") ? kGrapheme : '\\' + std::string(take_bytes(1));
   }
 
   /// Those that mean the same inside a class.
@@ -221,6 +236,8 @@ class RegexTranslator {
       if (take("[")) inner.push_back(class_of(depth + 1));
       else if (take("&&")) conditions += "(?=" + any_of_them() + ')';
       else if (take("\\P")) inner.push_back("[^" + property() + ']');
+      else if (result_.unicode_classes && take("\\w")) members += kUnicodeWordCharacters;
+      else if (result_.unicode_classes && take("\\W")) inner.push_back(std::string("[^") + kUnicodeWordCharacters + ']');
       else members += class_member();
     }
     if (conditions.empty() && inner.empty()) return (negated ? "[^" : "[") + members + ']';
