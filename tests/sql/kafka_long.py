@@ -70,6 +70,23 @@ class Reading(ScriptTest):
         broker.send("levels", [({"k": 1}, {"k": 1, "v": 2})])
         self.assertEqual(self.first_rows(job, 2), ["+I[1]", "+I[2]"])
 
+    def test_a_tombstone_needs_an_event_time_only_in_a_temporal_join(self):
+        broker.create("rates")
+        rates = [({"k": k}, {"k": k, "ts": "2025-05-06 08:00:00"}) for k in (1, 2)]
+        broker.send("rates", [*rates, ({"k": 1}, None)])
+        tables = table(
+            "rates",
+            "k INT PRIMARY KEY NOT ENFORCED, ts TIMESTAMP(3), WATERMARK FOR ts AS ts",
+            "'key.format' = 'json', 'value.format' = 'json', 'scan.bounded.mode' = 'latest-offset'",
+            connector="upsert-kafka",
+        )
+        tables += """CREATE TABLE orders (k INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts)
+                     WITH ('connector' = 'datagen', 'number-of-rows' = '1');"""
+        window = "SELECT SUM(k) FROM TUMBLE(TABLE rates, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end;"
+        self.assertEqual(self.rows(tables + window), ["+I[2]"])
+        join = "SELECT o.k FROM orders o JOIN rates FOR SYSTEM_TIME AS OF o.ts AS r ON o.k = r.k;"
+        self.assertIn("take the time from metadata", self.sql(tables + join, status=1))
+
     def test_where_reading_begins_and_ends(self):
         broker.create("steps")
         self.sql(

@@ -195,13 +195,19 @@ class RowEventTime final : public WatermarkMaker {
     return lags_.erase(lag);
   }
 
+  /// A delete in a table of upserts has only its key. It counts as the earliest of rows, since the row that it deletes may be of any age.
   void assign_times(const Vector& times, RowBatch& batch) const {
-    if (const auto null = std::ranges::find(times.nulls(), 1); null != times.nulls().end()) {
-      throw PermanentFailure("the event time " + name_of_time_ +
-                             " of a row is NULL: give such rows a time with COALESCE in a computed column" +
-                             shown_row(batch.row_type->fields(), batch.columns, static_cast<std::size_t>(null - times.nulls().begin())));
-    }
     std::ranges::transform(times.values<std::int64_t>(), batch.times.begin(), [](std::int64_t ms) { return EventTime{ms}; });
+    if (std::ranges::find(times.nulls(), 1) == times.nulls().end()) return;
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      if (!times.is_null(row)) continue;
+      if (batch.sign(row) > 0) {
+        throw PermanentFailure("the event time " + name_of_time_ +
+                               " of a row is NULL: give such rows a time with COALESCE in a computed column" +
+                               shown_row(batch.row_type->fields(), batch.columns, row));
+      }
+      batch.times[row] = EventTime::min();
+    }
   }
 
   /// The row comes again. It must not be late by its own watermark, and must make a step.

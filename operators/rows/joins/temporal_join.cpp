@@ -1,5 +1,6 @@
 #include <weir/rows/temporal_join.hpp>
 
+#include <algorithm>
 #include <cstring>
 #include <memory>
 #include <utility>
@@ -39,6 +40,7 @@ class TemporalJoin final : public ContextOperator {
 
   void process(BatchPtr batch, std::uint32_t side) override {
     const RowBatch& in = rows_of(*batch);
+    if (side == kRightSide) require_times(in.column(spec_.times[side]));
     JoinInput& input = inputs_[side];
     input.assign(in);
     waiting_[side]->fetch(input.keys());
@@ -92,6 +94,13 @@ class TemporalJoin final : public ContextOperator {
   };
 
   static constexpr std::size_t kTimeBytes = sizeof(std::int64_t);
+
+  static void require_times(const Vector& times) {
+    if (std::ranges::find(times.nulls(), 1) == times.nulls().end()) return;
+    throw PermanentFailure(
+        "a delete in the versioned table of a temporal join has only its key, so its event time is NULL: take the time from metadata, "
+        "such as Kafka's 'timestamp'");
+  }
 
   std::int64_t time_of(Slot slot) const {
     const std::string_view version = versions_->value(slot);
