@@ -147,7 +147,7 @@ class Prompt {
  private:
   api::QueryResult query(const std::string& statement) {
     api::QueryRequest request{statement};
-    if (settings_.reading == sql::Reading::Live) request.live = true;
+    if (session_.settings().reading == sql::Reading::Live) request.live = true;
     return cli::answer<api::QueryResult>(cluster_->post("/query", api::to_json(request)));
   }
 
@@ -167,7 +167,7 @@ class Prompt {
   bool ask_cluster(const std::string& statement) {
     const std::vector<std::string> words = first_words(statement);
     if (words.size() > 1 && (words[0] == "SET" || words[0] == "RESET") && words[1] == "READ") {
-      settings_ = settings_after(statement, settings_, {});
+      session_.execute(statement);
       return true;
     }
     return run_in_child([&] {
@@ -189,7 +189,7 @@ class Prompt {
   const RunScript& run_;
   LineEditor editor_;
   std::optional<cli::ApiClient> cluster_;
-  SessionSettings settings_;  // of queries
+  SessionState session_{SessionSettings()};  // of queries
   std::string definitions_;
 };
 
