@@ -334,6 +334,30 @@ class Capture(ScriptTest):
         database.run("SELECT pg_terminate_backend(active_pid, 10000) FROM pg_replication_slots WHERE slot_name = 'loose'")
         database.run("SELECT pg_drop_replication_slot('loose')")
 
+    def test_a_column_may_come_later_but_not_go(self):
+        database.run("""CREATE TABLE later (id int PRIMARY KEY, body text, n int); ALTER TABLE later ALTER body SET STORAGE EXTERNAL;
+                        INSERT INTO later VALUES (1, repeat('x', 9000), 0); CREATE TABLE later_copy (id int PRIMARY KEY, line text)""")
+        script = f"""CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, note STRING, body STRING, n INT)
+            WITH ({database.capture_options("later")}, 'changelog-mode' = 'upsert');
+            CREATE TABLE copied (id INT PRIMARY KEY NOT ENFORCED, line STRING) WITH ({database.options("later_copy")});
+            INSERT INTO copied SELECT id, CONCAT_WS(' ', note, CAST(CHAR_LENGTH(body) AS STRING), CAST(n AS STRING)) FROM t;"""
+        job = self.run_on(script, 1)
+        for line, change in [
+            ("9000 0", "UPDATE later SET n = 1"),
+            ("9000 1", "ALTER TABLE later ADD note text; UPDATE later SET note = 'new'"),
+            ("new 9000 1", "UPDATE later SET n = 2"),
+        ]:
+            self.wait_for(job, lambda line=line: database.run("SELECT line FROM later_copy") == [line], line)
+            database.run(change)
+        self.kill(job)
+        job = self.run_on(script, 1, "--resume")
+        self.wait_for(job, lambda: database.run("SELECT line FROM later_copy") == ["new 9000 2"], "the last change")
+        database.run("UPDATE later SET n = 3")
+        self.wait_for(job, lambda: database.run("SELECT line FROM later_copy") == ["new 9000 3"], "a change behind the catalog's check")
+        database.run("ALTER TABLE later DROP note; UPDATE later SET n = 4")
+        self.assertEqual(job.wait(SECONDS), 1)
+        self.assertIn("column 'note' of 'public.later' is gone", printed_by(job))
+
     def test_a_table_without_a_key_resumes_only_behind_its_snapshot(self):
         database.run("""CREATE TABLE heap AS SELECT n % 10 AS n FROM generate_series(1, 2000) n; ALTER TABLE heap REPLICA IDENTITY FULL;
                         CREATE TABLE heap_count (k int PRIMARY KEY, n bigint)""")
