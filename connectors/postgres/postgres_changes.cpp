@@ -53,7 +53,7 @@ class ChangedRows final : public Rows {
       if (apply(captured->step)) result = ReadResult::store_position();
     }
     // While the source is behind, a table without records is not silent: the source is busy with others.
-    if (!result && !feed_->caught_up()) context_->forward({SplitEvent::Kind::Opened, split_});
+    if (!result && !feed_->caught_up()) context_->forward({SplitEvent::Kind::Opened, split_, nullptr, SplitEvent::Input::OneSplit});
     flush();
     if (!context_->checkpointed()) capture_->confirm(needed_from(*progress_));
     return result.value_or(ReadResult::more());

@@ -99,6 +99,8 @@ class Task::Context final : public OperatorContext,
   TimeSaid said_;  // to what reads the operator's outputs
   std::size_t emitted_ = 0;  // records, since the task got its channels
 
+  SplitEvent::Input input_ = {};  // of a source, as it last reported
+
   LateRecords* late_ = nullptr;                     // a table of its state; null unless the operator has a lateness horizon
   bool releasing_ = false;                          // the batch being processed came from there
   EventTime results_watermark_ = EventTime::min();  // Origin::watermark for the results of that batch

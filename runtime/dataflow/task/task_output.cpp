@@ -196,7 +196,10 @@ void Task::idle_reached(std::uint32_t node) {
   forward_idle(node);
 }
 
-void Task::forward_split(std::uint32_t node, const SplitEvent& event) {
+/// Operators need not pass on what the source's input is: the task adds that.
+void Task::forward_split(std::uint32_t node, const SplitEvent& reported) {
+  if (node == 0 && reported.kind == SplitEvent::Kind::Opened) contexts_[0]->input_ = reported.input;
+  const SplitEvent event{reported.kind, reported.split, reported.first, contexts_[0]->input_};
   if (event.first) origin_ = event.first->origin;
   for (const std::uint32_t child : targets(node, PortTarget::Kind::Operator)) {
     if (!is_postponed(child)) {
