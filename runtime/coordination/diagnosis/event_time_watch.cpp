@@ -164,7 +164,7 @@ Finding late_data(const JobPicture& picture, std::uint32_t vertex, std::size_t o
   const std::optional<double> lateness_ns = sum.lateness.quantile_ns(1);
   if (const auto future = future_watermark(picture, vertex, lateness_ns.value_or(0) / 1e9); future && share >= 0.5) {
     finding.sentence += ": an event time in the future has moved the watermark to " + to_text(*future);
-    finding.advice = "Correct such times before the watermark is made. Closed windows stay closed: start anew, or from an older savepoint.";
+    finding.advice = "Bound such times with max_future (SQL: scan.watermark.max-future), and reset the watermark with --drop-state.";
   } else if (lateness_ns && allowed.value_or(0) == 0) {
     finding.sentence += ": they come up to " + phrase::time(*lateness_ns / 1e9) + " behind the watermark";
   } else if (lateness_ns) {
