@@ -60,7 +60,7 @@ void LateRecords::separate_first() {
 void LateRecords::separate(Held held) {
   AnyBatch& batch = *held.batch;
   const EventTime own = batch.origin.watermark;
-  if (own <= reached_) return insert(EventTime::min(), std::move(held));
+  if (is_due({own, held.input})) return insert(EventTime::min(), std::move(held));
   const EventTime settled = horizon_ == Duration::max() ? EventTime::min() : reached_ - horizon_;
   const bool may_wait = has_room();
   std::vector<std::uint32_t> waits(batch.size());
@@ -75,7 +75,8 @@ void LateRecords::separate(Held held) {
 
 void LateRecords::insert(EventTime watermark, Held held) {
   weight_ += held_weight(*held.batch);
-  by_watermark_.emplace(watermark, std::move(held));
+  const Turn turn{watermark, held.input};
+  by_watermark_.emplace(turn, std::move(held));
 }
 
 bool LateRecords::has_room() {
@@ -89,12 +90,12 @@ bool LateRecords::has_room() {
 }
 
 EventTime LateRecords::next_watermark() const {
-  const EventTime late = by_watermark_.empty() ? EventTime::max() : by_watermark_.begin()->first;
+  const EventTime late = by_watermark_.empty() ? EventTime::max() : by_watermark_.begin()->first.watermark;
   return in_order_.empty() ? late : std::min(late, in_order_.front().watermark);
 }
 
 LateRecords::Held LateRecords::take() {
-  if (!by_watermark_.empty() && by_watermark_.begin()->first == next_watermark()) {
+  if (!by_watermark_.empty() && by_watermark_.begin()->first.watermark == next_watermark()) {
     Held held = std::move(by_watermark_.extract(by_watermark_.begin()).mapped());
     weight_ -= held_weight(*held.batch);
     return held;
@@ -106,10 +107,11 @@ LateRecords::Held LateRecords::take() {
 }
 
 void LateRecords::put_back(Held rest) {
-  const bool is_due_anyway = !by_watermark_.empty() && by_watermark_.begin()->first == EventTime::min();
+  const bool is_due_anyway = !by_watermark_.empty() && by_watermark_.begin()->first.watermark == EventTime::min();
   const EventTime watermark = is_due_anyway ? EventTime::min() : std::min(rest.batch->origin.watermark, next_watermark());
   weight_ += held_weight(*rest.batch);
-  by_watermark_.emplace_hint(by_watermark_.begin(), watermark, std::move(rest));
+  const Turn turn{watermark, rest.input};
+  by_watermark_.emplace_hint(by_watermark_.begin(), turn, std::move(rest));
 }
 
 void LateRecords::load() {
@@ -154,7 +156,7 @@ void LateRecords::freeze(SnapshotMode mode) {
     const std::vector<std::byte> rows = pack(block).or_throw();
     return stored_->items.emplace_back(StoredLateBatch{held.input, watermark, false, std::move(schema), std::string(as_text(rows))});
   };
-  for (const auto& [watermark, held] : by_watermark_) store(watermark, held);
+  for (const auto& [turn, held] : by_watermark_) store(turn.watermark, held);
   for (const Queued& queued : in_order_) store(queued.watermark, queued.held).in_order = true;
   if (!stored_->items.empty()) stored_->freeze(mode);
   stored_->items = {};

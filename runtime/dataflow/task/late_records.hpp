@@ -9,6 +9,9 @@
 // Records that are on time never overtake each other. For an operator with one input they also stay behind the late ones, up to a limit, so
 // that a single split keeps its order while the source's tasks without a split have not yet reported that.
 //
+// An operator with several inputs may treat two late records differently depending on which comes first. So at one watermark those of the
+// first input go first: the others wait until a greater watermark shows that all of them have arrived.
+//
 // Held records are part of the operator's state, and move with their keys:
 //
 //   table := (input, watermark, in order?, schema of the rows or "" for that of the input's previous item, packed rows)*
@@ -48,7 +51,9 @@ class LateRecords final : public Table {
   ~LateRecords() override;
 
   /// Whether the operator may have the batch at once. Otherwise add() it.
-  bool passes(const AnyBatch& batch) const { return batch.origin.watermark <= reached_ && in_order_.empty() && !has_due(); }
+  bool passes(const AnyBatch& batch, std::uint32_t input) const {
+    return is_due({batch.origin.watermark, input}) && in_order_.empty() && !has_due();
+  }
   /// A part of the batch, and of earlier ones, may become due.
   void add(BatchPtr batch, std::uint32_t input);
 
@@ -56,7 +61,12 @@ class LateRecords final : public Table {
   EventTime next_watermark() const;
   /// The operator has finished with this watermark.
   void reach(EventTime watermark) { reached_ = std::max(reached_, watermark); }
-  bool has_due() const { return !(by_watermark_.empty() && in_order_.empty()) && next_watermark() <= reached_; }
+  /// The operator's inputs have come to this watermark, and the operator is on its way there.
+  void aim_at(EventTime watermark) { target_ = std::max(target_, watermark); }
+  bool has_due() const {
+    return (!by_watermark_.empty() && is_due(by_watermark_.begin()->first)) ||
+           (!in_order_.empty() && in_order_.front().watermark <= reached_);
+  }
   /// Removes the next batch. Requires has_due().
   Held take();
   /// Returns the unprocessed rest of the batch that was taken last.
@@ -79,6 +89,16 @@ class LateRecords final : public Table {
     Held held;
   };
 
+  /// When a batch is delivered.
+  struct Turn {
+    EventTime watermark;
+    std::uint32_t input = 0;
+    friend auto operator<=>(const Turn&, const Turn&) = default;
+  };
+
+  bool is_due(const Turn& turn) const {
+    return turn.watermark == EventTime::min() || (turn.watermark <= reached_ && (turn.input == 0 || turn.watermark < target_));
+  }
   std::optional<EventTime> place_in_order(const AnyBatch& batch) const;
   void separate_first();
   void separate(Held held);
@@ -90,7 +110,8 @@ class LateRecords final : public Table {
   std::vector<NodeInput> inputs_;
   Duration horizon_;
   EventTime reached_ = EventTime::min();
-  std::multimap<EventTime, Held> by_watermark_;  // late records; under the least time, those that are due whatever the watermark
+  EventTime target_ = EventTime::min();
+  std::multimap<Turn, Held> by_watermark_;       // late records; under the least time, those that are due whatever the watermark
   std::size_t weight_ = 0;                       // of these, in records
   std::deque<Queued> in_order_;                  // whole batches, all of which arrived after those above
   std::size_t in_order_weight_ = 0;

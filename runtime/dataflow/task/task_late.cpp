@@ -56,9 +56,10 @@ bool Task::release_due(std::uint32_t node) {
 
 /// Takes one step towards a watermark, which stops at the watermark of each held batch on the way.
 Progress Task::advance(std::uint32_t node, EventTime watermark) {
-  if (release_due(node)) return Progress::More;
   Context& context = *contexts_[node];
   LateRecords* const late = context.late_;
+  if (late != nullptr) late->aim_at(watermark);
+  if (release_due(node)) return Progress::More;
   const EventTime stop = late != nullptr ? std::min(watermark, late->next_watermark()) : watermark;
   context.watermark_ = stop;
   if (nodes_[node].op->on_watermark(stop) == Progress::More) return Progress::More;

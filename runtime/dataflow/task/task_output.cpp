@@ -39,7 +39,7 @@ void Task::process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
 void Task::call_process(std::uint32_t node, BatchPtr batch, std::uint32_t input) {
   activate(node);
   if (overdrawn_) pace_.took(node, batch->size());
-  if (LateRecords* late = contexts_[node]->late_; late != nullptr && !late->passes(*batch)) {
+  if (LateRecords* late = contexts_[node]->late_; late != nullptr && !late->passes(*batch, input)) {
     late->add(std::move(batch), input);
     while (node > 0 && release_due(node)) {  // the head takes them in steps of their own
     }
