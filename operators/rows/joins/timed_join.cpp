@@ -58,9 +58,10 @@ class TimedJoin final : public ContextOperator {
 
   bool makes_watermarks() const override { return delay_ms() > 0; }
   void on_idle() override { context().emit_idle(); }
+  /// A window join need not wait: whether it drops a row depends on the watermark of the row's split alone.
   std::optional<Duration> lateness_horizon() const override {
-    if (!spec_.times) return std::nullopt;
-    if (window_zone_ || tells_of_lone_rows(kLeftSide) || tells_of_lone_rows(kRightSide)) return Duration::max();
+    if (!spec_.times || window_zone_) return std::nullopt;
+    if (tells_of_lone_rows(kLeftSide) || tells_of_lone_rows(kRightSide)) return Duration::max();
     const std::int64_t reach = moved_by(std::max<std::int64_t>(delay_ms(), 0), 1);
     return Duration(moved_by(reach, reach));  // such a row has no partner left, and is not kept
   }
@@ -100,12 +101,13 @@ class TimedJoin final : public ContextOperator {
     other.prepare(keys);
     probes_.clear();
     partners_.clear();
+    const EventTime watermark = std::max(context().watermark(), in.origin.watermark);
     std::size_t late = 0;
     std::int64_t latest = EventTime::max().ms;
     auto row = static_cast<std::uint32_t>(first);
     for (; row < first + keys.size() && partners_.size() < kPartnersPerStep; ++row) {
       const std::int64_t time = time_of(in, side, row);
-      if (window_zone_ && time <= context().watermark().ms) {
+      if (window_zone_ && time <= watermark.ms) {
         ++late;
         latest = std::min(latest, time);
         continue;
@@ -118,7 +120,7 @@ class TimedJoin final : public ContextOperator {
     }
     if (late > 0 && context().metrics() != nullptr) {
       context().metrics()->drop_late(kLatePort, late);
-      context().metrics()->count_lateness({latest}, context().watermark());
+      context().metrics()->count_lateness({latest}, watermark);
     }
     return row;
   }
