@@ -120,9 +120,12 @@ class OverByTime final : public TimeOrderedOperator {
   Arrival arrive(const RowKey& partition, std::int64_t time) override {
     if (!preceding_) return TimeOrderedOperator::arrive(partition, time);
     if (time <= 0) return Arrival::Late;
-    const Slot slot = frames_->find_or_add(partition, sizeof(Frame)).first;
+    const Slot slot = frames_->find(partition);
+    if (slot == kNoSlot) return Arrival::Waits;
     if (time <= head_in<Frame>(frames_->value(slot)).last_time) return Arrival::Late;
-    keep_for_row_at(slot, time);
+    // The end of a RANGE moves only when rows are sent, in order of time. Otherwise the fate of a late row would depend on how far other
+    // splits have been read.
+    if (!ends_by_time()) keep_for_row_at(slot, time);
     return Arrival::Waits;
   }
 

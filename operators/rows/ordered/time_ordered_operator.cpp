@@ -72,6 +72,8 @@ void TimeOrderedOperator::wait(const RowBatch& in) {
   keys_.assign(in, partitioning().key);
   fetch(keys_.all());
   packed_.assign(in.columns, in.size());
+  // A row that is accepted behind the watermark is due at the next one. The same watermark may be repeated, as after a restore.
+  const std::int64_t next_watermark = (context().watermark() + Duration(1)).ms;
   std::size_t late = 0;
   for (std::size_t row = 0; row < in.size(); ++row) {
     if (column.is_null(row)) {
@@ -79,7 +81,8 @@ void TimeOrderedOperator::wait(const RowBatch& in) {
                              partitioning().input->fields()[*order_.column].name);
     }
     const Arrival arrival = arrive(keys_[row], times[row]);
-    if (arrival == Arrival::Waits) waiting_.add(times[row], keys_[row].hash, packed_[row]);
+    const std::int64_t due = times[row] < next_watermark && has_passed(keys_[row], times[row]) ? next_watermark : times[row];
+    if (arrival == Arrival::Waits) waiting_.add(due, keys_[row].hash, packed_[row]);
     late += arrival == Arrival::Late ? 1 : 0;
   }
   if (late > 0) passed_.count_late(late, std::ranges::min(times.first(in.size())));
@@ -96,7 +99,10 @@ Progress TimeOrderedOperator::on_watermark(EventTime time) {
     now_ = begin_batch();
     RowsByTime::Due due = waiting_.take(time.ms, context().batch_records());
     passed_.sent(due.times.back());
-    consume_in_order(*make_batch(partitioning().input, std::move(due.columns), due.times.size()), due.times);
+    RowBatchPtr batch = make_batch(partitioning().input, std::move(due.columns), due.times.size());
+    const auto own_times = [&] { return batch->column(*order_.column).values<std::int64_t>().first(batch->size()); };
+    if (!std::ranges::is_sorted(own_times())) batch = batch->gather(order_of(*batch, own_times()));  // late rows are among them
+    consume_in_order(*batch, own_times());
     end_batch();
     if (waiting_.any_due(time.ms)) return Progress::More;
   }
