@@ -115,8 +115,11 @@ SELECT a.id, b.id FROM clicks a FULL JOIN views b ON a.k = b.k AND b.ts BETWEEN 
 CREATE VIEW pairs AS SELECT b.v, a.ts FROM clicks a JOIN views b ON a.k = b.k AND b.ts BETWEEN a.ts AND a.ts + INTERVAL '2' SECOND;
 SELECT v, window_end, COUNT(*) FROM TUMBLE(TABLE pairs, DESCRIPTOR(ts), INTERVAL '2' SECOND) GROUP BY v, window_start, window_end;
 
---- temporal_join
-CREATE VIEW versions AS SELECT k, id, ts FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k ORDER BY ts DESC) AS n FROM views) WHERE n = 1;
+--- temporal_join_of_view
+-- A deduplication drops a version that arrives after a newer one, so its input must be in order of time, as that from windows is.
+CREATE VIEW seconds AS SELECT k, MAX(id) AS id, window_time AS ts FROM TUMBLE(TABLE views, DESCRIPTOR(ts), INTERVAL '1' SECOND)
+GROUP BY k, window_start, window_end, window_time;
+CREATE VIEW versions AS SELECT k, id, ts FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY k ORDER BY ts DESC) AS n FROM seconds) WHERE n = 1;
 SELECT a.id, b.id FROM clicks a LEFT JOIN versions FOR SYSTEM_TIME AS OF a.ts AS b ON a.k = b.k;
 
 --- temporal_join_of_table
