@@ -12,6 +12,7 @@ namespace {
 
 constexpr Duration kRequestAgain{500};  // for a checkpoint: the request was dropped, or the checkpoint given up
 constexpr Duration kReportAgain{2000};  // of idleness with an unchanged listing: machines may see a directory differently
+constexpr std::uint32_t kOwnFingerprint = 2;  // any bit but the lowest, which is set in every fingerprint
 constexpr int kMostOpenings = 16;       // of a split whose name is never the same before and after
 
 /// A followed split is opened by its name, and may be rotated at that very moment. In a cluster, its name is all that it is known by.
@@ -123,8 +124,11 @@ void ReadSplits::show_figures() {
 }
 
 void ReadSplits::report_idle() {
-  const Listing listing = task_splits_.idle_listing();
-  const bool is_newer = listing.fingerprint != reported_.fingerprint || listing.time >= reported_.time + kReportAgain;
+  Listing listing = task_splits_.idle_listing();
+  // Equal names do not show that this task's files have not grown. So it gets a fingerprint of its own, and only a later look covers others.
+  const bool may_grow = listing.exists() && task_splits_.may_grow();
+  if (may_grow) listing.fingerprint ^= kOwnFingerprint;
+  const bool is_newer = listing.fingerprint != reported_.fingerprint || listing.time >= reported_.time + (may_grow ? 1ms : kReportAgain);
   if (std::exchange(idle_, true) && !(listing.exists() && is_newer)) return;
   reported_ = listing;
   context_->emit_idle_as_of(listing);

@@ -177,6 +177,7 @@ void TaskSplits::look() {
     if (known_.try_emplace(id, Split{continued_in(std::move(log.record), *log.rest)}).second) deal_unread(id);
   }
   looked_ns_ = began_ns;
+  if (followed_ && listing_.exists()) listing_.time = context_->now();  // a file may have grown under the same name
   for (const FoundSplit& split : unseen) deal_unread(id_of(split));
   for (const FoundSplit& split : found ? *std::move(found) : std::vector<FoundSplit>()) deal_unread(id_of(split));
   // From now on, since a look at very many files takes long, and they are to be read, too.

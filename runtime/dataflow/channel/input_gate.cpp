@@ -187,6 +187,15 @@ std::optional<GateEvent> InputGate::become_idle(Channel& channel, const Idle& id
   const bool is_news = channel.spec.one_to_one && idle.listing != channel.idle_listing;
   channel.idle = true;
   channel.idle_listing = idle.listing;
+  // The next listing of another task makes this channel active again. It then holds the watermark where the others are now. Otherwise
+  // tasks that list in turns might never all be up to date at the same moment.
+  if (idle.listing.exists() && is_idle(channel)) {
+    EventTime least = EventTime::max();
+    for (const Channel& other : channels_) {
+      if (other.spec.keeps_time() && !other.idle && !other.at_end_of_time) least = std::min(least, other.watermark);
+    }
+    if (least != EventTime::max()) channel.watermark = std::max(channel.watermark, least);
+  }
   std::optional<GateEvent> event = update_watermark();
   if (!event && is_news && idle_reported_) event.emplace().kind = GateEvent::Kind::Idle;
   return event;

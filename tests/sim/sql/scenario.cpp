@@ -47,7 +47,7 @@ class WaveMaker {
 
   void add_writes(const std::string& name, Wave& wave) {
     Table& table = tables_[name];
-    if (scenario_.layout == Scenario::Layout::Stream && table.newest.size() == 1 && pick(3) == 0) {
+    if (scenario_.layout == Scenario::Layout::Stream && !table.newest.empty() && pick(3) == 0) {
       wave.writes.push_back(write(name, table.newest.front()));
       return;
     }
