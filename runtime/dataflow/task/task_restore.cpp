@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <weir/dataflow/in_flight.hpp>
+#include <weir/dataflow/pause_listener.hpp>
 
 namespace weir {
 
@@ -54,6 +55,8 @@ void Task::refuse_unclaimed(std::uint32_t node) {
 }
 
 void Task::restore_channels() {
+  // A source with splits is not silent before its first poll. Operators that track splits learn of it before an idle timeout can fire.
+  if (dynamic_cast<PauseListener*>(source_) != nullptr) split_time(0, {});
   for (std::uint32_t channel = 0; channel < input_specs_.size(); ++channel) {
     std::vector<Element> elements = std::exchange(input_specs_[channel].restored, {});
     for (std::size_t i = 0; i < elements.size(); ++i) {
