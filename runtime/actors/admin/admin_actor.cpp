@@ -196,10 +196,12 @@ struct AdminRuntime::Door {
       lock.unlock();
       return reply(admin::Refusal{{kAdminEnded}, admin::Refusal::Kind::Unavailable});
     }
-    actor->home_system().spawn([to = actor, message = std::move(message), reply = std::move(reply)](caf::event_based_actor* self) {
-      self->request(to, caf::infinite, message)
+    // CAF 0.17 dereferences a null pointer when it spawns a function without arguments.
+    auto ask = [to = actor, reply = std::move(reply)](caf::event_based_actor* self, const Message& question) {
+      self->request(to, caf::infinite, question)
           .then([reply](T& answer) { reply(std::move(answer)); }, [reply](const caf::error& error) { reply(admin::refusal_of(error)); });
-    });
+    };
+    actor->home_system().spawn(std::move(ask), std::move(message));
   }
 };
 

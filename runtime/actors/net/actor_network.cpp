@@ -157,16 +157,19 @@ void ActorNetwork::connect_in_background(caf::actor asker, const std::string& ad
     if (!addresses) return fail(addresses.error().message);
     watch_.call(std::move(*addresses), [this, port = at.port, asker, tag, fail](Result<PeerConnection> peer) {
       if (!peer) return fail(peer.error().message);
+      // CAF 0.17 dereferences a null pointer when it spawns a function without arguments.
       system_.spawn(
-          [broker = broker_, scribe = scribe_for(system_, std::move(*peer)), port, asker, tag, fail](caf::event_based_actor* self) {
-            self->request(broker, kIntroduction, caf::connect_atom::value, scribe, port)
+          [broker = broker_, scribe = scribe_for(system_, std::move(*peer)), asker, tag, fail](caf::event_based_actor* self,
+                                                                                               std::uint16_t peer_port) {
+            self->request(broker, kIntroduction, caf::connect_atom::value, scribe, peer_port)
                 .then(
                     [=](const caf::node_id&, const caf::strong_actor_ptr& other, const std::set<std::string>&) {
                       if (other) self->send(asker, message::Connected{tag, caf::actor_cast<caf::actor>(other), ""});
                       else fail("it has no actor there");
                     },
                     [=](const caf::error& error) { fail(self->system().render(error)); });
-          });
+          },
+          port);
     });
   });
 }

@@ -36,7 +36,8 @@ Result<void> run_worker(WorkerRuntimeOptions options) {
   worker.load = std::move(options.load);
   if (options.series) worker.series = std::move(options.series);
   worker.json = options.json;
-  worker.door = system.spawn(worker_door);
+  // CAF 0.17 dereferences a null pointer when it spawns a function without arguments.
+  worker.door = system.spawn([](caf::event_based_actor* self, int /*unused*/) { return worker_door(self); }, 0);
   worker.ended = [&] { std::call_once(once, [&] { ended.set_value(); }); };
   system.spawn(worker_actor, std::move(worker));
   ended.get_future().wait();
