@@ -37,7 +37,7 @@ def test_a_resumed_loop_gets_every_row_that_it_has_not_processed(tmp_path, count
 
 
 def test_a_loop_that_was_left_goes_on_with_the_row_at_which_it_was_left(tmp_path):
-    options = {"connector": "datagen", "rows-per-second": 10**9, "fields.n.kind": "sequence", "fields.n.start": 0, "fields.n.end": 10**15}
+    options = {"connector": "datagen", "rows-per-second": 10**6, "fields.n.kind": "sequence", "fields.n.start": 0, "fields.n.end": 10**15}
     endless = weir.source("endless", weir.Table(options, n=int))
     for first in 0, 149, 298:
         with contextlib.closing(endless.rows(state_dir=tmp_path, resume=True, parallelism=1)) as rows:
@@ -59,7 +59,7 @@ class Dies:
             os.kill(program, 9)
 
 program, first = os.getpid(), sys.argv[3] == "first"
-options = {"connector": "datagen", "rows-per-second": 200 if first else 10**9, "fields.n.kind": "sequence"}
+options = {"connector": "datagen", "rows-per-second": 200 if first else 10**6, "fields.n.kind": "sequence"}
 rows = weir.source("numbers", weir.Table(options | {"fields.n.start": 0, "fields.n.end": 20_000}, n=int)).map("dies", Dies(), zero=int)
 how = {"state_dir": sys.argv[1], "resume": True, "checkpoint_interval": "10ms", "parallelism": 1}
 for row in getattr(rows, sys.argv[2])(**how):
