@@ -337,6 +337,6 @@ def test_a_function_whose_calls_have_a_fixed_cost_gets_large_batches(keyed):
         def process(self, row, context):
             return row.x
 
-    rows = numbers(20_000).key_by("key").process(Passes, x=int) if keyed else numbers(20_000)
+    rows = numbers(20_000).key_by("x").process(Passes, y=int) if keyed else numbers(20_000)
     sizes = rows.map(remote).to_arrow(parallelism=2 if keyed else 1)["size"].to_numpy()
     assert (1 / sizes).sum() < 1000  # the number of calls

@@ -1,6 +1,7 @@
 // For an operator whose every call has a high price, such as a round trip to another process. While batches come full, it joins several
 // before it works on them, and the more the quicker its calls are. A small batch says that the stream is thin, or the work slow, and goes
-// through at once. No row is held across a watermark, idleness or a barrier, so nothing of this is state. One thread.
+// through at once, unless calls have a high fixed cost. No row is held across a watermark, idleness or a barrier, so nothing of this is
+// state. One thread.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +21,9 @@ class GatheringOperator : public ContextOperator {
     if (held_ && held_->origin.watermark != batch->origin.watermark) release();  // it applies to the whole batch
     if (held_) batch->type().append(*batch, *held_);
     else held_ = std::move(batch);
-    if (is_full && held_->size() < std::min(wanted_rows_, affordable_rows_)) context().wake_at(context().now() + kLongestWait);
+    const bool is_costly = cost_.least_records() >= kFewestAmortizingRows && held_->size() < cost_.least_records();
+    if ((is_full || is_costly) && held_->size() < std::min(wanted_rows_, affordable_rows_))
+      context().wake_at(context().now() + kLongestWait);
     else release();
   }
 
@@ -36,6 +39,7 @@ class GatheringOperator : public ContextOperator {
 
  private:
   static constexpr std::size_t kFullRows = 256;  // a quarter of the engine's largest batch, since a filter may lie between
+  static constexpr std::size_t kFewestAmortizingRows = 8;  // fewer may be noise in the times of a function that is slow per row
   static constexpr std::size_t kFewestRows = 8192;
   static constexpr std::size_t kMostRows = 65536;  // columns of numbers still fit into a core's cache
   static constexpr Duration kQuickCall{2};         // in a longer one the price of calling does not count

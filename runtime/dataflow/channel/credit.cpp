@@ -1,6 +1,11 @@
 #include <weir/dataflow/credit.hpp>
 
 namespace weir {
+namespace {
+
+constexpr double kFewestSharesOfABatch = 4;  // a sender passes on a quarter of a batch at once; see OutputEdge::accept
+
+}  // namespace
 
 CreditWindow::CreditWindow(const CreditOptions& options, std::uint32_t largest, std::uint32_t channels)
     : options_(options),
@@ -25,7 +30,11 @@ void CreditWindow::adapt(std::size_t records, std::int64_t spent_ns, TurnSize tu
   const double fits = static_cast<double>(options_.in_flight.count()) * 1e6 / record_ns_;  // records
   // Many channels make a window smaller, but not a batch that takes less than a turn: small batches would make a fast task slow.
   const double alone = fits / 4;
-  const double wanted = std::max({alone * share_, std::min(alone, static_cast<double>(turn.most)), static_cast<double>(turn.least)});
+  // A sender divides a batch among its receivers. So a task that needs `least` records at once asks for more while it gets fewer.
+  const auto least = static_cast<double>(turn.least);
+  const double most_asked = turn.least == 1 ? 1 : least * std::max(kFewestSharesOfABatch, 1 / share_);
+  const double asked = std::clamp(records < turn.least ? 2.0 * batch_ : batch_ / 2.0, least, most_asked);
+  const double wanted = std::max({alone * share_, std::min(alone, static_cast<double>(turn.most)), asked});
   batch_ = static_cast<std::uint32_t>(std::min({wanted, 2.0 * batch_, static_cast<double>(options_.batch_records)}));
   if (options_.window == kUnlimitedWindow) return;
   const double batches = std::min({fits * share_ / batch_, 2.0 * window_, static_cast<double>(largest_)});

@@ -54,3 +54,15 @@ TEST_CASE("the channels of a slow task share its time in flight") {
   const std::uint32_t records = window.consumed(4, 4 * kRecordNs, {.most = 1}).batch_records;
   CHECK(kRecordNs * kChannels * window.window() * records <= 200'000'000);
 }
+
+TEST_CASE("a task that needs large batches asks for more while it gets only a share of each") {
+  for (const std::uint32_t receivers : {1U, 2U, 6U}) {
+    CreditWindow window({}, 8, receivers);
+    std::uint32_t asked = 4;
+    for (int batch = 0; batch < 20; ++batch) {
+      asked = window.consumed(std::max(1U, asked / receivers), 1'000'000'000, {.least = 64, .most = 64}).batch_records;
+    }
+    CHECK(asked / receivers >= 32);
+    CHECK(asked / receivers <= 128);
+  }
+}
