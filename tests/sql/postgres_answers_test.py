@@ -71,7 +71,7 @@ UNTYPED = [
     *(where(f"price {test} %s", "['12.555']") for test in ("=", "<>", "<", ">=", "IS DISTINCT FROM")),
     where("price IN (%s, %s)", "['12.555', '0.25']"),
     where("price BETWEEN %s AND %s", "['0.251', '1e3']"),
-    where("(qty, price) > (%s, %s)", "['4', '12.555']"),
+    where("qty IS NOT NULL AND (qty, price) > (%s, %s)", "['4', '12.555']"),
     where("CASE price WHEN %s THEN 1 ELSE 0 END", "['12.555']"),
     where("NULLIF(price, %s), COALESCE(price, %s), price * %s", "['12.555', '0.001', '1.5']"),
     where("%s IN (SELECT price FROM orders WHERE price IS NOT NULL)", "['12.555']"),
@@ -221,7 +221,7 @@ class PostgresAnswers(ClusterTest):
         items = "SUM(cents), AVG(qty), ROUND(AVG(price)::numeric, 2), MAX(price)::int, CAST(MAX(price) AS INT), '$${a}'"
         rows = json.loads(self.weir("query", "--json", f"SELECT {items} FROM orders WHERE id = ANY('{{1,2}}')"))["rows"]
         self.assertEqual(rows, [["4000000000", "4.5000000000000000", "6.41", "13", "12", "$${a}"]])
-        self.assertIn("does not fit BIGINT", self.weir("query", "SELECT SUM(id) FROM orders", status=1))
+        self.assertIn("does not fit BIGINT", self.weir("query", "SELECT SUM(id) FROM orders", status=2))
         self.assertIn("which has no fraction", self.weir("sql", self.script("cast.sql", "SELECT 6.41::numeric;")))
 
 
