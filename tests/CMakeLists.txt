@@ -50,6 +50,8 @@ function(weir_add_tests folder)
   target_link_libraries(${binary} PRIVATE weir_test_support ${tests_LINK})
   if(NOT binary MATCHES "^(unit_actors|e2e)$")  # CAF 0.17 violates a precondition when these spawn actors without arguments
     weir_check_bounds(${binary})
+  elseif(NOT WEIR_SANITIZE STREQUAL "off")
+    target_compile_options(${binary} PRIVATE -U_GLIBCXX_ASSERTIONS)
   endif()
   if(kind MATCHES "^(property|golden|sim)$")
     weir_optimize_less(${binary} -O1)
