@@ -1,6 +1,7 @@
 #include <weir/graph/plan.hpp>
 
 #include <algorithm>
+#include <set>
 #include <sstream>
 #include <unordered_map>
 
@@ -309,15 +310,61 @@ TaskPorts Plan::make_ports(std::uint32_t task) const {
   return made;
 }
 
+namespace {
+
+/// The nearest sources and assigners of event time at or before a node: those whose idleness it hears of.
+std::set<NodeId> origins_of_time(const JobGraph& graph, NodeId last) {
+  std::set<NodeId> origins;
+  std::set<NodeId> seen = {last};
+  for (std::vector<NodeId> due = {last}; !due.empty();) {
+    const NodeId id = due.back();
+    due.pop_back();
+    if (graph.nodes[id].kind == GraphNode::Kind::Source || graph.nodes[id].times == GraphNode::Times::Given) {
+      origins.insert(id);
+      continue;
+    }
+    for (const GraphEdge& edge : graph.edges) {
+      if (edge.to == id && seen.insert(edge.from).second) due.push_back(edge.from);
+    }
+  }
+  return origins;
+}
+
+/// InputChannel::together of each of a task's channels. Branches of one stream are idle together also where they are different edges.
+std::vector<std::optional<std::uint32_t>> idle_groups(const Plan& plan, const TaskWiring& wiring) {
+  std::map<std::uint32_t, std::set<NodeId>> origins;  // by edge
+  for (const std::uint32_t edge : wiring.input_edges) {
+    const GraphEdge& graph_edge = plan.graph_edge(plan.edges[edge]);
+    if (graph_edge.channel != InputChannel::Kind::Feedback && !origins.contains(edge))
+      origins[edge] = origins_of_time(plan.graph, graph_edge.from);
+  }
+  std::vector<std::optional<std::uint32_t>> groups(wiring.senders.size());
+  for (std::size_t channel = 0; channel < groups.size(); ++channel) {
+    const auto own = origins.find(wiring.input_edges[channel]);
+    if (own == origins.end()) continue;
+    const std::uint32_t from = plan.edges[own->first].from;
+    const bool together = plan.vertices[from].idle_together;
+    const auto is_sibling = [&](const auto& other) {
+      const std::uint32_t other_from = plan.edges[other.first].from;
+      return other.second == own->second && (together ? plan.vertices[other_from].idle_together : other_from == from);
+    };
+    if (together) groups[channel] = std::ranges::find_if(origins, is_sibling)->first;
+    else if (std::ranges::count_if(origins, is_sibling) > 1)  // the channels of one sending task
+      groups[channel] = static_cast<std::uint32_t>(plan.edges.size()) + wiring.senders[channel].task;
+  }
+  return groups;
+}
+
+}  // namespace
+
 std::vector<TaskInput> Plan::make_inputs(std::uint32_t task) const {
   const TaskWiring& wiring = tasks[task];
+  const std::vector<std::optional<std::uint32_t>> groups = idle_groups(*this, wiring);
   std::vector<TaskInput> inputs;
   for (std::size_t channel = 0; channel < wiring.senders.size(); ++channel) {
     const PlanEdge& edge = edges[wiring.input_edges[channel]];
     const GraphEdge& e = graph_edge(edge);
-    const bool together = vertices[edge.from].idle_together && e.channel != InputChannel::Kind::Feedback;
-    const InputChannel spec{e.input, e.channel, together ? std::optional(wiring.input_edges[channel]) : std::nullopt,
-                            is_dealable(*this, edge), edge.one_to_one};
+    const InputChannel spec{e.input, e.channel, groups[channel], is_dealable(*this, edge), edge.one_to_one};
     inputs.push_back({spec,
                       channel_label(*this, edge, tasks[wiring.senders[channel].task].index, wiring.index),
                       {},

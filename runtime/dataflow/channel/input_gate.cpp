@@ -1,6 +1,7 @@
 #include <weir/dataflow/input_gate.hpp>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace weir {
@@ -436,11 +437,19 @@ std::optional<GateEvent> InputGate::update_watermark() {
   if (!lowest) {
     more_due_ = true;
     bool all_at_end = true;
+    // Channels that are idle together come to the same watermark. One that is behind has yet to wake, and to send its results.
+    std::map<std::uint32_t, EventTime> groups;
     for (const Channel& channel : channels_) {
       if (!channel.spec.keeps_time()) continue;
-      event.time = std::max(event.time, channel.watermark);
       all_at_end &= channel.at_end_of_time;
+      if (channel.spec.together && !channel.at_end_of_time) {
+        EventTime& least = groups.try_emplace(*channel.spec.together, channel.watermark).first->second;
+        least = std::min(least, channel.watermark);
+      } else {
+        event.time = std::max(event.time, channel.watermark);
+      }
     }
+    for (const auto& [group, least] : groups) event.time = std::max(event.time, least);
     if (event.time <= joint_ && all_at_end) {
       event.time = EventTime::max();
     } else if (event.time <= joint_ && !std::exchange(idle_reported_, true)) {
