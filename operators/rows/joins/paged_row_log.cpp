@@ -42,17 +42,38 @@ void PagedRowLog::translate(const StateChunk& chunk, const ChunkSink& sink) cons
   EntryChunks entries(name_, RowTable::entry_schema(), Codec<StateKey>::columns + 1);
   std::string value;
   LogEntry::read_all(chunk, [&](const LogEntry& entry) {
-    const auto covers = [&](const GoneUntil& gone) {
-      const auto& [first, end, time] = gone;
-      return entry.time <= time && KeyOwnership{{first, end}, ownership_.groups}.owns(entry.key.hash);
-    };
-    if (std::ranges::any_of(gone_.items, covers)) return;
+    if (was_gone(entry.key.hash, entry.time)) return;
     const PagedKeys keys(entry.key.hash, entry.number);
     PagedRow{entry.time, entry.key.bytes, entry.row}.write(value);
     if (entry.state != LogEntry::LaterMark) entries.add(keys.row().hash, keys.row().bytes, std::string_view(value));
     if (entry.state != LogEntry::UnmarkedRow) entries.add(keys.mark().hash, keys.mark().bytes, std::string_view());
   });
   entries.send_all(sink);
+}
+
+bool PagedRowLog::was_gone(std::uint64_t hash, std::int64_t time) const {
+  return std::ranges::any_of(gone_.items, [&](const GoneUntil& gone) {
+    const auto& [first_group, end_group, until] = gone;
+    return time <= until && KeyOwnership{{first_group, end_group}, ownership_.groups}.owns(hash);
+  });
+}
+
+/// When a running job moves its state to disk, rows of an earlier round of copying may have gone since.
+void PagedRowLog::catch_up() {
+  if (gone_.items.empty()) return;
+  std::int64_t latest = kEarliestTime;
+  for (const auto& [first_group, end_group, until] : gone_.items) latest = std::max(latest, until);
+  std::vector<Queued> kept;
+  for (std::optional<Queued> row = first(latest); row || has_paused_; row = first(latest)) {
+    if (!row) continue;
+    pass_first();
+    if (was_gone(table_->key(row->slot).hash, row->time)) continue;
+    kept.push_back(*row);
+    passed_.pop_back();
+  }
+  erase_passed();
+  queue_.insert(queue_.end(), kept.begin(), kept.end());
+  std::ranges::make_heap(queue_, std::greater());
 }
 
 void PagedRowLog::enqueue(const RowTable& table, Slot slot) {

@@ -16,7 +16,7 @@ class PagedRowLog final : public JoinLog, public Table {
 
   PagedRowLog(OperatorState& state, const std::string& name);
 
-  void catch_up() override {}
+  void catch_up() override;
   bool empty() const override { return table_->size() == 0 && !table_->next_on_disk(DueLane::First); }
   void fetch(std::span<const RowKey> keys) override { table_->fetch_all(keys); }
   Partner add(const RowKey& key, std::int64_t time, std::string_view row) override;
@@ -46,6 +46,8 @@ class PagedRowLog final : public JoinLog, public Table {
 
   RowTable::Options table_options();
   void translate(const StateChunk& chunk, const ChunkSink& sink) const;
+  /// Whether the RowLog whose checkpoint is restored had forgotten such a row.
+  bool was_gone(std::uint64_t hash, std::int64_t time) const;
   void enqueue(const RowTable& table, Slot slot);
   /// Whether its row is still in its slot.
   bool holds(const Queued& queued) const;
