@@ -56,9 +56,8 @@ class WaveMaker {
       if (scenario_.layout != Scenario::Layout::Stream && pick(2) == 0) table.newest.push_back(file);
     }
     const std::int64_t new_files = pick(2) == 0 ? 1 : 1 + pick(scenario_.is_bounded() ? 5 : 3);
-    // Idle tasks wait for each other to see a new name, but not for appended rows. So several files grow only together with a new one.
     // A name decides which task reads the file, and says nothing of its times.
-    for (std::int64_t i = table.newest.size() == 1 ? 1 : 0; i < new_files; ++i) {
+    for (std::int64_t i = table.newest.empty() ? 0 : 1; i < new_files; ++i) {
       table.newest.push_back(std::to_string(pick(1000)) + "-" + std::to_string(++files_) + ".csv");
     }
     for (const std::string& file : table.newest) wave.writes.push_back(write(name, file));

@@ -39,7 +39,7 @@ struct Wave {
 struct Scenario {
   enum class Layout : std::uint8_t {
     Bounded,  // one wave of files that overlap in event time
-    Stream,   // monitored folders; waves come at any time, with new files or more rows for the newest one
+    Stream,   // monitored folders; waves come at any time, with new files or more rows for one of the newest
     Paced,    // monitored folders; a wave comes when the job has caught up, and may extend any files
     Pausing,  // the same, and every time to live ends between two waves
   };
