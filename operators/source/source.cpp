@@ -10,10 +10,10 @@
 namespace weir {
 namespace {
 
-constexpr Duration kRequestAgain{500};  // for a checkpoint: the request was dropped, or the checkpoint given up
-constexpr Duration kReportAgain{2000};  // of idleness with an unchanged listing: machines may see a directory differently
+constexpr Duration kRequestAgain{500};        // for a checkpoint: the request was dropped, or the checkpoint given up
+constexpr Duration kReportAgain{2000};        // of idleness with an unchanged listing: machines may see a directory differently
 constexpr std::uint32_t kOwnFingerprint = 2;  // any bit but the lowest, which is set in every fingerprint
-constexpr int kMostOpenings = 16;       // of a split whose name is never the same before and after
+constexpr int kMostOpenings = 16;             // of a split whose name is never the same before and after
 
 /// A followed split is opened by its name, and may be rotated at that very moment. In a cluster, its name is all that it is known by.
 bool has_just_lost_name(const SplitRecord& record, AnySource& source, const OperatorContext& context) {

@@ -23,7 +23,7 @@ class SplitTimes {
     std::optional<ProcessingTime> asked;    // when it was last asked for more, unless that has come
     Duration silence{0};                    // for which it has been asked in vain
     bool idle = false;
-    ProcessingTime heard = {};  // when its last records came, or it was opened
+    ProcessingTime heard = {};             // when its last records came, or it was opened
     EventTime pending = EventTime::min();  // for a watermark that moves in steps: where `greatest` goes when the split falls silent
   };
   using Entry = std::pair<const std::string, Split>;

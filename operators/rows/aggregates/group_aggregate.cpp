@@ -83,7 +83,7 @@ class GroupAggregate final : public ContextOperator {
   }
 
  private:
-  static constexpr std::size_t kWritten = 0;  // in GroupHead::times: when the last row came, by the clock
+  static constexpr std::size_t kWritten = 0;   // in GroupHead::times: when the last row came, by the clock
   static constexpr std::size_t kWithheld = 1;  // in GroupHead::times: 1 while downstream has no result of the group, otherwise 0
   static constexpr std::size_t kExpiriesInOneStep = 4096;
 

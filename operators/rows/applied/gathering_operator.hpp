@@ -38,7 +38,7 @@ class GatheringOperator : public ContextOperator {
   virtual RowBatchPtr results_of(const RowBatch& in) = 0;
 
  private:
-  static constexpr std::size_t kFullRows = 256;  // a quarter of the engine's largest batch, since a filter may lie between
+  static constexpr std::size_t kFullRows = 256;            // a quarter of the engine's largest batch, since a filter may lie between
   static constexpr std::size_t kFewestAmortizingRows = 8;  // fewer may be noise in the times of a function that is slow per row
   static constexpr std::size_t kFewestRows = 8192;
   static constexpr std::size_t kMostRows = 65536;  // columns of numbers still fit into a core's cache

@@ -111,9 +111,9 @@ class LateRecords final : public Table {
   Duration horizon_;
   EventTime reached_ = EventTime::min();
   EventTime target_ = EventTime::min();
-  std::multimap<Turn, Held> by_watermark_;       // late records; under the least time, those that are due whatever the watermark
-  std::size_t weight_ = 0;                       // of these, in records
-  std::deque<Queued> in_order_;                  // whole batches, all of which arrived after those above
+  std::multimap<Turn, Held> by_watermark_;  // late records; under the least time, those that are due whatever the watermark
+  std::size_t weight_ = 0;                  // of these, in records
+  std::deque<Queued> in_order_;             // whole batches, all of which arrived after those above
   std::size_t in_order_weight_ = 0;
   bool warned_ = false;
   std::unique_ptr<ListState<StoredLateBatch>> stored_;

@@ -14,7 +14,7 @@
 namespace weir::shell {
 namespace {
 
-constexpr int kPythonSocket = 3;  // its number in the child
+constexpr int kPythonSocket = 3;       // its number in the child
 constexpr int kPythonExitMs = 10'000;  // for close() and the handlers of atexit, before the process is killed
 
 std::array<Descriptor, 2> python_socket_pair() {

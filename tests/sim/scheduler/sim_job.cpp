@@ -28,8 +28,7 @@ class SimJob final : public JobSide {
 
   SimResult run() {
     try {
-      while (!attempt()) {
-      }
+      while (!attempt()) {}
     } catch (const std::exception& exception) {
       result_.fault = exception.what();
     }
@@ -354,8 +353,8 @@ class SimJob final : public JobSide {
     workload_.on_complete(complete_);
     note("checkpoint " + std::to_string(complete_) + " is complete" + (has_in_flight() ? ", with elements in flight" : ""));
     for (const OperatorParts& op : manifest_->operators) {
-      result_.in_flight += static_cast<std::uint64_t>(std::count_if(
-          op.parts.begin(), op.parts.end(), [](const auto& part) { return part.kind == ChunkKind::InFlight; }));
+      result_.in_flight += static_cast<std::uint64_t>(
+          std::count_if(op.parts.begin(), op.parts.end(), [](const auto& part) { return part.kind == ChunkKind::InFlight; }));
     }
     for (const OperatorParts& op : manifest_->operators) {
       result_.inherited += static_cast<std::uint64_t>(std::ranges::count(op.parts, true, &PartReference::is_inherited));
