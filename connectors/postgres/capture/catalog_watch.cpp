@@ -178,7 +178,8 @@ std::vector<Captured> CatalogWatch::standing_notices(std::size_t index) {
     tell(Notice::Kind::Caution, session_.server() + ": " + fault + "; until then an update or delete there ends the job");
   for (const std::string& name : session_.columns(index)) {
     if (now.column(name) == nullptr)
-      tell(Notice::Kind::Caution, about + "it has no column '" + name + "', which is NULL until it is added");
+      tell(Notice::Kind::Caution,
+           std::string(about).append("it has no column '").append(name).append("', which is NULL until it is added"));
   }
   if (!now.publication.truncates) tell(Notice::Kind::Caution, about + "publication '" + publication + "' has no truncations");
   return notices;

@@ -86,7 +86,7 @@ class CompactedChanges final : public ContextOperator {
   static T read(std::string_view bytes) {
     if (bytes.size() != sizeof(T)) throw Failure("a row in the state of a changelog is damaged");
     T value;
-    std::memcpy(&value, bytes.data(), sizeof value);
+    std::memcpy(&value, bytes.data(), bytes.size());
     return value;
   }
   template <class T>

@@ -326,7 +326,8 @@ std::optional<std::string> without_escapes(std::string_view text) {
     }
     if (letter != 'u' || text.size() < kCodeDigits) return std::nullopt;
     std::uint16_t unit = 0;
-    if (std::from_chars(text.data(), text.data() + kCodeDigits, unit, 16).ptr != text.data() + kCodeDigits) return std::nullopt;
+    const std::string_view digits = text.substr(0, kCodeDigits);
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), unit, 16).ptr != digits.data() + digits.size()) return std::nullopt;
     units += static_cast<char16_t>(unit);
     text.remove_prefix(kCodeDigits);
   }

@@ -21,6 +21,7 @@ class WaveMaker {
   std::vector<Wave> make() {
     const std::int64_t count = scenario_.is_bounded() ? 1 : 1 + pick(scenario_.layout == Scenario::Layout::Stream ? 8 : 3);
     std::vector<Wave> waves;
+    waves.reserve(static_cast<std::size_t>(count));
     for (std::int64_t number = 0; number < count; ++number) waves.push_back(wave());
     return waves;
   }
