@@ -98,6 +98,7 @@ class Broker(Server):
         self.address = f"127.0.0.1:{port}"
         self.addresses = {name: f"127.0.0.1:{other}" for name, other in zip(["SASL_PLAINTEXT", "SASL_SSL", "SSL"], others, strict=True)}
         settings = self.guards(controller) if guarded else []
+        settings.append(f"broker.session.timeout.ms={SECONDS * 1000}")  # or a busy machine costs the broker its partitions for a moment
         self.start("kafka/broker.sh", port, controller, "auto.create.topics.enable=true", "num.partitions=3", *settings)
 
     def guards(self, controller):
