@@ -54,7 +54,8 @@ void Pace::adapt(Allowance& allowance, std::int64_t spent_ns) const {
   const auto got = static_cast<std::int64_t>(std::exchange(allowance.got, 0));
   if (got == 0 || allowance.most == SIZE_MAX) return;
   const auto fits = static_cast<std::size_t>(spent_ns * kAllowanceGrowth <= turn_ns_ ? got * kAllowanceGrowth : got * turn_ns_ / spent_ns);
-  allowance.cost.observe(static_cast<std::size_t>(got), spent_ns);
+  // Firing has no fixed cost to amortize, and one more lot of slow timers would double the step.
+  if (&allowance != &firing_) allowance.cost.observe(static_cast<std::size_t>(got), spent_ns);
   allowance.most = std::max({fits, least_, allowance.cost.least_records(), spent_ns > turn_ns_ ? 0 : allowance.most});
 }
 
