@@ -338,7 +338,6 @@ class Nodes(ClusterTest):
         self.sell()
         self.wait_for_totals()
         self.weir("savepoint", "totals", str(self.folder / "saved"), "--wait")
-        self.weir("cancel", "totals")
         self.weir("submit", swapped, "--from-savepoint", str(self.folder / "saved"))
         self.sell()
         self.wait_for_totals()
