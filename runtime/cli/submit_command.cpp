@@ -105,7 +105,8 @@ std::string send_job(Invocation& invocation, ApiClient& client, api::SubmitReque
   request.token = new_token();
   const std::string json = client.post("/jobs", api::to_json(request));
   const auto job = answer<api::JobInfo>(json);
-  if (job.warning) client.warn_once(*job.warning);
+  const bool prints_answer = invocation.json && waiting == Waiting::UntilSubmitted;  // which has the warning as a field
+  if (job.warning && !prints_answer) client.warn_once(*job.warning);
   if (waiting == Waiting::UntilEnded) {
     std::cerr << printable("submitted job " + std::to_string(job.id) + " " + job.name) << '\n';
     invocation.status = watch_job(client, job_path(job.id), invocation.output());
