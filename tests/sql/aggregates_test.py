@@ -282,7 +282,8 @@ class Aggregates(ClusterTest):
         records = [{"op": op, "before" if op == "d" else "after": {"k": k, "x": x}} for op, k, x in changes]
         (self.folder / "reals.jsonl").write_text("".join(json.dumps(record) + "\n" for record in records))
         script = """CREATE TABLE t (k INT, x STRING) WITH ('connector' = 'filesystem', 'path' = 'reals.jsonl', 'format' = 'debezium-json');
-            SELECT k, SUM(d), AVG(d), SUM(CAST(d AS FLOAT)), VAR_POP(d) FROM (SELECT k, CAST(x AS DOUBLE) AS d FROM t) GROUP BY k ORDER BY k"""
+            SELECT k, SUM(d), AVG(d), SUM(CAST(d AS FLOAT)), VAR_POP(d)
+            FROM (SELECT k, CAST(x AS DOUBLE) AS d FROM t) GROUP BY k ORDER BY k"""
         self.assertEqual(
             self.weir("sql", "-e", script, "--quiet", "--parallelism", "1").splitlines(),
             [

@@ -175,8 +175,16 @@ class Edits(WeirTest):
         for query, conditions, rows in [
             ("SELECT a.id, b.w / 10 AS x FROM t a JOIN t b ON {}", keys, pairs),
             ("SELECT a.id, b.w / 10 AS x FROM t a JOIN t b ON {}", keys + long_keys, pairs),
-            ("SELECT a.id, b.w / 10 AS x FROM t a LEFT JOIN t b ON {}", [*keys, "a.v <= b.w", "a.w + b.v >= 0"], [pair for pair in pairs if pair != (6, 0)]),
-            ("SELECT a.k, COUNT(*) AS n FROM t a JOIN t b ON {} GROUP BY a.k, a.v", ["a.k = b.k", "a.v = b.v"], [(n % 3, 1) for n in range(9)]),
+            (
+                "SELECT a.id, b.w / 10 AS x FROM t a LEFT JOIN t b ON {}",
+                [*keys, "a.v <= b.w", "a.w + b.v >= 0"],
+                [pair for pair in pairs if pair != (6, 0)],
+            ),
+            (
+                "SELECT a.k, COUNT(*) AS n FROM t a JOIN t b ON {} GROUP BY a.k, a.v",
+                ["a.k = b.k", "a.v = b.v"],
+                [(n % 3, 1) for n in range(9)],
+            ),
         ]:
             for stored in conditions, conditions[::-1]:
                 with self.subTest(query=query, stored=stored):

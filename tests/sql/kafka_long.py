@@ -144,7 +144,14 @@ class Reading(ScriptTest):
     def test_other_properties_are_ignored_with_a_notice(self):
         broker.create("tuned")
         broker.send("tuned", [{"n": 1}])
-        names = "ssl.cipher.suites ssl.keymanager.algorithm ssl.provider exclude.internal.topics compression.lz4.level own.thing".split()
+        names = [
+            "ssl.cipher.suites",
+            "ssl.keymanager.algorithm",
+            "ssl.provider",
+            "exclude.internal.topics",
+            "compression.lz4.level",
+            "own.thing",
+        ]
         script = table("tuned", "n INT", "'format' = 'json'", ALL, *(f"'properties.{name}' = 'x'" for name in names))
         said = self.sql(script + "SELECT * FROM tuned;")
         for expected in ["+I[1]", *(f"'properties.{name}' only tunes Flink" for name in names)]:
@@ -179,7 +186,11 @@ class Reading(ScriptTest):
             ("n INT PRIMARY KEY NOT ENFORCED", f"'format' = 'json', {ALL}", "use 'upsert-kafka'"),
             ("n INT, e INT METADATA FROM 'leader-epoch'", f"'format' = 'json', {ALL}", "no metadata 'leader-epoch'"),
             ("n INT", f"'format' = 'json', 'key.format' = 'json', 'key.fields' = 'm', {ALL}", "names no physical column: 'm'"),
-            ("n INT", f"'format' = 'json', 'properties.interceptor.classes' = 'a.B', {ALL}", "'properties.interceptor.classes' is not supported"),
+            (
+                "n INT",
+                f"'format' = 'json', 'properties.interceptor.classes' = 'a.B', {ALL}",
+                "'properties.interceptor.classes' is not supported",
+            ),
             ("n INT", f"'format' = 'json', 'properties.isolation.levl' = 'x', {ALL}", "did you mean 'properties.isolation.level'?"),
             (
                 "n INT",

@@ -223,10 +223,14 @@ class Ordered(WeirTest):
                 ),
                 (
                     f"id, LAG(id, NULLIF(MOD(id, 7) - 3, 2), -1) {over}) FROM t",
-                    each(by_time, lambda rows, i: None if (n := rows[i].id % 7 - 3) == 2 else rows[i - n].id if 0 <= i - n < len(rows) else -1),
+                    each(
+                        by_time,
+                        lambda rows, i: None if (n := rows[i].id % 7 - 3) == 2 else rows[i - n].id if 0 <= i - n < len(rows) else -1,
+                    ),
                 ),
                 (
-                    "id, COUNT(*) OVER (PARTITION BY k ORDER BY `second` / 4e0 DESC RANGE BETWEEN 0.75 PRECEDING AND 2.5e-1 FOLLOWING) FROM t",
+                    "id, COUNT(*) OVER (PARTITION BY k ORDER BY `second` / 4e0 DESC "
+                    "RANGE BETWEEN 0.75 PRECEDING AND 2.5e-1 FOLLOWING) FROM t",
                     each(by_time, lambda rows, i: sum(-1 <= row.second - rows[i].second <= 3 for row in rows[max(0, i - 99) : i + 99])),
                 ),
                 (f"id, LEAD(id, 2) {over}) FROM t", each(by_time, lambda rows, i: rows[i + 2].id if i + 2 < len(rows) else None)),

@@ -94,7 +94,12 @@ class Jdbc(ScriptTest):
         self.assertIn("column 'c' is char(n)", self.sql(table + "SELECT n FROM t WHERE c <> 'ab';"))
         lookup = """SELECT t.c, n FROM (SELECT k, PROCTIME() AS pt FROM (VALUES ('ab')) AS x (k)) AS s
                     LEFT JOIN t FOR SYSTEM_TIME AS OF s.pt ON """
-        for condition, row in {"k = c": "ab  , 1", "d = k AND c = 'ab '": "ab  , 1", "k = v": "abcd, 2", "k = c AND k = v": "null, null"}.items():
+        for condition, row in {
+            "k = c": "ab  , 1",
+            "d = k AND c = 'ab '": "ab  , 1",
+            "k = v": "abcd, 2",
+            "k = c AND k = v": "null, null",
+        }.items():
             self.assertEqual(self.rows(table + lookup + condition), [f"+I[{row}]"], condition)
 
     def test_lookups_and_arrays_are_rounded(self):

@@ -167,7 +167,7 @@ class Queries:
         return select(self.maybe(items, items[:-1]), f"FROM ({numbered.text}) r WHERE {items[-1][0]} <= {self.chance.randint(1, 4)}")
 
     def quotients(self, source, dividend, nonzero):
-        """An integer quotient for each row, or the sum or mean of DOUBLE quotients. The odd offset keeps FLOOR away from rounding errors."""
+        """An integer quotient for each row, or the sum or mean of DOUBLE quotients. The odd offset keeps FLOOR from rounding errors."""
         if self.chance.random() < 0.4:
             return select([(f"{dividend} / {divisor(nonzero)}", NUMBER)], "FROM " + source)
         total = f"{self.chance.choice(['SUM', 'AVG'])}(CAST({dividend} AS DOUBLE) / {divisor(nonzero)})"
@@ -177,7 +177,9 @@ class Queries:
         """Divides a group's sum by another sum, less a number that no group ends with but that groups are likely to pass."""
         source, scope = self.source(depth)
         terms = [self.value(scope, NUMBER, 1), self.maybe(self.value(scope, NUMBER, 1), "1")]
-        sums = select([(f"CAST(SUM({term}) AS BIGINT)", NUMBER) for term in terms], f"FROM {source} GROUP BY {self.chance.choice(scope)[0]}")
+        sums = select(
+            [(f"CAST(SUM({term}) AS BIGINT)", NUMBER) for term in terms], f"FROM {source} GROUP BY {self.chance.choice(scope)[0]}"
+        )
         final = {row[1] for row in self.rows_of(sums.text)}
         passed = next(number for number in range(1, len(final) + 2) if number not in final)
         groups, ((dividend, _), (total, _)) = self.aliased(sums)

@@ -88,7 +88,11 @@ class RandomQueries(unittest.TestCase):
                     with self.subTest(f"WEIR_SEED={seed} WEIR_SCRIPTS=1", script=script.stem, mode=mode):
                         run = Run(script, Path(scratch) / script.stem / mode)
                         status, said = run.in_mode(WEIR, mode, seed)
-                        fault = f"exit status {status}: {said}" if status != 0 else written_rows.difference(wanted, written_rows.rows_in(run.out))
+                        fault = (
+                            f"exit status {status}: {said}"
+                            if status != 0
+                            else written_rows.difference(wanted, written_rows.rows_in(run.out))
+                        )
                         self.assertFalse(fault, f"of\n{run.text}")
 
 

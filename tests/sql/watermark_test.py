@@ -5,7 +5,6 @@ import unittest
 
 from harness import WeirTest, printed_by
 
-
 YEAR_2099 = 4_070_908_800_000
 
 
@@ -67,7 +66,9 @@ class WatermarkTest(WeirTest):
         total = "INSERT INTO totals SELECT COUNT(*) FROM t;"
         job = self.count("t.csv", *state, more=total)
         self.wait_for(job, lambda: "--drop-state 't/watermark'" in printed_by(job), "the warning")
-        self.assertRegex(printed_by(job), f"the watermark is far in the future, at 2098-12-31T.*It was moved by 2099-.*t.csv.*ms = {YEAR_2099}")
+        self.assertRegex(
+            printed_by(job), f"the watermark is far in the future, at 2098-12-31T.*It was moved by 2099-.*t.csv.*ms = {YEAR_2099}"
+        )
         self.stop(job)
         self.append("t.csv", [21_000, 22_000, 31_000])
         job = self.count("t.csv", *state, "--drop-state", "t/watermark", more=total)
