@@ -137,8 +137,8 @@ class CompactedChanges final : public ContextOperator {
 
 }  // namespace
 
-OperatorFactory compacted_changes(RowTypePtr type, ColumnList dealt_by) {
-  KeyColumns key{ColumnList(type->fields().size()), std::move(dealt_by)};
+OperatorFactory compacted_changes(RowTypePtr type, ColumnList partition_key) {
+  KeyColumns key{ColumnList(type->fields().size()), std::move(partition_key)};
   std::iota(key.key.begin(), key.key.end(), 0);
   return [type = std::move(type), key = std::move(key)] { return std::make_unique<CompactedChanges>(type, key); };
 }
