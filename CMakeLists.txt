@@ -83,17 +83,15 @@ add_executable(weir runtime/shell/main.cpp)
 target_link_libraries(weir PRIVATE weir_shell weir_admin Weir::weir)
 target_link_options(weir PRIVATE LINKER:--undefined=weir_admin_port)  # for weir sql --dashboard
 weir_hold_runtime(weir rows tables)
-weir_add_module_base(messages CONNECTORS avro)
-weir_add_module(kafka BASE messages CONNECTORS kafka avro registry objects PRIVATE OpenSSL::Crypto)
-weir_add_module(queues BASE messages CONNECTORS redis mqtt rabbitmq queues avro registry objects)
+weir_add_module(kafka CONNECTORS kafka avro registry objects PRIVATE OpenSSL::Crypto)
+weir_add_module(queues CONNECTORS queues redis mqtt rabbitmq queues avro registry objects)
 weir_add_module(postgres CONNECTORS postgres)
-weir_add_module_base(stores CONNECTORS s3 hdfs)
-weir_add_module(objects BASE stores CONNECTORS s3 hdfs objects)
-weir_add_module(parquet BASE stores CONNECTORS lake parquet s3 hdfs objects)
+weir_add_module(objects CONNECTORS objects s3 hdfs objects)
+weir_add_module(parquet CONNECTORS parquet lake parquet s3 hdfs objects)
 
 # Bounds are checked in all layers but those with the inner loops over records: see deploy/README.md.
 foreach(layer graph coordination coordination_cluster wire wire_cluster consensus actors actors_cluster node node_cluster testing cli admin
-    tables sql shell messages_module kafka_module queues_module postgres_module stores_module objects_module parquet_module)
+    tables sql shell)
   weir_check_bounds(weir_${layer})
 endforeach()
 

@@ -32,6 +32,7 @@ std::string weir::testing::bundle_dir() { return "@CMAKE_BINARY_DIR@/lib/jobs"; 
 endif()
 
 # weir_add_tests(<folder> [TIMEOUT <seconds>] [LINK <library>...]): a binary from tests/<folder>, named as that with "_" for "/".
+# The names of a connector's binary and tests leave out "connectors/".
 function(weir_add_tests folder)
   cmake_parse_arguments(PARSE_ARGV 1 tests "" "TIMEOUT" "LINK")
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${folder}/*.cpp")
@@ -41,8 +42,9 @@ function(weir_add_tests folder)
   if(NOT WEIR_SANITIZE STREQUAL "off")
     math(EXPR tests_TIMEOUT "4 * ${tests_TIMEOUT}")
   endif()
-  string(REPLACE "/" "_" binary ${folder})
-  string(REGEX REPLACE "/.*" "" kind ${folder})
+  string(REGEX REPLACE "^connectors/" "" prefix ${folder})
+  string(REPLACE "/" "_" binary ${prefix})
+  string(REGEX REPLACE "/.*" "" kind ${prefix})
   list(TRANSFORM sources PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/" OUTPUT_VARIABLE paths)
   add_executable(${binary} ${paths})
   weir_group_sources(${binary} TESTS)
@@ -60,7 +62,8 @@ function(weir_add_tests folder)
   endif()
 
   foreach(source IN LISTS sources)
-    cmake_path(REMOVE_EXTENSION source OUTPUT_VARIABLE name)
+    cmake_path(GET source STEM name)
+    set(name ${prefix}/${name})
     if((kind MATCHES "^(golden|sim)$" OR kind IN_LIST connectors) AND NOT name MATCHES "_(test|long)$")
       continue()  # what the tests of these kinds share lies beside them
     endif()
@@ -98,21 +101,22 @@ if(WEIR_BUILD_TESTS)
   endforeach()
 
   # The test that every connector passes.
-  file(GLOB contract_sources CONFIGURE_DEPENDS "contract/*.cpp")
+  file(GLOB contract_sources CONFIGURE_DEPENDS "connectors/contract/*.cpp")
   add_library(weir_contract STATIC EXCLUDE_FROM_ALL ${contract_sources})
   target_link_libraries(weir_contract PUBLIC weir_test_support)
+  target_include_directories(weir_contract PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/connectors")
   weir_optimize_less(weir_contract -O0)
   weir_group_sources(weir_contract)
 
-  # What needs a connector to another system: tests/CONNECTOR is a binary of that name, tests/jobs/CONNECTOR has the jobs it runs.
+  # What needs a connector to another system: tests/connectors/NAME is a binary of that name, and runs the jobs in its folder jobs.
   get_property(connectors GLOBAL PROPERTY WEIR_BUILT_CONNECTORS)
   foreach(connector IN LISTS connectors)
-    weir_add_tests(${connector} TIMEOUT 600 LINK weir_contract Weir::${connector} PkgConfig::weir_${connector}_client)
-    file(GLOB job_sources CONFIGURE_DEPENDS "jobs/${connector}/*.cpp")
+    weir_add_tests(connectors/${connector} TIMEOUT 600 LINK weir_contract Weir::${connector} PkgConfig::weir_${connector}_client)
+    file(GLOB job_sources CONFIGURE_DEPENDS "connectors/${connector}/jobs/*.cpp")
     foreach(source IN LISTS job_sources)
       cmake_path(GET source STEM name)
       weir_add_job(${name} "${source}" CONNECTORS ${connector})
-      target_include_directories(${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
+      target_include_directories(${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/connectors")
       weir_optimize_less(${name} -O0)
       add_dependencies(${connector} weir ${name} ${name}_bundle)
     endforeach()
@@ -120,10 +124,10 @@ if(WEIR_BUILD_TESTS)
 
   # What needs Kafka together with another server.
   if(TARGET auction_bids AND TARGET Weir::avro AND TARGET Weir::protobuf)
-    weir_add_tests(servers TIMEOUT 1200
+    weir_add_tests(connectors/servers TIMEOUT 1200
       LINK weir_contract Weir::kafka Weir::avro Weir::protobuf PkgConfig::weir_kafka_client PkgConfig::weir_postgres_client)
-    target_sources(servers PRIVATE kafka/broker.cpp kafka/topic.cpp kafka/topic_events.cpp)
-    weir_add_job(shop_totals jobs/servers/shop_totals.cpp CONNECTORS kafka postgres)
+    target_sources(servers PRIVATE connectors/kafka/broker.cpp connectors/kafka/topic.cpp connectors/kafka/topic_events.cpp)
+    weir_add_job(shop_totals connectors/servers/jobs/shop_totals.cpp CONNECTORS kafka postgres)
     weir_optimize_less(shop_totals -O0)
     add_dependencies(servers weir auction_bids auction_bids_bundle order_changes shop_totals_bundle)
   endif()

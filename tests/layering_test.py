@@ -68,12 +68,12 @@ ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
 ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
 ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
 # A module of SQL has its headers under NAME_tables, and knows the connectors that it is linked with.
-MODULES = {"messages": {"avro"}, "kafka": {"kafka", "messages_tables"}, "postgres": {"postgres"}, "objects": {"objects", "stores_tables"},
-           "stores": {"objects", "s3", "hdfs"}, "parquet": {"lake", "parquet", "stores_tables"},
-           "queues": {"queues", "redis", "mqtt", "rabbitmq", "messages_tables"}}
-for module, connectors in MODULES.items():
-    FOLDERS[f"{module}_tables"] = f"connectors/rows/modules/{module}"
-    ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | connectors | {f"{module}_tables"}
+MODULES = {"avro": set(), "kafka": {"avro_tables"}, "postgres": set(), "objects": {"s3", "hdfs"},
+           "parquet": {"lake_tables", "objects_tables"}, "lake": {"parquet", "parquet_tables", "objects_tables"}, "queues": {"avro_tables"},
+           **{queue: {"queues", "queues_tables", "avro_tables"} for queue in ("redis", "mqtt", "rabbitmq")}}
+for module, others in MODULES.items():
+    FOLDERS[f"{module}_tables"] = f"connectors/{module}/sql"
+    ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | others | {module, f"{module}_tables"}
 ALLOWED["sql"] = ALLOWED["tables"] | {"sql", "testing"}  # a query over views runs in one thread
 ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 

@@ -31,8 +31,8 @@ function(weir_add_layer name folder)
   endif()
 endfunction()
 
-# The sources, headers and schemas of a layer and its parts. A main.cpp is a program's, and the folders of connectors and of rows are layers
-# of their own.
+# The sources, headers and schemas of a layer and its parts. A main.cpp is a program's, and the folders of connectors, their sql folders and the
+# folders of rows are layers of their own.
 function(weir_find_layer_files folder result)
   set(top "${PROJECT_SOURCE_DIR}/${folder}")
   file(GLOB_RECURSE files CONFIGURE_DEPENDS "${top}/*.cpp" "${top}/*.hpp" "${top}/*.capnp")
@@ -40,8 +40,8 @@ function(weir_find_layer_files folder result)
   if(folder MATCHES "^(operators|connectors)$")
     list(FILTER files EXCLUDE REGEX "/${folder}/rows/([^/]+/)*[^/]+$")
   endif()
-  if(folder STREQUAL "connectors/rows")
-    list(FILTER files EXCLUDE REGEX "/connectors/rows/modules/[^/]+/[^/]+$")
+  if(folder MATCHES "^connectors/[^/]+$")
+    list(FILTER files EXCLUDE REGEX "/${folder}/sql/[^/]+$")
   endif()
   if(folder STREQUAL "connectors")
     get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)

@@ -47,7 +47,7 @@ def start(stack, command, **options):
 def start_broker(stack, work):
     with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
         ports = [one.getsockname()[1], other.getsockname()[1]]
-    command = ["bash", ROOT / "tests/kafka/broker.sh", work, *ports, "auto.create.topics.enable=true", f"num.partitions={PARTITIONS}"]
+    command = ["bash", ROOT / "tests/connectors/kafka/broker.sh", work, *ports, "auto.create.topics.enable=true", f"num.partitions={PARTITIONS}"]
     command.append("log.message.timestamp.type=LogAppendTime")
     start(stack, on_core(0, command), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     return f"127.0.0.1:{ports[0]}"

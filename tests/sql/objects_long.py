@@ -8,7 +8,7 @@ import urllib.request
 
 from nodes import free_ports
 from run import SECONDS
-from servers import TESTS, ScriptTest, Server, has_module, require, skip
+from servers import SERVER_SCRIPTS, ScriptTest, Server, has_module, require, skip
 
 
 def ask(method, url, body=None, headers=None):
@@ -23,7 +23,7 @@ def ask(method, url, body=None, headers=None):
 
 
 def output_of(script):
-    return subprocess.run(["bash", TESTS / script], capture_output=True, encoding="utf-8", check=True).stdout.strip()
+    return subprocess.run(["bash", SERVER_SCRIPTS / script], capture_output=True, encoding="utf-8", check=True).stdout.strip()
 
 
 class S3(Server):

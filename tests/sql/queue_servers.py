@@ -7,7 +7,7 @@ from pathlib import Path
 
 from nodes import free_ports
 from run import SECONDS
-from servers import PASSWORD, TESTS, ScriptTest, Server, make_certificate, require, skip
+from servers import PASSWORD, SERVER_SCRIPTS, ScriptTest, Server, make_certificate, require, skip
 
 
 def is_open(port):
@@ -112,7 +112,7 @@ class Rabbit(QueueServer):
         self.awaited = mapper
         self.launch(["epmd", "-address", "127.0.0.1", "-port", str(mapper)], self.folder)
         self.awaited = self.tls_port
-        self.launch(["bash", TESTS / "rabbitmq/server.sh", self.folder, str(mapper), str(erlang), "rabbitmq-server"], self.folder)
+        self.launch(["bash", SERVER_SCRIPTS / "rabbitmq/server.sh", self.folder, str(mapper), str(erlang), "rabbitmq-server"], self.folder)
 
     def answers(self):
         return is_open(self.awaited)

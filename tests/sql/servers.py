@@ -17,7 +17,7 @@ from nodes import free_port, free_ports
 from run import SECONDS
 from shop import ShopTest
 
-TESTS = Path(__file__).resolve().parents[1]
+SERVER_SCRIPTS = Path(__file__).resolve().parents[1] / "connectors"
 PASSWORD = "open sesame"
 PSQL = max(Path("/usr/lib/postgresql").glob("*/bin/psql"), default="psql")  # Debian's wrapper takes longer to start than a query
 
@@ -58,7 +58,7 @@ class Server:
 
     def start(self, script, *words, **how):
         folder = self.make_folder()
-        self.launch(["bash", TESTS / script, folder, *map(str, words)], folder, **how)
+        self.launch(["bash", SERVER_SCRIPTS / script, folder, *map(str, words)], folder, **how)
 
     def launch(self, command, folder, ends_by=signal.SIGKILL, environment=None):
         self.log = self.make_folder() / "log"
@@ -162,7 +162,7 @@ class Registry(Server):
     def __init__(self):
         port = free_port()
         self.url = f"http://127.0.0.1:{port}/apis/ccompat/v6"
-        self.launch(["bash", TESTS / "servers/registry.sh", str(port)], self.make_folder())
+        self.launch(["bash", SERVER_SCRIPTS / "servers/registry.sh", str(port)], self.make_folder())
 
     def ask(self, path, body=None):
         request = urllib.request.Request(self.url + path, body and json.dumps(body).encode(), {"Content-Type": "application/json"})

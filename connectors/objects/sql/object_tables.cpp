@@ -1,0 +1,115 @@
+// The connector filesystem for paths in S3 and HDFS. Formats and partitions are those of local files; objects are read by ObjectSplits
+// and written by ObjectParts, so exactly once.
+#include <utility>
+
+#include <weir/objects/object_sink.hpp>
+#include <weir/objects_tables/table_store.hpp>
+#include <weir/tables/file_lines.hpp>
+#include <weir/tables/file_scan.hpp>
+#include <weir/tables/paced_reader.hpp>
+#include <weir/tables/table_modules.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+class TableObjects final : public AnySource, public ObjectSplits {
+ public:
+  explicit TableObjects(FileScan scan)
+      : ObjectSplits(object_reading_of(scan.table(), scan.table().format().facts().bad_rows)), scan_(std::move(scan)) {}
+
+  std::vector<std::string> discover() override { return scanned_objects(scan_, reading(), found()); }
+  std::optional<Duration> rediscover() const override { return reading().look_every; }
+  std::size_t concurrent_splits() const override { return reading().side_by_side; }
+  SplitLag split_lag_at(const std::string& split, const SplitPosition& at) const override { return unread_bytes(split, at); }
+  const RecordType& any_type() const override { return *scan_.plan().type; }
+
+  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
+    const auto open = [&](std::unique_ptr<AnyScanner> scanner, std::unique_ptr<RowParser> parser) {
+      return open_object(split, from, std::move(scanner), std::move(parser));
+    };
+    return paced(scan_.reader({split, split}, open), scan_.plan().rows_per_second, context);
+  }
+
+ private:
+  const FileScan scan_;
+};
+
+/// Without its server.
+ObjectWriting object_writing_of(const FileTable& table) {
+  return {.server = {},
+          .directory = store_path_of(table.spec().options).name,
+          .prefix = "part",
+          .format = {.format = RowFormat::Text},
+          .roll_bytes = table.rolling().bytes,
+          .roll_after = table.rolling().age,
+          .compression = table.compression(),
+          .extension = table.format().facts().extension};
+}
+
+class TableObjectWriter final : public RowWriter {
+ public:
+  TableObjectWriter(const FileTable& table, ObjectWriting writing) : lines_(table), parts_(std::move(writing), value_type<std::string>()) {}
+
+  void open(OperatorContext& context) override { parts_.open(context); }
+  void write(RowBatch& batch) override {
+    lines_.write(batch, [&](const std::string& folder, std::string_view lines) {
+      text_ = lines.substr(0, lines.size() - 1);  // the parts add a line end
+      parts_.write(folder, &text_);
+    });
+  }
+  bool accepts() const override { return parts_.accepts(); }
+  void on_processing_time(ProcessingTime now) override { parts_.on_processing_time(now); }
+  void before_snapshot(CheckpointId checkpoint) override {
+    if (lines_.table().rolling().at_checkpoints) parts_.close_all();
+    parts_.before_snapshot(checkpoint);
+  }
+  void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
+  void finish() override { parts_.close_all(); }
+
+ private:
+  FileLines lines_;
+  ObjectParts parts_;
+  std::string text_;
+};
+
+class ObjectConnector final : public TableConnector {
+ public:
+  OptionRules options(const TableSpec& table) const override {
+    OptionRules rules = FileTable::options(table);
+    for (OptionRule& rule : store_options(table.options)) rules.push_back(std::move(rule));
+    return rules;
+  }
+
+  ReadFacts reading(const TableSpec& table) const override {
+    const FileTable files(table);
+    return {.changes = files.format().facts().changes, .bounded = !files.monitor_interval(), .metadata = object_metadata()};
+  }
+  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
+    GraphNode node = source_node([scan = FileScan(FileTable(table), plan)] { return std::make_unique<TableObjects>(scan); });
+    node.rereadable = true;
+    return node;
+  }
+
+  WriteFacts writing(const TableSpec& table) const override {
+    if (table.options.flag("csv.header").value_or(false)) table.options.refuse("csv.header", "is not supported for writing to this store");
+    return {.takes = FileLines(FileTable(table)).table().format().facts().changes};
+  }
+  GraphNode sink(const TableSpec& spec, const WritePlan& plan) const override {
+    const FileTable table(spec);
+    GraphNode node = sink_node(plan.name, [table, planned = object_writing_of(table)] {
+      ObjectWriting writing = planned;
+      writing.server = store_of(table.spec().options);
+      return std::make_unique<TableObjectWriter>(table, std::move(writing));
+    });
+    node.starts_task = true;
+    return node;
+  }
+};
+
+}  // namespace
+}  // namespace weir::rows
+
+void weir_table_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
+  connector = std::make_shared<weir::rows::ObjectConnector>();
+}

@@ -1,0 +1,85 @@
+#include <weir/objects_tables/table_store.hpp>
+
+#include <algorithm>
+#include <cstdlib>
+
+#include <weir/hdfs/server.hpp>
+#include <weir/s3/server.hpp>
+
+namespace weir::rows {
+
+StorePath store_path_of(const TableOptions& options) {
+  const std::string url = options.required("path");
+  const std::size_t begin = url.find("://") + 3;
+  const std::size_t slash = std::min(url.find('/', begin), url.size());
+  StorePath path{url.substr(0, begin - 3), url.substr(begin, slash - begin), url.substr(slash)};
+  if (path.authority.empty() && (path.is_s3() || !options.has("hdfs.web-url")))
+    options.refuse("path", path.is_s3() ? "must name a bucket" : "must name the NameNode, unless 'hdfs.web-url' does");
+  while (path.name.ends_with('/')) path.name.pop_back();
+  if (path.is_s3()) path.name.erase(0, 1);
+  else if (path.name.empty()) path.name = "/";
+  return path;
+}
+
+ObjectServer store_of(const TableOptions& options) {
+  const StorePath path = store_path_of(options);
+  const auto given = [&](std::string_view key, const char* variable) {
+    const char* const value = std::getenv(variable);
+    return options.text(key).value_or(value == nullptr ? "" : value);
+  };
+  if (path.is_s3()) {
+    S3Server server{path.authority, given("s3.endpoint", "AWS_ENDPOINT_URL"), options.text("s3.region").value_or("")};
+    if (const Secret key = options.secret("s3.access-key"); !key.empty()) server.access_key = key;
+    if (const Secret key = options.secret("s3.secret-key"); !key.empty()) server.secret_key = key;
+    if (options.flag("s3.instance-role").value_or(false)) server.instance_role = S3InstanceRole::Yes;
+    return object_server(server);
+  }
+  const std::string address = path.scheme == "hdfs" ? path.authority.substr(0, path.authority.rfind(':')) + ":9870" : path.authority;
+  return object_server(HdfsServer{.name_node = options.text("hdfs.web-url").value_or("http://" + address),
+                                  .user = given("hdfs.user", "HADOOP_USER_NAME"),
+                                  .token = options.secret("hdfs.delegation-token")});
+}
+
+ObjectReading object_reading_of(const FileTable& table, BadRows bad_rows) {
+  constexpr std::size_t kSideBySide = 4;  // objects of a task, as in ObjectSource
+  const TableOptions& options = table.spec().options;
+  return {.server = store_of(options),
+          .path = store_path_of(options).name,
+          .names = "*",
+          .format = {},
+          .look_every = table.monitor_interval(),
+          .errors = {bad_rows},
+          .side_by_side = kSideBySide,
+          .may_be_empty = true};
+}
+
+OptionRules store_options(const TableOptions& options) {
+  using enum OptionRule::Use;
+  OptionRules rules{{"source.path.regex-pattern", Refused},
+                    {"sink.partition-commit.*", Refused},
+                    {"partition.time-extractor.*", Refused},
+                    {"auto-compaction", Refused}};
+  if (store_path_of(options).is_s3()) {
+    rules.insert(rules.end(), {{"s3.endpoint"}, {"s3.region"}, {"s3.access-key", Secret}, {"s3.secret-key", Secret}, {"s3.instance-role"}});
+  } else {
+    rules.insert(rules.end(), {{"hdfs.web-url"}, {"hdfs.user"}, {"hdfs.delegation-token", Secret}});
+  }
+  return rules;
+}
+
+std::vector<MetadataKey> object_metadata() {
+  std::vector<MetadataKey> metadata = FileScan::metadata();
+  std::erase_if(metadata, [](const MetadataKey& key) { return !key.type.is_text(); });  // a listing has neither size nor time
+  return metadata;
+}
+
+std::vector<std::string> scanned_objects(const FileScan& scan, const ObjectReading& reading, std::vector<std::string> names) {
+  const std::string whole = reading.server.root + reading.path;
+  const std::string folder = whole.ends_with('/') ? whole : whole + "/";
+  std::erase_if(names, [&](const std::string& name) {
+    return name == whole ? !scan.reads(name, "") : !name.starts_with(folder) || !scan.reads(name, name.substr(folder.size()));
+  });
+  return names;
+}
+
+}  // namespace weir::rows

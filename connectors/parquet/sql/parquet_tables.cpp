@@ -1,0 +1,200 @@
+// The connector filesystem with the format parquet, on this machine and in S3 and HDFS. Folders, partitions and the names of parts are
+// those of the other formats.
+#include <algorithm>
+
+#include <weir/parquet/sink_parts.hpp>
+#include <weir/parquet/split_rows.hpp>
+#include <weir/lake_tables/lake_tables.hpp>
+#include <weir/parquet_tables/parquet_options.hpp>
+#include <weir/parquet_tables/vector_columns.hpp>
+#include <weir/objects_tables/table_store.hpp>
+#include <weir/tables/file_lines.hpp>
+#include <weir/tables/local_table.hpp>
+#include <weir/tables/paced_reader.hpp>
+#include <weir/tables/table_modules.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+/// A ROW with only the fields that the paths lead to or through.
+DataType pruned(DataType row, const std::vector<FieldPath>& paths) {
+  if (std::ranges::any_of(paths, &FieldPath::empty)) return row;
+  const Fields all = std::exchange(row.fields, {});
+  for (std::uint32_t i = 0; i < all.size(); ++i) {
+    std::vector<FieldPath> inner;
+    for (const FieldPath& path : paths) {
+      if (path.front() == i) inner.emplace_back(path.begin() + 1, path.end());
+    }
+    if (!inner.empty()) row.fields.push_back({all[i].name, pruned(all[i].type, inner)});
+  }
+  return row;
+}
+
+/// What a query reads from the files themselves.
+struct ParquetScan {
+  ParquetScan(const TableSpec& table, const ReadPlan& plan)
+      : files(FileTable(table, nullptr), plan),
+        row(pruned(DataType::row(files.reading().fields), files.reading().columns)),
+        schema(parquet_schema(row.fields)),
+        paths(files.reading().columns),
+        zone(int96_zone(table)) {
+    for (FieldPath& path : paths) {
+      const Fields* all = &files.reading().fields;
+      const Fields* kept = &row.fields;
+      for (std::uint32_t& step : path) {
+        const Field& field = (*all)[step];
+        step = std::ranges::find(*kept, field.name, &Field::name) - kept->begin();
+        all = &field.type.fields;
+        kept = &(*kept)[step].type.fields;
+      }
+    }
+  }
+
+  FileScan files;
+  DataType row;
+  ParquetField schema;
+  std::vector<FieldPath> paths;  // into `row`
+  TimeZone zone;
+};
+
+class ParquetBatches final : public AnySplitReader {
+ public:
+  ParquetBatches(std::unique_ptr<ParquetSplit> split, const ParquetScan& scan, const ScannedFile& file)
+      : split_(std::move(split)), scan_(scan), constants_(scan.files.constants(file)) {}
+
+  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    return split_->read(max_records, [&](const ParquetColumn& read) {
+      const Vector rows = from_parquet(read, scan_.row, scan_.zone);
+      Vectors columns;
+      for (const FieldPath& path : scan_.paths) columns.push_back(field_at(rows.children()[path.front()], path));
+      for (FileConstant& constant : constants_) constant.insert_into(columns, *rows_of(batch).row_type, read.size());
+      fill_batch(batch, std::move(columns), read.size());
+    });
+  }
+  SplitPosition position() const override { return split_->position(); }
+
+ private:
+  const std::unique_ptr<ParquetSplit> split_;
+  const ParquetScan& scan_;
+  std::vector<FileConstant> constants_;
+};
+
+template <class Place>
+class ParquetTableSource final : public ParquetSource<AnySource, Place> {
+ public:
+  ParquetTableSource(typename Place::Options options, const ParquetScan& scan)
+      : ParquetSource<AnySource, Place>(std::move(options), scan.schema), scan_(scan) {}
+
+  std::vector<std::string> discover() override {
+    std::vector<std::string> names = this->found();
+    if constexpr (Place::kIsLocal) {
+      LocalScan local(scan_.files);
+      std::erase_if(names, [&](const std::string& name) { return !local.reads(name); });
+      return names;
+    } else {
+      return scanned_objects(scan_.files, this->reading(), std::move(names));
+    }
+  }
+  const RecordType& any_type() const override { return *scan_.files.plan().type; }
+  std::unique_ptr<AnySplitReader> open_any(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
+    const ScannedFile file = Place::kIsLocal ? scanned_file(split) : ScannedFile{split, split};
+    auto batches = std::make_unique<ParquetBatches>(this->open_split(split, from, context), scan_, file);
+    return paced(std::move(batches), scan_.files.plan().rows_per_second, context);
+  }
+
+ private:
+  const ParquetScan scan_;
+};
+
+class TablePartStore final : public PartStore {
+ public:
+  explicit TablePartStore(const LocalWriting& writing) : parts_(writing) {}
+
+  ParquetField open(OperatorContext& context, ParquetField schema) override {
+    parts_.open(context);
+    return schema;
+  }
+  void add(const std::string& partition, const EncodedParquet& file) override { parts_.write(partition, file.bytes); }
+  void before_snapshot(CheckpointId checkpoint) override { parts_.before_snapshot(checkpoint); }
+  void on_complete(CheckpointId checkpoint) override { parts_.on_complete(checkpoint); }
+  void finish() override { parts_.finish(); }
+
+ private:
+  LocalParts parts_;
+};
+
+GraphNode parquet_sink_node(const FileTable& table, const std::string& name, const std::function<std::unique_ptr<PartStore>()>& store) {
+  const TableSpec& spec = table.spec();
+  const ParquetParts::Options options{parquet_schema(fields_of(spec, table.stored())), parquet_encoding(spec), table.rolling().bytes};
+  const TimeZone zone = options.encoding.timestamps == ParquetTimestamps::Int96 ? int96_zone(spec) : TimeZone();
+  const ParquetSinkWriter<AnyRow>::Write write = [table, zone](const RowBatch& batch, ParquetParts& parts) {
+    const Vector rows = Vector::rows_of(batch.columns_at(written_places(table.spec(), table.stored())), batch.size());
+    const Vectors keys = batch.columns_at(written_places(table.spec(), table.spec().partition_keys));
+    parts.write(to_parquet(rows, parts.schema(), zone),
+                [&](std::size_t row) { return repeats_row_before(keys, row) ? std::nullopt : std::optional(table.folder_of(keys, row)); });
+  };
+  return sink_node(name, [=] { return std::make_unique<ParquetSinkWriter<AnyRow>>(options, store(), write); });
+}
+
+class ParquetConnector final : public TableConnector {
+ public:
+  OptionRules options(const TableSpec& table) const override {
+    if (table.options.has("sink.compression")) table.options.refuse("sink.compression", "is not for Parquet; use 'parquet.compression'");
+    OptionRules rules = is_elsewhere(table.options) ? store_options(table.options) : local_options();
+    for (const OptionRules& more : {FileTable::options_of_all_formats(), parquet_encoding_options(), parquet_timestamp_options()})
+      rules.insert(rules.end(), more.begin(), more.end());
+    return rules;
+  }
+
+  ReadFacts reading(const TableSpec& table) const override {
+    return {.bounded = !FileTable(table, nullptr).monitor_interval(),
+            .metadata = is_elsewhere(table.options) ? object_metadata() : FileScan::metadata()};
+  }
+
+  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
+    const ParquetScan scan(table, plan);
+    if (is_elsewhere(table.options)) {
+      GraphNode node = source_node([scan] {
+        return std::make_unique<ParquetTableSource<StoredParquet>>(object_reading_of(scan.files.table(), BadRows::Fail), scan);
+      });
+      node.rereadable = true;
+      return node;
+    }
+    path_pattern(table.options);
+    GraphNode node = source_node([scan] {
+      const FileTable& files = scan.files.table();
+      return std::make_unique<ParquetTableSource<LocalParquet>>(
+          LocalParquet::Options{files_pattern(files.spec().options), files.monitor_interval(), kSideBySide, may_be_empty(files.spec())},
+          scan);
+    });
+    node.reads = {local_path(table.options)};
+    return node;
+  }
+
+  WriteFacts writing(const TableSpec& /*table*/) const override { return {}; }
+
+  GraphNode sink(const TableSpec& spec, const WritePlan& plan) const override {
+    const FileTable table(spec, nullptr);
+    if (is_elsewhere(spec.options)) {
+      GraphNode node = parquet_sink_node(
+          table, plan.name, [options = spec.options] { return object_part_store(store_of(options), store_path_of(options).name, "part"); });
+      node.starts_task = true;
+      return node;
+    }
+    LocalWriting writing = local_writing(table, plan.name);
+    writing.parts.suffix = ".parquet";
+    writing.parts.roll_bytes = 1;  // every write is a whole file
+    GraphNode node = parquet_sink_node(table, plan.name, [writing] { return std::make_unique<TablePartStore>(writing); });
+    node.writes = {WrittenFiles::Kind::Parts, writing.parts.directory / writing.parts.prefix};
+    return node;
+  }
+};
+
+}  // namespace
+}  // namespace weir::rows
+
+void weir_table_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
+  if (name == "filesystem") connector = std::make_shared<weir::rows::ParquetConnector>();
+  else connector = weir::rows::lake_connector(name == "delta" ? weir::LakeFormat::Delta : weir::LakeFormat::Iceberg);
+}

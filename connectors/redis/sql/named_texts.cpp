@@ -1,0 +1,119 @@
+#include <weir/redis_tables/named_texts.hpp>
+
+#include <map>
+#include <utility>
+
+#include <weir/connectors/staged_fields.hpp>
+#include <weir/connectors/text_scan.hpp>
+#include <weir/rows/base64.hpp>
+#include <weir/tables/field_reader.hpp>
+
+namespace weir::rows {
+namespace {
+
+struct NamedTextRules {
+  TimeStandard times = TimeStandard::Sql;
+  BadRows bad_rows = BadRows::Fail;
+};
+
+/// Passes over the names that the table lacks.
+class NamedTextsDecoder final : public RowDecoder {
+ public:
+  NamedTextsDecoder(std::string place, const FormatReading& reading, TimeStandard times)
+      : place_(std::move(place)), columns_(reading.fields, reading.columns) {
+    for (std::size_t i = 0; i < reading.fields.size(); ++i) {
+      if (ReadColumn* const column = columns_.root().part(i))
+        readers_.try_emplace(reading.fields[i].name, *column, FieldReader::Dialect::Csv, times);
+    }
+  }
+
+  std::optional<FormatError> decode(const Row& row) override {
+    const std::size_t index = columns_.begin_row();
+    for (StagedFields words(row.text); !words.empty();) {
+      const auto found = readers_.find(words.field());
+      const std::string_view text = words.field();
+      if (found == readers_.end()) continue;
+      const bool is_text = is_utf8(text);
+      if (is_text && found->second.read(text, index)) continue;
+      columns_.drop_rows(columns_.size());
+      return format_error(place_, row, 0, found->first + ": " + (is_text ? found->second.complaint(text) : "the value is not UTF-8"));
+    }
+    columns_.keep_row();
+    return std::nullopt;
+  }
+  std::size_t size() const override { return columns_.size(); }
+  DecodedRows take() override {
+    const std::size_t rows = size();
+    return {.columns = columns_.take(), .signs = {}, .size = rows};
+  }
+
+ private:
+  const std::string place_;
+  ReadColumns columns_;
+  std::map<std::string, FieldReader, std::less<>> readers_;
+};
+
+class NamedTextsEncoder final : public RowEncoder {
+ public:
+  NamedTextsEncoder(const Fields& fields, TimeStandard times) : fields_(fields) {
+    for (const Field& field : fields) spellers_.emplace_back(field.type, times);
+  }
+
+  void bind(const Vectors& columns) override { columns_ = &columns; }
+  void append(RowBytes& out, std::size_t row, Sign /*sign*/) override {
+    words_.clear();
+    for (std::size_t i = 0; i < fields_.size(); ++i) {
+      const Vector& column = *(*columns_)[i];
+      if (column.is_null(row)) continue;
+      stage_field(words_, fields_[i].name);
+      stage_field(words_, spellers_[i].text_of(column, row));
+    }
+    out.append(words_);
+  }
+
+ private:
+  const Fields fields_;
+  std::vector<ValueSpeller> spellers_;
+  const Vectors* columns_ = nullptr;
+  std::string words_;
+};
+
+class NamedTextsFormat final : public TableFormat {
+ public:
+  explicit NamedTextsFormat(NamedTextRules rules) : rules_(rules) {}
+
+  Facts facts() const override { return {.extension = {}, .bad_rows = rules_.bad_rows}; }
+  std::unique_ptr<RowDecoder> decoder(std::string place, const FormatReading& reading) const override {
+    return std::make_unique<NamedTextsDecoder>(std::move(place), reading, rules_.times);
+  }
+  std::unique_ptr<RowEncoder> encoder(const Fields& fields) const override {
+    return std::make_unique<NamedTextsEncoder>(fields, rules_.times);
+  }
+
+ private:
+  NamedTextRules rules_;
+};
+
+}  // namespace
+
+std::string_view ValueSpeller::text_of(const Vector& vector, std::size_t row) {
+  if (vector.storage() != Storage::Text) return {room_.data(), writer_.write(room_.data(), vector, row)};
+  if (!is_bytes_) return vector.values<Text>()[row];
+  base64_.clear();
+  append_base64(base64_, vector.values<Text>()[row]);
+  return base64_;
+}
+
+OptionRules named_texts_options() { return {{"fields.timestamp-format.standard"}, {"fields.ignore-parse-errors"}}; }
+
+TableFormatPtr named_texts_format(const TableOptions& options, const Fields& fields) {
+  for (const Field& field : fields) {
+    if (field.type.is_nested())
+      throw TableError({.column = field.name}, "a field in Redis cannot hold " + to_text(field.type.or_null()) + "; set 'format' = 'json'");
+  }
+  return std::make_shared<NamedTextsFormat>(
+      NamedTextRules{static_cast<TimeStandard>(options.choice("fields.timestamp-format.standard", {"SQL", "ISO-8601"}).value_or(0)),
+                     options.flag("fields.ignore-parse-errors").value_or(false) ? BadRows::Skip : BadRows::Fail});
+}
+
+}  // namespace weir::rows

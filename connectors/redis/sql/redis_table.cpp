@@ -1,0 +1,166 @@
+// The connector redis. A table is a stream, a channel, or the keys that have a prefix.
+#include <limits>
+#include <utility>
+
+#include <weir/connectors/staged_fields.hpp>
+#include <weir/queues_tables/queue_scan.hpp>
+#include <weir/queues_tables/queue_sink.hpp>
+#include <weir/queues_tables/queue_table.hpp>
+#include <weir/redis_tables/redis_keys.hpp>
+#include <weir/redis/redis_sources.hpp>
+#include <weir/redis/staged_commands.hpp>
+#include <weir/tables/table_nodes.hpp>
+
+namespace weir::rows {
+namespace {
+
+enum class RedisTable : std::uint8_t { Stream, Channel, Keys };
+
+RedisTable redis_table_of(const TableOptions& options) {
+  if (options.has("format")) refuse_beside(options, "format", {"fields.timestamp-format.standard", "fields.ignore-parse-errors"});
+  if (options.has("prefix")) {
+    refuse_beside(options, "prefix", {"stream", "channel", "field", "keep-entries", "scan.startup.mode"});
+    return RedisTable::Keys;
+  }
+  const std::string chosen = one_option_of(options, {"stream", "channel", "prefix"});
+  refuse_beside(options, chosen, {"expire-after", "value.fields-include"});
+  if (chosen == "channel") refuse_beside(options, chosen, {"database", "field", "keep-entries", "scan.startup.mode"});
+  return chosen == "stream" ? RedisTable::Stream : RedisTable::Channel;
+}
+
+redis::Database redis_database_of(const TableOptions& options) {
+  constexpr UsualPorts kRedisPorts{6379, 6379};
+  return {queue_server_of(options, kRedisPorts),
+          static_cast<int>(options.integer("database", 0, std::numeric_limits<int>::max()).value_or(0))};
+}
+
+/// In 'format', or without one as the fields of an entry or a hash.
+MessageSide redis_value_of(const TableSpec& table, const ColumnList& columns) {
+  const Fields fields = fields_of(table, columns);
+  if (table.options.has("format")) return {table.options, "format", columns, fields};
+  return {named_texts_format(table.options, fields), columns, fields};
+}
+
+/// Empty where the columns are the entry's fields.
+std::string entry_field_of(const TableOptions& options) {
+  if (options.has("field") && !options.has("format")) options.refuse("field", "needs 'format'");
+  if (options.text("field") == "") options.refuse("field", "must not be empty");
+  return options.has("format") ? options.text("field").value_or("value") : "";
+}
+
+MessageSide redis_payload_of(const TableSpec& table) {
+  MessageSide payload = table.options.has("channel") ? payload_of(table) : redis_value_of(table, physical_columns(table));
+  refuse_key_of_appends(table, payload);
+  return payload;
+}
+
+QueueScan redis_scan_of(const TableSpec& table) {
+  using enum QueueMetadata::Part;
+  const TableOptions& options = table.options;
+  const redis::Database database = redis_database_of(options);
+  if (const auto channel = options.text("channel"))
+    return {*channel, redis::subscriber(database.server, *channel), redis_payload_of(table), {{"channel", Topic}}};
+  const auto start = static_cast<RedisStart>(options.choice("scan.startup.mode", {"earliest-offset", "latest-offset"}).value_or(0));
+  const redis::StreamOptions stream{database, options.required("stream"), entry_field_of(options), start};
+  return {stream.stream, redis::entry_reader(stream), redis_payload_of(table), {{"id", EntryId}, {"timestamp", EntryTime}}};
+}
+
+MessageSink redis_channel_sink_of(const TableSpec& table) {
+  const std::string name = table.options.required("channel");
+  const redis::Writing writing{.database = redis_database_of(table.options), .place = "channel '" + name + "'"};
+  return {redis_payload_of(table), name, "channel", [writing] { return redis::scripted_staging(writing, {}); },
+          [](std::string& staged, std::string_view channel, std::string_view payload) {
+            redis::stage_command(staged, {"PUBLISH", channel, payload});
+          }};
+}
+
+MessageSink redis_stream_sink_of(const TableSpec& table) {
+  const TableOptions& options = table.options;
+  const std::string name = options.required("stream");
+  redis::Writing writing;
+  writing.database = redis_database_of(options);
+  writing.place = "stream '" + name + "'";
+  writing.stream = name;
+  const auto kept = static_cast<std::uint64_t>(options.integer("keep-entries", 1, std::numeric_limits<std::int64_t>::max()).value_or(0));
+  auto stage = [head = redis::entry_head(writing.stream, kept), field = entry_field_of(options)](
+                   std::string& staged, std::string_view /*topic*/, std::string_view payload) {
+    if (field.empty() && payload.empty())
+      throw PermanentFailure("all its columns are NULL, and an entry in Redis needs a field; set a 'format'");
+    staged += head;
+    if (field.empty()) staged += payload;
+    else redis::stage_words(staged, {field, payload});
+    redis::end_command(staged);
+  };
+  return {redis_payload_of(table), writing.stream, {}, [writing] { return redis::scripted_staging(writing, {}); }, std::move(stage)};
+}
+
+MessageSink redis_sink_of(const TableSpec& table) {
+  return table.options.has("channel") ? redis_channel_sink_of(table) : redis_stream_sink_of(table);
+}
+
+RedisKeyTable redis_keys_of(const TableSpec& table) {
+  const TableOptions& options = table.options;
+  if (table.primary_key.empty()) options.refuse("prefix", "needs a PRIMARY KEY, whose values follow it in the keys");
+  for (const Field& field : fields_of(table, table.primary_key)) {
+    if (field.type.is_nested()) throw TableError({.column = field.name}, "a key in Redis cannot hold " + to_text(field.type.or_null()));
+  }
+  const bool has_all = options.choice("value.fields-include", {"ALL", "EXCEPT_KEY"}).value_or(0) == 0;
+  if (!has_all && !options.has("format")) options.refuse("value.fields-include", "needs 'format'; a hash has all columns");
+  RedisKeyTable keys{table, redis_database_of(options), options.required("prefix"),
+                     redis_value_of(table, physical_columns(table, has_all ? ColumnList() : table.primary_key))};
+  if (keys.value.facts().changes != RowChanges::Appends) options.refuse("format", "must not be a format of changes");
+  if (const auto life = options.duration("expire-after")) {
+    if (*life <= Duration(0)) options.refuse("expire-after", "must be longer than 0");
+    keys.expiry_ms = std::to_string(life->count());
+  }
+  return keys;
+}
+
+class RedisConnector final : public TableConnector {
+ public:
+  OptionRules options(const TableSpec& table) const override {
+    OptionRules own = named_texts_options();
+    own.insert(own.end(), {{"database"},
+                           {"stream"},
+                           {"field"},
+                           {"keep-entries"},
+                           {"scan.startup.mode"},
+                           {"channel"},
+                           {"prefix"},
+                           {"expire-after"},
+                           {"value.fields-include"}});
+    return queue_options(table, own);
+  }
+
+  ReadFacts reading(const TableSpec& table) const override {
+    if (redis_table_of(table.options) != RedisTable::Keys) return queue_facts(redis_scan_of(table));
+    redis_keys_of(table);
+    return {.bounded = true, .has_lookup = true};
+  }
+  GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
+    const RedisTable kind = redis_table_of(table.options);
+    if (kind == RedisTable::Keys)
+      throw TableError("keys in Redis cannot be scanned; look them up by JOIN … FOR SYSTEM_TIME AS OF a PROCTIME()");
+    GraphNode node = queue_source(table, redis_scan_of(table), plan);
+    node.rereadable = kind == RedisTable::Stream;
+    return node;
+  }
+  LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const override { return redis_lookup(redis_keys_of(table), plan); }
+
+  WriteFacts writing(const TableSpec& table) const override {
+    if (redis_table_of(table.options) != RedisTable::Keys) return message_sink_facts(redis_sink_of(table));
+    const RedisKeyTable keys = redis_keys_of(table);
+    keys.value.check_writing(keys.prefix);
+    return {.takes = RowChanges::Upserts};
+  }
+  GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
+    if (redis_table_of(table.options) == RedisTable::Keys) return redis_key_sink(redis_keys_of(table), plan);
+    return message_sink(table, redis_sink_of(table), plan);
+  }
+};
+
+}  // namespace
+
+TableConnectorPtr redis_connector() { return std::make_shared<RedisConnector>(); }
+
+}  // namespace weir::rows
