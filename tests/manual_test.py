@@ -7,8 +7,11 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDERS = ("runtime", "operators", "connectors", "state", "tests", "examples", "deploy")
-# Every C++ block of these pages is cut from a program in examples/ to which the page links.
-GUIDES = ("operators/event-time.md", "operators/windows.md", "operators/joins.md", "operators/state.md")
+MANUAL = ROOT / "deploy/manual"
+# Every C++ block of these pages is cut from a program in examples/ that the page names.
+GUIDES = [
+    page for folder in (ROOT / "operators", MANUAL / "cpp") for name in ("event-time", "windows", "joins", "state") for page in folder.glob(f"{name}.md")
+]
 
 TREE = sorted(path for folder in FOLDERS for path in (ROOT / folder, *(ROOT / folder).rglob("*")))
 PAGES = [ROOT / "README.md", *(path for path in TREE if path.suffix == ".md")]
@@ -41,10 +44,17 @@ def broken_links(page, text):
     for link in links(text):
         name, _, anchor = link.partition("#")
         target = page.parent / name if name else page
+        if target.resolve().is_relative_to(MANUAL / "reference"):
+            continue  # generated; building the site checks these links
         if anchor and target.is_dir():
             target /= "README.md"
         if not target.exists() or (anchor and anchor not in anchors(target)):
             yield link
+
+
+def links_out_of_the_manual(page, text):
+    """The site that nodes serve has only the manual."""
+    return [link for link in links(text) if not (page.parent / link).resolve().is_relative_to(MANUAL)]
 
 
 def missing_sources(text):
@@ -66,6 +76,7 @@ def unindented(code):
 
 def stray_snippets(page, text):
     linked = [(page.parent / link).resolve() for link in links(text) if link.endswith(".cpp")]
+    linked += [ROOT / span for span in SPAN.findall(prose(text)) if span.endswith(".cpp") and (ROOT / span).exists()]
     examples = [unindented(path.read_text(encoding="utf-8")) for path in linked if path.is_relative_to(ROOT / "examples")]
     for language, code in BLOCK.findall(text):
         if language == "cpp" and not any(unindented(code) in example for example in examples):
@@ -80,13 +91,16 @@ class Manual(unittest.TestCase):
     def test_links_and_anchors_lead_somewhere(self):
         self.assert_none(PAGES, broken_links)
 
+    def test_links_of_the_manual_stay_inside_it(self):
+        self.assert_none([page for page in PAGES if page.is_relative_to(MANUAL)], links_out_of_the_manual)
+
     def test_sources_that_pages_name_exist(self):
         self.assert_none(PAGES, lambda _, text: missing_sources(text))
 
     def test_the_snippets_of_the_guides_stand_in_examples(self):
         for guide in GUIDES:
-            self.assertIn("```cpp", (ROOT / guide).read_text(encoding="utf-8"), guide)
-        self.assert_none([ROOT / guide for guide in GUIDES], stray_snippets)
+            self.assertIn("```cpp", guide.read_text(encoding="utf-8"), guide)
+        self.assert_none(GUIDES, stray_snippets)
 
 
 class Rules(unittest.TestCase):

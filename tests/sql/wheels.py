@@ -1,6 +1,7 @@
 """Other engines, which tests compare Weir with. pip installs each once, into the user's cache."""
 
 import fcntl
+import hashlib
 import importlib
 import os
 import subprocess
@@ -8,6 +9,16 @@ import sys
 from pathlib import Path
 
 VERSIONS = {"chdb": "4.5.1", "deltalake": "1.7.0", "duckdb": "2.0.1", "pyarrow": "27.0.0", "pyiceberg": "0.12.0"}
+PYTHON_PACKAGES = [
+    "cloudpickle==3.1.3",
+    "ipykernel==7.4.0",
+    "matplotlib==3.11.2",
+    "numpy==2.4.6",
+    "pandas==3.1.2",
+    "polars==2.2.0",
+    "pyarrow==27.0.0",
+    "pytest==9.2.0",
+]
 
 
 def installed(name, requirements):
@@ -29,3 +40,11 @@ def wheel(module):
     name = module.partition(".")[0]
     sys.path.insert(0, str(installed(f"{name}-{VERSIONS[name]}", [f"{name}=={VERSIONS[name]}"])))
     return importlib.import_module(module)
+
+
+def python_environment(engine):
+    """The variables with which Python finds the checkout's package weir, this engine, and the packages that tests use with them."""
+    digest = hashlib.sha256(" ".join(PYTHON_PACKAGES).encode()).hexdigest()[:12]
+    site = installed(f"python-tests-{sys.implementation.cache_tag}-{digest}", PYTHON_PACKAGES)
+    path = os.pathsep.join(map(str, [Path(__file__).resolve().parents[2] / "runtime/python", site]))
+    return {"PYTHONPATH": path, "WEIR_ENGINE": engine, "PYTHONDONTWRITEBYTECODE": "1"}
