@@ -1,4 +1,4 @@
-// The options that json and debezium-json have in common.
+// The options that json and the changelog formats have in common.
 #pragma once
 
 #include <cstdint>

@@ -15,10 +15,12 @@ struct NamedFormat {
   TableFormatPtr (*make)(const TableOptions&);
 };
 
-constexpr std::array<NamedFormat, 4> kFormats{{{"json", json_format_options, json_format},
+constexpr std::array<NamedFormat, 6> kFormats{{{"json", json_format_options, json_format},
                                                {"csv", csv_format_options, csv_format},
                                                {"raw", raw_format_options, raw_format},
-                                               {"debezium-json", debezium_format_options, debezium_format}}};
+                                               {"debezium-json", debezium_format_options, debezium_format},
+                                               {"canal-json", mysql_changelog_options, canal_format},
+                                               {"maxwell-json", mysql_changelog_options, maxwell_format}}};
 
 const NamedFormat& format_named_by(const TableOptions& options, const std::string& key) {
   const std::string name = options.required(key);

@@ -129,8 +129,11 @@ Vector ReadColumn::take_lists(std::size_t rows) {
 }
 
 void ReadColumn::finish(std::size_t rows) {
-  if (storage_ == Storage::List) {
+  if (storage_ == Storage::List && is_whole_) {
     values_ = take_lists(rows);
+  } else if (storage_ == Storage::List) {
+    lengths_.clear();
+    part()->finish(std::exchange(elements_, 0));
   } else if (storage_ == Storage::Row) {
     Vectors fields;
     for (const auto& field : parts_) {

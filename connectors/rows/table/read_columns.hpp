@@ -47,6 +47,9 @@ class ReadColumn {
   void put_integer(std::size_t row, Int128 value);
   /// Makes the list of the newest row longer. Returns the element's row in part().
   std::size_t add_element(std::size_t row);
+  /// The number of elements in one list, and in all lists.
+  std::size_t length(std::size_t row) const { return lengths_[row]; }
+  std::size_t elements() const { return elements_; }
   /// Makes the newest row NULL again.
   void clear(std::size_t row);
   /// Compares with a value in a column of the same type. Both must be wanted whole. NULL equals NULL.
@@ -99,7 +102,7 @@ class ReadColumns {
   /// Forgets the row that was begun, and those that were kept after the first `size`.
   void drop_rows(std::size_t size);
 
-  /// A vector for each wanted path. Of equal keys in a MAP the last one stays.
+  /// A vector for each wanted path. Of equal keys in a MAP the last one stays. A path into an ARRAY gives the elements of all rows.
   Vectors take();
 
  private:
