@@ -12,6 +12,7 @@
 #include <weir/base/text.hpp>
 #include <weir/cli/printable.hpp>
 #include <weir/node/node_options.hpp>
+#include <weir/node/openapi.hpp>
 
 namespace weir::cli {
 namespace {
@@ -20,6 +21,7 @@ struct NodeLine {
   std::filesystem::path file;
   std::map<std::string, std::vector<std::string>> given;  // by setting
   bool print = false;
+  bool print_api = false;
   bool check = false;
 };
 
@@ -51,6 +53,10 @@ NodeOptions read(const NodeLine& line) {
 
 void run(Invocation& invocation, const NodeLine& line, const NodeProgram& node) {
   for (const std::string& told : unknown_variables(all_variables())) std::cerr << "weir: warning: " << printable(told) << '\n';
+  if (line.print_api) {
+    std::cout << openapi_description() << '\n';
+    return;
+  }
   const NodeOptions options = read(line);
   if (line.print) {
     std::cout << to_toml(options);
@@ -77,6 +83,7 @@ void add_node_command(CLI::App& app, Invocation& invocation, const NodeProgram& 
       "TIME is 250ms, 10s, 5min, 2h or 7d; BYTES is 512, 64KiB, 16MiB or 1GiB.");
   command->add_option("--config", line->file, "TOML file with settings; WEIR_NODE_CONFIG")->option_text("FILE")->envname("WEIR_NODE_CONFIG");
   command->add_flag("--print-config", line->print, "print all settings as TOML, with defaults and units, and exit");
+  command->add_flag("--print-api", line->print_api, "print the OpenAPI description of the HTTP API, and exit");
   command->add_flag("--check-config", line->check, "check settings, certificates and token, and exit");
   for (const NodeSetting& setting : node_settings()) {
     CLI::Option* option = command->add_option(setting.option(), line->given[setting.key], setting.help)->option_text(takes(setting))->group("Settings");

@@ -65,6 +65,7 @@ const head = (current) => h('header.head', null,
   h('nav', null, server() && pages().map(({ name, title }) =>
     h('a', { key: name, href: link([name]), 'aria-current': name === current ? 'page' : undefined }, title))),
   h('small.roomy', null, [server()?.node, server()?.version].filter(Boolean).join(' · ')),
+  h('a.button.plain.roomy', { href: 'docs/', target: '_blank' }, 'Manual'),
   h('button.plain', { onclick: switch_theme, title: 'Light or dark' }, h('svg', { viewBox: '0 0 16 16', 'aria-hidden': true },
     h('path', { d: 'M8 1a7 7 0 1 0 .01 0ZM8 2.4v11.2a5.6 5.6 0 0 1 0-11.2Z', 'fill-rule': 'evenodd' }))),
   h('button.plain.roomy', { onclick: show_keys, 'aria-label': 'Keyboard help' }, '?'));

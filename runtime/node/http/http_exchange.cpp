@@ -89,6 +89,7 @@ class Library final : public httplib::Server {
       if (!found.body.empty()) response.set_content(found.body, found.type);
       response.set_header("Cache-Control", std::string(found.caching));
       response.set_header("Content-Security-Policy", std::string(found.policy));
+      if (!found.location.empty()) response.set_header("Location", std::string(found.location));
       if (found.retry_after) response.set_header("Retry-After", std::to_string(found.retry_after->count()));
       return HandlerResponse::Handled;
     });

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <weir/node/embedded_page.hpp>
+#include <weir/node/manual_files.hpp>
 #include <weir/node/sha256.hpp>
 
 namespace weir {
@@ -55,7 +56,9 @@ void prefix_references(std::string& html, const std::string& name, const std::st
 
 }  // namespace
 
-bool is_page_path(std::string_view path) { return path.substr(0, path.find('?')) == "/" || path.starts_with(kPageFolder); }
+bool is_page_path(std::string_view path) {
+  return path.substr(0, path.find('?')) == "/" || path.starts_with(kPageFolder) || is_manual_path(path);
+}
 
 PageFiles::PageFiles(Files files) : files_(std::move(files)) {
   Sha256 all;

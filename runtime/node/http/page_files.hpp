@@ -18,7 +18,7 @@
 
 namespace weir {
 
-/// Whether a path, with or without a query, is one of the above.
+/// Whether a path, with or without a query, is one of the above or belongs to the manual.
 bool is_page_path(std::string_view path);
 
 class PageFiles {

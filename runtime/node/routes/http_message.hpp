@@ -38,6 +38,7 @@ struct HttpAnswer {
   std::optional<std::chrono::seconds> retry_after = {};                    // told to the client
   std::string_view caching = "no-store";                                   // Cache-Control
   std::string_view policy = "default-src 'none'; frame-ancestors 'none'";  // Content-Security-Policy
+  std::string_view location = {};                                          // of a redirect
 };
 
 using HttpHandler = HttpAnswer(const HttpCall&);

@@ -2,6 +2,7 @@
 
 #include <weir/base/version.hpp>
 #include <weir/node/admin_api.hpp>
+#include <weir/node/manual_files.hpp>
 #include <weir/node/openapi.hpp>
 #include <weir/node/request_origin.hpp>
 
@@ -56,6 +57,7 @@ HttpAnswer ServerRoutes::server(const HttpCall& call) {
 
 HttpAnswer ServerRoutes::page(const HttpRequest& request) const {
   if (request.method != "GET" && request.method != "HEAD") return http_error(http::kWrongMethod, "the path takes GET");
+  if (is_manual_path(request.path)) return manual_file(request.path);
   const auto files = page_files();
   const auto file = files->find(request.path);
   if (!file) return http_error(http::kNotFound, "this release's dashboard has no such file; load the page again");
