@@ -65,8 +65,9 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
   described_ = Options(given_, Options::Mode::Describe);
   declare_placeholders(script, described_);
   python.declare(described_);
-  described_.get("accept", {.help = "let restored state go on under another filter or aggregate; may be repeated", .fallback = ""});
-  described_.get(kRowsTo, {.help = "write what each sink would get into a folder below this one, and nothing to the sink", .fallback = ""});
+  described_.get("accept", {.help = "keep the restored state of this operator although the script changes its meaning; may be repeated",
+                            .fallback = ""});
+  described_.get(kRowsTo, {.help = "write each sink's rows to a subdirectory of this directory instead of to the sink", .fallback = ""});
 
   // Options such as --resume need a state directory, which the script may yet name.
   const auto line = parse(given_.contains("state-dir") ? std::vector<std::string>() : std::vector<std::string>{"--state-dir", "-"});
@@ -148,20 +149,20 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     } else if (keeps_temporary_checkpoints(settings)) {
       planned_.notices.push_back({planned[i]->place,
                                   "checkpoints go to a temporary directory, so this job cannot be resumed; to keep them, set "
-                                  "'execution.checkpointing.dir' or give --state-dir"});
+                                  "'execution.checkpointing.dir' or pass --state-dir"});
     }
     if (const auto& sinks = planned[i]->planned.needs_checkpoints; !sinks.empty() && !options.job.checkpoint.interval && !explains_) {
       planned_.notices.push_back(
-          {planned[i]->place, "the job has no end and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
-                                  " until it is stopped; set 'execution.checkpointing.interval' or give --state-dir"});
+          {planned[i]->place, "the job is unbounded and takes no checkpoints, so no rows appear in " + joined(sinks, ", ") +
+                                  " until it is stopped; set 'execution.checkpointing.interval' or pass --state-dir"});
     }
     JobGraph graph = planned[i]->planned.graph;
     graph.name = job_name(planned_, i, name);
     const auto is_view = [](const GraphNode& node) { return node.name.starts_with(kViewPrefix); };
     if (!options.admin && !options.dashboard && std::ranges::any_of(graph.nodes, is_view)) {
       planned_.notices.push_back({planned[i]->place,
-                                  "materialized views can be queried only on a cluster or with --dashboard; start the script by 'weir "
-                                  "submit', or give that option"});
+                                  "materialized views can be queried only on a cluster or with --dashboard; start the script with 'weir "
+                                  "submit', or pass that option"});
     }
     Plan plan = Plan::make(std::move(graph), options.plan);
     jobs_.push_back({std::move(plan), std::move(options), !given_.contains("state-dir")});
@@ -213,7 +214,7 @@ void ScriptRun::begin_anew_where_due() {
 void ScriptRun::explain() const {
   for (std::size_t i = 0; i < jobs_.size(); ++i) {
     std::cout << cli::printable_lines(planned_.jobs()[i]->planned.text)
-              << "Chains of operators; each task runs one chain. => tells which chain gets the records, and how they are dealt out.\n"
+              << "Operator chains; each task runs one chain. => shows which chain receives the records, and how they are partitioned.\n"
               << cli::printable_lines(jobs_[i].plan.to_text());
   }
 }

@@ -26,7 +26,7 @@ std::string script_text_from(std::istream& in) {
 }
 
 std::string placeholder_value(const Options& options, const std::string& name) {
-  return options.get(name, {.help = "stands for ${" + name + "} in the script"});
+  return options.get(name, {.help = "the value of ${" + name + "} in the script"});
 }
 
 }  // namespace
@@ -74,7 +74,8 @@ std::string local_path(const std::string& url, const std::string& option) {
   if (url.starts_with("file:")) return url.substr(url.starts_with("file://") ? 7 : 5);
   const std::size_t scheme = url.find("://");
   if (scheme == std::string::npos) return url;
-  throw Failure("the script keeps state at " + url.substr(0, scheme) + "://, but Weir keeps it in directories; name one with " + option);
+  throw Failure("the script stores checkpoints at " + url.substr(0, scheme) +
+                "://, but Weir stores them only in directories; choose one with " + option);
 }
 
 std::optional<std::uint32_t> checkpoint_interval_ms(const sql::ScriptSettings& settings) {

@@ -34,8 +34,8 @@ std::optional<std::uint32_t> checkpoint_interval_ms(const sql::ScriptSettings& s
 
 /// Bundles and options are stored on every node, and options are listed.
 inline constexpr const char* kNoStoredSecrets =
-    "a cluster stores scripts and their options, so they may hold no password; say where each node finds it, with "
-    "an option such as 'password.from-environment' = 'VARIABLE' or 'password.from-file' = '/path'";
+    "a cluster stores scripts and their options, so they must not contain a password; tell each node where to read it, with an option such "
+    "as 'password.from-environment' = 'VARIABLE' or 'password.from-file' = '/path'";
 
 /// On standard error.
 void print_notices(const sql::PlannedScript& planned);

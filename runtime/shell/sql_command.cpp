@@ -27,7 +27,7 @@ std::optional<sql::Script> take_script(std::vector<std::string>& words) {
   };
   const auto flag = std::ranges::find_if(words, [](const std::string& word) { return word == "-e" || word == "-f"; });
   if (flag != words.end()) {
-    if (flag + 1 == words.end()) throw Failure(*flag + " wants a value; --help lists the options");
+    if (flag + 1 == words.end()) throw Failure(*flag + " needs a value; --help lists the options");
     std::string value = take(flag + 1);
     return take(flag) == "-e" ? sql::Script{"sql", std::move(value), machine_time_zone()} : read_script(value);
   }

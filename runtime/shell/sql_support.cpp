@@ -66,7 +66,7 @@ std::vector<cli::PackedJob> pack_for_cluster(const ScriptBundle& bundle, const s
   } catch (const sql::ScriptErrors& errors) {
     throw cli::ScriptRefused(errors.what());
   } catch (const MissingOption& missing) {
-    throw Failure(std::string(missing.what()) + "; options are given by --set NAME=VALUE");
+    throw Failure(std::string(missing.what()) + "; pass options with --set NAME=VALUE");
   }
 }
 

@@ -15,7 +15,7 @@ std::vector<std::string> changes_of_stored_state(const std::filesystem::path& di
 
 void require_accepted(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
   if (check_accepted(notes, accepted)) return;
-  std::string text = "weir: error: nothing was changed, since the edited script changes what state means:";
+  std::string text = "weir: error: nothing was changed, because the edited script is not compatible with the stored state:";
   for (const std::string& note : notes) text += "\n  " + cli::printable(note);
   throw cli::ScriptRefused(text);
 }
@@ -23,7 +23,7 @@ void require_accepted(const std::vector<std::string>& notes, const std::vector<s
 void tell_state_changes(const std::vector<std::string>& notes, const std::vector<std::string>& accepted) {
   require_accepted(notes, accepted);
   if (notes.empty()) return;
-  std::cerr << "The script differs from the one that stored the state; what is not named here is kept:\n";
+  std::cerr << "The script differs from the one that stored the state; all state that is not listed here is kept:\n";
   for (const std::string& note : notes) std::cerr << "  " << cli::printable(note) << '\n';
 }
 

@@ -30,7 +30,7 @@ class Traces(unittest.TestCase):
         growing = "SELECT COUNT(DISTINCT REPEAT('x', 2000000) || CAST(n AS STRING)) FROM numbers"
         answer = preview(self.cluster, SEQUENCE.format(end=10**9) + growing, rows=10_000)
         self.assertEqual(answer["status"], "failed")
-        self.assertIn("1 GiB of memory", answer["message"])
+        self.assertIn("memory limit of 1 GiB", answer["message"])
 
     def test_postgresql_gets_no_row_and_no_slot(self):
         database = Database()

@@ -159,7 +159,7 @@ class Results(SignedInTest):
         self.open("#/results")
         self.paste(".query textarea", script)
         self.browser.click(".query button")
-        self.refusal("a query only reads materialized views", 400)
+        self.refusal("a query can only read materialized views", 400)
         self.assertNotIn("hunter2", self.browser.driver.current_url)
         self.paste(".query textarea", "SELECT shop FROM balances WHERE balance < 0")
         self.browser.click(".query button")
@@ -169,7 +169,7 @@ class Results(SignedInTest):
 
         jobs = len(self.cluster.api("/jobs")["jobs"])
         self.show(query="INSERT INTO odd SELECT * FROM odd")
-        self.browser.wait_for_text("a query only reads materialized views")
+        self.browser.wait_for_text("a query can only read materialized views")
         self.show(view="balances` WHERE 1 = 0 --")
         self.browser.wait_for_text("No running job has this view.")
         self.assertTrue(all("status of 400" in error for error in self.browser.errors()))

@@ -75,8 +75,8 @@ class Scripts(unittest.TestCase):
         self.assertEqual((edge["routing"], job["plan"]["vertices"][edge["to"]]["parallelism"]), ("key", 3))
         self.assertEqual([(state["vertex"], state["line"], "until" in state) for state in job["states"]], [(edge["to"], 2, False)] * 2)
         for state in job["states"]:
-            self.assertIn(f"state: {state['grows_by']}, for ever", job["explain"])
-        self.assertIn("kept for ever", job["endless_state"])
+            self.assertIn(f"state: {state['grows_by']}, kept forever", job["explain"])
+        self.assertIn("never expires", job["endless_state"])
         self.assertIn("slow", self.check(SLOW + "SHOW TABLES")["printed"])
         wide = self.check("SET 'parallelism.default' = '30000';" + SLOW + "SELECT n FROM slow")
         self.assertEqual((wide["jobs"][0]["parallelism"], wide["notices"]), (30000, [{"message": "the plan is shown at parallelism 1024"}]))

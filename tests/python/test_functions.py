@@ -56,7 +56,7 @@ def test_an_exception_shows_the_traceback_and_the_row():
         (lambda row: "5", "a text is no number"),
         (lambda row: {"z": 1}, "must have the columns y"),
         (weir.batch()(lambda batch: []), r"must have \d values, but has 0"),
-        (lambda row: os._exit(1), "Python process has ended"),
+        (lambda row: os._exit(1), "Python process ended"),
     ],
 )
 def test_a_result_that_does_not_fit_fails_the_job(function, message):

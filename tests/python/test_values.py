@@ -83,7 +83,7 @@ def test_an_order_that_is_lost_gives_a_warning():
     with pytest.warns(UserWarning, match="order of ORDER BY is lost"):
         weir.sql("SELECT v FROM s ORDER BY v", s=weir.from_rows(SCORES)).select("v")
     endless = weir.source("endless", weir.Table({"connector": "datagen"}, v=int))
-    with pytest.warns(UserWarning, match="a stream without end can be sorted only"):
+    with pytest.warns(UserWarning, match="an unbounded stream can be sorted only"):
         weir.sql("SELECT v FROM s ORDER BY v", s=endless).sink("out", weir.Console())
 
 

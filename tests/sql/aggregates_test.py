@@ -267,8 +267,8 @@ class Aggregates(ClusterTest):
     def test_what_has_no_result_fails_the_job_and_says_where(self):
         self.write_rows(self.rows)
         for prelude, call, message in [
-            ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG takes each key once, but a group has this one twice: same"),
-            ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum does not fit SMALLINT"),
+            ("", "CHAR_LENGTH(JSON_OBJECTAGG('same' VALUE v))", "JSON_OBJECTAGG needs unique keys, but a group has this duplicate key: same"),
+            ("SET 'overflow' = 'fail'; ", "SUM(CAST(v AS SMALLINT))", "the sum overflows SMALLINT"),
         ]:
             status, said = self.queries([([call], "t")], call[:3], prelude).weir(WEIR, 2)
             self.assertEqual(status, 1, said)
@@ -314,7 +314,7 @@ class Aggregates(ClusterTest):
         )
         since = {row[0]: row[1:] for row in results(self.rows[ROWS // 2 :], lambda row: [(row.k,)], added)}
         self.assertEqual(rows, sorted((row + since[row[0]] for row in results(self.rows, lambda row: [(row.k,)], kept)), key=str))
-        self.assertIn("the stored groups have no SUM(DISTINCT t.v); it counts from now on", said)
+        self.assertIn("the restored state has no SUM(DISTINCT t.v); it counts only future rows", said)
 
     def test_a_group_is_forgotten_after_its_time_to_live(self):
         self.rows = [Row(i, i % (ROWS // 2), 1, 0) for i in range(ROWS)]

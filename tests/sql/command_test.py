@@ -29,7 +29,7 @@ class CommandLine(ShopTest):
         self.assertEqual(self.weir(*script, "--LOW", "1", "--HIGH=2"), "+I[3]\n")
         self.assertRegex(self.weir(*script, status=2), "required options are missing: --LOW .* --HIGH")
         self.assertIn("did you mean --HIGH?", self.weir(*script, "--LOW", "1", "--HIHG", "2", status=2))
-        self.assertIn("stands for ${HIGH}", self.weir(*script, "--help"))
+        self.assertIn("the value of ${HIGH}", self.weir(*script, "--help"))
 
     def test_the_time_zone_is_the_machines(self):
         self.environment["TZ"] = "Asia/Tokyo"
@@ -57,7 +57,7 @@ class CommandLine(ShopTest):
             self.assertEqual(self.weir("sql", "--quiet", stdin=script), "+I[1]\n")
         self.assertTrue((self.folder / "kept/twice").is_dir())
         elsewhere = "SET 'execution.checkpointing.dir' = 's3://bucket/kept'; SELECT 1;"
-        self.assertIn("name one with --state-dir", self.weir("sql", stdin=elsewhere, status=2))
+        self.assertIn("choose one with --state-dir", self.weir("sql", stdin=elsewhere, status=2))
 
     ENDLESS = """CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '100');
                  CREATE TABLE kept (n INT) WITH ('connector' = 'filesystem', 'path' = 'kept', 'format' = 'csv');
@@ -89,7 +89,7 @@ class Limits(ShopTest):
         self.assertIn(words, self.weir("sql", stdin=script, status=2))
 
     def test_a_long_script_is_refused(self):
-        self.refused("SELECT 1;" + " " * (4 << 20), "longer than the 4 MiB")
+        self.refused("SELECT 1;" + " " * (4 << 20), "exceeds the limit of 4 MiB")
 
     def test_deep_nesting_and_long_chains_are_refused(self):
         many = 20_000
@@ -124,7 +124,7 @@ class Limits(ShopTest):
             "CREATE VIEW v0 AS SELECT 1 AS n;" + "".join(f"CREATE VIEW v{i + 1} AS TABLE v{i} UNION ALL TABLE v{i};" for i in range(40)),
             "reads tables more than 10000 times",
         )
-        self.refused("SELECT " + "CASE 1 WHEN 1, 2 THEN " * 40 + "1" + " END" * 40, "repeated for too many values")
+        self.refused("SELECT " + "CASE 1 WHEN 1, 2 THEN " * 40 + "1" + " END" * 40, "copied for too many values")
 
     def test_what_is_within_the_limits_runs(self):
         of_n = " FROM (VALUES (1), (2)) AS t (n) WHERE n = 1"

@@ -128,7 +128,7 @@ class Edits(WeirTest):
             with self.subTest(new):
                 script = self.edited(query, old, new)
                 said = self.go_on(script, "--accept=result/group", "--drop-state=result/group", status=2)
-                self.assertRegex(said, "would take back rows that 'result/group.*' has not counted; that is refused")
+                self.assertRegex(said, "would retract rows that 'result/group.*' has not counted; that is refused")
 
     def test_repeated_changes_are_dropped_from_the_start_or_never(self):
         setting = "SET 'table.exec.source.cdc-events-duplicate' = 'true';"
@@ -140,7 +140,7 @@ class Edits(WeirTest):
         join = "SELECT t.id, c.v FROM t JOIN c ON t.k = c.k"
         for old, new in [("t.id, c.v", "t.id, c.v, c.w"), ("= c.k", "= c.k WHERE c.v > 6"), ("t JOIN c", "c JOIN t")]:
             with self.subTest(new):
-                self.assertRegex(self.go_on(self.edited(join, old, new), status=2), "(never had|not counted); that is refused")
+                self.assertRegex(self.go_on(self.edited(join, old, new), status=2), "(never saw|not counted); that is refused")
         self.go_on(self.edited(join, "= c.k", "= c.k WHERE t.v <> 8"), "--accept=result/join t.k = c.k")
         self.assertEqual(self.rows(), [(2, 8), (5, 8)])
 
@@ -269,7 +269,7 @@ class Edits(WeirTest):
     def test_two_states_cannot_have_one_name(self):
         script = "SET 'state-name.result/group by t.k' = 'counts/group by t.k';" + TABLES + into(SUMS) + into("TABLE counts", "other")
         self.assertIn("give two states the name 'counts/group by t.k'", self.run_script(script, status=2))
-        self.assertIn("with two names of state", self.run_script("SET 'state-name.a' = 'b';", status=2))
+        self.assertIn("with two state names", self.run_script("SET 'state-name.a' = 'b';", status=2))
 
     def test_every_process_comes_to_the_same_plan(self):
         """Each worker plans for itself, and has its relations at other addresses."""

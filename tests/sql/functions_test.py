@@ -51,7 +51,7 @@ class FunctionsTest(WeirTest):
         self.fails("s = DATE '2025-03-04', CAST(s AS DATE)", "invalid DATE")
 
     def test_error_on_error_names_the_text(self):
-        self.fails("JSON_VALUE(s, '$.a' ERROR ON ERROR)", "the text is no JSON", "'abcabcabc'")
+        self.fails("JSON_VALUE(s, '$.a' ERROR ON ERROR)", "the string is not valid JSON", "'abcabcabc'")
 
     def test_deep_json_is_no_json(self):
         deep = "(REPEAT('[', {0} + id - 6) || REPEAT(']', {0})) IS JSON"

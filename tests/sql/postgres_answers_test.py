@@ -221,7 +221,7 @@ class PostgresAnswers(ClusterTest):
         items = "SUM(cents), AVG(qty), ROUND(AVG(price)::numeric, 2), MAX(price)::int, CAST(MAX(price) AS INT), '$${a}'"
         rows = json.loads(self.weir("query", "--json", f"SELECT {items} FROM orders WHERE id = ANY('{{1,2}}')"))["rows"]
         self.assertEqual(rows, [["4000000000", "4.5000000000000000", "6.41", "13", "12", "$${a}"]])
-        self.assertIn("does not fit BIGINT", self.weir("query", "SELECT SUM(id) FROM orders", status=2))
+        self.assertIn("overflows BIGINT", self.weir("query", "SELECT SUM(id) FROM orders", status=2))
         self.assertIn("which has no fraction", self.weir("sql", self.script("cast.sql", "SELECT 6.41::numeric;")))
 
 

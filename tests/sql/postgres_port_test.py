@@ -183,10 +183,10 @@ class PostgresPort(shop.ShopTest):
             self.psql("BEGIN; SELECT qty, ';' FROM by_shop WHERE shop = 'shop 3'; COMMIT"), f"BEGIN\n{self.qty['shop 3']}|;\nCOMMIT\n"
         )
         self.assertIn("did you mean 'by_shop'", self.psql("SELECT * FROM by_shp"))
-        self.assertIn("only reads materialized views", self.psql("DROP VIEW by_shop"))
+        self.assertIn("only read materialized views", self.psql("DROP VIEW by_shop"))
         self.assertIn("does not support this SET", self.psql("SET DateStyle TO German, ISO"))
         self.assertIn("does not support this query of pg_catalog", self.psql(r"\df"))
-        self.assertIn("not the node's token", self.psql("SELECT 1", PGPASSWORD=TOKEN[:-1]))
+        self.assertIn("must be the node's token", self.psql("SELECT 1", PGPASSWORD=TOKEN[:-1]))
         self.assertIn("no password supplied", self.psql("SELECT 1", PGPASSWORD=""))
         self.assertEqual(self.psql(r"\l") + self.psql(r"\dn"), "weir|UTF8\npublic\n")
         self.assertIn("shop|text||||plain|", self.psql(r"\d+ by_shop"))
@@ -225,7 +225,7 @@ class PostgresPort(shop.ShopTest):
         session.ask("SET statement_timeout = '2500 ms';" + ENDLESS)
         wait_for_queries(self, self.node, 1)
         self.session(None).socket.sendall(message(b"", struct.pack("!i", 80877102), session.greeting[b"K"][:4], bytes(4)))
-        self.assertIn(b"57014\0Mthe query takes longer than the 2500 ms", session.answers()[b"E"])
+        self.assertIn(b"57014\0Mthe query exceeded its timeout of 2500 ms", session.answers()[b"E"])
         session.ask("RESET ALL;" + ENDLESS)
         wait_for_queries(self, self.node, 1)
         self.session(None).socket.sendall(message(b"", struct.pack("!i", 80877102), session.greeting[b"K"]))
@@ -249,10 +249,10 @@ class PostgresPort(shop.ShopTest):
             sessions,
             [
                 (parse, b"at most 512 prepared"),
-                (large, b"2 MiB in all"),
+                (large, b"2 MiB in total"),
                 (parse[:1] + bind, b"at most 8 open portals"),
                 ([message(b"P", b"\0SELECT $65536\0\0\0")], b"at most 65535 parameters"),
-                ([b"Q" + struct.pack("!i", 1 << 30)], b"a message has at most"),
+                ([b"Q" + struct.pack("!i", 1 << 30)], b"a protocol message exceeds the limit"),
             ],
             strict=False,
         ):
@@ -288,7 +288,7 @@ class PostgresPort(shop.ShopTest):
                 session.socket.sendall(b"".join(message(*body) for body in bodies) + message(b"S"))
                 answers = session.answers()
             self.assertTrue(b"Z" in answers or b"FATAL" in answers[b"E"], (bodies, answers))
-            self.assertNotRegex(answers.get(b"E", b""), rb"std::|\.[ch]pp|process has ended", bodies)
+            self.assertNotRegex(answers.get(b"E", b""), rb"std::|\.[ch]pp|process ended", bodies)
         self.assertEqual(self.psql("SELECT COUNT(*) FROM by_shop"), "23\n")
 
     def test_a_node_with_certificates_speaks_only_tls(self):
@@ -297,8 +297,8 @@ class PostgresPort(shop.ShopTest):
         self.environment["WEIR_CA"] = "tls/ca.pem"
         self.start_node("--tls-certificate", "tls/n.pem", "--tls-key", "tls/n.key", "--tls-ca", "tls/ca.pem")
         self.assertEqual(self.psql("SELECT COUNT(*) FROM by_shop", PGSSLMODE="verify-full", PGSSLROOTCERT="tls/ca.pem"), "23\n")
-        self.assertIn("only TLS", self.psql("SELECT 1", PGSSLMODE="disable"))
-        self.assertIn("not the node's token", self.psql("SELECT 1", PGSSLMODE="require", PGPASSWORD="another"))
+        self.assertIn("requires TLS", self.psql("SELECT 1", PGSSLMODE="disable"))
+        self.assertIn("must be the node's token", self.psql("SELECT 1", PGSSLMODE="require", PGPASSWORD="another"))
         self.weir("cert", "ca", "--out", "other")
         self.assertIn("certificate verify failed", self.psql("SELECT 1", PGSSLMODE="verify-full", PGSSLROOTCERT="other/ca.pem"))
 

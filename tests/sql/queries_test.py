@@ -33,27 +33,27 @@ FAULTS = [
     ("SELECT «sales».shop FROM sales s", "there is no table or column 'sales'"),
     ("SELECT «*»", "'*' needs a FROM"),
     ("SELECT «id.*» FROM sales", "'.*' needs a table or a ROW, not BIGINT"),
-    ("SELECT «id» FROM baskets, UNNEST(tags) AS t (id)", "'id' may mean baskets.id or t.id"),
-    ("SELECT shop, «qty» + 1 FROM sales GROUP BY shop", "'qty' has many values in a group"),
-    ("SELECT «*» FROM sales GROUP BY shop", "'id' has many values in a group"),
+    ("SELECT «id» FROM baskets, UNNEST(tags) AS t (id)", "'id' is ambiguous: it may mean baskets.id or t.id"),
+    ("SELECT shop, «qty» + 1 FROM sales GROUP BY shop", "'qty' must appear in GROUP BY"),
+    ("SELECT «*» FROM sales GROUP BY shop", "'id' must appear in GROUP BY"),
     ("SELECT id FROM sales WHERE «COUNT(*)» > 1", "is not allowed in WHERE"),
     ("SELECT id FROM sales WHERE «ROW_NUMBER() OVER (ORDER BY ts)» = 1", "OVER is not allowed in WHERE"),
-    ("SELECT shop FROM sales GROUP BY «3»", "the list has no item 3; it has 1"),
-    ("SELECT DISTINCT shop FROM sales ORDER BY «qty» LIMIT 1", "only by what its list has"),
+    ("SELECT shop FROM sales GROUP BY «3»", "the select list has no item 3; it has 1"),
+    ("SELECT DISTINCT shop FROM sales ORDER BY «qty» LIMIT 1", "must appear in the select list"),
     ("SELECT id FROM sales UNION ALL «SELECT» id, shop FROM sales", "has 2 columns, and the first has 1"),
     ("SELECT id FROM sales UNION ALL «SELECT» shop FROM sales", "column 'id' of UNION is STRING here, and BIGINT before"),
     ("VALUES (1, 2), «(3)»", "this row has 1 column, and the first has 2"),
     ("WITH a AS (VALUES (1)), «a» AS (VALUES (2)) SELECT * FROM a", "WITH defines a twice"),
-    ("SELECT * FROM sales AS s («a, b»)", "names for 2 columns, but there are 7"),
+    ("SELECT * FROM sales AS s («a, b»)", "names 2 columns, but the table has 7"),
     ("SELECT * FROM sales, UNNEST(«qty»)", "UNNEST takes an ARRAY, a MAP or a MULTISET, not INT"),
     (
         "SELECT * FROM baskets LEFT JOIN UNNEST(tags) t ON «t = (SELECT 'bag') AND TRUE»",
-        "no subqueries in the ON of a LEFT JOIN with UNNEST",
+        "not support subqueries in the ON clause of a LEFT JOIN with UNNEST",
     ),
     ("SELECT 1 FROM sales s JOIN stock USING (id) GROUP BY TUMBLE(«s.ts», INTERVAL '1' HOUR)", "a window needs a time attribute"),
     ("SELECT /*+ «LOOKUP»('table' = 's', 'retry-predicate' = 'lookup_miss') */ id FROM sales s", "needs 'retry-strategy'"),
-    ("SELECT * FROM sales, LATERAL TABLE(«split(shop)»)", "Weir has no table function SPLIT"),
-    ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock JOIN baskets b ON b.id = «s.id»)", "a column of an enclosing query in ON"),
+    ("SELECT * FROM sales, LATERAL TABLE(«split(shop)»)", "does not support the table function SPLIT"),
+    ("SELECT * FROM sales s WHERE EXISTS (SELECT 1 FROM stock JOIN baskets b ON b.id = «s.id»)", "a correlated column in ON"),
     ("SELECT /*+ «BRODCAST»(s) */ id FROM sales s", "did you mean 'BROADCAST'?"),
     ("SELECT /*+ STATE_TTL(«'x'» = '1d') */ COUNT(*) FROM sales s", "this SELECT has no table 'x'"),
     ("SELECT id FROM sales /*+ OPTIONS(«'csv.nul'» = 'x') */", "has no option 'csv.nul'"),
@@ -62,10 +62,10 @@ FAULTS = [
     ("INSERT INTO report («n») SELECT qty FROM sales", "column 'shop' of report is NOT NULL, and gets no value"),
     ("INSERT INTO report (shop, «twice») SELECT shop, qty FROM sales", "no column 'twice' that can be written"),
     ("INSERT INTO report PARTITION («n» = 1) SELECT shop FROM sales", "report is not partitioned by 'n'"),
-    ("INSERT INTO «report» SELECT shop, SUM(qty) FROM sales GROUP BY shop", "report only appends, but its rows change (GROUP BY"),
-    ("INSERT INTO «report» /*+ OPTIONS('changes' = 'final') */ SELECT 'a', SUM(a) FROM endless", "their input has no end"),
-    ("«INSERT OVERWRITE» report VALUES ('a', 1)", "Weir has no INSERT OVERWRITE"),
-    ("SET 'execution.runtime-mode' = 'batch'; SELECT * FROM «endless»", "endless has no end"),
+    ("INSERT INTO «report» SELECT shop, SUM(qty) FROM sales GROUP BY shop", "report is append-only, but the query is updating (GROUP BY"),
+    ("INSERT INTO «report» /*+ OPTIONS('changes' = 'final') */ SELECT 'a', SUM(a) FROM endless", "its input is unbounded"),
+    ("«INSERT OVERWRITE» report VALUES ('a', 1)", "does not support INSERT OVERWRITE"),
+    ("SET 'execution.runtime-mode' = 'batch'; SELECT * FROM «endless»", "endless is unbounded"),
     ("CREATE TABLE t (a INT, b AS «c» + 1)", "t has no column 'c'"),
     ("CREATE TABLE t (a TIMESTAMP, WATERMARK FOR «a» AS a)", "with p from 0 to 3, not TIMESTAMP(6)"),
 ]
@@ -116,8 +116,8 @@ class QueriesTest(WeirTest):
             run = self.script(f"INSERT INTO report SELECT CAST(NULL AS STRING), a FROM endless; {query}")
             return self.completed("sql", run.script).stderr
 
-        self.assertIn("state that is kept for ever: a row per endless.a (", said_by("SELECT a, COUNT(*) FROM endless GROUP BY a"))
-        self.assertNotIn("for ever", said_by("SELECT shop, COUNT(*) FROM sales GROUP BY shop"))
+        self.assertIn("state that never expires: a row per endless.a (", said_by("SELECT a, COUNT(*) FROM endless GROUP BY a"))
+        self.assertNotIn("never expires", said_by("SELECT shop, COUNT(*) FROM sales GROUP BY shop"))
 
     def test_aggregates_and_limits_are_correlated_by_any_condition(self):
         def earlier(sale):
@@ -220,7 +220,7 @@ class QueriesTest(WeirTest):
 
     def test_a_row_of_too_many_fields_is_refused(self):
         fields = ", ".join(f"f{number} INT" for number in range(10_001))
-        self.assertIn("a ROW has at most 10000 fields", self.weir("sql", stdin=f"CREATE TABLE t (r ROW<{fields}>);", status=2))
+        self.assertIn("a ROW can have at most 10000 fields", self.weir("sql", stdin=f"CREATE TABLE t (r ROW<{fields}>);", status=2))
 
     def test_a_random_value_is_taken_back_as_it_came(self):
         for mode in "3", "killed":

@@ -29,7 +29,7 @@ class UnderWay(ViewTest):
 
         self.wait_until(lambda: look()["notices"], "an old cut")
         old = answers[-1]
-        self.assertIn("back pressure", old["notices"][0])
+        self.assertIn("backpressure", old["notices"][0])
         self.assertGreater(old["cuts"][0]["age_ms"], 10_000)
         self.assertEqual(
             {answer["rows"][0][0] for answer in answers if answer["cuts"][0]["checkpoint"] == old["cuts"][0]["checkpoint"]},

@@ -120,7 +120,7 @@ class Reading(ViewTest):
         (self.folder / "sales/many.json").write_text("".join(f'{{"shop": "{i}", "qty": {i}}}\n' for i in range(1, 120_001)))
         self.weir("submit", self.script("many.sql", "CREATE MATERIALIZED VIEW sold AS SELECT * FROM sales;"), "--parallelism", "1")
         self.wait_until(lambda: self.rows("SELECT COUNT(*), MAX(qty) FROM sold") == [["120000", "120000"]], "all rows")
-        self.assertIn("more than 100,000 rows", self.weir("query", "SELECT qty FROM sold", status=2))
+        self.assertIn("exceeds 100,000 rows", self.weir("query", "SELECT qty FROM sold", status=2))
         self.assertEqual(len(self.rows("SELECT a.qty FROM sold a, sold b LIMIT 3 OFFSET 1")), 3)
         self.assertEqual(self.rows("SELECT qty FROM sold ORDER BY qty DESC LIMIT 1"), [["120000"]])
         self.assertEqual(self.rows("SET 'read' = 'live'; SELECT COUNT(*) FROM sold"), [["120000"]])
@@ -147,7 +147,7 @@ class Reading(ViewTest):
     def test_live_rows_need_no_checkpoint(self):
         self.start_nodes(1)
         said = self.weir("submit", self.script("shops.sql", VIEWS), "--parallelism", "2", "--checkpoint-interval", "1h")
-        self.assertIn("SET 'table.exec.state.ttl' gives it an end, except the rows that are not taken back", said)
+        self.assertIn("SET 'table.exec.state.ttl' to make it expire; the TTL does not apply to materialized views", said)
         self.wait_until(lambda: self.rows("SELECT COUNT(*) FROM sold") == [["0"]], "the checkpoint that a query asks for")
         self.sell()
         count = {"sql": "SELECT COUNT(*) FROM sold"}
@@ -169,9 +169,9 @@ class Reading(ViewTest):
         for sql, refusal in [
             ("SELECT * FROM sales", "query:1:15"),
             ("SELECT qtty FROM sold", "did you mean 'qty'"),
-            ("CREATE TABLE t (a INT) WITH ('connector' = 'datagen')", "only reads materialized views"),
+            ("CREATE TABLE t (a INT) WITH ('connector' = 'datagen')", "only read materialized views"),
             ("SELECT * FROM sold /*+ OPTIONS('connector' = 'filesystem', 'path' = 'sales', 'format' = 'json') */", "filesystem"),
-            ("SELECT 1; SELECT 2", "one statement"),
+            ("SELECT 1; SELECT 2", "a single statement"),
             ("SELECT CAST(shop AS INT) FROM sold", "shop "),
         ]:
             self.assertIn(refusal, self.weir("query", sql, status=2))
@@ -194,10 +194,10 @@ class Limits(ViewTest):
     def test_a_query_that_is_too_large_ends_alone(self):
         self.start_job()
         for sql, refusal in [
-            ("SELECT 1" + " " * 65_536, "at most 64 KiB"),
+            ("SELECT 1" + " " * 65_536, "exceeds the limit of 64 KiB"),
             ("SELECT " + "(" * 30_000, "query:1:"),
             ("SELECT REPEAT(shop, 100000) FROM sold", "64 MiB"),
-            ("SELECT " + ", ".join(f"MAX(REPEAT(REPEAT(shop, 1000), {1000 + i}))" for i in range(4)) + " FROM sold", "1 GiB of memory"),
+            ("SELECT " + ", ".join(f"MAX(REPEAT(REPEAT(shop, 1000), {1000 + i}))" for i in range(4)) + " FROM sold", "memory limit of 1 GiB"),
         ]:
             status, answer = self.post({"sql": sql})
             self.assertEqual(status, 400)
@@ -209,12 +209,12 @@ class Limits(ViewTest):
         clients = [self.send({"sql": ENDLESS}) for _ in range(4)]
         busy = wait_for_queries(self, self.nodes[0], 4)
         status, answer = self.post({"sql": "SELECT 1"})
-        self.assertEqual((status, answer["error"]), (503, "this node answers 4 queries at once, and does now; try again"))
+        self.assertEqual((status, answer["error"]), (503, "this node is already running its limit of 4 concurrent queries; try again"))
         for client in clients[1:]:
             client.close()
         self.wait_until(lambda: len(busy & set(query_processes(self.nodes[0]))) == 1, "the end of three queries")
         self.assertEqual(self.rows("SELECT 1"), [["1"]])
-        self.assertIn("longer than the 10 s", json.load(clients[0].getresponse())["error"])
+        self.assertIn("timeout of 10 s", json.load(clients[0].getresponse())["error"])
 
     def test_a_query_wants_the_token(self):
         (self.folder / "token").write_text("aTokenOfEnoughLetters")

@@ -17,7 +17,7 @@ Group group_in(const std::vector<std::int64_t>& cells, const std::unique_ptr<Bag
 }
 
 std::string_view take_saved(std::string_view& bytes, std::size_t count) {
-  if (count > bytes.size()) throw Failure("the stored state of an aggregate ends too early");
+  if (count > bytes.size()) throw Failure("the stored state of an aggregate is truncated");
   const std::string_view taken = bytes.substr(0, count);
   bytes.remove_prefix(count);
   return taken;

@@ -42,7 +42,7 @@ void Aggregator::fail(const std::string& message) const {
   throw PermanentFailure(call.where.empty() ? message : call.where + ": " + message);
 }
 
-void Aggregator::fail_second_row() const { fail("a single value is wanted, but there is more than one row"); }
+void Aggregator::fail_second_row() const { fail("a scalar subquery or SINGLE_VALUE has more than one row"); }
 
 std::string packed_shape(const DataType& type) {
   if (type.is_integer()) return "integer";

@@ -234,7 +234,8 @@ class JsonMembers final : public BagAggregator {
     std::optional<std::string_view> last_name;
     for (const auto& [value, count] : static_cast<const SortedValues&>(bag).counts()) {
       const std::string_view name = std::string_view(value).substr(0, value.rfind('\0'));
-      if (count > 1 || name == last_name) fail("JSON_OBJECTAGG takes each key once, but a group has this one twice: " + std::string(name));
+      if (count > 1 || name == last_name)
+        fail("JSON_OBJECTAGG needs unique keys, but a group has this duplicate key: " + std::string(name));
       if (last_name) object += ',';
       object.append(value, name.size() + 1);
       last_name = name;

@@ -212,7 +212,7 @@ void Bags::replay(std::span<const Lane> lanes, std::string_view journal) {
     const Int128 id = unpack_integer(journal);
     const auto count = static_cast<std::int64_t>(unpack_integer(journal));
     const auto size = static_cast<std::size_t>(unpack_integer(journal));
-    if (size > journal.size()) throw Failure("the stored values of an aggregate end too early");
+    if (size > journal.size()) throw Failure("the stored values of an aggregate are truncated");
     const auto lane = std::ranges::find(lanes, id, &Lane::id);
     if (lane != lanes.end()) at(*lane).change(journal.substr(0, size), count, lane->bit);
     journal.remove_prefix(size);

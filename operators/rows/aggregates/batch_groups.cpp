@@ -153,7 +153,7 @@ std::size_t RowAdder::add_merged(const Vector& merged, std::size_t first) {
   for (std::size_t i = 0; i < weights_.size(); ++i) {
     const std::uint32_t begin = merged.begin_of(first + i);
     if (merged.end_of(first + i) == begin) continue;
-    WEIR_CHECK(merged.end_of(first + i) - begin == width, "rows were merged for other aggregates");
+    WEIR_CHECK(merged.end_of(first + i) - begin == width, "pre-aggregated rows do not match the aggregates of the operator");
     const Group from{reinterpret_cast<char*>(const_cast<std::int64_t*>(words + begin)) + sizeof(GroupHead)};
     const std::int64_t others = head_of(from).rows - 1;
     if (std::exchange(weights_[i], 0) == 0) {

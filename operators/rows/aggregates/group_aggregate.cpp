@@ -28,7 +28,7 @@ class GroupAggregate final : public ContextOperator {
     GroupTable::Options table{.key = spec_.key_fields()};
     if (options_.time_to_live) {
       context.state().setting("time to live", std::to_string(options_.time_to_live->count()) + " ms",
-                              "it counts from each group's last row");
+                              "the new TTL counts from each group's last update");
       table.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { expiry_.cancel(slot); };
       table.restored = [this](Slot slot, const RowKey&, const GroupHead& head) { expiry_.set(slot, expiry_of(head)); };
       table.due = [this](const GroupHead& head) { return expiry_of(head); };

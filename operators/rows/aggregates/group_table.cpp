@@ -83,12 +83,13 @@ GroupTable::GroupTable(OperatorContext& context, Aggregates& aggregates, Options
   std::vector<std::string> identities;
   for (const AggregatePart& part : aggregates.parts()) {
     identities.push_back(part.identity);
-    state.setting(std::string(premises::kFormOf) + part.identity, part.shape, "it counts from now on");
+    state.setting(std::string(premises::kFormOf) + part.identity, part.shape, "the aggregate restarts from empty state");
   }
   std::ranges::sort(identities);
   std::string all;
   for (const std::string& identity : identities) all += (all.empty() ? "" : ", ") + identity;
-  state.setting(premises::kAggregates, all.empty() ? "none" : all, "those that stay keep their values, and a new one counts from now on");
+  state.setting(premises::kAggregates, all.empty() ? "none" : all,
+                "unchanged aggregates keep their values, and new ones count only future rows");
   catch_up();
 }
 
@@ -166,7 +167,7 @@ std::vector<const AggregatePart*> GroupTable::match_parts(const StoredAggregates
     const bool found = at < taken.size();
     if (found) taken[at] = true;
     else if (context_.task() == 0 && !warned_)
-      warn(context_.name(), "the stored groups have no " + part.identity + "; it counts from now on");
+      warn(context_.name(), "the restored state has no " + part.identity + "; it counts only future rows");
     sources.push_back(found ? &stored.parts[at] : nullptr);
     numbers.push_back(found ? stored.parts[at].number : next_number_++);
   }

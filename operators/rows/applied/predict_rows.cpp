@@ -10,7 +10,7 @@ std::vector<ModelColumn> model_columns_of(const Fields& fields) {
   std::vector<ModelColumn> columns;
   for (const Field& field : fields) {
     const std::optional<ModelColumn> column = model_column_of(field);
-    if (!column) throw Failure("no model has a column of the type " + to_text(field.type));
+    if (!column) throw Failure("a model column cannot have the type " + to_text(field.type));
     columns.push_back(*column);
   }
   return columns;

@@ -84,7 +84,7 @@ class CompactedChanges final : public ContextOperator {
 
   template <class T>
   static T read(std::string_view bytes) {
-    if (bytes.size() != sizeof(T)) throw Failure("a row in the state of a changelog is damaged");
+    if (bytes.size() != sizeof(T)) throw Failure("a row in the state of a changelog is corrupt");
     T value;
     std::memcpy(&value, bytes.data(), bytes.size());
     return value;

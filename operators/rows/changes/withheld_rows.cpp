@@ -18,7 +18,7 @@ WithheldRows::WithheldRows(OperatorState& state, const std::string& name) {
 
 WithheldRows::Value WithheldRows::read(Slot slot) const {
   const std::string_view bytes = table_->value(slot);
-  if (bytes.size() != sizeof(Value)) throw Failure("a withheld row in the state is damaged");
+  if (bytes.size() != sizeof(Value)) throw Failure("a buffered row in the state is corrupt");
   Value value;
   std::memcpy(&value, bytes.data(), sizeof value);
   return value;

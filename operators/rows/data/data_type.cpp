@@ -112,7 +112,7 @@ Storage DataType::storage() const {
 }
 
 const DataType& DataType::element() const {
-  WEIR_CHECK(storage() == Storage::List, "only a list has elements:", static_cast<int>(id));
+  WEIR_CHECK(storage() == Storage::List, "element type requested of a type that is not a list:", static_cast<int>(id));
   return fields.front().type;
 }
 

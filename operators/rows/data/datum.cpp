@@ -15,7 +15,7 @@ namespace {
 template <class T, class Content>
 const T& content_as(const Content& content) {
   const T* const value = std::get_if<T>(&content);
-  WEIR_CHECK(value != nullptr, "a datum is used as one of another kind:", content.index());
+  WEIR_CHECK(value != nullptr, "a datum is accessed as the wrong kind:", content.index());
   return *value;
 }
 

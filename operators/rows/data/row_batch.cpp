@@ -75,7 +75,7 @@ void RowType::scatter(AnyBatch& from, const std::vector<std::uint32_t>& targets,
 
 void RowType::encode(const AnyBatch& batch, Columns& block) const {
   const RowBatch& source = rows_of(batch);
-  WEIR_CHECK(has_signs() || std::ranges::count(source.signs, Sign{-1}) == 0, "rows that only append are taken back");
+  WEIR_CHECK(has_signs() || std::ranges::count(source.signs, Sign{-1}) == 0, "an append-only batch is given a retraction");
   std::size_t at = 1;
   for (std::size_t i = 0; i < fields_.size(); ++i) at = write_vector(source.column(i), fields_[i].type, block, at);
   if (has_signs()) {
@@ -104,8 +104,10 @@ BatchPtr RowType::decode(Cursors& in, std::uint32_t rows) const {
 RowTypePtr make_row_type(Fields fields, RowType::Signs signs) { return std::make_shared<RowType>(std::move(fields), signs); }
 
 RowBatchPtr make_batch(RowTypePtr type, Vectors columns, std::size_t size) {
-  WEIR_CHECK(columns.size() == type->fields().size(), "a batch has other columns than its type:", columns.size(), type->fields().size());
-  for (const VectorPtr& column : columns) WEIR_CHECK(column->size() == size, "a column is not as long as its batch:", column->size(), size);
+  WEIR_CHECK(columns.size() == type->fields().size(), "the number of columns of a batch differs from its row type:", columns.size(),
+             type->fields().size());
+  for (const VectorPtr& column : columns)
+    WEIR_CHECK(column->size() == size, "the size of a column differs from the size of its batch:", column->size(), size);
   auto batch = std::make_unique<RowBatch>(std::move(type));
   batch->columns = std::move(columns);
   batch->times.assign(size, EventTime::min());
@@ -114,7 +116,7 @@ RowBatchPtr make_batch(RowTypePtr type, Vectors columns, std::size_t size) {
 
 const RowBatch& rows_of(const AnyBatch& batch) {
   const auto* const rows = dynamic_cast<const RowBatch*>(&batch);
-  WEIR_CHECK(rows != nullptr, "a batch of typed records is used as one of rows");
+  WEIR_CHECK(rows != nullptr, "a batch of typed records is accessed as a row batch");
   return *rows;
 }
 

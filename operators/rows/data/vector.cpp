@@ -95,7 +95,7 @@ Vector Vector::rows_of(Vectors fields, std::size_t size) {
 }
 
 Vector Vector::lists_of(VectorPtr elements, std::span<const std::uint32_t> ends) {
-  WEIR_CHECK(elements->size() == (ends.empty() ? 0 : ends.back()), "lists do not end with their elements:", elements->size());
+  WEIR_CHECK(elements->size() == (ends.empty() ? 0 : ends.back()), "list offsets do not match the number of elements:", elements->size());
   Vector vector(Storage::List);
   vector.reserve(ends.size());
   std::ranges::copy(ends, vector.ends());
@@ -300,7 +300,7 @@ void Vector::resize(std::size_t size) {
 }
 
 void Vector::fail_storage(Storage wanted) const {
-  throw Bug("bug: a vector is used as one of another storage: has " + std::to_string(static_cast<int>(storage_)) + ", wanted " +
+  throw Bug("bug: a vector is accessed with the wrong storage type: has " + std::to_string(static_cast<int>(storage_)) + ", expected " +
             std::to_string(static_cast<int>(wanted)));
 }
 

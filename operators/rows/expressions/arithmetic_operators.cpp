@@ -238,7 +238,8 @@ Expression bind_plain_arithmetic(Call& call, const DataType& type) {
 
 Expression bind_sign(Call& call) {
   const DataType& type = call.count(1, 1).type(0);
-  if (!type.is_number() && !type.is_interval() && type.id != TypeId::Null) throw CallError(name_of(type) + " can have no sign", 0);
+  if (!type.is_number() && !type.is_interval() && type.id != TypeId::Null)
+    throw CallError(name_of(type) + " cannot be used with a unary plus or minus", 0);
   if (call.function().name == "+" || type.id == TypeId::Null) return call[0];
   if (type.is_integer() && call.session().overflow_fails) return make_call("-", {integer_of(0, type.id), call[0]}, call.session());
   return plain_call(kNegate, {call[0]}, type);

@@ -70,7 +70,7 @@ Expression bind_typeof(Call& call) {
   if (call.size() == 2) call.take(1, TypeId::Boolean);
   std::string name = to_text(call.type(0));
   if (call.size() == 2 && call[1].is_true()) {
-    if (call.type(0).is_nested()) call.refuse("Weir's TYPEOF has no serialized form of nested types");
+    if (call.type(0).is_nested()) call.refuse("TYPEOF does not support the serialized form of nested types");
     if (name.starts_with("STRING")) name.replace(0, 6, "VARCHAR(2147483647)");
     if (name.starts_with("BYTES")) name.replace(0, 5, "VARBINARY(2147483647)");
     if (name.starts_with("TIMESTAMP_LTZ")) name.replace(9, 7, name.substr(13, 3) + " WITH LOCAL TIME ZONE");

@@ -111,7 +111,7 @@ DataType type_of_case(Call& call) {
 
 Expression bind_case(Call& call) {
   call.count(3, Expression::kLargest);
-  WEIR_CHECK(call.size() % 2 == 1, "a CASE ends with its ELSE:", call.size());
+  WEIR_CHECK(call.size() % 2 == 1, "a CASE lacks its ELSE branch:", call.size());
   const DataType type = type_of_case(call);
   Expressions parts;
   std::size_t when = 0;

@@ -240,7 +240,7 @@ Expression bind_comparison(Call& call) {
     return equal_fields(call[0], call[1], call.session());
   const bool orders = call.function().name != "=" && call.function().name != "<>";
   const TypeId type = sides[0].type().id;
-  if (orders && (type == TypeId::Map || type == TypeId::Multiset)) call.refuse(name_of(sides[0].type()) + " has no order");
+  if (orders && (type == TypeId::Map || type == TypeId::Multiset)) call.refuse(name_of(sides[0].type()) + " values cannot be ordered");
   if (sides[0].is_null() || sides[1].is_null()) return null_of(DataType::of(TypeId::Boolean));
   return plain_call(call.function(), std::move(sides), DataType::of(TypeId::Boolean));
 }

@@ -129,7 +129,7 @@ class Evaluator::Program {
     const std::uint8_t* const skipped = find_skipped(step);
     if (skipped != nullptr && std::memchr(skipped, 0, size_) == nullptr) return Vector::nulls_of(step.call.type(), size_);
     Vector result = kernel.run(Operands({.call = &step.call, .operands = operands_, .size = size_, .skipped = skipped, .task = task_}));
-    WEIR_CHECK(result.size() == size_, "a kernel must give an entry for each row:", step.call.name(), result.size(), size_);
+    WEIR_CHECK(result.size() == size_, "a kernel must return one value per row:", step.call.name(), result.size(), size_);
     if (skipped != nullptr) make_null(result, skipped);
     return result;
   }

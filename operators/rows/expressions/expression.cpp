@@ -98,8 +98,10 @@ Expression Expression::call(const Function& function, Expressions arguments, Dat
     node.guarded = node.guarded || part.guarded;
     node.has_columns = node.has_columns || part.has_columns;
   }
-  if (node.size > kLargest) throw CallError("the expression has more than " + std::to_string(kLargest) + " parts when it is written out");
-  if (node.depth > kDeepest) throw CallError("the expression has more than " + std::to_string(kDeepest) + " levels when it is written out");
+  if (node.size > kLargest)
+    throw CallError("the expression has more than " + std::to_string(kLargest) + " nodes after its views and functions are inlined");
+  if (node.depth > kDeepest)
+    throw CallError("the expression has more than " + std::to_string(kDeepest) + " levels after its views and functions are inlined");
   return Expression(std::make_shared<const Node>(std::move(node)));
 }
 

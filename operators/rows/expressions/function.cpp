@@ -20,7 +20,7 @@ std::string argument_named(std::size_t index, std::size_t count) {
 std::string kind_named(TypeId id) {
   switch (id) {
     case TypeId::Char:
-    case TypeId::VarChar: return "a text";
+    case TypeId::VarChar: return "a string";
     case TypeId::Int:
     case TypeId::BigInt: return "an integer";
     case TypeId::Double: return "a number";
@@ -28,8 +28,8 @@ std::string kind_named(TypeId id) {
     case TypeId::Time: return "a TIME";
     case TypeId::Timestamp:
     case TypeId::TimestampLtz: return "a timestamp";
-    case TypeId::IntervalMonths: return "an interval of months or years";
-    case TypeId::IntervalMillis: return "an interval of seconds to days";
+    case TypeId::IntervalMonths: return "a year-month interval";
+    case TypeId::IntervalMillis: return "a day-time interval";
     case TypeId::Row: return "a ROW";
     case TypeId::Array: return "an ARRAY";
     case TypeId::Map: return "a MAP";
@@ -110,7 +110,7 @@ DataType Call::unify(std::size_t first) {
 std::string_view Call::word(std::size_t index) const {
   const Expression& argument = arguments_[index];
   if (argument.is_constant() && argument.type().is_text() && !argument.is_null()) return argument.value().text().view();
-  throw CallError(std::string(function_->name) + " takes a constant text as " + argument_named(index, size()), index);
+  throw CallError(std::string(function_->name) + " takes a string literal as " + argument_named(index, size()), index);
 }
 
 void Call::refuse(const std::string& message) const { throw CallError(message); }

@@ -158,11 +158,11 @@ Expression bind_item_of_row(Call& call) {
 Expression bind_item(Call& call) {
   const DataType type = call.count(2, 2).type(0);
   if (type.id == TypeId::Row) return bind_item_of_row(call);
-  if (!type.is_nested()) throw CallError("only an ARRAY, a MAP or a ROW has items, not " + name_of(type), 0);
+  if (!type.is_nested()) throw CallError("only an ARRAY, a MAP or a ROW can be subscripted, not " + name_of(type), 0);
   if (type.id == TypeId::Array) {
     if (!call.type(1).is_integer() && call.type(1).id != TypeId::Null)
-      throw CallError("an index is an integer, not " + name_of(call.type(1)), 1);
-    if (call[1].is_constant() && !call[1].is_null() && call[1].value().integer() < 1) throw CallError("arrays count from 1", 1);
+      throw CallError("an array index must be an integer, not " + name_of(call.type(1)), 1);
+    if (call[1].is_constant() && !call[1].is_null() && call[1].value().integer() < 1) throw CallError("array indexes start at 1", 1);
     call.take(1, TypeId::BigInt);
     return Expression::call(call.function(), call.arguments(), type.element().or_null());
   }

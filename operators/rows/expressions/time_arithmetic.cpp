@@ -90,11 +90,11 @@ bool is_point_in_time(const DataType& type) { return type.is_timestamp() || type
 
 [[noreturn]] void refuse_operands(const Call& call) {
   const std::string_view sign = call.function().name;
-  std::string message = "there is no " + name_of(call.type(0)) + " " + std::string(sign) + " " + name_of(call.type(1));
+  std::string message = "there is no operator " + name_of(call.type(0)) + " " + std::string(sign) + " " + name_of(call.type(1));
   if (sign == "-" && is_point_in_time(call.type(0)) && is_point_in_time(call.type(1))) message += ": use TIMESTAMPDIFF";
   else if (is_point_in_time(call.type(0)) && call.type(1).is_number()) message += ": use an interval, such as INTERVAL '1' DAY";
-  else if (sign == "+" && call.type(0).is_text() && call.type(1).is_text()) message += ": || joins texts";
-  else if (call.type(0).is_text() || call.type(1).is_text()) message += ": CAST the text";
+  else if (sign == "+" && call.type(0).is_text() && call.type(1).is_text()) message += ": use || to concatenate strings";
+  else if (call.type(0).is_text() || call.type(1).is_text()) message += ": CAST the string";
   call.refuse(message);
 }
 

@@ -139,7 +139,7 @@ Call& take_array_and_element(Call& call) {
       !element.is_nested() && casts_implicitly(call.type(1), element) && (element.id != Char || call.type(1).id == Char);
   if (becomes_element) return call.cast(1, element);
   const std::optional<DataType> common = common_type(element, call.type(1));
-  if (!common) call.refuse(1, "a value like those of the array, " + to_text(element.or_null()) + ",");
+  if (!common) call.refuse(1, "a value of the array's element type, " + to_text(element.or_null()) + ",");
   return call.cast(0, DataType::array(element.nullable ? common->or_null() : common->not_null())).cast(1, *common);
 }
 
@@ -253,7 +253,7 @@ Vector sorted(const Operands& in) {
 }
 
 Expression bind_join_texts(Call& call) {
-  if (!call.takes({Array, VarChar, VarChar}, 1).type(0).element().is_text()) call.refuse(0, "an array of texts");
+  if (!call.takes({Array, VarChar, VarChar}, 1).type(0).element().is_text()) call.refuse(0, "an array of strings");
   return call.returns(VarChar);
 }
 

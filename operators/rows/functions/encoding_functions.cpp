@@ -30,7 +30,7 @@ Call& take_text_or_bytes(Call& call, std::size_t most_arguments = 1) {
 class Digest {
  public:
   explicit Digest(const std::string& name) : algorithm_(EVP_MD_fetch(nullptr, name.c_str(), nullptr), &EVP_MD_free) {
-    if (!algorithm_ || !context_) throw CallError("this system's OpenSSL does not offer " + name);
+    if (!algorithm_ || !context_) throw CallError("this system's OpenSSL does not support " + name);
   }
 
   Text operator()(const Text& text) {
@@ -38,7 +38,7 @@ class Digest {
     unsigned size = 0;
     if (EVP_DigestInit_ex2(context_.get(), algorithm_.get(), nullptr) != 1 ||
         EVP_DigestUpdate(context_.get(), text.data(), text.size()) != 1 || EVP_DigestFinal_ex(context_.get(), hash.data(), &size) != 1)
-      throw ValueError("OpenSSL could not hash the text");
+      throw ValueError("OpenSSL could not hash the string");
     digits_.clear();
     for (const unsigned char byte : std::span(hash).first(size)) append_hex(digits_, static_cast<char>(byte));
     return digits_;
@@ -80,7 +80,7 @@ std::int32_t hash_of_bigint(std::int64_t value) { return static_cast<std::int32_
 Expression bind_hash_code(Call& call) {
   const DataType type = call.count(1, 1).type(0);
   if (type.is_integer() && type.id != BigInt) return call.take(0, Int)[0];
-  if (type.id != BigInt && !type.is_text()) call.refuse(0, "a text or an integer");
+  if (type.id != BigInt && !type.is_text()) call.refuse(0, "a string or an integer");
   return call.returns(Int);
 }
 
@@ -88,7 +88,7 @@ Expression bind_hash_code(Call& call) {
 Vector uuids(const Operands& in) {
   constexpr std::size_t kUuidBytes = 16;
   std::vector<unsigned char> random(in.size() * kUuidBytes);
-  if (RAND_bytes(random.data(), static_cast<int>(random.size())) != 1) throw Failure("OpenSSL gives no random bytes");
+  if (RAND_bytes(random.data(), static_cast<int>(random.size())) != 1) throw Failure("OpenSSL could not generate random bytes");
   std::string text;
   return built_by_row(in, [&](Vector& out, std::size_t row) {
     text.clear();
@@ -108,7 +108,7 @@ bool to_base64(std::string& out, std::string_view bytes) {
 
 bool from_base64(std::string& out, std::string_view text) {
   const std::optional<std::string> bytes = bytes_from_base64(text);
-  if (!bytes) throw ValueError("the text is not in base64");
+  if (!bytes) throw ValueError("the string is not valid base64");
   out = *bytes;
   return true;
 }
@@ -154,8 +154,8 @@ Charset charset_named(std::string_view name) {
   for (const auto& [known, charset] : kNames) {
     if (name.size() == known.size() && characters::starts_without_case(name, known)) return charset;
   }
-  throw ValueError("Weir knows the character sets UTF-8, US-ASCII, ISO-8859-1, UTF-16, UTF-16BE and UTF-16LE, not '" + std::string(name) +
-                   "'");
+  throw ValueError("Weir supports the character sets UTF-8, US-ASCII, ISO-8859-1, UTF-16, UTF-16BE and UTF-16LE, not '" +
+                   std::string(name) + "'");
 }
 
 void encode(std::string& out, std::string_view text, Charset charset) {

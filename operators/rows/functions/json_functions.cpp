@@ -49,7 +49,7 @@ class PathKernel : public Kernel {
                   .row = row,
                   .value = value != nullptr && value->kind != JsonKind::Null ? value : nullptr,
                   .is_lax = path.is_lax() && !is_null};
-      if (found.value == nullptr) found.fault = root == nullptr ? "the text is no JSON" : "the path finds nothing";
+      if (found.value == nullptr) found.fault = root == nullptr ? "the string is not valid JSON" : "the JSON path matches nothing";
       add(out, found);
     });
   }
@@ -109,8 +109,8 @@ class ValueKernel final : public PathKernel {
     const std::size_t clause = found.is_lax && !is_scalar ? 2 : 4;
     if (found.word(clause) == "ERROR")
       throw ValueError(found.value == nullptr ? found.fault
-                       : is_scalar            ? "the path finds a value of another type"
-                                              : "the path finds no scalar");
+                       : is_scalar            ? "the JSON path matches a value of another type"
+                                              : "the JSON path does not match a scalar");
     if (found.word(clause) == "NULL") out.push_null();
     else out.append(found.in[clause + 1].vector(), found.in[clause + 1].at(found.row), 1);
   }
@@ -169,7 +169,9 @@ class QueryKernel final : public PathKernel {
     }
     const std::string_view instead = found.word(found.is_lax && (value == nullptr || value->is_scalar()) ? 3 : 4);
     if (instead == "ERROR")
-      throw ValueError(value == nullptr ? found.fault : wants_list ? "the path finds no array" : "the path finds a scalar");
+      throw ValueError(value == nullptr ? found.fault
+                       : wants_list     ? "the JSON path does not match an array"
+                                        : "the JSON path matches a scalar");
     if (instead == "NULL") out.push_null();
     else if (wants_list) out.push_nested();
     else out.push(Text(instead == "EMPTY ARRAY" ? "[]" : "{}"));
@@ -188,7 +190,7 @@ class QueryKernel final : public PathKernel {
 };
 
 Call& take_json_value(Call& call, std::size_t index) {
-  if (!can_be_json(call.type(index))) call.refuse(index, "a value without intervals, whose maps have texts as keys");
+  if (!can_be_json(call.type(index))) call.refuse(index, "a value that has no intervals, and only strings as map keys");
   return call;
 }
 
@@ -214,7 +216,7 @@ KernelPtr normal_form_kernel(const Expression& /*call*/) {
   return each_row<Text, Text>([document = JsonDocument(), out = std::string()](const Text& text) mutable -> std::optional<Text> {
     if (characters::trimmed(text).empty()) return std::nullopt;
     const Json* const value = document.parse(text);
-    if (value == nullptr) throw ValueError("the text is no JSON");
+    if (value == nullptr) throw ValueError("the string is not valid JSON");
     out.clear();
     append_json(out, *value);
     return out;

@@ -61,7 +61,7 @@ Vector change_exact(const Operands& in, Change change) {
     }
     const bool fits =
         type.id == Decimal ? value < ten_to(type.precision) && -value < ten_to(type.precision) : value == wrapped(value, type.id);
-    if (!fits && in.call().session().overflow_fails) throw ValueError("the result does not fit " + to_text(type.or_null()));
+    if (!fits && in.call().session().overflow_fails) throw ValueError("the result overflows " + to_text(type.or_null()));
     if (type.id != Decimal) out.push_integer(wrapped(value, type.id));
     else if (fits) out.push_integer(value);
     else out.push_null();
@@ -142,7 +142,7 @@ Expression bind_round(Call& call) {
 
 Expression bind_extreme(Call& call) {
   const DataType type = call.count(1, Expression::kLargest).unify();
-  if (type.id == Map || type.id == Multiset) call.refuse(0, "values that have an order");
+  if (type.id == Map || type.id == Multiset) call.refuse(0, "values that can be ordered");
   return call.returns(type);
 }
 
@@ -199,7 +199,7 @@ class JavaRandom {
   }
 
   std::int32_t next_below(std::int64_t bound) {
-    if (bound <= 0) throw ValueError("the bound must be above 0");
+    if (bound <= 0) throw ValueError("the bound must be greater than 0");
     if ((bound & (bound - 1)) == 0) return static_cast<std::int32_t>(bound * next(31) >> 31);
     std::int64_t bits = next(31);
     while (bits - bits % bound + bound - 1 > std::numeric_limits<std::int32_t>::max()) bits = next(31);
@@ -225,7 +225,7 @@ class RandomKernel final : public Kernel {
     seed_varies_ = has_seed && !call.argument(0).is_constant();
     std::int64_t seed = 0;
     if (has_seed && !seed_varies_ && !call.argument(0).is_null()) seed = static_cast<std::int64_t>(call.argument(0).value().integer());
-    else if (getentropy(&seed, sizeof seed) != 0) throw Failure("the system gives no random bytes");
+    else if (getentropy(&seed, sizeof seed) != 0) throw Failure("the system could not generate random bytes");
     random_ = JavaRandom(seed);
   }
 

@@ -21,7 +21,7 @@ using enum TypeId;
 class SimilarPattern {
  public:
   SimilarPattern(std::string_view pattern, std::string_view escape) : regex_(regex_of_similar(pattern, escape)) {
-    if (!regex_.is_valid()) throw ValueError("'" + std::string(pattern) + "' is no pattern of SIMILAR TO");
+    if (!regex_.is_valid()) throw ValueError("'" + std::string(pattern) + "' is not a valid SIMILAR TO pattern");
   }
   bool matches(std::string_view text) { return regex_.find(text); }
 
@@ -32,7 +32,7 @@ class SimilarPattern {
 Expression bind_match(Call& call) {
   if (call.takes({VarChar, VarChar, VarChar}, 1).size() == 3 &&
       (!call[2].is_constant() || call[2].is_null() || characters::count(call.word(2)) != 1))
-    throw CallError("ESCAPE takes a constant text of one character", 2);
+    throw CallError("ESCAPE takes a string literal of one character", 2);
   return call.returns(Boolean);
 }
 
@@ -183,7 +183,7 @@ class ToMapKernel final : public Kernel {
 
   static Regex separator(std::string_view pattern) {
     Regex regex(pattern);
-    if (!regex.is_valid()) throw ValueError("the separator '" + std::string(pattern) + "' is no regular expression");
+    if (!regex.is_valid()) throw ValueError("the separator '" + std::string(pattern) + "' is not a valid regular expression");
     return regex;
   }
 

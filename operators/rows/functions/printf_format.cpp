@@ -71,7 +71,7 @@ PrintfPieces printf_pieces_of(std::string_view format) {
     if (format.empty()) return std::nullopt;
     piece.letter = take(1)[0];
     if (piece.has('#') || piece.has('<') || std::string_view("cCgGaAhHtT").find(piece.letter) != std::string_view::npos)
-      throw ValueError("Weir's PRINTF lacks %" + piece.flags + piece.letter);
+      throw ValueError("PRINTF does not support %" + piece.flags + piece.letter);
     if (!is_valid_conversion(piece)) return std::nullopt;
     if (!has_index && piece.letter != '%' && piece.letter != 'n') piece.argument = next_argument++;
   }
@@ -182,7 +182,7 @@ Expression bind_printf(Call& call) {
   for (std::size_t i = 1; i < call.size(); ++i) {
     const DataType& type = call.type(i);
     if (!type.is_text() && !type.is_number() && type.id != TypeId::Boolean && type.id != TypeId::Null)
-      call.refuse(i, "a text, a number or a boolean");
+      call.refuse(i, "a string, a number or a boolean");
   }
   return family::or_null(call, TypeId::VarChar);
 }

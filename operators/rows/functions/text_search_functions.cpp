@@ -36,7 +36,7 @@ Expression bind_instr(Call& call) {
 
 /// A negative `from` counts from the end and searches backward.
 std::int32_t instr(std::string_view text, std::string_view part, std::int64_t from, std::int64_t nth) {
-  if (nth <= 0) throw ValueError("the number of the appearance must be above 0");
+  if (nth <= 0) throw ValueError("the occurrence must be greater than 0");
   if (from == 0) return 0;
   if (part.empty()) return from > 0 ? 1 : place_of(text, text.size());
   if (from > 0) {
@@ -155,7 +155,7 @@ Vector count_char(const Operands& in) {
   const Entries<Text> wanted = in.entries<Text>(1);
   return built_by_row(in, [&](Vector& out, std::size_t row) {
     if (in[0].is_null(row)) return out.push<std::int64_t>(0);
-    if (in[1].is_null(row) || wanted[row].empty()) throw ValueError("there is no character to count");
+    if (in[1].is_null(row) || wanted[row].empty()) throw ValueError("the string to count is empty or NULL");
     const char byte = wanted[row][0];
     std::uint32_t count = 0;
     for (const char c : texts[row].view()) count += c == byte ? 1 : 0;

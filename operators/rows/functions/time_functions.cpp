@@ -109,7 +109,7 @@ Expression bind_part(Call& call) {
 
 TimeUnit unit_of(Call& call) {
   const TimeUnit unit = time_unit_named(call.count(3, 3).word(0));
-  if (!unit.exists()) call.refuse("Weir's " + std::string(call.function().name) + " does not count in " + std::string(call.word(0)));
+  if (!unit.exists()) call.refuse(std::string(call.function().name) + " does not support the unit " + std::string(call.word(0)));
   return unit;
 }
 
@@ -163,7 +163,7 @@ KernelPtr difference_kernel(const Expression& call) {
 /// `(to - from) DAY`: the unit only tells whether the interval is of months or of milliseconds.
 Expression bind_span(Call& call) {
   const TimeUnit unit = time_unit_named(call.count(3, 3).word(2));
-  if (!unit.exists()) call.refuse("Weir has no intervals in units of " + std::string(call.word(2)));
+  if (!unit.exists()) call.refuse("Weir does not support the interval unit " + std::string(call.word(2)));
   if (unit.months > 0) {
     const Expression months = make_call("TIMESTAMPDIFF", {text_of("MONTH"), call[1], call[0]}, call.session());
     return cast_to(months, DataType::of(IntervalMonths), call.session());
@@ -206,7 +206,7 @@ Expression bind_local_now(Call& call) {
 }
 
 Expression bind_watermark(Call& call) {
-  if (!call.count(1, 1).type(0).is_timestamp()) call.refuse(0, "the column that has the watermark");
+  if (!call.count(1, 1).type(0).is_timestamp()) call.refuse(0, "an event-time attribute");
   return call.returns_exactly(DataType::of(call.type(0).id, kMillisPrecision).or_null());
 }
 

@@ -30,7 +30,7 @@ class TimeWriter {
  public:
   TimeWriter(std::string_view pattern, Dialect dialect) : pattern_(pattern, dialect) {
     if (dialect == Dialect::Formatter && !pattern_.format(buffer_, Moment()))
-      throw ValueError("DATE_FORMAT writes no time zones, but the pattern '" + pattern_.text() + "' asks for one");
+      throw ValueError("DATE_FORMAT cannot format a time zone, but the pattern '" + pattern_.text() + "' contains one");
   }
 
   Text write(Moment local) {
@@ -230,7 +230,7 @@ class InstantsOfTexts final : public Kernel {
     return built_by_row(in, [&](Vector& out, std::size_t row) {
       const Text& text = in.entries<Text>(0)[row];
       std::optional<Moment> time = in.count() == 1 ? timestamp_from(text) : local_time_of(text, parsers_[in.entries<Text>(1)[row]]);
-      if (!time && in.count() == 1) throw ValueError("the text is no timestamp");
+      if (!time && in.count() == 1) throw ValueError("the string is not a valid timestamp");
       if (!time) return out.push_null();
       if (in.count() > 1) time->ms = clocks_[in.entries<Text>(2)[row]].to_instant(time->ms);
       push_instant(out, *time, in.call().type().precision);

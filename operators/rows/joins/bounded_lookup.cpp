@@ -42,7 +42,7 @@ class LookedUpRows final : public Table {
     Cursors in(chunk.block, bind(Chunks::schema(), parse_schema(chunk.schema).or_throw()).or_throw());
     for (std::uint32_t row = 0; row < chunk.block.rows; ++row) {
       if (in.next<std::uint32_t>(0, Kind::UInt32) != layout_)
-        throw Failure("the stored table has other columns; to read it anew, give --drop-state '" + scope_.operator_name + "/rows'");
+        throw Failure("the stored lookup table has different columns; to reload it, pass --drop-state '" + scope_.operator_name + "/rows'");
       bucket_.add({in.next<std::uint64_t>(1, Kind::UInt64), in.next_text(2)}, 0, in.next_text(3));
     }
   }

@@ -24,7 +24,7 @@ CountedRows::CountedRows(OperatorState& state, const std::string& name) {
 }
 
 CountedRows::Value CountedRows::read(std::string_view bytes) {
-  if (bytes.size() != sizeof(Value)) throw Failure("a row in the state of a join is damaged");
+  if (bytes.size() != sizeof(Value)) throw Failure("a row in the state of a join is corrupt");
   Value value;
   std::memcpy(&value, bytes.data(), sizeof value);
   return value;

@@ -59,7 +59,7 @@ std::int64_t milliseconds_at(const Vector& times, std::size_t row) {
 }
 
 std::int64_t event_time_at(const Vector& times, std::size_t row) {
-  if (times.is_null(row)) throw PermanentFailure("a row's time is NULL; filter such rows out before the join");
+  if (times.is_null(row)) throw PermanentFailure("the time attribute of a row is NULL; filter such rows out before the join");
   return milliseconds_at(times, row);
 }
 

@@ -82,7 +82,7 @@ void JoinOutput::flush() {
   }
   RowBatchPtr batch = make_batch(output_, std::move(columns), probes_.size());
   if (std::ranges::count(signs_, Sign{-1}) > 0) {
-    WEIR_CHECK(output_->has_signs(), "a join that was planned to append takes a row back");
+    WEIR_CHECK(output_->has_signs(), "a join that was planned as append-only emits a retraction");
     batch->signs = signs_;
   }
   probes_.clear();

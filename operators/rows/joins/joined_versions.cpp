@@ -20,7 +20,7 @@ JoinedVersions::Version JoinedVersions::settle(const LeftRow& left, Version foun
     slot = entries.find_or_add(key, value_.size()).first;
   } else {
     value_ = entries.value(slot);
-    if (value_.size() <= sizeof count) throw Failure("a row in the state of a temporal join is damaged");
+    if (value_.size() <= sizeof count) throw Failure("a row in the state of a temporal join is corrupt");
     std::memcpy(&count, value_.data(), sizeof count);
   }
   count += left.sign;

@@ -34,7 +34,7 @@ void LogEntry::read_all(const StateChunk& chunk, const std::function<void(const 
 PagedRow PagedRow::of(std::string_view value) {
   PagedRowHead head;
   value.copy(reinterpret_cast<char*>(&head), sizeof head);
-  if (value.size() < sizeof head + head.key_bytes) throw Failure("a row in the state of a join is damaged");
+  if (value.size() < sizeof head + head.key_bytes) throw Failure("a row in the state of a join is corrupt");
   return {head.time, value.substr(sizeof head, head.key_bytes), value.substr(sizeof head + head.key_bytes)};
 }
 

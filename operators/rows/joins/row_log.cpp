@@ -255,7 +255,8 @@ void RowLog::restore_mark(std::uint64_t hash, std::uint64_t number) {
     index.insert(hash_join(bucket->hash_of(row), numbers[row]), row);
   const std::uint32_t row =
       index.find(hash_join(hash, number), [&](std::uint32_t other) { return numbers[other] == number && bucket->hash_of(other) == hash; });
-  if (row == SlotIndex::kNone) throw Failure("state '" + stored_->name + "' cannot be restored: it marks a row that it does not have");
+  if (row == SlotIndex::kNone)
+    throw Failure("state '" + stored_->name + "' cannot be restored: it marks a row as matched that it does not contain");
   mark({{}, bucket, row});
 }
 

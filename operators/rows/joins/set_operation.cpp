@@ -99,7 +99,7 @@ class SetOperator final : public ContextOperator {
   static Counts read(const RowTable& table, Slot slot) { return read(table.value(slot)); }
 
   static Counts read(std::string_view bytes) {
-    if (bytes.size() != sizeof(Counts)) throw Failure("a row in the state of INTERSECT or EXCEPT is damaged");
+    if (bytes.size() != sizeof(Counts)) throw Failure("a row in the state of INTERSECT or EXCEPT is corrupt");
     Counts counts;
     std::memcpy(&counts, bytes.data(), sizeof counts);
     return counts;

@@ -104,7 +104,7 @@ class TemporalJoin final : public ContextOperator {
 
   std::int64_t time_of(Slot slot) const {
     const std::string_view version = versions_->value(slot);
-    if (version.size() <= kTimeBytes) throw Failure("a version in the state of a temporal join is damaged");
+    if (version.size() <= kTimeBytes) throw Failure("a version in the state of a temporal join is corrupt");
     std::int64_t time = 0;
     std::memcpy(&time, version.data(), kTimeBytes);
     return time;

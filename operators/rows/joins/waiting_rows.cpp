@@ -21,7 +21,8 @@ void WaitingRows::catch_up() {
   for (const auto& [group, stored_layout, sign, row] : *items_) {
     if (!ownership_.range.contains(group)) continue;
     if (stored_layout != layout)
-      throw PermanentFailure("rows wait for a lookup whose columns have changed; let the old job join them first");
+      throw PermanentFailure(
+          "the state holds rows that wait for a lookup join whose columns have changed; run the old job until it has joined them");
     rows.emplace_back(row);
     signs.push_back(sign);
   }

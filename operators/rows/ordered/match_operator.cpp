@@ -266,7 +266,8 @@ class MatchRows final : public TimeOrderedOperator {
     const std::int64_t start = pattern_.skip == RowPattern::Skip::ToFirst ? first : end - 1;
     if (first < end && start > match.start()) return start;
     throw PermanentFailure("AFTER MATCH cannot skip to " + pattern_.variables[pattern_.skip_to].name + ", since " +
-                           (first == end ? "a match has no row of it" : "that is the first row of a match") + " (" + pattern_.where + ")");
+                           (first == end ? "the match has no row for that variable" : "that is the first row of the match") + " (" +
+                           pattern_.where + ")");
   }
 
   void send_matches() {
@@ -317,10 +318,10 @@ class MatchRows final : public TimeOrderedOperator {
   }
 
   [[noreturn]] void fail_too_many() const {
-    throw PermanentFailure(
-        "MATCH_RECOGNIZE has more than " + std::to_string(kMostPartialMatches) +
-        " matches under way in one partition; limit the pattern by WITHIN or by a number of rows, or let fewer rows begin it (" +
-        pattern_.where + ")");
+    throw PermanentFailure("MATCH_RECOGNIZE has more than " + std::to_string(kMostPartialMatches) +
+                           " partial matches in one partition; limit the pattern with WITHIN or a bounded quantifier, or make its first "
+                           "condition more selective (" +
+                           pattern_.where + ")");
   }
 
   RowPattern pattern_;

@@ -77,7 +77,7 @@ void TimeOrderedOperator::wait(const RowBatch& in) {
   std::size_t late = 0;
   for (std::size_t row = 0; row < in.size(); ++row) {
     if (column.is_null(row)) {
-      throw PermanentFailure("rows cannot be put in order of a time that is NULL; filter them out before. The column is " +
+      throw PermanentFailure("rows cannot be ordered by a time attribute that is NULL; filter such rows out first. The column is " +
                              partitioning().input->fields()[*order_.column].name);
     }
     const Arrival arrival = arrive(keys_[row], times[row]);

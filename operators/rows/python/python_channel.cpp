@@ -32,7 +32,7 @@ MessageWriter python_event(std::string_view name) {
 
 MessageReader receive_answer(int socket) {
   std::optional<MessageReader> answer = receive_message(socket);
-  if (!answer) throw Failure("the Python process has ended without an answer: it was killed, has crashed, or lacks the package weir");
+  if (!answer) throw Failure("the Python process ended without replying: it was killed, it crashed, or the package weir is not installed");
   const std::string_view verdict = answer->take();
   if (verdict == "ok") return std::move(*answer);
   const std::string why(answer->take());

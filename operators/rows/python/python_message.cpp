@@ -78,7 +78,9 @@ std::size_t MessageReader::take_count() {
   return static_cast<std::size_t>(count);
 }
 
-void fail_python_message() { throw PermanentFailure("Python has sent what Weir cannot read; install the package weir of this release"); }
+void fail_python_message() {
+  throw PermanentFailure("the Python process sent an invalid message; install the package weir of this release");
+}
 
 bool send_message(int socket, const MessageWriter& message) {
   const std::string bytes = message.bytes();
@@ -95,7 +97,7 @@ std::optional<MessageReader> receive_message(int socket) {
   std::string message(kMessageHeadBytes, '\0');
   if (!receive_all(socket, message)) return std::nullopt;
   const std::uint64_t bytes = message_word(message, 1);
-  if (bytes >= kLongestMessageBytes) throw PermanentFailure("what Python gives for one batch must be smaller than 2 GiB");
+  if (bytes >= kLongestMessageBytes) throw PermanentFailure("the result of a Python function for one batch must be smaller than 2 GiB");
   message.resize(kMessageHeadBytes + bytes);
   if (!receive_all(socket, std::span(message).subspan(kMessageHeadBytes))) return std::nullopt;
   return MessageReader(std::move(message));

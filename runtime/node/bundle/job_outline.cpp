@@ -68,16 +68,16 @@ class OutlineComparison {
   explicit OutlineComparison(const std::vector<std::string>& drop_state) : drop_state_(drop_state) {}
 
   void gone(const std::string& name, const StateOutline& before) {
-    if (drops(name)) lose("the state of '" + name + "' is dropped");
+    if (drops(name)) lose("the state of " + display_name(name) + " is dropped");
     else if (!before.tables.empty())
-      note("operator '" + name + "' is gone: if it has state, that is refused without --drop-state '" + name + "'");
+      note("operator " + display_name(name) + " is gone: if it has state, that is refused without --drop-state '" + name + "'");
   }
 
   /// The way back drops its state, unless that may hold records which `old_reader`, an operator of the old code, has yet to get.
   void added(const std::string& name, const StateOutline& now, const std::string& old_reader) {
     if (old_reader.empty()) effects_.added.push_back(name);
     if (now.tables.empty()) return;
-    note("operator '" + name + "' is new, and begins without state");
+    note("operator " + display_name(name) + " is new, and begins without state");
     if (!old_reader.empty()) no_way_back("'" + name + "' may hold records for '" + old_reader + "'");
   }
 
@@ -120,19 +120,19 @@ class OutlineComparison {
   }
 
   void state_gone(const std::string& path) {
-    if (drops(path)) lose("state '" + path + "' is dropped");
-    else note("state '" + path + "' is gone: if it has entries, that is refused without --drop-state '" + path + "'");
+    if (drops(path)) lose("state " + display_name(path) + " is dropped");
+    else note("state " + display_name(path) + " is gone: if it has entries, that is refused without --drop-state '" + path + "'");
   }
   void state_added(const std::string& path) {
     effects_.added.push_back(path);
-    note("state '" + path + "' is new, and begins empty");
+    note("state " + display_name(path) + " is new, and begins empty");
   }
   void compare_label(const std::string& name, const std::string& before, const std::string& now) {
-    if (before != now) note("'" + name + "' changes from " + before + " to " + now + ": that is refused");
+    if (before != now) note(display_name(name) + " changes from " + before + " to " + now + ": that is refused");
   }
   void compare_setting(const std::string& name, const std::string& what, const StateSetting& before, const StateSetting& now) {
     if (before.value != now.value)
-      note("'" + name + "' changes its " + what + " from " + before.value + " to " + now.value + ": " + now.effect);
+      note(display_name(name) + " changes its " + what + " from " + before.value + " to " + now.value + ": " + now.effect);
   }
   void compare_fields(const std::string& path, const std::string& before, const std::string& now) {
     const auto old_schema = parse_schema(before);

@@ -6,6 +6,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
 #include <weir/state/checkpoint_store.hpp>
@@ -118,17 +119,32 @@ std::set<std::string> joins_among(std::set<std::string> operators) {
   return operators;
 }
 
+std::string display_name(const std::string& stored) {
+  constexpr std::string_view kViewRows = "/rows of ";  // "view/NAME/rows of COLUMNS as TYPES, dealt by INDEXES", with ':' for each '/'
+  constexpr std::string_view kPartitioning = ", dealt by ";
+  if (const std::size_t rows = stored.find(kViewRows); stored.starts_with(kViewPrefix) && rows != std::string::npos) {
+    std::string columns = stored.substr(rows + kViewRows.size());
+    columns.resize(std::min(columns.size(), columns.rfind(" as ")));
+    for (std::size_t at = columns.find(" : "); at != std::string::npos; at = columns.find(" : ", at)) columns[at + 1] = '/';
+    return "'" + stored.substr(0, rows) + "' (the rows of a materialized view with the columns " + columns + ")";
+  }
+  const std::size_t suffix = stored.find(kPartitioning);
+  if (suffix == std::string::npos) return "'" + stored + "'";
+  return "'" + stored.substr(0, suffix) + "' (partitioned like its input)";
+}
+
 std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now) {
   std::vector<std::string> notes;
   for (const auto& [name, state] : now.operators) {
     const auto old = before.operators.find(name);
     const bool is_new = old == before.operators.end();
     if (const auto former = is_new && state.tables.contains(premises::kTable) ? former_name(name, before, now) : std::nullopt) {
-      notes.push_back("to go on with the state of '" + *former + "', begin the script with SET " +
+      notes.push_back("to keep the state of '" + *former + "', begin the script with SET " +
                       sql_literal(std::string(premises::kNameSetting) + name) + " = " + sql_literal(*former) + ";");
     }
     if (const auto taker = old_taker(state, before); taker && (is_new || !has_counted_all(old->second, state))) {
-      notes.push_back("'" + *taker + "' would take back rows that '" + name + "' has not counted" + std::string(premises::kRefusedEdit));
+      notes.push_back(display_name(*taker) + " would retract rows that " + display_name(name) + " has not counted" +
+                      std::string(premises::kRefusedEdit));
     }
   }
   return notes;

@@ -20,6 +20,10 @@ std::set<std::string> stored_operators(const std::filesystem::path& directory);
 /// The names of joins among those of operators.
 std::set<std::string> joins_among(std::set<std::string> operators);
 
+/// Returns the quoted name of an operator or a state for a message. The stored names that SQL generates are reworded for reading, so
+/// a message that asks for --accept or --drop-state must give the stored name as the argument.
+std::string display_name(const std::string& stored);
+
 /// What only scripts need beside the comparison of each operator: state that would lose rows which it never had, and state that
 /// has only got another name.
 std::vector<std::string> notes_on_edits(const JobOutline& before, const JobOutline& now);

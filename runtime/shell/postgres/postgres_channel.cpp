@@ -16,7 +16,7 @@ constexpr std::chrono::seconds kFlushWithin{60};  // a client that does not read
 }  // namespace
 
 std::string_view PostgresFields::bytes(std::size_t size) {
-  if (size > rest_.size()) throw ConnectionOver("a message is too short");
+  if (size > rest_.size()) throw ConnectionOver("a protocol message is truncated");
   const std::string_view taken = rest_.substr(0, size);
   rest_.remove_prefix(size);
   return taken;
@@ -47,14 +47,15 @@ void PostgresChannel::wait(long result, short events, std::optional<std::chrono:
   if (tls_) {
     const int error = SSL_get_error(tls_.get(), static_cast<int>(result));
     ERR_clear_error();
-    if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE) throw ConnectionOver("the connection has ended");
+    if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE) throw ConnectionOver("the connection was closed");
     events = error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT;
   } else if (result == 0 || (errno != EAGAIN && errno != EINTR)) {
-    throw ConnectionOver("the connection has ended");
+    throw ConnectionOver("the connection was closed");
   }
   const auto left = deadline ? std::chrono::ceil<std::chrono::milliseconds>(*deadline - std::chrono::steady_clock::now()).count() : -1;
   pollfd watched{socket_, events, 0};
-  if ((deadline && left <= 0) || ::poll(&watched, 1, static_cast<int>(left)) == 0) throw ConnectionOver("the client is too slow");
+  if ((deadline && left <= 0) || ::poll(&watched, 1, static_cast<int>(left)) == 0)
+    throw ConnectionOver("timeout while waiting for the client");
 }
 
 std::string PostgresChannel::read(std::size_t size) {
@@ -72,13 +73,13 @@ std::string PostgresChannel::read_body(std::size_t most_bytes) {
   const std::string head = read(4);
   const std::int64_t size = PostgresFields(head).number(4) - 4;
   if (size < 0 || size > static_cast<std::int64_t>(most_bytes))
-    throw ConnectionOver("a message has at most " + std::to_string(most_bytes) + " bytes");
+    throw ConnectionOver("a protocol message exceeds the limit of " + std::to_string(most_bytes) + " bytes");
   return read(static_cast<std::size_t>(size));
 }
 
 void PostgresChannel::begin_tls(ssl_ctx_st* context) {
   tls_.reset(SSL_new(context));
-  if (!tls_ || SSL_set_fd(tls_.get(), socket_) != 1) throw ConnectionOver("TLS cannot begin");
+  if (!tls_ || SSL_set_fd(tls_.get(), socket_) != 1) throw ConnectionOver("cannot start TLS");
   SSL_set_accept_state(tls_.get());  // the first read shakes hands
 }
 

@@ -42,7 +42,7 @@ bool turn_away(PostgresChannel& channel, const char* state, const std::string& w
 std::string new_session_key() {
   std::string key(8, '\0');
   if (RAND_bytes(reinterpret_cast<unsigned char*>(key.data()), static_cast<int>(key.size())) != 1)
-    throw Failure("there are no random numbers");
+    throw Failure("cannot generate random bytes");
   key[0] &= 0x7f;
   return key;
 }
@@ -124,7 +124,8 @@ void PostgresServer::serve(Client& client) {
     } else if (admit(channel, startup)) {
       client.key = new_session_key();
       client.stage = Stage::Admitted;
-      if (++sessions_ > kMostSessions) throw Failure("the node has " + std::to_string(kMostSessions) + " sessions already");
+      if (++sessions_ > kMostSessions)
+        throw Failure("too many connections: the node already has " + std::to_string(kMostSessions) + " sessions");
       const SessionStart start{startup_settings(startup), client.cancelled};
       welcome(channel, client.key);
       run_postgres_session(channel, runner_, start);
@@ -166,8 +167,9 @@ void PostgresServer::cancel(std::string_view key) {
 }
 
 bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup) {
-  if (PostgresFields(startup).number(4) != kProtocolThree) return turn_away(channel, "0A000", "Weir speaks version 3.0 of the protocol");
-  if (tls_ && !channel.has_tls()) return turn_away(channel, "28000", "this node speaks only TLS; connect with sslmode=verify-full");
+  if (PostgresFields(startup).number(4) != kProtocolThree)
+    return turn_away(channel, "0A000", "Weir supports only version 3.0 of the PostgreSQL protocol");
+  if (tls_ && !channel.has_tls()) return turn_away(channel, "28000", "this node requires TLS; connect with sslmode=verify-full");
   if (!token_.empty()) {
     channel.send('R', big_endian(3, 4));  // asks for the password as it is
     channel.flush();
@@ -175,7 +177,7 @@ bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup)
     const std::string body = channel.read_body(kLongestGreeting);
     if (!token_.accepts("Bearer " + PostgresFields(body).text())) {
       token_.log_refusal(channel.socket(), "a PostgreSQL login with a wrong password");
-      return turn_away(channel, "28P01", "the password is not the node's token");
+      return turn_away(channel, "28P01", "password authentication failed: the password must be the node's token");
     }
   }
   channel.read_until(std::nullopt);

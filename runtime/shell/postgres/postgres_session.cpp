@@ -116,7 +116,7 @@ class PostgresSession {
         return channel_.send('3');
       case 'H': return channel_.flush();
       case 'S': return;
-      default: throw ConnectionOver("Weir takes queries only, no COPY and no function calls");
+      default: throw ConnectionOver("Weir supports only queries, not COPY or the function call protocol");
     }
   }
 
@@ -154,7 +154,7 @@ class PostgresSession {
   void parse(PostgresFields& fields) {
     const std::string name = fields.text();
     const std::vector<std::string> statements = statements_in(fields.text());
-    if (statements.size() > 1) throw Failure("a prepared statement is one statement");
+    if (statements.size() > 1) throw Failure("a prepared statement cannot contain multiple statements");
     Prepared prepared{statements.empty() ? "" : statements.front(), std::vector<std::uint32_t>(fields.count())};
     for (std::uint32_t& type : prepared.parameters) type = static_cast<std::uint32_t>(fields.number(4));
     prepared.parameters.resize(std::max(prepared.parameters.size(), parameter_count(prepared.text)));
@@ -162,7 +162,7 @@ class PostgresSession {
     std::size_t bytes = 0;
     for (const auto& [other_name, other] : prepared_) bytes += other_name.size() + other.text.size() + 4 * other.parameters.size();
     if (prepared_.size() == kMostPrepared || bytes > kMostPreparedBytes) {
-      throw Failure("a session has at most 512 prepared statements, with 2 MiB in all");
+      throw Failure("a session can have at most 512 prepared statements, with 2 MiB in total");
     }
     prepared_.emplace(name, std::move(prepared));
     channel_.send('1');
@@ -181,7 +181,7 @@ class PostgresSession {
       const auto value = size < 0 ? std::nullopt : std::optional(std::string(fields.bytes(static_cast<std::size_t>(size))));
       literals[i] = parameter_literal(value, prepared.parameters[i], format_at(formats, i));
     }
-    if (portals_.size() == kMostPortals && !portals_.contains(name)) throw Failure("a session has at most 8 open portals");
+    if (portals_.size() == kMostPortals && !portals_.contains(name)) throw Failure("a session can have at most 8 open portals");
     portals_[name] = {with_parameters(prepared.text, literals), take_formats(fields), statement};
     channel_.send('2');
   }
@@ -247,7 +247,7 @@ class PostgresSession {
     const QueryRows& result = result_of(portal);
     const auto made_of = prepared_.find(portal.statement);
     if (made_of != prepared_.end() && made_of->second.described && made_of->second.described != oids_of(result.fields)) {
-      throw Failure("the result has other types than when the statement was described; prepare it again, and CAST its parameters");
+      throw Failure("the result types have changed since the statement was described; prepare it again, and CAST its parameters");
     }
     std::int64_t count = 0;
     for (; !portal.unsent.empty(); ++count) {

@@ -65,7 +65,7 @@ void set_time_zone(SessionSettings& settings, const std::string& name) {
       if (!zone) zone = rows::TimeZone::named(spelled = candidate);
     }
   }
-  if (!zone) throw Failure("there is no time zone '" + name + "'; name one such as 'Europe/Berlin'");
+  if (!zone) throw Failure("there is no time zone '" + name + "'; use a name such as 'Europe/Berlin'");
   settings.zone = std::move(*zone);
   settings.zone_name = std::move(spelled);
 }
@@ -108,7 +108,7 @@ bool changes_nothing(const std::string& name, const std::string& value) {
 void assign(SessionSettings& settings, const std::string& name, const std::string& value) {
   if (name == "read") {
     const std::optional<sql::Reading> reading = sql::reading_named(value);
-    if (!reading) throw Failure("'read' is 'checkpoint' or 'live'");
+    if (!reading) throw Failure("'read' must be 'checkpoint' or 'live'");
     settings.reading = *reading;
   } else if (name == "statement_timeout") {
     settings.time_limit = statement_timeout_of(value);
@@ -118,7 +118,7 @@ void assign(SessionSettings& settings, const std::string& name, const std::strin
     settings.search_path = search_path_of(value);
   } else if (!changes_nothing(name, value)) {
     throw Failure("Weir does not support this SET of " + name +
-                  "; a session has UTF8 and ISO dates, and can set TimeZone, search_path, statement_timeout and read");
+                  "; a session always uses UTF8 and ISO dates, and can set TimeZone, search_path, statement_timeout and read");
   }
 }
 
@@ -197,7 +197,7 @@ StartupSettings startup_settings(const std::string& startup) {
       assign(start.settings, assignment.name, assignment.value.value_or(""));
     } catch (const Failure& failure) {
       if (assignment.name == "read" || assignment.name == "statement_timeout") throw;
-      start.warnings.push_back("the connection's setting " + assignment.name + " is ignored: " + failure.what());
+      start.warnings.push_back("the connection parameter " + assignment.name + " is ignored: " + failure.what());
     }
   }
   return start;

@@ -41,7 +41,7 @@ std::size_t parameter_number(std::string_view piece) {
   constexpr std::size_t kMostParameters = 65'535;  // the protocol counts them in two bytes
   if (piece.size() < 2 || piece[0] != '$' || piece.find_first_not_of("0123456789", 1) != std::string_view::npos) return 0;
   const std::size_t number = piece.size() > 6 ? kMostParameters + 1 : std::stoul(std::string(piece.substr(1)));
-  if (number > kMostParameters) throw Failure("a statement has at most 65535 parameters");
+  if (number > kMostParameters) throw Failure("a statement can have at most 65535 parameters");
   return number;
 }
 
@@ -113,7 +113,7 @@ std::string with_parameters(std::string_view statement, const std::vector<std::s
     const std::size_t number = parameter_number(piece);
     if (number > literals.size()) throw Failure("there is no value for " + std::string(piece));
     filled += number == 0 ? piece : literals[number - 1];
-    if (filled.size() > kLongestFilled) throw Failure("a query has at most 64 KiB, with its parameters");
+    if (filled.size() > kLongestFilled) throw Failure("the query with its parameters exceeds the limit of 64 KiB");
   }
   return filled;
 }

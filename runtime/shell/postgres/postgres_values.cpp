@@ -41,7 +41,7 @@ constexpr std::uint32_t kNumeric = 1700;
 
 template <class T>
 T required(const std::optional<T>& value) {
-  if (!value) throw Failure("a value has no binary format; ask for text");
+  if (!value) throw Failure("a value cannot be sent in binary format; request text format");
   return *value;
 }
 
@@ -65,13 +65,13 @@ std::string binary_numeric(std::string_view text) {
 /// The other way than binary_numeric().
 std::string text_of_numeric(const std::string& bytes) {
   constexpr std::int64_t kMostGroups = 10;  // of four digits, on either side of the point
-  if (bytes.size() < 8 || bytes.size() != 8 + 2 * PostgresFields(bytes).count()) throw Failure("a parameter is no numeric");
+  if (bytes.size() < 8 || bytes.size() != 8 + 2 * PostgresFields(bytes).count()) throw Failure("a binary parameter is not a valid numeric");
   PostgresFields fields(std::string_view(bytes).substr(2));
   const std::int64_t weight = fields.number(2);
   const std::size_t sign = fields.count();
   const std::size_t scale = fields.count();
   if ((sign != 0 && sign != 0x4000) || std::abs(weight) > kMostGroups || scale > 4 * kMostGroups) {
-    throw Failure("a numeric parameter is finite, and has at most 38 digits");
+    throw Failure("a numeric parameter must be finite and have at most 38 digits");
   }
   std::string digits(static_cast<std::size_t>(4 * std::max<std::int64_t>(-weight, 0)), '0');
   while (!fields.empty()) digits += std::to_string(10'000 + fields.count() % 10'000).substr(1);
@@ -146,7 +146,7 @@ std::string text_of_binary(const std::string& bytes, std::uint32_t type) {
 std::string text_of_binary_array(const std::string& bytes, std::uint32_t element) {
   PostgresFields fields(bytes);
   const std::int64_t dimensions = fields.number(4);
-  if (dimensions != 0 && dimensions != 1) throw Failure("an array parameter has at most one dimension");
+  if (dimensions != 0 && dimensions != 1) throw Failure("an array parameter can have at most one dimension");
   fields.bytes(dimensions == 0 ? 8 : 16);
   std::string text = "{";
   while (!fields.empty()) {
@@ -224,7 +224,8 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
                                                              {kBytea, "BYTES"}};
   const std::optional<std::uint32_t> element = element_type(type);
   const auto found = names.find(element.value_or(type));
-  if (found == names.end()) throw Failure("Weir takes no parameter of the type " + std::to_string(type) + "; send it as text, and CAST it");
+  if (found == names.end())
+    throw Failure("Weir does not support parameters of the type " + std::to_string(type) + "; send it as text, and CAST it");
   const std::string name = found->second + (element ? " ARRAY" : "");
   if (!value) return type == kOpen ? "NULL" : "CAST(NULL AS " + name + ")";
   std::string text = *value;
@@ -232,7 +233,7 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
   if (name == "STRING") return text_literal(text);
   if (!name.ends_with("INT")) return "CAST(" + text_literal(text) + " AS " + name + ")";
   if (text.empty() || text.find_first_not_of("0123456789.", text.size() > 1 && text[0] == '-' ? 1 : 0) != std::string::npos) {
-    throw Failure("a parameter is no plain number: " + text_literal(text));
+    throw Failure("a parameter is not a valid number: " + text_literal(text));
   }
   return type == kInt8 ? "CAST(" + text + " AS BIGINT)" : " " + text + " ";
 }

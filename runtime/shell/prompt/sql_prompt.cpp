@@ -35,11 +35,11 @@ std::optional<cli::Connection> connection_in(const std::vector<std::string>& wor
   cli::Connection connection;
   if (const char* ca = std::getenv("WEIR_CA")) connection.ca = ca;
   for (std::size_t i = 0; i < words.size(); i += 2) {
-    if (i + 1 == words.size()) throw Failure(words[i] + " wants a value");
+    if (i + 1 == words.size()) throw Failure(words[i] + " needs a value");
     if (words[i] == "--node") connection.node = words[i + 1];
     else if (words[i] == "--ca") connection.ca = words[i + 1];
     else if (words[i] == "--token-file") connection.token_file = words[i + 1];
-    else throw Failure("beside --node the prompt takes --ca and --token-file, not " + words[i]);
+    else throw Failure("the prompt accepts only --node, --ca and --token-file, not " + words[i]);
   }
   return connection;
 }
@@ -127,7 +127,7 @@ class Prompt {
   }
 
   void run() {
-    std::cout << "Statements end with a semicolon. Tab completes, Ctrl-C ends a statement, and Ctrl-D the session.\n";
+    std::cout << "End each statement with a semicolon. Tab completes names, Ctrl-C cancels a statement, and Ctrl-D exits.\n";
     std::string input;
     while (true) {
       const LineEditor::Line line = LineEditor::read(input.empty() ? "weir> " : "  ... ");
@@ -177,7 +177,8 @@ class Prompt {
   }
 
   bool run_here(const std::string& statement, const TypedStatement& typed) {
-    if (typed.defines_and_runs) throw Failure("CREATE TABLE ... AS and CREATE MATERIALIZED VIEW are for scripts, not for the prompt");
+    if (typed.defines_and_runs)
+      throw Failure("CREATE TABLE ... AS and CREATE MATERIALIZED VIEW are not supported at the prompt; put them in a script");
     const std::string script = definitions_ + statement + "\n;";
     if (run_in_child([&] { return run_({"prompt", script, machine_time_zone()}); }) != 0) return false;
     if (!typed.defines) return true;

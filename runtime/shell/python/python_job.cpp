@@ -37,7 +37,7 @@ void PythonJob::declare(const Options& options) const {
     const std::string value =
         options.get(option.name, {.help = option.help, .fallback = option.required ? std::nullopt : std::optional(option.value)});
     if (!options.has(option.name) || value == option.value) continue;
-    throw PermanentFailure("a job in Python takes another option only with its file: weir upgrade JOB FILE.py --set " + option.name +
+    throw PermanentFailure("to change an option of a Python job, pass its file too: weir upgrade JOB FILE.py --set " + option.name +
                            "=VALUE");
   }
 }

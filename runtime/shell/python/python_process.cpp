@@ -20,7 +20,7 @@ constexpr int kPythonExitMs = 10'000;  // for close() and the handlers of atexit
 std::array<Descriptor, 2> python_socket_pair() {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-    throw Failure("cannot make a socket for Python: " + std::string(std::strerror(errno)));
+    throw Failure("cannot create a socket for Python: " + std::string(std::strerror(errno)));
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
@@ -65,9 +65,8 @@ PythonProcess::PythonProcess(const std::string& module) {
   const int error = ::posix_spawnp(&process_, pointers[0], &actions, nullptr, pointers.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   if (error == 0) return;
-  throw PermanentFailure(
-      "cannot start Python; name an interpreter that has the package weir by WEIR_PYTHON, or on a node by worker.python. " + words[0] +
-      ": " + std::strerror(error));
+  throw PermanentFailure("cannot start Python; set WEIR_PYTHON, or worker.python on a node, to an interpreter that has the package weir. " +
+                         words[0] + ": " + std::strerror(error));
 }
 
 PythonProcess::~PythonProcess() {

@@ -73,7 +73,7 @@ CheckpointId ClusterViews::cut_of(const Tasks& tasks) {
   if (cut.checkpoint != 0 && complete > cut.checkpoint && cut.age_ms > kOldCutMs) {
     ask_for_cut(any);
     notices_.push_back("the views of " + job_of(any) + " are " + std::to_string(cut.age_ms / 1000) +
-                       " s old, since back pressure has left its later checkpoints unaligned; SET 'read' = 'live' shows the newest rows");
+                       " s old, because backpressure made its later checkpoints unaligned; SET 'read' = 'live' shows the newest rows");
   }
   return cuts_.emplace_back(cut).checkpoint;
 }
@@ -90,18 +90,19 @@ sql::NextPage ClusterViews::pages(const Tasks& tasks, const std::string& view, c
     parallelism = task.parallelism;
     if (parallelism > 0 && reading_ != sql::Reading::Live && outline->cut == 0) {
       ask_for_cut(task);
-      throw ViewUnavailable(job_of(task) + " has completed no aligned checkpoint since it started or was changed, and is asked for one; " +
+      throw ViewUnavailable(job_of(task) +
+                            " has completed no aligned checkpoint since it started or was changed; one has been requested, so " +
                             "try again, or SET 'read' = 'live'");
     }
     questions.push_back({0, 0, task.node, task.job, task.attempt, task.task, view, cut, 0, filter});
   }
   if (questions.size() != parallelism) {
-    throw ViewUnavailable("not all tasks that keep " + view + " answer; " + job_of(tasks.front()) + " restarts, or has ended");
+    throw ViewUnavailable("some tasks that hold " + view + " do not respond; " + job_of(tasks.front()) + " is restarting or has ended");
   }
   return [this, view, questions = std::move(questions)]() mutable -> std::optional<std::string> {
     if (questions.empty()) return std::nullopt;
     Tasks answers = ask_(questions.front());
-    if (answers.empty() || !answers.front().has_page) throw ViewUnavailable("a task that keeps " + view + " has stopped answering");
+    if (answers.empty() || !answers.front().has_page) throw ViewUnavailable("a task that holds " + view + " has stopped responding");
     questions.front().from = answers.front().next;
     if (questions.front().from == 0) questions.pop_front();
     return std::move(answers.front().rows);

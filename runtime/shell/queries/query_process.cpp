@@ -38,7 +38,7 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
     const sql::Dialect dialect = order.from_postgres_client ? sql::Dialect::Postgres : sql::Dialect::Query;
     sql::ViewQuery query(order.sql, cluster.views(order.search_path), {dialect, order.time_zone});
     if (query.reading() == sql::Reading::Checkpoint && !order.has_checkpoints)
-      return failed("this job takes no checkpoints, since it runs without --state-dir; give it that option, or SET 'read' = 'live'");
+      return failed("this job takes no checkpoints, since it runs without --state-dir; pass that option, or SET 'read' = 'live'");
     cluster.set_reading(query.reading().value_or(order.live || !order.has_checkpoints ? sql::Reading::Live : sql::Reading::Checkpoint));
     std::string columns = rows::packed_columns(query.fields());
     std::string rows = order.only_plans ? "" : packed_texts(std::move(query).run());
@@ -50,9 +50,9 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
     const std::string line(whole.substr(0, whole.find('\n')));
     const bool is_partial = std::ranges::any_of(order.survey, [](const wire::TaskViews& task) { return task.job == 0; });
     if (!is_partial || line.find("there is no table or view") == std::string::npos) return failed(line);
-    return {{}, {.error = line + "; a node or task that may keep it does not answer, so try again", .may_succeed_later = true}};
+    return {{}, {.error = line + "; a node or task that may hold it does not respond, so try again", .may_succeed_later = true}};
   } catch (const std::bad_alloc&) {
-    return failed("the query needs more than the 1 GiB of memory that it may have");
+    return failed("the query exceeded its memory limit of 1 GiB");
   } catch (...) {
     return failed(current_exception_text());
   }
@@ -88,7 +88,7 @@ QueryProcess::Outcome QueryProcess::run(const QueryOrder& order, const AskTasks&
     channel.read(1);
     return {std::move(rows), read_message<QueryReport>(channel)};
   } catch (const ConnectionOver&) {
-    throw Failure("the query's process has ended without an answer; the machine may be short of memory");
+    throw Failure("the query process ended without a result; the machine may be out of memory");
   }
 }
 

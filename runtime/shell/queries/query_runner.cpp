@@ -59,7 +59,7 @@ class NodeQueries final : public QueryService {
 
   QueryAnswer answer(const api::QueryRequest& request, int client_socket) override {
     if (!http_places_.try_acquire()) {
-      return QueryError{{"this node has " + std::to_string(kMostHttpQueries) + " queries over HTTP already; try again"},
+      return QueryError{{"this node is already handling " + std::to_string(kMostHttpQueries) + " queries over HTTP; try again"},
                         QueryError::Fault::NotNow};
     }
     QueryOrder order{.sql = request.sql, .live = request.live.value_or(false), .has_checkpoints = usual_ == sql::Reading::Checkpoint};
@@ -81,14 +81,14 @@ class NodeQueries final : public QueryService {
 
 /// Between two attempts its place is free for others.
 Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) {
-  if (order.sql.size() > kLongestQueryBytes) return QueryError{{"a query has at most 64 KiB"}};
+  if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
   const Clock::time_point began = Clock::now();
   while (true) {
     const Clock::time_point turn_by = Clock::now() + client.waits_for_turn;
     while (!places_.try_acquire_for(kLookAtClient)) {
       if (std::optional<QueryError> ended = why_unwanted(client)) return *ended;
       if (Clock::now() < turn_by) continue;
-      return QueryError{{"this node answers " + std::to_string(kQueriesAtOnce) + " queries at once, and does now; try again"},
+      return QueryError{{"this node is already running its limit of " + std::to_string(kQueriesAtOnce) + " concurrent queries; try again"},
                         QueryError::Fault::NotNow};
     }
     auto result = attempt(order, client);
@@ -125,8 +125,7 @@ QueryProcess::Outcome QueryRunner::run_in_process(QueryOrder& order, const Query
   QueryProcess::Outcome outcome = process->run(order, ask_, [&] {
     if (Clock::now() < began + kLookAtClient) return;  // some clients close their half of the connection, and wait
     if (const std::optional<QueryError> ended = why_unwanted(client)) throw QueryEnded(ended->message);
-    if (Clock::now() > began + client.time_limit)
-      throw QueryEnded("the query takes longer than the " + limit_text(client.time_limit) + " that it may");
+    if (Clock::now() > began + client.time_limit) throw QueryEnded("the query exceeded its timeout of " + limit_text(client.time_limit));
   });
   const std::lock_guard lock(mutex_);
   if (Clock::now() < began + kShortQuery && outcome.rows.size() < kSmallResultBytes) idle_.push_back(std::move(process));

@@ -73,7 +73,7 @@ void Preview::run(const api::ScriptRequest& request) {
   try {
     follow(request);
   } catch (const ConnectionOver&) {
-    end("failed", "the preview's process has ended without an answer; it may have needed more than its 1 GiB of memory");
+    end("failed", "the preview process ended without a result; it may have exceeded its memory limit of 1 GiB");
   } catch (...) {
     end("failed", current_exception_text());
   }
@@ -91,7 +91,7 @@ void Preview::follow(const api::ScriptRequest& request) {
   channel.flush();
   for (bool has_plan = false; has_process();) {
     if (!has_plan && Clock::now() > began + kLongestPlanning) return end("failed", kPlanningTooLong);
-    if (Clock::now() > began + kLongestPreview) return end("limit", "a preview runs for 5 minutes at the most");
+    if (Clock::now() > began + kLongestPreview) return end("limit", "the preview reached its time limit of 5 minutes");
     if (!becomes_readable(process.socket(), kLookAtPreview)) continue;
     channel.read_until(Clock::now() + kLongestPlanning);
     channel.read(1);

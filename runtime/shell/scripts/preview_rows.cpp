@@ -46,7 +46,7 @@ void PreviewRows::notice(const std::string& message) {
   const std::lock_guard lock(mutex_);
   if (noticed_.size() == kMostPreviewNotices || !noticed_.insert(message).second) return;
   news_.notices.push_back({message});
-  if (noticed_.size() == kMostPreviewNotices) news_.notices.push_back({"further warnings are left out"});
+  if (noticed_.size() == kMostPreviewNotices) news_.notices.push_back({"further warnings are omitted"});
 }
 
 api::PreviewInfo PreviewRows::take() {

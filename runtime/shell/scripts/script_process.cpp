@@ -54,7 +54,7 @@ class PreviewRun {
     if (!planned.errors.empty()) return;
     std::optional<std::string> failure;
     for (std::size_t i = 0; i < report.graphs.size() && !failure; ++i) failure = run_job(std::move(report.graphs[i]));
-    if (failure && failure->find("std::bad_alloc") != std::string::npos) failure = "the preview needs more than its 1 GiB of memory";
+    if (failure && failure->find("std::bad_alloc") != std::string::npos) failure = "the preview exceeded its memory limit of 1 GiB";
     api::PreviewInfo last = shown_.take();
     last.message = failure ? failure : shown_.limit();
     last.status = failure ? "failed" : last.message ? "limit" : "finished";

@@ -21,7 +21,7 @@ inline constexpr std::size_t kLongestScriptMessage = 64 << 20;  // bytes
 inline constexpr std::chrono::seconds kLongestPlanning{20};     // as long as a node gives a bundle that is submitted
 inline constexpr std::chrono::seconds kLongestPreview{300};     // some windows of a minute close within it
 
-inline constexpr const char* kPlanningTooLong = "planning the script takes longer than the 20 s that it may here";
+inline constexpr const char* kPlanningTooLong = "planning the script exceeded the timeout of 20 s";
 
 /// Returns the exit status, unless it has run a preview: then it ends the process, without waiting for the job's tasks.
 int run_script_process();

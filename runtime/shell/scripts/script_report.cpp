@@ -37,7 +37,7 @@ class ScriptReporter {
     } catch (const sql::ScriptErrors& refused) {
       for (const sql::ScriptErrors::Entry& error : refused.entries()) errors.push_back(placed(error.message, error.begin, error.end));
     } catch (const std::bad_alloc&) {
-      errors.push_back({"planning the script needs more than the 1 GiB of memory that it may have here"});
+      errors.push_back({"planning the script exceeded the memory limit of 1 GiB"});
     } catch (...) {
       errors.push_back({current_exception_text()});
     }
@@ -71,7 +71,7 @@ class ScriptReporter {
       if (request_.options.contains(name) || report_.info.errors.size() == kMostMissing) continue;
       const std::string written = "${" + name + "}";
       const std::size_t at = script_.text.find(written);
-      report_.info.errors.push_back(placed(written + " has no value; give it as an option", at, at + written.size()));
+      report_.info.errors.push_back(placed(written + " has no value; pass it as an option", at, at + written.size()));
     }
   }
 

@@ -28,11 +28,11 @@ Result<api::ScriptRequest, QueryError> completed(api::ScriptRequest request) {
   if (!request.time_zone) request.time_zone = machine_time_zone();
   if (!request.rows) request.rows = kUsualPreviewRows;
   const auto is_beyond = [](std::uint32_t value, std::uint32_t most) { return value == 0 || value > most; };
-  if (request.name->size() > kLongestScriptName) return QueryError{{"name: at most 200 bytes are wanted"}};
-  if (!rows::TimeZone::named(*request.time_zone)) return QueryError{{"time_zone: a name such as UTC or Europe/Dublin is wanted"}};
-  if (is_beyond(*request.rows, kMostPreviewRows)) return QueryError{{"rows: a number from 1 to 10000 is wanted"}};
+  if (request.name->size() > kLongestScriptName) return QueryError{{"name: must be at most 200 bytes long"}};
+  if (!rows::TimeZone::named(*request.time_zone)) return QueryError{{"time_zone: must be a name such as UTC or Europe/Dublin"}};
+  if (is_beyond(*request.rows, kMostPreviewRows)) return QueryError{{"rows: must be a number from 1 to 10000"}};
   if (is_beyond(request.parallelism.value_or(1), kMostShownParallelism))
-    return QueryError{{"parallelism: a number from 1 to " + std::to_string(kMostShownParallelism) + " is wanted"}};
+    return QueryError{{"parallelism: must be a number from 1 to " + std::to_string(kMostShownParallelism)}};
   return request;
 }
 
@@ -49,7 +49,7 @@ api::ScriptInfo planned_in_process(const api::ScriptRequest& request, ScriptUse 
     return api::from_json<api::ScriptInfo>(channel.read_body(kLongestScriptMessage)).or_throw();
   } catch (const ConnectionOver&) {
     if (std::chrono::steady_clock::now() >= deadline) return {.errors = {{kPlanningTooLong}}};
-    return {.errors = {{"the process that plans the script has ended without an answer; the machine may be short of memory"}}};
+    return {.errors = {{"the process that plans the script ended without a result; the machine may be out of memory"}}};
   } catch (...) {
     return {.errors = {{current_exception_text()}}};
   }
@@ -65,7 +65,7 @@ std::string new_preview_id() {
 
 Result<api::ScriptInfo, QueryError> ScriptServer::plan(const api::ScriptRequest& whole, ScriptUse use) {
   if (!places_.try_acquire_for(kWaitsToPlan)) {
-    return QueryError{{"this server plans " + std::to_string(kPlannedAtOnce) + " scripts at once, and does now; try again"},
+    return QueryError{{"this server is already planning its limit of " + std::to_string(kPlannedAtOnce) + " scripts; try again"},
                       QueryError::Fault::NotNow};
   }
   api::ScriptInfo info = planned_in_process(whole, use);
@@ -103,7 +103,7 @@ std::optional<QueryError> ScriptServer::make_room() {
   std::erase_if(previews_, [](const auto& entry) { return entry.second->is_abandoned(); });
   const auto runs = [](const auto& entry) { return entry.second->has_process(); };
   if (std::ranges::count_if(previews_, runs) >= kPreviewsAtOnce) {
-    return QueryError{{"this server runs " + std::to_string(kPreviewsAtOnce) + " previews at once, and does now; try again"},
+    return QueryError{{"this server is already running its limit of " + std::to_string(kPreviewsAtOnce) + " previews; try again"},
                       QueryError::Fault::NotNow};
   }
   if (previews_.size() >= kMostKeptPreviews) previews_.erase(std::ranges::find_if_not(previews_, runs));

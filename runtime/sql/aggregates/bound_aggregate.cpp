@@ -43,11 +43,11 @@ constexpr std::array<AggregateName, 23> kAggregateNames = {{
     {"FIRST_VALUE", AggregateKind::FirstValue},
     {"LAST_VALUE", AggregateKind::LastValue},
     {"SINGLE_VALUE", AggregateKind::SingleValue},
-    {"LISTAGG", AggregateKind::ListAgg, 2, "a text"},
+    {"LISTAGG", AggregateKind::ListAgg, 2, "a string"},
     {"ARRAY_AGG", AggregateKind::ArrayAgg},
     {"COLLECT", AggregateKind::Collect},
     {"JSON_ARRAYAGG", AggregateKind::JsonArray},
-    {"JSON_OBJECTAGG", AggregateKind::JsonObject, 2, "a text as its key"},
+    {"JSON_OBJECTAGG", AggregateKind::JsonObject, 2, "a string as its key"},
     {"PERCENTILE", AggregateKind::Percentile, 3, "a number"},
 }};
 
@@ -138,7 +138,8 @@ class AggregateBinder {
                                       std::to_string(written_.size()));
     }
     for (const syntax::Expr& argument : written_) {
-      if (!argument.label.text.empty()) throw SqlError(argument.label.place, "the arguments of " + call_.text + " have no names");
+      if (!argument.label.text.empty())
+        throw SqlError(argument.label.place, "the arguments of " + call_.text + " cannot be passed by name");
     }
   }
 
@@ -165,7 +166,7 @@ class AggregateBinder {
 
   void take_separator(BoundAggregate& bound) const {
     const Expression& separator = bound.arguments.back();
-    if (!separator.is_constant() || separator.is_null() || !separator.type().is_text()) fail(1, "takes a constant text as its separator");
+    if (!separator.is_constant() || separator.is_null() || !separator.type().is_text()) fail(1, "takes a string literal as its separator");
     bound.call.separator = separator.value().text().view();
     bound.arguments.pop_back();
   }
@@ -174,7 +175,7 @@ class AggregateBinder {
     const rows::DataType real = rows::DataType::of(rows::TypeId::Double);
     const Expression given = bound.arguments[1];
     const bool is_array = given.type().id == rows::TypeId::Array;
-    const std::string wanted = "takes a constant from 0 to 1, or an array of such";
+    const std::string wanted = "takes a constant from 0 to 1, or an array of such constants";
     if (!given.is_constant() || given.is_null() || !(is_array ? given.type().element() : given.type()).is_number()) fail(1, wanted);
     if (is_array) bound.call.type = rows::DataType::array(real.or_null()).or_null();
     const Expression fractions = rows::cast_to(given, bound.call.type, context_.session);
@@ -246,7 +247,7 @@ BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bi
 
 BoundAggregate aggregate_of(AggregateKind kind, Expressions arguments, const Place& place) {
   const std::optional<rows::DataType> type = rows::aggregate_type(kind, arguments.empty() ? rows::DataType() : arguments.front().type());
-  WEIR_CHECK(type.has_value(), "an aggregate does not take its argument:", place.where());
+  WEIR_CHECK(type.has_value(), "an aggregate is called with an argument of the wrong type:", place.where());
   const bool keeps_nulls = kind == AggregateKind::SingleValue || kind == AggregateKind::ArrayAgg;
   return {{.kind = kind, .type = *type, .keeps_nulls = keeps_nulls, .where = place.where()}, std::move(arguments)};
 }

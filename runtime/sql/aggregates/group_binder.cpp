@@ -97,7 +97,7 @@ class GroupBinder {
     }
     request_.sets = grouping_sets_of(items, [&](const syntax::Expr& key) {
       if (key.kind == syntax::Expr::Kind::Call && is_group_window(key.text)) {
-        throw SqlError(key.place, "a window stands in GROUP BY by itself, not within a grouping set");
+        throw SqlError(key.place, "a group window cannot be part of a grouping set; list it directly in GROUP BY");
       }
       return number_of(binder_.bind(key, rows_, "GROUP BY"));
     });
@@ -135,7 +135,7 @@ class GroupBinder {
     const std::string_view property = window_property_of(call.text);
     if (property == "PROCTIME") return bind_call("PROCTIME", {}, call.place, binder_.context());
     if (property == "ROWTIME" && request_.windowing->shape.time == TimeKind::Processing) {
-      throw SqlError(call.place, "a window by processing time has no event time; use " + function + "_PROCTIME");
+      throw SqlError(call.place, "a processing-time window has no event time; use " + function + "_PROCTIME");
     }
     return plan_.bounds[property == "START" ? 0 : property == "END" ? 1 : 2];
   }
@@ -158,7 +158,7 @@ class GroupBinder {
     std::vector<std::int64_t> bits(request_.sets.size());
     for (const syntax::Expr& argument : call.arguments) {
       const auto key = key_numbers_.find(binder_.bind(argument, rows_, call.text));
-      if (key == key_numbers_.end()) throw SqlError(argument.place, call.text + " takes keys of GROUP BY, and this is none");
+      if (key == key_numbers_.end()) throw SqlError(argument.place, call.text + " takes only expressions that are in GROUP BY");
       for (std::size_t set = 0; set < bits.size(); ++set) {
         bits[set] = 2 * bits[set] + (std::ranges::binary_search(request_.sets[set], key->second) ? 0 : 1);
       }

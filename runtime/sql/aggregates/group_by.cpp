@@ -55,7 +55,7 @@ Facts group_facts(const Relation& input, const GroupBy::Spec& spec, const Place&
     return facts;
   }
   facts.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
-  const std::string cause = spec.keys.empty() ? "an aggregate of all rows" : "GROUP BY " + input.text_of(spec.keys);
+  const std::string cause = spec.keys.empty() ? "a global aggregate" : "GROUP BY " + input.text_of(spec.keys);
   facts.why_changes = spec.calls.empty() ? input.facts().why_changes : cause + ", " + place.where();
   return facts;
 }
@@ -134,10 +134,11 @@ std::string GroupBy::grouping_text() const {
 Description GroupBy::describe() const {
   std::string calls;
   for (const BoundAggregate& call : spec_.calls) calls += (calls.empty() ? "" : ", ") + call.text(input());
-  Description description{(calls.empty() ? "distinct" : calls) + grouping_text()};
+  const std::string verb = spec_.windowing ? "window aggregate " : "aggregate ";
+  Description description{(calls.empty() ? "distinct" : verb + calls) + grouping_text()};
 
   std::string per = input().text_of(spec_.keys);
-  std::string until = spec_.time_to_live ? "until " + duration_text(spec_.time_to_live->count()) + " after the group's last row" : "";
+  std::string until = spec_.time_to_live ? "until " + duration_text(spec_.time_to_live->count()) + " after the group's last update" : "";
   if (spec_.windowing) {
     const rows::Windows::Kind kind = spec_.windowing->windows().kind;
     const bool has_slices = kind == rows::Windows::Kind::Hop || kind == rows::Windows::Kind::Cumulate;

@@ -14,7 +14,7 @@ constexpr std::int64_t kLongestWindowMs = std::int64_t{1} << 50U;  // 35,000 yea
 std::int64_t bind_window_interval(const syntax::Expr& interval, const std::string& what, const QueryBinder& binder) {
   const Expression bound = bind_constant(interval, binder.context(), what);
   if (bound.type().id == rows::TypeId::IntervalMonths) {
-    throw SqlError(interval.place, what + " cannot be in months or years, whose lengths differ; give it in days");
+    throw SqlError(interval.place, what + " cannot be in months or years, whose lengths vary; specify it in days");
   }
   if (bound.type().id != rows::TypeId::IntervalMillis || bound.is_null()) {
     throw SqlError(interval.place, what + " must be an interval, such as INTERVAL '10' MINUTE");
@@ -96,7 +96,7 @@ WindowShape bind_window_shape(std::string_view function, std::span<const syntax:
   const auto length = [&](const std::string& word) {
     const std::string what = "the " + word + " of " + std::string(function);
     const std::int64_t ms = bind_window_interval(intervals[next++], what, binder);
-    if (ms <= 0) throw SqlError(intervals[next - 1].place, what + " must be more than 0");
+    if (ms <= 0) throw SqlError(intervals[next - 1].place, what + " must be greater than 0");
     return ms;
   };
   WindowShape shape;
@@ -117,16 +117,20 @@ Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block
   if (!type.is_timestamp()) throw SqlError(place, "a window needs a TIMESTAMP or a TIMESTAMP_LTZ, not " + to_text(type.or_null()));
   const bool batch = binder.settings().batch;
   if (shape.time == TimeKind::None && !batch) {
-    throw SqlError(place, "a window needs a time attribute, and " + block.relation->text_of(time) +
-                              " is none: name a column with a WATERMARK or of PROCTIME(), which has not passed a regular join or GROUP BY");
+    throw SqlError(
+        place,
+        "a window needs a time attribute, and " + block.relation->text_of(time) +
+            " is not one: use a column that has a WATERMARK or is PROCTIME(), and has not passed through a regular join or GROUP BY");
   }
   shape.local = type.id == rows::TypeId::TimestampLtz;
   Windowing windowing{.shape = shape, .batch = batch, .zone = shape.local ? binder.session().zone : rows::TimeZone()};
   if (shape.time == TimeKind::Processing) {
     const Facts& facts = block.relation->facts();
     if (facts.appends()) return windowing;
-    throw SqlError(place, "a window by processing time cannot find the window of a row that is taken back, and these rows change (" +
-                              facts.why_changes + ")");
+    throw SqlError(
+        place,
+        "a processing-time window needs append-only input, because it cannot find the window of a retracted row; this input is updating (" +
+            facts.why_changes + ")");
   }
   const bool is_fine = type.precision > rows::kMillisPrecision;
   const Expression in_ms = is_fine ? rows::cast_to(time, rows::DataType::of(type.id, rows::kMillisPrecision), binder.session()) : time;

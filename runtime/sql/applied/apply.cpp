@@ -129,7 +129,7 @@ ColumnList kept_by(const TableFunction& function, const Relation& input, const C
 RelationPtr applied(const RelationPtr& input, ColumnList keys, TableFunction function, const Place& place) {
   const bool takes_changes = function.deterministic && !function.by_key && function.gives != Gives::OwnRows;
   if (!input->facts().appends() && !takes_changes) {
-    throw SqlError(place, function.name + " needs rows that only append, but these change (" + input->facts().why_changes + ")");
+    throw SqlError(place, function.name + " needs append-only input, but this input is updating (" + input->facts().why_changes + ")");
   }
   Relations inputs = std::exchange(function.tables, {});
   inputs.insert(inputs.begin(), input);

@@ -61,7 +61,8 @@ void FunctionCall::takes(const std::vector<std::string>& parameters) {
     }
     const std::string& parameter = label.empty() ? parameters[position] : *named;
     ++position;
-    if (!arguments_.emplace(parameter, &given).second) throw SqlError(given.place, name() + " has its '" + parameter + "' already");
+    if (!arguments_.emplace(parameter, &given).second)
+      throw SqlError(given.place, name() + " is given its argument '" + parameter + "' twice");
   }
 }
 
@@ -72,7 +73,7 @@ const syntax::Expr* FunctionCall::argument(const std::string& parameter) const {
 
 const syntax::Expr& FunctionCall::required(const std::string& parameter) const {
   const syntax::Expr* given = argument(parameter);
-  if (given == nullptr) throw SqlError(place(), name() + " lacks its argument '" + parameter + "'");
+  if (given == nullptr) throw SqlError(place(), name() + " is missing its argument '" + parameter + "'");
   return *given;
 }
 
@@ -125,12 +126,12 @@ std::optional<double> FunctionCall::number(const std::string& parameter) const {
 
 std::optional<std::int64_t> FunctionCall::integer(const std::string& parameter) const {
   const auto value =
-      constant_as(parameter, rows::TypeId::BigInt, [](const rows::DataType& type) { return type.is_integer(); }, "a whole number");
+      constant_as(parameter, rows::TypeId::BigInt, [](const rows::DataType& type) { return type.is_integer(); }, "an integer");
   return value ? std::optional(static_cast<std::int64_t>(value->integer())) : std::nullopt;
 }
 
 std::optional<std::string> FunctionCall::text(const std::string& parameter) const {
-  const auto value = constant_as(parameter, rows::TypeId::VarChar, [](const rows::DataType& type) { return type.is_text(); }, "a text");
+  const auto value = constant_as(parameter, rows::TypeId::VarChar, [](const rows::DataType& type) { return type.is_text(); }, "a string");
   return value ? std::optional(std::string(value->text().view())) : std::nullopt;
 }
 
@@ -143,7 +144,7 @@ std::optional<bool> FunctionCall::flag(const std::string& parameter) const {
 RelationPtr FunctionCall::apply(TableFunction function) {
   using Gives = TableFunction::Gives;
   if (!function.by_key && !from_.partition_by.empty()) {
-    throw SqlError(from_.partition_by.front().place, name() + " keeps nothing by key, so it takes no PARTITION BY");
+    throw SqlError(from_.partition_by.front().place, name() + " has no keyed state, so it does not take PARTITION BY");
   }
   const rows::Fields adds = function.adds;
   const Gives gives = function.gives;

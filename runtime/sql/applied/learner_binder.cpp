@@ -26,8 +26,8 @@ ColumnList columns_read_as(FunctionCall& call, const std::string& parameter, Rea
     if (type.id == TypeId::Boolean || (type.is_text() && reads != Reads::Number) || (type.is_integer() && reads == Reads::Id)) return type;
     if (type.is_number() && reads != Reads::Id) return DataType::of(TypeId::Double);
     const char* wanted = reads == Reads::Number ? "numbers and booleans"
-                         : reads == Reads::Id   ? "texts, integers and booleans"
-                                                : "numbers, booleans and texts";
+                         : reads == Reads::Id   ? "strings, integers and booleans"
+                                                : "numbers, booleans and strings";
     throw SqlError(place, "'" + parameter + "' of " + call.name() + " takes " + wanted + "; found " + rows::to_text(type.or_null()));
   });
 }

@@ -13,8 +13,8 @@ namespace {
 void refuse_repeated_model_columns(const std::vector<syntax::Column>& columns) {
   std::set<std::string> names;
   for (const syntax::Column& column : columns) {
-    if (!names.insert(column.name.text).second) throw SqlError(column.name.place, "the model has such a column already");
-    if (column.kind == syntax::Column::Kind::Computed) throw SqlError(column.name.place, "a model has no computed columns");
+    if (!names.insert(column.name.text).second) throw SqlError(column.name.place, "the model already has a column of this name");
+    if (column.kind == syntax::Column::Kind::Computed) throw SqlError(column.name.place, "a model cannot have computed columns");
   }
 }
 
@@ -22,13 +22,14 @@ void add_model_output(const syntax::Column& column, rows::PredictSpec& spec) {
   const rows::Field field{column.name.text, type_of(column.type)};
   if (column.kind == syntax::Column::Kind::Metadata) {
     if (column.metadata_key.text != "version" || !field.type.is_text() || spec.version_column)
-      throw SqlError(column.name.place, "a model has one column of metadata: name STRING METADATA FROM 'version'");
+      throw SqlError(column.name.place, "a model can have only this metadata column: name STRING METADATA FROM 'version'");
     spec.version_column = spec.outputs.size();
     return;
   }
   if (!rows::model_column_of(field)) {
-    throw SqlError(column.name.place, "a model gives BOOLEAN, integers, FLOAT, DOUBLE, STRING, an ARRAY of these or a MAP by class, not " +
-                                          to_text(field.type));
+    throw SqlError(column.name.place,
+                   "an output of a model must be BOOLEAN, an integer, FLOAT, DOUBLE, STRING, an ARRAY of these or a MAP by class, not " +
+                       to_text(field.type));
   }
   if (!field.type.nullable) throw SqlError(column.name.place, "an output of a model cannot be NOT NULL, since a row may go unscored");
   spec.outputs.push_back(field);
@@ -40,7 +41,7 @@ ModelOptions read_model_options(const rows::TableOptions& given) {
   if (const auto provider = given.choice("provider", {"onnx", "xgboost"}))
     options.format = *provider == 0 ? ModelFormat::Onnx : ModelFormat::Xgboost;
   if (options.path.empty()) throw rows::TableError({.option = "path"}, "the model needs the option 'path', which names its file");
-  if (options.path.find("://") != std::string::npos) given.refuse("path", "must name a file of the machines that run the job, not a URL");
+  if (options.path.find("://") != std::string::npos) given.refuse("path", "must name a file on the machines that run the job, not a URL");
   options.version = given.integer("version", 1, INT64_MAX).value_or(options.version);
   if (const auto nulls = given.choice("nulls", {"skip", "missing"})) options.nulls = *nulls == 0 ? ModelNulls::Skip : ModelNulls::Missing;
   options.tolerance = given.real("shadow.tolerance").value_or(options.tolerance);
@@ -74,7 +75,7 @@ rows::DataType model_input_type(const rows::DataType& type, const Place& place) 
   const rows::DataType& value = is_array ? type.element() : type;
   const rows::DataType taken = value.id == rows::TypeId::Decimal ? rows::DataType::of(rows::TypeId::Double) : value.or_null();
   if (taken.is_nested() || !rows::model_column_of({"", taken}))
-    throw SqlError(place, "a model takes BOOLEAN, numbers, STRING and an ARRAY of these, not " + to_text(type.or_null()));
+    throw SqlError(place, "an input of a model must be BOOLEAN, a number, STRING or an ARRAY of these, not " + to_text(type.or_null()));
   return is_array ? rows::DataType::array(taken) : taken;
 }
 
@@ -83,11 +84,12 @@ rows::PredictSpec spec_of_model(const CatalogEntry& model) {
   refuse_repeated_model_columns(model.table.columns);
   rows::PredictSpec spec;
   for (const syntax::Column& column : model.model_inputs) {
-    if (column.kind != syntax::Column::Kind::Physical) throw SqlError(column.name.place, "an input of a model is no metadata");
+    if (column.kind != syntax::Column::Kind::Physical)
+      throw SqlError(column.name.place, "an input of a model cannot be a computed or metadata column");
     spec.inputs.push_back({column.name.text, model_input_type(type_of(column.type), column.name.place)});
   }
   for (const syntax::Column& column : model.table.columns) add_model_output(column, spec);
-  if (spec.outputs.empty()) throw SqlError(model.name.place, "the model needs its OUTPUT, such as OUTPUT (prediction DOUBLE)");
+  if (spec.outputs.empty()) throw SqlError(model.name.place, "the model needs an OUTPUT clause, such as OUTPUT (prediction DOUBLE)");
   spec.options = options_of_model(model);
   if (model.model_commands) spec.options.commands = *model.model_commands;
   return spec;

@@ -59,7 +59,7 @@ ColumnList bind_model_inputs(FunctionCall& call, rows::Fields& inputs) {
 RelationPtr bind_model_versions(FunctionCall& call, const RelationPtr& table) {
   const Place& place = call.required("versions").place;
   if (!table->facts().appends())
-    throw SqlError(place, "versions must be rows that only append, but these change (" + table->facts().why_changes + ")");
+    throw SqlError(place, "the table of versions must be append-only, but it is updating (" + table->facts().why_changes + ")");
   const std::vector<std::string> names = {"version", "path", "model", "action"};
   Expressions values;
   for (const std::string& name : names) {
@@ -104,11 +104,12 @@ RelationPtr bind_ml_predict(FunctionCall& call) {
                          .identity = clause_of("", model->table.options) + clause_of(";", model->table.columns),
                          .arguments = {},
                          .adds = columns_added_by(*model, call.input()),
-                         .state = StateNote{"the model's versions", "until three later ones have served"}};
+                         .state = StateNote{"the model's versions", "until three newer versions have served"}};
   function.arguments = bind_model_inputs(call, spec.inputs);
   for (const rows::Field& input : spec.inputs) function.identity += ";" + input.name + " " + to_text(input.type);
   if (call.constant("config"))
-    call.binder().notice(call.required("config").place, "CONFIG tunes calls to a server; the model runs in the process, so it is ignored");
+    call.binder().notice(call.required("config").place,
+                         "CONFIG is ignored: it tunes calls to a model server, and this model runs in the job's process");
   if (const RelationPtr versions = call.table("versions")) {
     function.tables = {bind_model_versions(call, versions)};
     function.tables_are_versions = true;

@@ -23,7 +23,7 @@ std::shared_ptr<rows::PythonHost> python_host_of(FunctionCall& call) {
   const auto& connectors = call.binder().connectors().by_name;
   const auto found = connectors.find("python");
   const auto* connector = found == connectors.end() ? nullptr : dynamic_cast<const rows::PythonConnector*>(found->second.get());
-  if (connector == nullptr) throw SqlError(call.place(), "PYTHON calls a function of a job that is written in Python");
+  if (connector == nullptr) throw SqlError(call.place(), "PYTHON is available only in a job that is written in Python");
   return connector->functions();
 }
 

@@ -52,7 +52,7 @@ Expression Grouping::of_groups(const Expression& value, const Place& place) cons
     if (part.is_constant()) return part;
     if (const auto key = keys.find(part); key != keys.end()) return key->second;
     if (!part.is_column() || part.index() >= kOuterColumns) return std::nullopt;
-    throw SqlError(place, "'" + std::string(part.name()) + "' has many values in a group: add it to GROUP BY, or put it into an aggregate");
+    throw SqlError(place, "'" + std::string(part.name()) + "' must appear in GROUP BY or be used in an aggregate function");
   });
 }
 
@@ -77,10 +77,10 @@ ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
   const bool own_table = path.size() > 1 && !block_.scope.star({path.front()}).empty();
   if (const std::optional<Scope::Found> found = find_in_block(block_, path)) {
     if (found->by_inner_table) {
-      binder_.notice(path.front().place, "'" + path.front().text + "' is a table within a subquery, which Flink would not find here");
+      binder_.notice(path.front().place, "'" + path.front().text + "' is a table inside a subquery; Flink would not resolve it here");
     }
     if (!rules_.takes_outer && has_outer_columns(found->column->value)) {
-      throw SqlError(syntax::place_of(path), "Weir cannot yet use a column of an enclosing query in " + std::string(rules_.clause));
+      throw SqlError(syntax::place_of(path), "Weir does not support a correlated column in " + std::string(rules_.clause));
     }
     return {found->column->value, found->names};
   }
@@ -106,7 +106,7 @@ std::optional<ExpressionScope::Resolved> BlockScope::resolve_in(const Block* blo
     if (!resolved) return std::nullopt;
     resolved->value = imported_into(*block, resolved->value, place);
   }
-  if (has_outer_columns(resolved->value)) throw SqlError(place, "Weir cannot yet use this value of an enclosing query in a subquery");
+  if (has_outer_columns(resolved->value)) throw SqlError(place, "Weir does not support this correlated value in a subquery");
   if (block->grouping != nullptr) resolved->value = block->grouping->of_groups(resolved->value, place);
   return resolved;
 }
@@ -137,7 +137,8 @@ std::optional<Expression> BlockScope::intercept(const syntax::Expr& expression) 
   }
   if (is_call_of_group(expression)) {
     if (block_.grouping != nullptr && block_.grouping->calls.contains(&expression)) return block_.grouping->calls.at(&expression);
-    throw SqlError(expression.place, expression.text + " looks at a group of rows, and is not allowed in " + std::string(rules_.clause));
+    throw SqlError(expression.place,
+                   expression.text + " is an aggregate or group function, which is not allowed in " + std::string(rules_.clause));
   }
   if (rules_.subqueries != nullptr && rules_.subqueries->contains(&expression)) return rules_.subqueries->at(&expression);
   if (is_subquery(expression)) return bind_subquery_value(binder_, expression, block_);

@@ -29,9 +29,7 @@ struct Grouping {
 class OuterColumnsWanted final : public SqlError {
  public:
   OuterColumnsWanted(const Place& place, std::string_view clause, const Block* block, ColumnList wanted)
-      : SqlError(place, "Weir cannot yet use a column of an enclosing query in " + std::string(clause)),
-        outer(block),
-        columns(std::move(wanted)) {}
+      : SqlError(place, "Weir does not support a correlated column in " + std::string(clause)), outer(block), columns(std::move(wanted)) {}
 
   const Block* outer;
   ColumnList columns;  // of its relation, ascending

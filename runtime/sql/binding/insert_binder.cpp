@@ -121,10 +121,10 @@ class InsertBinder {
     const rows::Field& target = declared_[column];
     const std::string what = "column '" + target.name + "' of " + name_;
     if (value.type().is_number() && target.type.is_text()) {
-      binder_.notice(place, "a number goes into " + what + " as text, which Flink would refuse");
+      binder_.notice(place, "a number goes into " + what + " as a string, which Flink would reject");
     } else if (!rows::casts_implicitly(value.type(), target.type)) {
       throw SqlError(place, what + " is " + rows::to_text(target.type.or_null()) + ", but gets " + rows::to_text(value.type().or_null()) +
-                                "; INSERT goes by position" +
+                                "; INSERT matches columns by position" +
                                 (rows::casts_explicitly(value.type(), target.type) ? ", and needs a CAST here" : ""));
     }
     const Expression declared = converted(value, target.type, place);
@@ -156,7 +156,7 @@ std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBi
   const ExpressionContext& context = binder.context();
   const CatalogEntryPtr entry = context.catalog->table(insert.name, context.database);
   if (entry->kind != CatalogEntry::Kind::Table) throw SqlError(place, entry->short_name() + " is a view, and cannot be written");
-  if (insert.overwrite) throw SqlError(insert.place, "Weir has no INSERT OVERWRITE; a run adds to what a table has");
+  if (insert.overwrite) throw SqlError(insert.place, "Weir does not support INSERT OVERWRITE; a job only adds to a table");
   const auto table = written_table(named.open({entry, insert.hints, place}, context), binder.settings(), place);
   return std::make_shared<Sink>(InsertBinder(insert, binder, *table).bind(), table, place);
 }
@@ -166,7 +166,9 @@ std::shared_ptr<const Sink> bind_kept(const CatalogEntryPtr& view, QueryBinder& 
   rows::TableSpec spec{.name = view->name.text, .columns = {}};
   for (const Attribute& column : rows->columns()) {
     if (column.time == TimeKind::Processing) {
-      throw SqlError(view->name.place, "'" + column.name + "' is processing time, which a materialized view cannot keep; leave it out");
+      throw SqlError(
+          view->name.place,
+          "'" + column.name + "' is a processing-time attribute, which a materialized view cannot store; remove it from the query");
     }
     spec.columns.push_back({column.name, column.type});
   }

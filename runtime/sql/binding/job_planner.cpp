@@ -133,7 +133,7 @@ void JobPlanner::add_view(const CatalogEntryPtr& view, const Catalog& catalog, c
     return written.table().is_view && written.name() == view->name.text;
   };
   if (std::ranges::any_of(parts_->plan.sinks, has_its_name)) {
-    throw SqlError(view->name.place, "the job keeps a materialized view '" + view->name.text + "' already");
+    throw SqlError(view->name.place, "the job already has a materialized view '" + view->name.text + "'");
   }
   NamedRelations named(parts_->connectors, parts_->plan.owners);
   QueryBinder binder(catalog, settings, named, parts_->notices);

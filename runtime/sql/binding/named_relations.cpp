@@ -38,7 +38,7 @@ ColumnList stored_numbers(const rows::TableSpec& spec, const std::vector<syntax:
   ColumnList numbers;
   for (const syntax::Name& name : names) {
     const auto found = std::ranges::find(spec.columns, name.text, &rows::TableColumn::name);
-    if (found == spec.columns.end()) throw SqlError(name.place, "'" + name.text + "' is computed, and cannot be a part of a key");
+    if (found == spec.columns.end()) throw SqlError(name.place, "'" + name.text + "' is a computed column, and cannot be part of a key");
     numbers.push_back(static_cast<std::uint32_t>(found - spec.columns.begin()));
   }
   return numbers;
@@ -151,7 +151,7 @@ TableColumns bind_table_columns(const CatalogEntry& table, const Expressions& st
   const auto named = std::ranges::find_if(columns, [&](const syntax::Column& column) { return column.name.text == watermark.column.text; });
   bound.time = static_cast<std::size_t>(named - columns.begin());
   const Expression& time = bound.values.at(*bound.time);
-  if (time.is_call("PROCTIME")) throw SqlError(watermark.column.place, "a column of processing time cannot have a watermark");
+  if (time.is_call("PROCTIME")) throw SqlError(watermark.column.place, "a processing-time attribute cannot have a watermark");
   check_time_type(time.type(), "the column of a watermark", watermark.column.place);
   bound.watermark = bind_expression(watermark.value, scope, context);
   check_time_type(bound.watermark.type(), "a watermark", watermark.value.place);
@@ -202,7 +202,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
     table->table.fail(error, use.place);
   }
   if (settings.batch && !table->reading.bounded) {
-    throw SqlError(use.place, use.table->short_name() + " has no end, and 'execution.runtime-mode' = 'batch' needs one");
+    throw SqlError(use.place, use.table->short_name() + " is unbounded, but 'execution.runtime-mode' = 'batch' needs bounded input");
   }
   table->batch = settings.batch;
   if (!table->reading.idle_timeout && settings.idle_timeout) table->reading.idle_timeout = *settings.idle_timeout;

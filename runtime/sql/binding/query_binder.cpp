@@ -39,8 +39,8 @@ std::string count_of_columns(std::size_t count) { return std::to_string(count) +
 std::vector<std::string> renamed(std::vector<std::string> names, const std::vector<syntax::Name>& given) {
   if (given.empty()) return names;
   if (given.size() != names.size()) {
-    throw SqlError(syntax::place_of(given), "these are names for " + count_of_columns(given.size()) + ", but there " +
-                                                (names.size() == 1 ? "is 1" : "are " + std::to_string(names.size())));
+    throw SqlError(syntax::place_of(given),
+                   "this list names " + count_of_columns(given.size()) + ", but the table has " + std::to_string(names.size()));
   }
   for (std::size_t i = 0; i < given.size(); ++i) names[i] = given[i].text;
   return names;
@@ -48,7 +48,7 @@ std::vector<std::string> renamed(std::vector<std::string> names, const std::vect
 
 /// With its values for columns, and no others.
 RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>& names, const Place& place) {
-  if (query.is_correlated()) throw SqlError(place, "Weir cannot yet use a column of an enclosing query in this part of a subquery");
+  if (query.is_correlated()) throw SqlError(place, "Weir does not support a correlated column in this part of a subquery");
   const BoundQuery whole = BoundQuery::of(query.relation);
   if (names.empty() && whole.values == query.values && whole.names == query.names) return query.relation;
   return projected(query.relation, query.values, renamed(query.names, names), place);
@@ -182,7 +182,7 @@ BoundQuery QueryBinder::bind_values(const syntax::Query& query) {
     }
     Expressions& values = listed.emplace_back();
     for (const syntax::Expr& cell : row) {
-      if (any_part(cell, is_subquery)) throw SqlError(cell.place, "Weir cannot yet use a subquery in VALUES; write SELECT ... UNION ALL");
+      if (any_part(cell, is_subquery)) throw SqlError(cell.place, "Weir does not support a subquery in VALUES; write SELECT ... UNION ALL");
       const std::size_t column = values.size();
       values.push_back(bind(cell, nothing, "VALUES"));
       if (column == fields.size()) fields.push_back({"EXPR$" + std::to_string(column), values.back().type()});
@@ -205,7 +205,7 @@ BoundQuery QueryBinder::bind_set(const syntax::Query& query, const Block* outer)
     const Relation& bound = *inputs.emplace_back(as_relation(bind_any(input, outer), {}, input.place));
     if (inputs.size() == 1) fields = bound.fields();
     if (bound.width() != fields.size()) {
-      throw SqlError(input.place, "this part of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " +
+      throw SqlError(input.place, "this input of " + verb + " has " + count_of_columns(bound.width()) + ", and the first has " +
                                       std::to_string(fields.size()));
     }
     for (std::size_t i = 0; i < fields.size(); ++i) {
@@ -240,7 +240,7 @@ Scope QueryBinder::scope_of(const syntax::From& from, const Expressions& values,
 Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
   switch (from.kind) {
     case FromKind::Table:
-      if (from.as_of) throw SqlError(from.as_of->place, "FOR SYSTEM_TIME AS OF belongs to the right side of a join");
+      if (from.as_of) throw SqlError(from.as_of->place, "FOR SYSTEM_TIME AS OF is allowed only on the right side of a join");
       return bind_table(from, outer);
     case FromKind::Subquery: return named_block(from, as_relation(bind_any(*from.query, outer), {}, from.query->place), outer);
     case FromKind::Join: {
@@ -261,8 +261,8 @@ Block QueryBinder::bind_from(const syntax::From& from, const Block* outer) {
     case FromKind::Unnest: return bind_unnest(from, {one_row(from.place), {}, outer}, nullptr);
     case FromKind::Function: break;
   }
-  throw SqlError(from.call.place,
-                 "Weir has no table function " + from.call.text + " of values; it has UNNEST, and functions that take a table");
+  throw SqlError(from.call.place, "Weir does not support the table function " + from.call.text +
+                                      " with scalar arguments; it supports UNNEST, and functions that take a table");
 }
 
 Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
@@ -271,7 +271,7 @@ Block QueryBinder::bind_table(const syntax::From& from, const Block* outer) {
   const CatalogEntryPtr entry = relation == nullptr ? catalog_.table(from.path, context_.database) : nullptr;
   const bool is_table = entry != nullptr && entry->kind == CatalogEntry::Kind::Table;
   if (!is_table && !from.hints.empty()) {
-    throw SqlError(from.hints.front().name.place, syntax::text_of(from.path) + " is a view, and only a table takes a hint");
+    throw SqlError(from.hints.front().name.place, syntax::text_of(from.path) + " is a view, and only a table can have a hint");
   }
   const Meanwhile without_hint(settings_.state_ttl, script_ttl_);
   if (entry != nullptr) relation = is_table ? named_.table({entry, from.hints, place}, settings_, context_) : bind_view(entry);
@@ -309,10 +309,10 @@ RelationPtr QueryBinder::bind_view(const CatalogEntryPtr& view) {
 Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const syntax::From* join) {
   const syntax::JoinKind kind = join == nullptr ? syntax::JoinKind::Cross : join->join;
   if (kind == syntax::JoinKind::Right || kind == syntax::JoinKind::Full) {
-    throw SqlError(join->place, "UNNEST depends on the left side's row, so it takes no RIGHT or FULL JOIN");
+    throw SqlError(join->place, "UNNEST depends on the left side's row, so it cannot be used in a RIGHT or FULL JOIN");
   }
   if (join != nullptr && (join->natural || !join->using_columns.empty()))
-    throw SqlError(join->place, "UNNEST is joined by ON, or by nothing");
+    throw SqlError(join->place, "a join with UNNEST cannot have USING or NATURAL; write ON");
   if (from.call.arguments.size() != 1) throw SqlError(from.call.place, "UNNEST takes one ARRAY, MAP or MULTISET");
   const syntax::Expr& argument = from.call.arguments.front();
   const Expression list = bind(argument, left, "UNNEST");
@@ -334,7 +334,7 @@ Block QueryBinder::bind_unnest(const syntax::From& from, Block left, const synta
   block.scope = Scope::joined(left.scope, scope_of(from, values, names), width, block.relation->columns(), from.place);
   if (join == nullptr || !join->on) return block;
   if (clause.keeps_empty && any_part(*join->on, is_subquery))
-    throw SqlError(join->on->place, "Weir has no subqueries in the ON of a LEFT JOIN with UNNEST");
+    throw SqlError(join->on->place, "Weir does not support subqueries in the ON clause of a LEFT JOIN with UNNEST");
   clause.condition = bind_condition(*join->on, block, "ON");
   block.relation =
       clause.keeps_empty ? unnested(listed.relation, clause, from.place) : filtered(block.relation, *clause.condition, join->on->place);

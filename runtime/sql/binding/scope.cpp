@@ -28,7 +28,8 @@ const NamedColumn* only_column(const Scope& scope, const syntax::Name& name, con
     if (!matches(column)) continue;
     if (found != nullptr) {
       const auto full = [](const NamedColumn& one) { return (one.table.empty() ? "" : one.table.back() + ".") + one.name; };
-      throw SqlError(name.place, "'" + name.text + "' may mean " + full(*found) + " or " + full(column) + "; say which");
+      throw SqlError(name.place, "'" + name.text + "' is ambiguous: it may mean " + full(*found) + " or " + full(column) +
+                                     "; qualify it with its table");
     }
     found = &column;
   }
@@ -62,7 +63,7 @@ Scope Scope::joined(const Scope& left, const Scope& right, std::size_t left_widt
     add(column, 0);
   }
   for (const NamedColumn& column : right.columns) {
-    if (tables.contains(column.table)) throw SqlError(place, "two tables are called " + column.table.back() + "; give one an alias");
+    if (tables.contains(column.table)) throw SqlError(place, "two tables are named " + column.table.back() + "; give one an alias");
     add(column, left_width);
   }
   return both;

@@ -50,7 +50,8 @@ BoundQuery SelectBinder::bind(const ColumnList& imported) && {
 BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
   if (!has_order()) return rows;
   block_ = {rows.relation, QueryBinder::scope_of({}, rows.values, rows.names), outer_};
-  if (rows.is_correlated() && !rows.of_no_rows.empty()) throw SqlError(query_.place, "Weir cannot yet sort a correlated aggregate");
+  if (rows.is_correlated() && !rows.of_no_rows.empty())
+    throw SqlError(query_.place, "Weir does not support ORDER BY or LIMIT on a correlated aggregate without GROUP BY");
   result_ = std::move(rows);
   result_.of_no_rows.clear();
   correlation_.waiting() = std::exchange(result_.correlated, {});
@@ -69,7 +70,7 @@ void SelectBinder::bind_source() {
   }
   BoundQuery inner = binder_.bind_any(*from.query, outer_);
   if (inner.is_correlated() && !inner.of_no_rows.empty()) {
-    throw SqlError(from.query->place, "Weir cannot yet select from a correlated aggregate without GROUP BY");
+    throw SqlError(from.query->place, "Weir does not support selecting from a correlated aggregate without GROUP BY");
   }
   block_ = {inner.relation, QueryBinder::scope_of(from, inner.values, inner.names), outer_};
   for (std::size_t i = 0; from.alias.text.empty() && i < inner.tables.size(); ++i) block_.scope.columns[i].inner_table = inner.tables[i];
@@ -84,7 +85,7 @@ void SelectBinder::bind_where() {
   const auto names_window = [&](const syntax::Expr& part) {
     const syntax::Item* item = item_called(part, query_.items);
     if (item == nullptr || !has_window(item->value) || block_.scope.find(part.path)) return false;
-    binder_.notice(part.place, "'" + item->alias.text + "' is a window function of this SELECT, so the condition counts as QUALIFY");
+    binder_.notice(part.place, "'" + item->alias.text + "' is a window function of this SELECT, so the condition is applied as QUALIFY");
     return true;
   };
   Conjuncts early;
@@ -164,7 +165,7 @@ void SelectBinder::bind_windows() {
 }
 
 void SelectBinder::bind_items() {
-  BlockScope scope(binder_, block_, {.clause = "the list of a SELECT", .takes_outer = true, .windows = &windows_});
+  BlockScope scope(binder_, block_, {.clause = "the select list", .takes_outer = true, .windows = &windows_});
   for (const syntax::Item& item : query_.items) {
     const syntax::Expr& value = item.value;
     if (value.kind == syntax::Expr::Kind::Star) {
@@ -218,7 +219,7 @@ void SelectBinder::bind_values_of_no_rows() {
     return;
   }
   if (!correlated || (plain && rows::simplify_condition(bind_expression(*query_.having, scope, binder_.context())).is_false())) return;
-  throw SqlError(query_.place, "Weir cannot yet say what this correlated aggregate gives where it finds no rows; add a GROUP BY");
+  throw SqlError(query_.place, "Weir cannot determine the result of this correlated aggregate for empty input; add a GROUP BY");
 }
 
 Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
@@ -230,7 +231,7 @@ Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
   BlockScope scope(binder_, block_, {.clause = "ORDER BY", .windows = &windows_, .aliases = &query_.items, .aliases_first = true});
   Expression value = bind_expression(key, scope, binder_.context());
   if (query_.distinct && std::ranges::find(result_.values, value) == result_.values.end()) {
-    throw SqlError(key.place, "SELECT DISTINCT can be sorted only by what its list has");
+    throw SqlError(key.place, "with SELECT DISTINCT, ORDER BY expressions must appear in the select list");
   }
   return value;
 }

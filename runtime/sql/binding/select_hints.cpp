@@ -50,7 +50,7 @@ LookupRetry hinted_retry(const syntax::Hint& hint) {
   const syntax::Name& attempts = needed_for_retry(hint, "max-attempts").value;
   const char* const end = attempts.text.data() + attempts.text.size();
   if (std::from_chars(attempts.text.data(), end, retry.times).ptr != end || retry.times <= 0)
-    throw SqlError(attempts.place, "'max-attempts' must be a whole number above 0");
+    throw SqlError(attempts.place, "'max-attempts' must be a positive integer");
   return retry;
 }
 
@@ -73,7 +73,7 @@ SelectHints SelectHints::of(const syntax::Query& query, std::vector<Notice>& not
     } else if (std::ranges::count(tuning, name.text) > 0) {
       notices.push_back({name.place, "the hint " + name.text + " only tunes Flink, and is ignored"});
     } else {
-      throw SqlError(name.place, "a SELECT takes no hint " + name.text + did_you_mean(name.text, tuning));
+      throw SqlError(name.place, "there is no query hint " + name.text + did_you_mean(name.text, tuning));
     }
   }
   return hints;

@@ -64,7 +64,7 @@ std::optional<std::size_t> listed_position(const syntax::Expr& key, std::size_t 
   const std::optional<std::size_t> position = written_position(key);
   if (!position) return std::nullopt;
   if (*position == 0 || *position > count)
-    throw SqlError(key.place, "the list has no item " + key.text + "; it has " + std::to_string(count));
+    throw SqlError(key.place, "the select list has no item " + key.text + "; it has " + std::to_string(count));
   return *position - 1;
 }
 
@@ -97,7 +97,7 @@ std::vector<syntax::Expr> group_keys(const syntax::Query& query, const Scope& sc
     }
     const auto before = std::span(query.items).first(*position + 1);
     if (std::ranges::any_of(before, [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Star; })) {
-      throw SqlError(key.place, "GROUP BY cannot count the columns of a '*'; name the column");
+      throw SqlError(key.place, "GROUP BY cannot refer by position to the columns of a '*'; name the column");
     }
     key = query.items[*position].value;
   }

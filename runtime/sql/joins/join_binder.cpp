@@ -77,7 +77,8 @@ class JoinBinder {
 
   void refuse_subquery_in_outer_join() const {
     if (type_of_join(from_.join) != JoinType::Inner)
-      throw SqlError(from_.on->place, "Weir has no subqueries in the ON of a LEFT JOIN with LATERAL or FOR SYSTEM_TIME AS OF");
+      throw SqlError(from_.on->place,
+                     "Weir does not support subqueries in the ON clause of a LEFT JOIN with LATERAL or FOR SYSTEM_TIME AS OF");
   }
 
   /// The value of a subquery over a side, which it makes wider. Empty if it names other columns.
@@ -102,7 +103,7 @@ class JoinBinder {
     for (const syntax::Expr* subquery : subqueries) {
       if (const auto value = bind_within(left_, *subquery)) values.emplace(subquery, *value);
       else if (const auto other = bind_within(right, *subquery)) of_right.emplace(subquery, *other);
-      else throw SqlError(subquery->place, "in the ON of an outer join, Weir takes only subqueries that name the columns of one side");
+      else throw SqlError(subquery->place, "a subquery in the ON clause of an outer join can refer to the columns of only one side");
     }
     JoinClause clause = all_pairs_with(right.relation);
     for (const auto& [subquery, value] : of_right) values.emplace(subquery, rows::shift_columns(value, clause.first_column(kRightSide)));
@@ -180,9 +181,9 @@ class JoinBinder {
     const Scan* scan = scan_of_table(clause.side(kRightSide));
     const rows::ReadFacts* reading = scan == nullptr ? nullptr : &scan->table().reading;
     if (reading == nullptr || (!reading->has_lookup && (!reading->bounded || reading->changes != rows::RowChanges::Appends))) {
-      throw SqlError(right_from_.place, "a lookup needs a table that a server answers for, or a bounded one that only appends, and '" +
-                                            syntax::text_of(right_from_.path) +
-                                            "' is neither; join it as of an event time, or without FOR SYSTEM_TIME");
+      throw SqlError(right_from_.place,
+                     "a lookup join needs a table whose connector supports lookups, or a bounded append-only table, and '" +
+                         syntax::text_of(right_from_.path) + "' is neither; join it as of an event time, or without FOR SYSTEM_TIME");
     }
     clause.reading = JoinClause::Reading::Lookup;
     clause.retry = binder_.retry_of(hinted_name_of(right_from_));
@@ -194,11 +195,11 @@ class JoinBinder {
     const std::string name = "'" + syntax::text_of(right_from_.path) + "'";
     const auto version_time = std::ranges::find(table->columns(), TimeKind::Event, &Attribute::time);
     if (version_time == table->columns().end())
-      throw SqlError(right_from_.place, name + " has no versions, since it has no event time: give it a WATERMARK");
+      throw SqlError(right_from_.place, name + " is not a versioned table, since it has no event time: give it a WATERMARK");
     if (table->facts().unique_keys.empty()) {
       throw SqlError(right_from_.place, name +
-                                            " has no versions, since it has no primary key: declare one, or keep the last row of each key "
-                                            "in a view, by ROW_NUMBER() OVER (PARTITION BY key ORDER BY time DESC) = 1");
+                                            " is not a versioned table, since it has no primary key: declare one, or deduplicate it in a "
+                                            "view with ROW_NUMBER() OVER (PARTITION BY key ORDER BY time DESC) = 1");
     }
     if (version_time->type.id != time.type().id) {
       throw SqlError(right_from_.as_of->place, "this time is a " + rows::to_text(time.type().or_null()) + " and that of " + name + " a " +
@@ -212,7 +213,8 @@ class JoinBinder {
 
   Block bind_lateral() {
     require_inner_or_left("LATERAL");
-    if (from_.natural || !from_.using_columns.empty()) throw SqlError(from_.place, "Weir has no USING or NATURAL with LATERAL; write ON");
+    if (from_.natural || !from_.using_columns.empty())
+      throw SqlError(from_.place, "Weir does not support USING or NATURAL with LATERAL; write ON");
     const Subquery subquery = binder_.bind_subquery(*right_from_.query, left_);
     JoinClause clause = all_pairs_with(subquery.relation);
     clause.condition = subquery.condition;

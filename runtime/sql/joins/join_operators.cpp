@@ -133,8 +133,8 @@ OperatorFactory operator_of_streams(const JoinToBuild& join, const rows::JoinSpe
 void check_join(const JoinClause& clause, const JoinPlan& plan) {
   if (tests_pairs_again(clause, plan) && !clause.condition.is_deterministic()) {
     throw SqlError(clause.place,
-                   "the condition of this join would have another value when a row is taken back: it has RAND, NOW or the like, "
-                   "and its rows change");
+                   "the condition of this join is non-deterministic (it calls RAND, NOW or a similar function) and its input is updating, "
+                   "so a retraction might not match the same rows");
   }
   if (plan.way != JoinPlan::Way::Temporal) return;
   if (std::ranges::includes(as_set(plan.key_columns(kRightSide)), as_set(clause.version_key))) return;
@@ -222,10 +222,10 @@ RowStream add_server_lookup(GraphBuilder& builder, const JoinToBuild& join) {
   rows::LookupPlan lookup;
   plan_questions(clause, join.plan, spec, lookup);
   if (lookup.key.empty())
-    throw SqlError(clause.place, "a lookup needs an equality between a column of its table and a value of the stream");
+    throw SqlError(clause.place, "a lookup join needs an equality between a column of its table and a value of the stream");
   leave_texts_to_server(clause, lookup, spec);
   for (std::uint32_t column = 0; column < scan.width(); ++column) {
-    if (scan.path_of(column) == nullptr) throw SqlError(clause.place, "a lookup cannot read the computed event time of its table");
+    if (scan.path_of(column) == nullptr) throw SqlError(clause.place, "a lookup join cannot read the computed event time of its table");
     lookup.columns.push_back(*scan.path_of(column));
   }
   try {

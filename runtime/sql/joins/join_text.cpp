@@ -34,20 +34,20 @@ std::string verb_of_join(const JoinClause& clause, const JoinPlan& plan) {
 StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
   const Relation& relation = clause.side(side);
   const bool each_once = side == kRightSide && !rows::makes_pairs(clause.type);
-  std::string kept = side == kLeftSide ? "each left row" : each_once ? "each different right row" : "each right row";
+  std::string kept = side == kLeftSide ? "each left row" : each_once ? "each distinct right row" : "each right row";
   if (const auto filter = extreme_filter_of(clause, plan, side)) {
     const bool greatest = filter->extreme == rows::ExtremeFilterSpec::Extreme::Greatest;
     kept += std::string(greatest ? " with the greatest " : " with the least ") + relation.columns()[filter->value].origin +
             " of its window so far";
   } else if (plan.retention[side].other_key_is_unique) {
-    kept += " that comes before its partner";
+    kept += " that arrives before its match";
   }
-  const std::string until = "until the watermark is at ";
+  const std::string until = "until the watermark reaches ";
   if (plan.way == JoinPlan::Way::Interval) {
     const bool by_clock = relation.columns()[plan.times[side]].time == TimeKind::Processing;
     const std::int64_t wait_ms = side == kLeftSide ? plan.upper_ms : -plan.lower_ms;
     return {kept, by_clock ? text_of_life(Duration(std::max<std::int64_t>(wait_ms, 0)))
-                           : "until the watermark is past " + text_of_time(relation, plan.times[side], wait_ms)};
+                           : "until the watermark passes " + text_of_time(relation, plan.times[side], wait_ms)};
   }
   if (plan.way != JoinPlan::Way::Regular) return {kept, until + text_of_time(relation, plan.times[side], 0)};
   const rows::Retention& retention = plan.retention[side];
@@ -58,7 +58,7 @@ StateNote note_on_side(const JoinClause& clause, const JoinPlan& plan, std::uint
 }  // namespace
 
 std::string text_of_life(const std::optional<Duration>& time_to_live) {
-  return time_to_live ? "until " + text_of_span(time_to_live->count()) + " after it came" : "";
+  return time_to_live ? "until " + text_of_span(time_to_live->count()) + " after it arrived" : "";
 }
 
 Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
@@ -66,10 +66,10 @@ Description describe_join(const JoinClause& clause, const JoinPlan& plan) {
   if (plan.way == JoinPlan::Way::Lookup)
     description.text += " in " + scan_of_table(clause.side(kRightSide))->table().table.connected.spec().name;
   if (plan.way == JoinPlan::Way::Temporal) description.text += " as of " + clause.side(kLeftSide).columns()[plan.times[kLeftSide]].origin;
-  description.text += clause.condition.is_true() ? " of all rows" : " on " + clause.text_of(clause.condition);
+  description.text += clause.condition.is_true() ? " (cross join)" : " on " + clause.text_of(clause.condition);
   if (plan.way == JoinPlan::Way::Lookup) {
     if (!asks_server(clause)) description.states.push_back({"the whole table", "which is read once"});
-    else description.depends_on(Dependency::Kind::ProcessingTime, "a lookup in a server");
+    else description.depends_on(Dependency::Kind::ProcessingTime, "a lookup join with an external system");
     return description;
   }
   describe_varying_calls(clause.condition, description);

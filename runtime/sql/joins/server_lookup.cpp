@@ -155,7 +155,8 @@ class ServerLookup final : public ContextOperator {
   }
 
   void join(const rows::RowBatch& batch, const rows::TableLookup::Answer& answer) {
-    WEIR_CHECK(answer.ends.size() == batch.size(), "a lookup was answered for other keys:", answer.ends.size(), batch.size());
+    WEIR_CHECK(answer.ends.size() == batch.size(), "the result of a lookup does not match the number of its keys:", answer.ends.size(),
+               batch.size());
     const rows::Vectors found = table_.evaluate(answer.columns, answer.ends.back());
     const rows::RowNumbers& passed = table_.passed();
     rows::Vectors kept;

@@ -50,7 +50,7 @@ class SetRelation final : public Relation {
   }
 
   Description describe() const override {
-    Description description{verb(), {{"each different row", text_of_life(spec_.time_to_live)}}};
+    Description description{verb(), {{"each distinct row", text_of_life(spec_.time_to_live)}}};
     description.expires_after(spec_.time_to_live);
     return description;
   }

@@ -79,7 +79,7 @@ class SubqueryBinder {
     for (std::size_t i = 0; i < operands_.size(); ++i)
       comparisons.push_back(bind_call(comparison(), {operands_[i], values[i]}, words_.place, binder_.context()));
     if (operands_.size() > 1 && comparison() != "=")
-      throw SqlError(words_.place, "Weir has SOME and ALL of several columns only with = and <>");
+      throw SqlError(words_.place, "Weir supports SOME and ALL over several columns only with = and <>");
     return rows::all_of(std::move(comparisons));
   }
 

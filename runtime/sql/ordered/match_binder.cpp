@@ -17,10 +17,10 @@ class MatchBinder {
   MatchBinder(QueryBinder& binder, const syntax::Match& match, Block input) : binder_(binder), match_(match), input_(std::move(input)) {}
 
   RelationPtr bind() && {
-    if (match_.all_rows) throw SqlError(match_.place, "Weir has no ALL ROWS PER MATCH; it has ONE ROW PER MATCH");
+    if (match_.all_rows) throw SqlError(match_.place, "Weir does not support ALL ROWS PER MATCH; use ONE ROW PER MATCH");
     const Facts& known = input_.relation->facts();
     if (!known.appends())
-      throw SqlError(match_.place, "MATCH_RECOGNIZE needs rows that only append, but these change (" + known.why_changes + ")");
+      throw SqlError(match_.place, "MATCH_RECOGNIZE needs append-only input, but this input is updating (" + known.why_changes + ")");
     bind_partitions();
     bind_pattern();
     bind_skip();
@@ -73,7 +73,7 @@ class MatchBinder {
     add_variables(match_.pattern);
     const std::vector<rows::PatternVariable>& variables = spec_.pattern.variables;
     if (std::ranges::all_of(variables, [](const rows::PatternVariable& variable) { return variable.least == 0; })) {
-      throw SqlError(match_.pattern.place, "the pattern would match no rows at all; one of its variables must come at least once");
+      throw SqlError(match_.pattern.place, "the pattern allows an empty match; at least one of its variables must be required");
     }
     if (variables.back().is_greedy()) {
       throw SqlError(last_place_,
@@ -82,9 +82,11 @@ class MatchBinder {
   }
 
   void add_variables(const syntax::Pattern& pattern) {
-    if (pattern.kind == syntax::Pattern::Kind::Alternatives) throw SqlError(pattern.place, "Weir has no alternatives in a pattern");
+    if (pattern.kind == syntax::Pattern::Kind::Alternatives)
+      throw SqlError(pattern.place, "Weir does not support alternation in a pattern");
     if (pattern.kind == syntax::Pattern::Kind::Sequence) {
-      if (pattern.least != 1 || pattern.most != 1) throw SqlError(pattern.place, "Weir has no quantifier for a group in a pattern");
+      if (pattern.least != 1 || pattern.most != 1)
+        throw SqlError(pattern.place, "Weir does not support a quantifier on a group in a pattern");
       for (const syntax::Pattern& part : pattern.parts) add_variables(part);
       return;
     }
@@ -94,16 +96,16 @@ class MatchBinder {
       throw SqlError(pattern.place, "the pattern has " + name + " twice; define another variable with the same condition");
     }
     if (variables.size() == rows::kMostPatternVariables) {
-      throw SqlError(pattern.place, "a pattern can have " + std::to_string(rows::kMostPatternVariables) + " variables at most");
+      throw SqlError(pattern.place, "a pattern can have at most " + std::to_string(rows::kMostPatternVariables) + " variables");
     }
     if (pattern.most && (*pattern.most < pattern.least || *pattern.most == 0))
-      throw SqlError(pattern.place, "the quantifier allows no row");
+      throw SqlError(pattern.place, "the quantifier allows no rows");
     if (pattern.reluctant && pattern.least == 0 && pattern.most == 1)
-      throw SqlError(pattern.place, "Weir has no reluctant optional variable");
+      throw SqlError(pattern.place, "Weir does not support reluctant optional variables");
     repeats_ += std::min(pattern.most.value_or(pattern.least), rows::kMostPatternRepeats + 1);
     if (repeats_ > rows::kMostPatternRepeats) {
       throw SqlError(pattern.place,
-                     "the numbers in a pattern's quantifiers can add up to " + std::to_string(rows::kMostPatternRepeats) + " at most");
+                     "the bounds of a pattern's quantifiers can add up to at most " + std::to_string(rows::kMostPatternRepeats));
     }
     variables.push_back({name, pattern.least, pattern.most, pattern.reluctant, {.expressions = {rows::boolean_of(true)}}});
     last_place_ = pattern.place;
@@ -134,7 +136,7 @@ class MatchBinder {
     if (!match_.within) return;
     const Expression given = bind_constant(*match_.within, binder_.context(), "WITHIN");
     if (given.is_null() || given.type().id != rows::TypeId::IntervalMillis || given.value().integer() < 0) {
-      throw SqlError(match_.within->place, "WITHIN needs an interval of days or less that is not negative");
+      throw SqlError(match_.within->place, "WITHIN needs a non-negative day-time interval");
     }
     if (given.value().integer() > 0) spec_.pattern.within = Duration(static_cast<std::int64_t>(given.value().integer()));
   }
@@ -163,7 +165,7 @@ class MatchBinder {
 
   void add_measure(const syntax::Item& measure, const Expression& value) {
     if (std::ranges::find(names_, measure.alias.text) != names_.end()) {
-      throw SqlError(measure.alias.place, "a match has a column '" + measure.alias.text + "' already");
+      throw SqlError(measure.alias.place, "the result of MATCH_RECOGNIZE already has a column '" + measure.alias.text + "'");
     }
     rows::MatchFormula& measures = spec_.pattern.measures;
     Attribute column{.name = measure.alias.text, .type = value.type(), .origin = syntax::text_of(measure.value)};

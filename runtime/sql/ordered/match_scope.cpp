@@ -41,26 +41,26 @@ ExpressionScope::Resolved MatchScope::resolve(const syntax::Path& path) {
 
 std::optional<Expression> MatchScope::intercept(const syntax::Expr& expression) {
   if (expression.over != nullptr || expression.query != nullptr) {
-    throw SqlError(expression.place, "MATCH_RECOGNIZE takes no OVER and no subquery; compute it in its input");
+    throw SqlError(expression.place, "MATCH_RECOGNIZE cannot contain OVER or a subquery; compute the value in its input");
   }
   if (expression.kind != syntax::Expr::Kind::Call) return std::nullopt;
   const std::string& name = expression.text;
-  if (name == "FINAL" && defined_) throw SqlError(expression.place, "DEFINE cannot look at the FINAL rows of a match");
+  if (name == "FINAL" && defined_) throw SqlError(expression.place, "FINAL is not allowed in DEFINE");
   if (name == "FINAL" || name == "RUNNING") return bind_expression(expression.arguments.front(), *this, shared_.context);
-  if (name == "NEXT" || name == "MATCH_NUMBER") throw SqlError(expression.place, "Weir has no " + name + " in MATCH_RECOGNIZE");
+  if (name == "NEXT" || name == "MATCH_NUMBER") throw SqlError(expression.place, "Weir does not support " + name + " in MATCH_RECOGNIZE");
   const bool navigates = name == "FIRST" || name == "LAST" || name == "PREV";
   const bool of_match = name == "CLASSIFIER" || name == "MATCH_ROWTIME" || name == "MATCH_PROCTIME";
   if (!navigates && !of_match && !is_aggregate_function(name)) return std::nullopt;
-  if (in_aggregate_) throw SqlError(expression.place, name + " cannot be within an aggregate");
+  if (in_aggregate_) throw SqlError(expression.place, name + " cannot be nested in an aggregate");
   if (navigation_.logical || (navigation_.previous && name != "FIRST" && name != "LAST")) {
-    throw SqlError(expression.place, name + " cannot be within " + (navigation_.logical ? "FIRST or LAST" : "PREV"));
+    throw SqlError(expression.place, name + " cannot be nested in " + (navigation_.logical ? "FIRST or LAST" : "PREV"));
   }
   if (navigates) return navigate(expression);
   return of_match ? match_function(expression) : aggregate(expression);
 }
 
 Expression MatchScope::navigate(const syntax::Expr& call) {
-  if (call.arguments.empty() || call.arguments.size() > 2) throw SqlError(call.place, call.text + " takes a value, and perhaps an offset");
+  if (call.arguments.empty() || call.arguments.size() > 2) throw SqlError(call.place, call.text + " takes a value and an optional offset");
   const Navigation outer = navigation_;
   const bool previous = call.text == "PREV";
   const std::int64_t unsaid = previous ? 1 : 0;
@@ -112,12 +112,11 @@ Expression MatchScope::match_function(const syntax::Expr& call) {
   const std::string name = call.text + "()";
   const bool row_time = call.text == "MATCH_ROWTIME";
   if (call.arguments.size() > (row_time ? 1U : 0U))
-    throw SqlError(call.place, call.text + (row_time ? " takes a time column at most" : " takes no arguments"));
+    throw SqlError(call.place, call.text + (row_time ? " takes at most one argument, a time attribute" : " takes no arguments"));
   if (call.text == "CLASSIFIER")
     return add_value({.kind = Kind::Classifier, .type = rows::DataType::of(rows::TypeId::VarChar).not_null()}, name);
   if (!row_time) return add_value({.kind = Kind::Clock, .type = rows::DataType::of(rows::TypeId::TimestampLtz, 3).not_null()}, name);
-  if (!shared_.event_time)
-    throw SqlError(call.place, "MATCH_ROWTIME needs ORDER BY event time; by processing time there is MATCH_PROCTIME");
+  if (!shared_.event_time) throw SqlError(call.place, "MATCH_ROWTIME needs ORDER BY event time; with processing time use MATCH_PROCTIME");
   const rows::TypeId type = call.arguments.empty() ? rows::TypeId::Timestamp : shared_.event_time->id;
   return add_value({.kind = Kind::Time, .type = rows::DataType::of(type, 3).not_null()}, name);
 }

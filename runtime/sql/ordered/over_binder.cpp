@@ -62,7 +62,7 @@ class OverBinder {
 
   static bool is_number(const OverWindow::Call& call) { return call.call.kind == Kind::RowNumber; }
 
-  Expression value_of(const syntax::Expr& expression) { return binder_.bind(expression, block_, "a function with OVER"); }
+  Expression value_of(const syntax::Expr& expression) { return binder_.bind(expression, block_, "a window function"); }
   std::uint32_t add_value(Expression value) {
     values_.push_back(std::move(value));
     return static_cast<std::uint32_t>(values_.size() - 1);
@@ -79,7 +79,7 @@ class OverBinder {
       if (call.text == "LAG" || call.text == "LEAD") bind_shift(bound);
       else bind_rank(bound);
       if (call.over->frame != syntax::Over::Frame::Unsaid && bound.call.call.kind != Kind::RowNumber) {
-        throw SqlError(call.over->place, call.text + " looks at the whole partition, so its OVER can have no ROWS or RANGE");
+        throw SqlError(call.over->place, call.text + " applies to the whole partition, so its OVER cannot have ROWS or RANGE");
       }
     }
     bound.call.result.name = shortened(bound.call.result.origin, 60);
@@ -98,15 +98,16 @@ class OverBinder {
   void bind_shift(Bound& bound) {
     const syntax::Expr& call = *bound.syntax;
     if (call.arguments.empty() || call.arguments.size() > 3)
-      throw SqlError(call.place, call.text + " takes a value, and perhaps an offset and a default");
+      throw SqlError(call.place, call.text + " takes a value, an optional offset and an optional default");
     if (call.ignore_nulls) {
-      if (call.text == "LEAD" || binder_.settings().batch) throw SqlError(call.place, "Weir has no IGNORE NULLS for " + call.text);
-      binder_.notice(call.place, "LAG does not pass over NULLs, as in Flink; LAST_VALUE does");
+      if (call.text == "LEAD" || binder_.settings().batch)
+        throw SqlError(call.place, "Weir does not support IGNORE NULLS for " + call.text);
+      binder_.notice(call.place, "IGNORE NULLS has no effect on LAG, as in Flink; LAST_VALUE skips NULLs");
     }
     const Expression value = value_of(call.arguments[0]);
     const Expression offset = call.arguments.size() > 1 ? value_of(call.arguments[1]) : rows::integer_of(1);
     if (!offset.type().is_exact() || offset.type().scale != 0)
-      throw SqlError(call.arguments[1].place, "the offset of " + call.text + " must be a whole number");
+      throw SqlError(call.arguments[1].place, "the offset of " + call.text + " must be an integer");
     std::int64_t rows = 1;
     if (offset.is_constant() && !offset.is_null())
       rows = static_cast<std::int64_t>(std::clamp<Int128>(offset.value().integer(), -kMostRowsCounted, kMostRowsCounted));
@@ -138,7 +139,8 @@ class OverBinder {
     const syntax::Expr& call = *bound.syntax;
     const auto* const found = std::ranges::find(kRanks, call.text, &std::pair<std::string_view, Kind>::first);
     if (found == kRanks.end()) {
-      throw SqlError(call.place, "Weir has no function " + call.text + " with OVER; it has the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
+      throw SqlError(call.place, "Weir does not support the function " + call.text +
+                                     " with OVER; it supports the aggregates, LAG, LEAD, ROW_NUMBER, RANK, " +
                                      "DENSE_RANK, PERCENT_RANK, CUME_DIST and NTILE");
     }
     rows::OverCall& made = bound.call.call;
@@ -154,32 +156,32 @@ class OverBinder {
   }
 
   double real_range_distance(const syntax::Expr& distance) const {
-    const Expression given = bind_constant(distance, binder_.context(), "the distance of a RANGE");
-    if (given.is_null() || !given.type().is_number()) throw SqlError(distance.place, "the distance of this RANGE must be a number");
+    const Expression given = bind_constant(distance, binder_.context(), "the offset of a RANGE");
+    if (given.is_null() || !given.type().is_number()) throw SqlError(distance.place, "the offset of this RANGE must be a number");
     const double real = rows::cast_to(given, rows::DataType::of(rows::TypeId::Double), binder_.session()).value().real();
-    if (!std::isfinite(real) || real < 0) throw SqlError(distance.place, "the distance of a RANGE must be finite and not negative");
+    if (!std::isfinite(real) || real < 0) throw SqlError(distance.place, "the offset of a RANGE must be finite and not negative");
     return real;
   }
 
   /// In the units of the column that a RANGE goes by.
   std::int64_t range_distance(const syntax::Expr& distance, const Bound& bound) const {
-    if (bound.order.size() != 1) throw SqlError(distance.place, "a RANGE with a distance needs ORDER BY one value");
+    if (bound.order.size() != 1) throw SqlError(distance.place, "a RANGE with an offset needs exactly one ORDER BY expression");
     const rows::DataType& sorted = values_[bound.order.front()].type();
     if (sorted.is_real()) return rows::measure_of_real(real_range_distance(distance));
     const bool is_time = sorted.is_timestamp() || sorted.id == rows::TypeId::Date || sorted.id == rows::TypeId::Time;
     if ((!is_time && !sorted.is_exact()) || sorted.storage() == rows::Storage::Int128) {
       throw SqlError(
           distance.place,
-          "Weir has no RANGE with a distance over a " + rows::to_text(sorted.or_null()) +
-              "; it has one over integers, floating-point numbers, decimals of up to 18 digits, dates, and times to the millisecond");
+          "Weir does not support a RANGE with an offset over a " + rows::to_text(sorted.or_null()) +
+              "; it supports integers, floating-point numbers, decimals of up to 18 digits, dates, and times with millisecond precision");
     }
-    const Expression given = bind_constant(distance, binder_.context(), "the distance of a RANGE");
+    const Expression given = bind_constant(distance, binder_.context(), "the offset of a RANGE");
     if (given.is_null() || (is_time ? given.type().id != rows::TypeId::IntervalMillis : !given.type().is_exact())) {
       throw SqlError(distance.place,
-                     std::string("the distance of this RANGE must be ") + (is_time ? "an interval of days or less" : "an exact number"));
+                     std::string("the offset of this RANGE must be ") + (is_time ? "a day-time interval" : "an exact number"));
     }
     Int128 units = given.value().integer();
-    if (units < 0) throw SqlError(distance.place, "the distance of a RANGE cannot be negative");
+    if (units < 0) throw SqlError(distance.place, "the offset of a RANGE cannot be negative");
     constexpr std::int64_t kMsOfDay = 86'400'000;
     if (sorted.id == rows::TypeId::Date) return static_cast<std::int64_t>(units / kMsOfDay);
     for (int scale = given.type().scale; scale > sorted.scale; --scale) units /= 10;
@@ -193,7 +195,7 @@ class OverBinder {
     if (edge.kind == Edge::CurrentRow) return 0;
     const bool in_rows = bound.syntax->over->frame == syntax::Over::Frame::Rows;
     const std::int64_t distance =
-        in_rows ? bind_row_count(edge.distance, binder_.context(), "the distance of ROWS") : range_distance(edge.distance, bound);
+        in_rows ? bind_row_count(edge.distance, binder_.context(), "the offset of ROWS") : range_distance(edge.distance, bound);
     return edge.kind == Edge::Preceding ? -distance : distance;
   }
 

@@ -190,7 +190,7 @@ StateNote OverWindow::state_by_time() const {
   const std::string per_key = spec_.partitions.per_key(input());
   const std::string unused = until_unused_for(spec_.settings.time_to_live);
   if (spec_.frame.from && spec_.frame.unit == rows::OverFrame::Unit::Range)
-    return {"the rows of the frame" + per_key, "until they have left it"};
+    return {"the rows of the frame" + per_key, "until they leave the frame"};
   if (spec_.frame.from) return {std::to_string(1 - *spec_.frame.from) + " rows" + per_key, unused};
   const bool values = !rows::keeps_no_values(rows::aggregates_among(calls()), rows::RowType::Signs::None);
   if (values) return {"the values of the aggregates" + per_key, unused};
@@ -215,7 +215,7 @@ Description OverWindow::describe() const {
     return description;
   }
   description.states = {state_by_time()};
-  if (!spec_.partitions.by_arrival) description.states.push_back({"all rows", "until the watermark has reached them"});
+  if (!spec_.partitions.by_arrival) description.states.push_back({"all rows", "until the watermark reaches them"});
   return description;
 }
 
@@ -233,13 +233,13 @@ RowStream OverWindow::build(GraphBuilder& builder) const {
 RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep& step, rows::OverSpec spec) const {
   if (spec_.partitions.by_arrival) {  // no two rows are peers
     if (spec.frame.unit == rows::OverFrame::Unit::Range && (spec.frame.from.value_or(0) != 0 || spec.frame.to.value_or(0) != 0)) {
-      throw SqlError(place(), "a RANGE of processing time must ascend, end at CURRENT ROW, and be over rows that only append");
+      throw SqlError(place(), "a RANGE over processing time must be ascending, end at CURRENT ROW, and have append-only input");
     }
     spec.frame.unit = rows::OverFrame::Unit::Rows;
     for (rows::OverCall& call : spec.calls) {
       if (call.kind == OverKind::Rank || call.kind == OverKind::DenseRank) call.kind = OverKind::RowNumber;
       if (call.kind == OverKind::PercentRank || call.kind == OverKind::CumeDist) {
-        throw SqlError(place(), "Weir has no PERCENT_RANK or CUME_DIST in order of processing time");
+        throw SqlError(place(), "Weir does not support PERCENT_RANK or CUME_DIST ordered by processing time");
       }
     }
   }

@@ -129,7 +129,7 @@ std::string stored_columns(const Relation& relation, const ColumnList& columns) 
 }
 
 std::string until_unused_for(const std::optional<Duration>& time_to_live) {
-  return time_to_live ? "until its key has not been written for " + to_text(*time_to_live) : "";
+  return time_to_live ? "until its key has not been updated for " + to_text(*time_to_live) : "";
 }
 
 ColumnList places_with_added(const Rebuilt& input, std::size_t added) {

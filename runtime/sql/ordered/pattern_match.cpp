@@ -92,12 +92,12 @@ std::string PatternMatch::text() const {
 Description PatternMatch::describe() const {
   const std::optional<Duration>& within = spec_.pattern.within;
   Description description{text(),
-                          {{"the rows of the matches under way", within ? "for " + to_text(*within) + " at most" : "until those end"}}};
+                          {{"the rows of partial matches", within ? "for at most " + to_text(*within) : "until they complete or fail"}}};
   bool looks_before = false;
   for_each_match_value(spec_.pattern, [&](const rows::MatchValue& value) { looks_before = looks_before || value.back > 0; });
   if (looks_before && !spec_.partitions.keys.empty())
     description.states.push_back({"the rows for PREV" + spec_.partitions.per_key(input())});
-  if (spec_.order.column) description.states.push_back({"all rows", "until the watermark has reached them"});
+  if (spec_.order.column) description.states.push_back({"all rows", "until the watermark reaches them"});
   if (spec_.order.column) description.depends_on(Dependency::Kind::ArrivalOrder, "ties in MATCH_RECOGNIZE");
   else description.depends_on(Dependency::Kind::ProcessingTime, "MATCH_RECOGNIZE");
   return description;
@@ -105,7 +105,7 @@ Description PatternMatch::describe() const {
 
 RowStream PatternMatch::build(GraphBuilder& builder) const {
   if (!input().facts().appends()) {
-    throw SqlError(place(), "MATCH_RECOGNIZE needs rows that only append, but these change (" + input().facts().why_changes + ")");
+    throw SqlError(place(), "MATCH_RECOGNIZE needs append-only input, but this input is updating (" + input().facts().why_changes + ")");
   }
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
   std::int64_t back = 0;

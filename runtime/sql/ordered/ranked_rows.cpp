@@ -17,6 +17,16 @@ std::string text_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
   return text + spec.partitions.text(input);
 }
 
+/// The name that Flink's manual uses for such a query, for EXPLAIN.
+std::string kind_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
+  const Partitions& partitions = spec.partitions;
+  if (partitions.order.columns.empty() && !partitions.by_arrival && partitions.keys.empty()) return "limit";
+  if (spec.ranks.last == rows::RankRange::kAll) return "sort";
+  if (spec.way == RankedRows::Way::Window) return "window top-n";
+  const bool by_time = partitions.order.columns.empty() ? partitions.by_arrival : partitions.time_column(input).has_value();
+  return by_time && spec.ranks.last == 1 ? "deduplicate" : "top-n";
+}
+
 /// The key by which a row takes the place of another one.
 std::optional<ColumnList> key_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
   ColumnList key = spec.partitions.keys;
@@ -158,12 +168,13 @@ StateNote RankedRows::state_note() const {
   if (!input().facts().appends() || spec_.ranks.last == rows::RankRange::kAll) rows = "all rows";
   else if (spec_.ranks.last == 1) rows = per_key.empty() ? "one row" : (spec_.upserts ? "a sort key" : "a row") + per_key;
   if (spec_.way == Way::Changing) return {rows, unused};
-  return {rows, spec_.way == Way::Window ? "until the watermark is at the window's end" : "until the input ends"};
+  return {rows, spec_.way == Way::Window ? "until the watermark reaches the window's end" : "until the input ends"};
 }
 
 Description RankedRows::describe() const {
-  Description description{text_of_ranks(spec_, input()) + (spec_.number ? ", numbered" : ""), {state_note()}};
-  if (spec_.way == Way::Earliest) description.states.push_back({"rows of new keys", "until the watermark has reached them"});
+  Description description{kind_of_ranks(spec_, input()) + ": " + text_of_ranks(spec_, input()) + (spec_.number ? ", numbered" : ""),
+                          {state_note()}};
+  if (spec_.way == Way::Earliest) description.states.push_back({"rows of new keys", "until the watermark reaches them"});
   if (spec_.way != Way::Window && spec_.way != Way::AtEnd) description.expires_after(spec_.settings.time_to_live);
   const bool is_sorted = !spec_.partitions.order.columns.empty();
   description.depends_on(Dependency::Kind::ArrivalOrder, is_sorted ? "ties in a ranking" : "the first or last rows to arrive");
@@ -172,8 +183,9 @@ Description RankedRows::describe() const {
 
 RowStream RankedRows::build(GraphBuilder& builder) const {
   if (const Facts& known = input().facts(); spec_.way == Way::AtEnd && !known.bounded) {
-    throw SqlError(place(), known.appends() ? "a stream without end can be sorted only by a time attribute, ascending; or add a LIMIT"
-                                            : "these rows change without end (" + known.why_changes + "), so ORDER BY needs a LIMIT");
+    throw SqlError(place(), known.appends()
+                                ? "an unbounded stream can be sorted only by a time attribute, ascending; or add a LIMIT"
+                                : "this input is unbounded and updating (" + known.why_changes + "), so ORDER BY needs a LIMIT");
   }
   PartitionedStep step = PartitionedStep::of(builder, *this, spec_.partitions);
   if (spec_.way != Way::Window && spec_.way != Way::AtEnd) step.partitioning.time_to_live = spec_.settings.time_to_live;

@@ -25,11 +25,12 @@ class SortedByTime final : public Relation {
             inputs.front().places};
   }
 
-  Description describe() const override { return {"sort" + order_.text(input()), {{"all rows", "until the watermark has reached them"}}}; }
+  Description describe() const override { return {"sort" + order_.text(input()), {{"all rows", "until the watermark reaches them"}}}; }
 
   RowStream build(GraphBuilder& builder) const override {
     if (!input().facts().appends())
-      throw SqlError(place(), "ORDER BY time needs rows that only append (" + input().facts().why_changes + ")");
+      throw SqlError(place(),
+                     "ORDER BY a time attribute needs append-only input, but this input is updating (" + input().facts().why_changes + ")");
     const PartitionedStep step = PartitionedStep::of(builder, *this, order_);
     const std::vector<rows::SortColumn>& sorted = order_.order.columns;
     return step.add(builder, describe().text,

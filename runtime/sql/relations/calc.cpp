@@ -266,7 +266,7 @@ Description Calc::describe() const {
   for (const Expression& result : results()) describe_varying_calls(result, description);
   if (!remembers()) return description;
   if (!has_ordered_key(input().facts())) {
-    description.states.push_back({"all rows that are not taken back"});
+    description.states.push_back({"all current rows"});
   } else {
     const ColumnList& key = input().facts().unique_keys.front();
     description.states.push_back({key.empty() ? "one row" : "a row per " + input().text_of(key)});

@@ -16,9 +16,9 @@ constexpr std::size_t kMostNamedStates = 6;
 
 std::string text_of_changes(const Relation& relation) {
   const Facts& facts = relation.facts();
-  if (facts.changes != Changes::Upserts) return facts.appends() ? "appends" : "changes";
+  if (facts.changes != Changes::Upserts) return facts.appends() ? "append-only" : "updating";
   const bool keyed = !facts.unique_keys.empty() && !facts.unique_keys.front().empty();
-  return keyed ? "newest row by " + relation.text_of(facts.unique_keys.front()) : "newest row";
+  return keyed ? "upsert by " + relation.text_of(facts.unique_keys.front()) : "upsert";
 }
 
 class PlanWriter {
@@ -60,7 +60,7 @@ class PlanWriter {
     std::vector<std::string> notes = builder_.exchanges_of(relation);
     if (level > 0) notes.insert(notes.begin(), text_of_changes(relation));
     for (const StateNote& state : description.states) {
-      notes.push_back("state: " + state.grows_by + ", " + (state.until.empty() ? "for ever" : state.until));
+      notes.push_back("state: " + state.grows_by + ", " + (state.until.empty() ? "kept forever" : state.until));
     }
     Line& line = lines_.emplace_back(Line{shortened(std::move(step), kLongestStep), {}});
     for (const std::string& note : notes) line.notes += (line.notes.empty() ? "" : "; ") + note;
@@ -99,9 +99,9 @@ std::string endless_state(const Relations& sinks) {
     }
   }
   if (count > kMostNamedStates) listed += "; and " + std::to_string(count - kMostNamedStates) + " more";
-  if (count > of_sinks) listed += ". SET 'table.exec.state.ttl' gives it an end";
-  if (count > of_sinks && of_sinks > 0) listed += ", except the rows that are not taken back";
-  return count == 0 ? "" : "state that is kept for ever: " + listed;
+  if (count > of_sinks) listed += ". SET 'table.exec.state.ttl' to make it expire";
+  if (count > of_sinks && of_sinks > 0) listed += "; the TTL does not apply to materialized views";
+  return count == 0 ? "" : "state that never expires: " + listed;
 }
 
 }  // namespace weir::sql

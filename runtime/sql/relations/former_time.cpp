@@ -15,7 +15,9 @@ TimeKind present_or_former_time(const Expression& value, const RelationPtr& rela
   const auto has_its_source = [&](const RelationPtr& below) { return std::ranges::any_of(below->columns(), is_its_source); };
   if (std::ranges::none_of(inputs_first({relation}), has_its_source)) return TimeKind::None;
   notices.push_back(
-      {place, column.origin + " has passed a step that does not wait for the watermark, so rows may be late here that were not before"});
+      {place,
+       column.origin +
+           " has passed through an operator that does not wait for the watermark, so rows that were on time before may be late here"});
   return TimeKind::Event;
 }
 

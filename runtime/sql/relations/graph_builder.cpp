@@ -51,7 +51,7 @@ RowStream GraphBuilder::stream_of(const Relation& relation) {
   RowStream stream = relation.build(*this);
   building_ = reader;
   WEIR_CHECK(stream.type == nullptr || stream.type->fields().size() == relation.width(),
-             "a relation built a stream of other columns:", relation.describe().text);
+             "a relation built a stream with the wrong number of columns:", relation.describe().text);
   return streams_[&relation] = std::move(stream);
 }
 
@@ -66,7 +66,7 @@ RowStream GraphBuilder::add(NewOperator spec) {
   const bool keyed = std::ranges::count(spec.inputs, RowInput::Kind::Dealt, &RowInput::kind) > 0;
   if (keyed && in_one_task_.contains(building_)) {
     node.parallelism = 1;
-    exchanges_[building_].emplace_back("in one task");
+    exchanges_[building_].emplace_back("single task");
   }
   RowStream stream = add(std::move(node), spec.inputs, std::move(spec.type));
   if (spec.name.find('/') != std::string::npos) states_[building_].push_back(stream.node);
@@ -147,12 +147,12 @@ Routing GraphBuilder::routing_of(const RowInput& input, const GraphNode& node, b
     case RowInput::Kind::Versions:
     case RowInput::Kind::Broadcast: notes.emplace_back("broadcast"); return broadcast_routing();
     case RowInput::Kind::OneTask:
-      if (notes.empty()) notes.emplace_back("in one task");
+      if (notes.empty()) notes.emplace_back("single task");
       return as_parallel && sender.most_parallelism == 1 ? forward_routing() : global_routing();
     case RowInput::Kind::Dealt: {
       const bool stays = fusable && as_parallel && std::ranges::count(input.stream.dealt_by, input.dealt_by) > 0;
       if (!stays || notes.empty())
-        notes.push_back("dealt by " + names_of_columns(input.stream, input.dealt_by) + (stays ? " already" : ""));
+        notes.push_back("hash-partitioned by " + names_of_columns(input.stream, input.dealt_by) + (stays ? " (no shuffle)" : ""));
       return stays ? forward_routing() : rows::key_routing(input.dealt_by);
     }
     case RowInput::Kind::Forward: break;

@@ -125,9 +125,9 @@ void refuse_second_readers(const Relations& sinks) {
     const auto [first, is_first] = readers.try_emplace(scan->table().reading.consumes, scan);
     if (is_first) continue;
     const std::string why =
-        first->second->spec().as_upserts == scan->spec().as_upserts ? "" : ", since a temporal join reads its versions apart";
+        first->second->spec().as_upserts == scan->spec().as_upserts ? "" : ", since a temporal join reads its versions separately";
     throw SqlError(scan->place(), first->first + " can have only one reader, and this job would have two" + why +
-                                      "; declare a table with another one for each");
+                                      "; declare a separate table with a different one for each reader");
   }
 }
 

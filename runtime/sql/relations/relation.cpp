@@ -31,8 +31,7 @@ void tidy_keys(Facts& facts) {
 Relation::Relation(Relations inputs, Facts facts, const Place& place)
     : inputs_(std::move(inputs)), facts_(std::move(facts)), place_(place) {
   for (const RelationPtr& input : inputs_) depth_ = std::max(depth_, input->depth() + 1);
-  if (depth_ > kDeepestPlan)
-    throw SqlError(place, "the query has more than " + std::to_string(kDeepestPlan) + " steps one above the other");
+  if (depth_ > kDeepestPlan) throw SqlError(place, "the query plan is more than " + std::to_string(kDeepestPlan) + " operators deep");
   for (Attribute& column : facts_.columns) {
     column.origin = shortened(column.origin.empty() ? column.name : std::move(column.origin), kLongestOrigin);
   }
@@ -73,7 +72,8 @@ RelationPtr with_inputs(const Relation& relation, const Relations& inputs) {
   for (const RelationPtr& input : inputs) unmoved.push_back({input, first_columns(input->width())});
   const ColumnList all = first_columns(relation.width());
   Rebuilt made = relation.rebuilt(all, unmoved);
-  WEIR_CHECK(made.places == all && made.relation->width() == all.size(), "a relation moved its columns:", relation.describe().text);
+  WEIR_CHECK(made.places == all && made.relation->width() == all.size(),
+             "a relation changed its column order when it was rebuilt:", relation.describe().text);
   return std::move(made.relation);
 }
 

@@ -284,7 +284,7 @@ Description Scan::describe() const {
   if (!spec_.promised.empty()) description.text += " where " + rows::to_text(rows::all_of(spec_.promised), names);
   if (table().watermark && spec_.timed) description.text += ", watermark " + rows::to_text(watermark_of_time(table()), names);
   if (normalises()) description.states.push_back({"a row per " + listed(described.primary_key), until_unused_for(table().time_to_live)});
-  if (spec_.compacted) description.states.push_back({"all rows that are not retracted", "until the input ends"});
+  if (spec_.compacted) description.states.push_back({"all current rows", "until the input ends"});
   if (normalises()) description.expires_after(table().time_to_live);
   if (table().watermark && spec_.timed) describe_watermark(table(), description);
   return description;

@@ -47,12 +47,11 @@ Rebuilt Sink::rebuilt(const ColumnList&, const std::vector<Rebuilt>& inputs) con
 }
 
 Description Sink::describe() const {
-  if (table_->is_view) return {"materialized view " + name(), {{"all rows that are not taken back"}}};
+  if (table_->is_view) return {"materialized view " + name(), {{"all current rows"}}};
   Description description{table_->prints ? "print" : "insert into " + name()};
-  if (keeps_final_rows()) description.states.push_back({"all rows that are not taken back", "until the input ends"});
+  if (keeps_final_rows()) description.states.push_back({"all current rows", "until the input ends"});
   if (keeps_rows_by_key())
-    description.states.push_back(
-        {"all rows that are not taken back, by " + input().text_of(table_->key), until_unused_for(table_->time_to_live)});
+    description.states.push_back({"all current rows by " + input().text_of(table_->key), until_unused_for(table_->time_to_live)});
   if (keeps_rows_by_key()) {
     description.expires_after(table_->time_to_live);
     description.depends_on(Dependency::Kind::ArrivalOrder, "rows with the same key in " + name());
@@ -65,13 +64,13 @@ void Sink::check_changes() const {
   if (known.appends()) return;
   if (table_->writing.only_final) {
     if (known.bounded) return;
-    throw SqlError(place(), name() + " takes only the last rows of bounded input, but its rows change (" + known.why_changes +
-                                ") and their input has no end");
+    throw SqlError(place(), name() + " takes only the final rows of bounded input, but the query is updating (" + known.why_changes +
+                                ") and its input is unbounded");
   }
   if (table_->writing.takes != rows::RowChanges::Appends || table_->writing.takes_any) return;
   const std::string way = table_->table.connected.connector() == "jdbc" ? "declare a PRIMARY KEY" : "set 'format' = 'debezium-json'";
-  throw SqlError(place(), name() + " only appends, but its rows change (" + known.why_changes + "): group by a window, or " + way +
-                              ", or 'changes' = 'final' for the last rows of bounded input");
+  throw SqlError(place(), name() + " is append-only, but the query is updating (" + known.why_changes + "): group by a window, or " + way +
+                              ", or set 'changes' = 'final' to write the final rows of bounded input");
 }
 
 RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) const {

@@ -103,7 +103,9 @@ RelationPtr unnested(const RelationPtr& input, const UnnestClause& clause, const
                               .keeps_empty = clause.keeps_empty,
                               .condition = clause.condition && !clause.condition->is_true() ? clause.condition : std::nullopt};
   if (spec.condition && !spec.condition->is_deterministic() && !input->facts().appends())
-    throw SqlError(place, "the ON of this UNNEST has RAND, NOW or the like, and would have another value when a row is taken back");
+    throw SqlError(place,
+                   "the ON clause of this UNNEST is non-deterministic (it calls RAND, NOW or a similar function) and its input is "
+                   "updating, so a retraction might not match the same rows");
   return std::make_shared<Unnest>(input, spec, place);
 }
 

@@ -72,9 +72,9 @@ rows::Expression padded_with_zeros(const rows::Expression& bytes) {
 
 /// Functions of Flink that Weir lacks, and what to say about them.
 std::string_view remark_on_lacking(std::string_view function) {
-  if (function == "SOURCE_WATERMARK") return ": none of its connectors makes watermarks, so write an expression of the time column";
+  if (function == "SOURCE_WATERMARK") return ": none of its connectors generates watermarks, so write an expression of the time column";
   if (function.starts_with("BITMAP_")) return ", nor the type BITMAP";
-  if (function.ends_with("PARSE_JSON")) return ", nor the type VARIANT; JSON_VALUE and JSON_QUERY read texts";
+  if (function.ends_with("PARSE_JSON")) return ", nor the type VARIANT; JSON_VALUE and JSON_QUERY read JSON strings";
   return function.starts_with("OBJECT_") ? ", nor structured types; a ROW has named fields" : "";
 }
 
@@ -101,7 +101,7 @@ class ExpressionBinder {
 
   rows::Expression bind(const syntax::Expr& expression) {
     if (++work_.parts > rows::Expression::kLargest || work_.depth > rows::Expression::kDeepest) {
-      throw SqlError(expression.place, "the expression is too large when its functions are written out");
+      throw SqlError(expression.place, "the expression is too large after its functions are inlined");
     }
     if (auto literal = bind_literal(expression, context_.session)) return std::move(*literal);
     if (auto special = scope_.intercept(expression)) return std::move(*special);
@@ -118,7 +118,7 @@ class ExpressionBinder {
       case Kind::Name: return bind_name(expression.path);
       case Kind::Field: return bind_field(bind(expression.arguments.front()), expression.path.front());
       case Kind::Call: return expression.is_quantified() ? bind_quantified(expression) : bind_function(expression);
-      case Kind::Star: throw SqlError(expression.place, "* stands only in the list of a SELECT and in COUNT(*)");
+      case Kind::Star: throw SqlError(expression.place, "* is allowed only in the select list and in COUNT(*)");
       default: throw SqlError(expression.place, "a subquery is not allowed here");
     }
   }
@@ -192,7 +192,8 @@ class ExpressionBinder {
 
   [[noreturn]] static void refuse_unknown(const syntax::Expr& call) {
     if (call.over) throw SqlError(call.place, "OVER is not allowed here");
-    if (looks_at_many_rows(call.text)) throw SqlError(call.place, call.text + " looks at many rows, which is not allowed here");
+    if (looks_at_many_rows(call.text))
+      throw SqlError(call.place, call.text + " is an aggregate or window function, which is not allowed here");
     if (call.path.empty()) throw SqlError(call.place, call.text + " is not allowed here");
     std::vector<std::string> names = rows::function_names();
     std::erase_if(names, is_inner_function);
@@ -209,7 +210,7 @@ class ExpressionBinder {
                                     : call.distinct     ? "DISTINCT"
                                     : call.ignore_nulls ? "IGNORE NULLS"
                                                         : "";
-    if (!clause.empty()) throw SqlError(call.place, call.text + " is no aggregate, so it cannot have " + std::string(clause));
+    if (!clause.empty()) throw SqlError(call.place, call.text + " is not an aggregate function, so it cannot have " + std::string(clause));
     for (const syntax::Expr& argument : call.arguments) {
       if (!argument.label.text.empty()) throw SqlError(argument.label.place, call.text + " takes its arguments by position, not by name");
     }
@@ -219,7 +220,7 @@ class ExpressionBinder {
     std::string name = in_capitals(function.foreign_class.text);
     if (name.find('.') != std::string::npos && rows::find_function(name) != nullptr) return name;
     throw SqlError(place, function.name.text + " is the class '" + function.foreign_class.text +
-                              "', and Weir runs no Java or Python: write it as CREATE FUNCTION " + function.name.text +
+                              "', and Weir cannot run Java or Python classes: define it as CREATE FUNCTION " + function.name.text +
                               "(x TYPE) AS expression");
   }
 
@@ -260,7 +261,7 @@ rows::Session session_of(const ScriptSettings& settings) {
   auto zone = rows::TimeZone::named(settings.time_zone);
   if (!zone) {
     throw SqlError(settings.time_zone_place,
-                   "there is no time zone '" + settings.time_zone + "'; name one as 'Europe/Berlin' or 'GMT+01:00'");
+                   "there is no time zone '" + settings.time_zone + "'; use a name such as 'Europe/Berlin' or 'GMT+01:00'");
   }
   return {.zone = std::move(*zone), .overflow_fails = settings.overflow_fails};
 }

@@ -19,7 +19,7 @@ std::string CatalogEntry::full_name() const { return database.catalog + "." + da
 Catalog::Catalog() { add(current_); }
 
 Database Catalog::database_of(const syntax::Path& path, const Database& from) const {
-  if (path.size() > 3) throw SqlError(place_of(path), "a name has at most three parts: catalog.database.name");
+  if (path.size() > 3) throw SqlError(place_of(path), "a name can have at most three parts: catalog.database.name");
   if (path.size() == 1 && has(from)) return from;
   Database database{path.size() == 3 ? path[0].text : from.catalog, path.size() == 1 ? from.name : path[path.size() - 2].text};
   if (has(database)) return database;

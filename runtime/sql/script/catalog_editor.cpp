@@ -44,7 +44,8 @@ void check_function(const CatalogEntry& function) {
   std::set<std::string> names;
   for (const syntax::Column& parameter : function.table.columns) {
     type_of(parameter.type);
-    if (!names.insert(parameter.name.text).second) throw SqlError(parameter.name.place, "the function has such a parameter already");
+    if (!names.insert(parameter.name.text).second)
+      throw SqlError(parameter.name.place, "the function already has a parameter of this name");
   }
 }
 
@@ -67,7 +68,7 @@ void refuse_moves_below_views(const syntax::Statement& alter, const CatalogEntry
       const syntax::Query reading{.from = syntax::From{.path = {{database.catalog}, {database.name}, view->name}}};
       if (std::ranges::count(reach_of(reading, catalog), table) == 0) continue;
       throw SqlError(moved->after->place,
-                     "Weir moves no column of a table that a view reads; make the view '" + view->name.text + "' afterwards");
+                     "Weir cannot reorder the columns of a table that a view reads; create the view '" + view->name.text + "' afterwards");
     }
   }
 }
@@ -151,7 +152,7 @@ CatalogEntryPtr CatalogEditor::create(const syntax::Statement& create, const Che
   if (existing && create.if_exists) return nullptr;
   if (!existing && create.must_replace) throw SqlError(entry.name.place, "there is no table '" + entry.name.text + "' to replace");
   if (existing && !create.or_replace) {
-    throw SqlError(entry.name.place, "there is a " + noun_of(existing->kind) + " '" + existing->name.text + "' already (" +
+    throw SqlError(entry.name.place, "there is already a " + noun_of(existing->kind) + " '" + existing->name.text + "' (" +
                                          existing->name.place.where() + ")");
   }
   if (existing) require_kind(*existing, create);
@@ -181,7 +182,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
     entry.name = alter.like.back();
     if (alter.like.size() > 1) entry.database = catalog_.database_of(alter.like, catalog_.current());
     const std::string noun = model ? "model" : "table or view";
-    if (same_as(entry)) throw SqlError(entry.name.place, "there is a " + noun + " '" + entry.name.text + "' already");
+    if (same_as(entry)) throw SqlError(entry.name.place, "there is already a " + noun + " '" + entry.name.text + "'");
   } else if (alter.kind == syntax::Statement::Kind::AlterView) {
     entry.query = alter.query;
     entry.column_names.clear();
@@ -230,7 +231,7 @@ void CatalogEditor::create_database(const syntax::Statement& create) {
   if (!default_databases_.contains(database.catalog))
     throw SqlError(create.name[0].place, "there is no catalog '" + database.catalog + "'");
   if (catalog_.has(database) && !create.if_exists)
-    throw SqlError(place_of(create.name), "there is a database '" + database.name + "' already");
+    throw SqlError(place_of(create.name), "there is already a database '" + database.name + "'");
   catalog_.add(database);
 }
 
@@ -238,7 +239,7 @@ void CatalogEditor::create_catalog(const syntax::Statement& create) {
   Database database = database_named(create);
   if (default_databases_.contains(database.catalog)) {
     if (create.if_exists) return;
-    throw SqlError(create.name[0].place, "there is a catalog '" + database.catalog + "' already");
+    throw SqlError(create.name[0].place, "there is already a catalog '" + database.catalog + "'");
   }
   const auto& options = create.table.options;
   const auto type = std::ranges::find_if(options, [](const syntax::Option& option) { return option.key.text == "type"; });

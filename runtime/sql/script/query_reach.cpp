@@ -25,7 +25,8 @@ class ReachWalk {
 
   std::vector<CatalogEntryPtr> run(const syntax::Query& query) && {
     if (of(query).uses > kMostTableUses) {
-      throw SqlError(query.place, "with its views put in, this query reads tables more than " + std::to_string(kMostTableUses) + " times");
+      throw SqlError(query.place,
+                     "after its views are inlined, this query reads tables more than " + std::to_string(kMostTableUses) + " times");
     }
     return std::move(tables_);
   }
@@ -73,7 +74,7 @@ class ReachWalk {
   void check_depth(int depth, const Place& place) const {
     if (depth <= syntax::kDeepestNesting) return;
     throw SqlError(outermost_.script != nullptr ? outermost_ : place,
-                   "with the views, WITH queries and functions that it names, the statement is nested more than " +
+                   "after its views, WITH queries and functions are inlined, the statement is nested more than " +
                        std::to_string(syntax::kDeepestNesting) + " levels deep here");
   }
 
@@ -141,7 +142,7 @@ class ReachWalk {
 
   Extent of(const CatalogEntryPtr& entry, const Place& used_at) {
     if (const auto known = extents_.find(entry.get()); known != extents_.end()) return known->second;
-    if (!open_.insert(entry.get()).second) throw SqlError(used_at, "'" + entry->short_name() + "' is defined by itself");
+    if (!open_.insert(entry.get()).second) throw SqlError(used_at, "'" + entry->short_name() + "' is defined in terms of itself");
     if (open_.size() == 1) outermost_ = used_at;
     Named outer_named = std::exchange(named_, {});
     Database outer_database = std::exchange(database_, entry->written_in);

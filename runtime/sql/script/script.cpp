@@ -97,7 +97,8 @@ class ScriptPlanner {
       case StatementKind::Reset: return reset(statement.argument.text);
       case StatementKind::Show:
       case StatementKind::Describe: return show(statement);
-      case StatementKind::Ignored: return note({statement.argument.place, statement.argument.text + " is for a JVM, and is ignored"});
+      case StatementKind::Ignored:
+        return note({statement.argument.place, statement.argument.text + " applies only to a JVM, and is ignored"});
       default: return define(statement);
     }
   }
@@ -114,7 +115,8 @@ class ScriptPlanner {
   void keep(const CatalogEntryPtr& view, const Place& place) {
     JobPlanner alone(connectors_);
     alone.add_view(view, catalog(), settings_);
-    if (alone.bounded()) return note({place, "the view's input ends, so its rows are not kept; it is computed where a statement reads it"});
+    if (alone.bounded())
+      return note({place, "the view's input is bounded, so the view is not materialized; each statement that reads it computes it"});
     Stores read;
     for (const CatalogEntryPtr& table : reach_of(*view->query, catalog())) add_store(read, *table);
     if (overlap(read, written_) && job_->bounded()) end_job();
@@ -239,7 +241,7 @@ class ScriptPlanner {
 
 void refuse_long_script(const Script& script) {
   if (script.text.size() <= kLongestScriptBytes) return;
-  throw Failure(script.name + " is longer than the " + std::to_string(kLongestScriptBytes >> 20) + " MiB that a script may have");
+  throw Failure(script.name + " exceeds the limit of " + std::to_string(kLongestScriptBytes >> 20) + " MiB for a script");
 }
 
 }  // namespace

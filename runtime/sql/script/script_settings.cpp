@@ -39,7 +39,7 @@ class SettingValue {
 void set_time_zone(ScriptSettings& settings, const SettingValue& value) {
   if (value.text() == "default") return;
   if (!rows::TimeZone::named(value.text())) {
-    throw SqlError(value.place(), "there is no time zone '" + value.text() + "'; write one such as 'Europe/Berlin', 'UTC' or 'GMT+08:00'");
+    throw SqlError(value.place(), "there is no time zone '" + value.text() + "'; use a name such as 'Europe/Berlin', 'UTC' or 'GMT+08:00'");
   }
   settings.time_zone = value.text();
   settings.time_zone_place = value.place();
@@ -143,14 +143,14 @@ Notice ignored_setting(const syntax::Name& key) {
   const auto covers = [&](std::string_view listed) {
     return listed.ends_with('*') ? key.text.starts_with(listed.substr(0, listed.size() - 1)) : key.text == listed;
   };
-  if (std::ranges::any_of(known, covers)) return {key.place, "'" + key.text + "' tunes Flink, and is ignored"};
+  if (std::ranges::any_of(known, covers)) return {key.place, "'" + key.text + "' only tunes Flink, and is ignored"};
   std::erase_if(known, [](const std::string& listed) { return listed.ends_with('*'); });
   for (const Setting& setting : kSettings) known.emplace_back(setting.key);
   for (const FixedSetting& setting : kFixedSettings) known.emplace_back(setting.key);
   const std::string guess = did_you_mean(key.text, known);
   // Flink takes any key. One of its planner's may change rows.
   if (!guess.empty() || key.text.starts_with("table.")) throw SqlError(key.place, "there is no setting '" + key.text + "'" + guess);
-  return {key.place, "'" + key.text + "' means nothing to Weir, and is ignored"};
+  return {key.place, "'" + key.text + "' is not a setting of Weir, and is ignored"};
 }
 
 }  // namespace
@@ -170,7 +170,7 @@ std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Opti
     }
   } else if (key.starts_with(premises::kNameSetting)) {
     if (key.find('/') == std::string::npos || option.value.text.find('/') == std::string::npos) {
-      throw SqlError(option.key.place, "write SET 'state-name.NEW' = 'OLD' with two names of state, such as 'totals/group by sales.shop'");
+      throw SqlError(option.key.place, "write SET 'state-name.NEW' = 'OLD' with two state names, such as 'totals/group by sales.shop'");
     }
   } else {
     notice = ignored_setting(option.key);

@@ -16,11 +16,11 @@ void declare_premises(const Premises& of_rows, OperatorContext& context) {
   for (const auto& [name, own] : state.outline().settings) {
     if (name == premises::kAggregates || name.starts_with(premises::kFormOf)) state.setting(name, own.value, own.effect + verdict);
   }
-  for (const auto& [name, text] : of_rows.texts) state.setting(name, text, "the rows that came before stay in its state" + verdict);
+  for (const auto& [name, text] : of_rows.texts) state.setting(name, text, "rows from before the change remain in its state" + verdict);
   const std::string refused(premises::kRefusedEdit);
-  if (!of_rows.columns.empty()) state.setting("columns", of_rows.columns, "its stored rows cannot be read so" + refused);
+  if (!of_rows.columns.empty()) state.setting("columns", of_rows.columns, "its stored rows cannot be read with the new columns" + refused);
   if (!of_rows.changing_input.empty())
-    state.setting("changing input", of_rows.changing_input, "rows would be taken back that it never had" + refused);
+    state.setting("changing input", of_rows.changing_input, "it would receive retractions of rows that it never saw" + refused);
 }
 
 /// An operator that declares and stores its premises, and is otherwise the one that it holds.

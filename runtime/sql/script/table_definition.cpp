@@ -37,8 +37,8 @@ void resolve_physical_columns(TableDefinition& table, std::vector<syntax::Name>&
   for (syntax::Name& name : names) {
     const syntax::Column& column = defined_column(table, name);
     name.text = column.name.text;
-    if (column.kind != ColumnKind::Physical) throw SqlError(name.place, clause + " takes no computed or metadata column");
-    if (!seen.insert(name.text).second) throw SqlError(name.place, clause + " has the column '" + name.text + "' already");
+    if (column.kind != ColumnKind::Physical) throw SqlError(name.place, clause + " cannot contain a computed or metadata column");
+    if (!seen.insert(name.text).second) throw SqlError(name.place, clause + " names the column '" + name.text + "' twice");
   }
 }
 
@@ -56,7 +56,7 @@ std::vector<syntax::Option> without_repeated_options(const std::vector<syntax::O
 
 void refuse_too_many_columns(const TableDefinition& table) {
   if (table.columns.size() <= kMostTableColumns) return;
-  throw SqlError(table.columns[kMostTableColumns].name.place, "a table has at most " + std::to_string(kMostTableColumns) + " columns");
+  throw SqlError(table.columns[kMostTableColumns].name.place, "a table can have at most " + std::to_string(kMostTableColumns) + " columns");
 }
 
 /// INCLUDING, EXCLUDING or OVERWRITING. A rule for the part itself counts before one for ALL.
@@ -71,8 +71,7 @@ std::string like_rule_for(const syntax::Statement& create, std::string_view part
 }
 
 [[noreturn]] void refuse_like_conflict(const Place& place, const std::string& what, const std::string& remedy) {
-  throw SqlError(place,
-                 "the table behind LIKE has " + what + " already" + (remedy.empty() ? "" : "; write (" + remedy + ") behind its name"));
+  throw SqlError(place, "the table in LIKE already has " + what + (remedy.empty() ? "" : "; write (" + remedy + ") after its name"));
 }
 
 std::string like_part_of(const syntax::Column& column) { return column.kind == ColumnKind::Computed ? "GENERATED" : "METADATA"; }
@@ -146,7 +145,8 @@ void drop_from_definition(const syntax::Statement& alter, TableDefinition& table
 void add_or_modify(const syntax::Statement& alter, TableDefinition& table) {
   const bool adds = alter.kind == syntax::Statement::Kind::AddToTable;
   const auto require = [&](bool has, const Place& place, const std::string& what) {
-    if (has == adds) throw SqlError(place, adds ? "the table has a " + what + " already; MODIFY changes it" : "the table has no " + what);
+    if (has == adds)
+      throw SqlError(place, adds ? "the table already has a " + what + "; use MODIFY to change it" : "the table has no " + what);
   };
   refuse_too_many_columns(alter.table);
   for (const syntax::Column& column : alter.table.columns) {
@@ -173,7 +173,7 @@ TableDefinition checked_definition(TableDefinition table) {
   std::set<std::string> names;
   for (const syntax::Column& column : table.columns) {
     if (!names.insert(column.name.text).second)
-      throw SqlError(column.name.place, "the table has a column '" + column.name.text + "' already");
+      throw SqlError(column.name.place, "the table already has a column '" + column.name.text + "'");
   }
   resolve_physical_columns(table, table.primary_key, "PRIMARY KEY");
   resolve_physical_columns(table, table.partitioned_by, "PARTITIONED BY");

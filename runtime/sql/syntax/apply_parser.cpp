@@ -65,7 +65,7 @@ From parse_applied_function(TokenCursor& cursor) {
   while (cursor.accept(",")) {
     Name label;
     if (cursor.at("=>", 1)) {
-      label = cursor.any_name("a parameter's name");
+      label = cursor.any_name("a parameter name");
       cursor.take();
     }
     Expr argument = parse_applied_argument(cursor, apply);

@@ -9,10 +9,10 @@ namespace {
 Expr parse_argument(TokenCursor& cursor) {
   if (cursor.at("*")) return {.kind = Expr::Kind::Star, .place = cursor.take().place};
   if (cursor.at("TABLE") || cursor.at("=> TABLE", 1))
-    cursor.refuse("tables as arguments, except as the first argument of a function behind FROM");
+    cursor.refuse("tables as arguments, except as the first argument of a function in FROM");
   Name label;
   if (cursor.at("=>", 1)) {
-    label = cursor.any_name("an argument's name");
+    label = cursor.any_name("an argument name");
     cursor.take();
   }
   const Place first = cursor.place();
@@ -61,7 +61,7 @@ void parse_frame(TokenCursor& cursor, Over& over) {
 }
 
 std::shared_ptr<const Over> parse_window_name(TokenCursor& cursor) {
-  const Name name = cursor.name("'(' or a window's name");
+  const Name name = cursor.name("'(' or a window name");
   std::vector<std::string> defined;
   if (const auto found = cursor.windows().find(name.text); found != cursor.windows().end()) return found->second;
   for (const auto& [known, window] : cursor.windows()) defined.push_back(known);

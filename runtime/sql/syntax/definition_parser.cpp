@@ -10,11 +10,12 @@ std::string parse_comment(TokenCursor& cursor) { return cursor.skip("COMMENT") ?
 
 /// `[CONSTRAINT name] PRIMARY KEY`
 bool parse_key_words(TokenCursor& cursor, TableDefinition& table) {
-  if ((cursor.at("PRIMARY", 2) || cursor.at("UNIQUE", 2)) && cursor.skip("CONSTRAINT")) table.key_name = cursor.any_name("the key's name");
+  if ((cursor.at("PRIMARY", 2) || cursor.at("UNIQUE", 2)) && cursor.skip("CONSTRAINT"))
+    table.key_name = cursor.any_name("a constraint name");
   if (cursor.at("UNIQUE (") || cursor.at("UNIQUE NOT ENFORCED")) cursor.refuse("UNIQUE constraints");
   const Place first = cursor.place();
   if (!cursor.skip("PRIMARY KEY")) return false;
-  if (!table.primary_key.empty()) throw SqlError(cursor.since(first), "the table has a primary key already");
+  if (!table.primary_key.empty()) throw SqlError(cursor.since(first), "the table already has a primary key");
   return true;
 }
 
@@ -24,7 +25,7 @@ void parse_enforcement(TokenCursor& cursor) {
 }
 
 void parse_column(TokenCursor& cursor, TableDefinition& table) {
-  Column column{.name = cursor.any_name("a column's name")};
+  Column column{.name = cursor.any_name("a column name")};
   if (cursor.skip("AS")) {
     column.kind = Column::Kind::Computed;
     column.value = parse_expression(cursor);
@@ -32,7 +33,7 @@ void parse_column(TokenCursor& cursor, TableDefinition& table) {
     column.type = parse_type(cursor);
     if (cursor.skip("METADATA")) {
       column.kind = Column::Kind::Metadata;
-      column.metadata_key = cursor.accept("FROM") ? cursor.text("the metadata's key") : column.name;
+      column.metadata_key = cursor.accept("FROM") ? cursor.text("a metadata key") : column.name;
       column.is_virtual = cursor.accept("VIRTUAL");
     }
     if (parse_key_words(cursor, table)) {
@@ -66,11 +67,11 @@ void parse_like(TokenCursor& cursor, Statement& statement) {
 
 void parse_create_table(TokenCursor& cursor, Statement& statement) {
   TableDefinition& table = statement.table;
-  if (cursor.at("(") && cursor.at_name(1) && (cursor.at(",", 2) || cursor.at(")", 2))) statement.columns = cursor.names("a column's name");
+  if (cursor.at("(") && cursor.at_name(1) && (cursor.at(",", 2) || cursor.at(")", 2))) statement.columns = cursor.names("a column name");
   else if (cursor.accept("(")) parse_table_elements(cursor, table);
   table.comment = parse_comment(cursor);
   if (cursor.at("DISTRIBUTED")) cursor.refuse("DISTRIBUTED BY and DISTRIBUTED INTO: none of its connectors has buckets");
-  if (cursor.begin("PARTITIONED BY")) table.partitioned_by = cursor.names("a column's name");
+  if (cursor.begin("PARTITIONED BY")) table.partitioned_by = cursor.names("a column name");
   if (cursor.accept("WITH")) table.options = parse_options(cursor);
   if (cursor.accept("LIKE")) parse_like(cursor, statement);
   else if (cursor.accept("AS")) statement.query = parse_query(cursor);
@@ -78,7 +79,7 @@ void parse_create_table(TokenCursor& cursor, Statement& statement) {
 }
 
 void parse_create_view(TokenCursor& cursor, Statement& statement) {
-  if (cursor.at("(")) statement.columns = cursor.names("a column's name");
+  if (cursor.at("(")) statement.columns = cursor.names("a column name");
   statement.table.comment = parse_comment(cursor);
   cursor.expect("AS");
   statement.query = parse_query(cursor);
@@ -98,7 +99,7 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
   }
   while (!cursor.accept(")")) {
     if (!statement.table.columns.empty()) cursor.expect(",");
-    Name name = cursor.name("a parameter's name");
+    Name name = cursor.name("a parameter name");
     statement.table.columns.push_back({.name = std::move(name), .type = parse_type(cursor)});
   }
   cursor.expect("AS");
@@ -111,7 +112,7 @@ std::vector<Column> parse_model_columns(TokenCursor& cursor) {
   do parse_column(cursor, columns);
   while (cursor.accept(","));
   cursor.expect(")");
-  if (!columns.primary_key.empty()) throw SqlError(columns.primary_key[0].place, "a model has no primary key");
+  if (!columns.primary_key.empty()) throw SqlError(columns.primary_key[0].place, "a model cannot have a primary key");
   return std::move(columns.columns);
 }
 
@@ -120,14 +121,14 @@ void parse_create_model(TokenCursor& cursor, Statement& statement) {
   if (cursor.accept("OUTPUT")) statement.table.columns = parse_model_columns(cursor);
   statement.table.comment = parse_comment(cursor);
   if (cursor.accept("WITH")) statement.table.options = parse_options(cursor);
-  if (cursor.at("AS")) cursor.refuse("CREATE MODEL ... AS, which trains one; name the file of a trained model");
+  if (cursor.at("AS")) cursor.refuse("CREATE MODEL ... AS, which trains a model; name the file of a trained model");
 }
 
 Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
   using Object = Statement::Object;
   statement.temporary = cursor.accept("TEMPORARY");
   if (statement.temporary) cursor.skip("SYSTEM");
-  if (cursor.at("CONNECTION")) cursor.refuse("connections; a table has the address among its options");
+  if (cursor.at("CONNECTION")) cursor.refuse("connections; put the address in the table's options");
   if (cursor.at("MATERIALIZED TABLE")) cursor.refuse("materialized tables; write CREATE TABLE ... AS SELECT");
   statement.materialized = cursor.at("MATERIALIZED VIEW") && cursor.skip("MATERIALIZED");
   const std::string_view word = cursor.one_of({"TABLE", "VIEW", "FUNCTION", "MODEL", "DATABASE", "CATALOG"});
@@ -140,10 +141,10 @@ Statement::Object parse_object(TokenCursor& cursor, Statement& statement) {
 void parse_dropped_part(TokenCursor& cursor, Statement& statement) {
   const Place place = cursor.place();
   const bool named_key = cursor.at_name(1) && cursor.skip("CONSTRAINT");
-  if (named_key) statement.table.key_name = cursor.name("the key's name");
+  if (named_key) statement.table.key_name = cursor.name("a constraint name");
   if (named_key || cursor.accept("PRIMARY KEY")) statement.argument = {"PRIMARY KEY", place};
   else if (cursor.accept("WATERMARK")) statement.argument = {"WATERMARK", place};
-  else statement.columns = cursor.at("(") ? cursor.names("a column's name") : std::vector{cursor.name("a column's name")};
+  else statement.columns = cursor.at("(") ? cursor.names("a column name") : std::vector{cursor.name("a column name")};
 }
 
 void parse_placed_element(TokenCursor& cursor, TableDefinition& table) {
@@ -151,7 +152,7 @@ void parse_placed_element(TokenCursor& cursor, TableDefinition& table) {
   parse_table_element(cursor, table);
   if (table.columns.size() == columns) return;
   if (cursor.at("FIRST")) table.columns.back().after = Name{"", cursor.take().place};
-  else if (cursor.skip("AFTER")) table.columns.back().after = cursor.any_name("a column's name");
+  else if (cursor.skip("AFTER")) table.columns.back().after = cursor.any_name("a column name");
 }
 
 void parse_table_change(TokenCursor& cursor, Statement& statement) {
@@ -197,13 +198,13 @@ std::vector<Option> parse_options(TokenCursor& cursor) {
 
 void parse_table_element(TokenCursor& cursor, TableDefinition& table) {
   if (const Place first = cursor.place(); cursor.skip("WATERMARK FOR")) {
-    if (table.watermark) throw SqlError(cursor.since(first), "the table has a watermark already");
+    if (table.watermark) throw SqlError(cursor.since(first), "the table already has a watermark");
     Name column = cursor.any_name("the time column");
-    if (cursor.at(".")) cursor.refuse("a watermark for a field of a ROW; make a computed column of the field");
+    if (cursor.at(".")) cursor.refuse("a watermark on a field of a ROW; define a computed column for the field");
     cursor.expect("AS");
     table.watermark = {std::move(column), parse_expression(cursor)};
   } else if (parse_key_words(cursor, table)) {
-    table.primary_key = cursor.names("a column's name");
+    table.primary_key = cursor.names("a column name");
     parse_enforcement(cursor);
   } else {
     parse_column(cursor, table);
@@ -245,7 +246,7 @@ void parse_alter(TokenCursor& cursor, Statement& statement) {
     statement.table.options = parse_options(cursor);
   } else if (statement.object == Statement::Object::Table && !cursor.at("TO", 1) && cursor.skip("RENAME")) {
     statement.kind = Statement::Kind::RenameColumn;
-    statement.columns.push_back(cursor.any_name("a column's name"));
+    statement.columns.push_back(cursor.any_name("a column name"));
     cursor.expect("TO");
     statement.columns.push_back(cursor.any_name("the new name"));
   } else if (cursor.accept("RENAME TO")) {

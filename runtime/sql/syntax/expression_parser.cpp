@@ -165,7 +165,7 @@ Expr parse_suffix(TokenCursor& cursor, Expr left, std::string_view word) {
     cursor.expect("]");
   } else {
     whole.kind = Expr::Kind::Field;
-    whole.path.push_back(cursor.any_name("a field's name"));
+    whole.path.push_back(cursor.any_name("a field name"));
   }
   whole.place = cursor.since(first);
   return whole;

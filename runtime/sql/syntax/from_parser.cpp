@@ -35,7 +35,7 @@ void parse_window_input(TokenCursor& cursor, From& window) {
 /// Which parameter the next argument is for: the one that it names, or the one at `position`.
 std::size_t parse_parameter(TokenCursor& cursor, const std::vector<std::string>& parameters, std::size_t position) {
   if (!cursor.at("=>", 1)) return position;
-  const Name name = cursor.any_name("a parameter's name");
+  const Name name = cursor.any_name("a parameter name");
   cursor.take();
   const auto found = std::ranges::find(parameters, in_capitals(name.text));
   if (found == parameters.end()) {
@@ -56,7 +56,7 @@ From parse_window_function(TokenCursor& cursor, const WindowFunction& function) 
     const Place first = cursor.place();
     const std::size_t parameter = parse_parameter(cursor, parameters, position++);
     if (parameter >= given.size()) throw SqlError(first, name + " takes at most " + std::to_string(given.size()) + " arguments");
-    if (given[parameter]) throw SqlError(first, name + " has its " + parameters[parameter] + " already");
+    if (given[parameter]) throw SqlError(first, name + " is given its argument " + parameters[parameter] + " twice");
     given[parameter] = parameter < 2 ? Expr{} : parse_expression(cursor);
     if (parameter == 0) parse_window_input(cursor, window);
     if (parameter != 1) continue;
@@ -67,7 +67,7 @@ From parse_window_function(TokenCursor& cursor, const WindowFunction& function) 
   cursor.expect(")");
   window.call = operation(name, cursor.since(window.place));
   for (std::size_t i = 0; i < given.size(); ++i) {
-    if (!given[i] && i < 2 + function.required) throw SqlError(window.place, name + " lacks its argument " + parameters[i]);
+    if (!given[i] && i < 2 + function.required) throw SqlError(window.place, name + " is missing its argument " + parameters[i]);
     if (given[i] && i >= 2) window.call.arguments.push_back(std::move(*given[i]));
   }
   return window;
@@ -127,7 +127,7 @@ void parse_table_alias(TokenCursor& cursor, From& from) {
   Name alias = cursor.alias();
   if (alias.text.empty()) return;
   from.alias = std::move(alias);
-  from.column_aliases = cursor.at("(") ? cursor.names("a column's name") : std::vector<Name>();
+  from.column_aliases = cursor.at("(") ? cursor.names("a column name") : std::vector<Name>();
   if (from.kind != From::Kind::Table) return;
   for (Hint& hint : parse_hints(cursor)) from.hints.push_back(std::move(hint));
 }
@@ -196,7 +196,7 @@ From parse_from(TokenCursor& cursor) {
     join.inputs.push_back(parse_table_factor(cursor));
     if (kind != JoinKind::Cross && !natural) {
       if (cursor.one_of({"ON", "USING"}) == "ON") join.on = parse_expression(cursor);
-      else join.using_columns = cursor.names("a column's name");
+      else join.using_columns = cursor.names("a column name");
     }
     left = std::move(join);
   }

@@ -186,7 +186,7 @@ class Lexer {
     const std::string symbol(is_longer ? *longer : rest().substr(0, 1));
     at_ += symbol.size();
     if (symbol == "/*+" || symbol == "*/" || symbol == ";") in_hint_ = symbol == "/*+";
-    if (static_cast<unsigned char>(symbol[0]) < ' ' || symbol[0] == '\x7f') return add(Token::Kind::Fault, "a control character is here");
+    if (static_cast<unsigned char>(symbol[0]) < ' ' || symbol[0] == '\x7f') return add(Token::Kind::Fault, "unexpected control character");
     add(Token::Kind::Symbol, symbol == "!=" ? "<>" : symbol);
   }
 
@@ -205,7 +205,7 @@ class Lexer {
   }
 
   void add_filled_word(std::string value) {
-    if (value.empty()) return add(Token::Kind::Fault, "this option is empty, but stands for a name or a number");
+    if (value.empty()) return add(Token::Kind::Fault, "this option is empty, but is used as a name or a number");
     const std::string_view digits = std::string_view(value).substr(value.starts_with('-') ? 1 : 0);
     if (digits.empty() || number_size(digits) != digits.size()) return add(Token::Kind::QuotedName, std::move(value));
     if (digits.size() < value.size()) add(Token::Kind::Symbol, "-");
@@ -255,7 +255,7 @@ class Lexer {
     const auto name = read_between_quotes(text_[at_]);
     if (!name) return;
     std::string filled = with_values(*name);
-    if (filled.empty()) return add(Token::Kind::Fault, "a name cannot be empty; a text is written in single quotes");
+    if (filled.empty()) return add(Token::Kind::Fault, "a name cannot be empty; strings are written in single quotes");
     add(Token::Kind::QuotedName, std::move(filled));
   }
 
@@ -264,7 +264,7 @@ class Lexer {
     std::optional<std::string> name = read_between_quotes('"');
     if (!name) return;
     name = with_unicode_escapes(*name, read_escape_character());
-    if (!name || name->empty()) return add(Token::Kind::Fault, "this name is empty, or an escape in it names no character");
+    if (!name || name->empty()) return add(Token::Kind::Fault, "this name is empty, or has an invalid Unicode escape");
     add(Token::Kind::QuotedName, std::move(*name));
   }
 
@@ -277,7 +277,7 @@ class Lexer {
     }
     if (prefix == "E") text = with_c_escapes(*text);
     if (prefix == "U&") text = with_unicode_escapes(*text, read_escape_character());
-    if (!text) return add(Token::Kind::Fault, "an escape in this text names no character");
+    if (!text) return add(Token::Kind::Fault, "this string has an invalid Unicode escape");
     add(Token::Kind::Text, with_values(*text));
   }
 

@@ -14,9 +14,9 @@ void parse_quantifier(TokenCursor& cursor, Pattern& pattern) {
     if (cursor.take().text != "?") pattern.most.reset();
   } else if (cursor.skip("{")) {
     if (cursor.at("-")) cursor.refuse("exclusions {- ... -} in a pattern");
-    pattern.least = cursor.at(",") ? 0 : cursor.whole_number("a whole number");
+    pattern.least = cursor.at(",") ? 0 : cursor.whole_number("an integer");
     pattern.most = pattern.least;
-    if (cursor.accept(",")) pattern.most = cursor.at("}") ? std::nullopt : std::optional(cursor.whole_number("a whole number"));
+    if (cursor.accept(",")) pattern.most = cursor.at("}") ? std::nullopt : std::optional(cursor.whole_number("an integer"));
     cursor.expect("}");
   } else {
     return;

@@ -12,7 +12,7 @@ namespace {
 
 void parse_static_partition(TokenCursor& cursor, Statement& insert) {
   do {
-    Name column = cursor.any_name("a column's name");
+    Name column = cursor.any_name("a column name");
     if (cursor.accept("=")) insert.partition.push_back({parse_expression(cursor), std::move(column)});
   } while (cursor.accept(","));
   cursor.expect(")");
@@ -27,7 +27,7 @@ Statement parse_insert(TokenCursor& cursor) {
   insert.name = cursor.path("a table");
   insert.hints = parse_hints(cursor);
   if (cursor.skip("PARTITION (")) parse_static_partition(cursor, insert);
-  if (cursor.at("(") && !cursor.at("(", 1) && !cursor.at_query(1)) insert.columns = cursor.names("a column's name");
+  if (cursor.at("(") && !cursor.at("(", 1) && !cursor.at_query(1)) insert.columns = cursor.names("a column name");
   insert.query = parse_query(cursor);
   cursor.skip("ON CONFLICT DO DEDUPLICATE");  // what Weir does anyway
   if (cursor.at("ON CONFLICT")) cursor.refuse("ON CONFLICT DO NOTHING or DO ERROR");
@@ -151,7 +151,7 @@ Statement parse_statement(TokenCursor& cursor) {
     statement.kind = Statement::Kind::Describe;
     if (cursor.at_name(1) && cursor.skip("MODEL")) statement.object = Statement::Object::Model;
     if (cursor.at_name(1) && !cursor.skip("EXTENDED") && !cursor.skip("TABLE"))
-      cursor.refuse("DESCRIBE for other things than tables, views and models");
+      cursor.refuse("DESCRIBE for anything but tables, views and models");
     statement.name = cursor.path("a table");
   }
   return statement;

@@ -125,14 +125,14 @@ Expr parse_decimal_text(TokenCursor& cursor) {
   if (digits.text.find('.') == std::string::npos) digits.text += '.';
   const std::string_view number = std::string_view(digits.text).substr(digits.text.starts_with('-') ? 1 : 0);
   if (number.size() < 2 || number.find_first_not_of("0123456789.") != std::string::npos || number.find('.') != number.rfind('.')) {
-    throw SqlError(digits.place, "this is no decimal number");
+    throw SqlError(digits.place, "this is not a valid decimal number");
   }
   return {.kind = Expr::Kind::Number, .text = std::move(digits.text)};
 }
 
 Expr parse_bytes(TokenCursor& cursor) {
   Expr bytes{.kind = Expr::Kind::Bytes, .text = cursor.take().text};
-  if (cursor.at(Token::Kind::Text)) cursor.refuse("bytes that go on in a second literal; join them with ||");
+  if (cursor.at(Token::Kind::Text)) cursor.refuse("a binary literal that continues in a second literal; concatenate them with ||");
   return bytes;
 }
 
@@ -158,7 +158,7 @@ Expr parse_primary_words(TokenCursor& cursor) {
   using Kind = Expr::Kind;
   if (cursor.at(Token::Kind::Number)) return {.kind = Kind::Number, .text = cursor.take().text};
   if (cursor.at(Token::Kind::Bytes)) return parse_bytes(cursor);
-  if (cursor.at(Token::Kind::Text)) return {.kind = Kind::Text, .text = cursor.text("a text").text};
+  if (cursor.at(Token::Kind::Text)) return {.kind = Kind::Text, .text = cursor.text("a string").text};
   if (cursor.skip("{")) return parse_jdbc_escape(cursor);
   if (cursor.at("DECIMAL") && cursor.at(Token::Kind::Text, 1)) return parse_decimal_text(cursor);
   if (cursor.at("(")) return parse_parenthesized(cursor);

@@ -53,7 +53,7 @@ std::size_t parse_windows_ahead(TokenCursor& cursor) {
   const std::size_t begin = cursor.position();
   cursor.go_to(begin + ahead + 1);
   do {
-    const Name name = cursor.name("a window's name");
+    const Name name = cursor.name("a window name");
     cursor.expect("AS");
     auto window = std::make_shared<const Over>(parse_window(cursor));
     if (!cursor.windows().emplace(name.text, std::move(window)).second)
@@ -154,7 +154,7 @@ std::vector<NamedQuery> parse_with(TokenCursor& cursor) {
   if (cursor.at("RECURSIVE") && cursor.at_name(1)) cursor.refuse("WITH RECURSIVE");
   do {
     NamedQuery& query = named.emplace_back(NamedQuery{cursor.name("a name for the query")});
-    if (cursor.at("(")) query.columns = cursor.names("a column's name");
+    if (cursor.at("(")) query.columns = cursor.names("a column name");
     cursor.expect("AS");
     query.query = parse_subquery(cursor);
   } while (cursor.accept(","));
@@ -195,7 +195,7 @@ Name parse_hint_word(TokenCursor& cursor) {
     const Token& token = cursor.take();
     return {token.text, token.place};
   }
-  const Path path = cursor.path("a name or a text");
+  const Path path = cursor.path("a name or a string");
   Name word{path[0].text, place_of(path)};
   for (std::size_t i = 1; i < path.size(); ++i) word.text += "." + path[i].text;
   return word;

@@ -31,7 +31,7 @@ std::size_t nodes_in(const syntax::Expr& tree) {
 
 std::string found_text(const Token& token) {
   if (token.kind == Token::Kind::End) return "the end of the script";
-  if (token.kind == Token::Kind::Text) return "a text";
+  if (token.kind == Token::Kind::Text) return "a string";
   const std::string words = token.place.words();
   return words.size() > kLongestQuotedBytes ? "a long word" : "'" + words + "'";
 }
@@ -134,7 +134,7 @@ std::string_view TokenCursor::one_of(std::initializer_list<std::string_view> phr
 syntax::Name TokenCursor::name(std::string_view what) {
   if (at(Token::Kind::Word) && !at_name()) {
     throw SqlError(place(), "expected " + std::string(what) + ", found the reserved word " + in_capitals(peek().text) +
-                                "; as a name it is written `" + peek().text + "`");
+                                "; to use it as a name, write `" + peek().text + "`");
   }
   return any_name(what);
 }
@@ -225,7 +225,7 @@ void TokenCursor::refuse(const std::string& what) const { throw SqlError(place()
 void TokenCursor::check_depth(int depth) const {
   if (depth <= syntax::kDeepestNesting) return;
   throw SqlError(place(), "the statement is nested more than " + std::to_string(syntax::kDeepestNesting) +
-                              " levels deep here; each link of a chain such as a + b + c, or of joins, is a level");
+                              " levels deep here; each operator in a chain such as a + b + c, and each join, counts as a level");
 }
 
 TokenCursor::Level::Level(TokenCursor& cursor) : cursor_(cursor), deepest_outside_(cursor.deepest_) {
@@ -243,7 +243,8 @@ void TokenCursor::add_link() { check_depth(++deepest_); }
 void TokenCursor::count_copies(const syntax::Expr& tree, std::size_t copies) {
   if (copies == 0) return;
   copied_nodes_ += nodes_in(tree) * copies;
-  if (copied_nodes_ > kMostCopiedNodes) throw SqlError(tree.place, "this is repeated for too many values of a list; write IN (...)");
+  if (copied_nodes_ > kMostCopiedNodes)
+    throw SqlError(tree.place, "this expression would be copied for too many values of the list; write IN (...)");
 }
 
 }  // namespace weir::sql

@@ -51,8 +51,8 @@ int number_in_range(const syntax::TypeName& name, std::size_t index, int least, 
   const std::int64_t number = name.numbers[index];
   if (number >= least && number <= most) return static_cast<int>(number);
   const std::string what = index == 1 ? "scale" : most == rows::kAnyLength ? "length" : "precision";
-  throw SqlError(name.place, "the " + what + " of " + name.name + " goes from " + std::to_string(least) + " to " + std::to_string(most) +
-                                 ", not to " + std::to_string(number));
+  throw SqlError(name.place, "the " + what + " of " + name.name + " must be from " + std::to_string(least) + " to " + std::to_string(most) +
+                                 ", not " + std::to_string(number));
 }
 
 DataType plain_type_of(const syntax::TypeName& name) {
@@ -75,12 +75,12 @@ DataType nullable_type_of(const syntax::TypeName& name) {
   if (name.name != "ROW") return plain_type_of(name);
   constexpr std::size_t kMostRowFields = 10'000;  // each use of a field searches them by name
   if (name.fields.size() > kMostRowFields)
-    throw SqlError(name.fields[kMostRowFields].place, "a ROW has at most " + std::to_string(kMostRowFields) + " fields");
+    throw SqlError(name.fields[kMostRowFields].place, "a ROW can have at most " + std::to_string(kMostRowFields) + " fields");
   rows::Fields fields;
   std::set<std::string_view> taken;
   for (std::size_t i = 0; i < name.fields.size(); ++i) {
     const syntax::Name& field = name.fields[i];
-    if (!taken.insert(field.text).second) throw SqlError(field.place, "the ROW has a field '" + field.text + "' already");
+    if (!taken.insert(field.text).second) throw SqlError(field.place, "the ROW already has a field '" + field.text + "'");
     fields.push_back({field.text, type_of(name.children[i])});
   }
   return DataType::row(std::move(fields));

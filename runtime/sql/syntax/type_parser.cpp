@@ -64,7 +64,7 @@ std::string parse_type_word(TokenCursor& cursor) {
 
 void parse_type_numbers(TokenCursor& cursor, TypeName& type) {
   if (!cursor.skip("(")) return;
-  do type.numbers.push_back(cursor.whole_number("a whole number"));
+  do type.numbers.push_back(cursor.whole_number("an integer"));
   while (cursor.accept(","));
   cursor.expect(")");
 }
@@ -73,7 +73,7 @@ void parse_row_fields(TokenCursor& cursor, TypeName& row) {
   if (cursor.skip("<>")) return;
   const std::string_view closing = cursor.one_of({"<", "("}) == "<" ? ">" : ")";
   do {
-    row.fields.push_back(cursor.any_name("a field's name"));
+    row.fields.push_back(cursor.any_name("a field name"));
     row.children.push_back(parse_type(cursor));
     if (cursor.skip("COMMENT") || cursor.at(Token::Kind::Text)) cursor.text("a comment");
   } while (cursor.accept(","));
@@ -109,7 +109,7 @@ TypeName parse_plain_type(TokenCursor& cursor) {
   }
   if (type.name == "TIMESTAMP" && cursor.skip("WITH LOCAL TIME ZONE")) type.name = "TIMESTAMP_LTZ";
   if (type.name == "TIMESTAMP" || type.name == "TIME") cursor.skip("WITHOUT TIME ZONE");
-  if (cursor.at("WITH TIME ZONE")) cursor.refuse("types WITH TIME ZONE; TIMESTAMP_LTZ holds an instant");
+  if (cursor.at("WITH TIME ZONE")) cursor.refuse("types WITH TIME ZONE; use TIMESTAMP_LTZ for an instant");
   return type;
 }
 

@@ -26,9 +26,9 @@ std::optional<std::size_t> written_limit(const syntax::Query& query) {
 }
 
 Reading reading_set_by(const syntax::Option& option) {
-  if (option.key.text != "read") throw SqlError(option.key.place, "the only setting of a query is 'read'");
+  if (option.key.text != "read") throw SqlError(option.key.place, "a query can set only 'read'");
   const std::optional<Reading> reading = reading_named(option.value.text);
-  if (!reading) throw SqlError(option.value.place, "'read' is 'checkpoint' or 'live'");
+  if (!reading) throw SqlError(option.value.place, "'read' must be 'checkpoint' or 'live'");
   return *reading;
 }
 
@@ -62,8 +62,8 @@ syntax::Statement ViewQuery::statement_in(ScriptText& text) {
   for (; first != parsed.statements.end() && first->kind == syntax::Statement::Kind::Set && !first->table.options.empty(); ++first) {
     reading_ = reading_set_by(first->table.options.front());
   }
-  if (first == parsed.statements.end()) throw Failure("a statement is wanted: SELECT, SHOW VIEWS or DESCRIBE");
-  if (first + 1 != parsed.statements.end()) throw SqlError(first[1].place, "a query is one statement");
+  if (first == parsed.statements.end()) throw Failure("expected a statement: SELECT, SHOW VIEWS or DESCRIBE");
+  if (first + 1 != parsed.statements.end()) throw SqlError(first[1].place, "a query must be a single statement");
   return std::move(*first);
 }
 
@@ -75,7 +75,8 @@ void ViewQuery::plan(const QuerySettings& settings) {
   if (statement.kind == Kind::Describe || shown == "COLUMNS") return describe(*catalog_.table(statement.name, catalog_.current()));
   if ((shown == "VIEWS" || shown == "TABLES") && statement.name.empty()) statement = statement_in(listing);
   if (statement.kind != Kind::Select) {
-    throw SqlError(statement.place, "a query only reads materialized views: SELECT, SHOW VIEWS or DESCRIBE; 'weir submit' takes scripts");
+    throw SqlError(statement.place,
+                   "a query can only read materialized views, with SELECT, SHOW VIEWS or DESCRIBE; run scripts with 'weir submit'");
   }
   reach_of(*statement.query, catalog_);
   JobPlanner planner(query_connectors(tables_));
@@ -101,7 +102,7 @@ std::vector<TextRow> ViewQuery::run() && {
     runner.hold_clock(SystemClock().now());
     const auto is_whole = [&] { return tables_.result.size() == limit_; };
     runner.run(is_whole);
-    if (!runner.finished() && !is_whole()) throw Failure("the query waits for processing time, which stands still while a query runs");
+    if (!runner.finished() && !is_whole()) throw Failure("the query waits for processing time, which does not advance while a query runs");
   });
   return std::move(tables_.result);
 }

@@ -127,7 +127,7 @@ class ResultWriter final : public rows::RowWriter {
         tables_.result_bytes += text.size();
       }
       if (tables_.result.size() > kMostResultRows || tables_.result_bytes > kMostResultBytes) {
-        throw Failure("the result has more than 100,000 rows or 64 MiB; ask for less, by WHERE or LIMIT");
+        throw Failure("the result exceeds 100,000 rows or 64 MiB; narrow it with WHERE or LIMIT");
       }
     }
   }

@@ -84,7 +84,7 @@ constexpr auto kLongCapitals = std::to_array<std::pair<char32_t, std::string_vie
 /// The C library's tables of Unicode, whatever the locale of the process.
 locale_t unicode_locale() {
   static auto* const locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  if (locale == nullptr) throw PermanentFailure("the case of letters beyond ASCII needs the locale C.UTF-8, which this system lacks");
+  if (locale == nullptr) throw PermanentFailure("case conversion of non-ASCII letters needs the locale C.UTF-8, which is not installed");
   return locale;
 }
 

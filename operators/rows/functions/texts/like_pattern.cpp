@@ -20,7 +20,7 @@ std::string_view take_pattern_character(std::string_view& rest) {
 std::string_view take_escaped(std::string_view& rest, std::string_view escape, std::string_view special) {
   const std::string_view character = take_pattern_character(rest);
   if (character != escape && (character.size() != 1 || special.find(character[0]) == std::string_view::npos))
-    throw ValueError("the escape character " + std::string(escape) + " must stand before itself or one of " + std::string(special));
+    throw ValueError("the escape character " + std::string(escape) + " must be followed by itself or by one of " + std::string(special));
   return character;
 }
 

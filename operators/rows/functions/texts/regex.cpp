@@ -122,7 +122,7 @@ bool Regex::find_from(std::string_view text, std::size_t from) {
   }
   if (found == PCRE2_ERROR_NOMATCH) return false;
   if (found < 0) {
-    throw ValueError("the regular expression '" + compiled.pattern + "' backtracks too much in a text of " + std::to_string(text.size()) +
+    throw ValueError("the regular expression '" + compiled.pattern + "' backtracks too much on a string of " + std::to_string(text.size()) +
                      " bytes (" + pcre_message(found) + ")");
   }
   compiled.groups_set = static_cast<std::size_t>(found);
