@@ -27,6 +27,43 @@ nav:
 
   - SQL:
       - sql/index.md
+      - Running SQL:
+          - Running scripts: sql/running.md
+          - Interactive client: sql/client.md
+          - Settings: sql/settings.md
+          - Batch mode: sql/batch-mode.md
+          - Upgrading a job: sql/upgrading.md
+          - HTTP API: sql/http.md
+      - Statements:
+          - Syntax: sql/syntax.md
+          - CREATE TABLE: sql/create-table.md
+          - Views and catalogs: sql/catalogs.md
+          - INSERT: sql/insert.md
+          - EXPLAIN: sql/explain.md
+      - Queries:
+          - SELECT and UNNEST: sql/select.md
+          - Windows: sql/windows.md
+          - Group aggregation: sql/group-aggregation.md
+          - OVER aggregation: sql/over.md
+          - Joins: sql/joins.md
+          - Subqueries: sql/subqueries.md
+          - Set operations: sql/set-operations.md
+          - Top-N: sql/top-n.md
+          - Deduplication: sql/deduplication.md
+          - ORDER BY and LIMIT: sql/order-by.md
+          - Pattern recognition: sql/pattern-recognition.md
+          - Hints: sql/hints.md
+      - Types and functions:
+          - Data types and casts: sql/data-types.md
+          - Arithmetic and comparisons: sql/operators.md
+          - Aggregate functions: sql/aggregate-functions.md
+          - User-defined functions: sql/user-defined-functions.md
+      - Serving results:
+          - Materialized views: sql/materialized-views.md
+          - PostgreSQL wire protocol: sql/postgres-protocol.md
+      - Machine learning:
+          - Model inference: sql/models.md
+          - Online learning: sql/online-learning.md
 
   - Python:
       - python/index.md
