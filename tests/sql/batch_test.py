@@ -144,6 +144,22 @@ class BatchMode(WeirTest):
         run.script.write_text(BATCH + run.text)
         self.check(run, run.weir(WEIR, 3, "--state-dir=state", "--resume", *ON_DISK), wanted)
 
+    def test_rows_in_flight_after_a_changelog_scan_are_restored(self):
+        """Up to version 0.11, batch mode had no operator between a scan and its readers, just as streaming mode has none."""
+        slow = "SELECT id, v FROM changed GROUP BY id, v HAVING SHA512(REPEAT(CAST(id + COUNT(*) AS STRING), 200000)) <> ''"
+        queries = {
+            "progress": ("SELECT id FROM numbers", [(number,) for number in range(1, ROWS + 1)]),
+            "slow": (slow, [(number, 5 if number % 2 else 2) for number in range(1, 301)]),
+        }
+        script, wanted = self.script(queries, settings="")
+        run = Run(script, self.folder / "run")
+        options = [f"--state-dir={run.folder}/state", "--checkpoint-interval=10ms", "--alignment-limit=0ms"]
+        process = self.start("sql", run.script, "--quiet", "--parallelism=2", *options)
+        self.wait_for(process, lambda: written_rows.rows_in(run.out).total() > 0, "the first checkpoint")
+        self.kill(process)
+        run.script.write_text(BATCH + run.text)
+        self.check(run, run.weir(WEIR, 2, "--state-dir=state", "--resume"), wanted)
+
     def test_streaming_mode_refuses_a_checkpoint_with_withheld_groups(self):
         script, _ = self.script({"progress": ("SELECT id FROM numbers", []), "total": ("SELECT MAX(id) FROM numbers", [])})
         run = Run(script, self.folder / "run")

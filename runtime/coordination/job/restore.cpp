@@ -7,6 +7,7 @@
 #include <set>
 
 #include <weir/coordination/deal_rows.hpp>
+#include <weir/coordination/inserted_operators.hpp>
 #include <weir/dataflow/in_flight.hpp>
 
 namespace weir {
@@ -154,12 +155,22 @@ class Restorer {
       for (const StoredTask& task : op.tasks) {
         for (const StateChunk& chunk : task.chunks) {
           if (chunk.kind != ChunkKind::InFlight) continue;
-          const auto label = parse_label(chunk.table);
+          auto label = parse_label(chunk.table);
           if (!label) throw Failure("the checkpoint is corrupt: '" + chunk.table + "' names no channel");
-          if (label->place == place) restore_element(*label, chunk);
+          if (label->place != place) continue;
+          label->edge = current_label(label->edge);
+          restore_element(*label, chunk);
         }
       }
     }
+  }
+
+  const std::string& current_label(const std::string& stored) const {
+    if (std::ranges::count(plan_.labels, stored) > 0) return stored;
+    for (std::size_t edge = 0; edge < plan_.labels.size(); ++edge) {
+      if (label_before_insertion(plan_, edge) == stored) return plan_.labels[edge];
+    }
+    return stored;
   }
 
   void restore_element(const ChannelLabel& label, const StateChunk& chunk) {

@@ -6,6 +6,7 @@
 
 #include <weir/base/text.hpp>
 #include <weir/base/version.hpp>
+#include <weir/coordination/inserted_operators.hpp>
 #include <weir/dataflow/kept_view.hpp>
 #include <weir/dataflow/premises.hpp>
 #include <weir/dataflow/task_parts.hpp>
@@ -174,7 +175,9 @@ Result<void> check_rows_in_flight(const std::filesystem::path& directory, const 
   const auto fits = [&](const PartReference& part) {
     if (part.kind != ChunkKind::InFlight || part.schema == to_text(Codec<EventTime>::schema())) return true;
     for (std::size_t edge = 0; edge < plan.labels.size(); ++edge) {
-      if (part.table.find(":" + plan.labels[edge] + ":") != std::string::npos)
+      const auto is_on = [&](const std::string& label) { return part.table.find(":" + label + ":") != std::string::npos; };
+      const std::string former = label_before_insertion(plan, edge);
+      if (is_on(plan.labels[edge]) || (!former.empty() && is_on(former)))
         return part.schema == to_text(plan.graph.edges[edge].type->schema());
     }
     return false;

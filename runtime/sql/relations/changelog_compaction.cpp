@@ -1,5 +1,6 @@
 #include <weir/sql/changelog_compaction.hpp>
 
+#include <weir/coordination/inserted_operators.hpp>
 #include <weir/rows/compacted_changes.hpp>
 #include <weir/sql/join.hpp>
 #include <weir/sql/optimiser.hpp>
@@ -23,7 +24,7 @@ std::set<const Relation*> scans_to_compact(const Relations& roots) {
 RowStream add_compaction(GraphBuilder& builder, const RowStream& changes, const std::string& table) {
   // Rows that are not partitioned yet go to one task, which keeps their order for LAST_VALUE and its like.
   const RowInput in = dealt_by(changes, changes.dealt_by.empty() ? ColumnList() : changes.dealt_by.front());
-  return builder.add({.name = table + "/remaining rows",
+  return builder.add({.name = table + std::string(kCompactionSuffix),
                       .make = rows::compacted_changes(changes.type, in.dealt_by),
                       .inputs = {in},
                       .type = changes.type,
