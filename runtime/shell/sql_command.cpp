@@ -44,20 +44,9 @@ int sql_ended(int status, const std::string& message) {
   return status;
 }
 
-/// Before 0.12 a job in Python had the machine's time zone. It keeps that zone if the state which it restores depends on it.
-void keep_zone_of_stored_state(sql::Script& script, const std::vector<std::string>& words, const PythonJob& python) {
-  sql::Script local = script;
-  local.time_zone = machine_time_zone();
-  if (local.time_zone == script.time_zone) return;
-  const std::size_t changes = ScriptRun(script, words, python).state_changes().size();
-  if (changes == 0 || ScriptRun(local, words, python).state_changes().size() >= changes) return;
-  std::cerr << "weir: warning: the job keeps this machine's time zone, with which its state was stored; set time_zone=\"" << local.time_zone
-            << "\" to make that explicit\n";
-  script = std::move(local);
-}
-
 /// The one catch site. Without a script it is taken from the words.
-int run_script(std::vector<std::string> words, std::optional<sql::Script> script, const PythonJob& python) {
+int run_script(std::vector<std::string> words, std::optional<sql::Script> script, const PythonJob& python,
+               const std::string& unsorted_text = {}) {
   int status_of_failure = kMisused;
   try {
     if (!script) script = take_script(words);
@@ -65,7 +54,7 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
       run_prompt(words, [&](const sql::Script& typed) { return run_script(words, typed, python); });
       return kDone;
     }
-    if (python.connectors().by_name.contains("python")) keep_zone_of_stored_state(*script, words, python);
+    if (python.connectors().by_name.contains("python")) script = script_for_stored_state({*script, unsorted_text}, words, python);
     ScriptRun run(*script, std::move(words), python);
     status_of_failure = kFailed;
     return std::move(run).run();
@@ -86,8 +75,8 @@ int run_script(std::vector<std::string> words, std::optional<sql::Script> script
 
 int run_sql(int argc, char** argv) { return run_script({argv + 1, argv + argc}, std::nullopt, PythonJob("")); }
 
-int run_python_script(std::vector<std::string> words, const sql::Script& script, const PythonJob& python) {
-  return run_script(std::move(words), script, python);
+int run_python_script(std::vector<std::string> words, const PythonScript& script, const PythonJob& python) {
+  return run_script(std::move(words), script.script, python, script.unsorted_text);
 }
 
 }  // namespace weir::shell

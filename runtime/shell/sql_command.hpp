@@ -1,8 +1,8 @@
 // `weir sql SCRIPT [OPTIONS]`: runs a script in this process, with all the options that a job's program has.
 #pragma once
 
+#include <weir/shell/earlier_scripts.hpp>
 #include <weir/shell/python_job.hpp>
-#include <weir/sql/script.hpp>
 
 namespace weir::shell {
 
@@ -10,6 +10,6 @@ namespace weir::shell {
 int run_sql(int argc, char** argv);
 
 /// The same for the script of a job in Python, with the words of its command line.
-int run_python_script(std::vector<std::string> words, const sql::Script& script, const PythonJob& python);
+int run_python_script(std::vector<std::string> words, const PythonScript& script, const PythonJob& python);
 
 }  // namespace weir::shell

@@ -75,6 +75,19 @@ def test_rows_that_wait_for_the_program_survive_a_kill(tmp_path, method):
     assert run(KILLED, tmp_path, method, "second").stdout.split() == list(map(str, range(20_001)))
 
 
+def test_state_that_was_stored_without_the_final_order_by_is_resumed(tmp_path):
+    """Releases up to 0.11 planned the query as the first run does here, with a step after ORDER BY."""
+    last_steps = """
+sums = weir.sql("SELECT MOD(n, 3) AS k, COUNT(*) + SUM(zero) AS n FROM r GROUP BY MOD(n, 3) ORDER BY k", r=rows)
+rows = sums.select("k", "n") if first else sums
+for row in"""
+    program = KILLED.replace("for row in", last_steps)
+    assert run(program, tmp_path, "collect", "first").returncode == -signal.SIGKILL
+    second = run(program, tmp_path, "collect", "second")
+    assert second.stdout.split() == ["6667"] * 3
+    assert "ORDER BY does not sort these results" in second.stderr
+
+
 def saver(path):
     class Save:
         def open(self):

@@ -26,10 +26,11 @@ class Job(NamedTuple):
     script: str
     python: bytes
     codes: Mapping[str, Any]
+    unsorted_script: str
 
     def start(self, words: list[str], **how: Any) -> subprocess.Popen[bytes]:
         engine, control = _engine.start("python-run", words, **how)
-        control.sendall(encode([self.name, self.script, self.python]))
+        control.sendall(encode([self.name, self.script, self.python, self.unsorted_script]))
 
         def serve() -> None:
             with control:

@@ -25,11 +25,12 @@ class _Packed(BaseException):
 
 
 class Output:
-    """A stream and its sink. `query` gives the sink's `columns`."""
+    """A stream and its sink. `query` gives the sink's `columns`; `unsorted` is the same without a final ORDER BY, if it has one."""
 
-    def __init__(self, name: str, table: Table, columns: Columns, query: str, needs: Needs) -> None:
+    def __init__(self, name: str, table: Table, columns: Columns, query: str, needs: Needs, unsorted: str | None = None) -> None:
         self._needs = merged(needs, [Definition(name, table._definition(name, columns))])
         self._insert = f"INSERT INTO {_quoting.name(name)} {query}"
+        self._unsorted_insert = f"INSERT INTO {_quoting.name(name)} {unsorted or query}"
         _engine.plan(script_of(self._needs, self._insert))
 
 
@@ -67,11 +68,12 @@ def _python_part(code: bytes) -> bytes:
     return encode([code, *(part for name, asked in _asked.items() for part in (name, *asked))])
 
 
-def _job_of(outputs: Sequence[Output], time_zone: str | None) -> tuple[str, dict[str, Any]]:
+def _job_of(outputs: Sequence[Output], time_zone: str | None, *, unsorted: bool = False) -> tuple[str, dict[str, Any]]:
     if not outputs or not all(isinstance(each, Output) for each in outputs):
         raise PipelineError("a job needs one or more results of stream.sink(name, table)")
     needs = merged(*(each._needs for each in outputs))
-    inserts = "EXECUTE STATEMENT SET BEGIN\n" + "".join(f"{each._insert};\n" for each in outputs) + "END"
+    statements = (each._unsorted_insert if unsorted else each._insert for each in outputs)
+    inserts = "EXECUTE STATEMENT SET BEGIN\n" + "".join(f"{statement};\n" for statement in statements) + "END"
     zone = "" if time_zone is None else f"SET 'table.local-time-zone' = {_quoting.text(str(time_zone))};\n"
     return zone + script_of(needs, inserts), {each.name: each.code for each in needs if not each.sql}
 
@@ -87,7 +89,8 @@ def _pickled(codes: dict[str, Any], *, here: bool) -> bytes:
 def _job_here(outputs: Sequence[Output], name: str, time_zone: str | None, wrap: Callable[[bytes], bytes]) -> Job:
     script, codes = _job_of(outputs, time_zone)
     functions = {key: each for key, each in codes.items() if isinstance(each, Function)}
-    return Job(name, script, wrap(_pickled(functions, here=True)), codes)
+    unsorted, _ = _job_of(outputs, time_zone, unsorted=True)  # for state that releases up to 0.11 have stored
+    return Job(name, script, wrap(_pickled(functions, here=True)), codes, "" if unsorted == script else unsorted)
 
 
 def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun:

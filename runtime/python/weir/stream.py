@@ -235,7 +235,7 @@ class Stream:
             query = self._sorted if list(columns) == list(self.columns) else f"({names(self.columns)}) {self._sorted}"
             if columns.keys() != self.columns.keys():
                 raise PipelineError(f"the sink '{name}' has other columns than the query")
-            return running.Output(name, table, columns, query, needs)
+            return running.Output(name, table, columns, query, needs, unsorted)
         except PipelineError as error:
             output = running.Output(name, table, columns, unsorted, needs)
             warnings.warn(f"ORDER BY does not sort these results: {error}", stacklevel=3)

@@ -10,7 +10,7 @@ int run_python_plan(int socket);
 
 /// `weir python-run SOCKET [OPTIONS]` is `weir sql` for a job in Python.
 ///
-///   first message := the program's name, script, python (python_job.hpp)
+///   first message := the program's name, script, python (python_job.hpp), the script without final ORDER BY clauses or ""
 int run_python_job(int socket, int argc, char** argv);
 
 }  // namespace weir::shell

@@ -1,0 +1,31 @@
+#include <weir/shell/earlier_scripts.hpp>
+
+#include <iostream>
+#include <utility>
+
+#include <weir/shell/script_run.hpp>
+#include <weir/shell/script_source.hpp>
+
+namespace weir::shell {
+
+sql::Script script_for_stored_state(const PythonScript& given, const std::vector<std::string>& words, const PythonJob& python) {
+  const auto count_changes = [&](const sql::Script& script) { return ScriptRun(script, words, python).state_changes().size(); };
+  sql::Script best = given.script;
+  const auto prefer_if_closer = [&](sql::Script earlier, const std::string& warning) {
+    const std::size_t changes = count_changes(best);
+    if (changes == 0 || count_changes(earlier) >= changes) return;
+    std::cerr << "weir: warning: " << warning << '\n';
+    best = std::move(earlier);
+  };
+  if (!given.unsorted_text.empty()) {
+    prefer_if_closer({best.name, given.unsorted_text, best.time_zone},
+                     "ORDER BY does not sort these results, because the job resumes from state that was stored without sorting");
+  }
+  if (const std::string zone = machine_time_zone(); zone != best.time_zone) {
+    prefer_if_closer({best.name, best.text, zone}, "the job keeps this machine's time zone, with which its state was stored; set time_zone=\"" +
+                                                       zone + "\" to make that explicit");
+  }
+  return best;
+}
+
+}  // namespace weir::shell
