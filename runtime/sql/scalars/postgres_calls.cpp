@@ -65,6 +65,23 @@ Expression decimal_arithmetic(std::string_view name, Expressions operands, const
   return Expression::call(usual.function(), std::move(operands), DataType::of(TypeId::Decimal, precision, scale), usual.session());
 }
 
+bool orders_rows(std::string_view name, const Expressions& operands) {
+  const auto is_row = [](const Expression& operand) { return operand.type().id == TypeId::Row && !operand.type().fields.empty(); };
+  return (name.starts_with('>') || name == "<" || name == "<=") && operands.size() == 2 && std::ranges::all_of(operands, is_row) &&
+         operands[0].type().fields.size() == operands[1].type().fields.size();
+}
+
+/// Compares rows field by field. The result is NULL if a NULL field comes before the first pair of different fields.
+Expression compare_rows(std::string_view name, const Expressions& operands, const rows::Session& session) {
+  const auto compare = [&](std::string_view comparison, std::size_t field) {
+    return postgres_call(comparison, {rows::field_of(operands[0], field), rows::field_of(operands[1], field)}, session);
+  };
+  std::size_t field = operands[0].type().fields.size() - 1;
+  Expression result = compare(name, field);
+  while (field-- > 0) result = rows::any_of({compare(name.substr(0, 1), field), rows::all_of({compare("=", field), result})});
+  return result;
+}
+
 /// PostgreSQL rounds a decimal half away from zero, and a floating-point number half to even.
 Expression rounded_to_integer(const Expression& number, const rows::Session& session) {
   const auto call = [&](std::string_view name, Expressions arguments) { return rows::make_call(name, std::move(arguments), session); };
@@ -107,6 +124,7 @@ std::optional<Expressions> elements_of(const Expression& array) {
 
 Expression postgres_call(std::string_view name, Expressions arguments, const rows::Session& session) {
   type_text_constants(name, arguments, session);
+  if (orders_rows(name, arguments)) return compare_rows(name, arguments, session);
   const auto rounds = [&](const Expression& other) { return equality_rounds(arguments[0].type(), other.type()); };
   if ((name == "=" || name == "<>" || name == "IN") && std::ranges::any_of(arguments, rounds)) {
     const Expression equal = equals_any_exactly(arguments, session);
