@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include <weir/connectors/encoder.hpp>
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/notation.hpp>
 #include <weir/connectors/tcp_socket.hpp>
@@ -28,18 +29,7 @@ class CodecParser : public RowParser {
   virtual void set_schema_header(std::optional<std::string_view> /*header*/) {}
 };
 
-class CodecEncoder {
- public:
-  virtual ~CodecEncoder() = default;
-  /// For the sink's thread. Blocks, and throws as a Publisher does.
-  virtual void prepare(const StopSignal& stop) = 0;
-  /// Whether prepare() has succeeded, so that append() may be called. Both are for the task's thread.
-  virtual bool ready() const = 0;
-  virtual void append(std::string& out, const void* value) const = 0;
-  /// Empty, unless the first bytes of a message depend on its topic. Then append() leaves room for them, and this is one line from which
-  /// MessageCodec::deferred_head() makes them when the message is published. Checkpoints keep it with the messages.
-  virtual std::string deferred() const { return {}; }
-};
+using CodecEncoder = messaging::Encoder;
 
 struct CodecReading {
   MessagePart part = MessagePart::Value;
@@ -90,5 +80,10 @@ std::shared_ptr<const ValueType> notated_for_codec(const ValueType& type, const 
 
 /// Owned by the copies of a description.
 using SharedCodec = std::shared_ptr<const MessageCodec>;
+
+struct MessageFormat;
+
+/// The encoder of the codec, or of the format if the codec is null. Throws PermanentFailure when the values cannot be written so.
+messaging::SharedEncoder make_encoder(const CodecWriting& writing, const MessageFormat& format, const SharedCodec& codec);
 
 }  // namespace weir

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include <weir/connectors/encoder.hpp>
 #include <weir/connectors/row_format.hpp>
 
 namespace weir {
@@ -38,12 +39,12 @@ Row message_row(std::string_view bytes, std::uint64_t number);
 ValueType slot_of(const ValueType& value);
 
 /// Writes values of one type as messages. A value; any thread.
-class MessageEncoder {
+class MessageEncoder final : public messaging::Encoder {
  public:
   /// Throws PermanentFailure when such values cannot have that format.
   MessageEncoder(const ValueType& value, const MessageFormat& format);
 
-  void append(std::string& out, const void* value) const;
+  void append(std::string& out, const void* value) const override;
   /// What a file of such rows begins with.
   std::string header() const;
 

@@ -15,62 +15,11 @@
 #include <string>
 #include <vector>
 
-#include <weir/connectors/batch_room.hpp>
-#include <weir/connectors/message_codec.hpp>
-#include <weir/connectors/message_format.hpp>
-#include <weir/dataflow/source.hpp>
+#include <weir/connectors/message_source.hpp>
 #include <weir/kafka/message.hpp>
-#include <weir/kafka/message_parsers.hpp>
-#include <weir/kafka/partition_reader.hpp>
 #include <weir/kafka/topic_reader.hpp>
 
 namespace weir {
-
-namespace detail {
-
-template <class T>
-class KafkaPartition final : public SplitReader<T> {
- public:
-  explicit KafkaPartition(std::unique_ptr<PartitionReader> reader) : reader_(std::move(reader)) {}
-
-  ReadResult read(Batch<T>& batch, std::size_t max_records) override {
-    std::vector<T>& records = batch.records.own();
-    max_records = batch_room<T>(max_records);
-    records.reserve(std::min(max_records, usual_));
-    const ReadResult result = reader_->read(batch, value_type<std::vector<T>>(), &records, max_records);
-    usual_ = records.size();
-    return result;
-  }
-  SplitPosition position() const override { return reader_->position(); }
-  SplitLag split_lag() const override { return reader_->split_lag(); }
-
- private:
-  std::unique_ptr<PartitionReader> reader_;
-  std::size_t usual_ = 0;  // records in the batch before
-};
-
-template <class T>
-class KafkaSource final : public Source<T>, public TopicReader {
- public:
-  KafkaSource(KafkaReading reading, MessageParsers::Options parsing) : TopicReader(std::move(reading)), parsers_(std::move(parsing)) {}
-
-  std::vector<std::string> discover() override { return find_partitions(); }
-  std::optional<Duration> rediscover() const override {
-    return reading().bounded() ? std::nullopt : std::optional(Duration(250));  // of what the watch has found
-  }
-  std::size_t concurrent_splits() const override { return kAllPartitions; }
-  std::unique_ptr<SplitReader<T>> open(const std::string& split, const SplitPosition& from, OperatorContext& context) override {
-    auto values = parsers_.for_values(split, context);
-    return std::make_unique<KafkaPartition<T>>(open_partition(split, from, std::move(values), context, parsers_.for_keys(split, context)));
-  }
-
- private:
-  static constexpr std::size_t kAllPartitions = 1 << 20;
-
-  MessageParsers parsers_;
-};
-
-}  // namespace detail
 
 /// Records are T, or KafkaMessage<T> with key, headers and time.
 template <class T>
@@ -106,10 +55,17 @@ struct Kafka {
   std::unique_ptr<Source<T>> make() const {
     KafkaReading reading{{brokers, security, settings}, topic,  group,   start,    end,         look_every, errors,
                          detail::KafkaValue<T>::whole,  topics, pattern, end_time, end_offsets, commit,     prefetch_bytes};
-    const ValueType* key = detail::KafkaValue<T>::whole ? value_type<T>().parts.front().type->element : nullptr;
-    const MessageFormat text{.format = format, .delimiter = delimiter, .time_unit = time_unit, .notation = notation};
-    return std::make_unique<detail::KafkaSource<T>>(
-        std::move(reading), MessageParsers::Options{value_type<typename detail::KafkaValue<T>::type>(), key, text, codec, key_codec});
+    messaging::RecordFormat records{.value = &value_type<typename detail::KafkaValue<T>::type>(),
+                                    .format = {.format = format, .delimiter = delimiter, .time_unit = time_unit, .notation = notation},
+                                    .codec = codec,
+                                    .key_codec = key_codec};
+    if constexpr (detail::KafkaValue<T>::whole) {
+      const std::vector<ValuePart>& parts = value_type<T>().parts;  // in the order in which KafkaMessage names them
+      records.envelope = {.value = parts[1], .key = parts[0], .time = parts[2], .headers = parts[3], .partition = parts[4], .offset = parts[5]};
+    } else if (key_codec) {
+      throw PermanentFailure("Kafka: only a KafkaMessage has a key; read KeyedKafkaMessage<Key, T>, or leave out .key_codec");
+    }
+    return std::make_unique<messaging::RecordSource<T, TopicReader>>(std::move(reading), std::move(records));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

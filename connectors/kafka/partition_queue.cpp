@@ -29,18 +29,28 @@ void prefetch(const rd_kafka_message_t& message) {
     __builtin_prefetch(static_cast<const char*>(message.payload) + at);
 }
 
-PartitionQueue::Entry entry_of(const rd_kafka_message_t& message) {
-  if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR)
-    return {FetchedMessage({.value = rd_kafka_message_errstr(&message), .offset = message.offset}), message.err};
+void read_library_headers(const messaging::Headers& headers, const messaging::Headers::Visit& visit) {
+  rd_kafka_headers_t* found = nullptr;
+  if (rd_kafka_message_headers(static_cast<const rd_kafka_message_t*>(headers.encoded), &found) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+  const char* name = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  for (std::size_t i = 0; rd_kafka_header_get_all(found, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i)
+    visit(name, bytes_if_any(value, size));
+}
+
+messaging::Message entry_of(const rd_kafka_message_t& message) {
+  using Clock = messaging::Timestamp::Clock;
+  if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) return {.value = rd_kafka_message_errstr(&message), .offset = message.offset};
   rd_kafka_timestamp_type_t kind = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
-  FetchedMessage::Time time{rd_kafka_message_timestamp(&message, &kind), FetchedMessage::Clock::None};
-  if (kind == RD_KAFKA_TIMESTAMP_CREATE_TIME) time.clock = FetchedMessage::Clock::Writer;
-  if (kind == RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME) time.clock = FetchedMessage::Clock::Broker;
-  return {FetchedMessage({.key = bytes_if_any(message.key, message.key_len),
-                          .value = bytes_if_any(message.payload, message.len),
-                          .offset = message.offset,
-                          .time = time,
-                          .whole = &message})};
+  messaging::Timestamp time{rd_kafka_message_timestamp(&message, &kind), Clock::None};
+  if (kind == RD_KAFKA_TIMESTAMP_CREATE_TIME) time.clock = Clock::Writer;
+  if (kind == RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME) time.clock = Clock::Broker;
+  return {.key = bytes_if_any(message.key, message.key_len),
+          .value = bytes_if_any(message.payload, message.len),
+          .offset = message.offset,
+          .time = time,
+          .headers = {.encoded = &message, .read = read_library_headers}};
 }
 
 KafkaClient::Settings fetcher_settings(const std::string& group, std::size_t bytes) {
@@ -70,7 +80,7 @@ class LibraryQueue final : public PartitionQueue {
   std::int64_t passed() const override;
 
  private:
-  void take(std::vector<Entry>& entries) override;
+  void take() override;
   Places place(std::int64_t offset) const;
 
   KafkaClient& client_;
@@ -114,13 +124,13 @@ Places LibraryQueue::place(std::int64_t offset) const {
   return places;
 }
 
-void LibraryQueue::take(std::vector<Entry>& entries) {
+void LibraryQueue::take() {
   taken_.clear();
   std::array<rd_kafka_message_t*, kTaken> messages{};
   const auto count = std::max<ssize_t>(0, rd_kafka_consume_batch_queue(handle_.get(), 0, messages.data(), kTaken));
   for (rd_kafka_message_t* message : std::span(messages).first(static_cast<std::size_t>(count))) {
     prefetch(*message);
-    entries.push_back(entry_of(*taken_.emplace_back(message)));
+    add(entry_of(*taken_.emplace_back(message)), message->err);
     room_bytes_ += std::max(message->len, kMessageCost);
   }
   if (room_bytes_ >= std::min(queue_limit(share_bytes_), kLargestQueue) / 4) {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include <weir/connectors/raw_message.hpp>
 #include <weir/dataflow/operator.hpp>
 #include <weir/kafka/client.hpp>
 #include <weir/kafka/library.hpp>
-#include <weir/kafka/message_taker.hpp>
 
 namespace weir::kafka {
 
@@ -35,11 +35,6 @@ class PartitionQueue {
     Waker waker;                         // called when messages come
     std::atomic<std::int64_t>* written;  // see PartitionView::fetched_end; outlives the queue
   };
-  /// A message, or an event with its offset, and with its words as the value.
-  struct Entry {
-    FetchedMessage message;
-    int event = 0;  // an error code of librdkafka, or kGaveUp
-  };
   static constexpr int kGaveUp = INT32_MIN;  // the last event on the direct path
 
   explicit PartitionQueue(std::shared_ptr<Fetcher> fetcher) : fetcher_(std::move(fetcher)) {}
@@ -47,28 +42,39 @@ class PartitionQueue {
   PartitionQueue(const PartitionQueue&) = delete;
   PartitionQueue& operator=(const PartitionQueue&) = delete;
 
-  /// Whether front() takes new entries, which ends the life of those before.
+  /// True if the next pending() refills the buffer and invalidates earlier entries.
   bool is_used_up() const { return next_ == entries_.size(); }
-  /// Null when nothing has come.
-  const Entry* front() {
+  /// The entries that were fetched and not yet popped. An entry is a message, or an event with its offset and with its text as the value.
+  messaging::Messages pending() {
     if (is_used_up()) {
       entries_.clear();
+      events_.clear();
       next_ = 0;
-      take(entries_);
+      take();
     }
-    return is_used_up() ? nullptr : &entries_[next_];
+    return messaging::Messages(entries_).subspan(next_);
   }
-  void pop() { ++next_; }
-  /// After a message was popped and front() gave none: the offset behind the markers of transactions that followed it.
+  /// The event code of a pending entry: an error code of librdkafka, kGaveUp, or 0 for a message.
+  int event_at(std::size_t index) const { return events_[next_ + index]; }
+  void pop(std::size_t count) { next_ += count; }
+  /// After a message was popped and pending() gave none: the offset behind the markers of transactions that followed it.
   virtual std::int64_t passed() const = 0;
   bool is_filled_by(const Fetcher& fetcher) const { return fetcher_.get() == &fetcher; }
 
+ protected:
+  void add(const messaging::Message& entry, int event = 0) {
+    entries_.push_back(entry);
+    events_.push_back(event);
+  }
+  std::size_t added() const { return entries_.size(); }
+
  private:
-  /// Adds a few of those that have come.
-  virtual void take(std::vector<Entry>& entries) = 0;
+  /// Adds a few of the entries that have come.
+  virtual void take() = 0;
 
   const std::shared_ptr<Fetcher> fetcher_;  // owned with the task's other queues, its TopicReader and its watch
-  std::vector<Entry> entries_;
+  std::vector<messaging::Message> entries_;
+  std::vector<int> events_;  // for each entry
   std::size_t next_ = 0;
 };
 

@@ -6,10 +6,8 @@
 
 #include <weir/base/hash.hpp>
 #include <weir/connectors/ascii.hpp>
-#include <weir/connectors/message_format.hpp>
 #include <weir/connectors/warning.hpp>
 #include <weir/kafka/direct_fetcher.hpp>
-#include <weir/kafka/message_taker.hpp>
 #include <weir/kafka/partition_queue.hpp>
 #include <weir/kafka/topic_watch.hpp>
 
@@ -17,40 +15,17 @@ namespace weir {
 namespace {
 
 constexpr std::size_t kHashedBytes = 256;   // of a message's key and value: with its time and size they tell it from others
-constexpr std::size_t kMostWarnings = 16;   // of a task's parsers; their texts have names from outside
+constexpr std::size_t kMostWarnings = 16;   // of a task's decoders; their texts have names from outside
 constexpr std::int64_t kLookBack = 16;      // offsets before a start; those right before it may be markers of transactions
 constexpr Duration kLongestStall{120'000};  // twice the time after which librdkafka gives a fetch up
 constexpr Duration kEndTimeGrace{2'000};    // for messages that are older than the end and still on their way
 
 /// Checkpoints keep it.
-std::uint64_t hash_of_message(const FetchedMessage& message) {
-  const std::string_view value = message.value().value_or("");
-  std::uint64_t hash = hash_join(static_cast<std::uint64_t>(message.time().ms), value.size());
-  hash = hash_join(hash, hash_bytes(message.key().value_or("").substr(0, kHashedBytes)));
+std::uint64_t hash_of_message(const messaging::Message& message) {
+  const std::string_view value = message.value.value_or("");
+  std::uint64_t hash = hash_join(static_cast<std::uint64_t>(message.time.ms), value.size());
+  hash = hash_join(hash, hash_bytes(message.key.value_or("").substr(0, kHashedBytes)));
   return hash_join(hash, hash_bytes(value.substr(0, kHashedBytes)));
-}
-
-/// `headers` is a list of pairs, whose values are text or optional text.
-void add_headers(const FetchedMessage& message, const ValueType& type, void* headers) {
-  const std::vector<ValuePart>& sides = type.element->parts;
-  message.each_header([&](std::string_view name, FetchedMessage::Bytes value) {
-    type.add(headers, [&](void* header) {
-      sides[0].type->set_text(sides[0].of(header), name);
-      if (sides[1].type->kind != Kind::Optional) sides[1].type->set_text(sides[1].of(header), value.value_or(""));
-      else if (value) static_cast<std::optional<std::string>*>(sides[1].of(header))->emplace(*value);
-      return true;
-    });
-  });
-}
-
-bool is_ready_for(CodecParser* codec, const FetchedMessage& message, FetchedMessage::Bytes bytes) {
-  if (codec == nullptr || !bytes) return true;
-  if (const char* wanted = codec->schema_header()) {
-    FetchedMessage::Bytes last;
-    message.each_header([&](std::string_view name, FetchedMessage::Bytes value) { last = name == wanted ? value : last; });
-    codec->set_schema_header(last);
-  }
-  return codec->ready(*bytes);
 }
 
 /// Whether librdkafka goes on by itself. Whether a topic that it does not find is gone, the watch finds out.
@@ -74,17 +49,13 @@ bool passes(int error) {
 }  // namespace
 
 PartitionReader::PartitionReader(const std::shared_ptr<kafka::Fetcher>& fetcher, std::string name, PartitionOptions options,
-                                 const SplitPosition& from, std::unique_ptr<RowParser> parser, OperatorContext& context)
+                                 const SplitPosition& from, std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context)
     : fetcher_(fetcher),
       name_(std::move(name)),
-      number_(kafka::number_in(name_)),
       options_(std::move(options)),
       context_(context),
-      parser_(std::move(parser)),
-      codec_(dynamic_cast<CodecParser*>(parser_.get())),
-      key_codec_(dynamic_cast<CodecParser*>(options_.key_parser.get())),
-      taker_(dynamic_cast<MessageTaker*>(parser_.get())),
-      bad_rows_(name_, options_.errors, context),
+      decoder_(std::move(decoder)),
+      bad_messages_(name_, options_.errors, context),
       next_(from.offset - 1) {
   if (context.metrics() != nullptr) context.metrics()->show_peer("Kafka at " + options_.brokers);
   const bool is_beyond_log = options_.ends_with_log && next_ > *options_.end;
@@ -114,24 +85,24 @@ SplitLag PartitionReader::split_lag() const {
   return {.records = static_cast<std::uint64_t>(std::max<std::int64_t>(end - next, 0)), .bounded = bounded()};
 }
 
-ReadResult PartitionReader::read(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
-  if (!at_end() && std::exchange(options_.starts_now, false)) return ReadResult::store_position();
-  if (!at_end()) heed_watch();
-  const ReadResult result = queue_ && !at_end() ? read_messages(batch, type, records, max_records) : wait();
-  gathered_.flush({*parser_, type, records, bad_rows_});
+ReadResult PartitionReader::read_any(AnyBatch& batch, std::size_t max_records) {
+  const bool stores_start = !at_end() && std::exchange(options_.starts_now, false);
+  if (!at_end() && !stores_start) heed_watch();
+  const ReadResult result = stores_start ? ReadResult::store_position() : queue_ && !at_end() ? read_messages(batch, max_records) : wait();
+  decoder_->flush(batch);
+  if (stores_start) return result;
   options_.view->next.store(next_, std::memory_order_relaxed);
-  bad_rows_.flush();
-  pass_on_warning(*parser_);
-  if (options_.key_parser) pass_on_warning(*options_.key_parser);
+  bad_messages_.flush();
+  pass_on_warnings();
   return at_end() ? ReadResult::end() : result;
 }
 
-void PartitionReader::pass_on_warning(RowParser& parser) {
-  const std::string warning = parser.take_warning();
-  if (warning.empty() || options_.warned.size() == kMostWarnings) return;
-  std::string gist = warning.substr(std::min(warning.find(": "), warning.size()));  // without its place and its numbers
-  std::erase_if(gist, ascii::is_digit);
-  if (options_.warned.insert(std::move(gist)).second) warn(context_.name(), warning);
+void PartitionReader::pass_on_warnings() {
+  for (std::string warning; !(warning = decoder_->take_warning()).empty();) {
+    std::string gist = warning.substr(std::min(warning.find(": "), warning.size()));  // without its position and its numbers
+    std::erase_if(gist, ascii::is_digit);
+    if (options_.warned.size() < kMostWarnings && options_.warned.insert(std::move(gist)).second) warn(context_.name(), warning);
+  }
 }
 
 ReadResult PartitionReader::wait() {
@@ -151,61 +122,75 @@ void PartitionReader::renew_stalled_fetcher() {
   options_.renew_fetcher();
 }
 
-ReadResult PartitionReader::read_messages(AnyBatch& batch, const ValueType& type, void* records, std::size_t max_records) {
-  const FetchedMessage* newest = nullptr;
+ReadResult PartitionReader::read_messages(AnyBatch& batch, std::size_t max_messages) {
+  const messaging::Message* newest = nullptr;
   const auto remember_newest = [&] {
     if (newest != nullptr) remember(*std::exchange(newest, nullptr));
   };
   const std::int64_t first = next_;
   std::optional<ReadResult> waits;
   std::size_t messages = 0;
-  for (std::size_t taken = 0; taken < max_records && queue_ && !at_end(); ++taken) {
+  for (std::size_t taken = 0; taken < max_messages && !waits && queue_ && !at_end();) {
     if (queue_->is_used_up()) remember_newest();
-    const kafka::PartitionQueue::Entry* front = queue_->front();
-    if (front == nullptr) {
+    const messaging::Messages pending = queue_->pending();
+    if (pending.empty()) {
       if (std::exchange(markers_may_follow_, false)) next_ = std::max(next_, queue_->passed());
       if (taken == 0) waits = wait();
       renew_stalled_fetcher();
       break;
     }
     stalled_since_.reset();
-    const FetchedMessage& message = front->message;
-    if (passes_over_last(message.offset(), front->event)) {
+    const messaging::Message& front = pending.front();
+    const int event = queue_->event_at(0);
+    if (passes_over_last(front.offset, event)) {
       await_bounds(Stage::LastMissing);
       return ReadResult::cannot_read();
     }
-    const bool is_new = front->event == 0 && message.offset() >= next_;
-    if (is_new && lies_behind_end(message)) {
-      next_ = message.offset();
+    if (event != 0) {
+      queue_->pop(1);
+      ++taken;
+      markers_may_follow_ = false;  // after an event, passed() of librdkafka 2.8 is one too far
+      remember_newest();
+      count(std::exchange(messages, 0));
+      take_event(event, front.offset, std::string(front.value.value_or("")));
+      continue;
+    }
+    const bool is_new = front.offset >= next_;
+    if (is_new && lies_behind_end(front)) {
+      next_ = front.offset;
       stage_ = Stage::Ended;
       break;
     }
-    if (is_new && !can_parse(message)) {
-      waits = ReadResult::cannot_read();
-      break;
-    }
-    queue_->pop();
-    markers_may_follow_ = front->event == 0;  // after an event, passed() of librdkafka 2.8 is one too far
-    if (front->event != 0) {
-      remember_newest();
-      count(std::exchange(messages, 0));
-      take_event(front->event, message.offset(), std::string(message.value().value_or("")));
-      continue;
-    }
-    if (!recognize(message)) return ReadResult::more();
-    unchecked_ = awaits_last_ = false;
+    if (!recognize(front)) return ReadResult::more();
+    std::size_t done = 1;
     if (is_new) {
-      if (taker_ != nullptr ? next_ == first : batch.size() == 0 && gathered_.empty()) batch.origin.position = message.offset();
-      next_ = message.offset() + 1;
-      add(message, type, records);
-      ++messages;
+      if (next_ == first) batch.origin.position = front.offset;
+      const std::size_t run = run_length(pending.first(std::min(pending.size(), max_messages - taken)));
+      done = decoder_->decode(pending.first(run), batch, bad_messages_);
+      if (done < run) waits = ReadResult::cannot_read();
+      if (done == 0) break;
+      next_ = pending[done - 1].offset + 1;
+      messages += done;
     }
-    newest = &message;
+    queue_->pop(done);
+    taken += done;
+    markers_may_follow_ = true;
+    unchecked_ = awaits_last_ = false;
+    newest = &pending[done - 1];
   }
   remember_newest();
   count(messages);
   if (messages > 0 && !is_direct_ && fetcher_->direct && direct_retry_.is_due() && queue_ && !at_end()) fetch_again();
   return waits.value_or(ReadResult::more());
+}
+
+std::size_t PartitionReader::run_length(messaging::Messages pending) const {
+  std::size_t length = 1;
+  for (; length < pending.size() && queue_->event_at(length) == 0; ++length) {
+    const messaging::Message& message = pending[length];
+    if (message.offset <= pending[length - 1].offset || message.offset == options_.last.offset || lies_behind_end(message)) break;
+  }
+  return length;
 }
 
 void PartitionReader::count(std::size_t messages) {
@@ -217,75 +202,26 @@ void PartitionReader::count(std::size_t messages) {
   if (library_messages_) library_messages_->add(library_messages_->count, std::uint64_t{messages});
 }
 
-bool PartitionReader::lies_behind_end(const FetchedMessage& message) const {
-  if (options_.end && message.offset() >= *options_.end) return true;
-  return options_.end_time && message.time().ms >= options_.end_time->ms;
+bool PartitionReader::lies_behind_end(const messaging::Message& message) const {
+  if (options_.end && message.offset >= *options_.end) return true;
+  return options_.end_time && message.time.ms >= options_.end_time->ms;
 }
 
 bool PartitionReader::passes_over_last(std::int64_t offset, int event) const {
   return awaits_last_ && (event == 0 || event == RD_KAFKA_RESP_ERR__PARTITION_EOF) && offset > options_.last.offset;
 }
 
-bool PartitionReader::recognize(const FetchedMessage& message) {
-  if (message.offset() != options_.last.offset || hash_of_message(message) == options_.last.hash) return true;
-  lose_position(PositionLoss::Replaced, "the message at offset " + std::to_string(message.offset()) + " is not the one that was read");
+bool PartitionReader::recognize(const messaging::Message& message) {
+  if (message.offset != options_.last.offset || hash_of_message(message) == options_.last.hash) return true;
+  lose_position(PositionLoss::Replaced, "the message at offset " + std::to_string(message.offset) + " is not the one that was read");
   await_bounds(Stage::Resetting);
   return false;
 }
 
-void PartitionReader::remember(const FetchedMessage& message) {
-  if (message.offset() <= options_.last.offset) return;
-  options_.last.offset = message.offset();
+void PartitionReader::remember(const messaging::Message& message) {
+  if (message.offset <= options_.last.offset) return;
+  options_.last.offset = message.offset;
   options_.last.hash = hash_of_message(message);
-}
-
-bool PartitionReader::can_parse(const FetchedMessage& message) {
-  if (taker_ != nullptr) return taker_->can_take(message);
-  return is_ready_for(codec_, message, message.value()) && is_ready_for(key_codec_, message, message.key());
-}
-
-void PartitionReader::add(const FetchedMessage& message, const ValueType& type, void* records) {
-  const bool deletes = !message.value();
-  if (deletes && !options_.whole_messages && taker_ == nullptr) return;
-  Row row = message_row(message.value().value_or(std::string_view()), static_cast<std::uint64_t>(message.offset()));
-  row.behind = message.behind_value();
-  if (gathers_) return gathered_.add(row, {*parser_, type, records, bad_rows_});
-  const auto error = taker_ != nullptr         ? taker_->take(message)
-                     : options_.whole_messages ? read_whole(message, row, type, records)
-                                               : parser_->parse(row, type, records);
-  if (error) bad_rows_.handle(row, *error);
-}
-
-/// Makes a KafkaMessage of it.
-std::optional<FormatError> PartitionReader::read_whole(const FetchedMessage& message, const Row& row, const ValueType& type,
-                                                       void* records) {
-  std::optional<FormatError> error;
-  type.add(records, [&](void* record) {
-    const std::vector<ValuePart>& parts = type.element->parts;  // in the order in which KafkaMessage names them
-    if (message.time().clock != FetchedMessage::Clock::None) static_cast<EventTime*>(parts[2].of(record))->ms = message.time().ms;
-    add_headers(message, *parts[3].type, parts[3].of(record));
-    *static_cast<std::int32_t*>(parts[4].of(record)) = number_;
-    *static_cast<std::int64_t*>(parts[5].of(record)) = message.offset();
-
-    const ValueType& value = *parts[1].type;
-    const bool may_be_absent = value.kind == Kind::Optional;
-    if (!message.value() && !may_be_absent) return false;
-    if (message.key()) error = read_key(message, *parts[0].type, parts[0].of(record));
-    if (!error && message.value()) error = parser_->parse(row, may_be_absent ? value : slot_of(value), parts[1].of(record));
-    return !error;
-  });
-  return error;
-}
-
-/// `type` is that of an optional.
-std::optional<FormatError> PartitionReader::read_key(const FetchedMessage& message, const ValueType& type, void* key) const {
-  const std::string_view bytes = *message.key();
-  if (options_.key_parser) return options_.key_parser->parse(message_row(bytes, static_cast<std::uint64_t>(message.offset())), type, key);
-  type.add(key, [&](void* text) {
-    type.element->set_text(text, bytes);
-    return true;
-  });
-  return std::nullopt;
 }
 
 void PartitionReader::take_event(int error, std::int64_t offset, const std::string& text) {

@@ -170,7 +170,7 @@ bool TopicReader::goes_on(const std::string& split) const {
 
 bool TopicReader::can_discover() const { return reading_.bounded() || !watch_->away(); }
 
-std::vector<std::string> TopicReader::find_partitions() {
+std::vector<std::string> TopicReader::splits() {
   if (group_) group_->proceed();
   const kafka::PartitionNames partitions = watch_->partitions();
   if (std::exchange(discovered_, partitions.size()) != partitions.size()) fit_fetcher(watch_->present());
@@ -184,9 +184,8 @@ std::optional<std::int64_t> TopicReader::end_of(const std::string& split) const 
   return ends_.empty() && reading_.end == KafkaEnd::Never ? std::nullopt : std::optional(INT64_MAX);  // the watch will say that it is gone
 }
 
-std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& split, const SplitPosition& from,
-                                                             std::unique_ptr<RowParser> parser, OperatorContext& context,
-                                                             std::unique_ptr<RowParser> key_parser) {
+std::unique_ptr<PartitionReader> TopicReader::open_split(const std::string& split, const SplitPosition& from,
+                                                         std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context) {
   using Kind = KafkaStart::Kind;
   const Kind start = reading_.start.kind();
   if (!choice_.has(kafka::topic_of(split))) warn(context.name(), split + " is no longer among the source's topics, and is not read on");
@@ -197,17 +196,15 @@ std::unique_ptr<PartitionReader> TopicReader::open_partition(const std::string& 
                            .end = end_of(split),
                            .end_time = reading_.end_time,
                            .errors = reading_.errors,
-                           .whole_messages = reading_.whole_messages,
                            .starts_now = starts_.contains(split) && start != Kind::Beginning && start != Kind::Offsets,
                            .reset = reset_,
                            .may_be_deleted = choice_.is_pattern(),
                            .view = watch(split, from.offset - 1),
                            .last = last,
                            .warned = warned_,
-                           .key_parser = std::move(key_parser),
                            .ends_with_log = ends_.contains(split) && !reading_.end_offsets.contains(split),
                            .renew_fetcher = [this] { make_fetcher(fetcher_->share_bytes); }};
-  return std::make_unique<PartitionReader>(fetcher_, split, std::move(options), from, std::move(parser), context);
+  return std::make_unique<PartitionReader>(fetcher_, split, std::move(options), from, std::move(decoder), context);
 }
 
 std::shared_ptr<kafka::PartitionView> TopicReader::watch(const std::string& split, std::int64_t next) {

@@ -1,4 +1,4 @@
-// What one task reads of Kafka's topics. All its partitions share a client that fetches; a second one asks (topic_watch.hpp) and commits
+// Kafka as a transport (message_source.hpp): what one task reads of its topics. All its partitions share a client that fetches; a second one asks (topic_watch.hpp) and commits
 // (group_offsets.hpp).
 //
 // A position is that of the next message: offset + 1 is stored, since 0 means the beginning, whichever offset that is by then. A checkpoint
@@ -26,6 +26,8 @@ class TopicWatch;
 
 class TopicReader : public LogSplits, public CheckpointListener {
  public:
+  static constexpr std::size_t kConcurrentSplits = 1 << 20;  // all partitions
+
   explicit TopicReader(KafkaReading reading);
   ~TopicReader() override;
   TopicReader(const TopicReader&) = delete;
@@ -40,9 +42,15 @@ class TopicReader : public LogSplits, public CheckpointListener {
   void on_complete(CheckpointId checkpoint) override;
 
   /// "bids/0", "bids/1", …
-  std::vector<std::string> find_partitions();
-  std::unique_ptr<PartitionReader> open_partition(const std::string& split, const SplitPosition& from, std::unique_ptr<RowParser> parser,
-                                                  OperatorContext& context, std::unique_ptr<RowParser> key_parser = nullptr);
+  std::vector<std::string> splits();
+  /// Short, since splits() only asks the watch what it has found.
+  std::optional<Duration> discovery_interval() const { return reading_.bounded() ? std::nullopt : std::optional(Duration(250)); }
+  static messaging::Origin origin_of(const std::string& split) { return {split, kafka::topic_of(split), kafka::number_in(split)}; }
+  std::unique_ptr<PartitionReader> open_split(const std::string& split, const SplitPosition& from,
+                                              std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context);
+  /// The names of earlier releases.
+  std::vector<std::string> find_partitions() { return splits(); }
+  auto open_partition(auto&&... arguments) { return open_split(std::forward<decltype(arguments)>(arguments)...); }
   const KafkaReading& reading() const { return reading_; }
 
  private:

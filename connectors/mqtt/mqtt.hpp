@@ -52,11 +52,12 @@ struct Mqtt {
   Duration keep_session = std::chrono::days(7);  // how long the job may be down
   MqttAcknowledge acknowledge = MqttAcknowledge::AfterCheckpoint;
   Notation notation = {};  // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
     const auto when = acknowledge == MqttAcknowledge::OnReceipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints;
     return std::make_unique<QueueSource<T>>(QueueReading{topic, mqtt::subscriber({server, topic, client_id, keep_session}),
-                                                         queue_record<T>(format, time_unit, notation), errors, when});
+                                                         queue_record<T>(format, time_unit, notation, codec), errors, when});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };
@@ -73,13 +74,14 @@ struct MqttTopic {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     return std::make_unique<StagedWriter<T>>(
-        confirmed_staging({topic, queue_record<T>(format, {}, notation), mqtt::publisher(server, retain), buffer_bytes, mqtt::check_topic,
+        confirmed_staging({topic, queue_record<T>(format, {}, notation, codec), mqtt::publisher(server, retain), buffer_bytes, mqtt::check_topic,
                            errors, "topic '" + topic + "'"}));
   }
 };

@@ -106,11 +106,15 @@ class ConfirmedPublisher final : public Publisher {
 
 }  // namespace
 
-StageMessage message_stager(std::string topic, const QueueRecord& record) {
-  return [topic = std::move(topic), record, encoder = MessageEncoder(*record.value.type, record.format)](std::string& rows,
-                                                                                                         const void* whole) {
+messaging::SharedEncoder payload_encoder(const std::string& topic, const QueueRecord& record) {
+  return make_encoder({topic, *record.value.type}, record.format, record.codec);
+}
+
+StageMessage message_stager(std::string topic, const QueueRecord& record, messaging::SharedEncoder encoder) {
+  if (!encoder) encoder = std::make_shared<MessageEncoder>(*record.value.type, record.format);
+  return [topic = std::move(topic), record, encoder = std::move(encoder)](std::string& rows, const void* whole) {
     stage_field_by(rows, [&] { rows.append(topic).append(record.topic ? record.topic->type->text(record.topic->of(whole)) : ""); });
-    stage_field_by(rows, [&] { encoder.append(rows, record.value.of(whole)); });
+    stage_field_by(rows, [&] { encoder->append(rows, record.value.of(whole)); });
   };
 }
 
@@ -128,13 +132,16 @@ StagingOptions confirmed_staging(QueueWriting writing) {
       return RowFault{"topic", failure.what()};
     }
   };
-  return {.encode = message_stager(writing.topic, writing.record),
+  const messaging::SharedEncoder encoder = payload_encoder(writing.topic, writing.record);
+  StagingOptions options{.encode = message_stager(writing.topic, writing.record, encoder),
           .connect = std::move(connect),
           .buffer_bytes = writing.buffer_bytes,
           .errors = std::move(writing.errors),
           .place = std::move(writing.place),
           .describe = describe_message,
           .check = std::move(check)};
+  await_encoder(options, encoder);
+  return options;
 }
 
 }  // namespace weir

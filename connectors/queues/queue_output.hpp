@@ -64,6 +64,9 @@ StagingOptions confirmed_staging(QueueWriting writing);
 
 /// Appends a row to staged rows.
 using StageMessage = std::function<void(std::string& rows, const void* record)>;
-StageMessage message_stager(std::string topic, const QueueRecord& record);
+/// Without an encoder it uses the record's format.
+StageMessage message_stager(std::string topic, const QueueRecord& record, messaging::SharedEncoder encoder = nullptr);
+/// Of the record's format or codec. The subject in a schema registry is named after the sink's own topic.
+messaging::SharedEncoder payload_encoder(const std::string& topic, const QueueRecord& record);
 
 }  // namespace weir

@@ -3,7 +3,6 @@
 #include <weir/connectors/warning.hpp>
 #include <weir/dataflow/checkpoint_request.hpp>
 #include <weir/queues/queue_inbox.hpp>
-#include <weir/queues/queue_taker.hpp>
 
 namespace weir {
 namespace {
@@ -13,35 +12,26 @@ constexpr Duration kAskForCheckpointAgain{500};  // the request was dropped, or 
 }  // namespace
 
 /// The only split of a source is never read ahead, so all that this has read is emitted before the next snapshot.
-class QueueSplit::Reader final : public UntypedReader {
+class QueueSplit::Reader final : public AnySplitReader {
  public:
-  Reader(QueueSplit& split, const SplitPosition& from, QueueTaker* taker)
-      : split_(split),
-        taker_(taker),
-        record_(split.reading_.record),
-        slot_(slot_of(*record_.value.type)),
-        parser_(make_message_parser(split.queue(), *record_.value.type, record_.format)),
-        bad_rows_(split.queue(), split.reading_.errors, *split.context_),
-        count_(from.offset) {}
+  Reader(QueueSplit& split, const SplitPosition& from, std::unique_ptr<messaging::Decoder> decoder)
+      : split_(split), decoder_(std::move(decoder)), bad_(split.queue(), split.reading_.errors, *split.context_), count_(from.offset) {}
 
-  ReadResult read(AnyBatch&, const ValueType& type, void* records, std::size_t max_records) override {
-    if (next_ == taken_.messages.size()) {
-      taken_ = split_.inbox_->take();
-      next_ = 0;
-    }
+  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    if (next_ == taken_.messages.size()) take_messages();
     if (const auto start = std::exchange(taken_.start, std::nullopt)) {
       *split_.place_ = {*start};
+      decoder_->flush(batch);
       return ReadResult::store_position();
     }
-    for (; max_records > 0 && can_add(); --max_records) add(taken_.messages[next_++], type, records);
-    bad_rows_.flush();
-    if (const std::string warning = taker_ != nullptr ? taker_->take_warning() : parser_->take_warning(); !warning.empty())
-      warn(split_.context_->name(), warning);
-    const bool taker_waits = max_records > 0 && next_ < taken_.messages.size();
-    if (taker_waits && next_ == 0) return ReadResult::cannot_read();
+    const bool decoder_waits = !decode_until(next_ + std::min(max_records, messages_.size() - next_), batch);
+    decoder_->flush(batch);
+    bad_.flush();
+    if (const std::string warning = decoder_->take_warning(); !warning.empty()) warn(split_.context_->name(), warning);
+    if (decoder_waits && next_ == 0) return ReadResult::cannot_read();
     if (const auto& place = next_ == 0 ? taken_.end : taken_.messages[next_ - 1].place) *split_.place_ = {*place};
     if (split_.reading_.acknowledging != Acknowledging::No && !split_.acknowledges_late()) split_.inbox_->acknowledge(split_.read_);
-    if (next_ > 0) return taker_waits ? ReadResult::cannot_read() : ReadResult::more();
+    if (next_ > 0) return decoder_waits ? ReadResult::cannot_read() : ReadResult::more();
     if (taken_.silence == QueueSilence::HeldBack) return split_.await_checkpoint();
     return taken_.silence == QueueSilence::AtEnd ? ReadResult::nothing_new() : ReadResult::cannot_read();
   }
@@ -53,45 +43,43 @@ class QueueSplit::Reader final : public UntypedReader {
   }
 
  private:
-  bool can_add() const {
-    if (next_ == taken_.messages.size()) return false;
-    return taker_ == nullptr || !taken_.messages[next_].problem.empty() || taker_->can_take(taken_.messages[next_]);
+  void take_messages() {
+    taken_ = split_.inbox_->take();
+    next_ = 0;
+    messages_.clear();
+    for (std::int64_t number = count_; const QueueMessage& received : taken_.messages) {
+      messaging::Message& message = messages_.emplace_back();
+      message.value = received.bytes;
+      message.topic = &received.topic;
+      message.offset = ++number;
+      if (received.place) message.offset = static_cast<std::int64_t>(received.place->offset);
+      if (received.place && received.place->sequence) message.sequence = &*received.place->sequence;
+    }
   }
 
-  std::optional<FormatError> parse(const QueueMessage& message, const Row& row, const ValueType& type, void* records) {
-    if (!message.problem.empty()) return format_error(split_.queue(), row, 0, message.problem);
-    if (taker_ != nullptr) return taker_->take(message, row);
-    std::optional<FormatError> error;
-    type.add(records, [&](void* record) {
-      if (record_.topic) record_.topic->type->set_text(record_.topic->of(record), message.topic);
-      error = parser_->parse(row, slot_, record_.value.of(record));
-      return !error;
-    });
-    return error;
-  }
-
-  void add(const QueueMessage& message, const ValueType& type, void* records) {
-    ++split_.read_;
-    ++count_;
-    const Row row = message_row(message.bytes, message.place ? message.place->offset : static_cast<std::uint64_t>(count_));
-    std::optional<FormatError> error = parse(message, row, type, records);
-    if (!error) return;
-    if (message.place && message.place->sequence)
-      error->message.insert(split_.queue().size() + 1 + std::to_string(row.begin.line).size(),
-                            "-" + std::to_string(*message.place->sequence));
-    if (!message.topic.empty() && message.topic != split_.queue()) error->message += "; its topic is " + quoted_excerpt(message.topic);
-    bad_rows_.handle(row, *error);
+  /// False if the decoder is not ready before that. Messages that the input has found bad do not get to the decoder.
+  bool decode_until(std::size_t end, AnyBatch& batch) {
+    while (next_ < end) {
+      std::size_t run = 0;
+      while (next_ + run < end && taken_.messages[next_ + run].problem.empty()) ++run;
+      const messaging::Message& front = messages_[next_];
+      if (run == 0) bad_.report(front, format_error(split_.queue(), value_row(front), 0, taken_.messages[next_].problem));
+      const std::size_t done = run == 0 ? 1 : decoder_->decode({&front, run}, batch, bad_);
+      next_ += done;
+      split_.read_ += done;
+      count_ += static_cast<std::int64_t>(done);
+      if (done < run) return false;
+    }
+    return true;
   }
 
   QueueSplit& split_;
-  QueueTaker* taker_;  // if any, in the place of the parser
-  const QueueRecord& record_;
-  const ValueType slot_;
-  std::unique_ptr<RowParser> parser_;
-  BadRowHandler bad_rows_;
+  const std::unique_ptr<messaging::Decoder> decoder_;
+  messaging::BadMessages bad_;
   std::int64_t count_;  // of messages since the job began
   QueueInbox::Taken taken_;
-  std::size_t next_ = 0;  // of those
+  std::vector<messaging::Message> messages_;  // views of the taken ones
+  std::size_t next_ = 0;  // among them
 };
 
 QueueSplit::QueueSplit(QueueReading reading) : reading_(std::move(reading)) {}
@@ -105,22 +93,12 @@ void QueueSplit::begin(OperatorContext& context, std::vector<std::string>) {
   if (context.task() != 0) place_->clear();
 }
 
-std::unique_ptr<UntypedReader> QueueSplit::open_queue(const SplitPosition& from) {
-  auto reader = std::make_unique<Reader>(*this, from, nullptr);
-  open_inbox();
-  return reader;
-}
-
-std::unique_ptr<UntypedReader> QueueSplit::open_queue(const SplitPosition& from, QueueTaker& taker) {
-  auto reader = std::make_unique<Reader>(*this, from, &taker);
-  open_inbox();
-  return reader;
-}
-
-void QueueSplit::open_inbox() {
+std::unique_ptr<AnySplitReader> QueueSplit::open_split(const std::string& /*split*/, const SplitPosition& from,
+                                                       std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context) {
   const auto behind = place_->empty() ? std::nullopt : std::optional(place_->front());
   const auto acknowledgements = acknowledges_late() ? QueueInbox::Acknowledgements::Late : QueueInbox::Acknowledgements::Prompt;
-  inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, *context_);
+  inbox_ = std::make_unique<QueueInbox>(reading_.connect, behind, acknowledgements, context);
+  return std::make_unique<Reader>(*this, from, std::move(decoder));
 }
 
 bool QueueSplit::acknowledges_late() const { return reading_.acknowledging == Acknowledging::AfterCheckpoints && context_->checkpointed(); }
@@ -145,6 +123,12 @@ void QueueSplit::on_complete(CheckpointId checkpoint) {
   acknowledged_ = frozen_;
   inbox_->acknowledge(acknowledged_);
   if (std::exchange(requested_, std::nullopt)) context_->wake_at(context_->now());  // more may have been read since the snapshot
+}
+
+messaging::RecordFormat record_format_of(const QueueRecord& record) {
+  messaging::RecordFormat format{record.value.type, record.format, record.codec};
+  if (record.topic) format.envelope = {record.value, record.topic};
+  return format;
 }
 
 }  // namespace weir

@@ -3,7 +3,7 @@
 // What a connector supplies: queue_input.hpp.
 #pragma once
 
-#include <weir/connectors/bad_rows.hpp>
+#include <weir/connectors/message_source.hpp>
 #include <weir/connectors/untyped_reader.hpp>
 #include <weir/dataflow/checkpoint_listener.hpp>
 #include <weir/dataflow/log_splits.hpp>
@@ -17,7 +17,7 @@ enum class Acknowledging : std::uint8_t { No, AfterCheckpoints, OnReceipt };
 struct QueueReading {
   std::string queue;  // for messages and checkpoints
   ConnectQueueInput connect;
-  QueueRecord record;
+  QueueRecord record;  // only for a QueueSource
   BadRowOptions errors;
   Acknowledging acknowledging = Acknowledging::No;
 };
@@ -25,9 +25,11 @@ struct QueueReading {
 class QueueInbox;
 class QueueTaker;
 
-/// The queue of a source, whatever its records are. Lives in the task's thread.
+/// A queue as a transport (message_source.hpp). Lives in the task's thread.
 class QueueSplit : public LogSplits, public CheckpointListener {
  public:
+  static constexpr std::size_t kConcurrentSplits = 1;
+
   explicit QueueSplit(QueueReading reading);
   ~QueueSplit() override;
 
@@ -37,16 +39,20 @@ class QueueSplit : public LogSplits, public CheckpointListener {
   void on_snapshot(CheckpointId checkpoint, const SplitPositions& positions) override;
   void on_complete(CheckpointId checkpoint) override;
 
+  std::vector<std::string> splits() const { return {queue()}; }
+  static std::optional<Duration> discovery_interval() { return std::nullopt; }
+  static messaging::Origin origin_of(const std::string& split) { return {split, split}; }
+  std::unique_ptr<AnySplitReader> open_split(const std::string& split, const SplitPosition& from,
+                                             std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context);
+
  protected:
   const std::string& queue() const { return reading_.queue; }
-  std::unique_ptr<UntypedReader> open_queue(const SplitPosition& from);
-  /// The reader gives its messages to the taker, which it borrows, and makes no records.
+  /// Of earlier releases; defined in queue_taker.hpp.
   std::unique_ptr<UntypedReader> open_queue(const SplitPosition& from, QueueTaker& taker);
 
  private:
   class Reader;
 
-  void open_inbox();
   bool acknowledges_late() const;
   /// The server sends no more before a checkpoint covers what was read.
   ReadResult await_checkpoint();
@@ -62,15 +68,12 @@ class QueueSplit : public LogSplits, public CheckpointListener {
   std::unique_ptr<QueueInbox> inbox_;
 };
 
-template <class T>
-class QueueSource final : public Source<T>, public QueueSplit {
- public:
-  using QueueSplit::QueueSplit;
+messaging::RecordFormat record_format_of(const QueueRecord& record);
 
-  std::vector<std::string> discover() override { return {queue()}; }
-  std::unique_ptr<SplitReader<T>> open(const std::string&, const SplitPosition& from, OperatorContext&) override {
-    return std::make_unique<TypedReader<T>>(open_queue(from));
-  }
+template <class T>
+class QueueSource final : public messaging::RecordSource<T, QueueSplit> {
+ public:
+  explicit QueueSource(const QueueReading& reading) : messaging::RecordSource<T, QueueSplit>(reading, record_format_of(reading.record)) {}
 };
 
 }  // namespace weir

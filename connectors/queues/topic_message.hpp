@@ -7,6 +7,7 @@
 
 #include <string>
 
+#include <weir/connectors/message_codec.hpp>
 #include <weir/connectors/message_format.hpp>
 
 namespace weir {
@@ -31,6 +32,7 @@ struct QueueRecord {
   ValuePart value;
   std::optional<ValuePart> topic;  // a std::string
   MessageFormat format;
+  SharedCodec codec = {};  // in place of the format
 };
 
 namespace detail {
@@ -49,9 +51,11 @@ QueueRecord parts_of_message(const TopicMessage<T>*) {
 
 /// Without a `format`, text for std::string and JSON for all else.
 template <class T>
-QueueRecord queue_record(std::optional<RowFormat> format, std::optional<TimeUnit> time_unit = {}, const Notation& notation = {}) {
+QueueRecord queue_record(std::optional<RowFormat> format, std::optional<TimeUnit> time_unit = {}, const Notation& notation = {},
+                         const SharedCodec& codec = {}) {
   QueueRecord record = detail::parts_of_message(static_cast<const T*>(nullptr));
   record.format = {.format = format.value_or(record.format.format), .time_unit = time_unit, .notation = notation};
+  record.codec = codec;
   return record;
 }
 

@@ -102,31 +102,39 @@ auto keyed_stager(const redis::RowAccess& access, KeyMaker keys, auto stage) {
   };
 }
 
+StagingOptions staging_with(const messaging::SharedEncoder& encoder, redis::Writing writing, StageMessage encode) {
+  StagingOptions options = redis::scripted_staging(std::move(writing), std::move(encode));
+  await_encoder(options, encoder);
+  return options;
+}
+
 }  // namespace
 
 StagingOptions RedisStream::staging(const ValueType& record, RowFormat chosen) const {
   if (stream.empty()) throw PermanentFailure("Redis: no stream is named; set .stream");
+  if (field.empty() && codec) throw PermanentFailure("Redis: a .codec writes one field of an entry; set .field");
   if (field.empty()) require_fields(record, "set .field to write them whole");
   std::string head = redis::entry_head(stream, keep_entries);
   if (!field.empty()) stage_field(head, field);
-  auto encode = [head, fields = FieldStager(record, notation), whole = !field.empty(),
-                 encoder = MessageEncoder(record, {.format = chosen, .notation = notation})](std::string& rows, const void* row) {
+  const messaging::SharedEncoder encoder = make_encoder({stream, record}, {.format = chosen, .notation = notation}, codec);
+  auto encode = [head, fields = FieldStager(record, notation), whole = !field.empty(), encoder](std::string& rows, const void* row) {
     rows += head;
-    if (whole) stage_field_by(rows, [&] { encoder.append(rows, row); });
+    if (whole) stage_field_by(rows, [&] { encoder->append(rows, row); });
     else fields.stage_present(rows, row);
     end_command(rows);
   };
-  return redis::scripted_staging({{server, database}, "stream '" + stream + "'", buffer_bytes, errors, &record, stream}, std::move(encode));
+  return staging_with(encoder, {{server, database}, "stream '" + stream + "'", buffer_bytes, errors, &record, stream}, std::move(encode));
 }
 
 StagingOptions RedisChannel::staging(const QueueRecord& record) const {
   if (channel.empty() && !record.topic) throw PermanentFailure("Redis: no channel is named; set .channel");
-  auto encode = [stage_message = message_stager(channel, record)](std::string& rows, const void* row) {
+  const messaging::SharedEncoder encoder = payload_encoder(channel, record);
+  auto encode = [stage_message = message_stager(channel, record, encoder)](std::string& rows, const void* row) {
     stage_field(rows, "PUBLISH");
     stage_message(rows, row);
     end_command(rows);
   };
-  return redis::scripted_staging({{server}, "channel '" + channel + "'", buffer_bytes, errors}, std::move(encode));
+  return staging_with(encoder, {{server}, "channel '" + channel + "'", buffer_bytes, errors}, std::move(encode));
 }
 
 StagingOptions RedisHashes::staging(const redis::RowAccess& access) const {
@@ -149,15 +157,15 @@ StagingOptions RedisKeys::staging(const redis::RowAccess& access) const {
   const FieldStager fields(*access.type, notation);
   const ValuePart* stored =
       value.empty() ? nullptr : fields.fields().data() + (&field_named(*access.type, value) - access.type->parts.data());
-  const auto stage = [fields, stored, expiry = expiry_ms(expire_after),
-                      encoder = MessageEncoder(*access.type, {.format = format, .notation = notation})](
-                         std::string& rows, const std::string& name, const void* row) {
+  if (stored != nullptr && codec) throw PermanentFailure("Redis: a .codec writes whole records; leave out .value");
+  const messaging::SharedEncoder encoder = make_encoder({prefix, *access.type}, {.format = format, .notation = notation}, codec);
+  const auto stage = [fields, stored, expiry = expiry_ms(expire_after), encoder](std::string& rows, const std::string& name, const void* row) {
     stage_words(rows, {"SET", name});
-    stage_field_by(rows, [&] { stored != nullptr ? fields.append_value(rows, *stored, row) : encoder.append(rows, row); });
+    stage_field_by(rows, [&] { stored != nullptr ? fields.append_value(rows, *stored, row) : encoder->append(rows, row); });
     if (!expiry.empty()) stage_words(rows, {"PX", expiry});
     end_command(rows);
   };
-  return redis::scripted_staging({{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
+  return staging_with(encoder, {{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
                                  keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
 }
 

@@ -26,6 +26,7 @@ struct RedisStream {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
@@ -49,12 +50,13 @@ struct RedisChannel {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
-    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format, {}, notation)));
+    return std::make_unique<StagedWriter<T>>(staging(queue_record<T>(format, {}, notation, codec)));
   }
 
  private:
@@ -121,6 +123,7 @@ struct RedisKeys {
   std::size_t buffer_bytes = kStagedBytes;
   BadRowOptions errors = {};  // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};     // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 

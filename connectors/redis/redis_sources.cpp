@@ -218,6 +218,7 @@ class Subscriber final : public QueueInput {
 QueueReading stream_reading(const StreamOptions& options, QueueRecord record, BadRowOptions errors) {
   const auto type = notated(*record.value.type, record.format.notation);
   if (options.field.empty()) {
+    if (record.codec) throw PermanentFailure("Redis: a .codec reads one field of an entry; set .field");
     if (type->kind != Kind::Record || !std::ranges::all_of(type->parts, [](const ValuePart& part) { return is_plain(*part.type); }))
       throw PermanentFailure("Redis: the fields of an entry make only records of plain fields; set .field to the one that has the record");
     record.format.format = RowFormat::Csv;

@@ -44,10 +44,11 @@ struct RedisEntries {
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(
-        redis::stream_reading({{server, database}, stream, field, start}, queue_record<T>(format, time_unit, notation), errors));
+        redis::stream_reading({{server, database}, stream, field, start}, queue_record<T>(format, time_unit, notation, codec), errors));
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };
@@ -65,10 +66,11 @@ struct RedisMessages {
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
+  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(
-        QueueReading{channels, redis::subscriber(server, channels), queue_record<T>(format, time_unit, notation), errors});
+        QueueReading{channels, redis::subscriber(server, channels), queue_record<T>(format, time_unit, notation, codec), errors});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };

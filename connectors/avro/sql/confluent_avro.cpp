@@ -76,7 +76,7 @@ struct AvroReading {
   MakeCodecParser parsers;
 };
 
-class AvroDecoder final : public WaitingDecoder {
+class AvroDecoder final : public RowDecoder {
  public:
   AvroDecoder(std::shared_ptr<const AvroReading> reading, const std::string& place, const std::string& topic)
       : reading_(std::move(reading)), parser_(reading_->parsers(place, topic)), records_(reading_->layout) {}
@@ -96,7 +96,7 @@ class AvroDecoder final : public WaitingDecoder {
   RowRecords records_;
 };
 
-class AvroEncoder final : public WaitingEncoder {
+class AvroEncoder final : public RowEncoder {
  public:
   AvroEncoder(const SharedCodec& codec, const Fields& fields, const std::string& topic, MessagePart part)
       : layout_(std::make_shared<RowLayout>(fields)), records_(layout_), encoder_(codec->encoder({topic, layout_->record(), part})) {}
@@ -154,8 +154,8 @@ SharedCodec ConfluentAvro::codec() const {
   return avro(std::move(given));
 }
 
-MakeDecoder ConfluentAvro::decoders(const std::vector<FieldPath>& columns, OperatorContext& context) const {
-  PickedColumns picked(columns, {}, 0);
+MakeDecoder ConfluentAvro::decoders(const FormatReading& wanted, OperatorContext& context) const {
+  PickedColumns picked(wanted.columns, {}, 0);
   Fields fields;
   for (const std::uint32_t column : picked.columns()) fields.push_back(fields_[column]);
   const SharedCodec own = codec();
@@ -164,7 +164,7 @@ MakeDecoder ConfluentAvro::decoders(const std::vector<FieldPath>& columns, Opera
   return [reading](const std::string& place, const std::string& topic) { return std::make_unique<AvroDecoder>(reading, place, topic); };
 }
 
-std::unique_ptr<WaitingEncoder> ConfluentAvro::encoder(const std::string& topic) const {
+std::unique_ptr<RowEncoder> ConfluentAvro::topic_encoder(const Fields& /*fields*/, const std::string& topic) const {
   return std::make_unique<AvroEncoder>(codec(), fields_, topic, part_);
 }
 

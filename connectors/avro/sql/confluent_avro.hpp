@@ -7,37 +7,21 @@
 
 namespace weir::rows {
 
-/// A decoder that may have to ask a server first.
-class WaitingDecoder : public RowDecoder {
- public:
-  /// As in CodecParser: decode() of this message comes next.
-  virtual bool ready(std::string_view message) = 0;
-};
-
-/// An encoder that must ask a server first; see CodecEncoder.
-class WaitingEncoder : public RowEncoder {
- public:
-  virtual void prepare(const StopSignal& stop) = 0;
-  virtual bool ready() const = 0;
-};
-
-/// Makes the decoders of one task. `place` is what errors call the partition or queue.
-using MakeDecoder = std::function<std::unique_ptr<RowDecoder>(const std::string& place, const std::string& topic)>;
-
-/// A value.
-class ConfluentAvro {
+class ConfluentAvro final : public PayloadFormat {
  public:
   static OptionRules options();
 
   /// The options are without their prefix. Throws TableError, also for a type that Avro lacks.
   ConfluentAvro(TableOptions options, MessagePart part, Fields fields);
 
-  /// Where a sink has several topics. Throws TableError unless one subject is named for them all.
-  void require_subject() const { options_.required("subject"); }
-
-  /// These read secrets. The first borrows the context.
-  MakeDecoder decoders(const std::vector<FieldPath>& columns, OperatorContext& context) const;
-  std::unique_ptr<WaitingEncoder> encoder(const std::string& topic) const;
+  Facts facts() const override { return {}; }
+  void check_reading(const FormatReading& /*reading*/) const override {}
+  /// Several topics need one subject for them all.
+  void check_writing(const Fields& /*fields*/, const std::string& topic) const override {
+    if (topic.empty()) options_.required("subject");
+  }
+  MakeDecoder decoders(const FormatReading& wanted, OperatorContext& context) const override;
+  std::unique_ptr<RowEncoder> topic_encoder(const Fields& fields, const std::string& topic) const override;
 
  private:
   SharedCodec codec() const;

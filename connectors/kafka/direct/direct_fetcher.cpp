@@ -67,27 +67,27 @@ class DirectFetcher::Queue final : public PartitionQueue {
   std::int64_t passed() const override { return passed_; }
 
  private:
-  void take(std::vector<Entry>& entries) override {
+  void take() override {
     try {
-      while (entries.empty() && (!reader_.empty() || open_batch(entries))) {
-        while (!reader_.empty() && entries.size() < kTakenMessages) {
-          const FetchedMessage::Parts parts = reader_.next();
-          if (parts.offset >= from_) entries.push_back({FetchedMessage(parts)});
+      while (added() == 0 && (!reader_.empty() || open_batch())) {
+        while (!reader_.empty() && added() < kTakenMessages) {
+          const messaging::Message message = reader_.next();
+          if (message.offset >= from_) add(message);
         }
       }
     } catch (const Failure&) {
-      entries.push_back({FetchedMessage({}), kGaveUp});
+      add({}, kGaveUp);
     }
   }
 
   /// False when there is none; then there may be an event.
-  bool open_batch(std::vector<Entry>& entries) {
+  bool open_batch() {
     while (opened_ == fetched_.committed.batches.size()) {
       const FetchedPartition done = std::exchange(fetched_, {});
       opened_ = 0;
       if (done.is_good) passed_ = done.committed.next;
       if (done.is_good && passed_ == done.readable) {
-        entries.push_back({FetchedMessage({.offset = passed_}), RD_KAFKA_RESP_ERR__PARTITION_EOF});
+        add({.offset = passed_}, RD_KAFKA_RESP_ERR__PARTITION_EOF);
         return false;
       }
       if (!take_fetched()) {

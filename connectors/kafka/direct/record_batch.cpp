@@ -54,7 +54,7 @@ inline std::int64_t take_varint(std::string_view& bytes) {
   refuse("has a malformed number");
 }
 
-inline FetchedMessage::Bytes take_field(std::string_view& bytes) {
+inline messaging::Bytes take_field(std::string_view& bytes) {
   const std::int64_t length = take_varint(bytes);
   if (length == -1) return std::nullopt;
   if (static_cast<std::uint64_t>(length) > bytes.size()) refuse("ends within a message");
@@ -65,7 +65,7 @@ inline FetchedMessage::Bytes take_field(std::string_view& bytes) {
 
 std::uint64_t zigzag_of(std::int64_t number) { return (static_cast<std::uint64_t>(number) << 1U) ^ (number < 0 ? UINT64_MAX : 0); }
 std::size_t varint_bytes(std::int64_t number) { return (static_cast<std::size_t>(std::bit_width(zigzag_of(number) | 1U)) + 6) / 7; }
-std::size_t field_bytes(FetchedMessage::Bytes field) { return field ? varint_bytes(std::ssize(*field)) + field->size() : 1; }
+std::size_t field_bytes(messaging::Bytes field) { return field ? varint_bytes(std::ssize(*field)) + field->size() : 1; }
 
 char* put_varint(char* out, std::int64_t number) {
   std::uint64_t zigzag = zigzag_of(number);
@@ -74,7 +74,7 @@ char* put_varint(char* out, std::int64_t number) {
   return out;
 }
 
-char* put_field(char* out, FetchedMessage::Bytes field) {
+char* put_field(char* out, messaging::Bytes field) {
   return field ? std::copy(field->begin(), field->end(), put_varint(out, std::ssize(*field))) : put_varint(out, -1);
 }
 
@@ -186,13 +186,13 @@ CommittedBatches committed_batches(std::string_view bytes, std::int64_t from, Ab
 void BatchReader::open(std::string_view batch) {
   const auto attributes = big_endian_at<std::uint16_t>(batch, kAttributesAt);
   first_offset_ = big_endian_at<std::int64_t>(batch, 0);
-  time_ = {big_endian_at<std::int64_t>(batch, kFirstTimeAt), FetchedMessage::Clock::Writer};
-  if ((attributes & kBrokersTime) != 0) time_ = {big_endian_at<std::int64_t>(batch, kLatestTimeAt), FetchedMessage::Clock::Broker};
+  time_ = {big_endian_at<std::int64_t>(batch, kFirstTimeAt), messaging::Timestamp::Clock::Writer};
+  if ((attributes & kBrokersTime) != 0) time_ = {big_endian_at<std::int64_t>(batch, kLatestTimeAt), messaging::Timestamp::Clock::Broker};
   records_ = {};  // in case that this throws
   records_ = decompress(static_cast<Codec>(attributes & kCodecBits), batch.substr(kRecordsAt), plain_);
 }
 
-FetchedMessage::Parts BatchReader::next() {
+messaging::Message BatchReader::next() {
   std::string_view record = take_field(records_).value_or("");
   prefetch_ahead(records_, record.size());
   if (record.empty()) refuse("has an empty record");
@@ -200,20 +200,22 @@ FetchedMessage::Parts BatchReader::next() {
   const std::int64_t time_delta = take_varint(record);
   const std::int64_t offset_delta = take_varint(record);
   if (offset_delta < 0 || offset_delta > INT32_MAX) refuse("has an impossible offset");
-  const FetchedMessage::Bytes key = take_field(record);
-  const FetchedMessage::Bytes value = take_field(record);
-  const std::int64_t time_ms = time_.clock == FetchedMessage::Clock::Writer ? wrapping_sum(time_.ms, time_delta) : time_.ms;
+  const messaging::Bytes key = take_field(record);
+  const messaging::Bytes value = take_field(record);
+  const std::int64_t time_ms = time_.clock == messaging::Timestamp::Clock::Writer ? wrapping_sum(time_.ms, time_delta) : time_.ms;
+  const auto read_headers = [](const messaging::Headers& headers, const messaging::Headers::Visit& visit) {
+    each_header_in({static_cast<const char*>(headers.encoded), headers.size}, visit);
+  };
   return {.key = key,
           .value = value,
           .offset = first_offset_ + offset_delta,
           .time = {time_ms, time_.clock},
-          .headers = record,
-          .whole = nullptr,
-          .behind_value = value ? record.size() + records_.size() : 0};
+          .headers = {record.data(), record.size(), read_headers},
+          .padding = value ? record.size() + records_.size() : 0};
 }
 
-void each_header_in(std::string_view headers, const FetchedMessage::VisitHeader& visit) {
-  std::vector<FetchedMessage::Bytes> fields;
+void each_header_in(std::string_view headers, const messaging::Headers::Visit& visit) {
+  std::vector<messaging::Bytes> fields;
   try {
     for (std::int64_t left = take_varint(headers); left > 0; --left)
       fields.insert(fields.end(), {take_field(headers), take_field(headers)});

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include <weir/kafka/message_taker.hpp>
+#include <weir/connectors/raw_message.hpp>
 #include <weir/kafka/staged_message.hpp>
 #include <weir/kafka/wire.hpp>
 
@@ -40,17 +40,17 @@ class BatchReader {
   void open(std::string_view batch);
   bool empty() const { return records_.empty(); }
   /// Valid until the next open().
-  FetchedMessage::Parts next();
+  messaging::Message next();
 
  private:
   Block plain_;  // has room for the records of a compressed batch
   std::string_view records_;
   std::int64_t first_offset_ = 0;
-  FetchedMessage::Time time_;
+  messaging::Timestamp time_;
 };
 
 /// Gives `visit` a record's headers. Malformed ones count as none, as they do for librdkafka.
-void each_header_in(std::string_view headers, const FetchedMessage::VisitHeader& visit);
+void each_header_in(std::string_view headers, const messaging::Headers::Visit& visit);
 
 struct ProducerId {
   std::int64_t id = -1;

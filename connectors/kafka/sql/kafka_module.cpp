@@ -1,12 +1,25 @@
 // The connectors kafka and upsert-kafka.
+#include <weir/kafka/topic_reader.hpp>
 #include <weir/kafka_tables/client_properties.hpp>
-#include <weir/kafka_tables/message_metadata.hpp>
+#include <weir/kafka_tables/message_shape.hpp>
 #include <weir/kafka_tables/topic_sink.hpp>
-#include <weir/kafka_tables/topic_source.hpp>
+#include <weir/tables/message_scan.hpp>
 #include <weir/tables/table_modules.hpp>
 
 namespace weir::rows {
 namespace {
+
+MessageScan topic_scan_of(KafkaTable kind, const TableSpec& table) {
+  using enum MessageField;
+  return {.shape = message_shape_of(kind, table),
+          .metadata = {{"topic", Topic},
+                       {"headers", Headers},
+                       {"timestamp", Timestamp},
+                       {"partition", Partition},
+                       {"offset", Offset},
+                       {"timestamp-type", TimestampType}},
+          .keeps_rows_of_bad_messages = false};
+}
 
 class KafkaConnector final : public TableConnector {
  public:
@@ -17,7 +30,7 @@ class KafkaConnector final : public TableConnector {
     if (const auto older = given.text("format.type"); older && !given.has("format")) given.set("format", *older);
     OptionRules rules = kafka_options(kind_);
     for (const char* key : {"format", "key.format", "value.format"}) {
-      const OptionRules more = MessageSide::options(given, key);
+      const OptionRules more = message_format_options(given, key);
       rules.insert(rules.end(), more.begin(), more.end());
     }
     return rules;
@@ -25,24 +38,28 @@ class KafkaConnector final : public TableConnector {
 
   ReadFacts reading(const TableSpec& table) const override {
     check_cluster(table.options);
-    const MessageShape shape = message_shape_of(kind_, table);
-    return {.changes = shape.changes(), .bounded = kafka_reading_of(kind_, table.options).bounded(), .metadata = readable_metadata(shape)};
+    ReadFacts facts = topic_scan_of(kind_, table).facts();
+    facts.bounded = kafka_reading_of(kind_, table.options).bounded();
+    return facts;
   }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
-    return topic_source(table, message_shape_of(kind_, table), plan);
+    const auto reading_of = [kind = kind_, options = table.options](BadRows bad_rows) {
+      KafkaReading reading = kafka_reading_of(kind, options);
+      reading.cluster = cluster_for_reading(options);
+      reading.errors.rows = bad_rows;
+      return reading;
+    };
+    GraphNode node = message_source<TopicReader>(table, topic_scan_of(kind_, table), plan, reading_of);
+    node.rereadable = true;
+    return node;
   }
 
   WriteFacts writing(const TableSpec& table) const override {
     check_cluster(table.options);
-    const MessageShape shape = message_shape_of(kind_, table);
-    check_topic_sink(table, shape);
-    WriteFacts facts{.takes = shape.changes(), .metadata = message_metadata()};
-    facts.metadata.resize(kWrittenMetadata);
-    for (MetadataKey& key : facts.metadata) key.type = key.type.or_null();
-    return facts;
+    return message_sink_facts(topic_sink_of(table, message_shape_of(kind_, table)));
   }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
-    return topic_sink(table, message_shape_of(kind_, table), plan);
+    return message_sink(table, topic_sink_of(table, message_shape_of(kind_, table)), plan);
   }
 
  private:

@@ -26,8 +26,8 @@ MessageSide key_side(const TableSpec& table, const ColumnList& columns) {
     if (!field.name.starts_with(prefix)) table.options.refuse("key.fields-prefix", "is missing in the key's column '" + field.name + "'");
     field.name.erase(0, prefix.size());
   }
-  MessageSide side(table.options, "key.format", columns, std::move(fields));
-  if (side.facts().changes != RowChanges::Appends) table.options.refuse("key.format", "must not be a format of changes");
+  MessageSide side = message_side(table.options, "key.format", columns, std::move(fields));
+  if (side.facts.changes != RowChanges::Appends) table.options.refuse("key.format", "must not be a format of changes");
   return side;
 }
 
@@ -46,9 +46,9 @@ MessageShape message_shape_of(KafkaTable kind, const TableSpec& table) {
 
   const std::string format = upserts || options.has("value.format") ? "value.format" : "format";
   const ColumnList values = physical_columns(table, has_all ? ColumnList() : keys);
-  MessageShape shape{kind, std::nullopt, MessageSide(options, format, values, fields_of(table, values))};
+  MessageShape shape{.value = message_side(options, format, values, fields_of(table, values)), .upserts = upserts};
   if (!keys.empty()) shape.key = key_side(table, keys);
-  const bool appends = shape.value.facts().changes == RowChanges::Appends;
+  const bool appends = shape.value.facts.changes == RowChanges::Appends;
   if (upserts && !appends) options.refuse(format, "must not be a format of changes");
   if (!upserts && appends && !table.primary_key.empty())
     throw TableError("the connector 'kafka' cannot keep a PRIMARY KEY with the format '" + options.required(format) +

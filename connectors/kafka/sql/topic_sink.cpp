@@ -10,47 +10,28 @@
 #include <weir/kafka/staged_message.hpp>
 #include <weir/kafka/topic_choice.hpp>
 #include <weir/kafka_tables/client_properties.hpp>
-#include <weir/tables/row_stager.hpp>
-#include <weir/tables/table_nodes.hpp>
+#include <weir/kafka_tables/kafka_options.hpp>
 
 namespace weir::rows {
 namespace {
 
 struct TopicWriting {
   TableOptions options;
-  MessageShape shape;
   std::string topic = {};  // empty if each row names its own
-  // In the batches:
-  ColumnList key_places = {};
-  ColumnList value_places = {};
-  std::optional<std::uint32_t> topic_place = {};
-  std::optional<std::uint32_t> headers_place = {};
-  std::optional<std::uint32_t> time_place = {};
   bool exactly_once = false;
   bool fixed_partitions = false;  // each task writes to one
 };
 
-TopicWriting writing_of(const TableSpec& table, const MessageShape& shape) {
+TopicWriting writing_of(const TableSpec& table) {
   const TableOptions& options = table.options;
-  TopicWriting writing{options, shape};
+  TopicWriting writing{options};
   if (const std::vector<std::string> topics = topics_of(options); topics.size() == 1) writing.topic = topics.front();
-  writing.value_places = written_places(table, shape.value.columns());
-  if (shape.key) writing.key_places = written_places(table, shape.key->columns());
-  for (std::uint32_t column = 0; column < table.columns.size(); ++column) {
-    if (table.columns[column].is_virtual) continue;
-    const auto& metadata = table.columns[column].metadata;
-    if (metadata == "topic") writing.topic_place = written_places(table, {column}).front();
-    if (metadata == "headers") writing.headers_place = written_places(table, {column}).front();
-    if (metadata == "timestamp") writing.time_place = written_places(table, {column}).front();
-  }
   writing.exactly_once = options.choice("sink.delivery-guarantee", {"exactly-once", "at-least-once", "none"}) == 0U;
   writing.fixed_partitions = options.choice("sink.partitioner", {"fixed", "default", "round-robin"}) == 0U;
-  if (writing.topic.empty() && !writing.topic_place)
+  if (writing.topic.empty() && !written_metadata(table, "topic"))
     throw TableError("a table of several topics needs a column for the metadata 'topic' to be written to");
   if (writing.topic.empty() && writing.fixed_partitions)
     options.refuse("sink.partitioner", "is not supported as 'fixed' for several topics");
-  shape.value.check_writing(writing.topic);
-  if (shape.key) shape.key->check_writing(writing.topic);
   return writing;
 }
 
@@ -61,15 +42,10 @@ kafka::TopicChoice topic_choice_of(const TableOptions& options) {
   return kafka::TopicChoice(named);
 }
 
-class TopicStager final : public RowStager {
+class TopicWriter final : public MessageWriter {
  public:
-  explicit TopicStager(TopicWriting writing)
-      : writing_(std::move(writing)),
-        topics_(topic_choice_of(writing_.options)),
-        cluster_(cluster_for_writing(writing_.options)),
-        value_(writing_.shape.value, writing_.value_places, writing_.topic) {
-    if (writing_.shape.key) key_.emplace(*writing_.shape.key, writing_.key_places, writing_.topic);
-  }
+  explicit TopicWriter(TopicWriting writing)
+      : writing_(std::move(writing)), topics_(topic_choice_of(writing_.options)), cluster_(cluster_for_writing(writing_.options)) {}
 
   StagingOptions open(OperatorContext& context, const BadRowOptions& errors) override {
     KafkaTopic sink{.brokers = cluster_.brokers, .topic = writing_.topic, .security = cluster_.security, .settings = cluster_.settings};
@@ -81,31 +57,20 @@ class TopicStager final : public RowStager {
     StagingOptions options = sink.publishing();
     creates_topics_ = is_first_start(context) && writing_.options.flag(property("allow.auto.create.topics")).value_or(true);
     options.connect = [this, task = context.task(), connect = options.connect](const PublisherContext& publishing) {
-      value_.prepare(publishing.stop);
-      if (key_) key_->prepare(publishing.stop);
       if (std::exchange(creates_topics_, false)) ask_for_topics(publishing.stop);
       auto publisher = connect(publishing);
       if (writing_.fixed_partitions && partition_ < 0) partition_ = static_cast<std::int32_t>(task % count_partitions());
       return publisher;
     };
-    options.can_encode = [this] { return value_.ready() && (!key_ || key_->ready()) && (!writing_.fixed_partitions || partition_ >= 0); };
+    options.can_encode = [this] { return !writing_.fixed_partitions || partition_ >= 0; };
     return options;
   }
 
-  void bind(const RowBatch& batch) override {
-    batch_ = &batch;
-    value_.bind(batch);
-    if (key_) key_->bind(batch);
-  }
-
-  void append(std::string& staged, std::size_t row) override {
-    const Sign sign = batch_->sign(row);
-    const bool deletes = sign < 0 && writing_.shape.kind == KafkaTable::Upsert;
-    stage_field(staged, key_ ? key_->encode(row, 1) : std::nullopt);
-    stage_field(staged, deletes ? std::nullopt : value_.encode(row, sign));
-    stage_field_by(staged, [&] { stage_extras(staged, row); });
-    if (!writing_.topic_place) return;
-    const auto topic = bytes_or_none(batch_->column(*writing_.topic_place), row);
+  void stage(std::string& staged, const OutgoingMessage& message) override {
+    stage_field(staged, message.key);
+    stage_field(staged, message.value);
+    stage_field_by(staged, [&] { stage_extras(staged, message); });
+    const auto topic = message.topic();
     if (topic) require_topic(*topic);
     if (!writing_.topic.empty()) return;
     if (!topic) throw PermanentFailure("its metadata 'topic' is NULL, and the table has several topics");
@@ -142,15 +107,15 @@ class TopicStager final : public RowStager {
     allowed_topics_.emplace(topic);
   }
 
-  void stage_extras(std::string& staged, std::size_t row) const {
-    if (!writing_.time_place && !writing_.headers_place && !writing_.fixed_partitions) return;
-    const Vector* times = writing_.time_place ? &batch_->column(*writing_.time_place) : nullptr;
-    const std::int64_t time_ms = times == nullptr || times->is_null(row) ? 0 : times->values<std::int64_t>()[row];
+  void stage_extras(std::string& staged, const OutgoingMessage& message) const {
+    if (message.times == nullptr && message.headers == nullptr && !writing_.fixed_partitions) return;
+    const std::size_t row = message.row;
+    const std::int64_t time_ms = message.times == nullptr || message.times->is_null(row) ? 0 : message.times->values<std::int64_t>()[row];
     if (time_ms < 0) throw PermanentFailure("its metadata 'timestamp' is before 1970");
     stage_number(staged, time_ms);
     stage_number(staged, partition_);
-    if (!writing_.headers_place || batch_->column(*writing_.headers_place).is_null(row)) return;
-    const Vector& headers = batch_->column(*writing_.headers_place);
+    if (message.headers == nullptr || message.headers->is_null(row)) return;
+    const Vector& headers = *message.headers;
     for (std::uint32_t entry = headers.begin_of(row); entry < headers.end_of(row); ++entry) {
       const auto name = bytes_or_none(headers.child().child(0), entry);
       if (!name) continue;
@@ -162,21 +127,19 @@ class TopicStager final : public RowStager {
   const TopicWriting writing_;
   const kafka::TopicChoice topics_;
   const KafkaCluster cluster_;
-  SideBytes value_;
-  std::optional<SideBytes> key_;
   std::set<std::string, std::less<>> allowed_topics_;
   std::atomic<std::int32_t> partition_{-1};  // set by the sink's thread; -1: by key
   bool creates_topics_ = false;              // at the job's first start: a topic that is deleted later is waited for
-  const RowBatch* batch_ = nullptr;
 };
 
 }  // namespace
 
-void check_topic_sink(const TableSpec& table, const MessageShape& shape) { writing_of(table, shape); }
-
-GraphNode topic_sink(const TableSpec& table, const MessageShape& shape, const WritePlan& plan) {
-  return staged_sink_node(plan.name, table.options,
-                          [writing = writing_of(table, shape)] { return std::make_unique<TopicStager>(writing); });
+MessageSink topic_sink_of(const TableSpec& table, MessageShape shape) {
+  const TopicWriting writing = writing_of(table);
+  return {.shape = std::move(shape),
+          .topic = writing.topic,
+          .metadata = {{"topic", MessageField::Topic}, {"headers", MessageField::Headers}, {"timestamp", MessageField::Timestamp}},
+          .writer = [writing] { return std::make_unique<TopicWriter>(writing); }};
 }
 
 }  // namespace weir::rows

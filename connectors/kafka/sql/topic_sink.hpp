@@ -1,13 +1,11 @@
-// Writes a table to topics. Rows are encoded straight into the staged form that Weir's Kafka sink publishes (staged_message.hpp).
+// Stages the messages of a table in the form that Weir's Kafka sink publishes (staged_message.hpp).
 #pragma once
 
-#include <weir/kafka_tables/message_shape.hpp>
+#include <weir/tables/message_sink.hpp>
 
 namespace weir::rows {
 
 /// Throws TableError for what cannot be written.
-void check_topic_sink(const TableSpec& table, const MessageShape& shape);
-
-GraphNode topic_sink(const TableSpec& table, const MessageShape& shape, const WritePlan& plan);
+MessageSink topic_sink_of(const TableSpec& table, MessageShape shape);
 
 }  // namespace weir::rows

@@ -77,11 +77,7 @@ StagingOptions KafkaTopic::staging(const ValueType& record, const ValueType& val
   require_writable(*this);
   const MessageStager stager(*this, record, value, sides);
   StagingOptions options = publishing(stager.deferred());
-  options.connect = [stager, connect = options.connect](const PublisherContext& context) {
-    stager.prepare(context.stop);
-    return connect(context);
-  };
-  options.can_encode = [stager] { return stager.ready(); };
+  stager.await_encoders(options);
   options.record = &record;
   options.encode_timed = stager;
   return options;

@@ -26,20 +26,18 @@ MessageStager::MessageStager(const KafkaTopic& options, const ValueType& record,
                              const std::optional<ChangeSides>& sides)
     : message_(&record == &value || sides ? nullptr : &record),
       sides_(sides),
-      encoder_(value, {.format = options.format.value_or(value.kind == Kind::Text ? RowFormat::Text : RowFormat::Json),
-                       .delimiter = options.delimiter,
-                       .times = options.times,
-                       .notation = options.notation}),
       partitioning_(options.partitioning),
       timestamps_(options.timestamps) {
   if (message_ != nullptr && !options.key.empty()) throw PermanentFailure("Kafka: a KafkaMessage has its own key; leave out .key");
   if (message_ == nullptr && partitioning_ == KafkaPartitioning::Given)
     throw PermanentFailure("Kafka: only a KafkaMessage can name its partition; write those, or leave out .partitioning");
   if (!options.topic_field.empty()) topic_ = &field_named(value, options.topic_field);
-  if (options.codec) {
-    notated_ = notated_for_codec(value, options.notation);
-    codec_ = options.codec->encoder({options.topic, *notated_, MessagePart::Value, topic_ != nullptr});
-  }
+  const MessageFormat format{.format = options.format.value_or(value.kind == Kind::Text ? RowFormat::Text : RowFormat::Json),
+                             .delimiter = options.delimiter,
+                             .times = options.times,
+                             .notation = options.notation};
+  encoder_ = make_encoder({options.topic, value, MessagePart::Value, topic_ != nullptr}, format, options.codec);
+  if (options.codec) notated_ = notated_for_codec(value, options.notation);
   if (message_ != nullptr) key_ = message_->parts.front();
   if (!options.key.empty()) choose_key(options.key, value);
   if (!options.key_codec) return;
@@ -59,14 +57,12 @@ void MessageStager::choose_key(const std::string& names, const ValueType& value)
   key_ = key_fields_->parts.size() == 1 ? key_fields_->parts.front() : ValuePart{{}, 0, key_fields_.get()};
 }
 
-void MessageStager::prepare(const StopSignal& stop) const {
-  if (codec_) codec_->prepare(stop);
-  if (key_codec_) key_codec_->prepare(stop);
+void MessageStager::await_encoders(StagingOptions& options) const {
+  await_encoder(options, key_codec_);
+  await_encoder(options, encoder_);
 }
 
-bool MessageStager::ready() const { return (!codec_ || codec_->ready()) && (!key_codec_ || key_codec_->ready()); }
-
-std::string MessageStager::deferred() const { return deferred_layout(codec_.get(), key_codec_.get()); }
+std::string MessageStager::deferred() const { return deferred_layout(encoder_.get(), key_codec_.get()); }
 
 void MessageStager::operator()(std::string& rows, const void* record, EventTime time) const {
   const bool is_wanted = timestamps_ == KafkaTimestamps::EventTime && time != EventTime::max();
@@ -84,7 +80,7 @@ void MessageStager::stage_key(std::string& rows, const void* whole) const {
 
 void MessageStager::stage_value(std::string& rows, const void* value) const {
   if (value == nullptr) stage_field(rows, std::nullopt);
-  else stage_field_by(rows, [&] { codec_ ? codec_->append(rows, value) : encoder_.append(rows, value); });
+  else stage_field_by(rows, [&] { encoder_->append(rows, value); });
 }
 
 /// Key and topic are those of `row`; without a `value` it is a tombstone.
@@ -126,7 +122,7 @@ void MessageStager::stage_message(std::string& rows, const void* record, std::in
       const std::vector<ValuePart>& sides = parts[3].type->element->parts;
       const std::string_view name = sides[0].type->text(sides[0].of(header));
       // That of a message which was read names a schema of other bytes.
-      if ((codec_ && name == schema_header_of(MessagePart::Value)) || (key_codec_ && name == schema_header_of(MessagePart::Key))) return;
+      if ((notated_ && name == schema_header_of(MessagePart::Value)) || (key_codec_ && name == schema_header_of(MessagePart::Key))) return;
       for (const ValuePart& side : sides) stage_bare(rows, &side, header);
     });
   });

@@ -1,5 +1,5 @@
-// Turns a sink's records into messages, in the form that staged_message.hpp describes. Copies share their codecs' encoders. For the task's
-// thread, but for prepare().
+// Turns a sink's records into messages, in the form that staged_message.hpp describes. Copies share their encoders. For the task's
+// thread.
 #pragma once
 
 #include <weir/kafka/kafka_topic.hpp>
@@ -12,9 +12,8 @@ class MessageStager {
   /// options do not fit them.
   MessageStager(const KafkaTopic& options, const ValueType& record, const ValueType& value, const std::optional<ChangeSides>& sides);
 
-  /// For the sink's thread: has the codecs get their schemas. Blocks, and throws as a Publisher does.
-  void prepare(const StopSignal& stop) const;
-  bool ready() const;
+  /// Makes the sink wait for the schemas of the codecs.
+  void await_encoders(StagingOptions& options) const;
   /// What the codecs add to the layout.
   std::string deferred() const;
 
@@ -32,14 +31,13 @@ class MessageStager {
   std::optional<ChangeSides> sides_;
   std::optional<ValuePart> key_;  // in the message, or else in the value
   const ValuePart* topic_ = nullptr;
-  MessageEncoder encoder_;
   KafkaPartitioning partitioning_;
   KafkaTimestamps timestamps_;
   // These are owned by the copies, and may be null.
-  std::shared_ptr<const ValueType> notated_;     // the value, for its codec
+  std::shared_ptr<const ValueType> notated_;     // the value, if it has a codec
   std::shared_ptr<const ValueType> key_fields_;  // a key of several, which lie where they do in the value
-  std::shared_ptr<CodecEncoder> codec_;
-  std::shared_ptr<CodecEncoder> key_codec_;
+  messaging::SharedEncoder encoder_;
+  messaging::SharedEncoder key_codec_;
 };
 
 }  // namespace weir

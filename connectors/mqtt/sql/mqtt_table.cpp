@@ -19,7 +19,7 @@ QueueScan mqtt_scan_of(const TableSpec& table) {
   QueueScan scan{.queue = subscription.filter,
                  .connect = mqtt::subscriber(subscription),
                  .payload = payload_of(table),
-                 .metadata = {{"topic", QueueMetadata::Part::Topic}},
+                 .metadata = {{"topic", MessageField::Topic}},
                  .acknowledging = on_receipt ? Acknowledging::OnReceipt : Acknowledging::AfterCheckpoints,
                  .consumes = "the 'client-id' '" + subscription.client_id + "' of " + subscription.server.address};
   refuse_key_of_appends(table, scan.payload);
@@ -42,9 +42,9 @@ MessageSink mqtt_sink_of(const TableSpec& table) {
   writing.connect = mqtt::publisher(queue_server_of(options, kMqttPorts), retain);
   writing.check_topic = mqtt::check_topic;
   writing.place = "topic '" + topic + "'";
-  MessageSink sink{payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
+  const QueueSink sink{payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
   refuse_key_of_appends(table, sink.payload);
-  return sink;
+  return queue_sink(sink);
 }
 
 class MqttConnector final : public TableConnector {

@@ -1,34 +1,31 @@
-// A queue as a table: QueueSplit receives and acknowledges its messages, and the payload's decoder makes rows of them. Values.
+// A queue as the source of a table: QueueSplit receives and acknowledges the messages, and message_scan.hpp makes rows of them.
 #pragma once
 
-#include <weir/avro_tables/message_side.hpp>
 #include <weir/queues/queue_source.hpp>
+#include <weir/tables/message_scan.hpp>
 
 namespace weir::rows {
 
-/// A METADATA column that the messages of a queue have.
-struct QueueMetadata {
-  enum class Part : std::uint8_t {
-    Topic,    // or channel, or routing key
-    Offset,   // of a RabbitMQ stream
-    EntryId,  // of a Redis stream
-    EntryTime,
-  };
-
-  std::string key;
-  Part part;
-};
-
+/// A value.
 struct QueueScan {
   std::string queue;
   ConnectQueueInput connect;
   MessageSide payload;
-  std::vector<QueueMetadata> metadata;
+  std::vector<MessageMetadata> metadata;
   Acknowledging acknowledging = Acknowledging::No;
   std::string consumes = {};  // see ReadFacts
 };
 
-ReadFacts queue_facts(const QueueScan& scan);
-GraphNode queue_source(const TableSpec& table, const QueueScan& scan, const ReadPlan& plan);
+inline ReadFacts queue_facts(const QueueScan& scan) {
+  ReadFacts facts = MessageScan{{scan.payload}, scan.metadata}.facts();
+  facts.consumes = scan.consumes;
+  return facts;
+}
+
+inline GraphNode queue_source(const TableSpec& table, const QueueScan& scan, const ReadPlan& plan) {
+  return message_source<QueueSplit>(table, {{scan.payload}, scan.metadata}, plan, [scan](BadRows bad_rows) {
+    return QueueReading{scan.queue, scan.connect, {}, {bad_rows}, scan.acknowledging};
+  });
+}
 
 }  // namespace weir::rows

@@ -1,47 +1,47 @@
-// The sinks to queues. Each row's payload is encoded here; the C++ connector says how it is staged and published.
+// A queue as the sink of a table: its messages have a payload and a topic, which may also be a channel or a routing key.
 #pragma once
 
-#include <weir/avro_tables/message_side.hpp>
-#include <weir/tables/row_stager.hpp>
+#include <weir/connectors/staged_fields.hpp>
+#include <weir/tables/message_sink.hpp>
 
 namespace weir::rows {
 
-/// Encodes payloads, and leaves append() to the class below it.
-class PayloadStager : public RowStager {
- public:
-  StagingOptions open(OperatorContext& context, const BadRowOptions& errors) override;
-  void bind(const RowBatch& batch) override;
+/// Stages what queue_output.hpp describes.
+inline void stage_confirmed(std::string& staged, std::string_view topic, std::string_view payload) {
+  stage_field(staged, topic);
+  stage_field(staged, payload);
+}
 
- protected:
-  /// `places` are those of the payload's columns in the batches. The subject in a schema registry is named after `topic`.
-  PayloadStager(StagingOptions staging, const MessageSide& payload, ColumnList places, const std::string& topic);
-
-  const RowBatch& batch() const { return *batch_; }
-  /// Valid until the next call.
-  std::string_view payload(std::size_t row) { return bytes_.encode(row, batch_->sign(row)).value_or(""); }
-
- private:
-  StagingOptions staging_;
-  SideBytes bytes_;
-  const RowBatch* batch_ = nullptr;
-};
-
-/// A sink of messages to topics, channels or routing keys. A value.
-struct MessageSink {
-  /// Stages what queue_output.hpp describes.
-  static void stage_confirmed(std::string& staged, std::string_view topic, std::string_view payload);
-
+/// A value.
+struct QueueSink {
   MessageSide payload;
   std::string topic;
-  std::string topic_key;                    // of the metadata by which a row names another one; empty: there is none
+  std::string topic_key;                    // of the metadata by which a row names another topic; empty: there is none
   std::function<StagingOptions()> staging;  // for each task; its encoder is not used
   std::function<void(std::string& staged, std::string_view topic, std::string_view payload)> stage = stage_confirmed;
 };
 
-/// Where the batches of a sink have the METADATA column of this key.
-std::optional<std::uint32_t> written_metadata(const TableSpec& table, const std::string& key);
+class QueueWriter final : public MessageWriter {
+ public:
+  explicit QueueWriter(QueueSink sink) : sink_(std::move(sink)) {}
 
-WriteFacts message_sink_facts(const MessageSink& sink);
-GraphNode message_sink(const TableSpec& table, const MessageSink& sink, const WritePlan& plan);
+  StagingOptions open(OperatorContext& /*context*/, const BadRowOptions& errors) override {
+    StagingOptions options = sink_.staging();
+    options.errors = errors;
+    return options;
+  }
+  void stage(std::string& staged, const OutgoingMessage& message) override {
+    sink_.stage(staged, message.topic().value_or(sink_.topic), message.value.value_or(""));
+  }
+
+ private:
+  const QueueSink sink_;
+};
+
+inline MessageSink queue_sink(const QueueSink& sink) {
+  MessageSink messages{{sink.payload}, sink.topic, {}, [sink] { return std::make_unique<QueueWriter>(sink); }};
+  if (!sink.topic_key.empty()) messages.metadata.push_back({sink.topic_key, MessageField::Topic});
+  return messages;
+}
 
 }  // namespace weir::rows

@@ -9,7 +9,7 @@
 namespace weir::rows {
 
 OptionRules queue_options(const TableSpec& table, const OptionRules& own) {
-  OptionRules rules = MessageSide::options(table.options, "format");
+  OptionRules rules = message_format_options(table.options, "format");
   rules.insert(
       rules.end(),
       {{"host"}, {"port"}, {"username"}, {"password", OptionRule::Use::Secret}, {"tls"}, {"tls.authorities"}, {"format"}, {kSinkErrors}});
@@ -55,11 +55,11 @@ void refuse_beside(const TableOptions& options, const std::string& chosen, std::
 
 MessageSide payload_of(const TableSpec& table) {
   const ColumnList columns = physical_columns(table);
-  return {table.options, "format", columns, fields_of(table, columns)};
+  return message_side(table.options, "format", columns, fields_of(table, columns));
 }
 
 void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload) {
-  if (!table.primary_key.empty() && payload.facts().changes == RowChanges::Appends)
+  if (!table.primary_key.empty() && payload.facts.changes == RowChanges::Appends)
     throw TableError("messages that only append cannot keep a PRIMARY KEY; leave it out, or set 'format' = 'debezium-json'");
 }
 

@@ -2,7 +2,7 @@
 // secret. The functions throw TableError.
 #pragma once
 
-#include <weir/avro_tables/message_side.hpp>
+#include <weir/avro_tables/message_formats.hpp>
 #include <weir/queues/queue_server.hpp>
 
 namespace weir::rows {

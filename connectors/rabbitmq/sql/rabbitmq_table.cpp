@@ -20,9 +20,9 @@ QueueScan rabbit_scan_of(const TableSpec& table) {
   QueueScan scan{.queue = queue,
                  .connect = rabbitmq::consumer(host, queue, acknowledging),
                  .payload = payload_of(table),
-                 .metadata = {{"routing-key", QueueMetadata::Part::Topic}},
+                 .metadata = {{"routing-key", MessageField::Topic}},
                  .acknowledging = acknowledging};
-  if (kind == "stream") scan.metadata.push_back({"offset", QueueMetadata::Part::Offset});
+  if (kind == "stream") scan.metadata.push_back({"offset", MessageField::Offset});
   else scan.consumes = "the queue '" + queue + "' in '" + host.name + "' of " + host.server.address;
   refuse_key_of_appends(table, scan.payload);
   return scan;
@@ -38,9 +38,9 @@ MessageSink rabbit_sink_of(const TableSpec& table) {
     exchange.routing_key = options.required(one_option_of(options, {"queue", "stream", "exchange"}));
   // Only with one routing key does the sink look for its queue before it has rows.
   const QueueRecord record = rows_name_keys ? queue_record<TopicMessage<std::string>>({}) : queue_record<std::string>({});
-  MessageSink sink{payload_of(table), exchange.routing_key, "routing-key", [exchange, record] { return exchange.staging(record); }};
+  const QueueSink sink{payload_of(table), exchange.routing_key, "routing-key", [exchange, record] { return exchange.staging(record); }};
   refuse_key_of_appends(table, sink.payload);
-  return sink;
+  return queue_sink(sink);
 }
 
 class RabbitConnector final : public TableConnector {

@@ -2,7 +2,7 @@
 // by lookups.
 #pragma once
 
-#include <weir/avro_tables/message_side.hpp>
+#include <weir/tables/message_side.hpp>
 #include <weir/redis_tables/named_texts.hpp>
 #include <weir/redis/connection.hpp>
 

@@ -114,8 +114,7 @@ class RedisLookup final : public TableLookup {
 
   void open(OperatorContext& context) override {
     context_ = &context;
-    decoder_ = plan_.keys.value.decoders(plan_.value, context)(plan_.keys.prefix + "*", plan_.keys.prefix);
-    waiting_ = dynamic_cast<WaitingDecoder*>(decoder_.get());
+    decoder_ = plan_.keys.value.format->decoders(plan_.value, context)(plan_.keys.prefix + "*", plan_.keys.prefix);
     finder_ = std::make_unique<RedisFinder>(plan_.keys, context);
   }
 
@@ -152,7 +151,7 @@ class RedisLookup final : public TableLookup {
   bool decode_values() {
     for (auto row = static_cast<std::uint32_t>(ends_.size()); row < values_->size(); ++row) {
       if (const std::optional<std::string>& value = (*values_)[row]) {
-        if (waiting_ != nullptr && !waiting_->ready(*value)) return false;
+        if (!decoder_->ready(*value)) return false;
         if (const auto error = decoder_->decode(message_row(*value, 1))) judge(*error, *questions_.front().names[row]);
       }
       askers_.resize(decoder_->size(), row);
@@ -164,7 +163,7 @@ class RedisLookup final : public TableLookup {
 
   void judge(const FormatError& error, const std::string& name) {
     const std::string message = error.message + "; its key is " + quoted_excerpt(name);
-    if (plan_.keys.value.facts().bad_rows == BadRows::Fail) throw Failure(message);
+    if (plan_.keys.value.facts.bad_rows == BadRows::Fail) throw Failure(message);
     if (!std::exchange(has_warned_, true)) warn(context_->name(), message + "; such keys count as missing");
   }
 
@@ -172,7 +171,6 @@ class RedisLookup final : public TableLookup {
   RedisKeyMaker maker_;
   OperatorContext* context_ = nullptr;
   std::unique_ptr<RowDecoder> decoder_;
-  WaitingDecoder* waiting_ = nullptr;  // the decoder, if it is one
   std::deque<Question> questions_;
   // Of the oldest question:
   std::optional<RedisValues> values_;
@@ -187,7 +185,7 @@ class RedisLookup final : public TableLookup {
 
 LookupFactory redis_lookup(const RedisKeyTable& keys, const LookupPlan& plan) {
   const ColumnList& key = keys.table.primary_key;
-  RedisLookupPlan planned{keys, plan.columns, {}, {.fields = keys.value.fields(), .columns = {}}};
+  RedisLookupPlan planned{keys, plan.columns, {}, {.fields = keys.value.fields, .columns = {}}};
   for (const std::uint32_t column : key) {
     const auto found = std::ranges::find(plan.key, column);
     if (found == plan.key.end())
@@ -197,10 +195,10 @@ LookupFactory redis_lookup(const RedisKeyTable& keys, const LookupPlan& plan) {
   }
   for (FieldPath path : plan.columns) {
     if (std::ranges::find(key, path.front()) != key.end()) continue;
-    path.front() = *keys.value.place_of(path.front());
+    path.front() = *keys.value.index_of(path.front());
     planned.value.columns.push_back(std::move(path));
   }
-  keys.value.check_reading(planned.value);
+  keys.value.format->check_reading(planned.value);
   return [planned = std::move(planned)] { return std::make_unique<RedisLookup>(planned); };
 }
 

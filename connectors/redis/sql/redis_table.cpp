@@ -37,7 +37,7 @@ redis::Database redis_database_of(const TableOptions& options) {
 /// In 'format', or without one as the fields of an entry or a hash.
 MessageSide redis_value_of(const TableSpec& table, const ColumnList& columns) {
   const Fields fields = fields_of(table, columns);
-  if (table.options.has("format")) return {table.options, "format", columns, fields};
+  if (table.options.has("format")) return message_side(table.options, "format", columns, fields);
   return {named_texts_format(table.options, fields), columns, fields};
 }
 
@@ -55,17 +55,17 @@ MessageSide redis_payload_of(const TableSpec& table) {
 }
 
 QueueScan redis_scan_of(const TableSpec& table) {
-  using enum QueueMetadata::Part;
+  using enum MessageField;
   const TableOptions& options = table.options;
   const redis::Database database = redis_database_of(options);
   if (const auto channel = options.text("channel"))
     return {*channel, redis::subscriber(database.server, *channel), redis_payload_of(table), {{"channel", Topic}}};
   const auto start = static_cast<RedisStart>(options.choice("scan.startup.mode", {"earliest-offset", "latest-offset"}).value_or(0));
   const redis::StreamOptions stream{database, options.required("stream"), entry_field_of(options), start};
-  return {stream.stream, redis::entry_reader(stream), redis_payload_of(table), {{"id", EntryId}, {"timestamp", EntryTime}}};
+  return {stream.stream, redis::entry_reader(stream), redis_payload_of(table), {{"id", OffsetAndSequence}, {"timestamp", OffsetAsTime}}};
 }
 
-MessageSink redis_channel_sink_of(const TableSpec& table) {
+QueueSink redis_channel_sink_of(const TableSpec& table) {
   const std::string name = table.options.required("channel");
   const redis::Writing writing{.database = redis_database_of(table.options), .place = "channel '" + name + "'"};
   return {redis_payload_of(table), name, "channel", [writing] { return redis::scripted_staging(writing, {}); },
@@ -74,7 +74,7 @@ MessageSink redis_channel_sink_of(const TableSpec& table) {
           }};
 }
 
-MessageSink redis_stream_sink_of(const TableSpec& table) {
+QueueSink redis_stream_sink_of(const TableSpec& table) {
   const TableOptions& options = table.options;
   const std::string name = options.required("stream");
   redis::Writing writing;
@@ -95,7 +95,7 @@ MessageSink redis_stream_sink_of(const TableSpec& table) {
 }
 
 MessageSink redis_sink_of(const TableSpec& table) {
-  return table.options.has("channel") ? redis_channel_sink_of(table) : redis_stream_sink_of(table);
+  return queue_sink(table.options.has("channel") ? redis_channel_sink_of(table) : redis_stream_sink_of(table));
 }
 
 RedisKeyTable redis_keys_of(const TableSpec& table) {
@@ -108,7 +108,7 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
   if (!has_all && !options.has("format")) options.refuse("value.fields-include", "needs 'format'; a hash has all columns");
   RedisKeyTable keys{table, redis_database_of(options), options.required("prefix"),
                      redis_value_of(table, physical_columns(table, has_all ? ColumnList() : table.primary_key))};
-  if (keys.value.facts().changes != RowChanges::Appends) options.refuse("format", "must not be a format of changes");
+  if (keys.value.facts.changes != RowChanges::Appends) options.refuse("format", "must not be a format of changes");
   if (const auto life = options.duration("expire-after")) {
     if (*life <= Duration(0)) options.refuse("expire-after", "must be longer than 0");
     keys.expiry_ms = std::to_string(life->count());
@@ -150,7 +150,7 @@ class RedisConnector final : public TableConnector {
   WriteFacts writing(const TableSpec& table) const override {
     if (redis_table_of(table.options) != RedisTable::Keys) return message_sink_facts(redis_sink_of(table));
     const RedisKeyTable keys = redis_keys_of(table);
-    keys.value.check_writing(keys.prefix);
+    keys.value.format->check_writing(keys.value.fields, keys.prefix);
     return {.takes = RowChanges::Upserts};
   }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {

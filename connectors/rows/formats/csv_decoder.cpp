@@ -98,7 +98,7 @@ class CsvDecoder final : public RowDecoder {
     return may_have_parts(padded.text) ? decode_parts(padded) : decode_part(padded, padded.text);
   }
 
-  ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& /*type*/, void* /*records*/) override {
+  ParsedRows decode_lines(std::string_view text, std::size_t most) override {
     if (!CsvCells::takes(dialect_)) return {};
     if (!cells_) cells_.emplace(dialect_, places_.size());
     fault_.reset();

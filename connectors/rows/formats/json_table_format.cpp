@@ -16,7 +16,7 @@ class JsonDecoder final : public RowDecoder {
   std::optional<FormatError> decode(const Row& row) override {
     return read_json_row(json_.place(), row, [&](const Row& json) { return json_.read(json); });
   }
-  ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& /*type*/, void* /*records*/) override {
+  ParsedRows decode_lines(std::string_view text, std::size_t most) override {
     return json_.read_lines(text, most);
   }
   std::size_t size() const override { return json_.columns().size(); }
@@ -48,7 +48,9 @@ class JsonTableFormat final : public TableFormat {
  public:
   explicit JsonTableFormat(JsonRules rules) : rules_(std::move(rules)) {}
 
-  Facts facts() const override { return {.extension = "json", .bad_rows = rules_.ignores_errors ? BadRows::Skip : BadRows::Fail}; }
+  Facts facts() const override {
+    return {.extension = "json", .bad_rows = rules_.ignores_errors ? BadRows::Skip : BadRows::Fail, .json_lines = true};
+  }
   std::unique_ptr<RowDecoder> decoder(std::string place, const FormatReading& reading) const override {
     for (const FieldPath& path : reading.columns) require_json_types({reading.fields[path.front()]});
     return std::make_unique<JsonDecoder>(std::move(place), reading, rules_);

@@ -70,7 +70,7 @@ class RawDecoder final : public RowDecoder {
     columns_.keep_row();
     return std::nullopt;
   }
-  ParsedRows parse_usual_rows(std::string_view text, std::size_t most, const ValueType& /*type*/, void* /*records*/) override {
+  ParsedRows decode_lines(std::string_view text, std::size_t most) override {
     return for_usual_lines(text, most, [this](const Row& row) { return !decode(row); });
   }
   std::size_t size() const override { return columns_.size(); }
@@ -133,7 +133,7 @@ class RawFormat final : public TableFormat {
  public:
   explicit RawFormat(RawRules rules) : rules_(rules) {}
 
-  Facts facts() const override { return {.extension = "txt"}; }
+  Facts facts() const override { return {.extension = "txt", .null_is_absent = true}; }
   std::unique_ptr<AnyScanner> scanner() const override {
     return any_scanner([](FilePosition start) { return LineScanner({}, start); });
   }

@@ -46,6 +46,13 @@ std::unique_ptr<AnyScanner> TableFormat::scanner() const {
   return any_scanner([](FilePosition start) { return RowScanner<FilledLineRule>({}, start); });
 }
 
+MakeDecoder TableFormat::decoders(const FormatReading& reading, OperatorContext& context) const {
+  return [this, reading, metrics = context.metrics()](const std::string& place, const std::string&) {
+    const MetricScope scope(metrics);
+    return decoder(place, reading);
+  };
+}
+
 bool is_builtin_format(std::string_view name) { return std::ranges::find(kFormats, name, &NamedFormat::name) != kFormats.end(); }
 
 OptionRules format_options(const TableOptions& options, const std::string& key) {
@@ -59,6 +66,16 @@ OptionRules format_options(const TableOptions& options, const std::string& key) 
 TableFormatPtr make_format(const TableOptions& options, const std::string& key) {
   const NamedFormat& format = format_named_by(options, key);
   return format.make(options.under(prefix_of(key, format)));
+}
+
+TableFormatPtr make_builtin_message_format(const TableOptions& options, const std::string& key) {
+  const std::string csv = key.substr(0, key.rfind("format")) + "csv.";
+  if (options.flag(csv + "header").value_or(false)) options.refuse(csv + "header", "is not supported for messages");
+  // In Flink this option is true by default only for files.
+  const std::string scientific = csv + "write-bigdecimal-in-scientific-notation";
+  TableOptions with_defaults = options;
+  if (!options.has(scientific)) with_defaults.set(scientific, "false");
+  return make_format(with_defaults, key);
 }
 
 }  // namespace weir::rows

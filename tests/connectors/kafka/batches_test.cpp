@@ -43,7 +43,7 @@ std::string marker(std::int64_t offset, std::int64_t producer, char type) {
   return stored(batch, offset);
 }
 
-std::string shown(FetchedMessage::Bytes bytes) { return bytes ? "'" + std::string(*bytes) + "'" : "none"; }
+std::string shown(messaging::Bytes bytes) { return bytes ? "'" + std::string(*bytes) + "'" : "none"; }
 
 /// Each as key, value, offset, time and headers.
 Texts messages_in(const CommittedBatches& committed) {
@@ -51,9 +51,9 @@ Texts messages_in(const CommittedBatches& committed) {
   BatchReader reader;
   for (const std::string_view batch : committed.batches) {
     for (reader.open(batch); !reader.empty();) {
-      const FetchedMessage::Parts parts = reader.next();
+      const messaging::Message parts = reader.next();
       std::string text = shown(parts.key) + shown(parts.value) + std::to_string(parts.offset) + " " + std::to_string(parts.time.ms);
-      each_header_in(parts.headers, [&](std::string_view name, FetchedMessage::Bytes value) { text += shown(name) + shown(value); });
+      parts.headers.each([&](std::string_view name, messaging::Bytes value) { text += shown(name) + shown(value); });
       texts.push_back(text);
     }
   }

@@ -1,0 +1,33 @@
+// Which columns of a table the key and the value of a message have, and in which formats. Values.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+
+#include <weir/tables/table_format.hpp>
+
+namespace weir::rows {
+
+/// The key or the value.
+struct MessageSide {
+  PayloadFormatPtr format;
+  ColumnList columns;  // of the table
+  Fields fields;       // the same columns, as the format calls them
+  PayloadFormat::Facts facts = format->facts();
+
+  /// Where a column of the table is among `columns`.
+  std::optional<std::uint32_t> index_of(std::uint32_t column) const {
+    const auto found = std::ranges::find(columns, column);
+    return found == columns.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - columns.begin()));
+  }
+};
+
+struct MessageShape {
+  MessageSide value;
+  std::optional<MessageSide> key = {};
+  bool upserts = false;  // the key is the primary key, and a message without a value deletes its row
+
+  RowChanges changes() const { return upserts ? RowChanges::Upserts : value.facts.changes; }
+};
+
+}  // namespace weir::rows
