@@ -66,16 +66,46 @@ nav:
           - Online learning: sql/online-learning.md
 
   - Python:
-      - python/index.md
+      - Overview: python/index.md
+      - Streams: python/streams.md
+      - User-defined functions: python/functions.md
+      - State and timers: python/state.md
+      - Machine learning: python/machine-learning.md
+      - Running jobs: python/running.md
 
   - C++:
-      - cpp/index.md
+      - Overview: cpp/index.md
+      - Writing a job: cpp/jobs.md
+      - Event time and watermarks: cpp/event-time.md
+      - Windows: cpp/windows.md
+      - Joins and asynchronous I/O: cpp/joins.md
+      - State and timers: cpp/state.md
+      - Event patterns (CEP): cpp/patterns.md
+      - Online learning: cpp/learning.md
+      - ONNX and XGBoost models: cpp/models.md
+      - Testing: cpp/testing.md
 
   - Connectors:
       - connectors/index.md
 
   - Operations:
-      - operations/index.md
+      - Overview: operations/index.md
+      - Installation: operations/install.md
+      - Running a cluster: operations/cluster.md
+      - Docker and Kubernetes: operations/containers.md
+      - Security: operations/security.md
+      - Rescaling and upgrading jobs: operations/changes.md
+      - Changing jobs from a program: operations/admin-api.md
+      - Autoscaling and data skew: operations/autoscaling.md
+      - Savepoints: operations/savepoints.md
+      - Large state: operations/large-state.md
+      - Dashboard: operations/dashboard.md
+      - weir top: operations/top.md
+      - Diagnosis: operations/diagnosis.md
+      - Metrics: operations/metrics.md
+      - Prometheus and Grafana: operations/monitoring.md
+      - High availability: operations/failures.md
+      - Upgrading Weir: operations/upgrading.md
 
   # These pages are generated while the site is built.
   - Reference:

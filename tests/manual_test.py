@@ -8,10 +8,8 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDERS = ("runtime", "operators", "connectors", "state", "tests", "examples", "deploy")
 MANUAL = ROOT / "deploy/manual"
-# Every C++ block of these pages is cut from a program in examples/ that the page names.
-GUIDES = [
-    page for folder in (ROOT / "operators", MANUAL / "cpp") for name in ("event-time", "windows", "joins", "state") for page in folder.glob(f"{name}.md")
-]
+# Every C++ block of these pages is cut from a file in examples/ that the page names, unless "<!-- fragment -->" precedes the block.
+GUIDES = sorted(page for page in (MANUAL / "cpp").glob("*.md") if page.name != "index.md")
 
 TREE = sorted(path for folder in FOLDERS for path in (ROOT / folder, *(ROOT / folder).rglob("*")))
 PAGES = [ROOT / "README.md", *(path for path in TREE if path.suffix == ".md")]
@@ -78,7 +76,7 @@ def stray_snippets(page, text):
     linked = [(page.parent / link).resolve() for link in links(text) if link.endswith(".cpp")]
     linked += [ROOT / span for span in SPAN.findall(prose(text)) if span.endswith(".cpp") and (ROOT / span).exists()]
     examples = [unindented(path.read_text(encoding="utf-8")) for path in linked if path.is_relative_to(ROOT / "examples")]
-    for language, code in BLOCK.findall(text):
+    for language, code in BLOCK.findall(text.replace("<!-- fragment -->\n```cpp", "```")):
         if language == "cpp" and not any(unindented(code) in example for example in examples):
             yield code
 
@@ -115,6 +113,10 @@ class Rules(unittest.TestCase):
     def test_a_snippet_that_differs_from_its_example_is_found(self):
         text = "[a](examples/cpu_average.cpp)\n```cpp\n.key_by(&Reading::host)\n```\n```cpp\n.key_by(&Reading::cpu)\n```\n"
         self.assertEqual([".key_by(&Reading::cpu)\n"], list(stray_snippets(ROOT / "README.md", text)))
+
+    def test_only_the_block_after_the_marker_is_a_fragment(self):
+        text = "<!-- fragment -->\n```cpp\none();\n```\n```cpp\ntwo();\n```\n"
+        self.assertEqual(["two();\n"], list(stray_snippets(ROOT / "README.md", text)))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-# Three Weir nodes: kubectl apply -k deploy/kubernetes, after the two Secrets of deploy/containers.md are made.
+# Three Weir nodes. Create the two Secrets as deploy/manual/operations/containers.md describes, then run kubectl apply -k deploy/kubernetes.
 #
 # The namespace also stands in weir.toml and in the StatefulSet, within the nodes' names.
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes deploy/dashboard.png anew, in about three minutes: the job "shop" of tests/jobs/troubles.cpp, rescaled and then slow.
+"""Takes the manual's dashboard.png anew, in about three minutes: the job "shop" of tests/jobs/troubles.cpp, rescaled and then slow.
 
 Reduced to 256 colours, the picture has a third of the size.
 """
@@ -10,7 +10,7 @@ import looks
 from browser import Browser
 from troubles import Stage
 
-PICTURE = Path(__file__).resolve().parents[2] / "deploy/dashboard.png"
+PICTURE = Path(__file__).resolve().parents[2] / "deploy/manual/operations/dashboard.png"
 WIDTH = 1280
 
 

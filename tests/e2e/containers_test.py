@@ -88,8 +88,8 @@ def split(address):
 
 
 def readme_script(first):
-    """The lines of a shell block of deploy/containers.md, from the one that begins so to the block's end."""
-    text = (DEPLOY / "containers.md").read_text()
+    """The lines of a shell block of the manual's page on containers, from the one that begins so to the block's end."""
+    text = (DEPLOY / "manual/operations/containers.md").read_text()
     begin = text.index("\n" + first) + 1
     return text[begin:text.index("\n```", begin)]
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A project of three files fetches Weir from git, as deploy/install.md says, here from a clone on this machine: it gets neither tests
+# A project of three files fetches Weir from git, as the manual says, here from a clone on this machine: it gets neither tests
 # nor examples. To build it is to build Weir anew, so only the long set (WEIR_TEST_LONG) does that, and runs it.
 set -euo pipefail
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -18,7 +18,7 @@ repository=(git --git-dir="$scratch/weir.git" --work-tree="$source" -c user.name
 "${repository[@]}" commit --quiet --message=all
 
 mkdir "$scratch/first" && cd "$scratch/first"
-awk '$0 == "```cmake" { on = 1; next } on && /^```/ { exit } on' "$source/deploy/install.md" |
+awk '$0 == "```cmake" { on = 1; next } on && /^```/ { exit } on' "$source/deploy/manual/operations/install.md" |
   sed -E "s,GIT_REPOSITORY [^ ]+,GIT_REPOSITORY file://$scratch/weir.git," >CMakeLists.txt
 cp "$source/examples/cpu_average.cpp" .
 eval "$(grep "^printf 'host" "$source/README.md")"

@@ -51,14 +51,16 @@ cmake --build build --target changeable >changeable.log || { cat changeable.log;
 
 # A program with an actor of its own, built as the page says.
 cp "$source/examples/admin/steering.cpp" .
-block cmake deploy/changes.md >>CMakeLists.txt
+block cmake deploy/manual/operations/admin-api.md >>CMakeLists.txt
 cmake --build build --target steering >steering.log || { cat steering.log; exit 1; }
 [[ $(build/steering 4) == *"outcome of change 1: done" ]] || fail "the example's actor does not rescale its job"
 
 # The job that is given other code, and all that is said to a cluster. Where no node runs, whatever makes sense ends with 3.
 cp "$source/examples/monitoring.cpp" .
-eval "$(grep "^echo 'weir_add_job(monitoring " "$source/deploy/savepoints.md")" >monitoring.log || { cat monitoring.log; exit 1; }
-commands=$(sed 's/ *#.*//' "$source"/deploy/{cluster,savepoints}.md | tr ';' '\n' | sed 's/^ *//' | grep -E '^weir (submit|savepoint|stop|nodes|jobs|job|logs|checkpoints)\b')
+echo 'weir_add_job(monitoring monitoring.cpp)' >>CMakeLists.txt
+cmake --build build >monitoring.log || { cat monitoring.log; exit 1; }
+block sql deploy/manual/operations/cluster.md >clicks.sql
+commands=$(sed 's/ *#.*//' "$source"/deploy/manual/operations/{cluster,savepoints}.md | tr ';' '\n' | sed 's/^ *//' | grep -E '^weir (submit|savepoint|stop|nodes|jobs|job|logs|checkpoints)\b')
 [[ $(wc -l <<<"$commands") -ge 9 ]] || fail "the pages say less to a cluster than they did: $commands"
 while read -r command; do
   status=0
@@ -69,8 +71,8 @@ done <<<"$commands"
 # The tests of a pipeline, which are examples too.
 number=0
 for test in testing harness; do
-  block cpp operators/testing.md $((++number)) >"$test.cpp"
-  tail -n +2 "$source/examples/$test.cpp" | diff - "$test.cpp" || fail "test $number in operators/testing.md is not examples/$test.cpp"
+  block cpp deploy/manual/cpp/testing.md $((++number)) >"$test.cpp"
+  tail -n +2 "$source/examples/$test.cpp" | diff - "$test.cpp" || fail "test $number in deploy/manual/cpp/testing.md is not examples/$test.cpp"
   echo "weir_add_job($test $test.cpp)" >>CMakeLists.txt
   cmake --build build --target "$test" >testing.log || { cat testing.log; exit 1; }
   [[ $("build/$test") == passed ]] || fail "the test $test does not pass"

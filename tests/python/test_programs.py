@@ -24,11 +24,6 @@ def test_the_flights_job_gives_the_rows_of_its_sql(tmp_path):
     assert sorted(in_python.splitlines()) == sorted(in_sql.splitlines())
 
 
-def test_the_first_pipeline_of_the_manual_runs(tmp_path):
-    (tmp_path / "first.py").write_text(re.search(r"```python\n(.*?)```", (ROOT / "runtime/python/README.md").read_text(), re.DOTALL)[1])
-    assert output_of(sys.executable, "first.py", folder=tmp_path) == "a 2024-01-01 00:10:00 0.35\n"
-
-
 def test_the_pipeline_of_the_front_page_runs(tmp_path):
     program = re.search(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
     printed = output_of(sys.executable, "-c", program, folder=tmp_path)

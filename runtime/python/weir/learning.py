@@ -4,7 +4,7 @@
     flights.learn("lateness", learner, in_order=True)
 
 Features and labels are names of columns, or expressions. A row whose label is None is only predicted, and a feature that is None is left
-out. The dashboard shows each learner's accuracy or error. operators/learning/README.md has the rules and the limits.
+out. The dashboard shows each learner's accuracy or error. The manual's page "Online learning" has the rules and the limits.
 """
 
 import dataclasses

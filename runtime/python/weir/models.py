@@ -4,7 +4,7 @@
     payments.predict(fraud, "amount", "distance").filter(weir.col.label)
 
 While the job runs, `weir set JOB fraud-shadow=2` tries version 2 beside the one that serves, and `weir set JOB fraud-version=2` lets it
-take over. operators/models/README.md says how columns meet a model, and what versions do.
+take over. The manual's page "Scoring with ONNX and XGBoost models" explains how columns are mapped and how versions work.
 """
 
 import os

@@ -2,7 +2,7 @@
 """usage: cases.py GOLDEN SEED COUNT > cases.txt
 
 Draws patterns and records, and asks Flink CEP (by Java and Maven) and Weir (by the test program GOLDEN, build/bin/golden). Where they
-differ, the line names a kind that operators/patterns/README.md lists and whose shape the pattern has. Any other difference is an error.
+differ, the line names a kind that deploy/manual/cpp/patterns.md lists and whose shape the pattern has. Any other difference is an error.
 
   line      := pattern "|" record* "|" answer ["|" difference "|" answer]     Flink's answer, then Weir's
   answer    := (matches | "refused" | "failed") "|" timeouts
