@@ -15,10 +15,10 @@ def options_of(command: str) -> list[str]:
     return [word for word in words[1 : words.index("-o")] if word not in ONLY_GXX and not word.startswith("--param=")]
 
 
-def of_sources() -> dict[str, list[str]]:
-    """The compiler's options for each source, by its path from the project's root."""
+def compilations() -> dict[str, dict[str, str]]:
+    """The entry of compile_commands.json that compiles each source, by the source's path from the project's root."""
     root = pathlib.Path.cwd()
-    options = {}
+    found = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8")):
         file = pathlib.Path(entry["file"])
         if not file.is_relative_to(root / BUILD):
@@ -27,8 +27,18 @@ def of_sources() -> dict[str, list[str]]:
             sources = re.findall(r'^#include "(.*\.cpp)"', file.read_text(encoding="utf-8"), re.MULTILINE)
         else:
             sources = []
-        options.update(dict.fromkeys(sources, options_of(entry["command"])))
-    return options
+        found.update(dict.fromkeys(sources, entry))
+    return found
+
+
+def of_sources() -> dict[str, list[str]]:
+    """The compiler's options for each source."""
+    return {source: options_of(entry["command"]) for source, entry in compilations().items()}
+
+
+def groups_of_sources() -> dict[str, str]:
+    """The file that the compiler is given for each source."""
+    return {source: entry["file"] for source, entry in compilations().items()}
 
 
 def of_file(path: str, sources: dict[str, list[str]]) -> list[str]:

@@ -1,6 +1,8 @@
 """clang-tidy for added lines. It takes seconds a file, so .ci/tidy-passed remembers which contents have passed:
 
-line := digest " " path       the digest is of the file and of .clang-tidy
+line := digest " " path       the digest is of .clang-tidy and of the file without its comment lines
+
+A recorded file can get a finding through a header that it includes, so each run also rechecks a sample, which the commit selects.
 """
 
 import concurrent.futures
@@ -8,18 +10,24 @@ import hashlib
 import json
 import os
 import pathlib
+import random
 import re
 import subprocess
+import tempfile
 
 from . import commands
-from .changes import Change
+from .changes import Change, git
 
 PASSED = pathlib.Path(".ci/tidy-passed")
 NO_CODE = re.compile(r"\s*(//.*|#include .*)?")  # none of the checks has anything to say of such a line
+COMMENT_LINE = re.compile(rb"^[ \t]*//(?!.*NOLINT).*\n", re.MULTILINE)
+ONLY_IN_MAIN_FILE = re.compile(r"^\s*(using [\w:]+|namespace \w+ = .*);", re.MULTILINE)  # misc-unused-* skips included files
+SAMPLED_FILES = 8
 
 
 def entry_of(path: str) -> str:
-    digest = hashlib.sha256(pathlib.Path(".clang-tidy").read_bytes() + pathlib.Path(path).read_bytes())
+    code = COMMENT_LINE.sub(b"", pathlib.Path(path).read_bytes())
+    digest = hashlib.sha256(pathlib.Path(".clang-tidy").read_bytes() + code)
     return f"{digest.hexdigest()[:16]} {path}"
 
 
@@ -49,27 +57,45 @@ def plan_runs(changes: list[Change]) -> dict[str, list[Change]]:
     return runs
 
 
-def run(path: str, changes: list[Change], options: list[str]) -> bool:
-    lines = [{"name": name, "lines": change.ranges} for change in changes for name in included_as(change.path)]
-    command = ["clang-tidy-22", "--quiet", "--warnings-as-errors=*", f"--line-filter={json.dumps(lines)}", path, "--", *options]
-    command += ["-include", str(pathlib.Path(__file__).with_name("capnp_before_1.h"))]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+def join_runs(runs: dict[str, list[Change]], groups: dict[str, str]) -> list[dict[str, list[Change]]]:
+    """Sources that the build compiles together are checked together, since most of the time goes to their headers."""
+    joined: dict[str, dict[str, list[Change]]] = {}
+    for path, checked in runs.items():
+        is_alone = path.startswith("tests/") or ONLY_IN_MAIN_FILE.search(pathlib.Path(path).read_text(encoding="utf-8"))
+        joined.setdefault(path if is_alone else groups.get(path, path), {})[path] = checked
+    return list(joined.values())
+
+
+def run(runs: dict[str, list[Change]], options: list[str]) -> bool:
+    lines = [{"name": name, "lines": change.ranges} for checked in runs.values() for change in checked for name in included_as(change.path)]
+    command = ["clang-tidy-22", "--quiet", "--warnings-as-errors=*", "--config-file=.clang-tidy", f"--line-filter={json.dumps(lines)}"]
+    options = [*options, "-include", str(pathlib.Path(__file__).with_name("capnp_before_1.h"))]
+    with tempfile.NamedTemporaryFile("w", suffix=".cpp") as group:
+        group.writelines(f'#include "{pathlib.Path(path).absolute()}"\n' for path in sorted(runs))
+        group.flush()
+        command += runs if len(runs) == 1 else ["--header-filter=.*", group.name]
+        done = subprocess.run([*command, "--", *options], capture_output=True, text=True, check=False)
     if done.returncode != 0:
         print(done.stdout or done.stderr, end="", flush=True)
     return done.returncode == 0
+
+
+def sample_of(entries: set[str]) -> set[str]:
+    return set(random.Random(git("rev-parse", "HEAD")).sample(sorted(entries), min(SAMPLED_FILES, len(entries))))
 
 
 def check(changes: list[Change]) -> bool:
     changes = [change for change in changes if not all(NO_CODE.fullmatch(line) for line in change.added_lines())]
     entries = {change.path: entry_of(change.path) for change in changes}
     known = still_passed()
-    runs = plan_runs([change for change in changes if entries[change.path] not in known])
-    sources = commands.of_sources() if runs else {}
+    known -= sample_of(known.intersection(entries.values()))
+    runs = join_runs(plan_runs([change for change in changes if entries[change.path] not in known]), commands.groups_of_sources())
+    sources = commands.of_sources()
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("WEIR_JOBS") or os.cpu_count() or 1)) as pool:
-        started = {pool.submit(run, path, checked, commands.of_file(path, sources)): path for path, checked in runs.items()}
+        started = {pool.submit(run, together, commands.of_file(min(together), sources)): together for together in runs}
         for count, future in enumerate(concurrent.futures.as_completed(started), 1):
-            print(f"[{count}/{len(runs)}] clang-tidy {started[future]}", flush=True)
+            print(f"[{count}/{len(runs)}] clang-tidy {' '.join(started[future])}", flush=True)
             if future.result():
-                known.update(entries[change.path] for change in runs[started[future]])
+                known.update(entries[change.path] for checked in started[future].values() for change in checked)
                 PASSED.write_text("".join(f"{entry}\n" for entry in sorted(known, key=path_of)), encoding="utf-8")
     return known.issuperset(entries.values())
