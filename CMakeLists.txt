@@ -10,6 +10,7 @@ include(WeirConnectors)
 include(WeirJobs)
 include(WeirModules)
 include(WeirPage)
+weir_read_connectors("${PROJECT_SOURCE_DIR}/connectors")
 
 find_package(PkgConfig)
 find_package(Threads REQUIRED)
@@ -83,11 +84,7 @@ add_executable(weir runtime/shell/main.cpp)
 target_link_libraries(weir PRIVATE weir_shell weir_admin Weir::weir)
 target_link_options(weir PRIVATE LINKER:--undefined=weir_admin_port)  # for weir sql --dashboard
 weir_hold_runtime(weir rows tables)
-weir_add_module(kafka CONNECTORS kafka avro registry objects PRIVATE OpenSSL::Crypto)
-weir_add_module(queues CONNECTORS queues redis mqtt rabbitmq queues avro registry objects)
-weir_add_module(postgres CONNECTORS postgres)
-weir_add_module(objects CONNECTORS objects s3 hdfs objects)
-weir_add_module(parquet CONNECTORS parquet lake parquet s3 hdfs objects)
+weir_add_modules()
 
 # Bounds are checked in all layers but those with the inner loops over records: see deploy/README.md.
 foreach(layer graph coordination coordination_cluster wire wire_cluster consensus actors actors_cluster node node_cluster testing cli admin

@@ -1,65 +1,83 @@
-# Connectors to other systems: Kafka and the like. Each is a library of its own, Weir::<name>, with headers <weir/<name>/...>. It needs
-# the client library of its system: where that is missing the connector is left out, and a job that does not name a connector neither
-# links nor needs its client. Used in Weir's own tree and by find_package(Weir).
+# Connectors to other systems. Each folder connectors/NAME with a connector.cmake is a library of its own, Weir::NAME, with the headers
+# <weir/NAME/...>. A connector whose client library is missing is left out, and a job that does not name a connector does not need its
+# client. Weir's own tree and find_package(Weir) both use this file.
 
-set_property(GLOBAL PROPERTY WEIR_CONNECTORS kafka postgres)
-# Of each its client's pkg-config module, and Debian's package of that.
-set_property(GLOBAL PROPERTY WEIR_CLIENT_kafka "rdkafka liblz4 libzstd openssl" "librdkafka-dev liblz4-dev libzstd-dev libssl-dev")
-set_property(GLOBAL PROPERTY WEIR_CLIENT_postgres libpq libpq-dev)
+# weir_connector(<name> [<keyword> <value>...]...): the only command in a connector.cmake. Write each keyword with its values on one line,
+# because deploy/setup and tests/layering_test.py read the files too.
+#
+#   BASE              all connectors that it builds on, directly or not, each before its own base
+#   CLIENT            the pkg-config modules of its client libraries, including those of its bases
+#   CLIENT_TARGET     an imported target of a client library that pkg-config does not know
+#   INCLUDES          the prefixes of the third-party headers that its sources may include
+#   PACKAGES          the Debian packages that a job with this connector needs to build
+#   BUILD_HEADER      a header that only the connector's own sources need
+#   BUILD_PACKAGES    the Debian packages of that header
+#   RUNTIME_PACKAGES  the Debian packages of the shared libraries that it adds to those of Weir and of its bases
+#   OPTIMIZE          the optimization level; by default -O1 for a connector with a base, which mostly waits for its server
+#   SQL_MODULE        the module lib/weir/MODULE.so and package weir-sql-MODULE for the tables that sql/options.txt declares
+#   SQL_USES          other connectors that the sources in sql/ use
+#   SQL_SCHEMES       the URL schemes for which it implements the SQL connector filesystem
+#   TEST_PACKAGES     the Debian packages of the servers and tools that its tests run
+#   TEST_SERVICES     the services of those packages, which deploy/setup keeps from starting
+function(weir_connector name)
+  set(keywords BASE CLIENT CLIENT_TARGET INCLUDES PACKAGES BUILD_HEADER BUILD_PACKAGES RUNTIME_PACKAGES OPTIMIZE SQL_MODULE SQL_USES
+    SQL_SCHEMES TEST_PACKAGES TEST_SERVICES)
+  cmake_parse_arguments(PARSE_ARGV 1 given "" "" "${keywords}")
+  foreach(keyword IN LISTS keywords)
+    set_property(GLOBAL PROPERTY WEIR_${keyword}_${name} ${given_${keyword}})
+  endforeach()
+endfunction()
 
-# objects and queues are what several connectors share, and come with them. A connector's modules include those of its base.
-set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS objects s3 hdfs queues redis mqtt rabbitmq)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_objects libcurl libcurl4-openssl-dev)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_s3 "libcurl libcrypto tinyxml2" "libcurl4-openssl-dev libssl-dev libtinyxml2-dev")
-set_property(GLOBAL PROPERTY WEIR_CLIENT_hdfs libcurl libcurl4-openssl-dev)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_queues openssl libssl-dev)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_redis "hiredis openssl" "libhiredis-dev libssl-dev")
-set_property(GLOBAL PROPERTY WEIR_CLIENT_mqtt openssl libssl-dev)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_rabbitmq "librabbitmq openssl" "librabbitmq-dev libssl-dev")
-set_property(GLOBAL PROPERTY WEIR_BASE_s3 objects)
-set_property(GLOBAL PROPERTY WEIR_BASE_hdfs objects)
-set_property(GLOBAL PROPERTY WEIR_BASE_redis queues)
-set_property(GLOBAL PROPERTY WEIR_BASE_mqtt queues)
-set_property(GLOBAL PROPERTY WEIR_BASE_rabbitmq queues)
+# weir_connector_values(<result> <keyword> <connector>...): the values that these connectors give a keyword, without duplicates.
+function(weir_connector_values result keyword)
+  set(values "")
+  foreach(name IN LISTS ARGN)
+    get_property(own GLOBAL PROPERTY WEIR_${keyword}_${name})
+    list(APPEND values ${own})
+  endforeach()
+  list(REMOVE_DUPLICATES values)
+  set(${result} "${values}" PARENT_SCOPE)
+endfunction()
 
-# Formats for Kafka's messages. They ask their schema registry with the HTTP client of objects; registry has JSON Schema itself.
-set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS registry avro protobuf)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_registry libcurl libcurl4-openssl-dev)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_avro libcurl libcurl4-openssl-dev)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_protobuf "libcurl protobuf<4" "libcurl4-openssl-dev libprotobuf-dev")
-set_property(GLOBAL PROPERTY WEIR_BASE_registry objects)
-set_property(GLOBAL PROPERTY WEIR_BASE_avro registry objects)
-set_property(GLOBAL PROPERTY WEIR_BASE_protobuf registry objects)
-# A header that only the connector's own sources need, and Debian's package of it. libprotobuf has the parser's code, but not its header.
-set_property(GLOBAL PROPERTY WEIR_HEADER_protobuf google/protobuf/compiler/parser.h libprotoc-dev)
+# weir_read_connectors(<folder>): reads <folder>/*/connector.cmake, and lists the names in WEIR_CONNECTORS, each after its bases.
+function(weir_read_connectors folder)
+  file(GLOB names CONFIGURE_DEPENDS RELATIVE "${folder}" "${folder}/*/connector.cmake")
+  list(TRANSFORM names REPLACE "/.*" "")
+  set(ranked "")
+  foreach(name IN LISTS names)
+    include("${folder}/${name}/connector.cmake")
+    weir_connector_values(bases BASE ${name})
+    list(LENGTH bases rank)
+    list(APPEND ranked ${rank}/${name})
+  endforeach()
+  list(SORT ranked COMPARE NATURAL)
+  list(TRANSFORM ranked REPLACE ".*/" "")
+  set_property(GLOBAL PROPERTY WEIR_CONNECTORS ${ranked})
+endfunction()
 
-# Debian has no libparquet. That of Apache Arrow's wheel pyarrow is used: WeirArrow.cmake.
-set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS parquet lake)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_parquet libcurl "libcurl4-openssl-dev weir-sql-parquet")
-set_property(GLOBAL PROPERTY WEIR_BASE_parquet objects)
-set_property(GLOBAL PROPERTY WEIR_CLIENT_lake "libcurl zlib" "libcurl4-openssl-dev weir-sql-parquet")
-set_property(GLOBAL PROPERTY WEIR_BASE_lake parquet objects)
 include("${CMAKE_CURRENT_LIST_DIR}/WeirArrow.cmake")
 
-# weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client library is there.
+# weir_find_client(<connector>): defines PkgConfig::weir_<connector>_client if the client libraries are installed.
 function(weir_find_client name)
-  get_property(base GLOBAL PROPERTY WEIR_BASE_${name})
-  if("${name};${base}" MATCHES parquet AND NOT TARGET Weir_arrow)
-    return()
-  endif()
-  get_property(client GLOBAL PROPERTY WEIR_CLIENT_${name})
-  list(GET client 0 module)
-  separate_arguments(module)
+  weir_connector_values(bases BASE ${name})
+  weir_connector_values(targets CLIENT_TARGET ${name} ${bases})
+  foreach(target IN LISTS targets)
+    if(NOT TARGET ${target})
+      return()
+    endif()
+  endforeach()
+  weir_connector_values(modules CLIENT ${name})
   find_package(PkgConfig QUIET)
   if(PkgConfig_FOUND)
-    pkg_check_modules(weir_${name}_client QUIET IMPORTED_TARGET GLOBAL ${module})
+    pkg_check_modules(weir_${name}_client QUIET IMPORTED_TARGET GLOBAL ${modules})
   endif()
-  if(name STREQUAL "parquet" AND TARGET PkgConfig::weir_parquet_client)
-    target_link_libraries(PkgConfig::weir_parquet_client INTERFACE Weir_arrow)
+  weir_connector_values(targets CLIENT_TARGET ${name})
+  if(TARGET PkgConfig::weir_${name}_client)
+    target_link_libraries(PkgConfig::weir_${name}_client INTERFACE ${targets})
   endif()
 endfunction()
 
-# weir_require_connectors(<job> <connector>...): ends with one line that says what to install when a connector is not there.
+# weir_require_connectors(<job> <connector>...): fails with one line that says what to install if a connector is missing.
 function(weir_require_connectors job)
   foreach(name IN LISTS ARGN)
     if(TARGET Weir::${name})
@@ -68,14 +86,15 @@ function(weir_require_connectors job)
     get_property(known GLOBAL PROPERTY WEIR_CONNECTORS)
     if(NOT name IN_LIST known)
       list(REMOVE_ITEM known objects queues)
+      list(SORT known)
       list(JOIN known ", " known)
       message(FATAL_ERROR "${job}: there is no connector '${name}'; there are: ${known}")
     endif()
-    get_property(client GLOBAL PROPERTY WEIR_CLIENT_${name})
-    list(GET client 1 package)
+    weir_connector_values(packages PACKAGES ${name})
+    list(JOIN packages " " packages)
     if(TARGET PkgConfig::weir_${name}_client)
-      message(FATAL_ERROR "${job}: this Weir was built without its connector ${name}; build it again, now that ${package} is there")
+      message(FATAL_ERROR "${job}: this Weir was built without its connector ${name}; build it again, now that ${packages} is there")
     endif()
-    message(FATAL_ERROR "${job}: the connector ${name} needs a library that is missing; install ${package}")
+    message(FATAL_ERROR "${job}: the connector ${name} needs a library that is missing; install ${packages}")
   endforeach()
 endfunction()

@@ -136,6 +136,15 @@ void read_variables(Connection& connection) {
   connection.ca = set("WEIR_CA");
 }
 
+void add_connectors_command(CLI::App& app, Invocation& invocation) {
+  CLI::App* command = app.add_subcommand("connectors", "List the SQL connectors and formats, or the options of one");
+  const CLI::Option* name = command->add_option("NAME", "the connector or format whose options to list");
+  command->add_flag("--json", invocation.json, "print all options as JSON");
+  command->callback([name, &invocation] {
+    std::cout << (invocation.json ? invocation.scripts.connectors_json : invocation.scripts.connectors_text)(name->as<std::string>());
+  });
+}
+
 }  // namespace
 
 void add_connection_options(CLI::App& command, Invocation& invocation) {
@@ -174,6 +183,7 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_change_commands(app, invocation);
   add_node_list_command(app, invocation);
   add_cert_command(app, invocation);
+  add_connectors_command(app, invocation);
   add_completion_command(app, invocation);
   add_version_command(app, invocation);
   add_worker_command(app, invocation);

@@ -45,6 +45,9 @@ struct ScriptSupport {
   std::function<void(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted)> check_savepoint;
   /// The same for the notes of an upgrade's dry run, without printing them.
   std::function<void(const std::vector<std::string>& notes, const std::vector<std::string>& accepted)> check_upgrade;
+  /// The output of `weir connectors [NAME]`, without and with --json. They throw Misuse for an unknown name.
+  std::function<std::string(const std::string& name)> connectors_text;
+  std::function<std::string(const std::string& name)> connectors_json;
 };
 
 inline bool is_script(const std::filesystem::path& file) { return file.extension() == ".sql" || file.extension() == ".py"; }

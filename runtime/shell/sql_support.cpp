@@ -8,6 +8,7 @@
 #include <weir/cli/printable.hpp>
 #include <weir/node/api_types.hpp>
 #include <weir/node/script_edits.hpp>
+#include <weir/shell/connector_listing.hpp>
 #include <weir/shell/python_job.hpp>
 #include <weir/shell/script_source.hpp>
 #include <weir/shell/sql_command.hpp>
@@ -107,7 +108,9 @@ cli::ScriptSupport sql_support() {
           .pack = pack_for_cluster,
           .load = job_of_bundle,
           .check_savepoint = check_savepoint,
-          .check_upgrade = require_accepted};
+          .check_upgrade = require_accepted,
+          .connectors_text = connectors_text,
+          .connectors_json = connectors_json};
 }
 
 }  // namespace weir::shell

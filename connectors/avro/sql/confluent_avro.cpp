@@ -119,24 +119,10 @@ class AvroEncoder final : public RowEncoder {
 
 }  // namespace
 
-OptionRules ConfluentAvro::options() {
-  using enum OptionRule::Use;
-  return {{.key = "url", .older = "schema-registry.url"},
-          {.key = "subject", .older = "schema-registry.subject"},
-          {.key = "schema", .older = "schema-registry.schema"},
-          {"basic-auth.credentials-source"},
-          {"basic-auth.user-info", Secret},
-          {"bearer-auth.credentials-source"},
-          {"bearer-auth.token", Secret},
-          {"ssl.*", Refused},
-          {"properties.*", Refused}};
-}
-
 ConfluentAvro::ConfluentAvro(TableOptions options, MessagePart part, Fields fields)
     : options_(std::move(options)), part_(part), fields_(with_present_keys(DataType::row(std::move(fields))).fields) {
-  options_.required("url");
-  options_.choice("basic-auth.credentials-source", {"USER_INFO"});
-  options_.choice("bearer-auth.credentials-source", {"STATIC_TOKEN"});
+  options_.choice("basic-auth.credentials-source");
+  options_.choice("bearer-auth.credentials-source");
   if (fields_.empty()) throw TableError("the format 'avro-confluent' needs a column");
   schema_ = options_.text("schema").value_or(avro_record_of(fields_, "record", {}));
   if (const auto parsed = parse_avro_schema(schema_); !parsed && options_.has("schema"))

@@ -9,8 +9,6 @@ namespace weir::rows {
 
 class ConfluentAvro final : public PayloadFormat {
  public:
-  static OptionRules options();
-
   /// The options are without their prefix. Throws TableError, also for a type that Avro lacks.
   ConfluentAvro(TableOptions options, MessagePart part, Fields fields);
 

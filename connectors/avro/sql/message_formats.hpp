@@ -6,8 +6,6 @@
 
 namespace weir::rows {
 
-/// The rules for the options of that format; none if the option is not given.
-OptionRules message_format_options(const TableOptions& options, const std::string& key);
 MessageSide message_side(const TableOptions& options, const std::string& key, ColumnList columns, Fields fields);
 
 }  // namespace weir::rows

@@ -14,75 +14,6 @@ constexpr std::initializer_list<const char*> kSharedProperties{"client.id", "cli
 constexpr std::initializer_list<const char*> kReaderProperties{"isolation.level", "check.crcs", "fetch.min.bytes"};
 constexpr std::initializer_list<const char*> kWriterProperties{"compression.type", "linger.ms"};
 
-constexpr std::initializer_list<const char*> kTuningProperties{"acks",
-                                                               "auto.commit.interval.ms",
-                                                               "batch.size",
-                                                               "buffer.memory",
-                                                               "client.dns.lookup",
-                                                               "client.id.prefix",
-                                                               "connections.max.idle.ms",
-                                                               "default.api.timeout.ms",
-                                                               "delivery.timeout.ms",
-                                                               "enable.auto.commit",
-                                                               "enable.idempotence",
-                                                               "enable.metrics.push",
-                                                               "fetch.max.bytes",
-                                                               "fetch.max.wait.ms",
-                                                               "flink.*",
-                                                               "group.instance.id",
-                                                               "group.protocol",
-                                                               "heartbeat.interval.ms",
-                                                               "key.deserializer",
-                                                               "key.serializer",
-                                                               "max.block.ms",
-                                                               "max.in.flight.requests.per.connection",
-                                                               "max.partition.fetch.bytes",
-                                                               "max.poll.interval.ms",
-                                                               "max.poll.records",
-                                                               "metadata.max.idle.ms",
-                                                               "metric.reporters",
-                                                               "metrics.*",
-                                                               "partition.assignment.strategy",
-                                                               "receive.buffer.bytes",
-                                                               "reconnect.backoff.max.ms",
-                                                               "reconnect.backoff.ms",
-                                                               "register.consumer.metrics",
-                                                               "request.timeout.ms",
-                                                               "retries",
-                                                               "retry.backoff.max.ms",
-                                                               "retry.backoff.ms",
-                                                               "send.buffer.bytes",
-                                                               "session.timeout.ms",
-                                                               "socket.connection.setup.timeout.*",
-                                                               "ssl.enabled.protocols",
-                                                               "ssl.protocol",
-                                                               "transaction.timeout.ms",
-                                                               "value.deserializer",
-                                                               "value.serializer",
-                                                               "zookeeper.connect"};
-
-constexpr std::initializer_list<const char*> kOtherProperties{"allow.auto.create.topics",
-                                                              "auto.offset.reset",
-                                                              "commit.offsets.on.checkpoint",
-                                                              "max.request.size",
-                                                              "partition.discovery.interval.ms",
-                                                              "sasl.mechanism",
-                                                              "security.protocol",
-                                                              "ssl.endpoint.identification.algorithm",
-                                                              "ssl.keystore.certificate.chain",
-                                                              "ssl.keystore.location",
-                                                              "ssl.keystore.type",
-                                                              "ssl.truststore.certificates",
-                                                              "ssl.truststore.location",
-                                                              "ssl.truststore.type"};
-
-constexpr std::initializer_list<const char*> kSecretProperties{"sasl.jaas.config", "ssl.key.password", "ssl.keystore.key",
-                                                               "ssl.keystore.password", "ssl.truststore.password"};
-// Java's classes, and the logins that Weir lacks.
-constexpr std::initializer_list<const char*> kRefusedProperties{
-    "config.providers*", "interceptor.classes", "partitioner.*",      "sasl.client.callback.handler.class",
-    "sasl.kerberos.*",   "sasl.login.*",        "sasl.oauthbearer.*", "ssl.engine.factory.class"};
-
 constexpr const char* kJaas = "properties.sasl.jaas.config";
 
 /// Of `name="value"` in a JAAS line.
@@ -105,7 +36,7 @@ std::optional<std::string> jaas_value(const std::string& line, const std::string
 
 /// The file of the "truststore" or "keystore", if it is PEM.
 std::string pem_file_of(const TableOptions& options, const std::string& store) {
-  const bool is_pem = options.choice(property("ssl." + store + ".type"), {"PEM", "JKS", "PKCS12"}) == 0U;
+  const bool is_pem = options.is(property("ssl." + store + ".type"), "PEM");
   return is_pem ? options.text(property("ssl." + store + ".location")).value_or("") : "";
 }
 
@@ -151,9 +82,7 @@ void add_stores(const TableOptions& options, KafkaCluster& cluster) {
 }
 
 /// Bit 0 is TLS, and bit 1 a login.
-std::size_t protocol_of(const TableOptions& options) {
-  return options.choice(property("security.protocol"), {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}).value_or(0);
-}
+std::size_t protocol_of(const TableOptions& options) { return *options.choice(property("security.protocol")); }
 
 bool logs_in(const TableOptions& options) { return protocol_of(options) >= 2; }
 
@@ -172,7 +101,7 @@ KafkaCluster anonymous_cluster(const TableOptions& options) {
   }
   if (!logs_in(options)) return cluster;
   options.required(property("sasl.mechanism"));
-  security.login = static_cast<KafkaLogin>(*options.choice(property("sasl.mechanism"), {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}));
+  security.login = static_cast<KafkaLogin>(*options.choice(property("sasl.mechanism")));
   if (options.secret(kJaas).empty()) options.required(kJaas);
   return cluster;
 }
@@ -209,39 +138,26 @@ KafkaCluster cluster_with(const TableOptions& options, std::initializer_list<con
 /// Unknown properties are ignored, as by Java's client, unless they look like one that has an effect.
 void refuse_misspelt_properties(const TableOptions& options) {
   std::vector<std::string> effective{"bootstrap.servers", "group.id"};
-  for (const auto& names : {kSharedProperties, kReaderProperties, kWriterProperties, kOtherProperties, kSecretProperties})
-    effective.insert(effective.end(), names.begin(), names.end());
+  for (const OptionRule& rule : option_group("kafka-client")) {
+    if (rule.type != OptionType::Ignored && rule.type != OptionType::Unsupported) effective.push_back(rule.key);
+  }
   const TableOptions properties = options.under(property(""));
   for (const auto& [name, value] : properties.all()) {
-    if (std::ranges::find(kTuningProperties, name) != kTuningProperties.end()) continue;
+    if (properties.rule(name) != nullptr) continue;
     const auto nearest = nearest_word(name, effective);
     // A longer name may be that of a secret's place, and Java has many names that differ in a word.
     constexpr std::size_t kMostMissingLetters = 2;
-    if (!nearest || *nearest == name ||
-        std::max(name.size(), nearest->size()) - std::min(name.size(), nearest->size()) > kMostMissingLetters)
-      continue;
+    if (!nearest || std::max(name.size(), nearest->size()) - std::min(name.size(), nearest->size()) > kMostMissingLetters) continue;
     properties.refuse(name, "is unknown; did you mean '" + property(*nearest) + "'?");
   }
 }
 
 }  // namespace
 
-OptionRules client_properties() {
-  OptionRules rules;
-  for (const auto& names : {kSharedProperties, kReaderProperties, kWriterProperties, kOtherProperties}) {
-    for (const char* name : names) rules.push_back({property(name)});
-  }
-  for (const char* name : kTuningProperties) rules.push_back({property(name), OptionRule::Use::Tuning});
-  for (const char* name : kSecretProperties) rules.push_back({property(name), OptionRule::Use::Secret});
-  for (const char* name : kRefusedProperties) rules.push_back({property(name), OptionRule::Use::Refused});
-  rules.push_back({property("*"), OptionRule::Use::Tuning});  // behind the other rules with a star, since the first one counts
-  return rules;
-}
-
 KafkaCluster cluster_for_reading(const TableOptions& options) {
   KafkaCluster cluster = cluster_with(options, kReaderProperties);
-  if (const auto reset = offset_reset_of(options); reset && *reset < 2)
-    cluster.settings["auto.offset.reset"] = *reset == 0 ? "earliest" : "latest";
+  const std::string reset = property("auto.offset.reset");
+  if (!options.is(reset, "none")) cluster.settings["auto.offset.reset"] = options.is(reset, "earliest") ? "earliest" : "latest";
   return cluster;
 }
 
@@ -252,19 +168,12 @@ KafkaCluster cluster_for_writing(const TableOptions& options) {
 }
 
 void check_cluster(const TableOptions& options) {
-  constexpr std::int64_t kLargestRequest = 1'000'000'000;  // bytes; librdkafka's limit
   refuse_misspelt_properties(options);
   anonymous_cluster(options);
   if (options.has(kJaas) && logs_in(options)) jaas_login(options);
   options.flag(property("allow.auto.create.topics"));
-  offset_reset_of(options);
-  options.choice(property("isolation.level"), {"read_committed", "read_uncommitted"});
-  options.choice(property("compression.type"), {"none", "gzip", "snappy", "lz4", "zstd"});
-  options.integer(property("max.request.size"), 1'000, kLargestRequest);
-}
-
-std::optional<std::size_t> offset_reset_of(const TableOptions& options) {
-  return options.choice(property("auto.offset.reset"), {"earliest", "latest", "none"});
+  for (const char* name : {"auto.offset.reset", "isolation.level", "compression.type"}) options.choice(property(name));
+  options.integer(property("max.request.size"));
 }
 
 }  // namespace weir::rows

@@ -2,22 +2,16 @@
 #pragma once
 
 #include <weir/kafka/cluster.hpp>
-#include <weir/tables/table_options.hpp>
+#include <weir/tables/option_tables.hpp>
 
 namespace weir::rows {
 
 inline std::string property(std::string_view name) { return "properties." + std::string(name); }
-
-/// Without those of the brokers and the group, which have older names.
-OptionRules client_properties();
 
 /// Has the settings of either role. It reads secrets and Java's stores, so call it where the task runs.
 KafkaCluster cluster_for_reading(const TableOptions& options);
 KafkaCluster cluster_for_writing(const TableOptions& options);
 /// What these two would find wrong, without reading a secret or a store.
 void check_cluster(const TableOptions& options);
-
-/// Of 'auto.offset.reset': 0 is earliest, 1 latest and 2 none.
-std::optional<std::size_t> offset_reset_of(const TableOptions& options);
 
 }  // namespace weir::rows

@@ -25,17 +25,6 @@ class KafkaConnector final : public TableConnector {
  public:
   explicit KafkaConnector(KafkaTable kind) : kind_(kind) {}
 
-  OptionRules options(const TableSpec& table) const override {
-    TableOptions given = table.options;
-    if (const auto older = given.text("format.type"); older && !given.has("format")) given.set("format", *older);
-    OptionRules rules = kafka_options(kind_);
-    for (const char* key : {"format", "key.format", "value.format"}) {
-      const OptionRules more = message_format_options(given, key);
-      rules.insert(rules.end(), more.begin(), more.end());
-    }
-    return rules;
-  }
-
   ReadFacts reading(const TableSpec& table) const override {
     check_cluster(table.options);
     ReadFacts facts = topic_scan_of(kind_, table).facts();
@@ -69,7 +58,7 @@ class KafkaConnector final : public TableConnector {
 }  // namespace
 }  // namespace weir::rows
 
-void weir_table_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
+extern "C" void weir_kafka_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
   using weir::rows::KafkaTable;
   connector = std::make_shared<weir::rows::KafkaConnector>(name == "kafka" ? KafkaTable::Plain : KafkaTable::Upsert);
 }

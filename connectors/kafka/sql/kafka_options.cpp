@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <limits>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -11,7 +10,6 @@
 #include <weir/kafka/topic_choice.hpp>
 #include <weir/kafka_tables/client_properties.hpp>
 #include <weir/rows/regex.hpp>
-#include <weir/tables/row_stager.hpp>
 
 namespace weir::rows {
 namespace {
@@ -41,40 +39,36 @@ KafkaOffsets specific_offsets(const TableOptions& options, const std::string& ke
 
 EventTime time_of_option(const TableOptions& options, const std::string& key) {
   options.required(key);
-  return EventTime{*options.integer(key, 0, std::numeric_limits<std::int64_t>::max())};
+  return EventTime{*options.integer(key)};
 }
 
 void choose_start(const TableOptions& options, KafkaReading& reading) {
-  switch (options.choice("scan.startup.mode", {"group-offsets", "earliest-offset", "latest-offset", "timestamp", "specific-offsets"})
-              .value_or(0)) {
-    case 0:
-      if (reading.group.empty())
-        throw TableError(
-            {.option = "scan.startup.mode"},
-            "reading begins at the offsets of a group unless 'scan.startup.mode' says otherwise; set that or 'properties.group.id'");
-      reading.start = KafkaStart::committed();
-      reading.uncommitted = static_cast<KafkaUncommitted>(offset_reset_of(options).value_or(2));
-      return;
-    case 1: return;
-    case 2: reading.start = KafkaStart::end(); return;
-    case 3: reading.start = KafkaStart::at(time_of_option(options, "scan.startup.timestamp-millis")); return;
-    default:
-      reading.start = KafkaStart::at_offsets(specific_offsets(options, "scan.startup.specific-offsets"));
-      reading.uncommitted = KafkaUncommitted::Beginning;
+  constexpr const char* kMode = "scan.startup.mode";
+  if (options.is(kMode, "group-offsets")) {
+    if (reading.group.empty())
+      throw TableError(
+          {.option = kMode},
+          "reading begins at the offsets of a group unless 'scan.startup.mode' says otherwise; set that or 'properties.group.id'");
+    reading.start = KafkaStart::committed();
+    reading.uncommitted = static_cast<KafkaUncommitted>(*options.choice(property("auto.offset.reset")));
+  } else if (options.is(kMode, "latest-offset")) {
+    reading.start = KafkaStart::end();
+  } else if (options.is(kMode, "timestamp")) {
+    reading.start = KafkaStart::at(time_of_option(options, "scan.startup.timestamp-millis"));
+  } else if (options.is(kMode, "specific-offsets")) {
+    reading.start = KafkaStart::at_offsets(specific_offsets(options, "scan.startup.specific-offsets"));
+    reading.uncommitted = KafkaUncommitted::Beginning;
   }
 }
 
 void choose_end(const TableOptions& options, KafkaReading& reading) {
-  switch (
-      options.choice("scan.bounded.mode", {"unbounded", "latest-offset", "timestamp", "specific-offsets", "group-offsets"}).value_or(0)) {
-    case 0: return;
-    case 2: reading.end_time = time_of_option(options, "scan.bounded.timestamp-millis"); [[fallthrough]];
-    case 1: reading.end = KafkaEnd::Now; return;
-    case 3:
-      reading.end_offsets = specific_offsets(options, "scan.bounded.specific-offsets");
-      reading.skips_partitions_without_end = true;
-      return;
-    default: options.refuse("scan.bounded.mode", "is not supported with 'group-offsets'");
+  constexpr const char* kMode = "scan.bounded.mode";
+  if (options.is(kMode, "specific-offsets")) {
+    reading.end_offsets = specific_offsets(options, "scan.bounded.specific-offsets");
+    reading.skips_partitions_without_end = true;
+  } else if (!options.is(kMode, "unbounded")) {
+    reading.end = KafkaEnd::Now;
+    if (options.is(kMode, "timestamp")) reading.end_time = time_of_option(options, "scan.bounded.timestamp-millis");
   }
 }
 
@@ -99,43 +93,6 @@ std::function<bool(const std::string&)> java_matcher(const std::string& pattern)
 
 }  // namespace
 
-OptionRules kafka_options(KafkaTable kind) {
-  using enum OptionRule::Use;
-  OptionRules rules{{.key = "topic", .older = "connector.topic"},
-                    {"topic-pattern"},
-                    {.key = property("bootstrap.servers"), .older = "connector.properties.bootstrap.servers"},
-                    {.key = property("group.id"), .older = "connector.properties.group.id"},
-                    {"key.format"},
-                    {"value.format"},
-                    {"key.fields-prefix"},
-                    {"value.fields-include"},
-                    {"scan.bounded.mode"},
-                    {"scan.bounded.specific-offsets"},
-                    {"scan.bounded.timestamp-millis"},
-                    {"scan.topic-partition-discovery.interval"},
-                    {.key = "sink.delivery-guarantee", .older = "sink.semantic"},
-                    {"sink.transactional-id-prefix"},
-                    {"sink.markers-topic"},
-                    {kSinkErrors},
-                    {"sink.transaction-naming-strategy", Tuning},
-                    {"sink.buffer-flush.max-rows", Tuning},
-                    {"sink.buffer-flush.interval", Tuning}};
-  if (kind == KafkaTable::Plain) {
-    rules.insert(rules.end(), {{.key = "format", .older = "format.type"},
-                               {"key.fields"},
-                               {.key = "scan.startup.mode", .older = "connector.startup-mode"},
-                               {.key = "scan.startup.specific-offsets", .older = "connector.specific-offsets"},
-                               {.key = "scan.startup.timestamp-millis", .older = "connector.startup-timestamp-millis"},
-                               {.key = "sink.partitioner", .older = "connector.sink-partitioner"},
-                               {"connector.version", Tuning},
-                               {"connector.properties.zookeeper.connect", Tuning},
-                               {"format.derive-schema", Tuning}});
-  }
-  const OptionRules properties = client_properties();
-  rules.insert(rules.end(), properties.begin(), properties.end());
-  return rules;
-}
-
 std::vector<std::string> topics_of(const TableOptions& options) {
   if (options.has("topic-pattern")) {
     if (options.has("topic")) options.refuse("topic-pattern", "cannot be given with 'topic'");
@@ -159,11 +116,11 @@ KafkaReading kafka_reading_of(KafkaTable kind, const TableOptions& options) {
     options.refuse("topic-pattern", "is no regular expression");
   }
   reading.group = options.text(property("group.id")).value_or("");
-  if (options.flag(property("commit.offsets.on.checkpoint")) == false) reading.commit = KafkaCommit::Never;
-  auto look_every = options.duration("scan.topic-partition-discovery.interval");
-  if (const auto ms = options.integer(property("partition.discovery.interval.ms"), -1, kNeverAgain.count()); ms && !look_every)
-    look_every = Duration(*ms);
-  if (look_every) reading.look_every = *look_every > Duration(0) ? std::min(*look_every, kNeverAgain) : kNeverAgain;
+  if (!options.enabled(property("commit.offsets.on.checkpoint"))) reading.commit = KafkaCommit::Never;
+  constexpr const char* kDiscovery = "scan.topic-partition-discovery.interval";
+  const auto discovery_ms = options.integer(property("partition.discovery.interval.ms"));
+  const Duration discovery = discovery_ms && !options.has(kDiscovery) ? Duration(*discovery_ms) : *options.duration(kDiscovery);
+  reading.look_every = discovery > Duration(0) ? std::min(discovery, kNeverAgain) : kNeverAgain;
   if (kind == KafkaTable::Plain) choose_start(options, reading);
   choose_end(options, reading);
   return reading;

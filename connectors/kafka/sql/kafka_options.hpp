@@ -8,9 +8,6 @@ namespace weir::rows {
 
 enum class KafkaTable : std::uint8_t { Plain, Upsert };
 
-/// Without those of formats.
-OptionRules kafka_options(KafkaTable kind);
-
 /// Those that 'topic' names; none if there is a pattern.
 std::vector<std::string> topics_of(const TableOptions& options);
 /// Without the cluster and the rule for bad rows.

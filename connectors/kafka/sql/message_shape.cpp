@@ -39,7 +39,7 @@ MessageShape message_shape_of(KafkaTable kind, const TableSpec& table) {
   if (upserts && table.primary_key.empty())
     throw TableError("the connector 'upsert-kafka' needs a PRIMARY KEY, which messages have as their key");
   const ColumnList keys = upserts ? table.primary_key : named_key_columns(table);
-  const bool has_all = options.choice("value.fields-include", {"ALL", "EXCEPT_KEY"}).value_or(0) == 0;
+  const bool has_all = options.is("value.fields-include", "ALL");
   if (has_all && !options.text("key.fields-prefix").value_or("").empty())
     options.refuse("key.fields-prefix", "needs 'value.fields-include' = 'EXCEPT_KEY'");
   if (options.has("format") && options.has("value.format")) options.refuse("value.format", "cannot be given with 'format'");

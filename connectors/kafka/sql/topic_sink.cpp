@@ -26,8 +26,8 @@ TopicWriting writing_of(const TableSpec& table) {
   const TableOptions& options = table.options;
   TopicWriting writing{options};
   if (const std::vector<std::string> topics = topics_of(options); topics.size() == 1) writing.topic = topics.front();
-  writing.exactly_once = options.choice("sink.delivery-guarantee", {"exactly-once", "at-least-once", "none"}) == 0U;
-  writing.fixed_partitions = options.choice("sink.partitioner", {"fixed", "default", "round-robin"}) == 0U;
+  writing.exactly_once = options.is("sink.delivery-guarantee", "exactly-once");
+  writing.fixed_partitions = options.has("sink.partitioner") && options.is("sink.partitioner", "fixed");
   if (writing.topic.empty() && !written_metadata(table, "topic"))
     throw TableError("a table of several topics needs a column for the metadata 'topic' to be written to");
   if (writing.topic.empty() && writing.fixed_partitions)
@@ -49,13 +49,13 @@ class TopicWriter final : public MessageWriter {
 
   StagingOptions open(OperatorContext& context, const BadRowOptions& errors) override {
     KafkaTopic sink{.brokers = cluster_.brokers, .topic = writing_.topic, .security = cluster_.security, .settings = cluster_.settings};
-    sink.markers = writing_.options.text("sink.markers-topic").value_or(sink.markers);
-    sink.transactional_prefix = writing_.options.text("sink.transactional-id-prefix").value_or("weir") + "-";
+    sink.markers = writing_.options.required("sink.markers-topic");
+    sink.transactional_prefix = writing_.options.required("sink.transactional-id-prefix") + "-";
     sink.errors = errors;
     sink.topic_field = writing_.topic.empty() ? "topic" : "";
     sink.delivery = writing_.exactly_once ? KafkaDelivery::ExactlyOnce : KafkaDelivery::AtLeastOnce;
     StagingOptions options = sink.publishing();
-    creates_topics_ = is_first_start(context) && writing_.options.flag(property("allow.auto.create.topics")).value_or(true);
+    creates_topics_ = is_first_start(context) && writing_.options.enabled(property("allow.auto.create.topics"));
     options.connect = [this, task = context.task(), connect = options.connect](const PublisherContext& publishing) {
       if (std::exchange(creates_topics_, false)) ask_for_topics(publishing.stop);
       auto publisher = connect(publishing);

@@ -1,9 +1,8 @@
-#include <weir/lake_tables/lake_tables.hpp>
-
+// The connectors delta and iceberg, which append to a table. Their options are those of the two projects' connectors for Flink.
 #include <weir/lake/table_sink.hpp>
+#include <weir/objects_tables/table_store.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
-#include <weir/objects_tables/table_store.hpp>
 #include <weir/tables/local_table.hpp>
 #include <weir/tables/table_modules.hpp>
 #include <weir/tables/table_nodes.hpp>
@@ -16,29 +15,17 @@ class LakeConnector final : public TableConnector {
   explicit LakeConnector(LakeFormat format) : format_(format) {}
 
   OptionRules options(const TableSpec& table) const override {
-    OptionRules rules = parquet_encoding_options();
-    rules.insert(rules.end(), {{path_key()}, {"sink.rolling-policy.file-size"}});
-    if (format_ == LakeFormat::Iceberg) {
-      if (table.options.text("catalog-type") != "hadoop")
-        table.options.refuse("catalog-type", "must be 'hadoop'; Hive, REST and other catalogs are not supported");
-      rules.insert(rules.end(), {{"catalog-type"},
-                                 {"catalog-name"},
-                                 {"catalog-database"},
-                                 {"catalog-table"},
-                                 {"write.upsert.enabled", OptionRule::Use::Refused}});
-    }
-    if (const TableOptions place = with_path(table); is_elsewhere(place)) {
-      for (OptionRule& rule : store_options(place)) rules.push_back(std::move(rule));
-    }
-    return rules;
+    if (format_ == LakeFormat::Iceberg && table.options.text("catalog-type") != "hadoop")
+      table.options.refuse("catalog-type", "must be 'hadoop'; Hive, REST and other catalogs are not supported");
+    const std::string path = table.options.required(path_key());
+    return path.starts_with("s3://") || path.starts_with("s3a://") ? option_group("s3") : OptionRules();
   }
 
   WriteFacts writing(const TableSpec& /*table*/) const override { return {}; }
 
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
-    constexpr std::uint64_t kUsualBytes = 128 << 20;  // as in a table of files
     ParquetParts::Options parts{parquet_schema(fields_of(table, physical_columns(table))), parquet_encoding(table),
-                                table.options.bytes("sink.rolling-policy.file-size").value_or(kUsualBytes)};
+                                *table.options.bytes("sink.rolling-policy.file-size")};
     parts.encoding.timestamps = ParquetTimestamps::Micros;
     const TableOptions place = with_path(table);
     LakeWriting planned{format_, is_elsewhere(place) ? store_path_of(place).name : local_path(place), {}, {}};
@@ -70,7 +57,7 @@ class LakeConnector final : public TableConnector {
     if (path.empty()) options.refuse(path_key(), "must name a folder");
     if (format_ == LakeFormat::Iceberg) {
       if (!path.ends_with('/')) path += '/';
-      path += options.text("catalog-database").value_or("default_database") + "/";
+      path += options.required("catalog-database") + "/";
       path += options.text("catalog-table").value_or(table.name.substr(table.name.rfind('.') + 1));
     }
     options.set("path", path);
@@ -83,7 +70,8 @@ class LakeConnector final : public TableConnector {
 };
 
 }  // namespace
-
-TableConnectorPtr lake_connector(LakeFormat format) { return std::make_shared<LakeConnector>(format); }
-
 }  // namespace weir::rows
+
+extern "C" void weir_lake_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
+  connector = std::make_shared<weir::rows::LakeConnector>(name == "delta" ? weir::LakeFormat::Delta : weir::LakeFormat::Iceberg);
+}

@@ -7,15 +7,15 @@
 namespace weir::rows {
 namespace {
 
-constexpr UsualPorts kMqttPorts{1883, 8883};
+constexpr std::int64_t kMqttTlsPort = 8883;
 
 QueueScan mqtt_scan_of(const TableSpec& table) {
   const TableOptions& options = table.options;
-  const mqtt::Subscription subscription{.server = queue_server_of(options, kMqttPorts),
+  const mqtt::Subscription subscription{.server = queue_server_of(options, kMqttTlsPort),
                                         .filter = options.required(one_option_of(options, {"topic"})),
                                         .client_id = options.required(one_option_of(options, {"client-id"})),
-                                        .keep_session = options.duration("keep-session").value_or(Mqtt<std::string>().keep_session)};
-  const bool on_receipt = options.choice("acknowledge", {"after-checkpoint", "on-receipt"}) == 1U;
+                                        .keep_session = *options.duration("keep-session")};
+  const bool on_receipt = options.is("acknowledge", "on-receipt");
   QueueScan scan{.queue = subscription.filter,
                  .connect = mqtt::subscriber(subscription),
                  .payload = payload_of(table),
@@ -35,11 +35,11 @@ MessageSink mqtt_sink_of(const TableSpec& table) {
   } catch (const PermanentFailure&) {
     options.refuse("topic", "must be text without + and # to be written to, unless rows have the metadata 'topic'");
   }
-  const MqttRetain retain = options.flag("retain").value_or(false) ? MqttRetain::Last : MqttRetain::No;
+  const MqttRetain retain = options.enabled("retain") ? MqttRetain::Last : MqttRetain::No;
   QueueWriting writing;
   writing.topic = topic;
   writing.record = queue_record<TopicMessage<std::string>>({});
-  writing.connect = mqtt::publisher(queue_server_of(options, kMqttPorts), retain);
+  writing.connect = mqtt::publisher(queue_server_of(options, kMqttTlsPort), retain);
   writing.check_topic = mqtt::check_topic;
   writing.place = "topic '" + topic + "'";
   const QueueSink sink{payload_of(table), topic, "topic", [writing] { return confirmed_staging(writing); }};
@@ -49,9 +49,6 @@ MessageSink mqtt_sink_of(const TableSpec& table) {
 
 class MqttConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& table) const override {
-    return queue_options(table, {{"topic"}, {"client-id"}, {"keep-session"}, {"acknowledge"}, {"retain"}});
-  }
   ReadFacts reading(const TableSpec& table) const override { return queue_facts(mqtt_scan_of(table)); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override { return queue_source(table, mqtt_scan_of(table), plan); }
   WriteFacts writing(const TableSpec& table) const override { return message_sink_facts(mqtt_sink_of(table)); }
@@ -59,7 +56,8 @@ class MqttConnector final : public TableConnector {
 };
 
 }  // namespace
-
-TableConnectorPtr mqtt_connector() { return std::make_shared<MqttConnector>(); }
-
 }  // namespace weir::rows
+
+extern "C" void weir_mqtt_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
+  connector = std::make_shared<weir::rows::MqttConnector>();
+}

@@ -75,11 +75,7 @@ class TableObjectWriter final : public RowWriter {
 
 class ObjectConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& table) const override {
-    OptionRules rules = FileTable::options(table);
-    for (OptionRule& rule : store_options(table.options)) rules.push_back(std::move(rule));
-    return rules;
-  }
+  OptionRules options(const TableSpec& table) const override { return store_options(table.options); }
 
   ReadFacts reading(const TableSpec& table) const override {
     const FileTable files(table);
@@ -92,7 +88,7 @@ class ObjectConnector final : public TableConnector {
   }
 
   WriteFacts writing(const TableSpec& table) const override {
-    if (table.options.flag("csv.header").value_or(false)) table.options.refuse("csv.header", "is not supported for writing to this store");
+    if (table.options.enabled("csv.header")) table.options.refuse("csv.header", "is not supported for writing to this store");
     return {.takes = FileLines(FileTable(table)).table().format().facts().changes};
   }
   GraphNode sink(const TableSpec& spec, const WritePlan& plan) const override {
@@ -110,6 +106,6 @@ class ObjectConnector final : public TableConnector {
 }  // namespace
 }  // namespace weir::rows
 
-void weir_table_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
+extern "C" void weir_objects_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
   connector = std::make_shared<weir::rows::ObjectConnector>();
 }

@@ -31,7 +31,7 @@ ObjectServer store_of(const TableOptions& options) {
     S3Server server{path.authority, given("s3.endpoint", "AWS_ENDPOINT_URL"), options.text("s3.region").value_or("")};
     if (const Secret key = options.secret("s3.access-key"); !key.empty()) server.access_key = key;
     if (const Secret key = options.secret("s3.secret-key"); !key.empty()) server.secret_key = key;
-    if (options.flag("s3.instance-role").value_or(false)) server.instance_role = S3InstanceRole::Yes;
+    if (options.enabled("s3.instance-role")) server.instance_role = S3InstanceRole::Yes;
     return object_server(server);
   }
   const std::string address = path.scheme == "hdfs" ? path.authority.substr(0, path.authority.rfind(':')) + ":9870" : path.authority;
@@ -53,19 +53,7 @@ ObjectReading object_reading_of(const FileTable& table, BadRows bad_rows) {
           .may_be_empty = true};
 }
 
-OptionRules store_options(const TableOptions& options) {
-  using enum OptionRule::Use;
-  OptionRules rules{{"source.path.regex-pattern", Refused},
-                    {"sink.partition-commit.*", Refused},
-                    {"partition.time-extractor.*", Refused},
-                    {"auto-compaction", Refused}};
-  if (store_path_of(options).is_s3()) {
-    rules.insert(rules.end(), {{"s3.endpoint"}, {"s3.region"}, {"s3.access-key", Secret}, {"s3.secret-key", Secret}, {"s3.instance-role"}});
-  } else {
-    rules.insert(rules.end(), {{"hdfs.web-url"}, {"hdfs.user"}, {"hdfs.delegation-token", Secret}});
-  }
-  return rules;
-}
+OptionRules store_options(const TableOptions& options) { return option_group(store_path_of(options).is_s3() ? "s3" : "hdfs"); }
 
 std::vector<MetadataKey> object_metadata() {
   std::vector<MetadataKey> metadata = FileScan::metadata();

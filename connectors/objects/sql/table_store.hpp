@@ -15,7 +15,7 @@ struct StorePath {
 };
 
 StorePath store_path_of(const TableOptions& options);
-/// Beyond those of a FileTable.
+/// The options of the store that 'path' names.
 OptionRules store_options(const TableOptions& options);
 std::vector<MetadataKey> object_metadata();
 

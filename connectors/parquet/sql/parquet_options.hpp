@@ -6,10 +6,6 @@
 
 namespace weir::rows {
 
-/// Without those for timestamps.
-OptionRules parquet_encoding_options();
-OptionRules parquet_timestamp_options();
-
 ParquetEncoding parquet_encoding(const TableSpec& table);
 /// See vector_columns.hpp.
 TimeZone int96_zone(const TableSpec& table);

@@ -2,12 +2,11 @@
 // those of the other formats.
 #include <algorithm>
 
+#include <weir/objects_tables/table_store.hpp>
 #include <weir/parquet/sink_parts.hpp>
 #include <weir/parquet/split_rows.hpp>
-#include <weir/lake_tables/lake_tables.hpp>
 #include <weir/parquet_tables/parquet_options.hpp>
 #include <weir/parquet_tables/vector_columns.hpp>
-#include <weir/objects_tables/table_store.hpp>
 #include <weir/tables/file_lines.hpp>
 #include <weir/tables/local_table.hpp>
 #include <weir/tables/paced_reader.hpp>
@@ -141,10 +140,7 @@ class ParquetConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override {
     if (table.options.has("sink.compression")) table.options.refuse("sink.compression", "is not for Parquet; use 'parquet.compression'");
-    OptionRules rules = is_elsewhere(table.options) ? store_options(table.options) : local_options();
-    for (const OptionRules& more : {FileTable::options_of_all_formats(), parquet_encoding_options(), parquet_timestamp_options()})
-      rules.insert(rules.end(), more.begin(), more.end());
-    return rules;
+    return is_elsewhere(table.options) ? store_options(table.options) : option_group("local-files");
   }
 
   ReadFacts reading(const TableSpec& table) const override {
@@ -194,7 +190,6 @@ class ParquetConnector final : public TableConnector {
 }  // namespace
 }  // namespace weir::rows
 
-void weir_table_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
-  if (name == "filesystem") connector = std::make_shared<weir::rows::ParquetConnector>();
-  else connector = weir::rows::lake_connector(name == "delta" ? weir::LakeFormat::Delta : weir::LakeFormat::Iceberg);
+extern "C" void weir_parquet_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
+  connector = std::make_shared<weir::rows::ParquetConnector>();
 }

@@ -45,9 +45,8 @@ postgres::CaptureOptions capture_of(const TableSpec& table) {
   const std::string slot = options.required("slot.name");
   if (slot.empty() || slot.size() > kLongestSlot || slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
     options.refuse("slot.name", "must have up to 63 small letters, digits and underscores");
-  const bool skips_rows = options.choice("scan.startup.mode", {"initial", "latest-offset", "committed-offset"}).value_or(0) > 0 ||
-                          options.choice("debezium.snapshot.mode", {"initial", "never"}) == 1U;
-  const bool upserts = options.choice("changelog-mode", {"all", "upsert"}) == 1U;
+  const bool skips_rows = !options.is("scan.startup.mode", "initial") || options.is("debezium.snapshot.mode", "never");
+  const bool upserts = options.is("changelog-mode", "upsert");
   if (upserts && table.primary_key.empty()) options.refuse("changelog-mode", "needs a PRIMARY KEY for 'upsert'");
   const postgres::CapturedTable captured{.name = address.table,
                                          .start = skips_rows ? PostgresStart::Now : PostgresStart::Snapshot,
@@ -177,39 +176,6 @@ class CdcSource final : public AnySource, public LogSplits, public CheckpointLis
 
 class CdcConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& /*table*/) const override {
-    using enum OptionRule::Use;
-    return {{"hostname"},
-            {"port"},
-            {"username"},
-            {"password", Secret},
-            {"database-name"},
-            {"schema-name"},
-            {"table-name"},
-            {.key = "slot.name", .older = "debezium.slot.name"},
-            {"changelog-mode"},
-            {"scan.startup.mode"},
-            {"debezium.snapshot.mode"},
-            {"debezium.database.sslmode"},
-            {"debezium.database.sslrootcert"},
-            {"debezium.database.sslcert"},
-            {"debezium.database.sslkey"},
-            {"debezium.database.sslpassword", Secret},
-            {"decoding.plugin.name", Tuning},
-            {"debezium.plugin.name", Tuning},
-            {"debezium.publication.autocreate.mode", Tuning},
-            {"debezium.*", Refused},
-            {"heartbeat.interval.ms", Tuning},
-            {"scan.incremental.*", Tuning},
-            {"scan.snapshot.fetch.size", Tuning},
-            {"scan.lsn-commit.checkpoints-num-delay", Tuning},
-            {"scan.read-changelog-as-append-only.enabled", Refused},
-            {"chunk-key.*", Tuning},
-            {"chunk-meta.group.size", Tuning},
-            {"connect.*", Tuning},
-            {"connection.pool.size", Tuning}};
-  }
-
   ReadFacts reading(const TableSpec& table) const override {
     const DataType text = DataType::of(TypeId::VarChar).not_null();
     return {.changes = capture_of(table).tables.front().identity == PostgresIdentity::Key ? RowChanges::Upserts : RowChanges::Changes,
@@ -219,7 +185,7 @@ class CdcConnector final : public TableConnector {
                          {"op_ts", DataType::of(TypeId::TimestampLtz, kMillisPrecision).not_null()},
                          {"row_kind", text}},
             .consumes = "the slot '" + table.options.required("slot.name") + "' of " + table.options.required("hostname") + ":" +
-                        table.options.text("port").value_or("5432")};
+                        table.options.required("port")};
   }
 
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {

@@ -20,20 +20,17 @@ struct LookupCache {
 
 LookupCache cache_of(const TableOptions& options) {
   constexpr std::int64_t kAny = std::numeric_limits<std::int64_t>::max();
-  constexpr Duration kOlderLife{10'000};  // Flink's
-  const auto kind = options.choice("lookup.cache", {"NONE", "PARTIAL"});
-  if (kind != 1U) {
-    const std::int64_t keys = options.integer("lookup.cache.max-rows", -1, kAny).value_or(0);
-    return {static_cast<std::size_t>(std::max<std::int64_t>(keys, 0)), options.duration("lookup.cache.ttl").value_or(kOlderLife),
-            options.flag("lookup.cache.caching-missing-key").value_or(true)};
+  if (options.is("lookup.cache", "NONE")) {
+    return {static_cast<std::size_t>(std::max<std::int64_t>(*options.integer("lookup.cache.max-rows"), 0)),
+            *options.duration("lookup.cache.ttl"), options.enabled("lookup.cache.caching-missing-key")};
   }
   const TableOptions partial = options.under("lookup.partial-cache.");
   if (!partial.has("max-rows") && !partial.has("expire-after-write") && !partial.has("expire-after-access"))
     options.refuse("lookup.cache", "needs 'lookup.partial-cache.max-rows', '.expire-after-write' or '.expire-after-access'");
-  return {static_cast<std::size_t>(partial.integer("max-rows", 0, kAny).value_or(kAny)),
+  return {static_cast<std::size_t>(partial.integer("max-rows").value_or(kAny)),
           std::min(partial.duration("expire-after-write").value_or(Duration::max()),
                    partial.duration("expire-after-access").value_or(Duration::max())),
-          partial.flag("cache-missing-key").value_or(true)};
+          partial.enabled("cache-missing-key")};
 }
 
 /// The rows of one key. Owned by the cache, and by the questions that have the key.

@@ -31,14 +31,13 @@ struct JdbcScan {
 
 /// Rows outside the bounds are not read, as in Flink.
 std::vector<std::string> range_conditions(const TableOptions& all) {
-  constexpr std::int64_t kMostRanges = 100'000;
   using Limits = std::numeric_limits<std::int64_t>;
   const TableOptions options = all.under("scan.partition.");
   if (options.all().empty()) return {"true"};
   for (const char* key : {"column", "num", "lower-bound", "upper-bound"}) options.required(key);
-  const std::int64_t lower = *options.integer("lower-bound", Limits::min(), Limits::max());
+  const std::int64_t lower = *options.integer("lower-bound");
   const Int128 values = Int128{*options.integer("upper-bound", lower, Limits::max())} - lower + 1;
-  const Int128 ranges = std::min<Int128>(*options.integer("num", 1, kMostRanges), values);
+  const Int128 ranges = std::min<Int128>(*options.integer("num"), values);
   const std::string column = postgres::quote_name(server_name_of(options.required("column")));
   const auto bound = [](Int128 number) { return std::to_string(static_cast<std::int64_t>(number)); };
   std::vector<std::string> conditions;

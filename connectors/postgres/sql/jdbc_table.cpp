@@ -45,37 +45,8 @@ PostgresAddress address_of_table(const TableOptions& options, const std::string&
 class JdbcConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override {
-    using enum OptionRule::Use;
-    if (table.options.has("url")) jdbc_address(table.options);  // another database is what to say first
-    return {{.key = "url", .older = "connector.url"},
-            {.key = "table-name", .older = "connector.table"},
-            {.key = "username", .older = "connector.username"},
-            {"password", Secret, "connector.password"},
-            {"sslpassword", Secret},
-            {.key = "driver", .older = "connector.driver"},
-            {"compatible-mode", Refused},
-            {"connection.max-retry-timeout", Tuning},
-            {.key = "scan.partition.column", .older = "connector.read.partition.column"},
-            {.key = "scan.partition.num", .older = "connector.read.partition.num"},
-            {.key = "scan.partition.lower-bound", .older = "connector.read.partition.lower-bound"},
-            {.key = "scan.partition.upper-bound", .older = "connector.read.partition.upper-bound"},
-            {"scan.fetch-size", Tuning, "connector.read.fetch-size"},
-            {"scan.auto-commit", Tuning},
-            {"filter.handling.policy", Tuning},
-            {"lookup.cache"},
-            {.key = "lookup.cache.max-rows", .older = "connector.lookup.cache.max-rows"},
-            {.key = "lookup.cache.ttl", .older = "connector.lookup.cache.ttl"},
-            {"lookup.cache.caching-missing-key"},
-            {"lookup.partial-cache.max-rows"},
-            {"lookup.partial-cache.expire-after-write"},
-            {"lookup.partial-cache.expire-after-access"},
-            {"lookup.partial-cache.cache-missing-key"},
-            {"lookup.max-retries", Tuning, "connector.lookup.max-retries"},
-            {"sink.buffer-flush.max-rows", Tuning, "connector.write.flush.max-rows"},
-            {"sink.buffer-flush.interval", Tuning, "connector.write.flush.interval"},
-            {"sink.max-retries", Tuning, "connector.write.max-retries"},
-            {"sink.markers-table"},
-            {kSinkErrors}};
+    if (table.options.has("url")) jdbc_address(table.options);  // an unsupported database is the first error to report
+    return {};
   }
 
   ReadFacts reading(const TableSpec& table) const override {

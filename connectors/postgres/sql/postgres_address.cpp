@@ -195,14 +195,12 @@ PostgresAddress jdbc_address(const TableOptions& options) {
 }
 
 PostgresAddress cdc_address(const TableOptions& options) {
-  constexpr std::int64_t kLastPort = 65'535;
   for (const char* key : {"schema-name", "table-name"}) {
     if (options.required(key).find_first_of(".*+?|([\\") != std::string::npos)
       options.refuse(key, "is not supported as a pattern; declare a table for each, and join them by UNION ALL");
   }
-  options.required("username");
   Keywords keywords{{"host", options.required("hostname")},
-                    {"port", std::to_string(options.integer("port", 1, kLastPort).value_or(5432))},
+                    {"port", std::to_string(*options.integer("port"))},
                     {"dbname", options.required("database-name")}};
   for (const std::string name : {"sslmode", "sslrootcert", "sslcert", "sslkey"}) {
     if (const auto value = options.text("debezium.database." + name)) keywords[name] = *value;

@@ -2,31 +2,19 @@
 
 #include <weir/base/address.hpp>
 #include <weir/base/text.hpp>
-#include <weir/tables/row_stager.hpp>
-#include <weir/tables/table_modules.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
 
-OptionRules queue_options(const TableSpec& table, const OptionRules& own) {
-  OptionRules rules = message_format_options(table.options, "format");
-  rules.insert(
-      rules.end(),
-      {{"host"}, {"port"}, {"username"}, {"password", OptionRule::Use::Secret}, {"tls"}, {"tls.authorities"}, {"format"}, {kSinkErrors}});
-  rules.insert(rules.end(), own.begin(), own.end());
-  return rules;
-}
-
-QueueServer queue_server_of(const TableOptions& options, UsualPorts ports) {
-  constexpr std::int64_t kLastPort = 65'535;
+QueueServer queue_server_of(const TableOptions& options, std::optional<std::int64_t> tls_port) {
   QueueServer server{.user = options.text("username").value_or(""),
                      .password = options.secret("password"),
-                     .tls = options.flag("tls").value_or(false),
+                     .tls = options.enabled("tls"),
                      .authorities = options.text("tls.authorities").value_or("")};
   if (!server.tls && options.has("tls.authorities")) options.refuse("tls.authorities", "needs 'tls' = 'true'");
   const std::string host = options.required("host");
   const bool is_ipv6 = host.find(':') != host.rfind(':') && !host.starts_with('[');
-  const std::int64_t port = options.integer("port", 1, kLastPort).value_or(server.tls ? ports.tls : ports.plain);
+  const std::int64_t port = server.tls && tls_port && !options.has("port") ? *tls_port : *options.integer("port");
   server.address = (is_ipv6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
   const bool has_port = !is_ipv6 && host.find(':') != std::string::npos && !host.ends_with(']');
   // The text is not shown, since it may be a URL with a password.
@@ -64,9 +52,3 @@ void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload) {
 }
 
 }  // namespace weir::rows
-
-void weir_table_connector(const std::string& name, weir::rows::TableConnectorPtr& connector) {
-  if (name == "redis") connector = weir::rows::redis_connector();
-  else if (name == "mqtt") connector = weir::rows::mqtt_connector();
-  else connector = weir::rows::rabbitmq_connector();
-}

@@ -1,4 +1,4 @@
-// What the tables in Redis, MQTT and RabbitMQ have in common: the options of the server, and a payload in a format. Planning reads no
+// What the tables of message queues have in common: the options of the server, and a payload in a format. Planning reads no
 // secret. The functions throw TableError.
 #pragma once
 
@@ -7,14 +7,8 @@
 
 namespace weir::rows {
 
-/// Those of the server and of the format, and `own`.
-OptionRules queue_options(const TableSpec& table, const OptionRules& own);
-
-struct UsualPorts {
-  std::int64_t plain;
-  std::int64_t tls;
-};
-QueueServer queue_server_of(const TableOptions& options, UsualPorts ports);
+/// Reads the options of the group queue. `tls_port` replaces the default of 'port' if the table uses TLS.
+QueueServer queue_server_of(const TableOptions& options, std::optional<std::int64_t> tls_port = {});
 
 /// Which of the keys the table has. It must have exactly one, and not an empty one.
 std::string one_option_of(const TableOptions& options, const std::vector<std::string>& keys);
@@ -25,9 +19,5 @@ void refuse_beside(const TableOptions& options, const std::string& chosen, std::
 MessageSide payload_of(const TableSpec& table);
 /// Messages that only append may repeat a key.
 void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload);
-
-TableConnectorPtr redis_connector();
-TableConnectorPtr mqtt_connector();
-TableConnectorPtr rabbitmq_connector();
 
 }  // namespace weir::rows

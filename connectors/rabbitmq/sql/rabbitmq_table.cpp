@@ -8,8 +8,8 @@ namespace weir::rows {
 namespace {
 
 rabbitmq::VirtualHost virtual_host_of(const TableOptions& options) {
-  constexpr UsualPorts kRabbitPorts{5672, 5671};
-  return {queue_server_of(options, kRabbitPorts), options.text("virtual-host").value_or("/")};
+  constexpr std::int64_t kTlsPort = 5671;
+  return {queue_server_of(options, kTlsPort), options.required("virtual-host")};
 }
 
 QueueScan rabbit_scan_of(const TableSpec& table) {
@@ -45,9 +45,6 @@ MessageSink rabbit_sink_of(const TableSpec& table) {
 
 class RabbitConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& table) const override {
-    return queue_options(table, {{"virtual-host"}, {"queue"}, {"stream"}, {"exchange"}, {"routing-key"}});
-  }
   ReadFacts reading(const TableSpec& table) const override { return queue_facts(rabbit_scan_of(table)); }
   GraphNode source(const TableSpec& table, const ReadPlan& plan) const override {
     GraphNode node = queue_source(table, rabbit_scan_of(table), plan);
@@ -59,7 +56,8 @@ class RabbitConnector final : public TableConnector {
 };
 
 }  // namespace
-
-TableConnectorPtr rabbitmq_connector() { return std::make_shared<RabbitConnector>(); }
-
 }  // namespace weir::rows
+
+extern "C" void weir_rabbitmq_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
+  connector = std::make_shared<weir::rows::RabbitConnector>();
+}

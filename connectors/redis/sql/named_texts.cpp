@@ -104,16 +104,13 @@ std::string_view ValueSpeller::text_of(const Vector& vector, std::size_t row) {
   return base64_;
 }
 
-OptionRules named_texts_options() { return {{"fields.timestamp-format.standard"}, {"fields.ignore-parse-errors"}}; }
-
 TableFormatPtr named_texts_format(const TableOptions& options, const Fields& fields) {
   for (const Field& field : fields) {
     if (field.type.is_nested())
       throw TableError({.column = field.name}, "a field in Redis cannot hold " + to_text(field.type.or_null()) + "; set 'format' = 'json'");
   }
-  return std::make_shared<NamedTextsFormat>(
-      NamedTextRules{static_cast<TimeStandard>(options.choice("fields.timestamp-format.standard", {"SQL", "ISO-8601"}).value_or(0)),
-                     options.flag("fields.ignore-parse-errors").value_or(false) ? BadRows::Skip : BadRows::Fail});
+  return std::make_shared<NamedTextsFormat>(NamedTextRules{static_cast<TimeStandard>(*options.choice("fields.timestamp-format.standard")),
+                                                           options.enabled("fields.ignore-parse-errors") ? BadRows::Skip : BadRows::Fail});
 }
 
 }  // namespace weir::rows

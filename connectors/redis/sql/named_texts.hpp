@@ -27,7 +27,6 @@ class ValueSpeller {
   std::string base64_;
 };
 
-OptionRules named_texts_options();
 /// Throws TableError if a field is nested.
 TableFormatPtr named_texts_format(const TableOptions& options, const Fields& fields);
 

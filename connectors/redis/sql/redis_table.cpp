@@ -1,14 +1,13 @@
 // The connector redis. A table is a stream, a channel, or the keys that have a prefix.
-#include <limits>
 #include <utility>
 
 #include <weir/connectors/staged_fields.hpp>
 #include <weir/queues_tables/queue_scan.hpp>
 #include <weir/queues_tables/queue_sink.hpp>
 #include <weir/queues_tables/queue_table.hpp>
-#include <weir/redis_tables/redis_keys.hpp>
 #include <weir/redis/redis_sources.hpp>
 #include <weir/redis/staged_commands.hpp>
+#include <weir/redis_tables/redis_keys.hpp>
 #include <weir/tables/table_nodes.hpp>
 
 namespace weir::rows {
@@ -29,9 +28,7 @@ RedisTable redis_table_of(const TableOptions& options) {
 }
 
 redis::Database redis_database_of(const TableOptions& options) {
-  constexpr UsualPorts kRedisPorts{6379, 6379};
-  return {queue_server_of(options, kRedisPorts),
-          static_cast<int>(options.integer("database", 0, std::numeric_limits<int>::max()).value_or(0))};
+  return {queue_server_of(options), static_cast<int>(*options.integer("database"))};
 }
 
 /// In 'format', or without one as the fields of an entry or a hash.
@@ -45,7 +42,7 @@ MessageSide redis_value_of(const TableSpec& table, const ColumnList& columns) {
 std::string entry_field_of(const TableOptions& options) {
   if (options.has("field") && !options.has("format")) options.refuse("field", "needs 'format'");
   if (options.text("field") == "") options.refuse("field", "must not be empty");
-  return options.has("format") ? options.text("field").value_or("value") : "";
+  return options.has("format") ? options.required("field") : "";
 }
 
 MessageSide redis_payload_of(const TableSpec& table) {
@@ -60,7 +57,7 @@ QueueScan redis_scan_of(const TableSpec& table) {
   const redis::Database database = redis_database_of(options);
   if (const auto channel = options.text("channel"))
     return {*channel, redis::subscriber(database.server, *channel), redis_payload_of(table), {{"channel", Topic}}};
-  const auto start = static_cast<RedisStart>(options.choice("scan.startup.mode", {"earliest-offset", "latest-offset"}).value_or(0));
+  const auto start = static_cast<RedisStart>(*options.choice("scan.startup.mode"));
   const redis::StreamOptions stream{database, options.required("stream"), entry_field_of(options), start};
   return {stream.stream, redis::entry_reader(stream), redis_payload_of(table), {{"id", OffsetAndSequence}, {"timestamp", OffsetAsTime}}};
 }
@@ -81,7 +78,7 @@ QueueSink redis_stream_sink_of(const TableSpec& table) {
   writing.database = redis_database_of(options);
   writing.place = "stream '" + name + "'";
   writing.stream = name;
-  const auto kept = static_cast<std::uint64_t>(options.integer("keep-entries", 1, std::numeric_limits<std::int64_t>::max()).value_or(0));
+  const auto kept = static_cast<std::uint64_t>(options.integer("keep-entries").value_or(0));
   auto stage = [head = redis::entry_head(writing.stream, kept), field = entry_field_of(options)](
                    std::string& staged, std::string_view /*topic*/, std::string_view payload) {
     if (field.empty() && payload.empty())
@@ -104,7 +101,7 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
   for (const Field& field : fields_of(table, table.primary_key)) {
     if (field.type.is_nested()) throw TableError({.column = field.name}, "a key in Redis cannot hold " + to_text(field.type.or_null()));
   }
-  const bool has_all = options.choice("value.fields-include", {"ALL", "EXCEPT_KEY"}).value_or(0) == 0;
+  const bool has_all = options.is("value.fields-include", "ALL");
   if (!has_all && !options.has("format")) options.refuse("value.fields-include", "needs 'format'; a hash has all columns");
   RedisKeyTable keys{table, redis_database_of(options), options.required("prefix"),
                      redis_value_of(table, physical_columns(table, has_all ? ColumnList() : table.primary_key))};
@@ -118,20 +115,6 @@ RedisKeyTable redis_keys_of(const TableSpec& table) {
 
 class RedisConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& table) const override {
-    OptionRules own = named_texts_options();
-    own.insert(own.end(), {{"database"},
-                           {"stream"},
-                           {"field"},
-                           {"keep-entries"},
-                           {"scan.startup.mode"},
-                           {"channel"},
-                           {"prefix"},
-                           {"expire-after"},
-                           {"value.fields-include"}});
-    return queue_options(table, own);
-  }
-
   ReadFacts reading(const TableSpec& table) const override {
     if (redis_table_of(table.options) != RedisTable::Keys) return queue_facts(redis_scan_of(table));
     redis_keys_of(table);
@@ -160,7 +143,8 @@ class RedisConnector final : public TableConnector {
 };
 
 }  // namespace
-
-TableConnectorPtr redis_connector() { return std::make_shared<RedisConnector>(); }
-
 }  // namespace weir::rows
+
+extern "C" void weir_redis_connector(const std::string& /*name*/, weir::rows::TableConnectorPtr& connector) {
+  connector = std::make_shared<weir::rows::RedisConnector>();
+}

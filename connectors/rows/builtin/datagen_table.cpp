@@ -21,8 +21,8 @@ struct Generating {
     constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
     constexpr double kRateOfOneTask = 1e6;  // rows a second; up to there one split keeps the rows in order
     constexpr std::uint32_t kManySplits = 24;
-    rows = table.options.integer("number-of-rows", 0, kMost);
-    rate = static_cast<double>(table.options.integer("rows-per-second", 1, kMost).value_or(10'000));
+    rows = table.options.integer("number-of-rows");
+    rate = static_cast<double>(*table.options.integer("rows-per-second"));
     splits = rate > kRateOfOneTask ? kManySplits : 1;
     for (const TableColumn& column : table.columns) {
       const auto size = fields.emplace_back(table.options, prefix_of_field(column), column.type).size();
@@ -93,11 +93,9 @@ class DatagenReader final : public AnySplitReader {
 class DatagenConnector final : public TableConnector {
  public:
   OptionRules options(const TableSpec& table) const override {
-    OptionRules rules{{"rows-per-second"}, {"number-of-rows"}};
-    for (const TableColumn& column : table.columns) {
-      for (const char* key : {"kind", "start", "end"}) rules.push_back({prefix_of_field(column) + key});
-      FieldGenerator::add_rules(rules, prefix_of_field(column), column.type);
-    }
+    OptionRules rules;
+    for (const TableColumn& column : table.columns)
+      FieldGenerator::add_rules(rules, prefix_of_field(column), column.type, FieldGenerator::Level::Column);
     return rules;
   }
 

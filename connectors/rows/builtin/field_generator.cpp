@@ -40,21 +40,23 @@ std::int64_t millis_of_digit(const DataType& type) { return static_cast<std::int
 
 }  // namespace
 
-void FieldGenerator::add_rules(OptionRules& rules, const std::string& prefix, const DataType& type) {
+void FieldGenerator::add_rules(OptionRules& rules, const std::string& prefix, const DataType& type, Level level) {
+  const OptionRules all = option_group("datagen-field", prefix);
   const auto add = [&](std::initializer_list<const char*> keys) {
-    for (const char* key : keys) rules.push_back({prefix + key});
+    for (const char* key : keys) rules.push_back(*std::ranges::find(all, prefix + key, &OptionRule::key));
   };
+  if (level == Level::Column) add({"kind", "start", "end"});
   add({"null-rate"});
   if (type.is_number() || type.is_interval()) add({"min", "max"});
   if (type.is_timestamp()) add({"max-past"});
   if (type.storage() == Storage::Text) add({"length", "var-len"});
   if (type.storage() == Storage::List) add({"length"});
-  for (const Field& part : generated_parts(type)) add_rules(rules, prefix + part.name + ".", part.type);
+  for (const Field& part : generated_parts(type)) add_rules(rules, prefix + part.name + ".", part.type, Level::Nested);
 }
 
 FieldGenerator::FieldGenerator(const TableOptions& all, const std::string& prefix, DataType type) : type_(std::move(type)) {
   const TableOptions options = all.under(prefix);
-  is_sequence_ = options.choice("kind", {"random", "sequence"}) == 1U;
+  is_sequence_ = options.has("kind") && options.is("kind", "sequence");
   for (const char* key : {"start", "end", "min", "max", "length", "var-len", "null-rate"}) {
     const bool is_of_sequences = key == std::string_view("start") || key == std::string_view("end");
     if (options.has(key) && is_of_sequences != is_sequence_)
@@ -66,7 +68,7 @@ FieldGenerator::FieldGenerator(const TableOptions& all, const std::string& prefi
   }
   read_range(options);
   read_length(options);
-  null_rate_ = options.real("null-rate").value_or(0);
+  null_rate_ = *options.real("null-rate");
   if (null_rate_ < 0 || null_rate_ > 1) options.refuse("null-rate", "must be from 0 to 1");
   if (null_rate_ > 0 && !type_.nullable) options.refuse("null-rate", "is for a field that may be NULL");
   for (const Field& part : generated_parts(type_)) parts_.emplace_back(all, prefix + part.name + ".", part.type);
@@ -88,7 +90,7 @@ void FieldGenerator::read_sequence(const TableOptions& options) {
 
 void FieldGenerator::read_range(const TableOptions& options) {
   if (type_.is_timestamp()) {
-    most_ = options.duration("max-past").value_or(Duration(0)).count();
+    most_ = options.duration("max-past")->count();
   } else if (type_.is_integer() || type_.is_interval()) {
     const auto [least, most] = integer_range(type_);
     least_ = options.integer("min", least, most).value_or(least);
@@ -109,7 +111,7 @@ void FieldGenerator::read_length(const TableOptions& options) {
   const bool is_limited = !is_list && type_.precision != kAnyLength;
   const std::int64_t most = is_limited ? std::min<std::int64_t>(type_.precision, kMostLength) : kMostLength;
   length_ = static_cast<std::size_t>(options.integer("length", 0, most).value_or(is_list ? 3 : is_limited ? most : 100));
-  length_varies_ = options.flag("var-len").value_or(false) && length_ > 0;
+  length_varies_ = options.enabled("var-len") && length_ > 0;
   if (type_.id == TypeId::Char && (length_varies_ || length_ != static_cast<std::size_t>(most)))
     options.refuse(length_varies_ ? "var-len" : "length", "is not for a CHAR, whose length is fixed");
 }

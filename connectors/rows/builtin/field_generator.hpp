@@ -14,6 +14,9 @@ namespace weir::rows {
 /// Random numbers that are cheap and need not be good. Source: Steele, Lea and Flood's SplitMix.
 class RandomBits {
  public:
+  /// Only a column can be a sequence.
+  enum class Level : std::uint8_t { Column, Nested };
+
   explicit RandomBits(std::uint64_t seed) : state_(seed) {}
 
   std::uint64_t next() { return hash_integer(state_ += 0x9e3779b97f4a7c15); }
@@ -28,6 +31,9 @@ class RandomBits {
 
 class FieldGenerator {
  public:
+  /// Only a column can be a sequence.
+  enum class Level : std::uint8_t { Column, Nested };
+
   /// The rows of one batch.
   struct Rows {
     std::size_t count = 0;
@@ -38,7 +44,7 @@ class FieldGenerator {
   };
 
   /// Adds the options that a field of this type may have. `prefix` is "fields.NAME.".
-  static void add_rules(OptionRules& rules, const std::string& prefix, const DataType& type);
+  static void add_rules(OptionRules& rules, const std::string& prefix, const DataType& type, Level level);
 
   /// Throws TableError.
   FieldGenerator(const TableOptions& all, const std::string& prefix, DataType type);

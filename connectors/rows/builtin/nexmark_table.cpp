@@ -156,71 +156,43 @@ class EventReader final : public AnySplitReader {
   std::int64_t made_;
 };
 
-/// Flink's generator has these as options; here they are part of what an event is.
-void require_usual_events(const TableOptions& options) {
-  const auto require = [&](const char* key, std::optional<std::int64_t> given, std::int64_t usual) {
-    if (given && *given != usual) options.refuse(key, "is not supported with another value than " + std::to_string(usual));
-  };
-  constexpr std::array<std::pair<const char*, int>, 7> kNumbers{{{"person.proportion", 1},
-                                                                 {"auction.proportion", 3},
-                                                                 {"bid.proportion", 46},
-                                                                 {"bid.hot-ratio.auctions", 2},
-                                                                 {"bid.hot-ratio.bidders", 4},
-                                                                 {"auction.hot-ratio.sellers", 4},
-                                                                 {"stop-at", -1}}};
-  for (const auto& [key, usual] : kNumbers) require(key, options.integer(key, -1, std::numeric_limits<std::int64_t>::max()), usual);
-  for (const auto& [key, usual] : {std::pair{"person.avg-size", 200}, {"auction.avg-size", 500}, {"bid.avg-size", 100}})
-    require(key, options.bytes(key), usual);
-  if (options.flag("keep-alive").value_or(false)) options.refuse("keep-alive", "is not supported");
+void require_default_events(const TableOptions& options) {
+  const TableOptions defaults = options.defaults();
+  for (const OptionRule& rule : option_group("nexmark-constants")) {
+    const std::string& key = rule.key;
+    const bool is_default = rule.type == OptionType::Size      ? options.bytes(key) == defaults.bytes(key)
+                            : rule.type == OptionType::Boolean ? options.flag(key) == defaults.flag(key)
+                                                               : options.integer(key) == defaults.integer(key);
+    if (!is_default) options.refuse(key, "is not supported with another value than " + defaults.required(key));
+  }
 }
 
 EventReading event_reading(const TableSpec& table, ReadPlan plan) {
   constexpr std::int64_t kNoEnd = std::int64_t{1} << 44;  // events: more than a job makes
   const TableOptions& options = table.options;
-  require_usual_events(options);
+  require_default_events(options);
   EventReading reading{table, std::move(plan), {.stripes = kEventSplits}};
-  const std::int64_t rate = options.integer("first-event.rate", 1, std::numeric_limits<std::int32_t>::max()).value_or(10'000);
-  if (options.integer("next-event.rate", 1, std::numeric_limits<std::int32_t>::max()).value_or(10'000) != rate)
+  const std::int64_t rate = *options.integer("first-event.rate");
+  if (options.integer("next-event.rate") != rate)
     options.refuse(options.has("next-event.rate") ? "next-event.rate" : "first-event.rate",
                    "must equal the other rate: a rate that changes is not supported");
-  const std::int64_t events = options.integer("events.num", 0, kNoEnd).value_or(0);
+  const std::int64_t events = *options.integer("events.num");
   reading.generator.rate = static_cast<std::uint64_t>(rate);
   reading.generator.events = static_cast<std::uint64_t>(events == 0 ? kNoEnd : events);
-  const bool is_paced = options.flag("rate.limited").value_or(false) || !options.flag("max-emit-speed").value_or(true);
+  const bool is_paced = options.enabled("rate.limited") || !options.enabled("max-emit-speed");
   reading.events_per_second = slower_rate(is_paced ? static_cast<double>(rate) / kEventSplits : 0, reading.plan.rows_per_second);
   return reading;
 }
 
 class NexmarkConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& /*table*/) const override {
-    return {{"events.num"},
-            {"first-event.rate"},
-            {"next-event.rate"},
-            {"rate.limited"},
-            {"max-emit-speed"},
-            {"rate.shape"},
-            {"rate.period"},
-            {"person.proportion"},
-            {"auction.proportion"},
-            {"bid.proportion"},
-            {"person.avg-size"},
-            {"auction.avg-size"},
-            {"bid.avg-size"},
-            {"bid.hot-ratio.auctions"},
-            {"bid.hot-ratio.bidders"},
-            {"auction.hot-ratio.sellers"},
-            {"keep-alive"},
-            {"stop-at"}};
-  }
-
   ReadFacts reading(const TableSpec& table) const override {
     event_reading(table, {});
     const auto is_row = [](const TableColumn& column) { return column.type.id == TypeId::Row; };
     if (table.columns.size() != kEventKinds + 1 || table.columns[0].type.id != TypeId::Int ||
         std::ranges::count_if(table.columns, is_row) != kEventKinds)
       throw TableError("the connector 'nexmark' needs the columns event_type INT, person ROW<...>, auction ROW<...> and bid ROW<...>");
-    ReadFacts facts{.bounded = table.options.text("events.num").value_or("0") != "0"};
+    ReadFacts facts{.bounded = table.options.integer("events.num") != 0};
     for (std::uint32_t kind = 0; kind < kEventKinds; ++kind) {
       for (std::uint32_t index = 0; index < table.columns[kind + 1].type.fields.size(); ++index) {
         const std::string_view name = event_part(table, kind, index).name;

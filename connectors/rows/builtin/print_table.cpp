@@ -82,10 +82,9 @@ class PrintWriter final : public RowWriter {
 
 class PrintConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& /*table*/) const override { return {{"print-identifier"}, {"standard-error"}}; }
   WriteFacts writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .by_key = true}; }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
-    const PrintOptions options{table.options.flag("standard-error").value_or(false) ? error_ : output_,
+    const PrintOptions options{table.options.enabled("standard-error") ? error_ : output_,
                                table.options.text("print-identifier").value_or(""), plan.key};
     return sink_node(plan.name, [options] { return std::make_unique<PrintWriter>(options); });
   }
@@ -102,7 +101,6 @@ class DroppingWriter final : public RowWriter {
 
 class BlackholeConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& /*table*/) const override { return {}; }
   WriteFacts writing(const TableSpec& /*table*/) const override { return {.takes = RowChanges::Changes, .takes_any = true}; }
   GraphNode sink(const TableSpec& /*table*/, const WritePlan& plan) const override {
     return sink_node(plan.name, [] { return std::make_unique<DroppingWriter>(); });

@@ -109,7 +109,7 @@ class PythonWriter final : public RowWriter {
 PythonConnector::PythonConnector(std::shared_ptr<PythonHost> functions, std::shared_ptr<PythonHost> program)
     : functions_(std::move(functions)), program_(std::move(program)) {}
 
-OptionRules PythonConnector::options(const TableSpec& /*table*/) const { return {{"code"}}; }
+OptionRules PythonConnector::options(const TableSpec& /*table*/) const { return option_group("python"); }
 ReadFacts PythonConnector::reading(const TableSpec& /*table*/) const { return {.bounded = true}; }
 WriteFacts PythonConnector::writing(const TableSpec& /*table*/) const { return {}; }
 

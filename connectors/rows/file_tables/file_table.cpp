@@ -113,41 +113,13 @@ constexpr std::string_view kHiveNullName = "__HIVE_DEFAULT_PARTITION__";
 
 }  // namespace
 
-OptionRules FileTable::options(const TableSpec& table) {
-  const bool is_older = table.options.has("format.type") && !table.options.has("format");
-  TableOptions options = table.options;
-  if (is_older) options.set("format", options.required("format.type"));
-  OptionRules rules = format_options(options, "format");
-  for (OptionRule& rule : rules) {
-    if (is_older) rule.older = "format" + rule.key.substr(rule.key.find('.'));
-  }
-  for (OptionRule& rule : options_of_all_formats()) rules.push_back(std::move(rule));
-  return rules;
-}
-
-OptionRules FileTable::options_of_all_formats() {
-  using enum OptionRule::Use;
-  return {{.key = "format", .older = "format.type"},
-          {.key = "path", .older = "connector.path"},
-          {"format.derive-schema", Tuning},
-          {"partition.default-name"},
-          {"source.monitor-interval"},
-          {"source.report-statistics", Tuning},
-          {"sink.rolling-policy.file-size"},
-          {"sink.rolling-policy.rollover-interval"},
-          {"sink.rolling-policy.inactivity-interval"},
-          {"sink.rolling-policy.check-interval", Tuning},
-          {"sink.shuffle-by-partition.enable", Tuning},
-          {"sink.compression"}};
-}
-
 FileTable::FileTable(const TableSpec& table) : FileTable(table, make_format(table.options, "format")) {}
 
 FileTable::FileTable(TableSpec table, TableFormatPtr format)
     : table_(std::move(table)),
       format_(std::move(format)),
       stored_(physical_columns(table_, table_.partition_keys)),
-      null_name_(table_.options.text("partition.default-name").value_or("__DEFAULT_PARTITION__")) {
+      null_name_(table_.options.required("partition.default-name")) {
   if (stored_.empty()) throw TableError("a table of files needs a physical column that it is not partitioned by");
   for (const std::uint32_t key : table_.partition_keys) {
     const TableColumn& column = table_.columns[key];
@@ -162,18 +134,13 @@ std::optional<Duration> FileTable::monitor_interval() const {
 }
 
 FileTable::Rolling FileTable::rolling() const {
-  constexpr std::uint64_t kUsualBytes = 128 << 20;  // this and the age are Flink's
-  constexpr Duration kUsualAge = std::chrono::minutes(30);
   const TableOptions policy = table_.options.under("sink.rolling-policy.");
-  return {.bytes = policy.bytes("file-size").value_or(kUsualBytes),
-          .age = std::min(policy.duration("rollover-interval").value_or(kUsualAge),
-                          policy.duration("inactivity-interval").value_or(Duration::max())),
-          .at_checkpoints = table_.options.flag("auto-compaction").value_or(false) || table_.options.text("format") == "csv"};
+  return {.bytes = *policy.bytes("file-size"),
+          .age = std::min(*policy.duration("rollover-interval"), policy.duration("inactivity-interval").value_or(Duration::max())),
+          .at_checkpoints = table_.options.enabled("auto-compaction") || table_.options.text("format") == "csv"};
 }
 
-Compression FileTable::compression() const {
-  return static_cast<Compression>(table_.options.choice("sink.compression", {"none", "gzip", "zstd"}).value_or(0));
-}
+Compression FileTable::compression() const { return static_cast<Compression>(*table_.options.choice("sink.compression")); }
 
 std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {
   std::string folder;

@@ -24,10 +24,6 @@ class FileTable {
     bool at_checkpoints = false;
   };
 
-  /// Those that every store takes: the path, the format, partitions, monitoring, rolling and compression.
-  static OptionRules options(const TableSpec& table);
-  static OptionRules options_of_all_formats();
-
   explicit FileTable(const TableSpec& table);
   /// `format` is null for files that have no lines.
   FileTable(TableSpec table, TableFormatPtr format);

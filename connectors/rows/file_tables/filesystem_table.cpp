@@ -90,11 +90,7 @@ std::string header_line(const FileTable& table) {
 
 class FilesystemConnector final : public TableConnector {
  public:
-  OptionRules options(const TableSpec& table) const override {
-    OptionRules rules = FileTable::options(table);
-    for (OptionRule& rule : local_options()) rules.push_back(std::move(rule));
-    return rules;
-  }
+  OptionRules options(const TableSpec& /*table*/) const override { return option_group("local-files"); }
 
   ReadFacts reading(const TableSpec& table) const override {
     local_path(table.options);
@@ -118,7 +114,7 @@ class FilesystemConnector final : public TableConnector {
     const FileTable table(spec);
     LocalWriting writing = local_writing(table, plan.name);
     writing.parts.suffix = "." + table.format().facts().extension;
-    if (spec.options.flag("csv.header").value_or(false)) writing.parts.header = header_line(table);
+    if (spec.options.enabled("csv.header")) writing.parts.header = header_line(table);
     const FileLines checked(table);
     GraphNode node = sink_node(plan.name, [table, writing] { return std::make_unique<TableFileWriter>(table, writing); });
     node.writes = {WrittenFiles::Kind::Parts, writing.parts.directory / writing.parts.prefix};

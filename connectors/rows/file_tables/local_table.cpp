@@ -20,14 +20,6 @@ std::string eight_hex_digits(std::uint64_t number) {
 
 }  // namespace
 
-OptionRules local_options() {
-  using enum OptionRule::Use;
-  OptionRules rules = SuccessFiles::options();
-  rules.insert(rules.end(),
-               {{"source.path.regex-pattern"}, {"auto-compaction"}, {"compaction.file-size", Tuning}, {"compaction.parallelism", Tuning}});
-  return rules;
-}
-
 std::string local_path(const TableOptions& options) {
   std::string path = options.required("path");
   if (path.starts_with("file:")) path.erase(0, path.starts_with("file://") ? 7 : 5);

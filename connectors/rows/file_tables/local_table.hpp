@@ -13,8 +13,6 @@
 
 namespace weir::rows {
 
-/// Beyond those of a FileTable.
-OptionRules local_options();
 /// These two throw TableError.
 std::string local_path(const TableOptions& options);
 std::optional<Regex> path_pattern(const TableOptions& options);

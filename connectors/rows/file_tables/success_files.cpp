@@ -9,35 +9,22 @@
 
 namespace weir::rows {
 
-OptionRules SuccessFiles::options() {
-  return {{"sink.partition-commit.trigger"},
-          {"sink.partition-commit.delay"},
-          {"sink.partition-commit.watermark-time-zone"},
-          {"sink.partition-commit.policy.kind"},
-          {"sink.partition-commit.success-file.name"},
-          {"sink.partition-commit.policy.class*", OptionRule::Use::Refused},
-          {"partition.time-extractor.kind"},
-          {"partition.time-extractor.timestamp-pattern"},
-          {"partition.time-extractor.timestamp-formatter"},
-          {"partition.time-extractor.class", OptionRule::Use::Refused}};
-}
-
 std::optional<SuccessFiles> SuccessFiles::of(const FileTable& table) {
-  const bool is_wanted = table.spec().options.choice("sink.partition-commit.policy.kind", {"success-file"}).has_value();
+  const bool is_wanted = table.spec().options.is("sink.partition-commit.policy.kind", "success-file");
   return is_wanted && !table.spec().partition_keys.empty() ? std::optional(SuccessFiles(table)) : std::nullopt;
 }
 
 SuccessFiles::SuccessFiles(const FileTable& table) : table_(table) {
   const TableOptions commit = table.spec().options.under("sink.partition-commit.");
   const TableOptions extractor = table.spec().options.under("partition.time-extractor.");
-  name_ = commit.text("success-file.name").value_or("_SUCCESS");
+  name_ = commit.required("success-file.name");
   if (name_.empty() || name_.find('/') != std::string::npos) commit.refuse("success-file.name", "must be the name of a file");
-  delay_ = commit.duration("delay").value_or(Duration(0));
-  goes_by_watermark_ = commit.choice("trigger", {"process-time", "partition-time"}) == 1U;
-  const auto zone = TimeZone::named(commit.text("watermark-time-zone").value_or("UTC"));
+  delay_ = *commit.duration("delay");
+  goes_by_watermark_ = commit.is("trigger", "partition-time");
+  const auto zone = TimeZone::named(commit.required("watermark-time-zone"));
   if (!zone) commit.refuse("watermark-time-zone", "must be a time zone such as 'Europe/Berlin' or 'GMT+08:00'");
   zone_ = *zone;
-  extractor.choice("kind", {"default"});
+  extractor.choice("kind");
   pattern_ = extractor.text("timestamp-pattern").value_or("$" + table.spec().columns[table.spec().partition_keys.front()].name);
   try {
     if (const auto formatter = extractor.text("timestamp-formatter")) formatter_.emplace(*formatter, DatePattern::Dialect::Formatter);

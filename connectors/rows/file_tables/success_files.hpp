@@ -25,7 +25,6 @@ WEIR_LAZY_RECORD(BegunPartition, folder, due_ms, checkpoint);
 
 class SuccessFiles {
  public:
-  static OptionRules options();
   /// Empty unless the table asks for such files.
   static std::optional<SuccessFiles> of(const FileTable& table);
 

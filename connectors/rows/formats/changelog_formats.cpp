@@ -38,8 +38,7 @@ class ChangelogEncoder final : public RowEncoder {
 class ChangelogFormat final : public TableFormat {
  public:
   ChangelogFormat(const TableOptions& options, const ChangelogEnvelope& envelope, std::vector<EnvelopeMetadata> metadata)
-      : options_(options),
-        changelog_{&envelope, std::move(metadata), json_rules_of(options), options.flag("schema-include").value_or(false)} {
+      : options_(options), changelog_{&envelope, std::move(metadata), json_rules_of(options), options.enabled("schema-include")} {
     changelog_.rules.as_tree = true;
     for (const std::string member : {"database", "table"}) {
       const auto pattern = options.text(member + ".include");
@@ -72,19 +71,6 @@ DataType string_metadata() { return DataType::of(TypeId::VarChar); }
 DataType time_metadata() { return DataType::of(TypeId::TimestampLtz, kMillisPrecision); }
 
 }  // namespace
-
-OptionRules debezium_format_options() {
-  OptionRules rules = shared_json_options();
-  rules.push_back({"schema-include"});
-  return rules;
-}
-
-OptionRules mysql_changelog_options() {
-  OptionRules rules = shared_json_options();
-  rules.push_back({"database.include"});
-  rules.push_back({"table.include"});
-  return rules;
-}
 
 TableFormatPtr debezium_format(const TableOptions& options) {
   using enum EnvelopeMetadata::Form;

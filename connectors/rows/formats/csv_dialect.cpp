@@ -20,7 +20,7 @@ std::optional<char> character_of(const TableOptions& options, std::string_view k
 
 /// It may be written with one of Java's escapes.
 char delimiter_of(const TableOptions& options) {
-  const std::string text = options.text("field-delimiter").value_or(",");
+  const std::string text = options.required("field-delimiter");
   if (text.size() == 2 && text[0] == '\\') {
     const std::size_t letter = std::string_view("tbf").find(text[1]);
     if (letter != std::string_view::npos) return std::string_view("\t\b\f")[letter];
@@ -32,32 +32,32 @@ char delimiter_of(const TableOptions& options) {
     const auto [end, error] = std::from_chars(&text[is_hex ? 2 : 1], text.data() + text.size(), code, is_hex ? 16 : 8);
     if (error == std::errc() && end == text.data() + text.size() && code < 0x80 && code != '\n') return static_cast<char>(code);
   }
-  return character_of(options, "field-delimiter").value_or(',');
+  return *character_of(options, "field-delimiter");
 }
 
 CsvDialect csv_dialect_of(const TableOptions& options) {
   CsvDialect dialect;
   dialect.delimiter = delimiter_of(options);
-  dialect.quote = character_of(options, "quote-character").value_or('"');
-  if (options.flag("disable-quote-character").value_or(false)) {
+  dialect.quote = character_of(options, "quote-character");
+  if (options.enabled("disable-quote-character")) {
     if (options.has("quote-character")) options.refuse("quote-character", "cannot be set where quotes are disabled");
     dialect.quote.reset();
   }
   dialect.escape = character_of(options, "escape-character");
-  dialect.between_elements = options.text("array-element-delimiter").value_or(";");
+  dialect.between_elements = options.required("array-element-delimiter");
   if (dialect.between_elements.empty()) options.refuse("array-element-delimiter", "must not be empty");
   dialect.null_literal = options.text("null-literal");
-  dialect.times = static_cast<TimeStandard>(options.choice("timestamp-format.standard", {"SQL", "ISO-8601", "ANY"}).value_or(0));
-  if (options.flag("exact-values").value_or(false)) dialect.values = FieldValues::Exact;
-  dialect.has_header = options.flag("header").value_or(false);
-  dialect.has_comments = options.flag("allow-comments").value_or(false);
-  dialect.ignores_errors = options.flag("ignore-parse-errors").value_or(false);
-  dialect.trims = options.flag("trim-spaces").value_or(false);
-  dialect.ignores_surplus = options.flag("ignore-trailing-unmappable").value_or(false);
-  dialect.allows_last_delimiter = options.flag("allow-trailing-comma").value_or(true);
-  dialect.needs_all_fields = options.flag("fail-on-missing-columns").value_or(false);
-  dialect.empty_is_null = options.flag("empty-string-as-null").value_or(false);
-  dialect.decimals = options.flag("write-bigdecimal-in-scientific-notation").value_or(true) ? DecimalStyle::Shortest : DecimalStyle::Plain;
+  dialect.times = static_cast<TimeStandard>(*options.choice("timestamp-format.standard"));
+  if (options.enabled("exact-values")) dialect.values = FieldValues::Exact;
+  dialect.has_header = options.enabled("header");
+  dialect.has_comments = options.enabled("allow-comments");
+  dialect.ignores_errors = options.enabled("ignore-parse-errors");
+  dialect.trims = options.enabled("trim-spaces");
+  dialect.ignores_surplus = options.enabled("ignore-trailing-unmappable");
+  dialect.allows_last_delimiter = options.enabled("allow-trailing-comma");
+  dialect.needs_all_fields = options.enabled("fail-on-missing-columns");
+  dialect.empty_is_null = options.enabled("empty-string-as-null");
+  dialect.decimals = options.enabled("write-bigdecimal-in-scientific-notation") ? DecimalStyle::Shortest : DecimalStyle::Plain;
   return dialect;
 }
 
@@ -105,26 +105,6 @@ std::string csv_advice(const Row& row, const Fields& fields, const CsvDialect& d
   const auto first = CsvFields(row.text, dialect.delimiter, scratch).next();
   const auto is_named = [&](const Field& field) { return likeness(first->text, field.name) >= Likeness::Alike; };
   return first && std::ranges::any_of(fields, is_named) ? "; if the first line names the columns, set 'csv.header' = 'true'" : "";
-}
-
-OptionRules csv_format_options() {
-  return {{"field-delimiter"},
-          {"disable-quote-character"},
-          {"quote-character"},
-          {"allow-comments"},
-          {"ignore-parse-errors"},
-          {"array-element-delimiter"},
-          {"escape-character"},
-          {"null-literal"},
-          {"write-bigdecimal-in-scientific-notation"},
-          {"trim-spaces"},
-          {"ignore-trailing-unmappable"},
-          {"allow-trailing-comma"},
-          {"fail-on-missing-columns"},
-          {"empty-string-as-null"},
-          {"timestamp-format.standard"},
-          {"exact-values"},
-          {"header"}};
 }
 
 TableFormatPtr csv_format(const TableOptions& options) { return std::make_shared<CsvTableFormat>(csv_dialect_of(options)); }

@@ -23,10 +23,9 @@ struct JsonRules {
   bool omits_nulls = false;
   DecimalStyle decimals = DecimalStyle::Shortest;
   NullKeys null_keys = NullKeys::Fail;
-  std::string null_key = "null";
+  std::string null_key;
 };
 
-OptionRules shared_json_options();
 JsonRules json_rules_of(const TableOptions& options);
 
 /// Throws TableError for a MAP whose keys are no texts.

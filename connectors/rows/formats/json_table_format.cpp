@@ -63,13 +63,6 @@ class JsonTableFormat final : public TableFormat {
 
 }  // namespace
 
-OptionRules json_format_options() {
-  OptionRules rules = shared_json_options();
-  rules.push_back({"fail-on-missing-field"});
-  rules.push_back({"decode.json-parser.enabled"});
-  return rules;
-}
-
 TableFormatPtr json_format(const TableOptions& options) { return std::make_shared<JsonTableFormat>(json_rules_of(options)); }
 
 }  // namespace weir::rows

@@ -148,11 +148,9 @@ class RawFormat final : public TableFormat {
 
 }  // namespace
 
-OptionRules raw_format_options() { return {{"endianness"}, {"charset"}}; }
-
 TableFormatPtr raw_format(const TableOptions& options) {
-  const bool is_little = options.choice("endianness", {"big-endian", "little-endian"}) == 1U;
-  const bool is_latin = options.choice("charset", {"UTF-8", "UTF8", "ISO-8859-1", "latin1"}) >= 2U;
+  const bool is_little = options.is("endianness", "little-endian");
+  const bool is_latin = options.is("charset", "ISO-8859-1") || options.is("charset", "latin1");
   return std::make_shared<RawFormat>(RawRules{is_little ? std::endian::little : std::endian::big, is_latin});
 }
 

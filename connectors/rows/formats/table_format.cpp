@@ -11,16 +11,15 @@ namespace {
 
 struct NamedFormat {
   std::string_view name;
-  OptionRules (*options)();
   TableFormatPtr (*make)(const TableOptions&);
 };
 
-constexpr std::array<NamedFormat, 6> kFormats{{{"json", json_format_options, json_format},
-                                               {"csv", csv_format_options, csv_format},
-                                               {"raw", raw_format_options, raw_format},
-                                               {"debezium-json", debezium_format_options, debezium_format},
-                                               {"canal-json", mysql_changelog_options, canal_format},
-                                               {"maxwell-json", mysql_changelog_options, maxwell_format}}};
+constexpr std::array<NamedFormat, 6> kFormats{{{"json", json_format},
+                                               {"csv", csv_format},
+                                               {"raw", raw_format},
+                                               {"debezium-json", debezium_format},
+                                               {"canal-json", canal_format},
+                                               {"maxwell-json", maxwell_format}}};
 
 const NamedFormat& format_named_by(const TableOptions& options, const std::string& key) {
   const std::string name = options.required(key);
@@ -55,14 +54,6 @@ MakeDecoder TableFormat::decoders(const FormatReading& reading, OperatorContext&
 
 bool is_builtin_format(std::string_view name) { return std::ranges::find(kFormats, name, &NamedFormat::name) != kFormats.end(); }
 
-OptionRules format_options(const TableOptions& options, const std::string& key) {
-  if (!options.has(key)) return {};
-  const NamedFormat& format = format_named_by(options, key);
-  OptionRules rules = format.options();
-  for (OptionRule& rule : rules) rule.key.insert(0, prefix_of(key, format));
-  return rules;
-}
-
 TableFormatPtr make_format(const TableOptions& options, const std::string& key) {
   const NamedFormat& format = format_named_by(options, key);
   return format.make(options.under(prefix_of(key, format)));
@@ -70,7 +61,7 @@ TableFormatPtr make_format(const TableOptions& options, const std::string& key) 
 
 TableFormatPtr make_builtin_message_format(const TableOptions& options, const std::string& key) {
   const std::string csv = key.substr(0, key.rfind("format")) + "csv.";
-  if (options.flag(csv + "header").value_or(false)) options.refuse(csv + "header", "is not supported for messages");
+  if (options.enabled(csv + "header")) options.refuse(csv + "header", "is not supported for messages");
   // In Flink this option is true by default only for files.
   const std::string scientific = csv + "write-bigdecimal-in-scientific-notation";
   TableOptions with_defaults = options;

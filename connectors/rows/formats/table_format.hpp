@@ -116,8 +116,7 @@ using TableFormatPtr = std::shared_ptr<const TableFormat>;  // owned by the fact
 
 /// Whether the functions below know a format of this name.
 bool is_builtin_format(std::string_view name);
-/// The rules for the format that the option `key` names: "format", "key.format" or "value.format". None if it is not given.
-OptionRules format_options(const TableOptions& options, const std::string& key);
+/// The format that the option `key` names: "format", "key.format" or "value.format".
 TableFormatPtr make_format(const TableOptions& options, const std::string& key);
 /// The same, with the defaults and limits that the format has in messages.
 TableFormatPtr make_builtin_message_format(const TableOptions& options, const std::string& key);

@@ -56,7 +56,7 @@ class StagedRowWriter final : public RowWriter {
 }  // namespace
 
 GraphNode staged_sink_node(std::string name, const TableOptions& options, std::function<std::unique_ptr<RowStager>()> make) {
-  const BadRows errors = options.choice(kSinkErrors, {"fail", "skip"}) == 1U ? BadRows::Skip : BadRows::Fail;
+  const BadRows errors = options.is("sink.errors", "skip") ? BadRows::Skip : BadRows::Fail;
   GraphNode node =
       sink_node(std::move(name), [errors, make = std::move(make)] { return std::make_unique<StagedRowWriter>(make(), errors); });
   node.starts_task = true;

@@ -22,10 +22,7 @@ class RowStager {
   virtual void append(std::string& staged, std::size_t row) = 0;
 };
 
-/// The option for the rows that a server refuses: 'fail' or 'skip'. Each connector with such a sink has a rule for it.
-inline constexpr const char* kSinkErrors = "sink.errors";
-
-/// `make` is called once for each task, when it starts.
+/// The table must have the options of the group server-sink. `make` is called once for each task, when it starts.
 GraphNode staged_sink_node(std::string name, const TableOptions& options, std::function<std::unique_ptr<RowStager>()> make);
 
 }  // namespace weir::rows

@@ -1,7 +1,6 @@
 #include <weir/tables/table_modules.hpp>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
 #include <dlfcn.h>
@@ -9,37 +8,38 @@
 namespace weir::rows {
 namespace {
 
-struct TableModule {
-  std::string_view connector;  // or the scheme of a filesystem's path
-  std::string_view name;
-  std::string_view libraries;  // Debian's packages
-};
+/// The folder that implements 'filesystem' for the URL scheme of a path, or null.
+const ConnectorFolder* folder_of_scheme(const std::string& scheme) {
+  const auto folders = connector_folders();
+  const auto found = std::ranges::find_if(
+      folders, [&](const ConnectorFolder& folder) { return folder.schemes.find(" " + scheme + " ") != std::string_view::npos; });
+  return scheme.empty() || found == folders.end() ? nullptr : &*found;
+}
 
-constexpr TableModule kParquetModule{"filesystem", "parquet", "libcurl4 and libtinyxml2-9, libarrow and libparquet beside it"};
-
-constexpr std::array kTableModules{
-    TableModule{"kafka", "kafka", "librdkafka1 and libcurl4"},
-    TableModule{"upsert-kafka", "kafka", "librdkafka1 and libcurl4"},
-    TableModule{"jdbc", "postgres", "libpq5"},
-    TableModule{"postgres-cdc", "postgres", "libpq5"},
-    TableModule{"redis", "queues", "libhiredis0.14, librabbitmq4 and libcurl4"},
-    TableModule{"mqtt", "queues", "libhiredis0.14, librabbitmq4 and libcurl4"},
-    TableModule{"rabbitmq", "queues", "libhiredis0.14, librabbitmq4 and libcurl4"},
-    TableModule{"delta", "parquet", kParquetModule.libraries},
-    TableModule{"iceberg", "parquet", kParquetModule.libraries},
-    TableModule{"s3://", "objects", "libcurl4 and libtinyxml2-9"},
-    TableModule{"s3a://", "objects", "libcurl4 and libtinyxml2-9"},
-    TableModule{"s3p://", "objects", "libcurl4 and libtinyxml2-9"},
-    TableModule{"hdfs://", "objects", "libcurl4 and libtinyxml2-9"},
-    TableModule{"webhdfs://", "objects", "libcurl4 and libtinyxml2-9"},
-};
-
-std::filesystem::path module_file(std::string_view name) {
-  std::error_code ignored;
-  return std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir" / (std::string(name) + ".so");
+TableConnectorPtr connector_in(const ConnectorFolder& folder, const std::string& name, const std::string& option, const std::string& what) {
+  TableConnectorPtr connector;
+  reinterpret_cast<ConnectorEntry*>(module_function(folder, "connector", option, what))(name, connector);
+  return connector;
 }
 
 }  // namespace
+
+void* module_function(const ConnectorFolder& folder, std::string_view suffix, const std::string& option, const std::string& what) {
+  const std::string module(folder.module);
+  std::error_code ignored;
+  const auto file = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path() / "lib/weir" / (module + ".so");
+  if (!std::filesystem::exists(file, ignored)) {
+    throw TableError({.option = option},
+                     what + " is not installed; install the package weir-sql-" + module + ", which has " + file.string());
+  }
+  void* const code = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+  void* const function = code == nullptr ? nullptr : dlsym(code, ("weir_" + std::string(folder.name) + "_").append(suffix).c_str());
+  if (function == nullptr) {
+    throw TableError({.option = option}, what + " cannot be loaded; it needs Debian's " + std::string(folder.packages) +
+                                             ", and the same release of weir: " + dlerror());
+  }
+  return function;
+}
 
 bool is_elsewhere(const TableOptions& options) {
   const std::string path = options.text("path").value_or("");
@@ -49,29 +49,20 @@ bool is_elsewhere(const TableOptions& options) {
 bool is_parquet(const TableOptions& options) { return options.text(options.has("format") ? "format" : "format.type") == "parquet"; }
 
 TableConnectorPtr load_connector(const TableSpec& table) {
-  const std::string key = table.options.has("connector") ? "connector" : "connector.type";
-  const std::string name = table.options.required(key);
-  const std::string path = table.options.text("path").value_or("");
-  const std::string wanted = name == "filesystem" ? path.substr(0, path.find("://") + 3) : name;
-  const auto listed = std::ranges::find(kTableModules, wanted, &TableModule::connector);
-  const bool by_format = name == "filesystem" && is_parquet(table.options);
-  if (listed == kTableModules.end() && (!by_format || is_elsewhere(table.options))) return nullptr;
-  const TableModule* const module = by_format ? &kParquetModule : &*listed;
-
-  const std::filesystem::path file = module_file(module->name);
-  const auto lacks = [&](const std::string& what) {
-    if (by_format) return TableError({.option = "format"}, "the format 'parquet' " + what);
-    return TableError({.option = key}, "the connector '" + wanted + "' " + what);
-  };
-  if (std::error_code ignored; !std::filesystem::exists(file, ignored))
-    throw lacks("is not installed; install the package weir-sql-" + std::string(module->name) + ", which has " + file.string());
-  void* const code = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
-  void* const entry = code == nullptr ? nullptr : dlsym(code, "weir_table_connector");
-  if (entry == nullptr)
-    throw lacks("cannot be loaded; it needs Debian's " + std::string(module->libraries) + ", and the same release of weir: " + dlerror());
-  TableConnectorPtr connector;
-  reinterpret_cast<decltype(&weir_table_connector)>(entry)(name, connector);
-  return connector;
+  const TableOptions& options = table.options;
+  const std::string key = options.has("connector") ? "connector" : "connector.type";
+  const std::string name = options.required(key);
+  if (name != "filesystem") {
+    const OptionTable* const declared = find_option_table(OptionTable::Kind::Connector, name);
+    if (declared == nullptr || declared->folder->module.empty()) return nullptr;
+    return connector_in(*declared->folder, name, key, "the connector '" + name + "'");
+  }
+  const std::string path = options.text("path").value_or("");
+  const std::string scheme = is_elsewhere(options) ? path.substr(0, path.find("://")) : "";
+  const ConnectorFolder* const store = folder_of_scheme(scheme);
+  if (is_parquet(options) && (store != nullptr || !is_elsewhere(options)))
+    return connector_in(*find_option_table(OptionTable::Kind::Format, "parquet")->folder, name, "format", "the format 'parquet'");
+  return store == nullptr ? nullptr : connector_in(*store, name, key, "the connector '" + scheme + "://'");
 }
 
 }  // namespace weir::rows

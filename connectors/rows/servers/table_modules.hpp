@@ -4,17 +4,22 @@
 
 #include <weir/tables/table_connector.hpp>
 
-/// The one function of a module. `name` is the value of 'connector'.
-extern "C" void weir_table_connector(const std::string& name, weir::rows::TableConnectorPtr& connector);
-
 namespace weir::rows {
+
+/// The sources in connectors/NAME/sql define `extern "C" void weir_NAME_connector(...)` with this signature. `name` is the value of
+/// 'connector', one of those that the folder's options.txt declares.
+using ConnectorEntry = void(const std::string& name, TableConnectorPtr& connector);
+
+/// Loads the folder's module and returns the address of its function weir_FOLDER_SUFFIX. If the module or one of its libraries is missing,
+/// throws a TableError about `option` that begins with `what` and names the package to install.
+void* module_function(const ConnectorFolder& folder, std::string_view suffix, const std::string& option, const std::string& what);
 
 /// Whether 'path' is the URL of another store than this machine's files.
 bool is_elsewhere(const TableOptions& options);
 /// Whether a table of files is in Parquet, which has a module of its own.
 bool is_parquet(const TableOptions& options);
 
-/// For TableConnectors::load. Throws TableError, with the package to install, when the module or a library of it is missing.
+/// For TableConnectors::load. Throws TableError as module_function() does.
 TableConnectorPtr load_connector(const TableSpec& table);
 
 }  // namespace weir::rows

@@ -9,27 +9,6 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::int64_t kMostTasks = 32'768;  // as many as Flink allows
-
-OptionRules rules_of_all_tables() {
-  using enum OptionRule::Use;
-  return {{.key = "connector", .older = "connector.type"},
-          {"changes"},
-          {"scan.parallelism"},
-          {"sink.parallelism"},
-          {"scan.watermark.idle-timeout"},
-          {"scan.watermark.lateness"},
-          {"scan.watermark.max-future"},
-          {"scan.watermark.alignment.max-drift"},
-          {"scan.watermark.alignment.group"},
-          {"scan.watermark.alignment.update-interval", Tuning},
-          {"scan.watermark.emit.strategy", Tuning},
-          {"connector.property-version", Tuning},
-          {"format.property-version", Tuning},
-          {"property-version", Tuning},
-          {"update-mode", Tuning}};
-}
-
 TableConnectorPtr find_connector(const TableSpec& table, const std::string& key, const TableConnectors& connectors) {
   const std::string name = table.options.required(key);
   const std::string path = table.options.text("path").value_or("");
@@ -39,12 +18,9 @@ TableConnectorPtr find_connector(const TableSpec& table, const std::string& key,
   if (listed != connectors.by_name.end() && !needs_module) return listed->second;
   if (TableConnectorPtr loaded = connectors.load ? connectors.load(table) : nullptr) return loaded;
   if (is_remote) table.options.refuse("path", "names a store that is not supported: " + path.substr(0, path.find("://") + 3));
-  std::vector<std::string> names;
-  names.reserve(connectors.by_name.size());
-  for (const auto& [known, connector] : connectors.by_name) names.push_back(known);
-  const auto nearest = nearest_word(name, names);
-  throw TableError({.option = key},
-                   "the connector '" + name + "' is not supported" + (nearest ? "; did you mean '" + *nearest + "'?" : ""));
+  const auto nearest = nearest_word(name, option_table_names(OptionTable::Kind::Connector));
+  throw TableError({.option = key}, "the connector '" + name + "' is not supported" +
+                                        (nearest && nearest != name ? "; did you mean '" + *nearest + "'?" : ""));
 }
 
 void require_metadata(const TableColumn& column, const std::vector<MetadataKey>& keys, const std::string& connector,
@@ -58,7 +34,7 @@ void require_metadata(const TableColumn& column, const std::vector<MetadataKey>&
 }
 
 std::optional<std::uint32_t> tasks_of(const TableOptions& options, std::string_view key) {
-  const auto tasks = options.integer(key, 1, kMostTasks);
+  const auto tasks = options.integer(key);
   return tasks ? std::optional(static_cast<std::uint32_t>(*tasks)) : std::nullopt;
 }
 
@@ -97,9 +73,12 @@ ConnectedTable::ConnectedTable(TableSpec table, const TableConnectors& connector
   const std::string key = table_.options.has("connector.type") && !table_.options.has("connector") ? "connector.type" : "connector";
   name_ = table_.options.required(key);
   connector_ = find_connector(table_, key, connectors);
-  OptionRules rules = connector_->options(table_);
-  for (OptionRule& rule : rules_of_all_tables()) rules.push_back(std::move(rule));
-  notices_ = table_.options.apply(rules, name_);
+  OptionRules own = connector_->options(table_);
+  if (const OptionTable* const declared = find_option_table(OptionTable::Kind::Connector, name_))
+    own.insert(own.begin(), declared->rules.begin(), declared->rules.end());
+  OptionRules rules = selected_format_rules(own, table_.options);
+  for (const OptionRules& more : {std::move(own), option_group("common")}) rules.insert(rules.end(), more.begin(), more.end());
+  notices_ = table_.options.apply(std::move(rules), name_);
 }
 
 ReadFacts ConnectedTable::reading() const {
@@ -110,7 +89,7 @@ ReadFacts ConnectedTable::reading() const {
   if (const auto idle = table_.options.duration("scan.watermark.idle-timeout"); idle && *idle > Duration(0)) facts.idle_timeout = idle;
   facts.max_drift = table_.options.duration("scan.watermark.alignment.max-drift");
   facts.max_future = table_.options.duration("scan.watermark.max-future");
-  if (const auto rule = table_.options.choice("scan.watermark.lateness", {"per-split", "combined"})) facts.late_per_split = *rule == 0;
+  if (table_.options.has("scan.watermark.lateness")) facts.late_per_split = table_.options.is("scan.watermark.lateness", "per-split");
   return facts;
 }
 
@@ -129,7 +108,7 @@ WriteFacts ConnectedTable::writing() const {
   for (const TableColumn& column : table_.columns) {
     if (column.metadata && !column.is_virtual) require_metadata(column, facts.metadata, name_, "write");
   }
-  facts.only_final = table_.options.choice("changes", {"all", "final"}) == 1U;
+  facts.only_final = table_.options.is("changes", "final");
   if (!rows_to_.empty() && facts.takes != RowChanges::Appends) {  // files of changes can be folded without knowing a key
     facts.by_key = facts.by_key || facts.takes == RowChanges::Upserts;
     facts.takes = RowChanges::Changes;
@@ -147,9 +126,10 @@ GraphNode ConnectedTable::sink(const WritePlan& plan) const {
     }
     std::string folder = table_.name;
     std::ranges::replace(folder, '/', '_');
+    files.options.set("connector", "filesystem");
     files.options.set("path", rows_to_ + "/" + folder);
     files.options.set("format", plan.changes == RowChanges::Appends ? "json" : "debezium-json");
-    return builtin_connectors().by_name.at("filesystem")->sink(files, plan);
+    return ConnectedTable(std::move(files), builtin_connectors()).sink(plan);
   }
   GraphNode node = connector_->sink(table_, plan);
   if (!node.parallelism) node.parallelism = tasks_of(table_.options, "sink.parallelism");

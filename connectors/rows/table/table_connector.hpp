@@ -20,7 +20,7 @@
 #include <weir/rows/datum.hpp>
 #include <weir/rows/row_batch.hpp>
 #include <weir/rows/time_zone.hpp>
-#include <weir/tables/table_options.hpp>
+#include <weir/tables/option_tables.hpp>
 
 namespace weir::rows {
 
@@ -131,8 +131,9 @@ using LookupFactory = std::function<std::unique_ptr<TableLookup>()>;
 class TableConnector {
  public:
   virtual ~TableConnector() = default;
-  /// With those of its formats; without those that all tables have. The other functions get tables that keep these rules.
-  virtual OptionRules options(const TableSpec& table) const = 0;
+  /// The rules that depend on the table, in addition to the connector's options table (option_tables.hpp) and those of its formats.
+  /// The other functions get tables whose options have all these rules and their defaults.
+  virtual OptionRules options(const TableSpec& /*table*/) const { return {}; }
   virtual ReadFacts reading(const TableSpec& table) const;
   virtual GraphNode source(const TableSpec& table, const ReadPlan& plan) const;
   virtual LookupFactory lookup(const TableSpec& table, const LookupPlan& plan) const;

@@ -7,6 +7,7 @@
 #include <limits>
 #include <utility>
 
+#include <weir/base/check.hpp>
 #include <weir/base/nearest_word.hpp>
 #include <weir/connectors/ascii.hpp>
 #include <weir/connectors/value_texts.hpp>
@@ -23,19 +24,11 @@ std::string in_small_letters(std::string_view text) {
   return small;
 }
 
-/// The key of the secret whose place an option names; otherwise the option's own.
-std::string_view without_place(std::string_view key) {
-  for (const std::string_view place : {kFromEnvironment, kFromFile}) {
-    if (key.ends_with(place)) return key.substr(0, key.size() - place.size());
-  }
-  return key;
-}
-
 /// An exact key comes before those with a star.
 const OptionRule* rule_for(std::string_view key, const OptionRules& rules) {
   for (const OptionRule& rule : rules) {
-    if (key == rule.key || (!rule.older.empty() && key == rule.older)) return &rule;
-    if (rule.use == OptionRule::Use::Secret && without_place(key) == rule.key) return &rule;
+    if (key == rule.key || (!rule.older_key.empty() && key == rule.older_key)) return &rule;
+    if ((rule.type == OptionType::Secret || rule.type == OptionType::Identity) && secret_key_of(key) == rule.key) return &rule;
   }
   for (const OptionRule& rule : rules) {
     if (rule.key.ends_with('*') && key.starts_with(std::string_view(rule.key).substr(0, rule.key.size() - 1))) return &rule;
@@ -126,62 +119,81 @@ std::optional<std::int64_t> iso_milliseconds(std::string_view written) {
 
 }  // namespace
 
-bool is_secret_option(std::string_view key, std::string_view value) {
-  if (without_place(key) != key) return false;
-  const std::string name = in_small_letters(key);
-  if (name.starts_with("fields.")) return false;  // the rest has a column's name
-  for (const std::string_view word :
-       {"passw", "pasw", "pwd", "secret", "token", "jaas", "user-info", "user.info", "credential", "keystore.key"}) {
-    if (name.find(word) != std::string::npos) return true;
+std::string_view secret_key_of(std::string_view key) {
+  for (const std::string_view suffix : {kFromEnvironment, kFromFile}) {
+    if (key.ends_with(suffix)) return key.substr(0, key.size() - suffix.size());
   }
-  const std::string text = in_small_letters(value);
-  const std::size_t scheme = text.find("://");
-  if (scheme == std::string::npos) return false;
-  const std::size_t at = text.find('@', scheme);
-  return text.find("password=") != std::string::npos || (at != std::string::npos && text.find(':', scheme + 1) < at);
+  return key;
 }
 
-std::vector<OptionNotice> TableOptions::apply(const OptionRules& rules, std::string_view connector) {
+std::vector<OptionNotice> TableOptions::apply(OptionRules rules, std::string_view connector) {
   std::vector<OptionNotice> notices;
   for (const auto& [key, value] : Values(values_)) {
     const OptionRule* rule = rule_for(key, rules);
     if (rule == nullptr)
       throw TableError({.option = key},
                        "the connector '" + std::string(connector) + "' has no option '" + key + "'" + advice_on_key(key, rules));
-    if (rule->use == OptionRule::Use::Refused) refuse(key, "is not supported");
-    if (rule->use == OptionRule::Use::Tuning) notices.push_back({key, "option '" + key + "' only tunes Flink, and is ignored"});
-    if (key != rule->older) continue;
+    if (rule->type == OptionType::Unsupported) refuse(key, "is not supported");
+    if (rule->type == OptionType::Ignored) notices.push_back({key, "option '" + key + "' only tunes Flink, and is ignored"});
+    if (key != rule->older_key) continue;
     if (has(rule->key)) refuse(key, "is an older name of '" + rule->key + "'; give one of them");
     values_[rule->key] = value;
     values_.erase(key);
     older_keys_[rule->key] = key;
   }
+  for (const OptionRule& rule : rules) {
+    if (rule.required && secret(rule.key).empty()) required(rule.key);
+  }
+  rules_ = std::make_shared<const OptionRules>(std::move(rules));
   return notices;
 }
 
 TableOptions TableOptions::under(std::string_view prefix) const {
-  TableOptions inner;
-  inner.prefix_ = prefix_ + std::string(prefix);
-  inner.older_keys_ = older_keys_;
+  TableOptions inner = defaults();
+  inner.prefix_ += prefix;
   for (const auto& [key, value] : values_) {
     if (key.starts_with(prefix)) inner.set(key.substr(prefix.size()), value);
   }
   return inner;
 }
 
+TableOptions TableOptions::defaults() const {
+  TableOptions bare = *this;
+  bare.values_.clear();
+  return bare;
+}
+
+const OptionRule* TableOptions::rule(std::string_view key) const {
+  if (!rules_) return nullptr;
+  const auto found = std::ranges::find(*rules_, prefix_ + std::string(key), &OptionRule::key);
+  return found == rules_->end() ? nullptr : &*found;
+}
+
+const OptionRule& TableOptions::declared(std::string_view key) const {
+  const OptionRule* const found = rule(key);
+  WEIR_CHECK(found != nullptr, "an option that is read has no rule", prefix_, key);
+  return *found;
+}
+
 std::optional<std::string> TableOptions::text(std::string_view key) const {
-  const auto found = values_.find(key);
-  return found == values_.end() ? std::nullopt : std::optional(found->second);
+  if (const auto found = values_.find(key); found != values_.end()) return found->second;
+  const OptionRule* const found = rule(key);
+  return found == nullptr ? std::nullopt : found->default_value;
 }
 
 std::string TableOptions::required(std::string_view key) const {
-  if (!has(key)) throw TableError("option '" + prefix_ + std::string(key) + "' is missing");
-  return *text(key);
+  auto value = text(key);
+  if (!value) throw TableError("option '" + prefix_ + std::string(key) + "' is missing");
+  return *std::move(value);
 }
 
 std::optional<bool> TableOptions::flag(std::string_view key) const {
   const auto chosen = choice(key, {"true", "false"});
   return chosen ? std::optional(*chosen == 0) : std::nullopt;
+}
+
+std::optional<std::int64_t> TableOptions::integer(std::string_view key) const {
+  return integer(key, declared(key).least, declared(key).most);
 }
 
 std::optional<std::int64_t> TableOptions::integer(std::string_view key, std::int64_t least, std::int64_t most) const {
@@ -220,6 +232,15 @@ std::optional<std::uint64_t> TableOptions::bytes(std::string_view key) const {
   if (!size) refuse(key, "must be a size such as '128 MB', not " + quoted_excerpt(*value));
   return static_cast<std::uint64_t>(*size);
 }
+
+bool TableOptions::is(std::string_view key, std::string_view value) const {
+  const std::vector<std::string>& values = declared(key).values;
+  WEIR_CHECK(std::ranges::count(values, value) == 1, "an enum lacks a value", key, value);
+  const auto chosen = choice(key, values);
+  return chosen && values[*chosen] == value;
+}
+
+std::optional<std::size_t> TableOptions::choice(std::string_view key) const { return choice(key, declared(key).values); }
 
 std::optional<std::size_t> TableOptions::choice(std::string_view key, const std::vector<std::string>& words) const {
   const auto value = text(key);

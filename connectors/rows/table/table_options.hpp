@@ -1,9 +1,12 @@
-// A table's WITH clause is text. Connectors say by rules which options they know, and read them here as numbers, durations and sizes,
-// spelled as Flink spells them. Values.
+// A table's WITH clause is text. TableOptions validates its keys against the rules of option_tables.hpp, and reads the values as numbers,
+// durations and sizes in Flink's notation. Values.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,17 +33,35 @@ class TableError : public PermanentFailure {
   About about;
 };
 
-struct OptionRule {
-  enum class Use : std::uint8_t {
-    Plain,
-    Secret,   // never shown; KEY.from-environment or KEY.from-file may say where it is
-    Tuning,   // tunes Flink and changes no row: it is ignored, with a notice
-    Refused,  // would change rows, and Weir lacks it
-  };
+enum class OptionType : std::uint8_t {
+  String,
+  Boolean,
+  Integer,
+  Number,
+  Duration,
+  Size,
+  List,
+  Enum,
+  Format,       // selects a format, whose options the table then has too
+  Secret,       // is never shown; KEY.from-environment or KEY.from-file may name its location instead
+  Identity,     // may be given in the same three ways, but is not confidential
+  Ignored,      // only tunes Flink and changes no result, so it is ignored with a notice
+  Unsupported,  // would change results, and Weir does not implement it
+};
+/// The types as options.txt names them, in the order of the enumerators.
+inline constexpr std::array<std::string_view, 11> kOptionTypeNames{"string", "boolean", "integer", "number", "duration", "size",
+                                                                   "list",   "enum",    "format",  "secret", "identity"};
 
-  std::string key;  // one that ends in '*' stands for all that begin so
-  Use use = Use::Plain;
-  std::string older = {};  // another key that means the same
+struct OptionRule {
+  std::string key;        // a key that ends in '*' matches all keys with that prefix
+  std::string older_key;  // a deprecated key with the same meaning, or empty
+  OptionType type;
+  std::vector<std::string> values = {};  // of an Enum
+  std::int64_t least = std::numeric_limits<std::int64_t>::min();
+  std::int64_t most = std::numeric_limits<std::int64_t>::max();
+  std::optional<std::string> default_value = {};
+  bool required = false;
+  std::string description = {};
 };
 using OptionRules = std::vector<OptionRule>;
 
@@ -49,10 +70,11 @@ struct OptionNotice {
   std::string message;
 };
 
-/// Whether an option's value must not be shown, whichever the connector: passwords, tokens, keys, JAAS lines and URLs with one of these.
-bool is_secret_option(std::string_view key, std::string_view value);
+/// Removes ".from-environment" or ".from-file" from the end of a key.
+std::string_view secret_key_of(std::string_view key);
 
-/// The functions that read a value throw TableError if it is not of their kind.
+/// The functions that read an option return its default if it is not given and apply() has supplied one. They throw TableError if the
+/// value does not have the type. Values are validated only when they are read, so a source never fails on the options of a sink.
 class TableOptions {
  public:
   using Values = std::map<std::string, std::string, std::less<>>;
@@ -62,22 +84,35 @@ class TableOptions {
 
   const Values& all() const { return values_; }
   void set(std::string key, std::string value) { values_[std::move(key)] = std::move(value); }
-  /// Gives older keys their present names. Throws TableError for an option that is refused or has no rule.
-  std::vector<OptionNotice> apply(const OptionRules& rules, std::string_view connector);
+  /// Adopts the rules, and renames older keys. Throws TableError for an option that is unknown, unsupported or missing.
+  std::vector<OptionNotice> apply(OptionRules rules, std::string_view connector);
   /// The options whose keys begin with the prefix, without it. Errors name whole keys.
   TableOptions under(std::string_view prefix) const;
+  /// The same rules without any given value.
+  TableOptions defaults() const;
+  /// Null if no rule has exactly this key.
+  const OptionRule* rule(std::string_view key) const;
 
+  /// Whether the option is given explicitly.
   bool has(std::string_view key) const { return values_.contains(key); }
   std::optional<std::string> text(std::string_view key) const;
+  /// Throws TableError if the option has neither a value nor a default.
   std::string required(std::string_view key) const;
   std::optional<bool> flag(std::string_view key) const;
+  bool enabled(std::string_view key) const { return flag(key).value_or(false); }
+  /// Within the range of its rule.
+  std::optional<std::int64_t> integer(std::string_view key) const;
   std::optional<std::int64_t> integer(std::string_view key, std::int64_t least, std::int64_t most) const;
   std::optional<double> real(std::string_view key) const;
   /// '30 s', '1min', '500' (milliseconds).
   std::optional<Duration> duration(std::string_view key) const;
   /// '128MB', '200 b', '4096'.
   std::optional<std::uint64_t> bytes(std::string_view key) const;
-  /// Which of the words it is, in any case.
+  /// Whether an enum has this value, in any letter case.
+  bool is(std::string_view key, std::string_view value) const;
+  /// The position of an enum's value among those of its rule.
+  std::optional<std::size_t> choice(std::string_view key) const;
+  /// The same for a setting that has no rule.
   std::optional<std::size_t> choice(std::string_view key, const std::vector<std::string>& words) const;
   /// 'a;b'. Empty if it is not given.
   std::vector<std::string> list(std::string_view key) const;
@@ -87,7 +122,10 @@ class TableOptions {
   [[noreturn]] void refuse(std::string_view key, const std::string& complaint) const;
 
  private:
+  const OptionRule& declared(std::string_view key) const;
+
   Values values_;
+  std::shared_ptr<const OptionRules> rules_;       // owned by all copies
   std::string prefix_;                             // that under() took off
   std::map<std::string, std::string> older_keys_;  // that were written, by the present ones
 };

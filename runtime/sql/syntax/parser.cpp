@@ -4,7 +4,7 @@
 #include <utility>
 
 #include <weir/sql/grammar.hpp>
-#include <weir/tables/table_options.hpp>
+#include <weir/tables/option_tables.hpp>
 
 namespace weir::sql {
 namespace syntax {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include <weir/base/nearest_word.hpp>
-#include <weir/tables/table_options.hpp>
+#include <weir/tables/option_tables.hpp>
 
 namespace weir::sql {
 namespace {

@@ -95,7 +95,6 @@ class PageConnector final : public rows::TableConnector {
  public:
   explicit PageConnector(QueryTables& tables) : tables_(tables) {}
 
-  rows::OptionRules options(const rows::TableSpec& /*table*/) const override { return {}; }
   rows::ReadFacts reading(const rows::TableSpec& table) const override {
     const std::string& refusal = tables_.views.at(table.name).refusal;
     if (!refusal.empty()) throw rows::TableError({}, refusal);
@@ -140,7 +139,6 @@ class ResultConnector final : public rows::TableConnector {
  public:
   explicit ResultConnector(QueryTables& tables) : tables_(tables) {}
 
-  rows::OptionRules options(const rows::TableSpec& /*table*/) const override { return {}; }
   rows::WriteFacts writing(const rows::TableSpec& /*table*/) const override { return {.only_final = true}; }
   GraphNode sink(const rows::TableSpec& /*table*/, const rows::WritePlan& plan) const override {
     tables_.result_fields = plan.type->fields();

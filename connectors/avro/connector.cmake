@@ -1,0 +1,6 @@
+weir_connector(avro
+  BASE registry objects
+  CLIENT libcurl
+  INCLUDES nlohmann/
+  PACKAGES libcurl4-openssl-dev
+  TEST_PACKAGES python3-avro)

@@ -1,0 +1,6 @@
+weir_connector(lake
+  BASE parquet objects
+  CLIENT libcurl zlib
+  INCLUDES nlohmann/ zlib.h
+  PACKAGES libcurl4-openssl-dev weir-sql-parquet
+  SQL_MODULE parquet)

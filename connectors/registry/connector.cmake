@@ -1,0 +1,6 @@
+# The client of a schema registry, and the format JSON Schema.
+weir_connector(registry
+  BASE objects
+  CLIENT libcurl
+  INCLUDES nlohmann/
+  PACKAGES libcurl4-openssl-dev)
