@@ -7,7 +7,9 @@
 FROM debian:12 AS build
 WORKDIR /src
 COPY deploy/setup deploy/setup
-RUN bash deploy/setup package
+COPY connectors connectors
+RUN bash deploy/setup package && \
+    sed -nE 's/\)$//; s/^ +RUNTIME_PACKAGES //p' connectors/*/connector.cmake >/connector-packages
 # ONNX Runtime and XGBoost, for jobs that score with models. Their wheels hold libraries that need no Python.
 RUN python3 -m venv /pip && \
     /pip/bin/pip install --quiet --no-deps --no-compile --target /models onnxruntime==1.32.0 xgboost-cpu==3.2.0 && \
@@ -24,32 +26,25 @@ LABEL org.opencontainers.image.title="weir" \
       org.opencontainers.image.description="A node of a Weir cluster, its command line, and the examples' bundles"
 
 # The run-time halves of what deploy/setup installs, and curl for the health check.
+COPY --from=build /connector-packages /usr/local/share/weir/connector-packages
 RUN apt-get update && \
-    apt-get install -y --no-install-recommends \
+    xargs --arg-file=/usr/local/share/weir/connector-packages apt-get install -y --no-install-recommends \
       curl \
       libcaf-core0.17 \
       libcaf-io0.17 \
       libcapnp-0.9.2 \
       libcctz2 \
       libcpp-httplib0.11 \
-      libcurl4 \
       libedit2 \
       libfmt9 \
-      libhiredis0.14 \
       liblmdb0 \
-      liblz4-1 \
       libpcre2-8-0 \
-      libpq5 \
-      libprotobuf32 \
-      librabbitmq4 \
       libraft2 \
-      librdkafka1 \
       libsimdjson14 \
       libspdlog1.10 \
       libssl3 \
       libstdc++6 \
       libtcmalloc-minimal4 \
-      libtinyxml2-9 \
       libzstd1 \
       tzdata \
       zlib1g && \

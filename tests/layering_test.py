@@ -34,28 +34,19 @@ FOLDERS = {
     "sql": "runtime/sql",
     "shell": "runtime/shell",
 }
-# Each connector to another system, and the header of its client library, which its sources include, and its own library.hpp, which is not
-# installed.
-CONNECTORS = {"kafka": "librdkafka/", "postgres": "libpq-fe.h", "protobuf": "google/protobuf/"}
+# The keywords and values in each connector.cmake; see deploy/cmake/WeirConnectors.cmake.
+CONNECTORS = {path.parent.name: {keyword: set(values.split()) for keyword, values in re.findall(r"^ +([A-Z_]+) ([^)\n]*)", path.read_text(), re.M)}
+              for path in ROOT.glob("connectors/*/connector.cmake")}
+
+
+def declared(keyword, *connectors):
+    return {value for connector in connectors for value in CONNECTORS[connector].get(keyword, ())}
+
+
 STACK = ["base", "record", "state", "dataflow", "graph", "coordination", "wire", "actors", "node", "cli"]
 ALLOWED = {layer: set(STACK[: STACK.index(layer) + 1]) for layer in STACK}
 for side in ("operators", "connectors"):
     ALLOWED[side] = ALLOWED["graph"] | {side}
-# A connector to another system knows those for files and the like, and no other.
-for connector in CONNECTORS:
-    FOLDERS[connector] = f"connectors/{connector}"
-    ALLOWED[connector] = ALLOWED["connectors"] | {connector}
-# Some connectors share a base.
-for base, users in {"objects": ("s3", "hdfs", "registry", "avro", "protobuf"), "queues": ("redis", "mqtt", "rabbitmq")}.items():
-    for connector in (base, *users):
-        FOLDERS[connector] = f"connectors/{connector}"
-        ALLOWED[connector] = ALLOWED["connectors"] | {base, connector}
-for codec in ("avro", "protobuf"):
-    ALLOWED[codec].add("registry")
-FOLDERS["parquet"] = "connectors/parquet"
-ALLOWED["parquet"] = ALLOWED["objects"] | {"parquet"}
-FOLDERS["lake"] = "connectors/lake"
-ALLOWED["lake"] = ALLOWED["parquet"] | {"lake"}
 ALLOWED["testing"] = ALLOWED["coordination"] | {"operators", "testing"}
 # The cluster's log knows nothing of jobs; only what runs a cluster knows the log.
 ALLOWED["consensus"] = ALLOWED["state"] | {"consensus"}
@@ -67,13 +58,14 @@ ALLOWED["admin"] = ALLOWED["cli"] | {"operators", "admin"}
 # SQL lies on top of all that C++ jobs use, and only the binary has it.
 ALLOWED["rows"] = ALLOWED["operators"] | {"rows"}
 ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
-# A module of SQL has its headers under NAME_tables, and knows the connectors that it is linked with.
-MODULES = {"avro": set(), "kafka": {"avro_tables"}, "postgres": set(), "objects": {"s3", "hdfs"},
-           "parquet": {"lake_tables", "objects_tables"}, "lake": {"parquet", "parquet_tables", "objects_tables"}, "queues": {"avro_tables"},
-           **{queue: {"queues", "queues_tables", "avro_tables"} for queue in ("redis", "mqtt", "rabbitmq")}}
-for module, others in MODULES.items():
-    FOLDERS[f"{module}_tables"] = f"connectors/{module}/sql"
-    ALLOWED[f"{module}_tables"] = ALLOWED["tables"] | others | {module, f"{module}_tables"}
+# A connector knows the layer connectors and its bases. Its SQL sources, the layer NAME_tables, know all that their module is linked with.
+for name in CONNECTORS:
+    own = {name} | declared("BASE", name)
+    used = declared("SQL_USES", *own)
+    linked = own | used | declared("BASE", *used)
+    FOLDERS |= {name: f"connectors/{name}", f"{name}_tables": f"connectors/{name}/sql"}
+    ALLOWED[name] = ALLOWED["connectors"] | own
+    ALLOWED[f"{name}_tables"] = ALLOWED["tables"] | linked | {f"{other}_tables" for other in linked}
 ALLOWED["sql"] = ALLOWED["tables"] | {"sql", "testing"}  # a query over views runs in one thread
 ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 
@@ -88,15 +80,8 @@ THIRD_PARTY = {
     "capnp/": {"record", "state", "wire", "consensus"},
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
-    "nlohmann/": {"avro", "connectors", "hdfs", "lake", "operators", "registry", "s3", "node", "cli"},
-    "openssl/": {"actors", "kafka", "kafka_tables", "node", "queues", "rows", "s3", "shell"},
-    "curl/": {"objects"},
-    "arrow/": {"parquet"},
-    "parquet/": {"parquet"},
-    "tinyxml2.h": {"s3"},
-    "hiredis/": {"redis"},
-    "amqp": {"rabbitmq"},
-    "rabbitmq-c/": {"rabbitmq"},
+    "nlohmann/": {"connectors", "operators", "node", "cli"},
+    "openssl/": {"actors", "node", "rows", "shell"},
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "dragonbox/": {"base"},
@@ -104,13 +89,13 @@ THIRD_PARTY = {
     "xxhash.h": {"base"},
     "cctz/": {"connectors", "rows"},
     "pcre2.h": {"rows"},
-    "zlib.h": {"connectors", "lake"},
-    "zstd": {"connectors", "kafka"},
-    "lz4": {"kafka"},
+    "zlib.h": {"connectors"},
+    "zstd": {"connectors"},
 }
 HEADERS_TOO = {"caf/": {"actors"}, "raft.h": {"consensus"}, "openssl/": {"node"}}
-for connector, client in CONNECTORS.items():
-    THIRD_PARTY[client] = {connector}
+for name in CONNECTORS:
+    for prefix in declared("INCLUDES", name):
+        THIRD_PARTY.setdefault(prefix, set()).update({name, f"{name}_tables"})
 
 # Only programs that ask for the admin actor see CAF: by this header, as these do.
 ACTOR_HEADER = "weir/admin/administered_job.hpp"
@@ -191,6 +176,20 @@ class Tree(unittest.TestCase):
         strays = [path for path, _ in sources()
                   if path.startswith(("runtime/", "state/", "operators/", "connectors/")) and not layer_of(path)]
         self.assertEqual([], strays)
+
+    def test_no_code_outside_its_folder_names_a_message_queue(self):
+        """Adding such a connector must not need an entry in any central list. Comments and documents may mention it."""
+        queues = [name for name in CONNECTORS if "queues" in declared("BASE", name)]
+        self.assertIn("rabbitmq", queues)
+        files = [ROOT / "CMakeLists.txt", ROOT / "tests/CMakeLists.txt", *ROOT.glob("deploy/*"), *ROOT.glob("deploy/cmake/*")]
+        files += [path for folder in ("runtime", "state", "operators", "connectors") for path in (ROOT / folder).rglob("*")]
+        found = []
+        for path in files:
+            if path.is_file() and path.suffix in ("", ".cpp", ".hpp", ".py", ".js", ".cmake", ".in", ".txt"):
+                code = re.sub(r'""".*?"""|(?:^|\s)(?://|# )[^\n]*', "", path.read_text(encoding="utf-8"), flags=re.S).lower()
+                found += [f"{path} names {name}" for name in queues
+                          if re.search(rf"(?<![a-z]){name}(?![a-z])|lib{name}", code) and ROOT / "connectors" / name not in path.parents]
+        self.assertEqual([], found)
 
     def test_the_top_level_holds_nothing_else(self):
         present = {path.name for path in ROOT.iterdir()

@@ -332,7 +332,7 @@ class Image(unittest.TestCase):
         self.assertEqual((instructions("FROM", 0), base), (["debian:12 AS build"], "debian:12-slim"))
         needed, found = set(), {}
         libraries = pathlib.Path(WEIR).parent.parent / "lib"
-        for program in (WEIR, *libraries.glob("jobs/*.so")):
+        for program in (WEIR, *libraries.glob("jobs/*.so"), *libraries.glob("weir/*.so")):
             dynamic = subprocess.run(["readelf", "--dynamic", program], capture_output=True, text=True, check=True).stdout
             needed |= set(re.findall(r"\(NEEDED\).*\[(.*)\]", dynamic))
             loaded = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout
@@ -353,9 +353,10 @@ class Image(unittest.TestCase):
                 self.fail(f"{library} is of no package")
         (install,) = [line for line in instructions("RUN") if "apt-get install" in line]
         listed = set(re.findall(r"\bz?lib\S+", install.split("&&")[1]))
-        packages.add("libprotobuf32")  # for users' bundles; none of those here has that connector
+        cmake = "".join(path.read_text() for path in ROOT.glob("connectors/*/connector.cmake"))
+        declared = set(" ".join(re.findall(r"RUNTIME_PACKAGES ([^)\n]*)", cmake)).split())  # some only for users' bundles
         # of every Debian system, and of libstdc++6
-        self.assertEqual(listed, packages - {"libc6", "libgcc-s1"})
+        self.assertEqual(listed, packages - declared - {"libc6", "libgcc-s1"})
 
 
 if __name__ == "__main__":
