@@ -16,6 +16,7 @@ TOP_LEVEL = {"CMakeLists.txt", "README.md", "LICENSE",
 FOLDERS = {
     "base": "runtime/base",
     "record": "runtime/record",
+    "encoding": "runtime/encoding",
     "state": "state",
     "consensus": "runtime/consensus",
     "dataflow": "runtime/dataflow",
@@ -43,7 +44,7 @@ def declared(keyword, *connectors):
     return {value for connector in connectors for value in CONNECTORS[connector].get(keyword, ())}
 
 
-STACK = ["base", "record", "state", "dataflow", "graph", "coordination", "wire", "actors", "node", "cli"]
+STACK = ["base", "record", "encoding", "state", "dataflow", "graph", "coordination", "wire", "actors", "node", "cli"]
 ALLOWED = {layer: set(STACK[: STACK.index(layer) + 1]) for layer in STACK}
 for side in ("operators", "connectors"):
     ALLOWED[side] = ALLOWED["graph"] | {side}
@@ -69,6 +70,9 @@ for name in CONNECTORS:
 ALLOWED["sql"] = ALLOWED["tables"] | {"sql", "testing"}  # a query over views runs in one thread
 ALLOWED["shell"] = ALLOWED["cli"] | ALLOWED["sql"] | {"shell"}
 
+# These parts of the layer connectors include only the parts before them.
+FORMAT_PARTS = ["text", "notation", "scan", "json", "formats"]
+
 # The one header that gathers what a pipeline author includes.
 UMBRELLA = "operators/weir.hpp"
 
@@ -85,9 +89,9 @@ THIRD_PARTY = {
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "dragonbox/": {"base"},
-    "simdjson.h": {"connectors"},
+    "simdjson.h": {"encoding"},
     "xxhash.h": {"base"},
-    "cctz/": {"connectors", "rows"},
+    "cctz/": {"encoding"},
     "pcre2.h": {"rows"},
     "zlib.h": {"connectors"},
     "zstd": {"connectors"},
@@ -171,6 +175,14 @@ class Tree(unittest.TestCase):
     def test_includes_go_downwards_only(self):
         found = [problem for path, text in sources() for problem in violations(path, text)]
         self.assertEqual([], found, "\n" + "\n".join(found))
+
+    def test_the_parts_that_read_and_write_rows_form_no_cycle(self):
+        rank = {path: FORMAT_PARTS.index(part) for path, _ in sources() for part in FORMAT_PARTS
+                if pathlib.PurePath(path).parent.as_posix() == f"connectors/{part}"}
+        headers = {f"weir/connectors/{pathlib.PurePath(path).name}": rank[path] for path in rank}
+        upwards = [f"{path}: <{included}>" for path, text in sources() if path in rank
+                   for _, included in INCLUDE.findall(text) if headers.get(included, 0) > rank[path]]
+        self.assertEqual([], upwards)
 
     def test_every_source_of_the_runtime_lies_in_a_layer(self):
         strays = [path for path, _ in sources()

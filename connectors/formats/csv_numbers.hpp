@@ -4,8 +4,8 @@
 #include <limits>
 #include <string_view>
 
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 

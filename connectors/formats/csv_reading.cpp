@@ -10,8 +10,8 @@
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/json_usual.hpp>
 #include <weir/connectors/text_encoding.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/record/short_strings.hpp>
 
 namespace weir {

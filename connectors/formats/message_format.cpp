@@ -5,9 +5,9 @@
 
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/json_document.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/timed_line.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 namespace {

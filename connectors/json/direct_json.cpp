@@ -92,9 +92,9 @@ class DirectJson::Reading : private JsonValues {
   /// Reads the row member by member, and notes where its values stand.
   bool look(Place& whole, std::vector<JsonShapes::Found>& found) {
     found_ = &found;
-    blanks();
+    skip_whitespace();
     if (!note(whole, record_)) return false;
-    blanks();
+    skip_whitespace();
     return at_ == end_;
   }
 
@@ -106,7 +106,7 @@ class DirectJson::Reading : private JsonValues {
       case JsonStep::What::Simple: return simple(*step.type, value) ? at_ : nullptr;
       case JsonStep::What::Value: return part(*place, value) ? at_ : nullptr;
       case JsonStep::What::Object: return put(*place, value, [](void*) { return true; }) ? at_ : nullptr;
-      default: return skip(kDepth) ? at_ : nullptr;
+      default: return skip() ? at_ : nullptr;
     }
   }
 
@@ -146,7 +146,7 @@ class DirectJson::Reading : private JsonValues {
   }
   [[gnu::noinline]] bool any_json(const Place& place, void* value) {
     const char* const begin = at_;
-    if ((place.optional != nullptr && peek() == 'N') || !skip(kDepth)) return false;
+    if ((place.optional != nullptr && peek() == 'N') || !skip()) return false;
     place.type->set_text(value, compact_json({begin, at_}));
     return true;
   }
@@ -188,14 +188,14 @@ class DirectJson::Reading : private JsonValues {
       if (next < place.members.size() && place.members[next].before == before && place.members[next].text.begins(at_, end_)) {
         at_ += place.members[next].text.size();
         part = place.members[next++].place;
-        blanks();
+        skip_whitespace();
       } else {
         if (ends(before)) return missing == 0;
         if (!find_member(place, before, part, next)) return false;
       }
       if (part == nullptr) {
         const char* const begin = at_;
-        if (!skip(kDepth)) return false;
+        if (!skip()) return false;
         if (found_ != nullptr) found_->push_back({begin, at_, JsonStep::What::Skipped, 0, nullptr, nullptr});
         continue;
       }
@@ -210,7 +210,7 @@ class DirectJson::Reading : private JsonValues {
   bool ends(char before) {
     const char* const begin = at_;
     if (before == ',' || take('{')) {
-      blanks();
+      skip_whitespace();
       if (take('}')) return true;
     }
     at_ = begin;
@@ -221,11 +221,10 @@ class DirectJson::Reading : private JsonValues {
   [[gnu::noinline]] bool find_member(Place& place, char before, Place*& part, std::size_t& next) {
     const char* const begin = at_;
     std::string_view name;
-    blanks();
+    skip_whitespace();
     if (!take(before)) return false;
-    blanks();
+    skip_whitespace();
     if (!member_name(name)) return false;
-    blanks();
     const auto found = std::find_if(place.parts.begin(), place.parts.end(), [&](const Place& part) { return part.name == name; });
     part = found == place.parts.end() ? nullptr : &*found;
     if (part == nullptr && !find_alike(place, name, part)) return false;
@@ -250,11 +249,6 @@ class DirectJson::Reading : private JsonValues {
     if (const auto index = field_for(name, place.type->parts)) part = &place.parts[*index];
     return part != nullptr || near->optional == nullptr || std::exchange(near->had_near_miss, true);
   }
-  bool member_name(std::string_view& name) {
-    if (!take('"') || !text(name)) return false;
-    blanks();
-    return take(':');
-  }
 
   bool list(Place& place, void* list) {
     place.type->clear(list);
@@ -273,7 +267,6 @@ class DirectJson::Reading : private JsonValues {
     std::string_view key;
     if (!member_name(key)) return false;
     entries.parts[0].type->set_text(static_cast<std::byte*>(entry) + entries.parts[0].offset, key);
-    blanks();
     return part(entries.parts[1], static_cast<std::byte*>(entry) + entries.parts[1].offset);
   }
 
@@ -289,34 +282,7 @@ class DirectJson::Reading : private JsonValues {
   }
 
   /// What no field asks for is checked all the same: a row that is no JSON is refused.
-  bool skip(int depth) {
-    if (const char* const behind = usual_json::skip(at_, end_); behind != nullptr && behind <= end_) {
-      at_ = behind;
-      return true;
-    }
-    switch (peek()) {
-      case '"': {
-        std::string_view ignored;
-        return take('"') && text(ignored);
-      }
-      case 't': return take("true");
-      case 'f': return take("false");
-      case 'n': return take("null");
-      case 'N': return take("NaN");
-      case '{':
-        return depth > 0 && elements('{', '}', [&] {
-                 std::string_view ignored;
-                 if (!member_name(ignored)) return false;
-                 blanks();
-                 return skip(depth - 1);
-               });
-      case '[': return depth > 0 && elements('[', ']', [&] { return skip(depth - 1); });
-      default: {
-        double ignored = 0;
-        return real_number(ignored);
-      }
-    }
-  }
+  bool skip() { return usual_json::skip_value(*this, kDepth); }
 
   std::vector<JsonShapes::Found>* found_ = nullptr;  // where a record's values are noted, unless they are in a list
   std::byte* const record_;                          // the whole

@@ -5,7 +5,7 @@
 // the order of the row before, so each is then found by one comparison.
 //
 // It gives up where the general reader would refuse a row, and at whatever is rare: repeated members, numbers of more than 19
-// digits, half a surrogate pair, a time in doubt. The caller then has the general reader read the row from its beginning. So the two agree on every
+// digits, a time in doubt. The caller then has the general reader read the row from its beginning. So the two agree on every
 // row that both read, and messages come from one place. One thread.
 #pragma once
 

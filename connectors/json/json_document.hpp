@@ -5,8 +5,7 @@
 //   array  := ARRAY value*                 next of ARRAY: behind the last value
 //   object := OBJECT (TEXT value)*         likewise; members in the order of the text
 //
-// The parser is nlohmann's: strict RFC 8259, UTF-8 checked, not recursive. Integers beyond 64 bits become
-// reals. One thread.
+// The grammar is that of json_tokens.hpp, and nesting is unlimited. Integers beyond 64 bits become reals. One thread.
 #pragma once
 
 #include <cstdint>
@@ -51,6 +50,8 @@ struct JsonFault {
   std::string reason;
 };
 
+struct JsonDialect;
+
 class JsonDocument {
  public:
   /// Replaces the content by that of `text`, which must be shorter than 4 GiB. After a fault it is undefined.
@@ -61,7 +62,7 @@ class JsonDocument {
   std::optional<JsonFault> parse_leniently(std::string_view text);
 
   /// A value as it stands in the text that was parsed, which must still be there.
-  std::string_view source(std::uint32_t index) const;
+  std::string_view source(std::uint32_t index) const { return sources_[index]; }
 
   /// The root is node 0.
   const JsonNode& node(std::uint32_t index) const { return nodes_[index]; }
@@ -70,14 +71,14 @@ class JsonDocument {
     return std::string_view(texts_).substr(span.begin, span.size);
   }
 
-  /// Where a node begins in the text it was parsed from. Walks the text: for messages.
+  /// Where a node begins in the text it was parsed from. Parses the text again.
   static std::size_t position_of(std::string_view text, std::uint32_t index);
 
  private:
-  class Builder;
+  std::optional<JsonFault> parse(std::string_view text, const JsonDialect& dialect);
 
-  std::string_view source_;
-  mutable std::vector<JsonNode::Span> spans_;  // of the nodes in it, once one was asked for
+  std::vector<std::string_view> sources_;  // by node
+  std::string room_;                       // for strings with escapes
   std::vector<JsonNode> nodes_;
   std::string texts_;
   std::vector<std::uint32_t> open_;  // arrays and objects not yet closed, while parsing

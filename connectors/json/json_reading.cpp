@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/base/text.hpp>
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/strict_json.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {
@@ -51,7 +51,6 @@ std::string strictly_wanted(Kind kind) {
 
 /// Applies the strict rules for members and null, and has JsonReading read the values. The first mistake ends the reading.
 struct StrictReading {
-  std::string_view text;
   const JsonDocument& document;
   UnknownMembers unknown;
   TimeNumbers times{TimeUnit::Milliseconds};
@@ -103,8 +102,7 @@ struct StrictReading {
     const JsonKind kind = document.node(at).kind;
     if (kind == JsonKind::Array || kind == JsonKind::Object) return kind == JsonKind::Array ? "a list" : "an object";
     if (kind == JsonKind::Text) return nlohmann::json(document.text(at)).dump(-1, ' ', true);
-    const std::string_view source = text.substr(JsonDocument::position_of(text, at));
-    return std::string(source.substr(0, source.find_first_of(" \t\r\n,]}")));
+    return std::string(document.source(at));
   }
 
   bool refuse(const std::string& path, const std::string& why) {
@@ -126,8 +124,7 @@ const ValuePart* other_alternative(const ValueType& variant, const ValueType& wa
 Result<void> read_strict_json(std::string_view text, const ValueType& type, void* value, UnknownMembers unknown) {
   JsonDocument document;
   if (document.parse(text)) return Error{"this is not JSON"};
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // the parser skips a byte order mark
-  StrictReading reading{text, document, unknown};
+  StrictReading reading{document, unknown};
   return reading.read(0, type, value, "") ? Result<void>() : Error{reading.error};
 }
 

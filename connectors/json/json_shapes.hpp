@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/record/value_type.hpp>
 
 namespace weir {

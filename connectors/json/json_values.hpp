@@ -5,56 +5,24 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <cstring>
 #include <limits>
 #include <string_view>
 
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/json_usual.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/time_numbers.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/record/value_type.hpp>
 
 namespace weir {
 
-class JsonValues {
+class JsonValues : protected JsonTokens {
  public:
   /// usual_json::kPadding bytes behind the row can be read. `room` has as many bytes as the row, and kTextRoom more.
-  JsonValues(std::string_view row, char* room, TimeNumbers& times)
-      : at_(row.data()), end_(row.data() + row.size()), room_(room), times_(times) {}
+  JsonValues(std::string_view row, char* room, TimeNumbers& times) : JsonTokens(row, room, kLenientJson), times_(times) {}
 
  protected:
-  char peek() const { return at_ != end_ ? *at_ : '\0'; }
-  bool take(char c) {
-    if (at_ == end_ || *at_ != c) return false;
-    ++at_;
-    return true;
-  }
-  template <std::size_t N>
-  bool take(const char (&word)[N]) {
-    if (end_ - at_ < static_cast<std::ptrdiff_t>(N - 1) || std::memcmp(at_, word, N - 1) != 0) return false;
-    at_ += N - 1;
-    return true;
-  }
-  void blanks() {
-    while (at_ != end_ && static_cast<unsigned char>(*at_) <= ' ' && (*at_ == ' ' || *at_ == '\t' || *at_ == '\n' || *at_ == '\r')) ++at_;
-  }
-
-  /// Reads what is between brackets: each element with `element`.
-  template <class Element>
-  bool elements(char opening, char closing, Element element) {
-    if (!take(opening)) return false;
-    blanks();
-    if (take(closing)) return true;
-    while (element()) {
-      blanks();
-      if (!take(',')) return take(closing);
-      blanks();
-    }
-    return false;
-  }
-
   /// A value of a kind that holds no others. Inline, so that a record reads its numbers and texts without a call.
   [[gnu::always_inline]] bool simple(const ValueType& type, void* value) {
     switch (type.kind) {
@@ -96,7 +64,7 @@ class JsonValues {
 
   /// A text without its quotes, or a number as it is written.
   bool scalar(std::string_view& found) {
-    if (take('"')) return text(found);
+    if (peek() == '"') return quoted(found);
     const char* const begin = at_;
     double ignored = 0;
     if (!real_number(ignored)) return false;
@@ -113,72 +81,8 @@ class JsonValues {
       return true;
     }
     std::string_view found;
-    if (!take('"') || !text(found)) return false;
+    if (!quoted(found)) return false;
     type.set_text(value, found);
-    return true;
-  }
-
-  /// The text behind an opening quote, in the row itself or, where it has escapes, in `room_`.
-  bool text(std::string_view& text) {
-    const char* const begin = at_;
-    bool ascii = true;
-    at_ = find_text_end(at_, end_, ascii);
-    if (at_ == end_) return false;
-    if (*at_ == '"') {
-      text = {begin, static_cast<std::size_t>(at_++ - begin)};
-      return ascii || is_utf8(text);
-    }
-    return *at_ == '\\' && unescape(begin, text, ascii);
-  }
-
-  bool unescape(const char* begin, std::string_view& text, bool ascii) {
-    char* to = std::copy(begin, at_, room_);
-    while (*at_ == '\\') {
-      if (++at_ == end_) return false;
-      const char escaped = *at_++;
-      if (const char plain = usual_json::unescaped(escaped); plain != '\0') *to++ = plain;
-      else if (escaped != 'u' || !code_point(to)) return false;
-      to = copy_to_text_end(at_, end_, to, ascii);
-      if (at_ == end_) return false;
-    }
-    if (*at_++ != '"') return false;  // a control character
-    text = {room_, static_cast<std::size_t>(to - room_)};
-    return ascii || is_utf8(text);
-  }
-
-  /// What follows `\u`, as UTF-8.
-  bool code_point(char*& to) {
-    std::uint32_t code = 0;
-    if (!hex(code) || (code >= 0xdc00 && code < 0xe000)) return false;
-    if (code >= 0xd800 && code < 0xdc00) {
-      std::uint32_t low = 0;
-      if (!take("\\u") || !hex(low) || low < 0xdc00 || low >= 0xe000) return false;
-      code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-    }
-    const auto put = [&to](std::uint32_t byte) { *to++ = static_cast<char>(byte); };
-    if (code < 0x80) {
-      put(code);
-      return true;
-    }
-    if (code < 0x800) {
-      put(0xc0 | code >> 6);
-    } else {
-      if (code < 0x10000) {
-        put(0xe0 | code >> 12);
-      } else {
-        put(0xf0 | code >> 18);
-        put(0x80 | (code >> 12 & 0x3f));
-      }
-      put(0x80 | (code >> 6 & 0x3f));
-    }
-    put(0x80 | (code & 0x3f));
-    return true;
-  }
-  bool hex(std::uint32_t& code) {
-    const std::int32_t unit = end_ - at_ < 4 ? -1 : usual_json::code_unit(at_);
-    if (unit < 0) return false;
-    code = static_cast<std::uint32_t>(unit);
-    at_ += 4;
     return true;
   }
 
@@ -248,8 +152,7 @@ class JsonValues {
       read = times_.read(number);
     } else {
       std::string_view found;
-      ++at_;
-      if (!text(found)) return false;
+      if (!quoted(found)) return false;
       read = times_.read(found);
     }
     if (read) time = *read;
@@ -264,8 +167,7 @@ class JsonValues {
       return true;
     }
     std::string_view found;
-    ++at_;
-    if (!text(found)) return false;
+    if (!quoted(found)) return false;
     const auto read = read_duration(found);
     if (read) duration = *read;
     return read.has_value();
@@ -277,9 +179,6 @@ class JsonValues {
     return true;
   }
 
-  const char* at_;
-  const char* const end_;
-  char* const room_;  // for texts with escapes
   TimeNumbers& times_;
 };
 

@@ -6,11 +6,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include <weir/base/hex.hpp>
 #include <weir/connectors/json_document.hpp>
 #include <weir/connectors/plain_rows.hpp>
 #include <weir/connectors/strict_json.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/value_texts.hpp>
 
 namespace weir {
@@ -124,20 +122,6 @@ void append_map(std::string& out, const ValueType& type, const void* map, JsonSt
   out += '}';
 }
 
-void append_escaped(std::string& out, char c) {
-  out += '\\';
-  switch (c) {
-    case '"':
-    case '\\': out += c; break;
-    case '\b': out += 'b'; break;
-    case '\f': out += 'f'; break;
-    case '\n': out += 'n'; break;
-    case '\r': out += 'r'; break;
-    case '\t': out += 't'; break;
-    default: append_hex(out += "u00", c);
-  }
-}
-
 void append_styled(std::string& out, const ValueType& type, const void* value, JsonStyle style) {
   switch (type.kind) {
     case Kind::Record:
@@ -193,25 +177,6 @@ std::string strict_json(const ValueType& type, const void* value) {
   std::string out;
   append_styled(out, type, value, {.strict = true});
   return out;
-}
-
-void append_json_text(std::string& out, std::string_view text) {
-  const std::size_t before = out.size();
-  const char* at = text.data();
-  const char* const end = at + text.size();
-  bool ascii = true;
-  out += '"';
-  while (true) {
-    const char* const plain = find_text_end(at, end, ascii);
-    out.append(at, plain);
-    if (plain == end) break;
-    append_escaped(out, *plain);
-    at = plain + 1;
-  }
-  out += '"';
-  if (ascii || is_utf8(text)) return;
-  out.resize(before);
-  out += nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 }  // namespace weir

@@ -5,14 +5,12 @@
 #include <string_view>
 
 #include <weir/connectors/format.hpp>
+#include <weir/encoding/json_strings.hpp>
 #include <weir/record/value_type.hpp>
 
 namespace weir {
 
 void append_json(std::string& out, const ValueType& type, const void* value, TimeStyle times);
-
-/// Appends a text as a JSON string. Bytes that are not UTF-8 are replaced by U+FFFD.
-void append_json_text(std::string& out, std::string_view text);
 
 /// Each value with a line feed behind it.
 void append_json_lines(std::string& out, const ValueType& type, RecordRun records, TimeStyle times);

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/format.hpp>
-#include <weir/connectors/json_writing.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/ascii.hpp>
+#include <weir/encoding/json_strings.hpp>
 
 namespace weir {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include <weir/connectors/format.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/time_rules.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 namespace {

@@ -6,8 +6,8 @@
 #include <cstdlib>
 
 #include <weir/base/result.hpp>
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/format.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {

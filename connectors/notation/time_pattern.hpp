@@ -8,7 +8,7 @@
 #include <vector>
 
 #include <weir/connectors/time_scan.hpp>
-#include <weir/connectors/zone_rules.hpp>
+#include <weir/encoding/zone_rules.hpp>
 
 namespace weir {
 

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include <weir/base/result.hpp>
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/usual_times.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {

@@ -10,7 +10,7 @@
 #include <weir/base/time.hpp>
 #include <weir/connectors/time_numbers.hpp>
 #include <weir/connectors/time_pattern.hpp>
-#include <weir/connectors/zone_rules.hpp>
+#include <weir/encoding/zone_rules.hpp>
 
 namespace weir {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {

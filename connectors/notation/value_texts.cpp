@@ -5,9 +5,9 @@
 #include <limits>
 
 #include <weir/base/text.hpp>
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/field_names.hpp>
 #include <weir/connectors/usual_times.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/record/logical_value.hpp>
 
 namespace weir {

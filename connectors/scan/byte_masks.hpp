@@ -18,7 +18,7 @@
 #endif
 
 #include <weir/connectors/instruction_set.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/byte_masks.hpp>
 #include <weir/connectors/json_usual.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::json_skipping {
 

@@ -10,9 +10,9 @@
 #include <charconv>
 #include <cstring>
 
-#include <weir/base/hex.hpp>
 #include <weir/connectors/byte_masks.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/json_tokens.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/record/text.hpp>
 
 namespace weir::usual_json {
@@ -155,30 +155,8 @@ template <class Masks = PortableMasks>
   return at + 5 - int{yes};
 }
 
-/// What a character behind a backslash stands for; zero unless that is one character.
-inline constexpr std::array<char, 256> kEscapes = [] {
-  std::array<char, 256> plain{};
-  for (const char c : {'"', '\\', '/'}) plain[static_cast<unsigned char>(c)] = c;
-  plain['b'] = '\b';
-  plain['f'] = '\f';
-  plain['n'] = '\n';
-  plain['r'] = '\r';
-  plain['t'] = '\t';
-  return plain;
-}();
-inline char unescaped(char escaped) { return kEscapes[static_cast<unsigned char>(escaped)]; }
-
-/// The value of four hexadecimal digits; negative if they are none.
-inline std::int32_t code_unit(const char* at) {
-  static constexpr std::array<std::int8_t, 256> kValues = [] {
-    std::array<std::int8_t, 256> values{};
-    values.fill(-1);
-    for (std::int8_t value = 0; value < 16; ++value) values[kHexDigits[value]] = values[kUpperHexDigits[value]] = value;
-    return values;
-  }();
-  const auto digit = [at](int index) { return std::int32_t{kValues[static_cast<unsigned char>(at[index])]}; };
-  return digit(0) << 12 | digit(1) << 8 | digit(2) << 4 | digit(3);
-}
+inline char unescaped(char escaped) { return json_unescaped(escaped); }
+inline std::int32_t code_unit(const char* at) { return json_code_unit(at); }
 
 /// Goes from within a text behind its closing quote. Calls `plain(from, size)` with up to a window of characters that stand for themselves,
 /// and `escaped(character)` with the others.
@@ -224,6 +202,20 @@ inline const char* skip_real(const char* at) {
   at += 1 + count_plain(at + 1);
   const auto ignore = [](auto...) {};
   return *at == '"' ? at + 1 : walk_text(at, end, ignore, ignore);
+}
+
+/// Validates and skips any value that is nested at most `depth` deep.
+inline bool skip_value(JsonTokens& in, int depth) {
+  if (const char* const after = skip(in.at(), in.end()); after != nullptr && after <= in.end()) {
+    in.go_to(after);
+    return true;
+  }
+  JsonToken ignored;
+  switch (in.peek()) {
+    case '{': return depth > 0 && in.elements('{', '}', [&] { return in.member_name(ignored.text) && skip_value(in, depth - 1); });
+    case '[': return depth > 0 && in.elements('[', ']', [&] { return skip_value(in, depth - 1); });
+    default: return in.read_scalar(ignored);
+  }
 }
 
 /// Writes the characters at once where they will stay.

@@ -12,7 +12,7 @@
 #include <cstring>
 
 #include <weir/connectors/row_scanner.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 

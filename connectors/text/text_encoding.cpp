@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/utf8.hpp>
 
 namespace weir {
 namespace {
@@ -35,11 +35,11 @@ class Utf16 {
   static Character first(std::string_view bytes, Behind behind) {
     if (bytes.size() < 2) return behind == Behind::More ? Character{} : Character{kNoCharacter, 1};
     const std::uint32_t unit = unit_at(bytes, 0);
-    if (unit < 0xd800 || unit >= 0xdc00) return {unit, 2};
+    if (!is_high_surrogate(unit)) return {unit, 2};
     if (bytes.size() < 4) return behind == Behind::More ? Character{} : Character{unit, 2};
     const std::uint32_t low = unit_at(bytes, 2);
-    if (low < 0xdc00 || low >= 0xe000) return {unit, 2};
-    return {0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00), 4};
+    if (!is_low_surrogate(low)) return {unit, 2};
+    return {code_point_of_pair(unit, low), 4};
   }
 
  private:
@@ -48,22 +48,6 @@ class Utf16 {
   }
 };
 
-std::size_t utf8_size(std::uint32_t code) {
-  if (code >= kNoCharacter) return 1;
-  return code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-}
-
-char* put(std::uint32_t code, std::size_t size, char* to) {
-  constexpr std::array<std::uint32_t, 5> kLead = {0, 0, 0xc0, 0xe0, 0xf0};
-  if (code >= kNoCharacter) {
-    *to = '\xff';
-    return to + 1;
-  }
-  for (std::size_t i = size; i > 1; --i, code >>= 6) to[i - 1] = static_cast<char>(0x80 | (code & 0x3f));
-  *to = static_cast<char>(kLead[size] | code);
-  return to + size;
-}
-
 template <class From>
 Decoded decode_from(std::string_view bytes, Behind behind, std::span<char> text) {
   char* to = text.data();
@@ -71,9 +55,10 @@ Decoded decode_from(std::string_view bytes, Behind behind, std::span<char> text)
   std::string_view rest = bytes;
   while (!rest.empty()) {
     const Character next = From::first(rest, behind);
-    const std::size_t size = utf8_size(next.code);
+    const std::size_t size = next.code == kNoCharacter ? 1 : utf8_bytes(next.code);
     if (next.bytes == 0 || size > static_cast<std::size_t>(end - to)) break;
-    to = put(next.code, size, to);
+    if (next.code == kNoCharacter) *to++ = '\xff';
+    else to = write_utf8(to, next.code);
     rest.remove_prefix(next.bytes);
   }
   return {bytes.size() - rest.size(), static_cast<std::size_t>(to - text.data())};

@@ -4,8 +4,8 @@
 #include <limits>
 #include <utility>
 
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 namespace {

@@ -1,10 +1,10 @@
-#include <weir/rows/base64.hpp>
+#include <weir/encoding/base64.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
 
-namespace weir::rows {
+namespace weir {
 
 namespace {
 
@@ -47,4 +47,4 @@ std::optional<std::string> bytes_from_base64(std::string_view text) {
   return bytes;
 }
 
-}  // namespace weir::rows
+}  // namespace weir

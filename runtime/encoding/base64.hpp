@@ -5,12 +5,12 @@
 #include <string>
 #include <string_view>
 
-namespace weir::rows {
+namespace weir {
 
-/// With padding.
+/// Appends the encoded bytes, with padding.
 void append_base64(std::string& out, std::string_view bytes);
 
-/// Padding may be left out. Empty for a text with other characters, line breaks too.
+/// Decodes a text, whose padding may be left out. Empty if it has a character outside the alphabet, such as a line break.
 std::optional<std::string> bytes_from_base64(std::string_view text);
 
-}  // namespace weir::rows
+}  // namespace weir

@@ -1,4 +1,4 @@
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 #include <weir/base/text.hpp>
 

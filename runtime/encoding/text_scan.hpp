@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include <weir/base/time.hpp>
+#include <weir/encoding/utf8.hpp>
 
 #ifdef __SSE2__
 #include <emmintrin.h>
@@ -19,7 +20,6 @@
 
 namespace weir {
 
-bool is_utf8(std::string_view text);
 bool is_ascii(std::string_view text);
 
 /// A text of up to 32 bytes that can be compared with those of a row at once.

@@ -1,4 +1,4 @@
-#include <weir/connectors/zone_rules.hpp>
+#include <weir/encoding/zone_rules.hpp>
 
 #include <algorithm>
 #include <cstdlib>
@@ -7,7 +7,7 @@
 
 #include <cctz/time_zone.h>
 
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 

@@ -5,7 +5,7 @@
 
 #include <weir/connectors/staged_fields.hpp>
 #include <weir/connectors/text_scan.hpp>
-#include <weir/rows/base64.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/tables/field_reader.hpp>
 
 namespace weir::rows {

@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <utility>
 
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/csv_cells.hpp>
 #include <weir/connectors/csv_columns.hpp>
 #include <weir/connectors/field_names.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/record/short_strings.hpp>
 #include <weir/tables/bad_fields.hpp>
 #include <weir/tables/csv_dialect.hpp>

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include <weir/rows/base64.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/tables/csv_dialect.hpp>
 #include <weir/tables/inside_text.hpp>
 

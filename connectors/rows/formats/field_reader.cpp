@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/format.hpp>
-#include <weir/rows/base64.hpp>
+#include <weir/encoding/ascii.hpp>
+#include <weir/encoding/base64.hpp>
 
 namespace weir::rows {
 namespace {

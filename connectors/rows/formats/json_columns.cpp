@@ -95,7 +95,7 @@ class JsonColumns::Reading : public JsonScan {
     std::string message;
   };
 
-  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.usual_.room(), owner.times_), owner_(owner) {}
+  Reading(JsonColumns& owner, std::string_view text) : JsonScan(text, owner.usual_.room()), owner_(owner) {}
 
   /// Reads the value of a step, with which the text begins. Returns its end, or null to give up.
   const char* step(const JsonStep& step, std::size_t row) {
@@ -122,7 +122,7 @@ class JsonColumns::Reading : public JsonScan {
   bool is_usual() const { return is_usual_ && at_ == end_; }
   /// Goes behind the blanks that follow the row's value. Flink passes over whatever else follows.
   bool ends() {
-    blanks();
+    skip_whitespace();
     return at_ == end_ || owner_.rules_.values == FieldValues::AsFlink;
   }
 
@@ -157,13 +157,14 @@ class JsonColumns::Reading : public JsonScan {
     }
     const char first = peek();
     const bool is_text = reader.usual() == FieldReader::Usual::Text;
-    std::string_view found;
     std::string rewritten;
     if (first == '{' || first == '[') {
       if (!is_text) return misplaced(place);
       return copy_value(rewritten, owner_.fractions_) && reader.read(rewritten, row);
     }
-    if (!plain_value(found)) return false;
+    JsonToken token;
+    if (!read_scalar(token)) return false;
+    std::string_view found = token.text;
     if (first != '"' && first <= '9' && rewrite_number(found, place, rewritten)) found = rewritten;
     const bool is_bare_bytes = place.id == TypeId::Bytes && first != '"';
     const bool is_padded_decimal = place.id == TypeId::Decimal && owner_.rules_.as_tree && trimmed(found) != found;
@@ -287,7 +288,7 @@ class JsonColumns::Target {
   JsonLook look(std::size_t row, std::string_view text, std::vector<JsonShapes::Found>& found) const {
     owner_->columns_.root().clear(first_ + row);
     Reading reading(*owner_, text);
-    reading.blanks();
+    reading.skip_whitespace();
     if (!reading.look(first_ + row, &found) || !reading.ends() || (reading.fault() && !owner_->has_warned_)) return JsonLook::Refused;
     return reading.is_usual() ? JsonLook::Usual : JsonLook::Read;
   }
@@ -360,9 +361,9 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
     columns_.keep_row();
     return true;
   };
-  reading.blanks();
+  reading.skip_whitespace();
   const bool is_read = (reading.peek() == '[' ? reading.elements('[', ']', object) : object()) && reading.ends();
-  reading.blanks();
+  reading.skip_whitespace();
   const auto error_at = [&](const char* at, const std::string& message) {
     return format_error(place_, row, static_cast<std::size_t>(at - text.data()), message);
   };
@@ -378,7 +379,7 @@ std::optional<FormatError> JsonColumns::read_with_care(const Row& row, std::stri
   if (fault && !rules_.ignores_errors) return error_at(fault->at, fault->message);
   const auto malformed = JsonDocument().parse(text);
   if (!malformed)
-    return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(JsonScan::kMostDepth) + " deep at most");
+    return error_at(reading.at(), "a row must be a JSON object, nested " + std::to_string(kFlinkJsonDepth) + " deep at most");
   const std::string advice = malformed->at >= text.size() ? "; each line must hold one whole object" : "";
   return format_error(place_, row, malformed->at, malformed->reason + advice);
 }

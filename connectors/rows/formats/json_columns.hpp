@@ -51,7 +51,6 @@ class JsonColumns {
   ReadColumns columns_;
   std::unique_ptr<Place> root_;
   UsualJsonRows usual_;
-  TimeNumbers times_;  // that JsonValues asks for; Flink reads no numbers as times
   BadFields bad_fields_;
   std::string warning_;
   bool has_warned_ = false;

@@ -4,30 +4,13 @@
 #include <cmath>
 #include <utility>
 
-#include <weir/base/hex.hpp>
-#include <weir/rows/base64.hpp>
+#include <weir/encoding/base64.hpp>
+#include <weir/encoding/json_strings.hpp>
+#include <weir/rows/characters.hpp>
 #include <weir/tables/inside_text.hpp>
 
 namespace weir::rows {
 namespace {
-
-constexpr std::size_t kEscapeBytes = 6;  // \u001F
-
-char* write_code_unit(char* to, std::uint32_t unit) {
-  *to++ = '\\';
-  *to++ = 'u';
-  for (int shift = 12; shift >= 0; shift -= 4) *to++ = kUpperHexDigits[unit >> shift & 0xf];
-  return to;
-}
-
-char* write_escape(char* to, char c) {
-  constexpr std::string_view kMeant = "\"\\\b\f\n\r\t";
-  const std::size_t found = kMeant.find(c);
-  if (found == std::string_view::npos) return write_code_unit(to, static_cast<unsigned char>(c));
-  *to++ = '\\';
-  *to++ = std::string_view("\"\\bfnrt")[found];
-  return to;
-}
 
 /// Returns whether the text is ASCII.
 bool append_escaped(RowBytes& out, std::string_view text) {
@@ -35,29 +18,20 @@ bool append_escaped(RowBytes& out, std::string_view text) {
   const char* at = text.data();
   const char* const end = at + text.size();
   while (true) {
-    char* const to = copy_to_text_end(at, end, out.room(static_cast<std::size_t>(end - at) + kTextRoom + kEscapeBytes), ascii);
-    out.end_at(at == end ? to : write_escape(to, *at));
+    char* const to = copy_to_text_end(at, end, out.room(static_cast<std::size_t>(end - at) + kTextRoom + kJsonEscapeBytes), ascii);
+    out.end_at(at == end ? to : write_json_escape(to, static_cast<unsigned char>(*at)));
     if (at == end) return ascii;
     ++at;
   }
 }
 
-/// How many bytes the character has that a text begins with; 0 if it is no UTF-8.
-std::size_t character_bytes(std::string_view text) {
-  const auto first = static_cast<unsigned char>(text.front());
-  const std::size_t size = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  return size <= text.size() && is_utf8(text.substr(0, size)) ? size : 0;
-}
-
 /// Flink escapes what takes two of Java's characters, and replaces what is no UTF-8.
 void append_beyond_ascii(RowBytes& out, std::string_view text) {
   while (!text.empty()) {
-    const std::size_t size = character_bytes(text);
+    const Utf8Prefix prefix = utf8_prefix(text);
+    const std::size_t size = prefix.is_character ? prefix.size : 0;
     if (size == 4) {
-      std::uint32_t code = text[0] & 0x07;
-      for (std::size_t i = 1; i < size; ++i) code = code << 6 | (text[i] & 0x3f);
-      code -= 0x10000;
-      out.end_at(write_code_unit(write_code_unit(out.room(2 * kEscapeBytes), 0xd800 + (code >> 10)), 0xdc00 + (code & 0x3ff)));
+      for (const char16_t unit : characters::to_utf16(text.substr(0, size))) out.end_at(write_json_escape(out.room(kJsonEscapeBytes), unit));
     } else {
       append_escaped(out, size == 0 ? "\xEF\xBF\xBD" : text.substr(0, size));
     }
@@ -107,9 +81,9 @@ void append_json_text(RowBytes& out, const Text& text) {
 }  // namespace
 
 std::string json_text_of(std::string_view text) {
-  RowBytes out;
-  append_escaped(out, text);
-  return "\"" + std::string(out.view()) + "\"";
+  std::string out;
+  append_json_quoted(out, text);
+  return out;
 }
 
 JsonEncoder::Part::Part(const Field& field, const JsonRules& rules)

@@ -3,81 +3,10 @@
 #include <map>
 #include <vector>
 
+#include <weir/encoding/json_strings.hpp>
 #include <weir/tables/json_encoder.hpp>
 
 namespace weir::rows {
-
-bool JsonScan::quoted(std::string_view& found) {
-  if (!take('"')) return false;
-  const char* const begin = at_;
-  if (text(found)) return true;
-  at_ = begin;
-  return unusual_text(found);
-}
-
-bool JsonScan::unusual_text(std::string_view& found) {
-  char* to = room_;
-  while (at_ != end_ && *at_ != '"') {
-    if (!take('\\')) {
-      *to++ = *at_++;
-    } else if (const char meant = usual_json::unescaped(peek()); meant != '\0') {
-      *to++ = meant;
-      ++at_;
-    } else {
-      if (!take('u')) return false;
-      const char* const code = at_;
-      if (code_point(to)) continue;
-      at_ = code;
-      std::uint32_t half = 0;
-      if (!hex(half)) return false;
-      *to++ = '?';
-    }
-  }
-  found = {room_, to};
-  return is_utf8(found) && take('"');
-}
-
-bool JsonScan::member_name(std::string_view& name) {
-  if (!quoted(name)) return false;
-  blanks();
-  if (!take(':')) return false;
-  blanks();
-  return true;
-}
-
-bool JsonScan::digits() {
-  std::uint64_t ignored = 0;
-  return take_digits(at_, end_, ignored) > 0;
-}
-
-bool JsonScan::plain_value(std::string_view& found) {
-  if (peek() == '"') return quoted(found);
-  const char* const begin = at_;
-  if (!take("true") && !take("false")) {
-    take('-');
-    if ((!take('0') && !digits()) || (take('.') && !digits())) return false;
-    if (take('e') || take('E')) {
-      if (!take('+')) take('-');
-      if (!digits()) return false;
-    }
-  }
-  found = {begin, at_};
-  return true;
-}
-
-bool JsonScan::skip_value(int depth) {
-  if (const char* const behind = usual_json::skip(at_, end_); behind != nullptr && behind <= end_) {
-    at_ = behind;
-    return true;
-  }
-  std::string_view ignored;
-  switch (peek()) {
-    case 'n': return take("null");
-    case '{': return depth > 0 && elements('{', '}', [&] { return member_name(ignored) && skip_value(depth - 1); });
-    case '[': return depth > 0 && elements('[', ']', [&] { return skip_value(depth - 1); });
-    default: return plain_value(ignored);
-  }
-}
 
 bool JsonScan::copy_value(std::string& out, Fractions fractions, int depth) {
   const char first = peek();
@@ -89,11 +18,11 @@ bool JsonScan::copy_value(std::string& out, Fractions fractions, int depth) {
     out += ']';
     return is_read;
   }
-  std::string_view found = "null";
-  if (!take("null") && !plain_value(found)) return false;
-  if (first == '"') out += json_text_of(found);
-  else if (first >= 'f') out += found;
-  else append_tree_number(out, found, fractions);
+  JsonToken token;
+  if (!read_scalar(token)) return false;
+  if (token.kind == JsonTokenKind::String) append_json_quoted(out, token.text);
+  else if (token.kind <= JsonTokenKind::Boolean) out += token.text;
+  else append_tree_number(out, token.text, fractions);
   return true;
 }
 

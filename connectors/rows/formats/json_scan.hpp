@@ -1,47 +1,27 @@
-// The words of a JSON row, as Flink's parser takes them: beyond JsonValues, control characters may stand in a text, half a surrogate pair
-// is a question mark, and a number may have any size. Each function goes on where the one before it stopped, and returns false for what
-// is no JSON. One thread.
+// The tokens of a JSON row in the dialect of Flink's table formats, with the conversion of any value to a STRING. One thread.
 #pragma once
 
 #include <algorithm>
 #include <string>
 #include <string_view>
 
-#include <weir/connectors/json_values.hpp>
+#include <weir/connectors/json_usual.hpp>
 
 namespace weir::rows {
 
-class JsonScan : public JsonValues {
+class JsonScan : public JsonTokens {
  public:
-  /// Of arrays and objects within each other, as in Flink.
-  static constexpr int kMostDepth = 1000;
-
   /// How Flink's trees hold numbers with a fraction: as decimals where the table has a DECIMAL.
   enum class Fractions : std::uint8_t { Doubles, Decimals };
 
-  using JsonValues::blanks;
-  using JsonValues::elements;
-  using JsonValues::JsonValues;
-  using JsonValues::peek;
-  using JsonValues::take;
+  /// usual_json::kPadding bytes after the row must be readable.
+  JsonScan(std::string_view row, char* room) : JsonTokens(row, room, kFlinkFormatJson) {}
 
-  const char* at() const { return at_; }
-  const char* end() const { return end_; }
-  void go_to(const char* at) { at_ = at; }
-
-  /// A text with its quotes. What is found is valid until the next one is.
-  bool quoted(std::string_view& found);
-  /// A text, its colon, and the blanks behind that.
-  bool member_name(std::string_view& name);
-  /// A text without its quotes; a number, true or false as it is written.
-  bool plain_value(std::string_view& found);
-  bool skip_value(int depth = kMostDepth);
-  /// Any value as Flink writes it after it was a tree: without blanks, and with numbers and escapes in one form.
-  bool copy_value(std::string& out, Fractions fractions, int depth = kMostDepth);
+  bool skip_value() { return usual_json::skip_value(*this, kFlinkJsonDepth); }
+  /// Appends any value as Flink prints its parsed tree: without whitespace, and with normalized numbers and escapes.
+  bool copy_value(std::string& out, Fractions fractions, int depth = kFlinkJsonDepth);
 
  private:
-  bool unusual_text(std::string_view& found);
-  bool digits();
   bool copy_object(std::string& out, Fractions fractions, int depth);
 };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir::rows {
 

@@ -7,7 +7,7 @@
 #include <openssl/rand.h>
 
 #include <weir/base/hex.hpp>
-#include <weir/rows/base64.hpp>
+#include <weir/encoding/base64.hpp>
 #include <weir/rows/calls.hpp>
 #include <weir/rows/characters.hpp>
 #include <weir/rows/function_families.hpp>

@@ -246,7 +246,7 @@ class BuilderKernel final : public Kernel {
       Member member{.argument = i, .is_json = (*constant_text(call, last))[i] == 'j' || builds_json(call.argument(i))};
       if (is_object_) {
         member.name = *constant_text(call, i - 1);
-        append_json_string(member.label, member.name);
+        append_json_quoted(member.label, member.name);
         member.label += ':';
       }
       members_.push_back(std::move(member));
@@ -310,30 +310,13 @@ bool quote(std::string& out, std::string_view text) {
 
 /// Decodes the escapes of JSON. Empty if one is invalid.
 std::optional<std::string> without_escapes(std::string_view text) {
-  constexpr std::size_t kCodeDigits = 4;
-  std::string out;
-  std::u16string units;  // of the escapes since the last plain character, which may form surrogate pairs
-  while (!text.empty()) {
-    if (text[0] != '\\' || text.size() == 1) {
-      characters::append_utf16(out, std::exchange(units, {}));
-      out += text[0];
-      text.remove_prefix(1);
-      continue;
-    }
-    const char letter = text[1];
-    text.remove_prefix(2);
-    if (const std::size_t known = std::string_view("\"\\/bfnrt").find(letter); known != std::string_view::npos) {
-      units += u"\"\\/\b\f\n\r\t"[known];
-      continue;
-    }
-    if (letter != 'u' || text.size() < kCodeDigits) return std::nullopt;
-    std::uint16_t unit = 0;
-    const std::string_view digits = text.substr(0, kCodeDigits);
-    if (std::from_chars(digits.data(), digits.data() + digits.size(), unit, 16).ptr != digits.data() + digits.size()) return std::nullopt;
-    units += static_cast<char16_t>(unit);
-    text.remove_prefix(kCodeDigits);
+  std::string out(text.size(), '\0');
+  char* to = out.data();
+  for (const char *at = text.data(), *const end = at + text.size(); at != end;) {
+    if (*at != '\\' || at + 1 == end) *to++ = *at++;
+    else if (!read_json_escape(at, end, to, kFlinkFunctionJson)) return std::nullopt;
   }
-  characters::append_utf16(out, units);
+  out.resize(static_cast<std::size_t>(to - out.data()));
   return out;
 }
 

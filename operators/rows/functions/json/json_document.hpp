@@ -4,19 +4,17 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace weir::rows {
+#include <weir/encoding/json_tokens.hpp>
 
-/// Arrays and objects inside each other; Jackson's limit.
-inline constexpr int kDeepestJson = 1000;
+namespace weir::rows {
 
 class JsonDocument {
  public:
-  enum class Kind : std::uint8_t { Null, Boolean, Integer, Fraction, String, Array, Object };
+  using Kind = JsonTokenKind;
 
   /// Values lie in the order of the text, so those inside an array or an object come right after it.
   struct Value {
@@ -38,15 +36,9 @@ class JsonDocument {
   std::string_view rest() const { return rest_; }
 
  private:
-  bool read_value(std::string_view name, int depth);
-  bool read_inside(char closing, int depth);
-  bool read_number(Value& value);
-  std::optional<std::string_view> read_string();
-  bool read_escape();
-  bool take(char c);
-
   std::string_view rest_;
   std::vector<Value> values_;
+  std::vector<std::size_t> open_;  // indexes of the arrays and objects that are being parsed
   std::string unescaped_;  // has room for the whole text, so that views of it stay valid
 };
 

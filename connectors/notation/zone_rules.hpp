@@ -1,0 +1,4 @@
+// For programs that include the header by this name.
+#pragma once
+
+#include <weir/encoding/zone_rules.hpp>
