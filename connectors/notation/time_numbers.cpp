@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include <weir/base/civil_date.hpp>
 #include <weir/connectors/format.hpp>
 #include <weir/connectors/time_rules.hpp>
 #include <weir/encoding/text_scan.hpp>
@@ -36,12 +37,9 @@ struct Digits {
   }
   std::optional<EventTime> time() const {
     if (date < 1'01'01 || date > 9999'12'31 || hour > 23 || minute > 59 || second > 59) return std::nullopt;
-    const std::chrono::year_month_day day{std::chrono::year(static_cast<int>(date / 100'00)),
-                                          std::chrono::month(static_cast<unsigned>(date / 100 % 100)),
-                                          std::chrono::day(static_cast<unsigned>(date % 100))};
-    if (!day.ok()) return std::nullopt;
-    const std::int64_t days = std::chrono::sys_days(day).time_since_epoch().count();
-    return EventTime{(((days * 24 + hour) * 60 + minute) * 60 + second) * 1000};
+    const civil::CivilDate day{static_cast<int>(date / 100'00), static_cast<int>(date / 100 % 100), static_cast<int>(date % 100)};
+    if (!is_valid(day)) return std::nullopt;
+    return EventTime{(((days_of(day) * 24 + hour) * 60 + minute) * 60 + second) * 1000};
   }
 
   std::int64_t date;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <chrono>
 #include <cstdlib>
 
 #include <weir/base/result.hpp>
@@ -32,10 +31,7 @@ bool takes_flag(char directive, char flag) {
   return flag == '-' ? std::string_view("mdejHIMS").find(directive) != std::string_view::npos : flag == 0 || directive == 'f';
 }
 
-void append_padded(std::string& out, std::int64_t number, std::size_t width, char padding = '0') {
-  const std::string digits = std::to_string(number);
-  out.append(width - std::min(width, digits.size()), padding).append(digits);
-}
+using civil::append_padded;
 
 void append_utc_offset(std::string& out, int seconds, std::string_view between) {
   out += seconds < 0 ? '-' : '+';
@@ -147,23 +143,22 @@ bool TimePattern::scan_item(std::size_t index, TimeScan& scan) const {
 }
 
 void TimePattern::append(std::string& out, const ZonedTime& time) const {
-  namespace chrono = std::chrono;
   constexpr std::size_t kShort = 3;  // letters of a name
-  const chrono::sys_seconds local{chrono::seconds(time.seconds + time.offset.seconds)};
-  const auto midnight = chrono::floor<chrono::days>(local);
-  const chrono::year_month_day date{midnight};
-  const std::int64_t of_day = (local - midnight).count();
-  const std::string_view month = kMonthNames[static_cast<unsigned>(date.month()) - 1];
-  const std::string_view weekday = kWeekdayNames[chrono::weekday(midnight).c_encoding()];
+  constexpr std::int64_t kSecondsPerDay = 86'400;
+  const std::int64_t days = civil::floor_div(time.seconds + time.offset.seconds, kSecondsPerDay);
+  const std::int64_t of_day = civil::floor_mod(time.seconds + time.offset.seconds, kSecondsPerDay);
+  const civil::CivilDate date = civil::date_of(days);
+  const std::string_view month = kMonthNames[date.month - 1];
+  const std::string_view weekday = kWeekdayNames[civil::iso_weekday(days) % 7];
   for (const Item item : items_) {
     const std::size_t two = item.flag == '-' ? 1 : 2;
     switch (item.directive) {
-      case 'Y': append_padded(out, static_cast<int>(date.year()), 4); break;
-      case 'y': append_padded(out, static_cast<int>(date.year()) % 100, 2); break;
-      case 'm': append_padded(out, static_cast<unsigned>(date.month()), two); break;
-      case 'd': append_padded(out, static_cast<unsigned>(date.day()), two); break;
-      case 'e': append_padded(out, static_cast<unsigned>(date.day()), two, ' '); break;
-      case 'j': append_padded(out, (midnight - chrono::sys_days(date.year() / 1 / 1)).count() + 1, 2 * two - 1); break;
+      case 'Y': append_padded(out, date.year, 4); break;
+      case 'y': append_padded(out, date.year % 100, 2); break;
+      case 'm': append_padded(out, date.month, two); break;
+      case 'd': append_padded(out, date.day, two); break;
+      case 'e': append_padded(out, date.day, two, ' '); break;
+      case 'j': append_padded(out, civil::day_of_year(days), 2 * two - 1); break;
       case 'H': append_padded(out, of_day / 3600, two); break;
       case 'I': append_padded(out, (of_day / 3600 + 11) % 12 + 1, two); break;
       case 'M': append_padded(out, of_day / 60 % 60, two); break;

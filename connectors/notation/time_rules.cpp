@@ -48,14 +48,12 @@ ZoneRules zone_of_option(std::string_view name) {
 
 /// Counted as if the time were in UTC.
 std::optional<std::int64_t> local_seconds_of(int year, const WrittenTime& time) {
-  namespace chrono = std::chrono;
-  const chrono::year_month_day date{chrono::year(year), chrono::month(static_cast<unsigned>(time.month.value_or(1))),
-                                    chrono::day(static_cast<unsigned>(time.day))};
+  const civil::CivilDate date{year, time.month.value_or(1), time.day};
   const int later_days = time.month ? 0 : time.day_of_year.value_or(1) - 1;
-  if (!date.ok() || later_days < 0 || later_days >= (date.year().is_leap() ? 366 : 365)) return std::nullopt;
+  if (!is_valid(date) || later_days < 0 || later_days >= (civil::is_leap_year(year) ? 366 : 365)) return std::nullopt;
   if (time.hour > (time.afternoon ? 12 : 23) || time.minute > 59 || time.second > 60) return std::nullopt;
   const int hour = time.afternoon ? time.hour % 12 + (*time.afternoon ? 12 : 0) : time.hour;
-  const std::int64_t days = chrono::sys_days(date).time_since_epoch().count() + later_days;
+  const std::int64_t days = days_of(date) + later_days;
   return ((days * 24 + hour) * 60 + time.minute) * 60 + time.second;
 }
 
@@ -106,7 +104,7 @@ std::optional<ReadTime> TimeRules::resolve(const WrittenTime& time) const {
   if (time.year || year_ != 0) return resolve_in(time.year.value_or(year_), time);
   if (!time.month && !time.day_of_year) return resolve_in(1970, time);
   const auto latest = chrono::floor<chrono::days>(chrono::system_clock::now()) + chrono::days(7);
-  const int last_year = static_cast<int>(chrono::year_month_day(latest).year());
+  const int last_year = civil::date_of(latest.time_since_epoch().count()).year;
   for (int year = last_year; year >= last_year - kYearsToLeapDay; --year) {
     const auto found = resolve_in(year, time);
     if (found && chrono::sys_seconds(chrono::seconds(found->instant.seconds)) <= latest) return found;

@@ -17,28 +17,11 @@ bool begins_in_any_case(std::string_view text, std::string_view word) {
 
 }  // namespace
 
-bool TimeScan::take(char c) { return take_one_of({&c, 1}); }
-
-bool TimeScan::take_one_of(std::string_view characters) {
-  if (rest.empty() || characters.find(rest.front()) == std::string_view::npos) return false;
-  rest.remove_prefix(1);
-  return true;
-}
-
 bool TimeScan::blanks() {
   constexpr std::string_view kNarrowBlank = "\u202f";  // Java and browsers write it before AM and PM
   const std::size_t count = rest.starts_with(kNarrowBlank) ? kNarrowBlank.size() : count_leading(rest, ascii::is_blank);
   rest.remove_prefix(count);
   return count > 0;
-}
-
-std::optional<int> TimeScan::number(std::size_t least, std::size_t most) {
-  const std::size_t digits = count_leading(rest.substr(0, most), ascii::is_digit);
-  if (digits < least) return std::nullopt;
-  int value = 0;
-  for (const char digit : rest.substr(0, digits)) value = value * 10 + (digit - '0');
-  rest.remove_prefix(digits);
-  return value;
 }
 
 std::optional<int> TimeScan::name_among(std::span<const std::string_view> names) {
@@ -70,14 +53,9 @@ bool TimeScan::half_of_day() {
 }
 
 bool TimeScan::fraction() {
-  constexpr std::size_t kDigits = 9;
-  const std::size_t digits = count_leading(rest, ascii::is_digit);
-  if (digits == 0) return false;
-  time.nanoseconds = 0;
-  for (std::size_t i = 0; i < kDigits; ++i)
-    time.nanoseconds = time.nanoseconds * 10 + static_cast<std::uint32_t>(i < digits ? rest[i] - '0' : 0);
-  rest.remove_prefix(digits);
-  return true;
+  const std::string_view found = digits();
+  if (!found.empty()) time.nanoseconds = static_cast<std::uint32_t>(nanos_of_fraction(found));
+  return !found.empty();
 }
 
 bool TimeScan::fraction_behind(std::string_view marks) {
@@ -85,20 +63,10 @@ bool TimeScan::fraction_behind(std::string_view marks) {
 }
 
 bool TimeScan::offset() {
-  if ((rest.size() == 1 || (rest.size() > 1 && !ascii::is_letter(rest[1]))) && take_one_of("Zz")) {
-    time.offset_seconds = 0;
-    return true;
-  }
-  TimeScan scan{rest};
-  const int sign = rest.starts_with('-') ? -1 : 1;
-  const auto hours = scan.take_one_of("+-") ? scan.number(2, 2) : std::nullopt;
-  if (!hours) return false;
-  if (scan.rest.size() > 2 && ascii::is_digit(scan.rest[1]) && ascii::is_digit(scan.rest[2])) scan.take(':');
-  const int minutes = scan.number(2, 2).value_or(0);
-  if (*hours > 23 || minutes > 59) return false;
-  time.offset_seconds = sign * (*hours * 60 + minutes) * 60;
-  rest = scan.rest;
-  return true;
+  const bool is_word = rest.size() > 1 && ascii::is_letter(rest[1]);  // such as Zurich
+  const auto seconds = is_word ? std::nullopt : civil::take_offset(*this);
+  if (seconds) time.offset_seconds = seconds;
+  return seconds.has_value();
 }
 
 bool TimeScan::zone_name() {

@@ -4,18 +4,16 @@
 // A function that returns false has taken nothing. A value: a copy is the way back.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
 
+#include <weir/base/iso_time.hpp>
+
 namespace weir {
 
-inline constexpr std::array<std::string_view, 12> kMonthNames{"January", "February", "March",     "April",   "May",      "June",
-                                                              "July",    "August",   "September", "October", "November", "December"};
-inline constexpr std::array<std::string_view, 7> kWeekdayNames{"Sunday",   "Monday", "Tuesday", "Wednesday",
-                                                               "Thursday", "Friday", "Saturday"};
+using civil::kMonthNames, civil::kWeekdayNames;
 
 /// What a text says, which may not exist.
 struct WrittenTime {
@@ -34,16 +32,13 @@ struct WrittenTime {
   std::optional<std::int64_t> since_1970 = {};  // seconds, in place of all but the fraction
 };
 
-struct TimeScan {
-  std::string_view rest;
-  WrittenTime time = {};
+struct TimeScan : TextInput {
+  TimeScan(std::string_view text, const WrittenTime& found = {}) : TextInput{text}, time(found) {}
 
-  bool take(char c);
-  bool take_one_of(std::string_view characters);
+  WrittenTime time;
+
   /// One or more.
   bool blanks();
-  /// Of at least and at most so many digits.
-  std::optional<int> number(std::size_t least, std::size_t most);
 
   /// In any case, whole or by three letters.
   bool month_name();

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <cstdio>
 
+#include <weir/base/iso_time.hpp>
+
 namespace weir {
 namespace {
 
@@ -37,70 +39,13 @@ std::optional<std::int64_t> parse_quantity(std::string_view text, const std::arr
   return std::nullopt;
 }
 
-/// Reads exactly `digits` digits at the front of `text` and drops them.
-std::optional<int> take_number(std::string_view& text, std::size_t digits) {
-  if (text.size() < digits) return std::nullopt;
-  int number = 0;
-  for (std::size_t i = 0; i < digits; ++i) {
-    if (text[i] < '0' || text[i] > '9') return std::nullopt;
-    number = number * 10 + (text[i] - '0');
-  }
-  text.remove_prefix(digits);
-  return number;
-}
-
-bool take_sign(std::string_view& text, std::string_view signs) {
-  if (text.empty() || signs.find(text.front()) == std::string_view::npos) return false;
-  text.remove_prefix(1);
-  return true;
-}
-
-/// Milliseconds since midnight of "hh:mm[:ss[.fraction]]", dropping what it read.
-std::optional<std::int64_t> take_time_of_day(std::string_view& text) {
-  const auto hour = take_number(text, 2);
-  if (!hour || *hour > 23 || !take_sign(text, ":")) return std::nullopt;
-  const auto minute = take_number(text, 2);
-  if (!minute || *minute > 59) return std::nullopt;
-  std::int64_t ms = (*hour * 60 + *minute) * 60'000LL;
-  if (!take_sign(text, ":")) return ms;
-  const auto second = take_number(text, 2);
-  if (!second || *second > 60) return std::nullopt;
-  ms += *second * 1000LL;
-  if (!take_sign(text, ".")) return ms;
-  int scale = 100;
-  bool any = false;
-  while (const auto digit = take_number(text, 1)) {
-    ms += *digit * scale;
-    scale /= 10;
-    any = true;
-  }
-  if (!any) return std::nullopt;
-  return ms;
-}
-
-/// Milliseconds that a zone is ahead of UTC, of "Z", "+hh", "+hhmm", "+hh:mm" or nothing, dropping what it read.
-std::optional<std::int64_t> take_zone(std::string_view& text) {
-  if (text.empty() || take_sign(text, "Zz")) return 0;
-  const std::int64_t sign = text.front() == '-' ? -1 : 1;
-  if (!take_sign(text, "+-")) return std::nullopt;
-  const auto hours = take_number(text, 2);
-  if (!hours || *hours > 23) return std::nullopt;
-  if (text.empty()) return sign * *hours * 3'600'000LL;
-  take_sign(text, ":");
-  const auto minutes = take_number(text, 2);
-  if (!minutes || *minutes > 59) return std::nullopt;
-  return sign * (*hours * 60 + *minutes) * 60'000LL;
-}
+constexpr civil::TimeDialect kEventTimeDialect{.separators = "T ",
+                                               .clock = civil::TimeDialect::Clock::LeapSecond,
+                                               .fraction = civil::TimeDialect::Fraction::Truncated,
+                                               .offset = civil::TimeDialect::Offset::AlsoAfterDate};
 
 constexpr EventTime kFirstIso{-62'167'219'200'000};  // 0000-01-01T00:00:00Z
 constexpr EventTime kLastIso{253'402'300'799'999};   // 9999-12-31T23:59:59.999Z
-
-void append_digits(std::string& out, std::int64_t number, int digits) {
-  std::array<char, 4> text{};
-  for (int i = digits - 1; i >= 0; --i, number /= 10)
-    text[static_cast<std::size_t>(i)] = static_cast<char>('0' + number % 10);
-  out.append(text.data(), static_cast<std::size_t>(digits));
-}
 
 }  // namespace
 
@@ -139,28 +84,8 @@ std::optional<EventTime> parse_event_time(std::string_view text) {
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error == std::errc{} && end == text.data() + text.size()) return EventTime{number};
-
-  const auto year = take_number(text, 4);
-  if (!year || !take_sign(text, "-")) return std::nullopt;
-  const auto month = take_number(text, 2);
-  if (!month || !take_sign(text, "-")) return std::nullopt;
-  const auto day = take_number(text, 2);
-  if (!day) return std::nullopt;
-  using namespace std::chrono;
-  const year_month_day date{std::chrono::year(*year), std::chrono::month(static_cast<unsigned>(*month)),
-                            std::chrono::day(static_cast<unsigned>(*day))};
-  if (!date.ok()) return std::nullopt;
-  std::int64_t ms = duration_cast<milliseconds>(sys_days(date).time_since_epoch()).count();
-  if (take_sign(text, "T ")) {
-    const auto of_day = take_time_of_day(text);
-    const auto zone = of_day ? take_zone(text) : std::nullopt;
-    if (!zone) return std::nullopt;
-    ms += *of_day - *zone;
-  } else {
-    take_sign(text, "Zz");
-  }
-  if (!text.empty()) return std::nullopt;
-  return EventTime{ms};
+  const auto time = civil::parse_date_time(text, kEventTimeDialect);
+  return time ? std::optional(EventTime{time->ms()}) : std::nullopt;
 }
 
 std::string joined(const std::vector<std::string>& words, std::string_view between) {
@@ -174,27 +99,22 @@ void append_text(std::string& out, EventTime time) {
     out += std::to_string(time.ms);
     return;
   }
-  using namespace std::chrono;
-  const sys_time<milliseconds> point{milliseconds(time.ms)};
-  const auto midnight = floor<days>(point);
-  const year_month_day date{midnight};
-  const std::int64_t of_day = (point - midnight).count();
-  append_digits(out, static_cast<int>(date.year()), 4);
-  out += '-';
-  append_digits(out, static_cast<unsigned>(date.month()), 2);
-  out += '-';
-  append_digits(out, static_cast<unsigned>(date.day()), 2);
-  out += 'T';
-  append_digits(out, of_day / 3'600'000, 2);
-  out += ':';
-  append_digits(out, of_day / 60'000 % 60, 2);
-  out += ':';
-  append_digits(out, of_day / 1000 % 60, 2);
+  std::array<char, 32> text{};
+  char* to = civil::write_date(text.data(), civil::floor_div(time.ms, civil::kMsPerDay));
+  const auto put = [&to](char before, std::int64_t number) {
+    *to = before;
+    to = civil::write_two_digits(to + 1, number);
+  };
+  const std::int64_t of_day = civil::floor_mod(time.ms, civil::kMsPerDay);
+  put('T', of_day / civil::kMsPerHour);
+  put(':', of_day / civil::kMsPerMinute % 60);
+  put(':', of_day / civil::kMsPerSecond % 60);
   if (of_day % 1000 != 0) {
-    out += '.';
-    append_digits(out, of_day % 1000, 3);
+    put('.', of_day % 1000 / 10);
+    *to++ = static_cast<char>('0' + of_day % 10);
   }
-  out += 'Z';
+  *to++ = 'Z';
+  out += std::string_view(text.data(), to);
 }
 
 std::string to_text(EventTime time) {

@@ -1,5 +1,6 @@
 #include <weir/encoding/text_scan.hpp>
 
+#include <weir/base/civil_date.hpp>
 #include <weir/base/text.hpp>
 
 namespace weir {
@@ -32,17 +33,15 @@ std::optional<EventTime> read_event_time(std::string_view text) {
     }
     return value;
   };
-  const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(number(0, 4))), std::chrono::month(number(5, 2)),
-                                         std::chrono::day(number(8, 2))};
+  const civil::CivilDate date{static_cast<int>(number(0, 4)), static_cast<int>(number(5, 2)), static_cast<int>(number(8, 2))};
   const unsigned hour = number(11, 2);
   const unsigned minute = number(14, 2);
   const unsigned second = number(17, 2);
   const unsigned ms = size > kSeconds ? number(20, 3) : 0;
   const bool marks = text[4] == '-' && text[7] == '-' && (text[10] == 'T' || text[10] == ' ') && text[13] == ':' && text[16] == ':' &&
                      (size == kSeconds || text[kSeconds] == '.');
-  if (!digits || !marks || !date.ok() || hour > 23 || minute > 59 || second > 60) return parse_event_time(text);
-  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-  return EventTime{((days * 24 + hour) * 60 + minute) * 60'000 + second * 1000 + ms};
+  if (!digits || !marks || !is_valid(date) || hour > 23 || minute > 59 || second > 60) return parse_event_time(text);
+  return EventTime{((days_of(date) * 24 + hour) * 60 + minute) * 60'000 + second * 1000 + ms};
 }
 
 }  // namespace weir

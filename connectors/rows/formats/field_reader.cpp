@@ -27,31 +27,16 @@ FieldReader::Usual usual_form_of(const DataType& type) {
 
 /// [+-] digits [. digits] [e [+-] digits], where one of the first two runs of digits may be empty.
 bool is_decimal_number(std::string_view text) {
-  const auto take = [&](std::string_view any_of) {
-    const bool found = !text.empty() && any_of.find(text.front()) != std::string_view::npos;
-    if (found) text.remove_prefix(1);
-    return found;
-  };
-  const auto digits = [&] {
-    const auto count = static_cast<std::size_t>(std::ranges::find_if_not(text, ascii::is_digit) - text.begin());
-    text.remove_prefix(count);
-    return count;
-  };
-  take("+-");
-  const std::size_t whole = digits();
-  if (whole + (take(".") ? digits() : 0) == 0) return false;
-  if (!take("eE")) return text.empty();
-  take("+-");
-  return digits() > 0 && text.empty();
+  TextInput in{text};
+  in.take_one_of("+-");
+  const std::size_t whole = in.digits().size();
+  if (whole + (in.take('.') ? in.digits().size() : 0) == 0) return false;
+  if (!in.take_one_of("eE")) return in.rest.empty();
+  in.take_one_of("+-");
+  return !in.digits().empty() && in.rest.empty();
 }
 
 }  // namespace
-
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ') text.remove_prefix(1);
-  while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ') text.remove_suffix(1);
-  return text;
-}
 
 FieldReader::FieldReader(ReadColumn& column, Dialect dialect, TimeStandard standard, FieldValues values)
     : column_(&column),

@@ -7,13 +7,13 @@
 #include <string_view>
 
 #include <weir/connectors/json_usual.hpp>
+#include <weir/rows/characters.hpp>
 #include <weir/tables/read_columns.hpp>
 #include <weir/tables/time_texts.hpp>
 
 namespace weir::rows {
 
-/// As Java's trim().
-std::string_view trimmed(std::string_view text);
+using characters::trimmed;
 
 /// Flink reads 1 as FALSE, and 1.7 in JSON as the integer 1. Exact: a value is what its text means, or an error.
 enum class FieldValues : std::uint8_t { AsFlink, Exact };

@@ -1,55 +1,14 @@
 #include <weir/tables/time_texts.hpp>
 
 #include <algorithm>
-#include <charconv>
-#include <limits>
-
-#include <weir/connectors/time_scan.hpp>
 
 namespace weir::rows {
 namespace {
 
-constexpr std::int64_t kNanosPerMs = 1'000'000;
+using civil::write_two_digits;
 
-/// Years of more than four digits have a sign. The day may be beyond the month's end.
-std::optional<CivilDate> take_civil_date(TimeScan& scan) {
-  const bool minus = scan.take('-');
-  const bool plus = !minus && scan.take('+');
-  const auto year = scan.number(plus ? 5 : 4, minus || plus ? 6 : 4);
-  const auto month = year && scan.take('-') ? scan.number(2, 2) : std::nullopt;
-  const auto day = month && scan.take('-') ? scan.number(2, 2) : std::nullopt;
-  if (!day || *month < 1 || *month > 12 || *day < 1 || *day > 31) return std::nullopt;
-  return CivilDate{minus ? -*year : *year, *month, *day};
-}
-
-/// Nanoseconds since midnight.
-std::optional<std::int64_t> take_clock(TimeScan& scan, TimeStandard standard) {
-  const auto hour = scan.number(2, 2);
-  const auto minute = hour && scan.take(':') ? scan.number(2, 2) : std::nullopt;
-  if (!minute) return std::nullopt;
-  const bool has_seconds = scan.take(':');
-  const auto second = has_seconds ? scan.number(2, 2) : standard == TimeStandard::Iso ? std::optional(0) : std::nullopt;
-  if (!second || *minute > 59 || *second > 59) return std::nullopt;
-  std::int64_t nanos = 0;
-  if (has_seconds && scan.take('.')) {
-    const std::size_t before = scan.rest.size();
-    nanos = scan.number(1, 9).value_or(0);
-    for (std::size_t digits = before - scan.rest.size(); digits < 9; ++digits) nanos *= 10;
-  }
-  nanos += ((*hour * 60 + *minute) * 60 + *second) * kMsPerSecond * kNanosPerMs;
-  const std::int64_t latest = kMsPerDay * kNanosPerMs - (standard == TimeStandard::Iso ? 1 : 0);
-  return nanos <= latest ? std::optional(nanos) : std::nullopt;
-}
-
-std::optional<Moment> read_any_timestamp(std::string_view text) {
-  TimeScan scan{text};
-  const auto date = take_civil_date(scan);
-  if (!date || !is_valid(*date)) return std::nullopt;
-  if (scan.rest.empty()) return Moment{days_of(*date) * kMsPerDay};
-  const auto nanos = scan.take_one_of(" Tt") ? take_clock(scan, TimeStandard::Iso) : std::nullopt;
-  if (!nanos || (!scan.rest.empty() && !scan.offset()) || !scan.rest.empty()) return std::nullopt;
-  const std::int64_t offset_ms = scan.time.offset_seconds.value_or(0) * kMsPerSecond;
-  return Moment{days_of(*date) * kMsPerDay + *nanos / kNanosPerMs - offset_ms, static_cast<std::int32_t>(*nanos % kNanosPerMs)};
+const civil::TimeDialect& dialect_of(TimeStandard standard) {
+  return standard == TimeStandard::Sql ? civil::kSqlStandard : standard == TimeStandard::Iso ? civil::kIsoStandard : civil::kAnyStandard;
 }
 
 /// Above 99 unless both are digits.
@@ -57,12 +16,6 @@ int two_digits_at(const char* at) {
   const auto tens = static_cast<unsigned char>(at[0] - '0');
   const auto ones = static_cast<unsigned char>(at[1] - '0');
   return ones > 9 ? 100 : tens * 10 + ones;
-}
-
-char* write_two_digits(char* to, std::int64_t number) {
-  to[0] = static_cast<char>('0' + number / 10);
-  to[1] = static_cast<char>('0' + number % 10);
-  return to + 2;
 }
 
 char* write_fraction(char* to, std::uint32_t ms, std::uint32_t nanos) {
@@ -88,12 +41,7 @@ char* write_second(char* to, std::uint32_t ms_of_minute, std::uint32_t nanos) {
 
 }  // namespace
 
-std::optional<std::int32_t> read_iso_date(std::string_view text) {
-  TimeScan scan{text};
-  const auto date = take_civil_date(scan);
-  if (!date || !scan.rest.empty() || !is_valid(*date)) return std::nullopt;
-  return static_cast<std::int32_t>(days_of(*date));
-}
+std::optional<std::int32_t> read_iso_date(std::string_view text) { return civil::parse_days(text, civil::kIsoStandard); }
 
 std::optional<std::int32_t> read_usual_date(const char* at) {
   const int century = two_digits_at(at);
@@ -103,32 +51,11 @@ std::optional<std::int32_t> read_usual_date(const char* at) {
   return static_cast<std::int32_t>(days_of(date));
 }
 
-std::optional<std::int32_t> read_lenient_date(std::string_view text) {
-  TimeScan scan{text};
-  const auto year = scan.number(4, 4);
-  const auto month = year && scan.take('-') ? scan.number(1, 2) : std::nullopt;
-  const auto day = month && scan.take('-') ? scan.number(1, 2) : std::nullopt;
-  if (!day || !scan.rest.empty() || *month < 1 || *month > 12 || *day < 1 || *day > 31) return std::nullopt;
-  return static_cast<std::int32_t>(days_of({*year, *month, *day}));
-}
+std::optional<std::int32_t> read_lenient_date(std::string_view text) { return civil::parse_days(text, civil::kJdbcDialect); }
 
 std::optional<std::int32_t> read_time_of_day(std::string_view text, TimeStandard standard) {
-  TimeScan scan{text};
-  const auto nanos = take_clock(scan, standard);
-  if (!nanos || !scan.rest.empty()) return std::nullopt;
-  return static_cast<std::int32_t>(*nanos / kNanosPerMs % kMsPerDay);
-}
-
-char* write_date(char* to, std::int64_t days) {
-  const CivilDate date = date_of(days);
-  const std::int32_t year = date.year < 0 ? -date.year : date.year;
-  if (date.year < 0 || year > 9999) *to++ = date.year < 0 ? '-' : '+';
-  constexpr int kYearDigits = std::numeric_limits<std::int32_t>::digits10 + 1;
-  to = year > 9999 ? std::to_chars(to, to + kYearDigits, year).ptr : write_two_digits(write_two_digits(to, year / 100), year % 100);
-  *to++ = '-';
-  to = write_two_digits(to, date.month);
-  *to++ = '-';
-  return write_two_digits(to, date.day);
+  const auto time = civil::parse_clock(text, dialect_of(standard));
+  return time ? std::optional(static_cast<std::int32_t>(time->ms() % kMsPerDay)) : std::nullopt;
 }
 
 char* write_time_of_day(char* to, std::int32_t ms) {
@@ -137,15 +64,11 @@ char* write_time_of_day(char* to, std::int32_t ms) {
 }
 
 std::optional<Moment> TimestampTexts::read(std::string_view text) const {
-  if (standard_ == TimeStandard::Any) return read_any_timestamp(text);
-  TimeScan scan{text};
-  auto date = take_civil_date(scan);
-  if (!date || !scan.take_one_of(standard_ == TimeStandard::Sql ? " " : "Tt")) return std::nullopt;
-  if (standard_ == TimeStandard::Sql) date->day = std::min(date->day, days_in_month(date->year, date->month));
-  const auto nanos = take_clock(scan, standard_);
-  const bool is_zoned = (has_zone_ || may_have_zone_) && scan.take('Z');
-  if (!nanos || !is_valid(*date) || (has_zone_ && !is_zoned) || !scan.rest.empty()) return std::nullopt;
-  return Moment{days_of(*date) * kMsPerDay + *nanos / kNanosPerMs, static_cast<std::int32_t>(*nanos % kNanosPerMs)};
+  if (standard_ != TimeStandard::Any) {
+    if (has_zone_ && !text.ends_with('Z')) return std::nullopt;
+    if ((has_zone_ || may_have_zone_) && text.ends_with('Z')) text.remove_suffix(1);
+  }
+  return Moment::of(civil::parse_date_time(text, dialect_of(standard_)));
 }
 
 bool TimestampTexts::learn_minute(const char* at) {

@@ -33,7 +33,7 @@ std::optional<std::int32_t> read_time_of_day(std::string_view text, TimeStandard
 
 /// What the functions that write need at the most.
 inline constexpr std::size_t kTimeTextBytes = 48;
-char* write_date(char* to, std::int64_t days);
+using civil::write_date;
 char* write_time_of_day(char* to, std::int32_t ms);
 
 /// The timestamps of one column. It remembers the last minute, since the next time is mostly in the same one. One thread.

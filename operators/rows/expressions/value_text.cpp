@@ -14,24 +14,11 @@
 namespace weir::rows {
 namespace {
 
-/// With zeros before it, up to a width.
-void append_digits(std::string& out, std::int64_t value, std::size_t width = 0) {
-  std::array<char, 24> room{};
-  const auto size = static_cast<std::size_t>(std::to_chars(room.data(), room.data() + room.size(), value).ptr - room.data());
-  if (size < width) out.append(width - size, '0');
-  out.append(room.data(), size);
-}
+void append_digits(std::string& out, std::int64_t value, std::size_t width = 0) { civil::append_padded(out, value, width); }
 
 void append_two_digits(std::string& out, char before, std::int64_t value) {
   const std::array<char, 3> text = {before, static_cast<char>('0' + value / 10), static_cast<char>('0' + value % 10)};
   out.append(text.data(), text.size());
-}
-
-/// hh:mm:ss
-void append_clock(std::string& out, std::int64_t ms) {
-  append_digits(out, ms / kMsPerHour, 2);
-  append_two_digits(out, ':', ms / kMsPerMinute % 60);
-  append_two_digits(out, ':', ms / kMsPerSecond % 60);
 }
 
 /// The first `precision` of nine digits.
@@ -100,7 +87,7 @@ void append_interval(std::string& out, Int128 length, TypeId type) {
   append_digits(out, static_cast<std::int64_t>(length / unit));
   if (type == TypeId::IntervalMonths) return append_two_digits(out, '-', rest);
   out += ' ';
-  append_clock(out, rest);
+  civil::append_clock(out, rest / kMsPerSecond);
   append_fraction(out, rest % kMsPerSecond * 1'000'000, kMillisPrecision);
 }
 
@@ -153,7 +140,7 @@ void append_date(std::string& out, std::int64_t days) {
 
 void append_time(std::string& out, std::int32_t ms_of_day, int precision) {
   const std::int64_t ms = floor_mod(ms_of_day, kMsPerDay);
-  append_clock(out, ms);
+  civil::append_clock(out, ms / kMsPerSecond);
   append_fraction(out, ms % kMsPerSecond * 1'000'000, precision);
   for (; precision > 1 && out.back() == '0'; --precision) out.pop_back();
 }
@@ -162,7 +149,7 @@ void append_timestamp(std::string& out, Moment moment, int precision) {
   const std::int64_t ms = floor_mod(moment.ms, kMsPerDay);
   append_date(out, floor_div(moment.ms, kMsPerDay));
   out += ' ';
-  append_clock(out, ms);
+  civil::append_clock(out, ms / kMsPerSecond);
   append_fraction(out, ms % kMsPerSecond * 1'000'000 + moment.nanos, precision);
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include <weir/base/digits.hpp>
+#include <weir/encoding/flink_times.hpp>
 #include <weir/rows/time_zone.hpp>
 #include <weir/rows/vector.hpp>
 
@@ -41,6 +42,9 @@ struct Moment {
   std::int32_t nanos = 0;  // of the millisecond
 
   static Moment of_nanos(Int128 nanos);
+  static std::optional<Moment> of(std::optional<civil::ParsedTime> time) {
+    return time ? std::optional(Moment{time->ms(), time->nanos % 1'000'000}) : std::nullopt;
+  }
   Int128 all_nanos() const { return Int128{ms} * 1'000'000 + nanos; }
 };
 void append_timestamp(std::string& out, Moment moment, int precision);

@@ -146,13 +146,6 @@ char32_t take(std::string_view& text) {
   return taken < size || character < kLeast[size] || character > 0x10ffff || is_surrogate ? kReplacement : character;
 }
 
-void append(std::string& out, char32_t character) {
-  if (character < 0x80) return out.push_back(static_cast<char>(character));
-  const int more = character < 0x800 ? 1 : character < kFirstOfTwoUnits ? 2 : 3;
-  out.push_back(static_cast<char>(0xff80U >> more | character >> 6 * more));
-  for (int i = more - 1; i >= 0; --i) out.push_back(static_cast<char>(0x80 | (character >> 6 * i & 0x3f)));
-}
-
 void append_valid(std::string& out, std::string_view bytes) {
   if (is_ascii(bytes)) out += std::exchange(bytes, {});
   while (!bytes.empty()) append(out, take(bytes));
@@ -270,15 +263,9 @@ std::u16string to_utf16(std::string_view text) {
 void append_utf16(std::string& out, std::u16string_view units, char32_t lone) {
   for (std::size_t i = 0; i < units.size(); ++i) {
     const char32_t unit = units[i];
-    const char32_t following = i + 1 < units.size() ? units[i + 1] : 0;
-    if (unit < kFirstSurrogate || unit > kLastSurrogate) {
-      append(out, unit);
-    } else if (unit < kFirstLowSurrogate && following >= kFirstLowSurrogate && following <= kLastSurrogate) {
-      append(out, kFirstOfTwoUnits + ((unit - kFirstSurrogate) << 10) + (following - kFirstLowSurrogate));
-      ++i;
-    } else {
-      append(out, lone);
-    }
+    const bool is_pair = is_high_surrogate(unit) && i + 1 < units.size() && is_low_surrogate(units[i + 1]);
+    if (is_pair) append(out, code_point_of_pair(unit, units[++i]));
+    else append(out, is_high_surrogate(unit) || is_low_surrogate(unit) ? lone : unit);
   }
 }
 

@@ -8,21 +8,16 @@
 #include <string>
 #include <string_view>
 
+#include <weir/encoding/ascii.hpp>
+#include <weir/encoding/utf8.hpp>
+
 namespace weir::rows::characters {
 
-/// What stands for bytes that are no character.
-inline constexpr char32_t kReplacement = 0xfffd;
+using ascii::hex_value, ascii::is_digit, ascii::is_letter, ascii::is_lower, ascii::is_upper, ascii::lower, ascii::upper;
 
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-constexpr bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
-constexpr bool is_letter(char c) { return is_upper(c) || is_lower(c); }
-constexpr char lower(char c) { return is_upper(c) ? static_cast<char>(c + ('a' - 'A')) : c; }
-constexpr char upper(char c) { return is_lower(c) ? static_cast<char>(c - ('a' - 'A')) : c; }
+inline constexpr char32_t kReplacement = kReplacementCharacter;
+
 constexpr bool continues(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
-
-/// -1 for what is no hexadecimal digit.
-constexpr int hex_value(char c) { return is_digit(c) ? c - '0' : lower(c) >= 'a' && lower(c) <= 'f' ? lower(c) - 'a' + 10 : -1; }
 
 inline bool is_ascii(std::string_view text) {
   std::uint64_t seen = 0;
@@ -56,7 +51,7 @@ std::string_view last(std::string_view text, std::size_t n);
 
 /// Takes the first character off a text that is not empty.
 char32_t take(std::string_view& text);
-void append(std::string& out, char32_t character);
+inline void append(std::string& out, char32_t character) { append_utf8(out, character); }
 
 /// Appends bytes, with kReplacement for those that are no UTF-8.
 void append_valid(std::string& out, std::string_view bytes);

@@ -27,11 +27,6 @@ constexpr auto kZoneLetters = std::to_array<std::pair<std::string_view, int>>({
 /// A zone has the letters of its winter at one of these instants, and those of its summer at the other.
 constexpr std::array kJanuaryAndJulyMs{days_of({.year = 2025}) * kMsPerDay, days_of({.year = 2025, .month = 7}) * kMsPerDay};
 
-std::int64_t nanos_of_fraction(std::int64_t fraction, std::size_t digits) {
-  for (; digits < 9; ++digits) fraction *= 10;
-  return fraction;
-}
-
 Moment moment_of_day(std::int64_t days, std::int64_t seconds, std::int64_t nanos) {
   return {days * kMsPerDay + seconds * kMsPerSecond + floor_div(nanos, 1'000'000), static_cast<std::int32_t>(floor_mod(nanos, 1'000'000))};
 }
@@ -43,32 +38,6 @@ std::int64_t year_near_today(std::int64_t two_digits) {
 }
 
 }  // namespace
-
-/// A text from which pieces are taken off the front.
-struct DateText {
-  std::string_view rest;
-
-  bool take(std::string_view start) {
-    if (!rest.starts_with(start)) return false;
-    rest.remove_prefix(start.size());
-    return true;
-  }
-
-  std::size_t digits_ahead() const {
-    std::size_t count = 0;
-    while (count < rest.size() && characters::is_digit(rest[count])) ++count;
-    return count;
-  }
-
-  /// All digits, up to `most`; -1 for fewer than `least`.
-  std::int64_t take_number(std::size_t least, std::size_t most) {
-    std::int64_t number = 0;
-    std::size_t count = 0;
-    for (; count < most && count < rest.size() && characters::is_digit(rest[count]); ++count) number = number * 10 + (rest[count] - '0');
-    rest.remove_prefix(count);
-    return count < least ? -1 : number;
-  }
-};
 
 /// The fields of one text so far.
 class DateParser::Reading {
@@ -83,8 +52,8 @@ class DateParser::Reading {
     if (DatePattern::is_zone(part)) return read_zone(part);
     constexpr std::array<std::string_view, 2> kHalves{"AM", "PM"};
     if (part.letter == 'a') return (half_ = take_name(kHalves, part)).has_value();
-    if (part.letter == 'E') return (weekday_ = take_name(DatePattern::kWeekdays, part)).has_value();
-    return (month_ = take_name(DatePattern::kMonths, part)).has_value();
+    if (part.letter == 'E') return (weekday_ = take_name(civil::kWeekdayNames, part)).has_value();
+    return (month_ = take_name(civil::kMonthNames, part)).has_value();
   }
 
   std::optional<ParsedDate> result() const {
@@ -110,12 +79,12 @@ class DateParser::Reading {
 
   bool read_number(const DatePattern::Part& part, const Width& width) {
     const bool is_negative = !is_strict_ && text_.take("-");
-    const std::size_t before = text_.rest.size();
+    const std::string_view before = text_.rest;
     std::size_t most = width.most;
     if (width.reserved > 0) most = std::clamp(text_.digits_ahead(), width.least + width.reserved, most + width.reserved) - width.reserved;
-    std::int64_t number = text_.take_number(width.least, most);
+    std::int64_t number = text_.number(width.least, most).value_or(-1);
     if (number < 0) return false;
-    const std::size_t digits = before - text_.rest.size();
+    const std::size_t digits = before.size() - text_.rest.size();
     if (!is_strict_ && most == kMostFieldDigits && text_.digits_ahead() > 0) return false;
     if (is_negative) number = -number;
     const auto year = [&] {
@@ -136,7 +105,7 @@ class DateParser::Reading {
       case 'm': minute_ = number; break;
       case 's': second_ = number; break;
       case 'n': nanos_ = number; break;
-      default: nanos_ = is_strict_ ? nanos_of_fraction(number, digits) : number * 1'000'000;
+      default: nanos_ = is_strict_ ? nanos_of_fraction(before.substr(0, digits)) : number * 1'000'000;
     }
     return true;
   }
@@ -154,9 +123,9 @@ class DateParser::Reading {
   bool read_offset(std::string_view separator, std::size_t least_minute_digits) {
     const bool is_negative = text_.take("-");
     if (!is_negative && !text_.take("+")) return false;
-    const std::int64_t hours = text_.take_number(2, 2);
+    const std::int64_t hours = text_.number(2, 2).value_or(-1);
     if (!text_.take(separator)) return false;
-    const std::int64_t minutes = text_.take_number(least_minute_digits, is_strict_ ? 2 : least_minute_digits);
+    const std::int64_t minutes = text_.number(least_minute_digits, is_strict_ ? 2 : least_minute_digits).value_or(-1);
     offset_ms_ = (hours * kMsPerHour + minutes * kMsPerMinute) * (is_negative ? -1 : 1);
     return hours >= 0 && hours <= 23 && minutes >= 0 && minutes <= 59;
   }
@@ -191,7 +160,7 @@ class DateParser::Reading {
       days = said;
       has_date = true;
     }
-    if (has_date && weekday_ && *weekday_ != iso_weekday(days)) return std::nullopt;
+    if (has_date && weekday_ && *weekday_ - 1 != iso_weekday(days) % 7) return std::nullopt;
     // An hour of the half day counts only with its half.
     std::int64_t hour = hour_.value_or(hour_of_half_ && half_ ? *hour_of_half_ + 12 * (*half_ - 1) : 0);
     if (hour_of_half_.value_or(0) > 11 || (hour_ && half_ && hour / 12 != *half_ - 1) || minute_ > 59 || second_ > 59) return std::nullopt;
@@ -211,7 +180,7 @@ class DateParser::Reading {
     return moment_of_day(days, (hour * 60 + minute_) * 60 + second_, nanos_);
   }
 
-  DateText text_;
+  TextInput text_;
   bool is_strict_;
   const TimeZone* home_;
   std::optional<std::int64_t> year_, week_year_, month_, day_, day_of_year_, weekday_, hour_, hour_of_half_, half_, offset_ms_;
@@ -267,26 +236,7 @@ std::optional<ParsedDate> DateParser::parse(std::string_view text, const TimeZon
 }
 
 std::optional<Moment> parse_as_jdbc(std::string_view text) {
-  DateText pieces{characters::trimmed(text)};
-  const auto number_after = [&](std::string_view mark, std::size_t most) { return pieces.take(mark) ? pieces.take_number(1, most) : -1; };
-  const CivilDate date{static_cast<std::int32_t>(pieces.take_number(4, 4)), static_cast<std::int32_t>(number_after("-", 2)),
-                       static_cast<std::int32_t>(number_after("-", 2))};
-  if (date.year < 0 || date.month < 1 || date.month > 12 || date.day < 1 || date.day > 31) return std::nullopt;
-  std::int64_t seconds = 0;
-  std::int64_t nanos = 0;
-  if (!pieces.rest.empty()) {
-    for (const std::string_view mark : {" ", ":", ":"}) {
-      const std::int64_t number = number_after(mark, kMostFieldDigits);
-      if (number < 0) return std::nullopt;
-      seconds = seconds * 60 + number;
-    }
-    if (pieces.take(".")) {
-      const std::size_t digits = pieces.digits_ahead();
-      nanos = nanos_of_fraction(pieces.take_number(1, 9), digits);
-    }
-  }
-  if (nanos < 0 || !pieces.rest.empty()) return std::nullopt;
-  return moment_of_day(days_of(date), seconds, nanos);
+  return Moment::of(civil::parse_date_time(characters::trimmed(text), civil::kJdbcDialect));
 }
 
 }  // namespace weir::rows

@@ -1,7 +1,7 @@
 #include <weir/rows/date_pattern.hpp>
 
 #include <algorithm>
-#include <charconv>
+#include <array>
 #include <cstdlib>
 
 #include <weir/rows/calendar.hpp>
@@ -35,11 +35,8 @@ int most_of_letter(char letter) {
 }
 
 void append_padded_number(std::string& out, std::int64_t number, int width) {
-  std::array<char, 20> digits{};
-  const char* const end = std::to_chars(digits.data(), digits.data() + digits.size(), std::abs(number)).ptr;
   if (number < 0) out += '-';
-  for (auto size = end - digits.data(); size < width; ++size) out += '0';
-  out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
+  civil::append_padded(out, std::abs(number), static_cast<std::size_t>(width));
 }
 
 std::int64_t sunday_of(std::int64_t days) { return days - iso_weekday(days) % 7; }
@@ -172,8 +169,8 @@ void DatePattern::append_name(std::string& out, const Part& part, const Shown& t
     if (part.count == 4) out.append(ordinal) += " quarter";
     else out.append(is_narrow ? "" : "Q") += ordinal[0];
   } else {
-    const std::string_view name = is_among(part.letter, "ML") ? kMonths[static_cast<std::size_t>(time.date.month - 1)]
-                                                              : kWeekdays[static_cast<std::size_t>(iso_weekday(time.days) - 1)];
+    const std::string_view name =
+        is_among(part.letter, "ML") ? civil::kMonthNames[time.date.month - 1] : civil::kWeekdayNames[iso_weekday(time.days) % 7];
     out += name.substr(0, is_narrow ? 1 : part.count <= 3 ? 3 : name.size());
   }
 }

@@ -3,7 +3,6 @@
 // A value; any thread. date_parser.hpp reads by a pattern.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -27,10 +26,6 @@ class DatePattern {
     int count = 0;
     std::string text = {};
   };
-
-  static constexpr std::array<std::string_view, 12> kMonths{"January", "February", "March",     "April",   "May",      "June",
-                                                            "July",    "August",   "September", "October", "November", "December"};
-  static constexpr std::array<std::string_view, 7> kWeekdays{"Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"};
 
   /// Throws ValueError for a pattern that Java refuses, or that has a letter that Weir lacks.
   DatePattern(std::string_view pattern, Dialect dialect);

@@ -3,19 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <filesystem>
 #include <limits>
 #include <utility>
 
-#include <cctz/time_zone.h>
-
+#include <weir/encoding/ascii.hpp>
 #include <weir/rows/calendar.hpp>
 
 namespace weir::rows {
-
-struct TimeZone::Rules {
-  cctz::time_zone zone;
-};
 
 namespace {
 
@@ -71,10 +65,6 @@ std::optional<int> zone_offset_of(std::string_view text) {
   return text[0] == '-' ? -seconds : seconds;
 }
 
-cctz::time_point<cctz::seconds> second_of_instant(std::int64_t ms) {
-  return cctz::time_point<cctz::seconds>(cctz::seconds(floor_div(ms, kMsPerSecond)));
-}
-
 std::int64_t shifted_ms(std::int64_t ms, std::int64_t by_ms) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(ms) + static_cast<std::uint64_t>(by_ms));
 }
@@ -97,22 +87,10 @@ TimeZone TimeZone::fixed(std::int32_t offset_seconds) {
 }
 
 std::optional<TimeZone> TimeZone::of_region(std::string_view name) {
-  const auto is_of_name = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '/' || c == '_' || c == '+' || c == '-';
-  };
-  if (name.empty() || name[0] < 'A' || name[0] > 'Z' || name.find("//") != std::string_view::npos) return std::nullopt;
-  if (!std::ranges::all_of(name, is_of_name)) return std::nullopt;
-  const char* const chosen = std::getenv("TZDIR");
-  const std::filesystem::path directory = chosen != nullptr && *chosen != '\0' ? chosen : "/usr/share/zoneinfo";
-  std::error_code error;
-  // cctz would remember every name that it does not find.
-  if (!std::filesystem::is_regular_file(directory / name, error)) return std::nullopt;
-  Rules rules;
-  if (!cctz::load_time_zone(std::string(name), &rules.zone)) return std::nullopt;
   TimeZone zone;
   zone.name_ = name;
-  zone.rules_ = std::make_shared<const Rules>(rules);
-  return zone;
+  if (!name.empty() && ascii::is_upper(name[0])) zone.rules_ = ZoneRules::named(name);
+  return zone.rules_ ? std::optional(zone) : std::nullopt;
 }
 
 std::optional<TimeZone> TimeZone::named(std::string_view name) {
@@ -140,27 +118,24 @@ TimeZone TimeZone::named_or_utc(std::string_view name) {
 }
 
 std::int64_t TimeZone::offset_ms(std::int64_t instant_ms) const {
-  return is_fixed() ? fixed_ms_ : rules_->zone.lookup(second_of_instant(instant_ms)).offset * kMsPerSecond;
+  return is_fixed() ? fixed_ms_ : rules_->at(floor_div(instant_ms, kMsPerSecond)).seconds * kMsPerSecond;
 }
 
 std::string TimeZone::abbreviation(std::int64_t instant_ms) const {
-  return is_fixed() ? name_ : rules_->zone.lookup(second_of_instant(instant_ms)).abbr;
+  return is_fixed() ? name_ : std::string(rules_->at(floor_div(instant_ms, kMsPerSecond)).abbreviation);
 }
 
 std::int64_t TimeZone::to_local(std::int64_t instant_ms) const { return shifted_ms(instant_ms, offset_ms(instant_ms)); }
 
 std::int64_t TimeZone::to_instant(std::int64_t local_ms) const {
   if (is_fixed()) return shifted_ms(local_ms, -fixed_ms_);
-  const std::int64_t second = floor_div(local_ms, kMsPerSecond);
-  const auto times = rules_->zone.lookup(cctz::civil_second(1970) + second);
-  return shifted_ms(local_ms, (times.pre.time_since_epoch().count() - second) * kMsPerSecond);
+  return shifted_ms(local_ms, -rules_->at_local(floor_div(local_ms, kMsPerSecond)).before * kMsPerSecond);
 }
 
 std::int64_t TimeZone::to_later_instant(std::int64_t local_ms) const {
   if (is_fixed()) return shifted_ms(local_ms, -fixed_ms_);
-  const std::int64_t second = floor_div(local_ms, kMsPerSecond);
-  const auto times = rules_->zone.lookup(cctz::civil_second(1970) + second);
-  return shifted_ms(local_ms, (std::max(times.pre, times.post).time_since_epoch().count() - second) * kMsPerSecond);
+  const auto [before, after] = rules_->at_local(floor_div(local_ms, kMsPerSecond));
+  return shifted_ms(local_ms, -std::min(before, after) * kMsPerSecond);
 }
 
 ZoneClock::ZoneClock(TimeZone zone) : zone_(std::move(zone)) {

@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include <weir/encoding/zone_rules.hpp>
 
 namespace weir::rows {
 
@@ -29,7 +30,7 @@ class TimeZone {
   const std::string& name() const { return name_; }
 
   /// Whether the offset never changes.
-  bool is_fixed() const { return rules_ == nullptr; }
+  bool is_fixed() const { return !rules_; }
   bool is_utc() const { return is_fixed() && fixed_ms_ == 0; }
 
   /// How far the clocks are ahead of UTC at an instant.
@@ -50,11 +51,10 @@ class TimeZone {
   friend bool operator==(const TimeZone& a, const TimeZone& b) { return a.name_ == b.name_; }
 
  private:
-  struct Rules;
   static std::optional<TimeZone> of_region(std::string_view name);
 
   std::string name_ = "UTC";
-  std::shared_ptr<const Rules> rules_;  // shared by the copies of this value
+  std::optional<ZoneRules> rules_;  // empty: the offset is fixed
   std::int64_t fixed_ms_ = 0;
 };
 
