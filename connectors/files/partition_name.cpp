@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include <weir/base/hash.hpp>
-#include <weir/base/hex.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/percent.hpp>
+#include <weir/encoding/utf8.hpp>
 
 namespace weir {
 namespace {
@@ -32,7 +32,7 @@ std::string folder_name(std::string_view text, const FolderRules& rules) {
     const auto byte = static_cast<unsigned char>(c);
     const bool hides = (i == 0 && (c == '.' || rules.not_first.find(c) != std::string_view::npos)) || text.substr(i) == "._COPYING_";
     const bool is_unfit = byte < 0x20 || byte == 0x7f || (byte >= 0x80 && !is_text) || rules.nowhere.find(c) != std::string_view::npos;
-    if (hides || is_unfit) append_hex(name += '%', c, kUpperHexDigits);
+    if (hides || is_unfit) append_percent_escape(name, c);
     else name += c;
   }
   return shortened(std::move(name), kMostNameBytes);

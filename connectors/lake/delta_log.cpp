@@ -7,6 +7,7 @@
 #include <array>
 #include <sstream>
 
+#include <weir/encoding/percent.hpp>
 #include <weir/lake/library.hpp>
 #include <weir/record/calendar.hpp>
 
@@ -80,10 +81,7 @@ std::string action_key(const Json& action) {
     if (kind == "protocol" || kind == "metaData") return kind;
     if (kind == "txn") return "txn " + body.at("appId").get<std::string>();
     if (kind != "add" && kind != "remove") continue;
-    std::string key = "file " + body.at("path").get<std::string>();
-    for (std::size_t at = 0; (at = key.find('%', at)) != std::string::npos; ++at)  // writers escape different characters
-      key.replace(at, 3, 1, static_cast<char>(std::strtol(key.substr(at + 1, 2).c_str(), nullptr, 16)));
-    return key;
+    return "file " + percent_decoded(body.at("path").get<std::string>());  // writers escape different characters
   }
   return {};
 }

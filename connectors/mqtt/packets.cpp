@@ -4,6 +4,7 @@
 #include <array>
 
 #include <weir/base/result.hpp>
+#include <weir/encoding/varint.hpp>
 
 namespace weir::mqtt {
 namespace {
@@ -81,12 +82,7 @@ class Reader {
     return static_cast<Number>(value);
   }
   std::size_t length() {
-    std::size_t value = 0;
-    for (std::size_t i = 0; i < kMostLengthBytes; ++i) {
-      const std::size_t byte = number<std::uint8_t>();
-      value |= (byte & 0x7F) << 7 * i;
-      if (byte < 0x80) return value;
-    }
+    if (const auto value = read_varint(rest_, kMostLengthBytes)) return *value;
     malformed();
   }
   std::string_view text() { return take(number<std::uint16_t>()); }
@@ -112,9 +108,7 @@ std::string with_length(std::string_view body) {
   if (body.size() > kMostBodyBytes)
     throw PermanentFailure("MQTT allows packets of 256 MiB, not of " + std::to_string(body.size()) + " bytes");
   std::string bytes;
-  std::size_t length = body.size();
-  for (; length >= 0x80; length >>= 7) bytes += static_cast<char>(length | 0x80);
-  bytes += static_cast<char>(length);
+  append_varint(bytes, body.size());
   bytes += body;
   return bytes;
 }

@@ -9,14 +9,11 @@
 #include <string_view>
 
 #include <weir/base/result.hpp>
+#include <weir/encoding/varint.hpp>
 
 namespace weir {
 
-inline void append_avro_long(std::string& out, std::int64_t number) {
-  std::uint64_t bits = static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);
-  for (; bits >= 0x80; bits >>= 7) out += static_cast<char>(bits | 0x80);
-  out += static_cast<char>(bits);
-}
+inline void append_avro_long(std::string& out, std::int64_t number) { append_varint(out, to_zigzag(number)); }
 
 inline void append_avro_bytes(std::string& out, std::string_view bytes) {
   append_avro_long(out, std::ssize(bytes));
@@ -37,13 +34,9 @@ struct AvroInput {
   std::string_view bytes() { return take(integer()); }
 
   std::int64_t integer() {
-    std::uint64_t bits = 0;
-    for (int shift = 0; shift < 64; shift += 7) {
-      const std::uint64_t byte = static_cast<unsigned char>(take(1).front());
-      bits |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return static_cast<std::int64_t>((bits >> 1) ^ (0 - (bits & 1)));
-    }
-    throw Failure("a number is too long");
+    const bool may_be_cut = rest.size() < kMaxVarintBytes;
+    if (const auto bits = read_varint(rest)) return from_zigzag(*bits);
+    throw Failure(may_be_cut ? "the message ends too early" : "a number is too long");
   }
 
   std::size_t choice(std::size_t choices) {

@@ -6,7 +6,7 @@
 
 #include <curl/curl.h>
 
-#include <weir/base/hex.hpp>
+#include <weir/encoding/percent.hpp>
 
 namespace weir {
 namespace {
@@ -16,10 +16,7 @@ constexpr long kSilentSeconds = 60;                // after which a connection i
 constexpr int kPollMs = 1'000;                     // libcurl looks at its timeouts between two waits
 constexpr std::size_t kMostBodyBytes = 256 << 20;  // far more than any block or page that is asked for
 
-bool is_unreserved(char byte) {
-  return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') || (byte >= '0' && byte <= '9') ||
-         std::string_view("-._~").find(byte) != std::string_view::npos;
-}
+bool is_unreserved(char byte) { return ascii::is_letter_or_digit(byte) || std::string_view("-._~").find(byte) != std::string_view::npos; }
 
 std::size_t take_body(char* bytes, std::size_t, std::size_t count, void* target) {
   auto& body = *static_cast<std::string*>(target);
@@ -132,7 +129,7 @@ std::string percent_encoded(std::string_view text, std::string_view kept) {
   std::string encoded;
   for (const char byte : text) {
     if (is_unreserved(byte) || kept.find(byte) != std::string_view::npos) encoded += byte;
-    else append_hex(encoded += '%', byte, kUpperHexDigits);
+    else append_percent_escape(encoded, byte);
   }
   return encoded;
 }

@@ -10,6 +10,7 @@
 #include <google/protobuf/stubs/strutil.h>
 
 #include <weir/connectors/ascii.hpp>
+#include <weir/encoding/varint.hpp>
 
 namespace weir::proto {
 namespace {
@@ -81,12 +82,8 @@ pb::FileDescriptorProto parse_file(const std::string& name, const std::string& t
 
 std::string encoded_indexes(const std::vector<int>& path) {
   std::string bytes;
-  const auto append = [&](std::size_t number) {
-    for (number *= 2; number >= 0x80; number >>= 7) bytes += static_cast<char>(number | 0x80);
-    bytes += static_cast<char>(number);
-  };
-  append(path.size());
-  for (const int index : path) append(static_cast<std::size_t>(index));
+  append_varint(bytes, to_zigzag(std::ssize(path)));
+  for (const int index : path) append_varint(bytes, to_zigzag(index));
   return path == std::vector{0} ? std::string(1, '\0') : bytes;
 }
 

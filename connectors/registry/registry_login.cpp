@@ -5,23 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include <weir/connectors/format.hpp>
+#include <weir/encoding/base64.hpp>
 
 namespace weir {
-namespace {
-
-std::string base64(std::string_view bytes) {
-  constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::string_view group = bytes.substr(at, 3);
-    std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i) bits = bits << 8 | (i < group.size() ? static_cast<unsigned char>(group[i]) : 0U);
-    for (std::size_t i = 0; i < 4; ++i) text += i <= group.size() ? kDigits[bits >> (18 - 6 * i) & 63] : '=';
-  }
-  return text;
-}
-
-}  // namespace
 
 StoreRequest RegistryLogin::signed_request(StoreRequest request) {
   for (const auto& [name, value] : options_.headers) request.headers.push_back(std::string(name).append(": ").append(value));
@@ -41,7 +27,9 @@ StoreRequest RegistryLogin::signed_request(StoreRequest request) {
 bool RegistryLogin::renew() { return !std::exchange(provided_, {}).empty(); }
 
 std::string RegistryLogin::basic_header() const {
-  return "Authorization: Basic " + base64(options_.user + ":" + options_.password.read("the password for the schema registry"));
+  std::string header = "Authorization: Basic ";
+  append_base64(header, options_.user + ":" + options_.password.read("the password for the schema registry"));
+  return header;
 }
 
 std::string RegistryLogin::ask_provider() const {

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstring>
 
+#include <weir/encoding/varint.hpp>
 #include <weir/record/codec.hpp>
 
 namespace weir {
@@ -26,18 +27,10 @@ void each_field(const Schema& schema, std::size_t first, std::uint32_t times, Vi
 
 }  // namespace
 
-void append_length(std::string& bytes, std::size_t length) {
-  for (; length >= 0x80; length >>= 7) bytes += static_cast<char>(length | 0x80);
-  bytes += static_cast<char>(length);
-}
+void append_length(std::string& bytes, std::size_t length) { append_varint(bytes, length); }
 
 std::size_t take_length(std::string_view& bytes) {
-  std::size_t length = 0;
-  for (unsigned shift = 0; shift < 64; shift += 7) {
-    const auto byte = static_cast<unsigned char>(take_bytes(bytes, 1).front());
-    length |= std::size_t{byte & 0x7fU} << shift;
-    if (byte < 0x80) return length;
-  }
+  if (const auto length = read_varint(bytes)) return *length;
   fail_damaged_page();
 }
 

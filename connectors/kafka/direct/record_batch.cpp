@@ -7,6 +7,7 @@
 #include <lz4frame.h>
 #include <zstd.h>
 
+#include <weir/encoding/varint.hpp>
 #include <weir/kafka/crc32c.hpp>
 #include <weir/kafka/library.hpp>
 #include <weir/kafka/prefetch_ahead.hpp>
@@ -33,7 +34,6 @@ constexpr unsigned kControl = 0x20;
 
 constexpr std::size_t kMostPlainBytes = 128 << 20;  // of a batch; a larger one is left to librdkafka
 constexpr std::size_t kLz4BlockBytes = 64 << 10;    // with less room LZ4 goes through a buffer of its own
-constexpr std::size_t kLongestVarint = 10;          // bytes
 constexpr std::size_t kOpenBatchBytes = 256 << 10;  // so many are still in the cache when they are compressed
 constexpr int kZstdLevel = 3;                       // as Kafka's clients have it
 
@@ -44,13 +44,7 @@ std::int64_t wrapping_sum(std::int64_t one, std::int64_t other) {
 }
 
 inline std::int64_t take_varint(std::string_view& bytes) {
-  std::uint64_t zigzag = 0;
-  for (unsigned shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
-    const auto byte = static_cast<std::uint8_t>(bytes.front());
-    bytes.remove_prefix(1);
-    zigzag |= std::uint64_t{byte & 0x7fU} << shift;
-    if (byte < 0x80) return static_cast<std::int64_t>((zigzag >> 1U) ^ (0 - (zigzag & 1U)));
-  }
+  if (const auto bits = read_varint(bytes)) return from_zigzag(*bits);
   refuse("has a malformed number");
 }
 
@@ -63,16 +57,10 @@ inline messaging::Bytes take_field(std::string_view& bytes) {
   return field;
 }
 
-std::uint64_t zigzag_of(std::int64_t number) { return (static_cast<std::uint64_t>(number) << 1U) ^ (number < 0 ? UINT64_MAX : 0); }
-std::size_t varint_bytes(std::int64_t number) { return (static_cast<std::size_t>(std::bit_width(zigzag_of(number) | 1U)) + 6) / 7; }
+std::size_t varint_bytes(std::int64_t number) { return varint_size(to_zigzag(number)); }
 std::size_t field_bytes(messaging::Bytes field) { return field ? varint_bytes(std::ssize(*field)) + field->size() : 1; }
 
-char* put_varint(char* out, std::int64_t number) {
-  std::uint64_t zigzag = zigzag_of(number);
-  for (; zigzag >= 0x80; zigzag >>= 7U) *out++ = static_cast<char>(zigzag | 0x80U);
-  *out++ = static_cast<char>(zigzag);
-  return out;
-}
+char* put_varint(char* out, std::int64_t number) { return write_varint(out, to_zigzag(number)); }
 
 char* put_field(char* out, messaging::Bytes field) {
   return field ? std::copy(field->begin(), field->end(), put_varint(out, std::ssize(*field))) : put_varint(out, -1);
@@ -230,7 +218,7 @@ void BatchWriter::add(const StagedKafkaMessage& message, std::int64_t now_ms) {
   std::int64_t header_fields = 0;
   for (StagedFields fields(message.headers); !fields.empty(); ++header_fields) content += field_bytes(fields.optional_field());
   content += varint_bytes(header_fields / 2);
-  const std::size_t most = content + 1 + 3 * kLongestVarint;
+  const std::size_t most = content + 1 + 3 * kMaxVarintBytes;
   if (kRecordsAt + used_ + most > std::min(options_.batch_bytes, kOpenBatchBytes)) close();
 
   const std::int64_t time_ms = message.time_ms > 0 ? message.time_ms : now_ms;

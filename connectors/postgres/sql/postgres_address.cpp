@@ -9,6 +9,7 @@
 
 #include <weir/connectors/ascii.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/percent.hpp>
 
 namespace weir::rows {
 namespace {
@@ -61,20 +62,7 @@ std::vector<std::string_view> pieces_of(std::string_view text, char between) {
   return pieces;
 }
 
-std::string url_decoded(std::string_view text) {
-  std::string plain;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    std::uint8_t byte = 0;
-    const std::string_view digits = text.substr(at + 1, 2);
-    if (text[at] == '%' && digits.size() == 2 && std::from_chars(digits.begin(), digits.end(), byte, 16).ptr == digits.end()) {
-      plain += static_cast<char>(byte);
-      at += 2;
-    } else {
-      plain += text[at] == '+' ? ' ' : text[at];
-    }
-  }
-  return plain;
-}
+std::string url_decoded(std::string_view text) { return percent_decoded(text, PlusSign::Space); }
 
 /// "db1:5432,[::1]"
 void add_hosts(std::string_view list, Keywords& keywords) {

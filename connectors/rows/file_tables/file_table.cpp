@@ -4,8 +4,8 @@
 #include <charconv>
 #include <utility>
 
-#include <weir/base/hex.hpp>
 #include <weir/connectors/partition_name.hpp>
+#include <weir/encoding/percent.hpp>
 #include <weir/rows/calendar.hpp>
 #include <weir/rows/value_text.hpp>
 #include <weir/tables/field_reader.hpp>
@@ -19,21 +19,9 @@ void append_folder_text(std::string& out, std::string_view text) {
   for (const char c : text) {
     const bool is_unfit =
         static_cast<unsigned char>(c) < ' ' || std::string_view("\"#%'*/:=?\\\x7f{}[]^").find(c) != std::string_view::npos;
-    if (is_unfit) append_hex(out += '%', c, kUpperHexDigits);
+    if (is_unfit) append_percent_escape(out, c);
     else out += c;
   }
-}
-
-std::string text_of_folder(std::string_view name) {
-  std::string text;
-  for (std::size_t i = 0; i < name.size(); ++i) {
-    unsigned char byte = 0;
-    const char* const digits = name.data() + i + 1;
-    const bool is_escape = name[i] == '%' && i + 2 < name.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    text += is_escape ? static_cast<char>(byte) : name[i];
-    if (is_escape) i += 2;
-  }
-  return text;
 }
 
 /// Others name folders by numbers such as 20250506 or 2025050608. From here on, a number of days has a plus sign, which Java reads too.
@@ -102,8 +90,8 @@ std::optional<std::string> value_in_folders(std::string_view path, const std::st
     const std::string_view folder = path.substr(0, path.find('/'));
     path.remove_prefix(std::min(folder.size() + 1, path.size()));
     const std::size_t equals = folder.find('=');
-    if (equals != std::string_view::npos && text_of_folder(folder.substr(0, equals)) == column)
-      value = text_of_folder(folder.substr(equals + 1));
+    if (equals != std::string_view::npos && percent_decoded(folder.substr(0, equals)) == column)
+      value = percent_decoded(folder.substr(equals + 1));
   }
   return value;
 }
@@ -152,7 +140,7 @@ std::string FileTable::folder_of(const Vectors& keys, std::size_t row) const {
   }
   constexpr std::size_t kAlwaysFits = 85;  // bytes: a name has 255, and each may be escaped as three
   // A sink would shorten the name, and the value is nowhere else.
-  if (folder.size() > kAlwaysFits && text_of_folder(partition_path(folder)) != text_of_folder(folder)) {
+  if (folder.size() > kAlwaysFits && percent_decoded(partition_path(folder)) != percent_decoded(folder)) {
     throw PermanentFailure("the partition " + quoted_excerpt(folder) + " of " + table_.name +
                            " is too long: a folder's name has 255 bytes at most, and those of a partition 768 together");
   }

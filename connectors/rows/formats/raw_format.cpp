@@ -5,6 +5,7 @@
 
 #include <weir/connectors/text_lines.hpp>
 #include <weir/connectors/usual_lines.hpp>
+#include <weir/encoding/utf8.hpp>
 #include <weir/tables/builtin_formats.hpp>
 #include <weir/tables/read_columns.hpp>
 #include <weir/tables/row_faults.hpp>
@@ -37,11 +38,7 @@ std::size_t raw_width(const Fields& fields) {
 
 std::string utf8_of_latin(std::string_view latin) {
   std::string text;
-  for (const char c : latin) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x80) text += c;
-    else text += {static_cast<char>(0xc0 | byte >> 6), static_cast<char>(0x80 | (byte & 0x3f))};
-  }
+  for (const char c : latin) append_utf8(text, static_cast<unsigned char>(c));
   return text;
 }
 

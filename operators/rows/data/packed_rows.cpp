@@ -7,6 +7,7 @@
 #include <cstring>
 #include <limits>
 
+#include <weir/encoding/varint.hpp>
 #include <weir/rows/prefetch_bytes.hpp>
 
 namespace weir::rows {
@@ -20,12 +21,6 @@ constexpr std::size_t kRowsInCache = 64;     // so many stay in the first cache 
 
 // Each put_ writes a value, returns where it ends, and may write over the bytes behind it, up to most_bytes_of().
 
-char* put_varint(char* to, std::size_t number) {
-  for (; number >= 0x80; number >>= 7) *to++ = static_cast<char>(number | 0x80);
-  *to++ = static_cast<char>(number);
-  return to;
-}
-
 template <class T>
 constexpr std::size_t most_bytes_of(const T& entry) {
   if constexpr (std::is_same_v<T, Text>) return kMostVarintBytes + entry.size();
@@ -35,7 +30,7 @@ constexpr std::size_t most_bytes_of(const T& entry) {
 template <class T>
 [[gnu::always_inline]] inline char* put_entry(char* to, const T& entry) {
   if constexpr (std::is_same_v<T, Text>) {
-    to = put_varint(to, entry.size() + 1);
+    to = write_varint(to, entry.size() + 1);
     std::memcpy(to, entry.data(), entry.size());
     return to + entry.size();
   } else if constexpr (std::is_floating_point_v<T>) {
@@ -52,7 +47,7 @@ template <class T>
     return to + *to;
   } else {
     const std::int64_t number = entry;
-    const std::uint64_t zigzag = static_cast<std::uint64_t>(number) << 1 ^ static_cast<std::uint64_t>(number >> 63);
+    const std::uint64_t zigzag = to_zigzag(number);
     const std::size_t bytes = (std::bit_width(zigzag) + 7) / 8 + 1;
     *to = static_cast<char>(bytes);
     std::memcpy(to + 1, &zigzag, sizeof zigzag);
@@ -63,7 +58,7 @@ template <class T>
 template <class T>
 void append_entry(const T& entry, std::string& out) {
   std::array<char, kMostNumberBytes> bytes;
-  if constexpr (std::is_same_v<T, Text>) out.append(bytes.data(), put_varint(bytes.data(), entry.size() + 1)).append(entry.view());
+  if constexpr (std::is_same_v<T, Text>) out.append(bytes.data(), write_varint(bytes.data(), entry.size() + 1)).append(entry.view());
   else out.append(bytes.data(), put_entry(bytes.data(), entry));
 }
 
@@ -79,13 +74,8 @@ void append_entry(const T& entry, std::string& out) {
 
 /// The first number of every value. 0 is NULL.
 [[gnu::always_inline]] inline std::size_t take_tag(std::string_view& bytes) {
-  std::size_t number = 0;
-  for (std::size_t shift = 0; shift < 7 * kMostVarintBytes; shift += 7) {
-    const auto byte = static_cast<std::uint8_t>(take_bytes(bytes, 1)[0]);
-    number |= std::size_t{byte & 0x7fU} << shift;
-    if (byte < 0x80) [[likely]]
-      return number;
-  }
+  if (const auto number = read_varint(bytes, kMostVarintBytes)) [[likely]]
+    return *number;
   fail_packed();
 }
 
@@ -205,7 +195,7 @@ void pack_value(const Vector& vector, std::size_t row, std::string& out) {
     pack_row(vector.children(), row, out);
   } else if (vector.storage() == Storage::List) {
     std::array<char, kMostVarintBytes> tag{};
-    out.append(tag.data(), put_varint(tag.data(), vector.end_of(row) - vector.begin_of(row) + 1));
+    out.append(tag.data(), write_varint(tag.data(), vector.end_of(row) - vector.begin_of(row) + 1));
     for (std::uint32_t i = vector.begin_of(row); i < vector.end_of(row); ++i) pack_value(vector.child(), i, out);
   } else {
     with_entries(vector.storage(), [&]<class T>(std::type_identity<T>) { append_entry(vector.values<T>()[row], out); });

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include <weir/encoding/utf8.hpp>
 #include <weir/sql/password_masking.hpp>
 
 namespace weir::sql {
@@ -40,9 +41,7 @@ void append_code_point(std::string& out, std::uint32_t code) {
     code = 0x10000 + ((byte(2) & 0xF) << 16 | (byte(1) & 0x3F) << 10 | (code & 0x3FF));
     out.resize(out.size() - 3);
   }
-  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  out += static_cast<char>(more == 0 ? code : (0xFF80U >> more | code >> (6 * more)));
-  for (int i = more - 1; i >= 0; --i) out += static_cast<char>(0x80 | (code >> (6 * i) & 0x3F));
+  append_utf8(out, code);
 }
 
 constexpr std::uint32_t kLastCodePoint = 0x10FFFF;

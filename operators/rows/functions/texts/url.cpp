@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include <weir/base/hex.hpp>
+#include <weir/encoding/percent.hpp>
 #include <weir/rows/characters.hpp>
 
 namespace weir::rows {
@@ -77,22 +77,15 @@ void append_url_encoded(std::string& out, std::string_view text) {
   for (const char c : text) {
     if (characters::is_letter(c) || characters::is_digit(c) || c == '.' || c == '-' || c == '*' || c == '_') out += c;
     else if (c == ' ') out += '+';
-    else append_hex(out += '%', c, kUpperHexDigits);
+    else append_percent_escape(out, c);
   }
 }
 
 bool append_url_decoded(std::string& out, std::string_view text) {
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    if (text[at] != '%') {
-      bytes += text[at] == '+' ? ' ' : text[at];
-      continue;
-    }
-    if (at + 2 >= text.size() || characters::hex_value(text[at + 1]) < 0 || characters::hex_value(text[at + 2]) < 0) return false;
-    bytes += static_cast<char>(characters::hex_value(text[at + 1]) * 16 + characters::hex_value(text[at + 2]));
-    at += 2;
+  for (std::size_t at = 0; (at = text.find('%', at)) != std::string_view::npos; ++at) {
+    if (!starts_with_percent_escape(text.substr(at))) return false;
   }
-  characters::append_valid(out, bytes);
+  characters::append_valid(out, percent_decoded(text, PlusSign::Space));
   return true;
 }
 
