@@ -236,14 +236,6 @@ const Fields& RowLayout::fields() const { return list_->element().column.fields;
 const ValueType& RowLayout::record() const { return list_->element().type; }
 const ValueType& RowLayout::list() const { return list_->type; }
 
-std::shared_ptr<void> RowLayout::make_record() const {
-  const Node* const node = &list_->element();
-  return {std::memset(::operator new(node->bytes, kLayoutAlignment), 0, node->bytes), [node](void* record) {
-            node->destroy(record);
-            ::operator delete(record, kLayoutAlignment);
-          }};
-}
-
 void RowLayout::append(const void* record, std::vector<Vector>& columns) const {
   const Node& node = list_->element();
   for (std::size_t i = 0; i < columns.size(); ++i) node.parts[i]->append_to(columns[i], node.type.parts[i].of(record));

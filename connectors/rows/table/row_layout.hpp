@@ -36,8 +36,6 @@ class RowLayout {
   /// Of such records: the type of RowRecords::list().
   const ValueType& list() const;
 
-  /// An empty record, which the layout must outlive.
-  std::shared_ptr<void> make_record() const;
   /// Adds a record's values to a vector for each field.
   void append(const void* record, std::vector<Vector>& columns) const;
 

@@ -14,10 +14,6 @@ void SlotTimers::set(Slot slot, std::int64_t time) {
   if (++listed_ > 2 * set_ + kFewOutdated) drop_outdated();
 }
 
-void SlotTimers::set_at_latest(Slot slot, std::int64_t time) {
-  if (const auto due = time_of(slot); !due || *due > time) set(slot, time);
-}
-
 void SlotTimers::cancel(Slot slot) {
   if (slot < timers_.size() && std::exchange(timers_[slot].set, false)) --set_;
 }

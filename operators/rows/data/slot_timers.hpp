@@ -17,8 +17,6 @@ class SlotTimers {
  public:
   /// Replaces the slot's time. In milliseconds of any clock.
   void set(Slot slot, std::int64_t time);
-  /// The same, unless it is due earlier already.
-  void set_at_latest(Slot slot, std::int64_t time);
   void cancel(Slot slot);
   std::optional<std::int64_t> time_of(Slot slot) const;
 

@@ -181,12 +181,6 @@ std::optional<Expression> Calc::below(const Expression& expression) const {
   });
 }
 
-ColumnList Calc::places_of_input() const {
-  ColumnList sources;
-  for (const Expression& result : results()) sources.push_back(result.is_column() ? result.index() : kNoColumn);
-  return places_among(sources, input().width());
-}
-
 std::string Calc::identity() const {
   std::string text = "calc " + rows::identity_of(condition());
   for (const Expression& result : results()) text += ";" + rows::identity_of(result) + ":" + rows::to_text(result.type());

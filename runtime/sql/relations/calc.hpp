@@ -39,8 +39,6 @@ class Calc final : public Relation {
   const Spec& spec() const { return spec_; }
   /// An expression over its columns as one over its input's. Empty if that would compute again what is not deterministic, or grow large.
   std::optional<Expression> below(const Expression& expression) const;
-  /// For each column of the input, the first result that is just that column, or kNoColumn.
-  ColumnList places_of_input() const;
 
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList& wanted) const override;
