@@ -1,6 +1,6 @@
 // Transports move bytes and formats decode them; a Decoder is all that a transport knows of formats. In each read of a split the transport
 // passes its messages to decode(), in as many calls as suit it, and then calls flush(). What the messages become is the decoder's business:
-// C++ records (record_decoder.hpp) or the columns of a table (tables/column_decoder.hpp).
+// C++ records (record_decoder.hpp) or the columns of a table (tables/message_scan.hpp).
 //
 // Each split has a decoder of its own, which lives in the task's thread.
 #pragma once

@@ -67,8 +67,8 @@ struct RecordDecoder::Wrapping {
   }
 };
 
-RecordDecoder::RecordDecoder(const RecordFormat& format, Origin origin, std::unique_ptr<RowParser> values, std::unique_ptr<RowParser> keys)
-    : format_(format), origin_(std::move(origin)), values_(std::move(values)), keys_(std::move(keys)), wrapping_type_(slot_of(*format.value)) {
+RecordDecoder::RecordDecoder(RecordFormat format, Origin origin, std::unique_ptr<RowParser> values, std::unique_ptr<RowParser> keys)
+    : format_(std::move(format)), origin_(std::move(origin)), values_(std::move(values)), keys_(std::move(keys)), wrapping_type_(slot_of(*format_.value)) {
   wrapping_type_.elements.add = [](const ValueType&, void* wrapping, void* context, ValueType::Fill fill) {
     return static_cast<Wrapping*>(wrapping)->add(context, fill);
   };

@@ -31,8 +31,8 @@ struct RecordFormat {
 
 class RecordDecoder final : public Decoder {
  public:
-  /// Borrows the format. `keys` is null if keys stay bytes, or are not read.
-  RecordDecoder(const RecordFormat& format, Origin origin, std::unique_ptr<RowParser> values, std::unique_ptr<RowParser> keys);
+  /// `keys` is null if keys stay bytes, or are not read.
+  RecordDecoder(RecordFormat format, Origin origin, std::unique_ptr<RowParser> values, std::unique_ptr<RowParser> keys);
 
   /// Where the records of the next read go: a container of type `type`.
   void set_output(const ValueType& type, void* records) {
@@ -51,7 +51,7 @@ class RecordDecoder final : public Decoder {
   std::optional<FormatError> decode_wrapped(const Message& message);
   std::optional<FormatError> fill_envelope(const Message& message, void* record) const;
 
-  const RecordFormat& format_;
+  const RecordFormat format_;
   const Origin origin_;
   const std::unique_ptr<RowParser> values_;
   const std::unique_ptr<RowParser> keys_;
@@ -64,7 +64,7 @@ class RecordDecoder final : public Decoder {
   void* records_ = nullptr;
 };
 
-/// Makes the decoders of one task, which share what a codec has fetched. Must outlive them.
+/// Makes the decoders of one task, which share what a codec has fetched.
 class RecordDecoders {
  public:
   explicit RecordDecoders(RecordFormat format) : format_(std::move(format)) {}

@@ -37,7 +37,7 @@ class ColumnDecoders {
   std::unique_ptr<AnySplitReader> wrap(std::unique_ptr<AnySplitReader> reader, OperatorContext& context) const;
 
  private:
-  friend class ColumnDecoder;
+  class ColumnDecoder;
 
   /// A column that both the key and the value have comes from the value, unless the message deletes.
   struct ColumnOrigin {
