@@ -109,7 +109,7 @@ struct SocketSender::Shared {
 
   std::size_t line_begin() const {
     if (sent == 0) return 0;
-    const std::size_t end = chunks.front().rfind('\n', sent - 1);
+    const std::size_t end = chunks.front().rfind(options.delimiter, sent - 1);
     return end == std::string::npos ? 0 : end + 1;
   }
 

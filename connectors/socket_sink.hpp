@@ -31,6 +31,7 @@ struct SocketSinkOptions {
   Duration retry_for{30'000};
   std::size_t buffer_bytes = 1 << 20;
   WhileAway while_away = WhileAway::Keep;
+  char delimiter = '\n';  // ends each line
 };
 
 /// The thread that sends, and its buffer. The caller is one thread. The destructor does not wait for what is in the buffer.

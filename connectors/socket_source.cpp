@@ -10,7 +10,9 @@
 #include <vector>
 
 #include <weir/connectors/retry.hpp>
-#include <weir/connectors/text_lines.hpp>
+#include <weir/connectors/row_scanner.hpp>
+#include <weir/connectors/socket_messages.hpp>
+#include <weir/connectors/warning.hpp>
 
 namespace weir {
 
@@ -114,53 +116,73 @@ namespace {
 
 constexpr Duration kLookForConnection{100};  // its silence counts from when the task hears of it
 
-class SocketReader final : public SplitReader<std::string> {
- public:
-  SocketReader(const SocketLines& options, const std::string& name, std::int64_t lines,
-               OperatorContext& context)
-      : options_(options),
-        format_({options.max_line_bytes}),
-        reader_(name),
-        scanner_(format_.scanner()),
-        lines_(lines),
-        receiver_(options, context.waker()) {}
+struct DelimiterRule {
+  char delimiter;
 
-  ReadResult read(Batch<std::string>& batch, std::size_t max_records) override {
-    while (batch.records.size() < max_records) {
-      if (const auto row = scanner_.next()) {
-        auto line = reader_.parse(*row);
-        if (!line) throw Failure(line.error().message);
-        batch.records.push_back(*std::move(line));
-        ++lines_;
+  std::size_t row_end(std::string_view bytes) const {
+    const std::size_t at = bytes.find(delimiter);
+    return at == std::string_view::npos ? at : at + 1;
+  }
+  static std::uint64_t lines() { return 1; }
+  static bool blank(std::string_view /*text*/) { return false; }
+};
+
+class SocketReader final : public AnySplitReader {
+ public:
+  SocketReader(SocketTransport::Options options, std::string name, std::int64_t count, std::unique_ptr<messaging::Decoder> decoder,
+               OperatorContext& context)
+      : options_(std::move(options)),
+        name_(std::move(name)),
+        context_(context),
+        decoder_(std::move(decoder)),
+        bad_(name_, options_.errors, context),
+        received_(count),
+        receiver_(options_.socket, context.waker()) {}
+
+  ReadResult read_any(AnyBatch& batch, std::size_t max_records) override {
+    const ReadResult result = decode(batch, max_records);
+    decoder_->flush(batch);
+    bad_.flush();
+    if (const std::string warning = decoder_->take_warning(); !warning.empty()) warn(context_.name(), warning);
+    return result;
+  }
+
+  SplitPosition position() const override { return {0, pending_.empty() ? received_ : pending_.front().offset - 1}; }
+
+ private:
+  using Kind = SocketReceiver::Event::Kind;
+
+  ReadResult decode(AnyBatch& batch, std::size_t room) {
+    while (room > 0) {
+      if (!pending_.empty()) {
+        const std::size_t run = std::min(room, pending_.size());
+        const std::size_t done = decoder_->decode(pending_.first(run), batch, bad_);
+        pending_ = pending_.subspan(done);
+        room -= done;
+        if (done < run) return ReadResult::cannot_read();
         continue;
       }
       if (ended_) return ReadResult::end();
       auto event = receiver_.take();
       if (!event) return receiver_.is_connected() ? ReadResult::nothing_new() : ReadResult::cannot_read(kLookForConnection);
       apply(std::move(*event));
+      split_messages();
     }
     return ReadResult::more();
   }
 
-  SplitPosition position() const override { return {0, lines_}; }
-
- private:
-  using Kind = SocketReceiver::Event::Kind;
-
   void apply(SocketReceiver::Event event) {
     if (event.kind == Kind::Bytes) {
-      if (finished_) scanner_ = format_.scanner();
+      if (finished_) scanner_ = new_scanner();
       finished_ = false;
       block_ = std::move(event.bytes);
       scanner_.feed(block_);
       return;
     }
-    const bool reconnects = options_.on_close == SocketLines::OnClose::Reconnect;
+    const bool reconnects = options_.socket.on_close == SocketLines::OnClose::Reconnect;
     if (event.kind == Kind::Broken) {
-      if (!reconnects)
-        throw Failure("the connection to " + to_text(TcpAddress{options_.host, options_.port}) +
-                      " broke");
-      scanner_ = format_.scanner();  // the beginning of a line without its end is no line
+      if (!reconnects) throw Failure("the connection to " + name_ + " broke");
+      scanner_ = new_scanner();  // the beginning of a line without its end is no line
       return;
     }
     if (!finished_) scanner_.finish();
@@ -168,41 +190,48 @@ class SocketReader final : public SplitReader<std::string> {
     ended_ = !reconnects;
   }
 
-  SocketLines options_;
-  TextFormat format_;
-  TextReader reader_;
-  LineScanner scanner_;
-  std::string block_;      // what the scanner reads
-  bool finished_ = false;  // the scanner was told the end
+  void split_messages() {
+    messages_.clear();
+    for (bool is_first = true; auto row = scanner_.next(); is_first = false) {
+      if (row->cut) throw Failure(row_too_long(name_, *row).message);
+      if (row->text.ends_with(options_.delimiter)) row->text.remove_suffix(1);
+      if (is_first) *row = {.text = first_.assign(row->text)};
+      ++received_;
+      if (!row->text.empty() || !options_.skips_empty) messages_.push_back({.value = row->text, .offset = received_, .padding = row->behind});
+    }
+    pending_ = messages_;
+  }
+
+  RowScanner<DelimiterRule> new_scanner() const { return RowScanner(DelimiterRule{options_.delimiter}, {}, options_.socket.max_line_bytes); }
+
+  const SocketTransport::Options options_;
+  const std::string name_;
+  OperatorContext& context_;
+  const std::unique_ptr<messaging::Decoder> decoder_;
+  messaging::BadMessages bad_;
+  RowScanner<DelimiterRule> scanner_ = new_scanner();
+  std::string block_;  // what the scanner reads
+  std::string first_;  // a copy of its first message, which may have begun in an earlier block
+  std::vector<messaging::Message> messages_;
+  messaging::Messages pending_;  // those that are not decoded yet
+  bool finished_ = false;        // the scanner was told the end
   bool ended_ = false;
-  std::int64_t lines_;
+  std::int64_t received_;    // messages since the job began
   SocketReceiver receiver_;  // last, so that its thread ends first
-};
-
-class SocketSource final : public Source<std::string> {
- public:
-  explicit SocketSource(SocketLines options) : options_(std::move(options)) {
-    if (options_.host.empty() || options_.port == 0)
-      throw Failure("a socket source needs a host and a port");
-  }
-  std::vector<std::string> discover() override {
-    return {to_text(TcpAddress{options_.host, options_.port})};
-  }
-  std::unique_ptr<SplitReader<std::string>> open(const std::string& split,
-                                                 const SplitPosition& from,
-                                                 OperatorContext& context) override {
-    if (context.metrics() != nullptr) context.metrics()->show_peer(split);
-    return std::make_unique<SocketReader>(options_, split, from.record, context);
-  }
-
- private:
-  SocketLines options_;
 };
 
 }  // namespace
 
-std::unique_ptr<Source<std::string>> SocketLines::make() const {
-  return std::make_unique<SocketSource>(*this);
+SocketTransport::SocketTransport(Options options) : options_(std::move(options)) {
+  if (options_.socket.host.empty() || options_.socket.port == 0) throw Failure("a socket source needs a host and a port");
 }
+
+std::unique_ptr<AnySplitReader> SocketTransport::open_split(const std::string& split, const SplitPosition& from,
+                                                            std::unique_ptr<messaging::Decoder> decoder, OperatorContext& context) const {
+  if (context.metrics() != nullptr) context.metrics()->show_peer(split);
+  return std::make_unique<SocketReader>(options_, split, from.record, std::move(decoder), context);
+}
+
+std::unique_ptr<Source<std::string>> SocketLines::make() const { return SocketMessages<std::string>{*this}.make(); }
 
 }  // namespace weir

@@ -46,9 +46,4 @@ MessageSide payload_of(const TableSpec& table) {
   return message_side(table.options, "format", columns, fields_of(table, columns));
 }
 
-void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload) {
-  if (!table.primary_key.empty() && payload.facts.changes == RowChanges::Appends)
-    throw TableError("messages that only append cannot keep a PRIMARY KEY; leave it out, or set 'format' = 'debezium-json'");
-}
-
 }  // namespace weir::rows

@@ -17,7 +17,5 @@ void refuse_beside(const TableOptions& options, const std::string& chosen, std::
 
 /// All physical columns, in 'format'.
 MessageSide payload_of(const TableSpec& table);
-/// Messages that only append may repeat a key.
-void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload);
 
 }  // namespace weir::rows

@@ -6,6 +6,7 @@ TableConnectors builtin_connectors() {
   return {.by_name = {{"filesystem", filesystem_connector()},
                       {"datagen", datagen_connector()},
                       {"nexmark", nexmark_connector()},
+                      {"socket", socket_connector()},
                       {"print", print_connector()},
                       {"blackhole", blackhole_connector()}}};
 }

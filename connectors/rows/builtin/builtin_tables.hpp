@@ -8,6 +8,7 @@ namespace weir::rows {
 TableConnectorPtr filesystem_connector();
 TableConnectorPtr datagen_connector();
 TableConnectorPtr nexmark_connector();
+TableConnectorPtr socket_connector();
 TableConnectorPtr print_connector();
 TableConnectorPtr blackhole_connector();
 

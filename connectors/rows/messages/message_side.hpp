@@ -30,4 +30,10 @@ struct MessageShape {
   RowChanges changes() const { return upserts ? RowChanges::Upserts : value.facts.changes; }
 };
 
+/// Throws TableError, since append-only messages may repeat a key.
+inline void refuse_key_of_appends(const TableSpec& table, const MessageSide& payload) {
+  if (!table.primary_key.empty() && payload.facts.changes == RowChanges::Appends)
+    throw TableError("messages that only append cannot keep a PRIMARY KEY; leave it out, or set 'format' = 'debezium-json'");
+}
+
 }  // namespace weir::rows

@@ -152,7 +152,7 @@ struct TableConnectors {
   double rows_per_second = 0;  // for the ReadPlans that have none
 };
 
-/// filesystem, datagen, nexmark, print and blackhole.
+/// filesystem, datagen, nexmark, socket, print and blackhole.
 TableConnectors builtin_connectors();
 
 /// A table with its connector. A value.

@@ -76,6 +76,11 @@ def Kafka(servers: str, topic: str, /, **columns: Any) -> Table:
     return Table(options | {"format": "json"} | _JSON, **columns)
 
 
+def Socket(host: str, port: int, /, **columns: Any) -> Table:
+    """JSON lines from or to a TCP server. A source reads each line at most once, and ends when the server closes the connection."""
+    return Table({"connector": "socket", "hostname": host, "port": port, "format": "json"} | _JSON, **columns)
+
+
 def Console() -> Table:
     """Prints rows."""
     return Table({"connector": "print"})
