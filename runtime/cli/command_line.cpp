@@ -183,8 +183,8 @@ int run_weir(int argc, char** argv, const NodeProgram& node, const ScriptSupport
   add_change_commands(app, invocation);
   add_node_list_command(app, invocation);
   add_cert_command(app, invocation);
-  add_connectors_command(app, invocation);
   add_completion_command(app, invocation);
+  add_connectors_command(app, invocation);
   add_version_command(app, invocation);
   add_worker_command(app, invocation);
   const std::vector<std::string> words(argv + 1, argv + argc);
