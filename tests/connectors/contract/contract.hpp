@@ -49,7 +49,7 @@ class ContractServer {
 enum class Delivery : std::uint8_t { ExactlyOnce, AtLeastOnce };
 
 struct ContractTerms {
-  std::string job;                        // the program, from tests/jobs
+  std::string job;                        // the program, from tests/connectors/NAME/jobs
   std::vector<std::string> options = {};  // further ones of the job's own
   Delivery delivery = Delivery::ExactlyOnce;
   std::string password = {};       // empty: the server asks for none
