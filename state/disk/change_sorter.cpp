@@ -7,6 +7,7 @@
 #include <weir/base/bytes.hpp>
 #include <weir/base/process_memory.hpp>
 #include <weir/state/change_bytes.hpp>
+#include <weir/state/change_cursor.hpp>
 #include <weir/state/page_codec.hpp>
 
 namespace weir {
@@ -20,85 +21,45 @@ constexpr std::size_t kLongestRunBytes = 32 << 20;    // a longer one would be s
 constexpr std::size_t kMostMergeBytes = 4 << 20;      // 256 runs, unless rows are wide
 constexpr std::uint64_t kMostSortedBytes = 2U << 30;  // on disk, beside the store
 
+/// Reads the blocks `first` up to `end` of a log, after the changes in `block`.
+class SpilledRunCursor final : public lsm::ChangeCursor {
+ public:
+  SpilledRunCursor(ColdLog* log, std::size_t first, std::size_t end, std::vector<std::byte> block = {})
+      : log_(log), next_block_(first), end_(end), block_(std::move(block)), rest_(as_text(block_)) {}
+
+  std::optional<Changed> next() override {
+    if (rest_.empty() && next_block_ < end_) rest_ = as_text(block_ = log_->read(next_block_++));
+    return rest_.empty() ? std::nullopt : std::optional(take_change(rest_));
+  }
+
+ private:
+  ColdLog* log_;
+  std::size_t next_block_;
+  std::size_t end_;
+  std::vector<std::byte> block_;
+  std::string_view rest_;
+};
+
 }  // namespace
 
 class ChangeSorter::Merge {
  public:
-  /// `newest` is a run in one block.
-  Merge(std::unique_ptr<ColdLog> log, const std::vector<std::size_t>& run_ends, std::vector<std::byte> newest, Into into)
-      : log_(std::move(log)), into_(into) {
-    for (const std::size_t end : run_ends) runs_.push_back({runs_.empty() ? 0 : runs_.back().end, end});
-    runs_.emplace_back().block = std::move(newest);
-    runs_.back().rest = as_text(runs_.back().block);
-    for (std::size_t run = 0; run < runs_.size(); ++run) advance(run);
-  }
+  std::unique_ptr<ColdLog> log;
+  lsm::MergedCursor runs;
+  Into into;
+  std::string value = {};
 
   std::optional<Changed> next() {
-    while (!heap_.empty()) {
-      const Change change = combine();
-      if (change != Change::Erase || into_ == Into::AnyStore) return Changed{change, key_, value_};
+    while (std::optional<Changed> changed = runs.next()) {
+      if (changed->change == Change::Merge) {
+        if (into == Into::AnyStore) return changed;
+        changed->value = value = merge_pages(std::array{changed->value});
+      }
+      changed->change = changed->value.empty() ? Change::Erase : Change::Put;
+      if (changed->change == Change::Put || into == Into::AnyStore) return changed;
     }
     return std::nullopt;
   }
-
- private:
-  struct Run {
-    std::size_t next_block = 0;
-    std::size_t end = 0;
-    std::vector<std::byte> block = {};
-    std::string_view rest = {};
-    Changed first = {};
-  };
-  struct Front {
-    std::uint64_t head = 0;
-    std::size_t run = 0;
-  };
-
-  /// Of changes of one key, the older run's come first.
-  auto comes_later() const {
-    return [this](const Front& one, const Front& other) {
-      if (one.head != other.head) return one.head > other.head;
-      return std::pair(runs_[one.run].first.key, one.run) > std::pair(runs_[other.run].first.key, other.run);
-    };
-  }
-
-  void advance(std::size_t number) {
-    Run& run = runs_[number];
-    if (run.rest.empty() && run.next_block == run.end) return;
-    if (run.rest.empty()) run.rest = as_text(run.block = log_->read(run.next_block++));
-    run.first = take_change(run.rest);
-    heap_.push_back({head_of_key(run.first.key), number});
-    std::ranges::push_heap(heap_, comes_later());
-  }
-
-  /// Takes the changes of the next key. Pages that follow each other are what merging one after the other would be.
-  Change combine() {
-    bool is_whole = into_ == Into::EmptyStore;
-    bool has_merges = false;
-    key_ = runs_[heap_.front().run].first.key;
-    value_.clear();
-    while (!heap_.empty() && runs_[heap_.front().run].first.key == key_) {
-      std::ranges::pop_heap(heap_, comes_later());
-      const std::size_t run = heap_.back().run;
-      heap_.pop_back();
-      const Changed& changed = runs_[run].first;
-      has_merges = changed.change == Change::Merge;
-      is_whole = is_whole || !has_merges;
-      if (has_merges) value_ += changed.value;
-      else value_ = changed.value;
-      advance(run);
-    }
-    if (!is_whole) return Change::Merge;
-    if (has_merges) value_ = merge_pages(std::array<std::string_view, 1>{value_});
-    return value_.empty() ? Change::Erase : Change::Put;
-  }
-
-  std::unique_ptr<ColdLog> log_;
-  Into into_;
-  std::vector<Run> runs_;
-  std::vector<Front> heap_;
-  std::string key_;
-  std::string value_;
 };
 
 /// Each table has one, and it takes up to three times the bytes of a run.
@@ -114,7 +75,8 @@ void ChangeSorter::add(const Changed& changed) {
 void ChangeSorter::sort(const std::function<void(std::string_view)>& take) {
   const std::string added = std::exchange(added_, {});
   std::vector<Place> places = std::exchange(places_, {});
-  const auto key_at = [&](const Place& place) { return std::pair(key_of_change(std::string_view(added).substr(place.at)), place.at); };
+  // Among the changes of one key, the newest comes first.
+  const auto key_at = [&](const Place& place) { return std::pair(key_of_change(std::string_view(added).substr(place.at)), ~place.at); };
   std::ranges::sort(places, [&](const Place& one, const Place& other) {
     return one.head != other.head ? one.head < other.head : key_at(one) < key_at(other);
   });
@@ -149,8 +111,12 @@ ColdStore::SortedChanges ChangeSorter::merge(Into into) {
   std::vector<std::byte> newest;
   sort([&](std::string_view block) { std::ranges::copy(as_span(block), std::back_inserter(newest)); });
   bytes_ = merge_bytes_ = 0;
+  std::vector<std::unique_ptr<lsm::ChangeCursor>> runs;  // the newest first
+  runs.push_back(std::make_unique<SpilledRunCursor>(nullptr, 0, 0, std::move(newest)));
+  for (; !run_ends_.empty(); run_ends_.pop_back())
+    runs.push_back(std::make_unique<SpilledRunCursor>(log_.get(), run_ends_.size() > 1 ? run_ends_.end()[-2] : 0, run_ends_.back()));
   // Owned by the copies of the function.
-  const auto merge = std::make_shared<Merge>(std::move(log_), std::exchange(run_ends_, {}), std::move(newest), into);
+  const auto merge = std::make_shared<Merge>(Merge{std::move(log_), lsm::MergedCursor(std::move(runs)), into});
   return [merge] { return merge->next(); };
 }
 
