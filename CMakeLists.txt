@@ -60,7 +60,9 @@ weir_add_layer(node runtime/node ON actors connectors PRIVATE spdlog::spdlog
   CLUSTER api bundle daemon http routes CLUSTER_ON actors_cluster operators)
 weir_embed_page(weir_node_cluster runtime/dashboard)
 weir_add_layer(operators operators ON graph HEADERS nlohmann_json::nlohmann_json)
-weir_add_layer(connectors connectors ON graph PRIVATE ZLIB::ZLIB Zstandard::zstd HEADERS nlohmann_json::nlohmann_json)
+# Only client_stream.cpp calls OpenSSL, for connectors that need it anyway. An installed Weir does without it where it is missing.
+weir_add_layer(connectors connectors ON graph PRIVATE ZLIB::ZLIB Zstandard::zstd $<TARGET_NAME_IF_EXISTS:OpenSSL::SSL>
+  HEADERS nlohmann_json::nlohmann_json)
 weir_add_layer(testing runtime/testing ON coordination operators)
 weir_add_layer(cli runtime/cli ON node_cluster HEADERS CLI11::CLI11 Httplib::httplib nlohmann_json::nlohmann_json APART)
 weir_add_layer(admin runtime/admin ON cli PUBLIC CAF::core PRIVATE Httplib::httplib OpenSSL::SSL APART)

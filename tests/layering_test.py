@@ -85,7 +85,7 @@ THIRD_PARTY = {
     "kj/": {"record", "state", "wire", "consensus"},
     "CLI/": {"node", "cli"},
     "nlohmann/": {"connectors", "operators", "node", "cli"},
-    "openssl/": {"actors", "node", "rows", "shell"},
+    "openssl/": {"actors", "connectors", "node", "rows", "shell"},
     "toml++/": {"node"},
     "httplib.h": {"node", "cli"},
     "dragonbox/": {"base"},

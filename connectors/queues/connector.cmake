@@ -1,6 +1,5 @@
 # What the connectors to message queues share.
 weir_connector(queues
   CLIENT openssl
-  INCLUDES openssl/
   PACKAGES libssl-dev
   SQL_USES avro)

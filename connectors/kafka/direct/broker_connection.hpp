@@ -2,14 +2,11 @@
 // calls throw Failure, and the connection is of no use afterwards. One thread.
 #pragma once
 
-#include <memory>
 #include <string>
 
-#include <weir/connectors/tcp_socket.hpp>
+#include <weir/connectors/client_stream.hpp>
 #include <weir/kafka/cluster.hpp>
 #include <weir/kafka/wire.hpp>
-
-struct ssl_st;  // NOLINT(readability-identifier-naming): OpenSSL's
 
 namespace weir::kafka {
 
@@ -38,23 +35,12 @@ class BrokerConnection {
   void allow_for_throttle(Duration time) { throttle_ = time; }
 
  private:
-  struct Close {
-    void operator()(ssl_st* tls) const;
-  };
-
-  void encrypt(const KafkaSecurity& security, const std::string& host);
   void log_in(const KafkaSecurity& security);
-  void write(std::string_view bytes);
-  void write_plain(std::string_view bytes);
   void read(std::span<char> bytes);
-  /// Sends what a call of OpenSSL with this result has written. False: the call must be made again, and more bytes have come for it.
-  bool settle(int result);
-  void wait(short events) const;
 
-  const Patience patience_;
+  const Duration timeout_;
   const std::string client_id_;
-  TcpSocket socket_;
-  std::unique_ptr<ssl_st, Close> tls_;  // null: plain
+  ClientStream stream_;
   Duration throttle_{0};
   std::uint32_t sent_ = 0;
   std::uint32_t answered_ = 0;
