@@ -37,6 +37,7 @@ MessageStager::MessageStager(const KafkaTopic& options, const ValueType& record,
                              .times = options.times,
                              .notation = options.notation};
   encoder_ = make_encoder({options.topic, value, MessagePart::Value, topic_ != nullptr}, format, options.codec);
+  if (sides_) changes_ = dynamic_cast<const ChangeEncoder*>(encoder_.get());
   if (options.codec) notated_ = notated_for_codec(value, options.notation);
   if (message_ != nullptr) key_ = message_->parts.front();
   if (!options.key.empty()) choose_key(options.key, value);
@@ -69,7 +70,7 @@ void MessageStager::operator()(std::string& rows, const void* record, EventTime 
   const std::int64_t time_ms = is_wanted ? std::max<std::int64_t>(0, time.ms) : 0;
   if (message_ != nullptr) stage_message(rows, record, time_ms);
   else if (sides_) stage_change(rows, record, time_ms);
-  else stage_row(rows, record, record, time_ms);
+  else stage_row(rows, nullptr, record, time_ms);
 }
 
 void MessageStager::stage_key(std::string& rows, const void* whole) const {
@@ -78,15 +79,17 @@ void MessageStager::stage_key(std::string& rows, const void* whole) const {
   else stage_field_by(rows, [&] { key_codec_->append(rows, key); });
 }
 
-void MessageStager::stage_value(std::string& rows, const void* value) const {
-  if (value == nullptr) stage_field(rows, std::nullopt);
+void MessageStager::stage_value(std::string& rows, const void* value, const void* before) const {
+  if (changes_ != nullptr) stage_field_by(rows, [&] { changes_->append_change(rows, before, value); });
+  else if (value == nullptr) stage_field(rows, std::nullopt);
   else stage_field_by(rows, [&] { encoder_->append(rows, value); });
 }
 
-/// Key and topic are those of `row`; without a `value` it is a tombstone.
-void MessageStager::stage_row(std::string& rows, const void* row, const void* value, std::int64_t time_ms) const {
+/// Without a row `after` it is a tombstone, unless the codec writes changes.
+void MessageStager::stage_row(std::string& rows, const void* before, const void* after, std::int64_t time_ms) const {
+  const void* const row = after != nullptr ? after : before;
   stage_key(rows, row);
-  stage_value(rows, value);
+  stage_value(rows, after, before);
   stage_field_by(rows, [&] {
     if (time_ms == 0) return;
     stage_number(rows, time_ms);
@@ -104,8 +107,9 @@ void MessageStager::stage_change(std::string& rows, const void* change, std::int
   };
   const void* before = sides_->before(change);
   const void* after = sides_->after(change);
-  if (before != nullptr && (after == nullptr || place_of(before) != place_of(after))) stage_row(rows, before, nullptr, time_ms);
-  if (after != nullptr) stage_row(rows, after, after, time_ms);
+  const bool deletes = before != nullptr && (after == nullptr || place_of(before) != place_of(after));
+  if (deletes) stage_row(rows, before, nullptr, time_ms);
+  if (after != nullptr) stage_row(rows, deletes ? nullptr : before, after, time_ms);
 }
 
 void MessageStager::stage_message(std::string& rows, const void* record, std::int64_t time_ms) const {

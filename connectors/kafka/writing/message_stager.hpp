@@ -2,6 +2,7 @@
 // thread.
 #pragma once
 
+#include <weir/connectors/changelog_json.hpp>
 #include <weir/kafka/kafka_topic.hpp>
 
 namespace weir {
@@ -22,8 +23,8 @@ class MessageStager {
  private:
   void choose_key(const std::string& names, const ValueType& value);
   void stage_key(std::string& rows, const void* whole) const;
-  void stage_value(std::string& rows, const void* value) const;
-  void stage_row(std::string& rows, const void* row, const void* value, std::int64_t time_ms) const;
+  void stage_value(std::string& rows, const void* value, const void* before = nullptr) const;
+  void stage_row(std::string& rows, const void* before, const void* after, std::int64_t time_ms) const;
   void stage_change(std::string& rows, const void* change, std::int64_t time_ms) const;
   void stage_message(std::string& rows, const void* record, std::int64_t time_ms) const;
 
@@ -38,6 +39,7 @@ class MessageStager {
   std::shared_ptr<const ValueType> key_fields_;  // a key of several, which lie where they do in the value
   messaging::SharedEncoder encoder_;
   messaging::SharedEncoder key_codec_;
+  const ChangeEncoder* changes_ = nullptr;  // the encoder, if it writes both rows of a change
 };
 
 }  // namespace weir

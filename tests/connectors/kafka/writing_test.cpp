@@ -4,6 +4,7 @@
 #include <fstream>
 #include <random>
 
+#include <weir/connectors/changelog_json.hpp>
 #include <weir/kafka/client.hpp>
 #include <weir/kafka/kafka.hpp>
 #include <weir/kafka/library.hpp>
@@ -230,6 +231,18 @@ TEST_CASE("with a key changes are upserts and tombstones and without one they st
       {Changed::insert({"a", 1}), Changed::update({"a", 1}, {"a", 2}), Changed::update({"a", 2}, {"b", 2}), Changed::remove({"b", 2})},
       sink);
   CHECK(content(sink.topic) == Texts{"a=a,1", "a=a,2", "a=-", "b=b,2", "b=-"});
+}
+
+TEST_CASE("with a key and a changelog codec a change keeps its rows and one that moves becomes two messages") {
+  WEIR_NEEDS_BROKER();
+  using Changed = Change<Offer>;
+  KafkaTopic sink = sink_to(new_topic("team."));
+  sink.key = "shop";
+  sink.codec = maxwell_json();
+  write_all<Changed>({Changed::update({"a", 1}, {"a", 2}), Changed::update({"a", 2}, {"b", 2})}, sink);
+  CHECK(content(sink.topic) == Texts{R"(a={"data":{"shop":"a","id":2},"old":{"shop":"a","id":1},"type":"update"})",
+                                     R"(a={"data":{"shop":"a","id":2},"type":"delete"})",
+                                     R"(b={"data":{"shop":"b","id":2},"type":"insert"})"});
 }
 
 TEST_CASE("a record's event time becomes its message's time when that is asked for") {
