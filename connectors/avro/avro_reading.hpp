@@ -1,4 +1,4 @@
-// Reads Avro's binary encoding straight into a record. Fields are matched by name; the README has the types.
+// Reads Avro's binary encoding straight into a record. Fields are matched by name; the manual has the types.
 //
 //   int, long, enum := zigzag varint          bytes, string := size:long byte*        union := branch:long value
 //   float, double   := little-endian          record := its fields in order           fixed := byte*

@@ -78,7 +78,7 @@ class DefaultEncoder {
     if (type.kind == Base::Record) return value.is_object() && append_fields(out, type, value, depth + 1);
     if (type.kind == Base::Array) return value.is_array() && append_items(out, type, value, depth + 1);
     if (type.kind == Base::Map) return value.is_object() && append_items(out, type, value, depth + 1);
-    if (value.is_string()) return append_text(out, type, value.get_ref<const std::string&>());
+    if (value.is_string()) return append_avro_of_string(out, type, value.get_ref<const std::string&>());
     if (type.kind == Base::Boolean && value.is_boolean()) out += static_cast<char>(value.get<bool>());
     else if ((type.kind == Base::Int || type.kind == Base::Long) && value.is_number_integer())
       append_avro_long(out, value.get<std::int64_t>());
@@ -116,23 +116,6 @@ class DefaultEncoder {
     }
     append_avro_long(out, 0);
     return true;
-  }
-
-  static bool append_text(std::string& out, const AvroType& type, const std::string& text) {
-    if (type.kind == Base::Enum) {
-      const auto symbol = std::ranges::find(type.symbols, text);
-      append_avro_long(out, symbol - type.symbols.begin());
-      return symbol != type.symbols.end();
-    }
-    std::string bytes;  // each is given as the character of its number
-    for (std::size_t at = 0; type.kind != Base::String && at < text.size(); ++at) {
-      const auto lead = static_cast<unsigned char>(text[at]);
-      if (lead > 0xc3) return false;
-      bytes += lead < 0x80 ? text[at] : static_cast<char>(lead << 6 | (text[++at] & 0x3f));
-    }
-    if (type.kind == Base::Fixed) out += bytes;
-    else append_avro_bytes(out, type.kind == Base::String ? text : bytes);
-    return type.kind == Base::String || type.kind == Base::Bytes || (type.kind == Base::Fixed && std::ssize(bytes) == type.size);
   }
 
   const AvroSchema& schema_;
@@ -237,6 +220,23 @@ class AvroSchemaParser {
 }  // namespace
 
 std::string_view name_of(AvroType::Kind kind) { return kKinds.at(static_cast<std::size_t>(kind)); }
+
+bool append_avro_of_string(std::string& out, const AvroType& type, std::string_view text) {
+  if (type.kind == Base::Enum) {
+    const auto symbol = std::ranges::find(type.symbols, text);
+    append_avro_long(out, symbol - type.symbols.begin());
+    return symbol != type.symbols.end();
+  }
+  std::string bytes;  // each is given as the character of its number
+  for (std::size_t at = 0; type.kind != Base::String && at < text.size(); ++at) {
+    const auto lead = static_cast<unsigned char>(text[at]);
+    if (lead > 0xc3) return false;
+    bytes += lead < 0x80 ? text[at] : static_cast<char>(lead << 6 | (text[++at] & 0x3f));
+  }
+  if (type.kind == Base::Fixed) out += bytes;
+  else append_avro_bytes(out, type.kind == Base::String ? text : std::string_view(bytes));
+  return type.kind == Base::String || type.kind == Base::Bytes || (type.kind == Base::Fixed && std::ssize(bytes) == type.size);
+}
 
 void complete_from_short_form(AvroType& type) {
   if (type.kind == Base::Enum && type.symbols.empty()) type.symbols = type.names;

@@ -56,6 +56,9 @@ Result<AvroSchema> parse_avro_schema(std::string_view json, std::span<const Impo
 /// Gives the type's full members what only its short ones say.
 void complete_from_short_form(AvroType& type);
 
+/// Encodes the value of a string, bytes, fixed or enum that JSON gives as a string of valid UTF-8. Returns false if it is no such value.
+bool append_avro_of_string(std::string& out, const AvroType& type, std::string_view text);
+
 template <class Real>
 void append_avro_real(std::string& out, Real number) {
   out.append(reinterpret_cast<const char*>(&number), sizeof number);

@@ -16,7 +16,6 @@ namespace weir::proto {
 namespace {
 
 constexpr int kDeepestBraces = 32;  // libprotobuf's parser recurses without a limit
-constexpr const char* kOwnFile = "the schema";
 
 /// Files that registries know without a reference, beside those of libprotobuf.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kBuiltIn{{
@@ -61,25 +60,6 @@ void require_shallow(const std::string& text) {
   }
 }
 
-pb::FileDescriptorProto parse_file(const std::string& name, const std::string& text) {
-  pb::FileDescriptorProto file;
-  if (is_base64(text)) {
-    std::string bytes;
-    if (!pb::Base64Unescape(text, &bytes) || !file.ParseFromString(bytes)) throw Failure("it is neither text nor a descriptor");
-  } else {
-    require_shallow(text);
-    FirstError error;
-    pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-    pb::io::Tokenizer tokens(&input, &error);
-    pb::compiler::Parser parser;
-    parser.RecordErrorsTo(&error);
-    if (!parser.Parse(&tokens, &file) || !error.text.empty()) error.fail(name);
-  }
-  file.set_name(name);
-  file.clear_source_code_info();
-  return file;
-}
-
 std::string encoded_indexes(const std::vector<int>& path) {
   std::string bytes;
   append_varint(bytes, to_zigzag(std::ssize(path)));
@@ -115,6 +95,25 @@ bool has_fields(const pb::Descriptor& message, std::initializer_list<Field::CppT
 }
 
 }  // namespace
+
+pb::FileDescriptorProto parse_file(const std::string& name, const std::string& text) {
+  pb::FileDescriptorProto file;
+  if (is_base64(text)) {
+    std::string bytes;
+    if (!pb::Base64Unescape(text, &bytes) || !file.ParseFromString(bytes)) throw Failure("it is neither text nor a descriptor");
+  } else {
+    require_shallow(text);
+    FirstError error;
+    pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
+    pb::io::Tokenizer tokens(&input, &error);
+    pb::compiler::Parser parser;
+    parser.RecordErrorsTo(&error);
+    if (!parser.Parse(&tokens, &file) || !error.text.empty()) error.fail(name);
+  }
+  file.set_name(name);
+  file.clear_source_code_info();
+  return file;
+}
 
 Known known_as(const pb::Descriptor& message) {
   constexpr Field::CppType kInt = Field::CPPTYPE_INT32;
@@ -165,7 +164,6 @@ std::string short_symbol(const pb::EnumValueDescriptor& symbol) {
 Result<std::unique_ptr<File>> File::parse(const RegisteredSchema& schema) {
   const pb::LogSilencer quiet;
   auto file = std::make_unique<File>();
-  file->pool_.AllowUnknownDependencies();  // those of options, mostly; a field of an unknown type is refused when it is needed
   try {
     for (const ImportedSchema& imported : schema.imports) {
       file->add_built_in(imported.name);

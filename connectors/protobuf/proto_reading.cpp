@@ -76,12 +76,12 @@ bool put_symbol(const Item& item, ValueSlot to) {
 /// Its private functions throw Failure.
 class ProtoReader final : public BodyReader {
  public:
-  ProtoReader(std::unique_ptr<File> file, const ValueType& type, ReadingRules rules)
-      : file_(std::move(file)), type_(type), rules_(std::move(rules)), integers_(rules_.time_unit) {}
+  ProtoReader(std::unique_ptr<File> file, const ValueType& type, ReadingRules rules, UnsetFields unset)
+      : file_(std::move(file)), type_(type), rules_(std::move(rules)), unset_(unset), integers_(rules_.time_unit) {}
 
   std::optional<BodyFault> read(std::string_view body, void* value) override {
     constexpr std::string_view kFirstInFull("\2\0", 2);
-    const bool is_first = body.starts_with(kFirstInFull);
+    const bool is_first = body.starts_with(kFirstInFull) && !file_->messages().front().first.empty();
     for (const auto& [indexes, type] : file_->messages()) {
       if (!is_first && !body.starts_with(indexes)) continue;
       const std::size_t at = is_first ? kFirstInFull.size() : indexes.size();
@@ -170,21 +170,28 @@ class ProtoReader final : public BodyReader {
     if (!bound.warning.empty()) warning_ = std::exchange(bound.warning, {});
   }
 
+  bool reads_as_absent(const pb::Message& message, const Field& field) const {
+    const pb::Reflection& of = *message.GetReflection();
+    if (unset_ == UnsetFields::Defaults) return false;
+    if (unset_ == UnsetFields::AsFlink && field.is_repeated()) return of.FieldSize(message, &field) == 0;
+    const bool is_proto3_scalar = field.message_type() == nullptr && field.file()->syntax() == pb::FileDescriptor::SYNTAX_PROTO3;
+    return !(unset_ == UnsetFields::AsFlink && is_proto3_scalar) && field.has_presence() && !of.HasField(message, &field);
+  }
+
   void read_field(const pb::Message& message, const Field& field, ValueSlot to) {
     const pb::Reflection& of = *message.GetReflection();
     const bool is_message = field.cpp_type() == Field::CPPTYPE_MESSAGE;
     if (is_message && !notes(field).undefined.empty())
       throw Failure("the schema neither defines its type nor refers to it: " + notes(field).undefined);
-    const bool is_absent = field.has_presence() && !of.HasField(message, &field);
     if (to.is(Kind::Optional)) {
       to.type->clear(to.value);
-      if (!is_absent) to.add([&](ValueSlot present) { read_field(message, field, present); });
+      if (!reads_as_absent(message, field)) to.add([&](ValueSlot present) { read_field(message, field, present); });
     } else if (field.is_repeated()) {
       if (!to.is(Kind::List) && !to.is(Kind::Map)) throw Failure("a repeated field does not fit " + std::string(name_of(to.type->kind)));
       to.type->clear(to.value);
       for (int i = 0, size = of.FieldSize(message, &field); i < size; ++i)
         to.add([&](ValueSlot item) { read_item({message, field, i}, item); });
-    } else if (!is_absent || !is_message || sort_of(*to.type) == ValueSort::Other) {
+    } else if (!is_message || of.HasField(message, &field) || sort_of(*to.type) == ValueSort::Other) {
       read_item({message, field}, to);
     } else if (rules_.missing_fields == MissingFields::Refuse) {  // Protobuf's default would be a time in 1970
       throw Failure("the message has no value for it; make it a std::optional");
@@ -216,6 +223,7 @@ class ProtoReader final : public BodyReader {
   const std::unique_ptr<File> file_;
   const ValueType& type_;
   const ReadingRules rules_;
+  const UnsetFields unset_;
   BareIntegers integers_;
   std::map<const pb::Descriptor*, std::unique_ptr<pb::Message>> messages_;  // parsed into again and again
   std::map<std::pair<const pb::Descriptor*, const ValueType*>, Binding> bindings_;
@@ -226,12 +234,17 @@ class ProtoReader final : public BodyReader {
 };
 
 }  // namespace
+
+std::unique_ptr<BodyReader> file_reader(std::unique_ptr<File> file, const ValueType& type, const ReadingRules& rules, UnsetFields unset) {
+  return std::make_unique<ProtoReader>(std::move(file), type, rules, unset);
+}
+
 }  // namespace proto
 
 Result<std::unique_ptr<BodyReader>> proto_reader(const RegisteredSchema& schema, const ValueType& type, const ReadingRules& rules) {
   auto file = proto::File::parse(schema);
   if (!file) return file.error();
-  return std::unique_ptr<BodyReader>(std::make_unique<proto::ProtoReader>(std::move(*file), type, rules));
+  return proto::file_reader(std::move(*file), type, rules, UnsetFields::ByPresence);
 }
 
 }  // namespace weir

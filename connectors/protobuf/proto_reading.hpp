@@ -1,4 +1,4 @@
-// Reads messages of Protocol Buffers into records, by way of libprotobuf's dynamic messages. The README has the types.
+// Reads messages of Protocol Buffers into records, by way of libprotobuf's dynamic messages. The manual has the types.
 //
 //   body    := indexes message
 //   indexes := 0 | count index*      zigzag varints: the path to the message's type among those of its file; 0 alone is the first

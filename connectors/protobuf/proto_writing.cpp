@@ -283,6 +283,9 @@ BodyWriter named_writer(const std::shared_ptr<File>& file, const ValuePart& name
 }
 
 }  // namespace
+
+BodyWriter first_message_writer(std::shared_ptr<File> file, const ValueType& type) { return MessageWriter(std::move(file), 0, type, {}); }
+
 }  // namespace proto
 
 BodyWriter proto_writer(const RegisteredSchema& schema, const ValueType& type, const SchemaOptions& options) {

@@ -1,4 +1,4 @@
-// The functions of JSON Schema's SchemaFormat. The README says which keywords a sink checks.
+// The functions of JSON Schema's SchemaFormat. The manual says which keywords a sink checks.
 #pragma once
 
 #include <weir/registry/schema_format.hpp>

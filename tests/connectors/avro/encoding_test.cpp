@@ -5,6 +5,7 @@
 
 #include <weir/avro/avro_reading.hpp>
 #include <weir/avro/avro_writing.hpp>
+#include <weir/avro/plain_avro.hpp>
 #include <weir/avro/schema_registry.hpp>
 #include <weir/connectors/json_writing.hpp>
 
@@ -149,6 +150,25 @@ TEST_CASE("what does not fit or would never end is refused") {
   CHECK(read<Sale>(R"({"type":"record","name":"A","fields":[{"name":"a","type":"A"}]})", "").ends_with("nested too deeply"));
   CHECK(read<std::vector<std::optional<int>>>(R"({"type":"array","items":"null"})", "\xfe\xff\xff\xff\xff\x7f")
             .starts_with("the value has too many"));
+}
+
+TEST_CASE("the JSON encoding is read back, and damaged texts of it are read or refused") {
+  const FixedSchema derived = plain_avro_schema({.encoding = AvroEncoding::Json});
+  const Own own;
+  std::string json;
+  derived.writer(value_type<Own>())(json, &own);
+  CHECK(json == R"({"flag":true,"small":-128,"large":-9223372036854775808,"real":0.5,"at":1000,"list":[{"string":"ü"},null],)"
+                R"("map":{"a":0.1},"pairs":[{"_0":4000000000,"_1":[]}]})");
+  const auto reader = derived.reader(value_type<Own>(), {});
+  Own value{false, 0, 0, 0, {}, {}, {}, {}};
+  CHECK_FALSE(reader->read(json, &value));
+  CHECK(testing::as_json(value) == testing::as_json(own));
+
+  std::mt19937_64 random(testing::Seeds(1).first);
+  int refused = 0;
+  for (int round = 0; round < 15'000; ++round) refused += reader->read(testing::damaged(json, 1 + random() % 2, random), &value) ? 1 : 0;
+  CHECK(refused > 3'000);
+  CHECK(refused < 15'000);
 }
 
 TEST_CASE("damaged schemas and messages are read or refused") {

@@ -1,6 +1,7 @@
 // The bytes in hexadecimal, and the descriptor in base64, were made by the ProtobufSerializer of Confluent's Python client 2.16.
 #include <doctest/doctest.h>
 
+#include <weir/protobuf/plain_protobuf.hpp>
 #include <weir/protobuf/proto_reading.hpp>
 #include <weir/protobuf/proto_writing.hpp>
 
@@ -171,6 +172,20 @@ TEST_CASE("a schema follows from a record's type") {
   round_trip(kOrder);
   round_trip(Nested{});
   round_trip(std::string("a key"));
+}
+
+TEST_CASE("without a registry a message has no indexes") {
+  const auto round_trip = []<class T>(const T& value) {
+    const FixedSchema derived = plain_protobuf_schema({});
+    std::string bytes;
+    derived.writer(value_type<T>())(bytes, &value);
+    CHECK('\0' + bytes == kProto.write({proto_schema_text(value_type<T>(), {})}, value));
+    T read{};
+    CHECK_FALSE(derived.reader(value_type<T>(), {})->read(bytes, &read));
+    CHECK(as_json(read) == as_json(value));
+  };
+  round_trip(kOrder);
+  round_trip(Nested{});
 }
 
 TEST_CASE("absent fields, symbols and times without a unit are read as the schema means them") {
