@@ -114,6 +114,16 @@ def test_a_named_index_of_pandas_is_a_column():
     assert weir.from_rows(pandas.DataFrame({"at": [START], "v": [1]}).set_index("at")).collect() == [{"at": START, "v": 1}]
 
 
+def test_another_format_replaces_the_options_of_the_first(tmp_path):
+    rows = [{"id": "1", "paid": "0"}, {"id": "2", "paid": "0"}]
+    messages = [{"type": "INSERT", "data": rows}, {"type": "UPDATE", "data": [{"id": "1", "paid": "1"}], "old": [{"paid": "0"}]}]
+    (tmp_path / "in.json").write_text("\n".join(map(json.dumps, messages)))
+    changes = weir.JsonFile(tmp_path / "in.json", id=int, paid=bool).with_options({"format": "canal-json"})
+    assert sorted(in_order(weir.source("in", changes).collect())) == [(1, True), (2, False)]
+    avro = weir.Kafka("localhost:9092", "orders").with_options({"value.format": "avro"})
+    assert [key for key in avro.options if "format" in key or "json" in key] == ["value.format"]
+
+
 def test_values_in_files_are_what_they_mean(tmp_path):
     pandas.DataFrame({"b": [1, 0], "c": [True, False], "i": [10, None], "f": [-math.inf, 1]}).to_csv(tmp_path / "in.csv")
     (tmp_path / "in.json").write_text('{"b": 1, "c": "yes", "i": 1e1, "f": "-inf"}\n{"b": 0, "c": false, "f": 1}\n')

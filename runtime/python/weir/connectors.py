@@ -23,8 +23,11 @@ class Table:
         self.key: Sequence[str] = ()
 
     def with_options(self, options: Options) -> "Table":
-        """The same table with further options of SQL, or other values for them."""
-        table = Table({**self.options, **options}, **self.columns)
+        """The same table with further options of SQL, or other values for them.
+
+        A new format replaces the old one and its options, as in `weir.Kafka(...).with_options({"format": "canal-json"})`.
+        """
+        table = Table({**_without_replaced_format(self.options, options), **options}, **self.columns)
         table.key = self.key
         return table
 
@@ -49,6 +52,18 @@ def _files(path: Path, format_: str) -> dict[str, str]:
 
 
 _JSON = {"json.timestamp-format.standard": "ANY", "json.exact-values": "true", "json.encode.decimal-as-plain-number": "true"}
+
+
+def _without_replaced_format(options: Options, changes: Options) -> Options:
+    """The defaults for JSON carry over to the changelog formats, which have the same options."""
+    key = "value.format" if "value.format" in changes else "format"
+    if key not in changes or "format" not in options or (key == "format" and changes[key] == options[key]):
+        return options
+    kept = {name: value for name, value in options.items() if name != "format" and not name.startswith(f"{options['format']}.")}
+    if str(changes[key]).endswith("json"):
+        prefix = key.removesuffix("format") + str(changes[key])
+        kept |= {prefix + name.removeprefix("json"): value for name, value in options.items() if name in _JSON}
+    return kept
 
 
 def Csv(path: Path, /, **columns: Any) -> Table:
