@@ -3,4 +3,5 @@ weir_connector(avro
   CLIENT libcurl
   INCLUDES nlohmann/
   PACKAGES libcurl4-openssl-dev
+  SQL_MODULE avro
   TEST_PACKAGES python3-avro)

@@ -3,4 +3,5 @@ weir_connector(lake
   CLIENT libcurl zlib
   INCLUDES nlohmann/ zlib.h
   PACKAGES libcurl4-openssl-dev weir-sql-parquet
-  SQL_MODULE parquet)
+  SQL_MODULE parquet
+  SQL_USES s3 hdfs)

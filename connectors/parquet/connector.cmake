@@ -6,4 +6,5 @@ weir_connector(parquet
   INCLUDES arrow/ parquet/
   PACKAGES libcurl4-openssl-dev weir-sql-parquet
   OPTIMIZE -O2
-  SQL_MODULE parquet)
+  SQL_MODULE parquet
+  SQL_USES s3 hdfs)

@@ -6,4 +6,6 @@ weir_connector(protobuf
   PACKAGES libcurl4-openssl-dev libprotobuf-dev
   BUILD_HEADER google/protobuf/compiler/parser.h
   BUILD_PACKAGES libprotoc-dev
-  RUNTIME_PACKAGES libprotobuf32)
+  RUNTIME_PACKAGES libprotobuf32
+  SQL_MODULE protobuf
+  TEST_PACKAGES protobuf-compiler)

@@ -2,4 +2,4 @@
 weir_connector(queues
   CLIENT openssl
   PACKAGES libssl-dev
-  SQL_USES avro)
+  SQL_DEPENDS avro)

@@ -3,4 +3,5 @@ weir_connector(registry
   BASE objects
   CLIENT libcurl
   INCLUDES nlohmann/
-  PACKAGES libcurl4-openssl-dev)
+  PACKAGES libcurl4-openssl-dev
+  SQL_MODULE registry)

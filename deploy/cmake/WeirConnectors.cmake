@@ -16,12 +16,13 @@
 #   OPTIMIZE          the optimization level; by default -O1 for a connector with a base, which mostly waits for its server
 #   SQL_MODULE        the module lib/weir/MODULE.so and package weir-sql-MODULE for the tables that sql/options.txt declares
 #   SQL_USES          other connectors that the sources in sql/ use
+#   SQL_DEPENDS       other modules that the package of its module depends on, because an earlier release of it had their formats
 #   SQL_SCHEMES       the URL schemes for which it implements the SQL connector filesystem
 #   TEST_PACKAGES     the Debian packages of the servers and tools that its tests run
 #   TEST_SERVICES     the services of those packages, which deploy/setup keeps from starting
 function(weir_connector name)
   set(keywords BASE CLIENT CLIENT_TARGET INCLUDES PACKAGES BUILD_HEADER BUILD_PACKAGES RUNTIME_PACKAGES OPTIMIZE SQL_MODULE SQL_USES
-    SQL_SCHEMES TEST_PACKAGES TEST_SERVICES)
+    SQL_DEPENDS SQL_SCHEMES TEST_PACKAGES TEST_SERVICES)
   cmake_parse_arguments(PARSE_ARGV 1 given "" "" "${keywords}")
   foreach(keyword IN LISTS keywords)
     set_property(GLOBAL PROPERTY WEIR_${keyword}_${name} ${given_${keyword}})

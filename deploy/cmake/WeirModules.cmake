@@ -29,14 +29,14 @@ endfunction()
 # weir_module_connectors(<result> <connector>): the connector and all others that its SQL sources need.
 function(weir_module_connectors result name)
   weir_connector_values(bases BASE ${name})
-  weir_connector_values(used SQL_USES ${name} ${bases})
+  weir_connector_values(used SQL_USES ${name})
   weir_connector_values(their_bases BASE ${used})
   set(all ${name} ${bases} ${used} ${their_bases})
   list(REMOVE_DUPLICATES all)
   set(${result} ${all} PARENT_SCOPE)
 endfunction()
 
-# Adds a connector's entry point, and the archives that it needs, to its module. The binary supplies all other code.
+# Adds a connector's entry points, and the archives that it needs, to its module. The binary supplies all other code.
 function(weir_add_to_module name module)
   weir_module_connectors(connectors ${name})
   set(archives "")
@@ -59,7 +59,9 @@ function(weir_add_to_module name module)
     set_property(GLOBAL APPEND PROPERTY WEIR_BUILT_MODULES ${module})
   endif()
   target_link_libraries(${target} PRIVATE -Wl,--start-group ${archives} -Wl,--end-group)
-  target_link_options(${target} PRIVATE LINKER:--undefined=weir_${name}_connector)
+  target_link_options(${target} PRIVATE LINKER:--undefined=weir_${name}_connector LINKER:--undefined=weir_${name}_format)
+  weir_connector_values(depends SQL_DEPENDS ${connectors})
+  set_property(GLOBAL APPEND PROPERTY WEIR_MODULE_DEPENDS_${module} ${depends})
   weir_connector_values(bundled CLIENT_TARGET ${connectors})
   if(bundled)  # these libraries are installed beside the module
     set_target_properties(${target} PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH $ORIGIN)

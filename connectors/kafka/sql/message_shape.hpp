@@ -1,8 +1,8 @@
 // Which columns of a Kafka table are in the key and in the value of its messages, as Flink's options say.
 #pragma once
 
-#include <weir/avro_tables/message_formats.hpp>
 #include <weir/kafka_tables/kafka_options.hpp>
+#include <weir/tables/message_side.hpp>
 
 namespace weir::rows {
 

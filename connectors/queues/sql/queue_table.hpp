@@ -2,8 +2,8 @@
 // secret. The functions throw TableError.
 #pragma once
 
-#include <weir/avro_tables/message_formats.hpp>
 #include <weir/queues/queue_server.hpp>
+#include <weir/tables/message_side.hpp>
 
 namespace weir::rows {
 

@@ -25,8 +25,9 @@ const NamedFormat& format_named_by(const TableOptions& options, const std::strin
   const std::string name = options.required(key);
   const auto found = std::ranges::find(kFormats, name, &NamedFormat::name);
   if (found != kFormats.end()) return *found;
-  throw TableError({.option = key},
-                   "the format '" + name + "' is not supported here; there are json, csv, raw and debezium-json, and for files parquet");
+  std::string names;
+  for (const NamedFormat& format : kFormats) names.append(format.name).append(", ");
+  throw TableError({.option = key}, "the format '" + name + "' is supported only for messages; the formats of files are " + names + "parquet");
 }
 
 std::string prefix_of(const std::string& key, const NamedFormat& format) {

@@ -22,6 +22,10 @@ struct MessageSide {
   }
 };
 
+/// `key` is the option that names the format: "format", "key.format" or "value.format". Loads the format's module, if it has one. Throws
+/// TableError.
+MessageSide message_side(const TableOptions& options, const std::string& key, ColumnList columns, Fields fields);
+
 struct MessageShape {
   MessageSide value;
   std::optional<MessageSide> key = {};

@@ -1,0 +1,24 @@
+#include <weir/tables/message_side.hpp>
+
+#include <utility>
+
+#include <weir/tables/codec_format.hpp>
+#include <weir/tables/table_modules.hpp>
+
+namespace weir::rows {
+
+MessageSide message_side(const TableOptions& options, const std::string& key, ColumnList columns, Fields fields) {
+  const std::string name = options.required(key);
+  if (is_builtin_format(name)) return {make_builtin_message_format(options, key), std::move(columns), std::move(fields)};
+  if (name == "parquet") throw TableError({.option = key}, "the format 'parquet' is supported only for files");
+
+  // The options have been validated, so some folder declares the format.
+  const ConnectorFolder& folder = *find_option_table(OptionTable::Kind::Format, name)->folder;
+  const auto entry = reinterpret_cast<FormatEntry*>(module_function(folder, "format", key, "the format '" + name + "'"));
+  const MessagePart part = key == "key.format" ? MessagePart::Key : MessagePart::Value;
+  PayloadFormatPtr format;
+  entry({name, options.under(key.substr(0, key.rfind("format")) + name + "."), part, fields}, format);
+  return {std::move(format), std::move(columns), std::move(fields)};
+}
+
+}  // namespace weir::rows
