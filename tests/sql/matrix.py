@@ -61,8 +61,7 @@ class Combination(NamedTuple):
 
     def is_valid(self):
         return (
-            self.format in self.reader.formats
-            and self.key in self.reader.keys
+            self.key in self.reader.keys
             and self.key != ("primary" if self.reader.appends(self.encoding) else "deduplicated")
             and QUERIES[self.query].suits(self)
             and (self.reader.bounded or not self.needs_final_rows)
@@ -71,7 +70,8 @@ class Combination(NamedTuple):
 
 def combinations(*patterns):
     """The valid combinations that match one of the shell patterns."""
-    everything = itertools.starmap(Combination, itertools.product(SOURCES, FORMATS, KEYS, QUERIES, SINKS, PARALLELISMS, STATES))
+    inputs = [(transport, form) for transport, reader in SOURCES.items() for form in reader.formats]
+    everything = (Combination(*first, *rest) for first, *rest in itertools.product(inputs, KEYS, QUERIES, SINKS, PARALLELISMS, STATES))
     return [each for each in everything if each.is_valid() and any(fnmatch.fnmatchcase(str(each), pattern) for pattern in patterns)]
 
 

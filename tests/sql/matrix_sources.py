@@ -7,12 +7,13 @@ from dataclasses import replace
 
 from harness import WEIR
 from matrix_changelog import COLUMNS, KEY, REGIONS, as_appends, as_upserts, key_of
-from matrix_formats import text_of
+from matrix_formats import BINARY_FORMATS, FORMATS, LINE_FORMATS, text_of
 from queue_servers import Mosquitto, Rabbit, Redis
 from run import SECONDS
 from servers import Broker, Database
 
-MESSAGE_FORMATS = ["json", "csv", "debezium-json", "avro-confluent"]
+FILE_FORMATS = [form.name for form in LINE_FORMATS]
+MESSAGE_FORMATS = FILE_FORMATS + [form.name for form in BINARY_FORMATS]
 POSTGRES_TYPES = {"STRING": "text", "TIMESTAMP_LTZ(3)": "timestamp(3)"}  # where the names differ
 
 
@@ -75,7 +76,7 @@ def by_split(messages):
 
 
 class Files(Source):
-    formats, metadata = ["json", "csv", "debezium-json", "parquet"], {"origin": ("STRING", "file.name")}
+    formats, metadata = [*FILE_FORMATS, "parquet"], {"origin": ("STRING", "file.name")}
     bounded, offers_format_metadata = True, False
 
     def create(self):
@@ -94,7 +95,7 @@ class Files(Source):
 
 
 class MonitoredFiles(Files):
-    formats, bounded, live = ["json", "csv", "debezium-json"], False, True
+    formats, bounded, live = FILE_FORMATS, False, True
 
     def options(self):
         return super().options() + ", 'source.monitor-interval' = '20 ms'"
@@ -138,7 +139,8 @@ class BoundedKafka(Kafka):
 
 
 class UpsertKafka(Kafka):
-    formats, keys, bounded, upserts = ["json", "csv", "avro-confluent"], ["primary"], True, True
+    formats = [name for name in MESSAGE_FORMATS if not FORMATS[name].has_changes]
+    keys, bounded, upserts = ["primary"], True, True
 
     def values(self, change):
         return [self.format.message(change) if change.after else b""]
