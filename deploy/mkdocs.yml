@@ -87,6 +87,7 @@ nav:
 
   - Connectors:
       - connectors/index.md
+      - Formats: connectors/formats.md
 
   - Operations:
       - Overview: operations/index.md
