@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <weir/connectors/json_writing.hpp>
+#include <weir/connectors/number_kinds.hpp>
 
 namespace weir {
 namespace {
@@ -29,22 +30,12 @@ class ColumnsAsJson {
       case Kind::Text: return append_json_text(out_, in_.next_text(at));
       case Kind::Bool: return scalar(in_.next<std::uint8_t>(at, schema.kind) != 0);
       case Kind::Time: return scalar(EventTime{in_.next<std::int64_t>(at, schema.kind)});
-      case Kind::Float32: return scalar(in_.next<float>(at, schema.kind));
-      case Kind::Float64: return scalar(in_.next<double>(at, schema.kind));
-      case Kind::Int8: return scalar(in_.next<std::int8_t>(at, schema.kind));
-      case Kind::Int16: return scalar(in_.next<std::int16_t>(at, schema.kind));
-      case Kind::Int32: return scalar(in_.next<std::int32_t>(at, schema.kind));
-      case Kind::Int64:
-      case Kind::Duration: return scalar(in_.next<std::int64_t>(at, schema.kind));
-      case Kind::UInt8: return scalar(in_.next<std::uint8_t>(at, schema.kind));
-      case Kind::UInt16: return scalar(in_.next<std::uint16_t>(at, schema.kind));
-      case Kind::UInt32: return scalar(in_.next<std::uint32_t>(at, schema.kind));
-      case Kind::UInt64: return scalar(in_.next<std::uint64_t>(at, schema.kind));
       case Kind::Decimal64: return append_decimal(out_, {in_.next<std::int64_t>(at, schema.kind), schema.digits.scale});
       case Kind::Decimal128: return append_decimal(out_, {in_.next<Int128>(at, schema.kind), schema.digits.scale});
       case Kind::Date: return calendar<Date>(schema, at);
       case Kind::TimeOfDay: return calendar<TimeOfDay>(schema, at);
       case Kind::Timestamp: return calendar<Timestamp>(schema, at);
+      default: return visit_number(schema.kind, [&]<class Number>(Number) { scalar(in_.next<Number>(at, schema.kind)); });
     }
   }
 
