@@ -3,7 +3,7 @@
 #include <utility>
 
 #include <weir/connectors/json_writing.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 namespace {

@@ -1,6 +1,6 @@
 #include <weir/connectors/rotated_names.hpp>
 
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include <weir/base/hash.hpp>
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/kafka/direct_fetcher.hpp>
 #include <weir/kafka/partition_queue.hpp>
 #include <weir/kafka/topic_watch.hpp>

@@ -7,7 +7,7 @@
 #define ZLIB_CONST
 #include <zlib.h>
 
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/lake/library.hpp>
 #include <weir/objects/avro_encoding.hpp>
 

@@ -5,7 +5,7 @@
 
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/lake/library.hpp>
 
 namespace weir::lake {

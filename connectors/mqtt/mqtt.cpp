@@ -4,8 +4,8 @@
 #include <array>
 #include <deque>
 
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/warning.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/mqtt/connection.hpp>
 
 namespace weir::mqtt {

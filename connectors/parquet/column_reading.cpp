@@ -8,7 +8,7 @@
 #include <arrow/util/float16.h>
 
 #include <weir/base/hex.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/parquet/library.hpp>
 
 namespace weir {

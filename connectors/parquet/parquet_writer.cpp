@@ -10,7 +10,7 @@
 #include <parquet/column_writer.h>
 #include <parquet/file_writer.h>
 
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 
 namespace weir {
 namespace {

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include <weir/base/text.hpp>
-#include <weir/connectors/text_scan.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/postgres/value_text.hpp>
 #include <weir/record/logical_value.hpp>
 

@@ -9,7 +9,7 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/strutil.h>
 
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/encoding/varint.hpp>
 
 namespace weir::proto {

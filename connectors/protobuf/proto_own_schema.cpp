@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <set>
 
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/protobuf/proto_writing.hpp>
 #include <weir/registry/field_matching.hpp>
 

@@ -7,8 +7,8 @@
 #include <weir/base/hex.hpp>
 #include <weir/base/text.hpp>
 #include <weir/connectors/json_writing.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/record/logical_value.hpp>
 #include <weir/registry/field_matching.hpp>
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/ascii.hpp>
 #include <weir/encoding/percent.hpp>
 
 namespace weir::rows {

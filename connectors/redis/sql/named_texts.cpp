@@ -4,8 +4,8 @@
 #include <utility>
 
 #include <weir/connectors/staged_fields.hpp>
-#include <weir/connectors/text_scan.hpp>
 #include <weir/encoding/base64.hpp>
+#include <weir/encoding/text_scan.hpp>
 #include <weir/tables/field_reader.hpp>
 
 namespace weir::rows {

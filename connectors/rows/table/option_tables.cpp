@@ -5,7 +5,7 @@
 
 #include <weir/base/check.hpp>
 #include <weir/base/text.hpp>
-#include <weir/connectors/ascii.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::rows {
 namespace {

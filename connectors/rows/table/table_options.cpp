@@ -9,8 +9,8 @@
 
 #include <weir/base/check.hpp>
 #include <weir/base/nearest_word.hpp>
-#include <weir/connectors/ascii.hpp>
 #include <weir/connectors/value_texts.hpp>
+#include <weir/encoding/ascii.hpp>
 
 namespace weir::rows {
 namespace {
