@@ -55,12 +55,12 @@ struct SideRows {
   bool keeps_all = true;  // so far, and in order
 
   bool is_ready(messaging::Bytes bytes) const { return !bytes || decoder->ready(*bytes); }
-  /// Sets `newest`. `row` has the same bytes, if there are any.
-  std::optional<FormatError> decode(messaging::Bytes bytes, const Row& row) {
+  /// Sets `newest`.
+  std::optional<FormatError> decode(messaging::Bytes bytes, std::int64_t offset) {
     newest.clear();
     if (!bytes && facts.null_is_absent) newest.push_back(kNoRow);
     if (!bytes || (bytes->empty() && facts.changes != RowChanges::Appends)) return std::nullopt;  // the tombstone after a deletion
-    auto error = decoder->decode(row);
+    auto error = decoder->decode(message_row(*bytes, static_cast<std::uint64_t>(offset)));
     for (const std::size_t size = decoder->size(); decoded < size; ++decoded) newest.push_back(decoded);
     return error;
   }
@@ -140,7 +140,7 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
   bool decode_one(const Message& message, BadMessages& bad) {
     if (!value_.is_ready(message.value) || (key_ && !key_->is_ready(message.key))) return false;
     if (key_ && !decode_key(message, bad)) return true;
-    auto error = value_.decode(message.value, value_row(message));
+    auto error = value_.decode(message.value, message.offset);
     if (!message.value && planned_.scan_.shape.upserts) value_.newest = {kNoRow};
     if (!error || planned_.scan_.keeps_rows_of_bad_messages) {
       for (const std::uint32_t value : value_.newest) add_rows(message, value);
@@ -151,7 +151,7 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
 
   /// False if the key is bad.
   bool decode_key(const Message& message, BadMessages& bad) {
-    auto error = key_->decode(message.key, message_row(message.key.value_or(""), static_cast<std::uint64_t>(message.offset)));
+    auto error = key_->decode(message.key, message.offset);
     if (!error) return true;
     report(message, *std::move(error), *key_, bad);
     return false;
