@@ -197,12 +197,15 @@ class SocketReader final : public AnySplitReader {
       if (row->text.ends_with(options_.delimiter)) row->text.remove_suffix(1);
       if (is_first) *row = {.text = first_.assign(row->text)};
       ++received_;
-      if (!row->text.empty() || !options_.skips_empty) messages_.push_back({.value = row->text, .offset = received_, .padding = row->behind});
+      if (!row->text.empty() || !options_.skips_empty)
+        messages_.push_back({.value = row->text, .offset = received_, .padding = row->behind});
     }
     pending_ = messages_;
   }
 
-  RowScanner<DelimiterRule> new_scanner() const { return RowScanner(DelimiterRule{options_.delimiter}, {}, options_.socket.max_line_bytes); }
+  RowScanner<DelimiterRule> new_scanner() const {
+    return RowScanner(DelimiterRule{options_.delimiter}, {}, options_.socket.max_line_bytes);
+  }
 
   const SocketTransport::Options options_;
   const std::string name_;

@@ -61,7 +61,8 @@ struct Kafka {
                                     .key_codec = key_codec};
     if constexpr (detail::KafkaValue<T>::whole) {
       const std::vector<ValuePart>& parts = value_type<T>().parts;  // in the order in which KafkaMessage names them
-      records.envelope = {.value = parts[1], .key = parts[0], .time = parts[2], .headers = parts[3], .partition = parts[4], .offset = parts[5]};
+      records.envelope = {
+          .value = parts[1], .key = parts[0], .time = parts[2], .headers = parts[3], .partition = parts[4], .offset = parts[5]};
     } else if (key_codec) {
       throw PermanentFailure("Kafka: only a KafkaMessage has a key; read KeyedKafkaMessage<Key, T>, or leave out .key_codec");
     }

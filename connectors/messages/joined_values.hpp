@@ -22,7 +22,8 @@ class JoinedValues {
       std::size_t fast = 0;
       do {
         if (next < end) {
-          const std::size_t count = decode_lines(std::string_view(lines_).substr(begins_[next - first]), messages.subspan(next, end - next));
+          const std::size_t count =
+              decode_lines(std::string_view(lines_).substr(begins_[next - first]), messages.subspan(next, end - next));
           fast += count;
           next += count;
           if (next == end) break;

@@ -60,7 +60,8 @@ struct RecordDecoder::Wrapping {
     has_read_key = true;
     decoder.type_->add(decoder.records_, [&](void* record) {
       key_error = decoder.fill_envelope(message, record);
-      is_filled = value.type == decoder.format_.value ? fill(context, value.of(record)) : value.type->add_element(value.of(record), context, fill);
+      is_filled =
+          value.type == decoder.format_.value ? fill(context, value.of(record)) : value.type->add_element(value.of(record), context, fill);
       return is_filled && !key_error;
     });
     return is_filled;
@@ -68,7 +69,11 @@ struct RecordDecoder::Wrapping {
 };
 
 RecordDecoder::RecordDecoder(RecordFormat format, Origin origin, std::unique_ptr<RowParser> values, std::unique_ptr<RowParser> keys)
-    : format_(std::move(format)), origin_(std::move(origin)), values_(std::move(values)), keys_(std::move(keys)), wrapping_type_(slot_of(*format_.value)) {
+    : format_(std::move(format)),
+      origin_(std::move(origin)),
+      values_(std::move(values)),
+      keys_(std::move(keys)),
+      wrapping_type_(slot_of(*format_.value)) {
   wrapping_type_.elements.add = [](const ValueType&, void* wrapping, void* context, ValueType::Fill fill) {
     return static_cast<Wrapping*>(wrapping)->add(context, fill);
   };
@@ -143,7 +148,8 @@ std::unique_ptr<RecordDecoder> RecordDecoders::make(const Origin& origin, Operat
 std::unique_ptr<RowParser> RecordDecoders::value_parser(const Origin& origin, OperatorContext& context) {
   const MessageFormat& format = format_.format;
   if (!format_.codec) return make_message_parser(origin.split, *format_.value, format);
-  if (!values_) values_ = format_.codec->parsers({MessagePart::Value, format.time_unit, notated_for_codec(*format_.value, format.notation)}, context);
+  if (!values_)
+    values_ = format_.codec->parsers({MessagePart::Value, format.time_unit, notated_for_codec(*format_.value, format.notation)}, context);
   return values_(origin.split, origin.topic);
 }
 

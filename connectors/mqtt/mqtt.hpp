@@ -74,15 +74,15 @@ struct MqttTopic {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                   // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
   template <class T>
   std::unique_ptr<SinkWriter<T>> make() const {
     return std::make_unique<StagedWriter<T>>(
-        confirmed_staging({topic, queue_record<T>(format, {}, notation, codec), mqtt::publisher(server, retain), buffer_bytes, mqtt::check_topic,
-                           errors, "topic '" + topic + "'"}));
+        confirmed_staging({topic, queue_record<T>(format, {}, notation, codec), mqtt::publisher(server, retain), buffer_bytes,
+                           mqtt::check_topic, errors, "topic '" + topic + "'"}));
   }
 };
 

@@ -134,12 +134,12 @@ StagingOptions confirmed_staging(QueueWriting writing) {
   };
   const messaging::SharedEncoder encoder = payload_encoder(writing.topic, writing.record);
   StagingOptions options{.encode = message_stager(writing.topic, writing.record, encoder),
-          .connect = std::move(connect),
-          .buffer_bytes = writing.buffer_bytes,
-          .errors = std::move(writing.errors),
-          .place = std::move(writing.place),
-          .describe = describe_message,
-          .check = std::move(check)};
+                         .connect = std::move(connect),
+                         .buffer_bytes = writing.buffer_bytes,
+                         .errors = std::move(writing.errors),
+                         .place = std::move(writing.place),
+                         .describe = describe_message,
+                         .check = std::move(check)};
   await_encoder(options, encoder);
   return options;
 }

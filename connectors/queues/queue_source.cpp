@@ -79,7 +79,7 @@ class QueueSplit::Reader final : public AnySplitReader {
   std::int64_t count_;  // of messages since the job began
   QueueInbox::Taken taken_;
   std::vector<messaging::Message> messages_;  // views of the taken ones
-  std::size_t next_ = 0;  // among them
+  std::size_t next_ = 0;                      // among them
 };
 
 QueueSplit::QueueSplit(QueueReading reading) : reading_(std::move(reading)) {}

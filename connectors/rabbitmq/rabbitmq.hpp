@@ -33,11 +33,11 @@ struct Consumed {
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
-    return std::make_unique<QueueSource<T>>(
-        QueueReading{queue, consumer({server, virtual_host}, queue, When), queue_record<T>(format, time_unit, notation, codec), errors, When});
+    return std::make_unique<QueueSource<T>>(QueueReading{queue, consumer({server, virtual_host}, queue, When),
+                                                         queue_record<T>(format, time_unit, notation, codec), errors, When});
   }
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 };
@@ -66,7 +66,7 @@ struct RabbitExchange {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                   // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 

@@ -159,14 +159,15 @@ StagingOptions RedisKeys::staging(const redis::RowAccess& access) const {
       value.empty() ? nullptr : fields.fields().data() + (&field_named(*access.type, value) - access.type->parts.data());
   if (stored != nullptr && codec) throw PermanentFailure("Redis: a .codec writes whole records; leave out .value");
   const messaging::SharedEncoder encoder = make_encoder({prefix, *access.type}, {.format = format, .notation = notation}, codec);
-  const auto stage = [fields, stored, expiry = expiry_ms(expire_after), encoder](std::string& rows, const std::string& name, const void* row) {
+  const auto stage = [fields, stored, expiry = expiry_ms(expire_after), encoder](std::string& rows, const std::string& name,
+                                                                                 const void* row) {
     stage_words(rows, {"SET", name});
     stage_field_by(rows, [&] { stored != nullptr ? fields.append_value(rows, *stored, row) : encoder->append(rows, row); });
     if (!expiry.empty()) stage_words(rows, {"PX", expiry});
     end_command(rows);
   };
   return staging_with(encoder, {{server, database}, "keys '" + prefix + "*'", buffer_bytes, errors, &record_type_of(access)},
-                                 keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
+                      keyed_stager(access, KeyMaker(prefix, key, *access.type), stage));
 }
 
 }  // namespace weir

@@ -26,7 +26,7 @@ struct RedisStream {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                   // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
@@ -50,7 +50,7 @@ struct RedisChannel {
   std::size_t buffer_bytes = kStagedBytes;  // per task; see staged_sink.hpp
   BadRowOptions errors = {};                // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};                   // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                   // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 
@@ -123,7 +123,7 @@ struct RedisKeys {
   std::size_t buffer_bytes = kStagedBytes;
   BadRowOptions errors = {};  // rows that the server refuses; see connectors/refused_rows.hpp
   Notation notation = {};     // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};     // in place of a format: avro(…), protobuf(…) and others
 
   bool emits_rejected() const { return errors.rows == BadRows::Collect; }
 

@@ -44,7 +44,7 @@ struct RedisEntries {
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(
@@ -66,7 +66,7 @@ struct RedisMessages {
   BadRowOptions errors = {};
   std::optional<TimeUnit> time_unit = {};  // of times that are numbers: milliseconds, unless it is given
   Notation notation = {};                  // names of fields, formats and zones of times; see connectors/notation.hpp
-  SharedCodec codec = {};  // in place of a format: avro(…), protobuf(…) and others
+  SharedCodec codec = {};                  // in place of a format: avro(…), protobuf(…) and others
 
   std::unique_ptr<Source<T>> make() const {
     return std::make_unique<QueueSource<T>>(

@@ -2,9 +2,9 @@
 // by lookups.
 #pragma once
 
-#include <weir/tables/message_side.hpp>
-#include <weir/redis_tables/named_texts.hpp>
 #include <weir/redis/connection.hpp>
+#include <weir/redis_tables/named_texts.hpp>
+#include <weir/tables/message_side.hpp>
 
 namespace weir::rows {
 

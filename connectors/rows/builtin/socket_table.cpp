@@ -80,7 +80,8 @@ class SocketConnector final : public TableConnector {
     return {.takes = payload.facts.changes};
   }
   GraphNode sink(const TableSpec& table, const WritePlan& plan) const override {
-    GraphNode node = sink_node(plan.name, [table, socket = socket_table_of(table)] { return std::make_unique<SocketRowWriter>(table, socket); });
+    GraphNode node =
+        sink_node(plan.name, [table, socket = socket_table_of(table)] { return std::make_unique<SocketRowWriter>(table, socket); });
     node.starts_task = true;
     if (!table.options.has("sink.parallelism")) node.parallelism = 1;  // many servers, such as nc, serve one connection at a time
     return node;

@@ -93,7 +93,8 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
  public:
   ColumnDecoder(const ColumnDecoders& planned, const messaging::Origin& origin)
       : planned_(planned), split_(origin.split), value_{planned.scan_.shape.value.facts, planned.make_values_(split_, origin.topic)} {
-    if (const auto& key = planned.scan_.shape.key) key_.emplace(SideRows{key->facts, planned.make_keys_("the key of " + split_, origin.topic)});
+    if (const auto& key = planned.scan_.shape.key)
+      key_.emplace(SideRows{key->facts, planned.make_keys_("the key of " + split_, origin.topic)});
     for (const MessageField field : planned.metadata_) metadata_.emplace_back(field, origin);
   }
 
@@ -111,7 +112,8 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
     for (const auto& origin : planned_.origins_) {
       if (origin.metadata) columns.push_back(metadata_[*origin.metadata].take());
       else if (!origin.value) columns.push_back(keys.columns[*origin.key]);
-      else if (origin.key && deletes) columns.push_back(with_deleted_keys(*values.columns[*origin.value], *keys.columns[*origin.key], signs_));
+      else if (origin.key && deletes)
+        columns.push_back(with_deleted_keys(*values.columns[*origin.value], *keys.columns[*origin.key], signs_));
       else columns.push_back(values.columns[*origin.value]);
     }
     fill_batch(batch, std::move(columns), values.size);
@@ -161,7 +163,8 @@ class ColumnDecoders::ColumnDecoder final : public messaging::Decoder {
   void add_rows(const Message& message, std::uint32_t value) {
     const std::size_t rows = key_ ? key_->newest.size() : 1;
     if (rows == 0)
-      warning_ = split_ + ":" + std::to_string(message.offset) + ": a message without a key is left out, since the table has a 'key.format'";
+      warning_ =
+          split_ + ":" + std::to_string(message.offset) + ": a message without a key is left out, since the table has a 'key.format'";
     for (std::size_t i = 0; i < rows; ++i) {
       if (key_) key_->keep(key_->newest[i]);
       value_.keep(value);

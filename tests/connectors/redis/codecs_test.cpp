@@ -60,7 +60,8 @@ class TakingSource final : public Source<std::string>, public QueueSplit, QueueT
   using QueueSplit::QueueSplit;
 
   std::vector<std::string> discover() override { return {queue()}; }
-  std::unique_ptr<SplitReader<std::string>> open(const std::string& /*split*/, const SplitPosition& from, OperatorContext& /*context*/) override {
+  std::unique_ptr<SplitReader<std::string>> open(const std::string& /*split*/, const SplitPosition& from,
+                                                 OperatorContext& /*context*/) override {
     return std::make_unique<TypedReader<std::string>>(open_queue(from, *this));
   }
   bool can_take(const QueueMessage& /*message*/) override { return true; }
