@@ -9,7 +9,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDERS = ("runtime", "operators", "connectors", "state", "tests", "examples", "deploy")
 MANUAL = ROOT / "deploy/manual"
 # Every C++ block of these pages is cut from a file in examples/ that the page names, unless "<!-- fragment -->" precedes the block.
-GUIDES = sorted(page for page in (MANUAL / "cpp").glob("*.md") if page.name != "index.md")
+GUIDES = sorted(page for page in (MANUAL / "cpp").glob("*.md") if page.name != "index.md") + [MANUAL / "tutorials/cpp.md"]
 
 TREE = sorted(path for folder in FOLDERS for path in (ROOT / folder, *(ROOT / folder).rglob("*")))
 PAGES = [ROOT / "README.md", *(path for path in TREE if path.suffix == ".md")]
@@ -43,7 +43,7 @@ def broken_links(page, text):
         name, _, anchor = link.partition("#")
         target = page.parent / name if name else page
         if target.resolve().is_relative_to(MANUAL / "reference"):
-            continue  # generated; building the site checks these links
+            anchor = ""  # generated; manual/site_test.py checks these
         if anchor and target.is_dir():
             target /= "README.md"
         if not target.exists() or (anchor and anchor not in anchors(target)):
@@ -60,7 +60,7 @@ def missing_sources(text):
     for span in SPAN.findall(prose(text)):
         word = re.sub(r"^(\.\./)+", "", span.split()[0])
         is_source = word.endswith(SOURCE_SUFFIXES) or ("/" in word and word.split("/")[0] in SOURCE_FOLDERS)
-        is_path = re.fullmatch(r"\w[\w./-]*", word) and "NAME" not in word
+        is_path = re.fullmatch(r"\w[\w./-]*", word) and "NAME" not in word and f"<!-- file: {word} -->" not in text
         if is_source and is_path and not any(name.endswith("/" + word.rstrip("/")) for name in NAMES):
             yield word
     for layer, header in re.findall(r"<weir/([a-z0-9]+)/([a-z0-9_]+\.hpp)>", text):
@@ -103,7 +103,7 @@ class Manual(unittest.TestCase):
 
 class Rules(unittest.TestCase):
     def test_a_missing_page_and_a_missing_heading_are_found(self):
-        text = "[a](LICENSE) [b](none.md) [c](#pages) [d](#none) [e](runtime#none) [f](https://example.com/none)"
+        text = "[a](LICENSE) [b](none.md) [c](#limits) [d](#none) [e](runtime#none) [f](https://example.com/none)"
         self.assertEqual(["none.md", "#none", "runtime#none"], list(broken_links(ROOT / "README.md", text)))
 
     def test_a_path_without_its_part_is_found(self):

@@ -2,7 +2,7 @@
 
 usage: WEIR=build/bin/weir python3 -B tests/manual/examples_test.py [PAGE|FOLDER...]
 
-Each page runs in a fresh folder that has a link to examples/, and in one shell, so variables and background jobs outlive their block.
+Each page runs in a fresh folder that has links to deploy/ and examples/, and in one shell, so variables and jobs outlive their block.
 A `sql` block is a script of its own, which `weir sql --quiet --parallelism 1` runs. Standard output and standard error are compared
 together. A block may fail only if the page shows the last line that it prints.
 """
@@ -37,7 +37,8 @@ class Shell:
     def __init__(self, folder, environment):
         self.folder, self.blocks = folder, 0
         (folder / "work").mkdir()
-        (folder / "work/examples").symlink_to(ROOT / "examples")
+        for name in ("deploy", "examples"):
+            (folder / "work" / name).symlink_to(ROOT / name)
         self.process = subprocess.Popen(
             ["bash"], cwd=folder / "work", env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True
         )

@@ -3,6 +3,7 @@
 A page writes the host `localhost` and the well-known port, which is replaced with the real one. It must name the port in table options.
 
   kafka     9092  Topics are created on first use, with three partitions.
+  own-kafka 9092  Only a free port, for a page that starts its broker itself.
   registry  8081  A schema registry at http://localhost:8081/apis/ccompat/v6.
   postgres  5432  The user is weir and the database postgres. The PG* variables are set, so `psql` needs no options.
   redis     6379  The user is default. `redis-cli -p 6379` finds the password in REDISCLI_AUTH.
@@ -21,7 +22,7 @@ from nodes import free_port
 from queue_servers import Mosquitto, Rabbit, Redis
 from servers import PASSWORD, Broker, Database, Registry
 
-PORTS = {"kafka": 9092, "registry": 8081, "postgres": 5432, "redis": 6379, "mqtt": 1883, "rabbitmq": 5672}
+PORTS = {"kafka": 9092, "own-kafka": 9092, "registry": 8081, "postgres": 5432, "redis": 6379, "mqtt": 1883, "rabbitmq": 5672}
 PORT = re.compile(r"(?:(?<=:)|(?<=-p )|(?<=port[ =])|(?<=port=['\"])|(?<=port' = ')|(?<=port\": \")|(?<=port\": ))\d{4,5}\b")
 
 
@@ -52,7 +53,7 @@ class PageServers:
         self.ports = {}
         self.environment = {"WEIR_NODE": f"127.0.0.1:{self.real_port(7071)}"}
         for name in names:
-            port, environment = start(name)
+            port, environment = (free_port(), {}) if name == "own-kafka" else start(name)
             self.ports[PORTS[name]] = port
             self.environment |= environment
 

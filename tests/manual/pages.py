@@ -1,8 +1,8 @@
 """Reads the runnable examples of a page. HTML comments, which readers do not see, mark them:
 
   <!-- output -->              before a `text` block: the last `sql`, `python` or `sh` block before it is run and must print this text.
-                               A line "..." matches any number of lines. Trailing whitespace does not count.
-  <!-- output, any order -->   the same, with the lines in any order; "..." then allows further lines.
+                               A line "..." matches any number of lines, and " ..." at the end of a line matches its rest.
+  <!-- output, any order -->   the same, with whole lines in any order; "..." then allows further lines.
   <!-- run -->                 before a block: it is run, and what it prints is not compared.
   <!-- file: NAME -->          before a block: it is saved under that name, for later blocks.
   <!-- needs: kafka redis -->  anywhere: the servers that the page uses; see page_servers.py.
@@ -37,7 +37,7 @@ class Example:
         if self.any_order:
             expected, found = Counter(line for line in self.output if line != "..."), Counter(printed)
             return expected <= found if "..." in self.output else expected == found
-        pattern = "".join(r"(?:.*\n)*" if line == "..." else re.escape(line) + r"\n" for line in self.output)
+        pattern = "".join(r"(?:.*\n)*" if line == "..." else re.sub(r"\\ (\\\.){3}$", " .*", re.escape(line)) + r"\n" for line in self.output)
         return re.fullmatch(pattern, "".join(f"{line}\n" for line in printed)) is not None
 
 
