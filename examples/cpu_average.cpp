@@ -1,4 +1,4 @@
-// The pipeline of the project's README: mean CPU per host over five minutes, every minute.
+// The first pipeline of the manual: mean CPU per host over five minutes, every minute.
 #include <weir/weir.hpp>
 
 struct Reading { std::string host; double cpu = 0; weir::EventTime at; };

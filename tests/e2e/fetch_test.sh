@@ -21,7 +21,7 @@ mkdir "$scratch/first" && cd "$scratch/first"
 awk '$0 == "```cmake" { on = 1; next } on && /^```/ { exit } on' "$source/deploy/manual/operations/install.md" |
   sed -E "s,GIT_REPOSITORY [^ ]+,GIT_REPOSITORY file://$scratch/weir.git," >CMakeLists.txt
 cp "$source/examples/cpu_average.cpp" .
-eval "$(grep "^printf 'host" "$source/README.md")"
+printf 'host,cpu,at\na,0.5,2024-01-01T00:00:00Z\na,0.7,2024-01-01T00:01:00Z\nb,0.1,2024-01-01T00:02:00Z\n' >readings.csv
 [[ $(ls | wc -l) == 3 ]] || fail "the project has other files than three"
 
 cmake -B build -G Ninja >cmake.log 2>&1 || { cat cmake.log; exit 1; }

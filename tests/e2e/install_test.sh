@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does what the README tells a newcomer: installs Weir to a fresh prefix, writes the first pipeline as it stands there, builds
+# Does what the manual tells a newcomer: installs Weir to a fresh prefix, writes the first pipeline as it stands there, builds
 # it outside the tree and runs it. Then makes the mistakes that newcomers make, each of which must be told in one line.
 # usage: install_test.sh BUILD_DIRECTORY
 set -euo pipefail
@@ -13,8 +13,8 @@ fail() {
   exit 1
 }
 
-# block LANGUAGE [PAGE [NUMBER]]: the first block of the language, or that of the number, in the README or another page.
-block() { awk -v fence='```'"$1" -v number="${3:-1}" '$0 == fence { on = ++seen == number; next } on && /^```/ { exit } on' "$source/${2:-README.md}"; }
+# block LANGUAGE [PAGE [NUMBER]]: the first block of the language, or that of the number, in the page on C++ jobs or another.
+block() { awk -v fence='```'"$1" -v number="${3:-1}" '$0 == fence { on = ++seen == number; next } on && /^```/ { exit } on' "$source/${2:-deploy/manual/cpp/jobs.md}"; }
 
 cmake --install "$build" --prefix "$scratch/prefix" >"$scratch/install.log" || { cat "$scratch/install.log"; exit 1; }
 # A link would lead back into the source tree and hide a header that was not installed.
@@ -22,12 +22,12 @@ cmake --install "$build" --prefix "$scratch/prefix" >"$scratch/install.log" || {
 
 block cpp >"$scratch/snippet.cpp"
 tail -n +2 "$source/examples/cpu_average.cpp" | diff - "$scratch/snippet.cpp" ||
-  fail "the README's pipeline is not that of examples/cpu_average.cpp"
+  fail "the manual's first pipeline is not that of examples/cpu_average.cpp"
 
 mkdir "$scratch/first" && cd "$scratch/first"
 block cmake >CMakeLists.txt
 cp "$scratch/snippet.cpp" cpu_average.cpp
-eval "$(grep "^printf 'host" "$source/README.md")"
+printf 'host,cpu,at\na,0.5,2024-01-01T00:00:00Z\na,0.7,2024-01-01T00:01:00Z\nb,0.1,2024-01-01T00:02:00Z\n' >readings.csv
 cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Debug -DCMAKE_PREFIX_PATH="$scratch/prefix" >cmake.log || { cat cmake.log; exit 1; }
 grep -q "^Weir_DIR:PATH=$scratch/prefix/" build/CMakeCache.txt || fail "the project found another Weir than the one just installed"
 cmake --build build >build.log || { cat build.log; exit 1; }

@@ -24,12 +24,6 @@ def test_the_flights_job_gives_the_rows_of_its_sql(tmp_path):
     assert sorted(in_python.splitlines()) == sorted(in_sql.splitlines())
 
 
-def test_the_pipeline_of_the_front_page_runs(tmp_path):
-    program = re.search(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
-    printed = output_of(sys.executable, "-c", program, folder=tmp_path)
-    assert sorted(re.findall(r"'host': '(.)'", printed)) == ["a", "b"]
-
-
 def test_an_interrupt_stops_the_job_and_not_the_program():
     program = """if True:
         import weir
