@@ -16,7 +16,7 @@ RUN python3 -m venv /pip && \
     find /models -type f \( -name '*.py' -o -name '*pybind*' \) -delete
 COPY . .
 ARG WEIR_JOBS=
-RUN bash deploy/build --without-tests weir \
+RUN bash deploy/build --without-tests weir manual \
       auction_bids_bundle order_changes_bundle sales_totals_bundle \
       card_patterns_bundle cpu_average_bundle flights_bundle fraud_bundle harness_bundle learning_bundle monitoring_bundle nexmark_bundle orders_bundle \
       testing_bundle word_count_bundle
@@ -59,6 +59,7 @@ RUN groupadd --gid 7070 weir && \
 COPY --from=build /src/build/bin/weir /usr/local/bin/weir
 COPY --from=build /src/build/lib/weir/ /usr/local/lib/weir/
 COPY --from=build /src/build/lib/jobs/ /usr/local/lib/weir/jobs/
+COPY --from=build /src/build/share/weir/manual/ /usr/local/share/weir/manual/
 COPY --from=build /models/ /usr/local/lib/python3/site-packages/
 COPY examples/data/ /usr/local/share/weir/data/
 COPY LICENSE /usr/local/share/doc/weir/LICENSE

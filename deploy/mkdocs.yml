@@ -1,8 +1,20 @@
 # The manual. Every page below manual/ must be listed in nav, as `- folder/page.md` or `- Short title: folder/page.md`.
+# `deploy/build manual` builds the site. The reference comes from the program that WEIR names; see manual_site/hooks.py.
 site_name: Weir
 docs_dir: manual
 use_directory_urls: false
 strict: true
+site_dir: ../build/share/weir/manual
+hooks: [manual_site/hooks.py]
+plugins: [search]
+theme:
+  name: null
+  custom_dir: manual_site/theme
+  locale: en
+  include_search_page: true
+markdown_extensions:
+  - toc: {anchorlink: true}
+  - codehilite: {guess_lang: false}
 
 nav:
   - Overview: index.md
@@ -108,7 +120,7 @@ nav:
       - High availability: operations/failures.md
       - Upgrading Weir: operations/upgrading.md
 
-  # These pages are generated while the site is built.
+  # The entries of these pages are generated while the site is built.
   - Reference:
       - SQL functions: reference/functions.md
       - Connector and format options: reference/options.md

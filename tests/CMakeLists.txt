@@ -263,6 +263,23 @@ if(WEIR_BUILD_TESTS)
     set_tests_properties(dashboard/${name} PROPERTIES LABELS "${labels}" TIMEOUT 900 SKIP_REGULAR_EXPRESSION "(^|\n)skipped: "
       ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
   endforeach()
+  # The manual: the examples of each chapter, those of SQL's functions, and the built site.
+  if(PROJECT_IS_TOP_LEVEL AND WEIR_BUILD_EXAMPLES AND WEIR_SANITIZE STREQUAL "off")
+    get_property(programs DIRECTORY "${PROJECT_SOURCE_DIR}/examples" PROPERTY BUILDSYSTEM_TARGETS)
+    add_custom_target(docs)  # WeirManual.cmake adds the site
+    add_dependencies(docs weir ${programs})
+    file(GLOB chapters CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/deploy/manual/*")
+    list(FILTER chapters EXCLUDE REGEX "/reference$")
+    foreach(chapter IN LISTS chapters ITEMS "${PROJECT_SOURCE_DIR}/README.md")
+      cmake_path(GET chapter STEM name)
+      add_test(NAME docs/${name} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/manual/examples_test.py" "${chapter}")
+      list(APPEND docs_tests docs/${name})
+    endforeach()
+    add_test(NAME docs/functions COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/manual/functions_test.py")
+    add_test(NAME docs/site COMMAND "${WEIR_BROWSER_PYTHON}" -B "${CMAKE_CURRENT_SOURCE_DIR}/manual/site_test.py")
+    set_tests_properties(${docs_tests} docs/functions docs/site PROPERTIES LABELS docs TIMEOUT 900
+      SKIP_REGULAR_EXPRESSION "(^|\n)skipped: " ENVIRONMENT "${WEIR_TEST_ENVIRONMENT};WEIR=$<TARGET_FILE:weir>")
+  endif()
   if(WEIR_INSTALL AND WEIR_SANITIZE STREQUAL "off")
     add_test(NAME e2e/install
       COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/e2e/install_test.sh" "${CMAKE_BINARY_DIR}")

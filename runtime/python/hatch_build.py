@@ -39,3 +39,5 @@ class EngineHook(BuildHookInterface):  # type: ignore[misc]
         build_data["force_include"][str(engine)] = "weir/engine/bin/weir"
         for module in (engine.parent.parent / "lib/weir").glob("*"):
             build_data["force_include"][str(module)] = f"weir/engine/lib/weir/{module.name}"
+        if (manual := engine.parent.parent / "share/weir/manual").is_dir():
+            build_data["force_include"][str(manual)] = "weir/engine/share/weir/manual"

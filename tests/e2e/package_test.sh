@@ -25,6 +25,7 @@ for path in $(sed -nE 's/^(Exec[A-Za-z]*=|.*--config )(\/[^ ]+).*/\2/p' root/usr
   [[ -f root$path ]] || fail "the service names $path, which is in no package"
 done
 for file in alerts.yml grafana.json; do [[ -f root/usr/share/weir/monitoring/$file ]] || fail "the packages lack $file"; done
+[[ ! -d $build/share/weir/manual || -f root/usr/share/weir/manual/search/lunr.js ]] || fail "the packages lack the manual"
 weir=(packages/weir_*.deb)
 [[ $(dpkg-deb --info "${weir[0]}" conffiles) == /etc/weir/weir.toml ]] || fail "an upgrade would replace the settings"
 dpkg-deb --field "${weir[0]}" Depends | grep -q 'libcaf-core' || fail "the package does not depend on the libraries of the binary"

@@ -1,0 +1,1 @@
+"""Builds the site of the manual: the hooks of mkdocs, and the generators of the reference."""

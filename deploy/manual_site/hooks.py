@@ -1,0 +1,47 @@
+"""The hooks that mkdocs.yml names. They fill in the reference and prepare the search.
+
+A line `<!-- generated: NAME [ARGUMENT] -->` is replaced with what that generator returns. A paragraph that starts with
+`<!-- sources only -->` is for readers of the Markdown files, and is removed.
+"""
+
+import re
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from manual_site import command_line, cpp_api, functions, http_api, options, program, python_api, search_index
+
+GENERATORS: dict[str, Callable[..., str]] = {
+    "commands": command_line.commands,
+    "cpp": cpp_api.headers,
+    "functions": functions.section,
+    "http": http_api.routes_and_objects,
+    "options": options.connectors_and_formats,
+    "python": python_api.modules,
+    "settings": command_line.settings,
+}
+
+
+def github_anchor(heading: str, separator: str) -> str:
+    """Makes the anchors that GitHub makes, so that one link works in both places."""
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", separator)
+
+
+def on_config(config: Any) -> None:
+    config.mdx_configs["toc"]["slugify"] = github_anchor
+    config.extra["version"] = program.weir("--version").split()[1]
+
+
+def on_page_markdown(markdown: str, **_: Any) -> str:
+    markdown = re.sub(r"^<!-- sources only -->\n(.+\n)+", "", markdown, flags=re.MULTILINE)
+    return re.sub(
+        r"^<!-- generated: (\w+)(.*) -->$", lambda marker: GENERATORS[marker[1]](*marker[2].split()), markdown, flags=re.MULTILINE
+    )
+
+
+def on_post_build(config: Any) -> None:
+    search_index.rewrite(Path(config.site_dir) / "search")
+    for sitemap in Path(config.site_dir).glob("sitemap.xml*"):  # it is empty, because the site has no fixed address
+        sitemap.unlink()

@@ -1,0 +1,43 @@
+"""The reference of connector and format options, from `weir connectors --json`."""
+
+import json
+from collections.abc import Iterator
+from typing import Any
+
+from manual_site.blocks import code, escaped, joined, table
+from manual_site.program import weir
+
+
+def option_row(option: Any, prefix: str) -> list[str]:
+    default = "required" if option["required"] else "" if option["default"] is None else code(f"'{option['default']}'")
+    older = [f"Formerly `{prefix}{key}`." for key in option["older_keys"]]
+    type_ = ", ".join(map(code, option["values"])) or option["type"]
+    return [code(prefix + option["key"]), type_, default, " ".join([escaped(option["description"]), *older])]
+
+
+def options_table(options: list[Any], prefix: str = "") -> str:
+    return table(["Option", "Type", "Default", "Description"], [option_row(option, prefix) for option in options if not option["ignored"]])
+
+
+def described(entry: Any, kind: str, prefix: str) -> Iterator[str]:
+    yield f"### {entry['name']} {kind}"
+    yield escaped(entry["description"]) + (f" It is in the package `{entry['package']}`." if entry["package"] else "")
+    yield options_table(entry["options"], prefix)
+    ignored = [option["key"] for option in entry["options"] if option["ignored"]]
+    for label, keys in ("Ignored with a notice, because they only tune Flink", ignored), ("Not supported", entry["unsupported"]):
+        if keys:
+            yield f"{label}: {', '.join(code(prefix + key) for key in keys)}."
+
+
+def connectors_and_formats() -> str:
+    listing = json.loads(weir("connectors", "--json"))
+    return joined(
+        [
+            "## Options of every table",
+            options_table(listing["common_options"]),
+            "## Connector options",
+            *(block for connector in listing["connectors"] for block in described(connector, "connector", "")),
+            "## Format options",
+            *(block for format_ in listing["formats"] for block in described(format_, "format", format_["name"] + ".")),
+        ]
+    )
