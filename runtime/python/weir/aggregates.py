@@ -1,39 +1,43 @@
-"""Aggregates. They leave out NULLs; weir.call() has all others of SQL."""
+"""Aggregate functions. They ignore NULL values. weir.call() gives access to SQL's other aggregate functions."""
 
 from weir.expressions import Expression, Value, call, column
 
 
 def count(value: Value | None = None) -> Expression:
+    """Counts the rows, or the values that are not NULL."""
     return Expression("COUNT(*)") if value is None else call("COUNT", column(value))
 
 
 def count_distinct(value: Value) -> Expression:
+    """Counts the distinct values."""
     return Expression(f"COUNT(DISTINCT {column(value).sql})")
 
 
 def sum(value: Value) -> Expression:
-    """Of integers it has 64 bits, however few they have."""
+    """Returns the sum. A sum of integers has 64 bits, whatever the width of the column."""
     return Expression(f"$SUM64({column(value).sql})")
 
 
 def mean(value: Value) -> Expression:
-    """A float, also of integers."""
+    """Returns the mean as a float, also for integers."""
     return call("AVG", column(value).cast(float))
 
 
 def min(value: Value) -> Expression:
+    """Returns the smallest value."""
     return call("MIN", column(value))
 
 
 def max(value: Value) -> Expression:
+    """Returns the largest value."""
     return call("MAX", column(value))
 
 
 def stddev(value: Value) -> Expression:
-    """Of a sample."""
+    """Returns the sample standard deviation."""
     return call("STDDEV_SAMP", column(value).cast(float))
 
 
 def values(value: Value) -> Expression:
-    """All values as a list, with NULLs, for a function in Python to look at."""
+    """Collects all values into a list, including NULL values, for example for a Python function."""
     return call("ARRAY_AGG", column(value))

@@ -1,14 +1,14 @@
-"""What a function of batches is given."""
+"""The argument of a batch function."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 
 class Batch(Mapping[str, Any]):
-    """Up to some thousand rows. `batch["cpu"]` is a column as a NumPy array.
+    """Up to a few thousand rows. `batch["cpu"]` returns a column as a NumPy array, and `batch.size` is the number of rows.
 
-    As in pandas, numbers with a NULL among them are floats, and it is NaN; and NaN in a result's array is NULL. Integers that floats cannot
-    hold are objects then.
+    As in pandas, a numeric column that contains NULL becomes an array of floats with NaN, and NaN in a result becomes NULL. If floats
+    cannot represent its integers exactly, the column becomes an array of objects.
     """
 
     def __init__(self, columns: Mapping[str, Any], size: int) -> None:
@@ -32,17 +32,19 @@ class Batch(Mapping[str, Any]):
         return self.to_arrow().__arrow_c_array__(requested_schema)
 
     def to_arrow(self) -> Any:
-        """As a pyarrow.RecordBatch."""
+        """Returns the batch as a pyarrow.RecordBatch."""
         import pyarrow
 
         return pyarrow.record_batch({name: column.arrow() for name, column in self._columns.items()})
 
     def to_pandas(self) -> Any:
+        """Returns the batch as a pandas data frame."""
         from weir import _arrow
 
         return _arrow.to_pandas(self.to_arrow())
 
     def to_polars(self) -> Any:
+        """Returns the batch as a polars data frame."""
         import polars
 
         return polars.from_arrow(self.to_arrow())

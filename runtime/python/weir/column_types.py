@@ -1,7 +1,7 @@
-"""The types of columns. Wherever one is wanted, Python's own will do:
+"""Column types. Wherever a type is expected, you can also use one of Python's own:
 
 bool, int, float, str, bytes, datetime.date, datetime.time, datetime.datetime, list[T], dict[K, V], and a dataclass, a NamedTuple or a
-TypedDict for a nested row. Every column may hold None.
+TypedDict for a nested row. Every column may contain None.
 """
 
 import dataclasses
@@ -35,7 +35,7 @@ class ColumnType:
 
     @property
     def element(self) -> "ColumnType":
-        """Of an ARRAY; of a MAP, a row of key and value."""
+        """The element type of an ARRAY. For a MAP, it is a row of key and value."""
         return next(iter(self.fields.values()))
 
 
@@ -50,7 +50,7 @@ Float32 = ColumnType("FLOAT")
 
 
 def Decimal(precision: int, scale: int) -> ColumnType:
-    """A decimal.Decimal of `precision` digits, of which `scale` lie behind the point."""
+    """The type of a decimal.Decimal with `precision` digits, of which `scale` follow the decimal point."""
     return ColumnType(f"DECIMAL({precision:d}, {scale:d})", precision, scale)
 
 

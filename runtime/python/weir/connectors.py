@@ -1,4 +1,4 @@
-"""Where rows come from and go to. A source names its columns, as in `weir.Csv("in.csv", host=str)`; a sink takes those of its stream."""
+"""Sources and sinks. A source declares its columns, as in `weir.Csv("in.csv", host=str)`. A sink takes the columns of its stream."""
 
 import os
 from collections.abc import Mapping, Sequence
@@ -12,9 +12,9 @@ Path = str | os.PathLike[str]
 
 
 class Table:
-    """Any connector of Weir's SQL, by the options of its WITH clause:
+    """A table of any SQL connector, defined by the options of its WITH clause:
 
-    weir.Table({"connector": "mqtt", "host": "localhost", "topic": "sensors/#", "client-id": "weir", "format": "json"}, degrees=float)
+        weir.Table({"connector": "mqtt", "host": "localhost", "topic": "sensors/#", "client-id": "weir", "format": "json"}, degrees=float)
     """
 
     def __init__(self, options: Options, /, **columns: Any) -> None:
@@ -23,7 +23,7 @@ class Table:
         self.key: Sequence[str] = ()
 
     def with_options(self, options: Options) -> "Table":
-        """The same table with further options of SQL, or other values for them.
+        """Returns a copy of the table with additional or changed SQL options.
 
         A new format replaces the old one and its options, as in `weir.Kafka(...).with_options({"format": "canal-json"})`.
         """
@@ -32,7 +32,7 @@ class Table:
         return table
 
     def with_key(self, *columns: str) -> "Table":
-        """The same table with a primary key, by which a sink upserts."""
+        """Returns a copy of the table with a primary key, by which a sink upserts."""
         table = self.with_options({})
         table.key = columns
         return table
@@ -67,26 +67,26 @@ def _without_replaced_format(options: Options, changes: Options) -> Options:
 
 
 def Csv(path: Path, /, **columns: Any) -> Table:
-    """A file with a header, a folder or a pattern of them, also in S3 or HDFS; as a sink, a folder. An empty field is None.
+    """CSV files with a header: a file, a directory or a glob pattern, also in S3 or HDFS. A sink writes a directory. Empty fields are None.
 
-    Where a message says to set an option, that is done as in `weir.Csv(...).with_options({"csv.field-delimiter": ";"})`.
+    Further options are set as in `weir.Csv(...).with_options({"csv.field-delimiter": ";"})`.
     """
     options = {"csv.header": "true", "csv.null-literal": "", "csv.timestamp-format.standard": "ANY", "csv.exact-values": "true"}
     return Table(_files(path, "csv") | options | {"csv.write-bigdecimal-in-scientific-notation": "false"}, **columns)
 
 
 def JsonFile(path: Path, /, **columns: Any) -> Table:
-    """JSON lines in a file, a folder or a pattern; as a sink, a folder. The path "-" reads standard input."""
+    """JSON lines in a file, a directory or a glob pattern. A sink writes a directory. The path "-" reads standard input."""
     return Table(_files(path, "json") | _JSON, **columns)
 
 
 def Parquet(path: Path, /, **columns: Any) -> Table:
-    """A Parquet file, a folder or a pattern; as a sink, a folder."""
+    """Parquet files: a file, a directory or a glob pattern. A sink writes a directory."""
     return Table(_files(path, "parquet") | {"parquet.write.int64.timestamp": "true"}, **columns)
 
 
 def Kafka(servers: str, topic: str, /, **columns: Any) -> Table:
-    """A topic of JSON, read from its beginning."""
+    """A Kafka topic of JSON messages. A source reads it from the earliest offset."""
     options = {"connector": "kafka", "properties.bootstrap.servers": servers, "topic": topic, "scan.startup.mode": "earliest-offset"}
     return Table(options | {"format": "json"} | _JSON, **columns)
 
@@ -97,5 +97,5 @@ def Socket(host: str, port: int, /, **columns: Any) -> Table:
 
 
 def Console() -> Table:
-    """Prints rows."""
+    """A sink that prints rows to standard output."""
     return Table({"connector": "print"})

@@ -1,9 +1,9 @@
-"""What Weir raises."""
+"""The exceptions that Weir raises."""
 
 
 class PipelineError(Exception):
-    """A step cannot be planned: a column is missing, a type does not fit, an option is wrong."""
+    """A step cannot be planned, for example because of a missing column, a type mismatch or an invalid option."""
 
 
 class JobFailed(Exception):
-    """A job has failed. The message has the record's position, and the traceback if a function has raised."""
+    """A job has failed. The message contains the position of the record, and the traceback if a function raised an exception."""

@@ -28,9 +28,9 @@ def _arithmetic(form: str) -> Callable[["Expression", Any], "Expression"]:
 
 
 class Expression:
-    """Has Python's operators, with & | ~ for and, or, not. `/` gives a float.
+    """An expression over columns. It supports Python's operators, with `&`, `|` and `~` for and, or and not. `/` returns a float.
 
-    As in SQL, `%` has the sign of its left side and the type of its right side. Integers wrap round when they overflow, as in NumPy.
+    As in SQL, `%` has the sign of its left operand and the type of its right operand. As in NumPy, integers wrap around on overflow.
     """
 
     def __init__(self, sql: str) -> None:
@@ -66,20 +66,24 @@ class Expression:
         return self.sql
 
     def field(self, name: str) -> "Expression":
-        """Of a nested row."""
+        """Selects a field of a nested row."""
         return Expression(f"{self.sql}.{_quoting.name(name)}")
 
     def is_null(self) -> "Expression":
+        """Tests whether the value is NULL."""
         return Expression(f"({self.sql} IS NULL)")
 
     def is_not_null(self) -> "Expression":
+        """Tests whether the value is not NULL."""
         return Expression(f"({self.sql} IS NOT NULL)")
 
     def is_in(self, values: Iterable[Any]) -> "Expression":
+        """Tests whether the value equals one of the given values."""
         listed = ", ".join(map(sql_of, values))
         return Expression(f"({self.sql} IN ({listed}))" if listed else "FALSE")
 
     def cast(self, type_: Any) -> "Expression":
+        """Converts the value to another column type."""
         return Expression(f"CAST({self.sql} AS {type_of(type_).sql})")
 
 
@@ -138,12 +142,12 @@ def column(given: Value) -> Expression:
 
 
 def expr(sql: str) -> Expression:
-    """An expression in Weir's SQL."""
+    """Returns an expression that is written in SQL."""
     return Expression(f"({_quoting.literally(sql)})")
 
 
 def call(function: str, *arguments: Any) -> Expression:
-    """Any function of Weir's SQL, also an aggregate."""
+    """Calls any SQL function, including aggregate functions."""
     if not function.isidentifier():
         raise PipelineError(f"{function!r} is no name of a function")
     return Expression(f"{function}({', '.join(map(sql_of, arguments))})")

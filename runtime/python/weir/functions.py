@@ -1,10 +1,10 @@
-"""Functions of one's own. They run in Python processes beside the engine, one for each task.
+"""User-defined functions. They run in Python processes next to the engine, one process per task.
 
-A function may be an object. Each task then has a copy of it, and calls these methods if it has them:
+A function may be an object. Each task then has its own copy, and calls these methods if they exist:
 
-    open()            before the first row: make connections and load files here
-    on_checkpoint()   before each checkpoint: write what is buffered, because a resumed job does not repeat these rows
-    close()           after the last row, and when the task stops, fails or moves
+    open()            # before the first row: open connections and load files here
+    on_checkpoint()   # before each checkpoint: flush buffers, because a resumed job does not repeat these rows
+    close()           # after the last row, and when the task stops, fails or moves
 
 Files that are attributes of the object are flushed at each checkpoint and at the end.
 """
@@ -30,14 +30,15 @@ def _declaring(form: str, adds: dict[str, Any]) -> Callable[[F], F]:
 
 
 def batch(form: Form = "numpy", /, **adds: Any) -> Callable[[F], F]:
-    """Declares a function that takes a batch, and the columns that it gives.
+    """Declares a function that takes a batch of rows, and the columns that it returns.
 
         @weir.batch(risk=float)
         def score(batch):
             return {"risk": 1 / (1 + np.exp(3 - 4 * batch["cpu"]))}
 
-    It gets a weir.Batch of NumPy arrays, or with `form` a pyarrow RecordBatch or a data frame. It returns a dict of arrays, a table or a
-    data frame; for one column also just the array. Values go to the rows in order, or by the index of pandas.
+    The function receives a weir.Batch of NumPy arrays or, depending on `form`, a pyarrow RecordBatch or a data frame. It returns a dict of
+    arrays, a table or a data frame. For a single column, it may return just the array. Results are matched to the rows by position, or by
+    the index of a pandas result.
     """
     if form not in ("numpy", "arrow", "pandas", "polars"):
         raise PipelineError("weir.batch takes 'numpy', 'arrow', 'pandas' or 'polars', and the columns that the function gives")
@@ -45,13 +46,13 @@ def batch(form: Form = "numpy", /, **adds: Any) -> Callable[[F], F]:
 
 
 def row(**adds: Any) -> Callable[[F], F]:
-    """Declares a function that takes a row, or a class for KeyedStream.process, and the columns that it gives.
+    """Declares a function that takes a row, or a class for KeyedStream.process, and the columns that it returns.
 
         @weir.row(domain=str)
         def domain(row):
             return row.email.partition("@")[2]
 
-    A row has its columns as `row.name` and `row["name"]`; `"name" in row`, `row.get` and `dict(row)` work as for a dict.
-    A result is a dict, a tuple or a dataclass; for one column also just the value.
+    A column is read as `row.name` or `row["name"]`. `"name" in row`, `row.get` and `dict(row)` work as for a dict.
+    The result is a dict, a tuple or a dataclass. For a single column, it may be just the value.
     """
     return _declaring("row", adds)

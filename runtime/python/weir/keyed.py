@@ -21,26 +21,27 @@ def _listed(aggregates: dict[str, Expression]) -> list[str]:
 
 
 class KeyedStream:
-    """What Stream.key_by returns."""
+    """A stream that is partitioned by key. Stream.key_by returns it."""
 
     def __init__(self, stream: Stream, keys: Sequence[str]) -> None:
         self._stream, self._keys = stream, keys
         self._partitions = f" PARTITION BY ({names(keys)})"
 
     def window(self, window: Window) -> "WindowedStream":
+        """Groups the rows of each key into event-time windows."""
         return WindowedStream(self._stream, self._keys, window)
 
     def aggregate(self, name: str | None = None, /, **aggregates: Expression) -> Stream:
-        """A row for each key, which changes with every row of that key."""
+        """Returns an updating stream with one row per key. Every input row updates the row of its key."""
         listed = ", ".join([names(self._keys), *_listed(aggregates)])
         return Stream(f"SELECT {listed} FROM ({self._stream._query}) GROUP BY {names(self._keys)}", self._stream._needs, name)
 
     def process(self, *function: Any, reads: Sequence[str] | None = None, in_order: Order = False, **adds: Any) -> Stream:
-        """Calls `process(row, context)` of a class or an object for each row; see help(weir.state).
+        """Calls the method `process(row, context)` of a class or an object for each row; see help(weir.state).
 
-        It yields its results, or returns one or None. They have the key, the event time and the declared columns. With `in_order`, rows
-        wait for the watermark and come in order of event time, and each timer fires before the first row that is later. A list of
-        columns in the place of True breaks the ties of equal times.
+        The method yields its results, or returns one result or None. A result has the key, the event time and the declared columns.
+        With `in_order`, rows are buffered until the watermark passes and are processed in event-time order, and each timer fires before
+        the first later row. Pass a list of columns instead of True to break ties between equal timestamps.
         """
         name, given = name_and_function(function)
         called = given() if isinstance(given, type) else given
@@ -51,16 +52,16 @@ class KeyedStream:
         return self._stream._call(Step("process", name, called, adds, reads, state), self._partitions + self._stream._order(in_order))
 
     def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> Stream:
-        """As Stream.learn, with a learner for each key."""
+        """Works like Stream.learn, with a separate learner for each key."""
         return self._stream._learn(name, learner, self._partitions + self._stream._order(in_order))
 
     def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> Stream:
-        """As Stream.apply, for each key."""
+        """Works like Stream.apply, with the input partitioned by key."""
         return self._stream._apply(function, name, arguments, self._partitions)
 
 
 class WindowedStream:
-    """What window() returns."""
+    """A stream whose rows are grouped into windows. window() returns it."""
 
     def __init__(self, stream: Stream, keys: Sequence[str], window: Window) -> None:
         if not stream._time:
@@ -68,7 +69,7 @@ class WindowedStream:
         self._stream, self._keys, self._window = stream, keys, window
 
     def aggregate(self, name: str | None = None, /, **aggregates: Expression) -> Stream:
-        """A row for each key and window when it has ended: the keys, window_start, window_end and the aggregates."""
+        """Emits one row per key and window when the window closes, with the keys, window_start, window_end and the aggregates."""
         stream, bounds = self._stream, ("window_start", "window_end")
         if stream.columns.keys() & {*bounds, "window_time"}:
             stream = stream.drop(*stream.columns.keys() & {*bounds, "window_time"})

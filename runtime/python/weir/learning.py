@@ -1,10 +1,10 @@
-"""Online learners. Each predicts a row and then learns from it. It is state, so it outlasts a crash, a rescale and an upgrade.
+"""Online learners. A learner predicts each row and then learns from it. It is part of the state, so it survives failures and upgrades.
 
     learner = weir.LogisticRegression(features=["distance", "origin"], label=weir.col.delay > 15)
     flights.learn("lateness", learner, in_order=True)
 
-Features and labels are names of columns, or expressions. A row whose label is None is only predicted, and a feature that is None is left
-out. The dashboard shows each learner's accuracy or error. The manual's page "Online learning" has the rules and the limits.
+Features and labels are column names or expressions. A row whose label is None is only predicted, and a feature that is None is ignored.
+The dashboard shows each learner's accuracy or error. The manual's page "Online learning" describes the rules and the limits.
 """
 
 import dataclasses
@@ -18,7 +18,7 @@ _COLUMNS = ("features", "label", "users", "items")
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class Learner:
-    """What Stream.learn takes."""
+    """The base class of the learners that Stream.learn accepts."""
 
     _FUNCTION: ClassVar[str]
     _ADDS: ClassVar[str]  # the names of columns
@@ -30,6 +30,8 @@ class Learner:
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class _Regression(Learner):
+    """The parameters of LinearRegression and LogisticRegression."""
+
     features: Sequence[Value]
     label: Value
     rate: float = 0.01
@@ -40,14 +42,14 @@ class _Regression(Learner):
 
 
 class LinearRegression(_Regression):
-    """Adds the `prediction` of a number. A feature that is a text is a category."""
+    """Adds the `prediction` of a number. String features are categorical."""
 
     _FUNCTION = "LINEAR_REGRESSION"
     _ADDS = "prediction"
 
 
 class LogisticRegression(_Regression):
-    """Adds the `prediction` of a label that is a bool, or 0 and 1, and the `probability` of True. A text is a category."""
+    """Adds the `prediction` of a label that is a bool, or 0 or 1, and the `probability` of True. String features are categorical."""
 
     _FUNCTION = "LOGISTIC_REGRESSION"
     _ADDS = "prediction probability"
@@ -85,7 +87,7 @@ class KMeans(Learner):
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class HalfSpaceTrees(Learner):
-    """Adds an anomaly `score` from 0 to 1, which is None until the first window is full. Without `ranges` these are measured."""
+    """Adds an anomaly `score` from 0 to 1, which is None until the first window is full. Without `ranges`, the ranges are measured."""
 
     _FUNCTION = "HALF_SPACE_TREES"
     _ADDS = "score"
@@ -99,7 +101,7 @@ class HalfSpaceTrees(Learner):
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class Adwin(Learner):
-    """Watches one number. Adds whether its mean has just had a `drift`, and the `window_mean` and `window_width` since the last."""
+    """Monitors one number. Adds whether its mean has just had a `drift`, and the `window_mean` and `window_width` since the last drift."""
 
     _FUNCTION = "ADWIN"
     _ADDS = "drift window_mean window_width"
@@ -112,7 +114,7 @@ class Adwin(Learner):
 class MatrixFactorization(Learner):
     """Adds the `prediction` of a rating, and with `top_n` a list of `recommended` items.
 
-    Without a label each row is a click, and `negatives` is 3 unless told.
+    Without a label, each row counts as a click, and `negatives` defaults to 3.
     """
 
     _FUNCTION = "MATRIX_FACTORIZATION"
@@ -133,7 +135,7 @@ class MatrixFactorization(Learner):
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class StandardScaler(Learner):
-    """Adds the list `scaled`: the features at mean 0 and deviation 1."""
+    """Adds the list `scaled`, which contains the features scaled to mean 0 and standard deviation 1."""
 
     _FUNCTION = "STANDARD_SCALER"
     _ADDS = "scaled"

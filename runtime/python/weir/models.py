@@ -1,10 +1,10 @@
-"""Models that were trained elsewhere. The engine scores them without Python, by the library of `onnxruntime` or `xgboost-cpu`.
+"""Pretrained models. The engine evaluates them without Python, using the native library of `onnxruntime` or `xgboost-cpu`.
 
     fraud = weir.Model("fraud", "models/fraud-{version}.ubj", outputs={"label": bool, "probabilities": list[float]})
     payments.predict(fraud, "amount", "distance").filter(weir.col.label)
 
-While the job runs, `weir set JOB fraud-shadow=2` tries version 2 beside the one that serves, and `weir set JOB fraud-version=2` lets it
-take over. The manual's page "Scoring with ONNX and XGBoost models" explains how columns are mapped and how versions work.
+While the job runs, `weir set JOB fraud-shadow=2` evaluates version 2 alongside the serving version, and `weir set JOB fraud-version=2`
+switches to it. The manual's page "Scoring with ONNX and XGBoost models" explains how columns are mapped and how versions work.
 """
 
 import os
@@ -22,14 +22,14 @@ def _listed(columns: Mapping[str, Any]) -> list[str]:
 
 
 class Model:
-    """A file of ONNX or XGBoost, which is read when the job starts. `{version}` in its path stands for a version's name.
+    """An ONNX or XGBoost model file, which is loaded when the job starts. `{version}` in its path stands for the name of a version.
 
-    outputs           the columns that it adds
-    inputs            the names and types under which the model sees the features; otherwise their own
-    version           the one that the job begins with
-    version_column    a further column, for the version that has scored the row
-    nulls             "skip": a row with a None is not scored, as is usual for ONNX; "missing": the model sees NaN, as for XGBoost
-    shadow_tolerance  up to which the real numbers of a shadow agree
+        outputs           # the columns that the model adds
+        inputs            # the names and types under which the model sees the features; by default their own
+        version           # the version with which the job starts
+        version_column    # an additional column for the version that scored the row
+        nulls             # "skip": a row with a None is not scored (ONNX's default); "missing": the model sees NaN (XGBoost's)
+        shadow_tolerance  # the difference up to which a shadow version's floating-point results count as equal
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""Running a job: in a process beside this one, or by `weir submit FILE.py` on a cluster."""
+"""Runs a job, either in a child process or, with `weir submit FILE.py`, on a cluster."""
 
 import contextlib
 import os
@@ -25,7 +25,7 @@ class _Packed(BaseException):
 
 
 class Output:
-    """A stream and its sink. `query` gives the sink's `columns`; `unsorted` is the same without a final ORDER BY, if it has one."""
+    """A stream together with its sink. Stream.sink returns it, and weir.main() or weir.run() runs it."""
 
     def __init__(self, name: str, table: Table, columns: Columns, query: str, needs: Needs, unsorted: str | None = None) -> None:
         self._needs = merged(needs, [Definition(name, table._definition(name, columns))])
@@ -35,10 +35,10 @@ class Output:
 
 
 def option(name: str, default: Any = None, help: str = "", type: Callable[[str], Any] | None = None) -> Any:
-    """The value of `--NAME VALUE`, or on a cluster of `--set NAME=VALUE`. Without a default it is required.
+    """Returns the value of `--NAME VALUE`, or on a cluster of `--set NAME=VALUE`. An option without a default is required.
 
-    `type` converts the text; a default that is no text is returned as it is. Without `type`, a default that is a bool or a number gives
-    the type. A bool is written as true or false, yes or no, on or off, 1 or 0.
+    `type` converts the string; a default that is not a string is returned unchanged. Without `type`, a default that is a bool or a number
+    determines the type. A bool is written as true or false, yes or no, on or off, or 1 or 0.
     """
     words = [part for word in sys.argv[1:] for part in (word.split("=", 1) if word.startswith("--") else [word])]
     if f"--{name}" in words[:-1]:
@@ -100,10 +100,10 @@ def _embedded(outputs: Sequence[Output], options: dict[str, Any]) -> EmbeddedRun
 
 
 def run(*outputs: Output, **options: Any) -> None:
-    """Runs a job to its end. Raises JobFailed. Ctrl-C stops it with a last checkpoint, and a second one at once.
+    """Runs a job to its end, and raises JobFailed if it fails. Ctrl-C stops it with a final checkpoint; a second Ctrl-C stops it at once.
 
-    The options are those of every job's command line, such as parallelism=4, state_dir="state", checkpoint_interval="1s", resume=True
-    and dashboard=True, and its `name` and `time_zone`; see weir.main().
+    The options are those of the command line, such as parallelism=4, state_dir="state", checkpoint_interval="1s", resume=True and
+    dashboard=True, as well as the job's `name` and `time_zone`; see weir.main().
     """
     if _packing:
         raise PipelineError("a file that is submitted gives its job to weir.main(), not to weir.run()")

@@ -1,4 +1,4 @@
-"""Where a pipeline begins."""
+"""The starting points of a pipeline."""
 
 import itertools
 import warnings
@@ -15,17 +15,17 @@ _numbers = itertools.count(1)
 
 
 def source(name: str, table: Table) -> Source:
-    """The rows of a connector. Checkpoints know its positions by `name`."""
+    """Reads the rows of a connector. Checkpoints store the source's positions under `name`."""
     if not table.columns:
         raise PipelineError(f"the source '{name}' needs columns, as in weir.Csv(path, host=str, cpu=float)")
     return Source(name, table, ())
 
 
 def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
-    """Rows that are in memory: a list of dicts, tuples or dataclasses, a data frame, or anything with Arrow's interface.
+    """Reads rows from memory: a list of dicts, tuples or dataclasses, a data frame, or any object with the Arrow interface.
 
-    Without `columns` the types follow from the data; tuples need them. Without a `name` the sources are numbered. The index of a
-    frame of pandas is a column if it has a name.
+    Without `columns`, the types are inferred from the data; tuples require `columns`. Sources without a `name` are numbered. The index
+    of a pandas data frame becomes a column if it has a name.
     """
     import pyarrow as pa
 
@@ -59,9 +59,9 @@ def from_rows(rows: Any, name: str | None = None, /, **columns: Any) -> Source:
 
 
 def sql(query: str, /, **streams: Stream) -> Stream:
-    """The result of a query in Weir's SQL, which knows the streams by their keywords:
+    """Returns the result of a SQL query, in which each keyword argument is a table:
 
-    weir.sql("SELECT host, MAX(cpu) AS peak FROM r GROUP BY host", r=readings)
+        weir.sql("SELECT host, MAX(cpu) AS peak FROM r GROUP BY host", r=readings)
 
     ORDER BY sorts the results if no further step follows.
     """

@@ -67,7 +67,7 @@ def _is_like(value: Any, original: bytes, default: Any) -> bool:
 
 
 class Value:
-    """One value for each key."""
+    """State that holds one value per key."""
 
     def __init__(self, type_: Any, default: Any = None) -> None:
         self.type, self.default = _in_microseconds(type_of(type_)), default
@@ -106,21 +106,21 @@ class Value:
 
 
 class List(Value):
-    """A list for each key. It is copied to Python and back with every batch that has the key, so keep it short."""
+    """State that holds a list per key. The whole list is copied to Python and back for every batch that has the key, so keep it short."""
 
     def __init__(self, element: Any) -> None:
         super().__init__(array_of(type_of(element)), [])
 
 
 class Map(Value):
-    """A dict for each key. It is copied whole, as a List is."""
+    """State that holds a dict per key. Like a List, it is copied as a whole."""
 
     def __init__(self, key: Any, value: Any) -> None:
         super().__init__(map_of(type_of(key), type_of(value)), {})
 
 
 class Pickled(Value):
-    """Any object that pickle takes, for each key; at first None. Later versions of the job need its class under the same name."""
+    """State that holds any picklable object per key, initially None. Later versions of the job need its class under the same name."""
 
     def __init__(self) -> None:
         super().__init__(bytes)
@@ -147,7 +147,7 @@ _ZONED_EPOCH = _EPOCH.replace(tzinfo=datetime.UTC)
 
 
 class Context:
-    """The key, the time and the timers of a call. A key has one timer for each time; it calls `on_timer(self, time, context)`."""
+    """The key, the time and the timers of a call. A key has one timer per timestamp, which calls `on_timer(self, time, context)`."""
 
     def __init__(self, time_kind: str | None) -> None:
         self._timed = time_kind is not None
@@ -162,36 +162,39 @@ class Context:
 
     @property
     def key(self) -> Any:
-        """A tuple where the key has several columns."""
+        """The current key. It is a tuple if the key has several columns."""
         return self._keys[self._key]
 
     @property
     def time(self) -> datetime.datetime:
-        """The event time of the row or the timer, which its results have too. Those of a clock's timer lie just behind the watermark."""
+        """The event time of the row or the timer, and of its results. For a processing-time timer, it is just after the watermark."""
         self._require_event_time()
         return self._epoch + self._time_ms * _MILLISECOND
 
     @property
     def now(self) -> datetime.datetime:
-        """By the clock, in UTC."""
+        """The current processing time, in UTC."""
         return self._epoch + self._clock_ms * _MILLISECOND
 
     def timer_at(self, time: datetime.datetime) -> None:
-        """Fires when the watermark reaches the time, or when the input ends."""
+        """Sets an event-time timer. It fires when the watermark reaches the time, or when the input ends."""
         self._require_event_time()
         self._change(time, _SETS)
 
     def timer_after(self, duration: _quoting.Duration) -> None:
+        """Sets an event-time timer for this duration after the current event time."""
         self.timer_at(self.time + _quoting.milliseconds(duration) * _MILLISECOND)
 
     def cancel_timer(self, time: datetime.datetime) -> None:
+        """Cancels the event-time timer for this time."""
         self._change(time, 0)
 
     def clock_timer_at(self, time: datetime.datetime) -> None:
-        """Fires when the clock reaches the time, unless the input has ended."""
+        """Sets a processing-time timer. It fires when the clock reaches the time, unless the input has ended."""
         self._change(time, _SETS | _OF_CLOCK)
 
     def cancel_clock_timer(self, time: datetime.datetime) -> None:
+        """Cancels the processing-time timer for this time."""
         self._change(time, _OF_CLOCK)
 
     def _change(self, time: datetime.datetime, change: int) -> None:

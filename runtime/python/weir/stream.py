@@ -52,7 +52,7 @@ class Step:
 
 
 class Stream:
-    """Rows with named columns. A stream never changes, and any number of steps may read it."""
+    """A stream of rows with named columns. Each step returns a new stream, and any number of steps may read the same stream."""
 
     def __init__(self, query: str, needs: Needs, name: str | None = None) -> None:
         if name is not None:
@@ -68,19 +68,20 @@ class Stream:
         return f"Stream({', '.join(f'{name}: {type_}' for name, type_ in self.columns.items())})"
 
     def select(self, *kept: str, **computed: Any) -> "Stream":
-        """Only these columns. A text is a column's name here, so `select(machine="host")` renames one."""
+        """Keeps only the given columns. A string is a column name here, so `select(machine="host")` renames a column."""
         return self._selected({name: column(name) for name in kept} | {name: column(value) for name, value in computed.items()})
 
     def with_columns(self, **computed: Any) -> "Stream":
-        """All columns, and these beside them or in their place."""
+        """Adds or replaces the given columns, and keeps all others."""
         return self.select(*self.columns, **computed)
 
     def drop(self, *dropped: str) -> "Stream":
+        """Removes the given columns."""
         self._require(dropped)
         return self.select(*(name for name in self.columns if name not in dropped))
 
     def filter(self, condition: Any, *, reads: Sequence[str] | None = None) -> "Stream":
-        """The rows for which an expression, or a function of a row or a batch, is true."""
+        """Keeps the rows for which an expression, a row function or a batch function is true."""
         if isinstance(condition, Expression):
             self._warn_of_lost_order()
             return Stream(f"SELECT * FROM ({self._query}) WHERE {condition.sql}", self._needs)
@@ -93,27 +94,28 @@ class Stream:
         return tested._selected({name: column(name) for name in self.columns}, f" WHERE `{_HIDDEN}keep`")
 
     def map(self, *function: Any, reads: Sequence[str] | None = None, deterministic: bool = False, **adds: Any) -> "Stream":
-        """Adds the columns that a function gives; see weir.row and weir.batch. They may also be declared here:
+        """Adds the columns that a function returns; see weir.row and weir.batch. The columns may also be declared here:
 
             readings.map(lambda row: row.cpu * 100, percent=float)
 
-        Only the columns in `reads` go to Python. A function that is `deterministic` may also get rows that change.
+        Only the columns in `reads` are sent to Python. A function that is `deterministic` also accepts an updating stream.
         """
         return self._call(Step("map", *name_and_function(function), adds, reads, ", deterministic => TRUE" if deterministic else ""))
 
     def flat_map(self, *function: Any, reads: Sequence[str] | None = None, **adds: Any) -> "Stream":
-        """A function of a row yields any number of results, and each is added to a copy of the row.
+        """Calls a function that produces any number of results.
 
-        A function of a batch returns any number of rows, which have only its own columns and no event time.
+        Each result that a row function yields is added to a copy of the row. A batch function returns any number of rows, which have only
+        the function's own columns and no event time.
         """
         name, called = name_and_function(function)
         return self._call(Step("flat map" if getattr(called, "weir_form", "row") == "row" else "transform", name, called, adds, reads))
 
     def learn(self, name: str, learner: Learner, *, in_order: Order = False) -> "Stream":
-        """Adds the predictions of a learner that all rows share, in one task; see help(weir.learning).
+        """Adds the predictions of a learner that all rows share, and that runs in one task; see help(weir.learning).
 
-        With `in_order` rows wait for the watermark and are learned in order of event time. A list of columns in the place of True breaks
-        the ties of equal times; then the results are the same at any parallelism.
+        With `in_order`, rows are buffered until the watermark passes and are learned in event-time order. Pass a list of columns instead
+        of True to break ties between equal timestamps; the results are then the same at any parallelism.
         """
         return self._learn(name, learner, self._order(in_order))
 
@@ -134,11 +136,11 @@ class Stream:
         return Stream(f"SELECT * FROM {call}", merged(self._needs, [model._definition], versions._needs if versions else ()))
 
     def apply(self, function: str, name: str | None = None, /, **arguments: Any) -> "Stream":
-        """Calls any table function of SQL. A list of names or expressions gives it columns."""
+        """Calls any SQL table function. An argument that is a list of names or expressions is passed as a DESCRIPTOR of columns."""
         return self._apply(function, name, arguments, "")
 
     def union(self, *others: "Stream") -> "Stream":
-        """The rows of all these streams, which have the same columns."""
+        """Combines the rows of streams that have the same columns."""
         streams = (self, *others)
         if any(stream.columns.keys() != self.columns.keys() for stream in others):
             raise PipelineError(f"the streams of a union must all have the columns {', '.join(self.columns)}")
@@ -148,7 +150,7 @@ class Stream:
         return Stream(" UNION ALL ".join(queries), merged(*(stream._needs for stream in streams)))
 
     def join(self, other: "Stream", *on: str, how: Literal["inner", "left"] = "inner") -> "Stream":
-        """Pairs of rows that are equal in the columns `on`. Both sides stay in state; weir.sql() has the joins that go by time."""
+        """Joins rows that are equal in the columns `on`. Both inputs are kept in state. For time-based joins, use weir.sql()."""
         if how not in ("inner", "left") or not on:
             raise PipelineError("join takes the columns that must be equal, and how='inner' or how='left'")
         added = [name for name in other.columns if name not in on]
@@ -160,23 +162,24 @@ class Stream:
         return Stream(query, merged(self._needs, other._needs))
 
     def key_by(self, *keys: str) -> "KeyedStream":
+        """Partitions the stream by these columns, for aggregates, windows and state per key."""
         from weir.keyed import KeyedStream
 
         self._require(keys)
         return KeyedStream(self, keys)
 
     def window(self, window: Window) -> "WindowedStream":
-        """Windows of all rows."""
+        """Groups all rows into event-time windows, without a key."""
         from weir.keyed import WindowedStream
 
         return WindowedStream(self, (), window)
 
     def sink(self, name: str, table: Table) -> running.Output:
-        """Writes the rows, once the result is given to weir.main() or weir.run()."""
+        """Writes the rows to a table. Pass the result to weir.main() or weir.run() to run the job."""
         return self._output(name, table, self._needs)
 
     def to_arrow(self, **options: Any) -> Any:
-        """Runs the job to its end, and returns a pyarrow.Table. Of rows that change it has the last. Options are those of weir.run()."""
+        """Runs the job to its end and returns a pyarrow.Table with the final rows. See weir.run() for options."""
         import pyarrow
 
         from weir import _arrow
@@ -185,37 +188,41 @@ class Stream:
         return pyarrow.Table.from_batches(list(self._results(options, at_end=True)), schema)
 
     def collect(self, **options: Any) -> list[dict[str, Any]]:
-        """The same as a list of dicts."""
+        """Works like to_arrow(), but returns a list of dicts."""
         return list(self.to_arrow(**options).to_pylist(maps_as_pydicts="strict"))
 
     def to_pandas(self, **options: Any) -> Any:
-        """Integers with a NULL among them are floats, as in pandas; if floats cannot hold them, they are objects."""
+        """Works like to_arrow(), but returns a pandas data frame.
+
+        An integer column that contains NULL becomes floats, or objects if floats cannot represent its values exactly.
+        """
         from weir import _arrow
 
         return _arrow.to_pandas(self.to_arrow(**options))
 
     def to_polars(self, **options: Any) -> Any:
+        """Works like to_arrow(), but returns a polars data frame."""
         import polars
 
         return polars.from_arrow(self.to_arrow(**options))
 
     def batches(self, **options: Any) -> Iterator[Any]:
-        """Yields a pyarrow.RecordBatch whenever the job has results, so the input may be endless. The rows must only append.
+        """Yields a pyarrow.RecordBatch whenever the job has results, so the input may be unbounded. The stream must be append-only.
 
-        The job waits for the loop, and stops when the loop is left. With `state_dir` every batch comes at least once: it counts as
+        The job waits for the loop, and stops when the loop exits. With `state_dir`, every batch is delivered at least once: it counts as
         processed when the loop asks for the next one, and a resumed job repeats what was not processed at its last checkpoint.
         """
         return self._results(options)
 
     def rows(self, **options: Any) -> Iterator[dict[str, Any]]:
-        """The same as dicts."""
+        """Works like batches(), but yields each row as a dict."""
         return self._results(options, as_rows=True)
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
         return self.to_arrow().__arrow_c_stream__(requested_schema)
 
     def explain(self) -> str:
-        """The plan, with the state that each step keeps."""
+        """Returns the execution plan, with the state that each step keeps."""
         return _engine.plan(script_of(self._needs, f"EXPLAIN {self._visible()}")).printed
 
     def _results(self, options: dict[str, Any], *, at_end: bool = False, as_rows: bool = False) -> Iterator[Any]:
@@ -313,7 +320,7 @@ class Stream:
 
 
 class Source(Stream):
-    """A stream as a connector gives it."""
+    """A stream that comes directly from a connector."""
 
     def __init__(self, name: str, table: Table, codes: Needs) -> None:
         self._name, self._table, self._codes = name, table, codes
@@ -321,11 +328,11 @@ class Source(Stream):
         super().__init__(f"SELECT {names(table.columns)} FROM {_quoting.name(name)}", (*codes, Definition(name, self._plain)))
 
     def event_time(self, column: str, out_of_orderness: _quoting.Duration = "0s", *, value: Expression | None = None) -> Stream:
-        """Says when each row has happened, and by how much a row may lie behind the latest. Times are cut to milliseconds.
+        """Declares the event-time column, and by how much a row may be out of order. Timestamps are truncated to milliseconds.
 
-        This is SQL's WATERMARK, and `out_of_orderness` is the INTERVAL that messages about late rows speak of.
+        This corresponds to SQL's WATERMARK clause. `out_of_orderness` is the INTERVAL that messages about late rows refer to.
 
-        With `value` the column is a new one, which is computed from the others:
+        With `value`, the column is a new one that is computed from the others:
 
             clicks.event_time("at", "5s", value=weir.call("TO_TIMESTAMP_LTZ", weir.col.epoch_ms, 3))
         """
