@@ -41,6 +41,11 @@ def on_page_markdown(markdown: str, **_: Any) -> str:
     )
 
 
+def on_page_content(html: str, **_: Any) -> str:
+    """Gives the output of examples a class of its own."""
+    return re.sub(r'<!-- output[^>]*-->(?:</p>)?\s*<div class="codehilite', '<div class="output codehilite', html)
+
+
 def on_post_build(config: Any) -> None:
     search_index.rewrite(Path(config.site_dir) / "search")
     for sitemap in Path(config.site_dir).glob("sitemap.xml*"):  # it is empty, because the site has no fixed address

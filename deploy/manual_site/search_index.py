@@ -16,7 +16,7 @@ def rewrite(folder: Path) -> None:
             is_introduction = url not in page_titles
             title = html.unescape(section["title"])
             page = page_titles.setdefault(url, title)
-            text = re.sub(r" (?=[.,;:)])", "", section["text"])
+            text = re.sub(r" (?=[.,;:)]+( |$))", "", section["text"])
             entries.append({"url": url, "anchor": "" if is_introduction else anchor, "page": page, "title": title, "text": text})
     (folder / "entries.js").write_text(f"globalThis.manual_entries = {json.dumps(entries, separators=(',', ':'))};\n", encoding="utf-8")
     for unused in ("search_index.json", "main.js", "worker.js"):

@@ -4,17 +4,23 @@
 globalThis.ManualSearch = class ManualSearch {
   /** Words that phrase a question without naming its subject, in addition to lunr's stop words. */
   static FILLERS = new Set(['weir', 'use', 'using', 'work', 'works', 'need', 'want', 'way', 'make', 'happen', 'happens', 'possible',
-    'handle', 'handled', 'handles', 'support', 'supports', 'configure', 'enable', 'mean', 'means', 'please', 's', 't']);
+    'handle', 'handled', 'handles', 'support', 'supports', 'configure', 'enable', 'mean', 'means', 'called', 'please', 's', 't']);
 
-  /** Different spellings of one term. They are applied to the pages and to the query. */
+  /** Spellings and synonyms of the field's terms. They are applied to the pages and to the query. */
   static SPELLINGS = [
     [/\bpostgres\b/g, 'postgresql'], [/\btime[ -]to[ -]live\b/g, 'ttl'], [/\bback[ -]pressure/g, 'backpressure'],
     [/\bchange data capture\b/g, 'cdc'], [/\bcomplex event processing\b/g, 'cep'], [/\buser[ -]defined functions?\b/g, 'udf function'],
-    [/\bk8s\b/g, 'kubernetes'], [/\bdedupe?\b/g, 'deduplicate'], [/\bc\+\+/g, 'cpp'],
+    [/\bk8s\b/g, 'kubernetes'], [/\bdedupe?\b|\bduplicat\w+/g, 'deduplicate'], [/\bc\+\+/g, 'cpp'], [/\bexpir\w+/g, 'ttl'],
+    [/\basync\b/g, 'asynchronous'], [/\bi\/o\b/g, 'io'], [/\bmax\b/g, 'maximum'], [/\btimezone/g, 'time zone'],
   ];
 
-  /** Overviews, tutorials and the generated reference mention many subjects that another page explains. */
-  static WEIGHTS = [[/^reference\//, 0.45], [/^(flink|tutorials)\/|^index\./, 0.7], [/^(cpp|python)\//, 0.85]];
+  /**
+   * Concepts hold for all languages, so they come first. Overviews, tutorials and the generated reference mention many subjects that
+   * another page explains. A chapter that the query names, such as Python, has no penalty.
+   */
+  static WEIGHTS = {
+    concepts: 1.2, cpp: 0.7, python: 0.7, flink: 0.8, tutorials: 0.5, index: 0.5, reference: 0.25, 'reference/functions.html': 0.45,
+  };
 
   static #stems = new Map();
 
@@ -56,8 +62,10 @@ globalThis.ManualSearch = class ManualSearch {
     for (const [{ entry }, score] of [...scores].sort((a, b) => b[1] - a[1])) {
       if (!pages.has(entry.url)) pages.set(entry.url, { entries: [], score: 0 });
       const page = pages.get(entry.url);
-      const weight = ManualSearch.WEIGHTS.find(([pattern]) => pattern.test(entry.url))?.[1] ?? 1;
-      page.score += weight * score * 0.3 ** page.entries.length;  // further sections count less and less
+      const [chapter] = entry.url.split(/[/.]/);
+      const is_named = terms.includes(ManualSearch.terms_of(chapter)[0]);
+      const weight = is_named ? 1.2 : ManualSearch.WEIGHTS[entry.url] ?? ManualSearch.WEIGHTS[chapter] ?? 1;
+      page.score += weight * score * 0.4 ** page.entries.length;  // further sections count less and less
       page.entries.push(entry);
     }
     return [...pages.values()].sort((a, b) => b.score - a.score).map((page) => page.entries);
@@ -90,16 +98,21 @@ globalThis.ManualSearch = class ManualSearch {
     return new Map([...sums].map(([section, { score, rarity }]) => {
       const pairs = terms.slice(1).filter((_, i) => has_pair(section.title, i) || has_pair(section.text, i)).length;
       const title_share = section.title.filter((word) => terms.includes(word)).length / (section.title.length || 1);
-      return [section, score * (rarity / all_rarity) * (1 + pairs / terms.length) * (1 + title_share / 2)];
+      return [section, score * (rarity / all_rarity) * (1 + 1.5 * pairs / terms.length) * (1 + title_share / 2)];
     }));
   }
 
-  /** Finds names that stemming and stop words would lose: a title such as LIKE, or a key such as `sink.parallelism`. */
+  /** Finds what stemming and stop words would lose: the title LIKE, a title that the query rephrases, or a key like `sink.parallelism`. */
   #favor_exact_text(query, scores) {
-    const is_name = /^\S*[._-]\w+$/.test(query);
+    const is_key = /^\S*[._-]\w+$/.test(query);
+    const words = new Set(query.split(/\W+/));
     for (const section of this.sections) {
-      const { title, text } = section.entry;
-      if (title.toLowerCase() === query || (is_name && text.toLowerCase().includes(query))) scores.set(section, 2 * (scores.get(section) ?? 1));
+      const title = section.entry.title.toLowerCase();
+      const title_words = title.split(/\W+/);
+      const shared = title_words.filter((word) => words.has(word)).length;
+      const is_rephrased = shared >= 3 && shared >= 0.75 * title_words.length;
+      if (title === query || is_rephrased || (is_key && section.entry.text.toLowerCase().includes(query)))
+        scores.set(section, 1.5 * (scores.get(section) ?? 1));
     }
   }
 };
