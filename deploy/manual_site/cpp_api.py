@@ -83,5 +83,7 @@ def headers() -> str:
     connectors = [f"{name}/{name}" for name in folders if any((ROOT / "connectors" / name).rglob(f"{name}.hpp"))]
     sections = HEADERS | {"Connectors to other systems": " ".join([*connectors, "registry/json_schema"])}
     return joined(
-        block for title, names in sections.items() for block in (f"## {title}", *(each for name in names.split() for each in described(name)))
+        block
+        for title, names in sections.items()
+        for block in (f"## {title}", *(each for name in names.split() for each in described(name)))
     )

@@ -57,7 +57,11 @@ def json_object(name: str, schema: Any) -> Iterator[str]:
     yield table(
         ["Field", "Type", "Description"],
         [
-            [code(field), type_of(each) + ("" if field in schema.get("required", []) else ", optional"), sentence(each.get("description", ""))]
+            [
+                code(field),
+                type_of(each) + ("" if field in schema.get("required", []) else ", optional"),
+                sentence(each.get("description", "")),
+            ]
             for field, each in schema.get("properties", {}).items()
         ],
     )

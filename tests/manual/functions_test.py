@@ -7,8 +7,9 @@ from pathlib import Path
 
 sys.path += [str(Path(__file__).resolve().parents[2] / folder) for folder in ("deploy", "tests/sql")]
 from harness import WeirTest
-from manual_site import functions
 from pages import MANUAL
+
+from manual_site import functions
 
 ENTRIES = [entry for section in functions.sections().values() for entry in section]
 
