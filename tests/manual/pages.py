@@ -37,8 +37,14 @@ class Example:
         if self.any_order:
             expected, found = Counter(line for line in self.output if line != "..."), Counter(printed)
             return expected <= found if "..." in self.output else expected == found
-        pattern = "".join(r"(?:.*\n)*" if line == "..." else re.sub(r"\\ (\\\.){3}$", " .*", re.escape(line)) + r"\n" for line in self.output)
+        pattern = "".join(map(pattern_of, self.output))
         return re.fullmatch(pattern, "".join(f"{line}\n" for line in printed)) is not None
+
+
+def pattern_of(line):
+    if line == "...":
+        return r"(?:.*\n)*"
+    return re.escape(line.removesuffix("...")) + r".*\n" if line.endswith(" ...") else re.escape(line) + r"\n"
 
 
 def lines_of(text):
