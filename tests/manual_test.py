@@ -5,6 +5,8 @@ import pathlib
 import re
 import unittest
 
+from manual.pages import examples_in
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDERS = ("runtime", "operators", "connectors", "state", "tests", "examples", "deploy")
 MANUAL = ROOT / "deploy/manual"
@@ -117,6 +119,22 @@ class Rules(unittest.TestCase):
     def test_only_the_block_after_the_marker_is_a_fragment(self):
         text = "<!-- fragment -->\n```cpp\none();\n```\n```cpp\ntwo();\n```\n"
         self.assertEqual(["two();\n"], list(stray_snippets(ROOT / "README.md", text)))
+
+    def test_only_marked_blocks_are_examples(self):
+        text = "```sql\nA\n```\n```sh\nB\n```\nIt prints:\n\n<!-- output -->\n```text\nb\n```\n<!-- file: c -->\n```sql\nC\n```\n"
+        found = [(example.code, example.output, example.file) for example in examples_in(text)]
+        self.assertEqual([("B\n", ["b"], None), ("C\n", None, "c")], found)
+        for stray in ("<!-- run -->\nText\n", "```cpp\nA\n```\n<!-- output -->\n```text\n```\n"):
+            self.assertRaises(ValueError, examples_in, stray)
+
+    def test_output_that_differs_is_found(self):
+        def accepted(marker, expected):
+            (example,) = examples_in(f"```sh\n```\n<!-- {marker} -->\n```text\n{expected}\n```\n")
+            return [printed for printed in ("a,b c", "b c,a", "a,x,b d", "a,a,b c", "a") if example.accepts(printed.split(","))]
+
+        self.assertEqual(["a,b c"], accepted("output", "a\nb c"))
+        self.assertEqual(["a,b c", "a,x,b d", "a,a,b c"], accepted("output", "a\n...\nb ..."))
+        self.assertEqual(["a,b c", "b c,a"], accepted("output, any order", "a\nb c"))
 
 
 if __name__ == "__main__":

@@ -55,7 +55,7 @@ class Files(unittest.TestCase):
 
     def test_every_page_is_built_and_in_the_navigation(self):
         sources = {path.relative_to(MANUAL).with_suffix(".html").as_posix() for path in MANUAL.rglob("*.md")}
-        self.assertEqual(set(), sources - set(self.pages[SITE / "search.html"].links))
+        self.assertEqual(set(), sources - {link.removeprefix("./") for link in self.pages[SITE / "search.html"].links})
 
     def test_there_are_no_symbolic_links_and_only_files_that_nodes_serve(self):
         self.assertEqual([], [path for path in SITE.rglob("*") if path.is_symlink() or (path.is_file() and path.suffix not in TYPES)])
