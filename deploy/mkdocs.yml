@@ -98,8 +98,31 @@ nav:
       - Testing: cpp/testing.md
 
   - Connectors:
-      - connectors/index.md
+      - Overview: connectors/index.md
       - Formats: connectors/formats.md
+      - Files and object stores:
+          - Files: connectors/files.md
+          - Monitoring and tailing files: connectors/log-files.md
+          - Amazon S3: connectors/s3.md
+          - HDFS: connectors/hdfs.md
+          - Parquet: connectors/parquet.md
+          - Delta Lake and Iceberg: connectors/lake.md
+      - Apache Kafka: connectors/kafka.md
+      - PostgreSQL (JDBC): connectors/postgres.md
+      - PostgreSQL CDC: connectors/postgres-cdc.md
+      - Message queues:
+          - Common options: connectors/queues.md
+          - Redis: connectors/redis.md
+          - RabbitMQ: connectors/rabbitmq.md
+          - MQTT: connectors/mqtt.md
+      - TCP sockets: connectors/socket.md
+      - datagen, print and blackhole: connectors/builtin.md
+      - For all connectors:
+          - Exactly-once sinks: connectors/exactly-once.md
+          - Bad rows and dead letters: connectors/bad-rows.md
+          - Outages and retries: connectors/retries.md
+          - Passwords and secrets: connectors/secrets.md
+      - Custom connectors: connectors/custom.md
 
   - Operations:
       - Overview: operations/index.md
