@@ -62,7 +62,7 @@ ALLOWED["tables"] = ALLOWED["rows"] | {"connectors", "tables"}
 # A connector knows the layer connectors and its bases. Its SQL sources, the layer NAME_tables, know all that their module is linked with.
 for name in CONNECTORS:
     own = {name} | declared("BASE", name)
-    used = declared("SQL_USES", *own)
+    used = declared("SQL_USES", name)
     linked = own | used | declared("BASE", *used)
     FOLDERS |= {name: f"connectors/{name}", f"{name}_tables": f"connectors/{name}/sql"}
     ALLOWED[name] = ALLOWED["connectors"] | own
