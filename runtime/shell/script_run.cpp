@@ -24,7 +24,7 @@ constexpr const char* kSqlSummary =
     "Run a SQL script in this process. The script is a file, -e TEXT, or standard input; --NAME VALUE fills in its ${NAME}.";
 constexpr const char* kRowsTo = "rows-to";
 
-/// As main() gets them. They point into `words`.
+/// Returns an argv that points into `words`.
 std::vector<char*> arguments_of(std::vector<std::string>& words) {
   std::vector<char*> arguments;
   arguments.reserve(words.size());
@@ -32,7 +32,7 @@ std::vector<char*> arguments_of(std::vector<std::string>& words) {
   return arguments;
 }
 
-/// Takes each `--accept NAME` off the words; a job's own options cannot be repeated.
+/// Removes each `--accept NAME` from the arguments. It is handled here because ordinary job options cannot be repeated.
 std::vector<std::string> take_accepted(std::vector<std::string>& words) {
   constexpr std::string_view kJoined = "--accept=";
   std::vector<std::string> accepted;
@@ -69,7 +69,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
                             .fallback = ""});
   described_.get(kRowsTo, {.help = "write each sink's rows to a subdirectory of this directory instead of to the sink", .fallback = ""});
 
-  // Options such as --resume need a state directory, which the script may yet name.
+  // Options such as --resume need a state directory, which the script may name later.
   const auto line = parse(given_.contains("state-dir") ? std::vector<std::string>() : std::vector<std::string>{"--state-dir", "-"});
   if (!line) return;
   explains_ = line->wanted == CommandLine::Wanted::Explain;
@@ -87,7 +87,7 @@ ScriptRun::ScriptRun(const sql::Script& script, std::vector<std::string> words, 
     for (Job& job : jobs_) job.plan.live = options.live_options();
   };
   plan(script);
-  // Only the plan tells where the state is.
+  // The location of the state is known only after planning, so the script is planned again if stored joins matter.
   sql::Script restored = script;
   restored.stored_states = stored_joins_if_edited();
   if (!restored.stored_states.empty()) plan(restored);
@@ -104,7 +104,7 @@ std::optional<CommandLine> ScriptRun::parse(const std::vector<std::string>& more
   return std::nullopt;
 }
 
-// Options that need state beyond this run keep asking for a directory.
+// Options that need state to outlive this run still require a real directory.
 bool ScriptRun::keeps_temporary_checkpoints(const sql::ScriptSettings& settings) const {
   const auto is_given = [&](const char* option) { return given_.contains(option); };
   return (settings.checkpoint_interval || is_given("checkpoint-interval")) && settings.checkpoint_directory.empty() &&
@@ -139,7 +139,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
     // Without checkpoints of its own, a job that has finished would run again when a later one is resumed.
     if (settings.checkpoint_directory.empty()) settings.checkpoint_directory = planned.back()->settings.checkpoint_directory;
     RunOptions options = parse(options_of_settings(settings))->run;
-    if (keeps_temporary_checkpoints(settings)) options.state_dir.clear();  // run_to_end() makes one
+    if (keeps_temporary_checkpoints(settings)) options.state_dir.clear();  // run_to_end() creates a temporary one
     options.is_script = true;
     options.start_queries = queries_of_run;
     if (i + 1 < planned.size()) {
@@ -169,7 +169,7 @@ void ScriptRun::prepare_jobs(const std::string& name) {
   }
 }
 
-// The job goes on from its state directory if that has a checkpoint, and else from the savepoint.
+// The job is restored from its state directory if that has a checkpoint, and otherwise from the savepoint.
 std::filesystem::path ScriptRun::stored_state_of(const Job& job) {
   const RunOptions& options = job.options;
   const bool resumes = options.start == StartMode::Resume && !state_directory_of(job.plan, options).newest().empty();
@@ -201,8 +201,8 @@ std::vector<std::string> ScriptRun::state_changes() const {
   return jobs_.empty() ? std::vector<std::string>() : state_changes(jobs_.back());
 }
 
-// Flink begins anew with every run, so a script that names its own directory may run again once it has finished. All jobs' state goes
-// before the first one begins, the last one's first: what is left after a crash is then the beginning of a run.
+// Flink starts every run from scratch, so a script that names its own checkpoint directory may run again once it has finished. The state of
+// all jobs is deleted before the first one starts, in reverse order, so that a crash in between leaves a valid prefix of a run.
 void ScriptRun::begin_anew_where_due() {
   const Job& last = jobs_.back();
   if (last.options.state_dir.empty()) return;

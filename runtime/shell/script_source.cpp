@@ -14,7 +14,7 @@
 namespace weir::shell {
 namespace {
 
-/// No more than is needed to tell that a script is too long.
+/// Stops reading as soon as the script is known to be too long.
 std::string script_text_from(std::istream& in) {
   std::string text;
   std::array<char, 1 << 14> block{};

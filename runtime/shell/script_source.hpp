@@ -1,5 +1,5 @@
-// What planning must not look at is looked at here: the script's file, this machine's time zone and connectors, and the job's options.
-// `weir sql`, `weir submit` and workers share it. Functions throw Failure.
+// Gathers the inputs that the planner must not access itself: the script file, this machine's time zone and connectors, and the job's
+// options. `weir sql`, `weir submit` and workers share this code. The functions throw Failure.
 #pragma once
 
 #include <filesystem>
@@ -13,31 +13,32 @@ namespace weir::shell {
 /// "-" is standard input.
 sql::Script read_script(const std::filesystem::path& file);
 
-/// By TZ or /etc/localtime, as a JVM finds it; UTC if neither names one.
+/// Reads TZ or /etc/localtime, as a JVM does. Returns UTC if neither names a time zone.
 std::string machine_time_zone();
 
 rows::TableConnectors table_connectors();
 
-/// Asks `options` for each `${NAME}` of the script.
+/// Declares an option for each `${NAME}` of the script.
 void declare_placeholders(const sql::Script& script, const Options& options);
 /// Also throws ScriptErrors.
 sql::PlannedScript plan_with_options(const sql::Script& script, const Options& options, const rows::TableConnectors& connectors);
 
-/// 'pipeline.name', or else `fallback`; all jobs of a script but the last have their numbers behind it.
+/// Returns 'pipeline.name', or else `fallback`. All jobs of a script except the last get their number as a suffix.
 std::string job_name(const sql::PlannedScript& planned, std::size_t number, const std::string& fallback);
 
-/// Of a path or a `file:` URL. For another URL the message says that `option` takes a directory instead.
+/// Returns the path of a plain path or a `file:` URL. For any other URL it throws, and the message suggests passing a directory to
+/// `option`.
 std::string local_path(const std::string& url, const std::string& option);
 
-/// As a cluster takes it.
+/// Returns the interval in the form that a cluster takes.
 std::optional<std::uint32_t> checkpoint_interval_ms(const sql::ScriptSettings& settings);
 
-/// Bundles and options are stored on every node, and options are listed.
+/// Bundles and options are stored on every node, and options are shown in listings.
 inline constexpr const char* kNoStoredSecrets =
     "a cluster stores scripts and their options, so they must not contain a password; tell each node where to read it, with an option such "
     "as 'password.from-environment' = 'VARIABLE' or 'password.from-file' = '/path'";
 
-/// On standard error.
+/// These print to standard error.
 void print_notices(const sql::PlannedScript& planned);
 void print_endless_state(const sql::ScriptJob& job, const std::string& name);
 

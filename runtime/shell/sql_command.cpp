@@ -17,8 +17,8 @@
 namespace weir::shell {
 namespace {
 
-/// Takes the script off the words: `-e TEXT`, the first word, or the one that ends in .sql. Without any it is standard input, unless
-/// that is a terminal.
+/// Removes the script from the arguments: `-e TEXT`, the first argument, or the one that ends in .sql. Without any, it reads standard input
+/// unless that is a terminal.
 std::optional<sql::Script> take_script(std::vector<std::string>& words) {
   const auto take = [&](std::vector<std::string>::iterator word) {
     std::string taken = std::move(*word);

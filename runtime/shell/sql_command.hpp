@@ -6,7 +6,7 @@
 
 namespace weir::shell {
 
-/// argv[0] is the word `sql`. Returns the exit status: 0 finished or stopped, 1 failed, 2 the script or the command line is wrong.
+/// argv[0] is `sql`. Returns the exit status: 0 if finished or stopped, 1 if failed, 2 if the script or the command line is invalid.
 int run_sql(int argc, char** argv);
 
 /// The same for the script of a job in Python, with the words of its command line.

@@ -91,7 +91,8 @@ JobDefinition job_of_bundle(const ScriptBundle& bundle) {
 
 void check_savepoint(const ScriptBundle& job, const api::SubmitRequest& request, const std::vector<std::string>& accepted) {
   std::error_code error;
-  if (!std::filesystem::is_directory(*request.from_savepoint, error)) return;  // the node compares too, but lists only what it refuses
+  // The node also compares the state, but reports only what it rejects.
+  if (!std::filesystem::is_directory(*request.from_savepoint, error)) return;
   const PlanOptions options{.drop_state = request.drop_state.value_or(std::vector<std::string>())};
   const std::set<std::string> joins = joins_among(stored_operators(*request.from_savepoint));
   std::map<std::string, std::string> given = request.options;

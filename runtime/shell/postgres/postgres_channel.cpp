@@ -11,7 +11,7 @@ namespace weir::shell {
 namespace {
 
 constexpr std::size_t kFlushBytes = 64 << 10;
-constexpr std::chrono::seconds kFlushWithin{60};  // a client that does not read holds a result in memory
+constexpr std::chrono::seconds kFlushWithin{60};  // the write timeout; a client that does not read holds its result in memory
 
 }  // namespace
 
@@ -80,7 +80,7 @@ std::string PostgresChannel::read_body(std::size_t most_bytes) {
 void PostgresChannel::begin_tls(ssl_ctx_st* context) {
   tls_.reset(SSL_new(context));
   if (!tls_ || SSL_set_fd(tls_.get(), socket_) != 1) throw ConnectionOver("cannot start TLS");
-  SSL_set_accept_state(tls_.get());  // the first read shakes hands
+  SSL_set_accept_state(tls_.get());  // the first read performs the handshake
 }
 
 void PostgresChannel::send(char kind, const std::string& body) {

@@ -1,9 +1,9 @@
-// The messages of PostgreSQL's protocol, version 3, on a socket with or without TLS. Numbers are big-endian.
+// Reads and writes the messages of the PostgreSQL wire protocol, version 3, on a socket with or without TLS. Numbers are big-endian.
 //
-//   startup := size:4 body            the size counts itself
+//   startup := size:4 body            the size includes itself
 //   message := kind:1 size:4 body
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -20,18 +20,18 @@ struct ssl_ctx_st;
 
 namespace weir::shell {
 
-/// The client is gone, too slow, or does not speak the protocol.
+/// Thrown when the client has disconnected, has timed out, or violates the protocol.
 class ConnectionOver final : public Failure {
  public:
   using Failure::Failure;
 };
 
-/// Takes the fields of a body in turn. Throws ConnectionOver at its end.
+/// Reads the fields of a message body in order. Throws ConnectionOver when reading past the end.
 class PostgresFields {
  public:
   explicit PostgresFields(std::string_view body) : rest_(body) {}
   std::string_view bytes(std::size_t size);
-  /// With a sign.
+  /// Reads a signed integer of `size` bytes.
   std::int64_t number(std::size_t size);
   std::size_t count() { return static_cast<std::uint16_t>(number(2)); }
   std::string text();
@@ -47,12 +47,12 @@ inline std::string terminated(const std::string& text) { return text.substr(0, t
 /// All functions throw ConnectionOver.
 class PostgresChannel {
  public:
-  /// The socket does not block, and outlives the channel.
+  /// The socket must be non-blocking, and must outlive the channel.
   explicit PostgresChannel(int socket) : socket_(socket) {}
 
-  /// For all that is read from now on. Empty: the client may be silent for ever.
+  /// Sets the deadline for all further reads. Without one, reads wait indefinitely.
   void read_until(std::optional<std::chrono::steady_clock::time_point> deadline) { deadline_ = deadline; }
-  /// Reads no byte ahead, so none that was sent in the clear counts as sent by TLS.
+  /// Never reads ahead, so that bytes sent in plain text cannot be mistaken for part of a later TLS session.
   std::string read(std::size_t size);
   std::string read_body(std::size_t most_bytes);
   void begin_tls(ssl_ctx_st* context);
@@ -68,7 +68,7 @@ class PostgresChannel {
     void operator()(ssl_st* tls) const;
   };
 
-  /// After a call that returned `result` and moved no bytes.
+  /// Waits for the socket after an I/O call that returned `result` without transferring any bytes.
   void wait(long result, short events, std::optional<std::chrono::steady_clock::time_point> deadline) const;
 
   int socket_;

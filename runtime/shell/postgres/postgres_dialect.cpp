@@ -17,11 +17,11 @@ namespace weir::shell {
 namespace {
 
 constexpr std::size_t kNowhere = std::string_view::npos;
-constexpr const char* kViewId = "MD5(table_schema || '.' || table_name)";  // psql takes any text for an oid
+constexpr const char* kViewId = "MD5(table_schema || '.' || table_name)";  // psql accepts any string as an oid
 
 constexpr const char* kNoText = "CAST(NULL AS STRING)";
 
-/// The text literal that follows a phrase, with its quotes; empty if there is none.
+/// Returns the string literal that follows `phrase`, including its quotes, or an empty string.
 std::string literal_after(std::string_view query, const std::string& phrase) {
   const std::size_t at = query.find(phrase);
   if (at == kNowhere) return "";
@@ -29,7 +29,7 @@ std::string literal_after(std::string_view query, const std::string& phrase) {
   return query.starts_with('\'') || query.starts_with("E'") ? std::string(pieces_of(query).front()) : "";
 }
 
-/// The columns are separated by blanks.
+/// Returns a query with these space-separated columns and no rows.
 std::string without_rows(std::string_view columns) {
   std::vector<std::string> items;
   for (const std::string_view piece : pieces_of(columns)) {
@@ -38,13 +38,13 @@ std::string without_rows(std::string_view columns) {
   return "SELECT " + joined(items, ", ") + " FROM information_schema.schemata WHERE FALSE";
 }
 
-/// An expression for a name as a query must write it.
+/// Returns an expression that quotes the identifier `name` where PostgreSQL's quote_ident would.
 std::string quoted_where_needed(const std::string& name) {
   return "CASE WHEN REGEXP(" + name + ", '^[a-z_][a-z0-9_]*$') THEN " + name + " ELSE '\"' || REPLACE(" + name +
          ", '\"', '\"\"') || '\"' END";
 }
 
-/// A WHERE clause with the patterns that the query has for schemas, tables and columns.
+/// Returns a WHERE clause with the query's patterns for schemas, tables and columns.
 std::string name_filter(const std::string& query) {
   std::string filter = " WHERE TRUE";
   for (const auto& [theirs, ours] :
@@ -109,10 +109,10 @@ std::optional<std::string> question_of_jdbc(const std::string& query) {
          ") ORDER BY 1";
 }
 
-/// A view has no keys and no indexes that a client could use.
+/// Answers queries for keys and indexes with no rows, since a view has none that a client could use.
 std::optional<std::string> question_about_keys(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
-  if (has("name='max_index_keys'")) return "SELECT 32 AS setting";  // asked first; PostgreSQL's own
+  if (has("name='max_index_keys'")) return "SELECT 32 AS setting";  // clients ask this first; 32 is PostgreSQL's value
   if (has("AS PKTABLE_CAT")) {
     return without_rows(
         "pktable_cat pktable_schem pktable_name pkcolumn_name fktable_cat fktable_schem fktable_name fkcolumn_name key_seq update_rule "
@@ -125,7 +125,7 @@ std::optional<std::string> question_about_keys(const std::string& query) {
       "pages filter_condition");
 }
 
-/// Those of its query editor.
+/// Answers the queries of Grafana's query editor.
 std::optional<std::string> question_of_grafana(const std::string& query) {
   const auto has = [&](const char* words) { return query.find(words) != kNowhere; };
   if (has("current_setting('server_version_num')::int/100")) return "SELECT 1500 AS version";

@@ -1,5 +1,5 @@
-// What PostgreSQL's clients send of their own accord. Their questions about pg_catalog are in a dialect that Weir does not speak, so they
-// are recognised by their words, and asked of information_schema instead.
+// Answers the catalog queries that PostgreSQL clients (psql, JDBC, Grafana) send on their own. These query pg_catalog in a dialect that
+// Weir does not support, so they are recognized by characteristic substrings and replaced by queries on information_schema.
 #pragma once
 
 #include <string>
@@ -8,10 +8,11 @@
 
 namespace weir::shell {
 
-/// The version whose clients' questions are known.
+/// The server version that Weir reports. Clients choose their catalog queries by it.
 inline constexpr const char* kPostgresVersion = "15.0";
 
-/// The query itself, respelled, unless it is a known one. Throws Failure for another one about pg_catalog.
+/// Translates a query to Weir's SQL: a known catalog query is replaced, and any other has its PostgreSQL syntax rewritten. Throws Failure
+/// for an unknown query on pg_catalog.
 std::string in_weir_sql(const std::string& query, const SessionSettings& settings);
 
 }  // namespace weir::shell

@@ -21,12 +21,12 @@ namespace weir::shell {
 namespace {
 
 constexpr std::size_t kMostSessions = 64;
-constexpr std::ptrdiff_t kMostGreeting = 64;  // clients that are not let in yet; the oldest gives way
+constexpr std::ptrdiff_t kMostGreeting = 64;  // connections that have not authenticated yet; beyond this the oldest is closed
 constexpr std::chrono::seconds kGreetWithin{10};
-constexpr std::size_t kLongestGreeting = 10'000;  // bytes, as PostgreSQL has it
+constexpr std::size_t kLongestGreeting = 10'000;  // bytes, as in PostgreSQL
 constexpr int kReapEveryMs = 200;
 
-// What a startup message begins with.
+// The codes with which a startup message can begin.
 constexpr std::int64_t kProtocolThree = 3 << 16;
 constexpr std::int64_t kAsksToCancel = 80'877'102;
 constexpr std::int64_t kAsksForTls = 80'877'103;
@@ -38,7 +38,7 @@ bool turn_away(PostgresChannel& channel, const char* state, const std::string& w
   return false;
 }
 
-/// What clients take for a process's number, which is positive, and a secret.
+/// Returns a cancellation key. Clients read it as a positive process id followed by a secret.
 std::string new_session_key() {
   std::string key(8, '\0');
   if (RAND_bytes(reinterpret_cast<unsigned char*>(key.data()), static_cast<int>(key.size())) != 1)
@@ -69,7 +69,7 @@ PostgresServer::PostgresServer(const NodeOptions& options, AccessToken token, Qu
     using Clients = TlsContextOptions::Clients;
     const TlsContextOptions files{options.tls.certificate, options.tls.key, options.tls.ca,
                                   token_.empty() ? Clients::WithCertificate : Clients::Any};
-    tls_ = TlsIdentity::open(files, [](const std::string&) {}).or_throw();  // the port for nodes warns of the same files
+    tls_ = TlsIdentity::open(files, [](const std::string&) {}).or_throw();  // the cluster port already logs warnings about the same files
   }
   acceptor_ = std::jthread([this] { accept_clients(); });
 }
@@ -78,14 +78,14 @@ PostgresServer::~PostgresServer() {
   stopping_ = true;
   acceptor_.join();
   for (const Client& client : clients_) ::shutdown(client.socket.get(), SHUT_RDWR);
-  for (Client& client : clients_) client.thread = {};  // all end before the list does, which they may look at
+  for (Client& client : clients_) client.thread = {};  // joins all threads first, since they may access the list
 }
 
 void PostgresServer::accept_clients() {
   sigset_t broken_pipe;
   sigemptyset(&broken_pipe);
   sigaddset(&broken_pipe, SIGPIPE);
-  ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);  // OpenSSL would raise it; the clients' threads inherit this
+  ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);  // OpenSSL would raise it; the client threads inherit the mask
   const auto greets = [](const Client& client) { return client.stage == Stage::Greeting; };
   while (!stopping_) {
     pollfd watched{listener_.get(), POLLIN, 0};
@@ -95,7 +95,7 @@ void PostgresServer::accept_clients() {
     if (!has_client) continue;
     const int socket = ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (socket < 0) {
-      ::poll(nullptr, 0, kReapEveryMs);  // there may be no descriptors left
+      ::poll(nullptr, 0, kReapEveryMs);  // backs off, since the process may be out of file descriptors
       continue;
     }
     const int on = 1;
@@ -113,7 +113,7 @@ void PostgresServer::accept_clients() {
   }
 }
 
-/// The one catch site of a connection.
+/// Serves one connection. This is its only catch site.
 void PostgresServer::serve(Client& client) {
   PostgresChannel channel(client.socket.get());
   try {
@@ -171,7 +171,7 @@ bool PostgresServer::admit(PostgresChannel& channel, const std::string& startup)
     return turn_away(channel, "0A000", "Weir supports only version 3.0 of the PostgreSQL protocol");
   if (tls_ && !channel.has_tls()) return turn_away(channel, "28000", "this node requires TLS; connect with sslmode=verify-full");
   if (!token_.empty()) {
-    channel.send('R', big_endian(3, 4));  // asks for the password as it is
+    channel.send('R', big_endian(3, 4));  // requests a cleartext password
     channel.flush();
     if (channel.read(1) != "p") return false;
     const std::string body = channel.read_body(kLongestGreeting);

@@ -1,6 +1,6 @@
-// The port of `weir node --postgres`. It lets in whom the HTTP port lets in: a node with certificates speaks only TLS, and wants the token as
-// the password or, without a token, a certificate of the cluster's authority. Each connection has a thread. To cancel a
-// session's query, it takes the random key that only this session was told.
+// The PostgreSQL port of `weir node --postgres`. It admits the same clients as the HTTP port: a node with certificates requires TLS, and
+// the password must be the node's token or, without a token, the client needs a certificate from the cluster's CA. Each connection has its
+// own thread. Cancelling a query requires the random key that only its session has received.
 #pragma once
 
 #include <atomic>
@@ -19,7 +19,7 @@ namespace weir::shell {
 
 class PostgresServer {
  public:
-  /// The options name an address. `runner` outlives the server. Throws Failure.
+  /// `options` must name the address to listen on. `runner` must outlive the server. Throws Failure.
   PostgresServer(const NodeOptions& options, AccessToken token, QueryRunner& runner);
   ~PostgresServer();
   PostgresServer(const PostgresServer&) = delete;
@@ -30,7 +30,7 @@ class PostgresServer {
   struct Client {
     Descriptor socket;
     std::atomic<Stage> stage = Stage::Greeting;
-    std::string key = {};  // set before it is admitted
+    std::string key = {};  // the cancellation key, set before the client is admitted
     std::atomic<bool> cancelled = false;
     std::jthread thread = {};
   };
@@ -48,7 +48,7 @@ class PostgresServer {
   Descriptor listener_;
   std::atomic<bool> stopping_ = false;
   std::atomic<std::size_t> sessions_ = 0;
-  std::mutex clients_mutex_;   // the thread that accepts changes the list, and others look for keys in it
+  std::mutex clients_mutex_;   // the accepting thread modifies the list, and others search it for keys
   std::list<Client> clients_;  // the oldest first
   std::jthread acceptor_;
 };

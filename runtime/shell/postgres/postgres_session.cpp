@@ -12,9 +12,9 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::size_t kLongestClientMessage = 128 << 10;  // bytes; twice a query
-constexpr std::size_t kMostPrepared = 512;                // JDBC keeps 256
-constexpr std::size_t kMostPreparedBytes = 2 << 20;       // of a session
+constexpr std::size_t kLongestClientMessage = 128 << 10;  // bytes; twice the limit of a query
+constexpr std::size_t kMostPrepared = 512;                // the JDBC driver caches 256
+constexpr std::size_t kMostPreparedBytes = 2 << 20;       // per session
 constexpr std::size_t kMostPortals = 8;                   // each may hold a result
 constexpr std::uint32_t kTextOid = 25;
 
@@ -35,7 +35,7 @@ std::string error_fields(const PostgresError& error) {
   return "S" + severity + "V" + severity + "C" + terminated(error.state) + "M" + terminated(error.message) + '\0';
 }
 
-/// None: all are text; one: it counts for all.
+/// Format codes. An empty list means text for all values, and a single code applies to all.
 using Formats = std::vector<PostgresFormat>;
 
 Formats take_formats(PostgresFields& fields) {
@@ -56,6 +56,8 @@ std::vector<std::uint32_t> oids_of(const rows::Fields& fields) {
   return oids;
 }
 
+/// The state machine of one session. It holds the prepared statements and the portals. Parameters are substituted into the text as literals
+/// at Bind, and a portal keeps its whole result until the client has fetched it.
 class PostgresSession {
  public:
   PostgresSession(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start)
@@ -75,17 +77,18 @@ class PostgresSession {
   struct Prepared {
     std::string text;
     std::vector<std::uint32_t> parameters;
-    std::optional<std::vector<std::uint32_t>> described = {};  // the types of the result, by which the client decodes it from then on
+    // The result types that were reported to the client, which decodes all later results by them.
+    std::optional<std::vector<std::uint32_t>> described = {};
   };
   struct Portal {
     std::string text;
     Formats formats = {};
     std::string statement = {};
     std::optional<QueryRows> result = {};
-    PostgresFields unsent{""};  // of its rows
+    PostgresFields unsent{""};  // the rows that have not been sent yet
   };
 
-  /// The one catch site of a session. After an error all messages up to the next Sync are skipped.
+  /// Handles one message. This is the session's only catch site. After an error, all messages up to the next Sync are skipped.
   void guarded(char kind, PostgresFields fields) {
     try {
       return on_message(kind, fields);

@@ -1,5 +1,5 @@
-// What a client that has been let in may say: simple queries, and the extended protocol's Parse, Bind, Describe, Execute, Close and Sync.
-// A transaction means nothing, but is reported as clients expect it.
+// The session of an authenticated client: simple queries, and Parse, Bind, Describe, Execute, Close and Sync of the extended protocol.
+// Transactions isolate nothing, but their status is reported as clients expect.
 #pragma once
 
 #include <weir/shell/postgres_channel.hpp>
@@ -10,10 +10,10 @@ namespace weir::shell {
 
 struct SessionStart {
   StartupSettings startup;
-  std::atomic<bool>& cancelled;  // another connection sets it, to end the query that is running
+  std::atomic<bool>& cancelled;  // set by another connection to cancel the running query
 };
 
-/// Returns when the client says goodbye. Throws ConnectionOver.
+/// Returns when the client sends Terminate. Throws ConnectionOver.
 void run_postgres_session(PostgresChannel& channel, QueryRunner& runner, const SessionStart& start);
 
 struct PostgresError {

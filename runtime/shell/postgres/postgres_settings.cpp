@@ -18,7 +18,7 @@ namespace {
 
 struct Assignment {
   std::string name;                       // in lower case; RESET ALL has "all"
-  std::optional<std::string> value = {};  // without quotes; empty: the value at the session's start
+  std::optional<std::string> value = {};  // without quotes; nullopt resets to the value at the start of the session
   bool is_local = false;
 };
 
@@ -32,7 +32,7 @@ std::string unquoted(std::string_view text) {
   return std::string(is_quoted ? text.substr(1, text.size() - 2) : text);
 }
 
-/// A number without a unit counts milliseconds, and 0 asks for no limit.
+/// A number without a unit is in milliseconds, and 0 requests no timeout.
 Duration statement_timeout_of(const std::string& value) {
   std::string text = in_lower_case(value);
   const std::size_t unit = text.find_first_not_of("0123456789");
@@ -84,7 +84,7 @@ std::vector<std::string> search_path_of(std::string_view list) {
   return path;
 }
 
-/// Whether the setting has no effect on a session of Weir, or has this value already.
+/// Returns true if the setting has no effect in Weir, or if Weir always uses this value.
 bool changes_nothing(const std::string& name, const std::string& value) {
   static const std::set<std::string> any_value = {"application_name",
                                                   "extra_float_digits",
@@ -156,7 +156,7 @@ Assignment assignment_in(const std::string& statement) {
   return assignment;
 }
 
-/// Of `-c name=value --name=value`, where a backslash escapes a blank.
+/// Parses `-c name=value --name=value`, where a backslash escapes a space.
 std::vector<Assignment> assignments_in_options(std::string_view options) {
   std::vector<std::string> words(1);
   for (std::size_t at = 0; at < options.size(); ++at) {

@@ -1,4 +1,4 @@
-// The settings of a session, and the statements that concern them and read no view: BEGIN, SET and the like. Values.
+// The settings of a session, and the statements that read no view, such as BEGIN and SET. Value types.
 #pragma once
 
 #include <optional>
@@ -16,10 +16,10 @@ struct SessionSettings {
   sql::Reading reading = sql::Reading::Checkpoint;  // 'read'
   Duration time_limit = rows::kLongestQuery;        // statement_timeout
   rows::TimeZone zone = {};
-  std::string zone_name = "UTC";  // as PostgreSQL spells it, where the sign of an offset is the opposite of Java's
+  std::string zone_name = "UTC";  // in PostgreSQL's notation, where the sign of an offset is the opposite of Java's
   std::vector<std::string> search_path = {kPublicSchema};
 
-  /// The first schema of the search path that Weir can have.
+  /// Returns the first schema of the search path that can exist in Weir.
   std::string current_schema() const;
 };
 
@@ -28,10 +28,11 @@ struct StartupSettings {
   std::vector<std::string> warnings;  // one for each setting that is ignored
 };
 
-/// From the parameters of a startup message, and those within its `options`. Throws Failure for an invalid `read` or `statement_timeout`.
+/// Reads the parameters of a startup message, including those inside `options`. Throws Failure for an invalid `read` or
+/// `statement_timeout`.
 StartupSettings startup_settings(const std::string& startup);
 
-/// The tag with which the protocol reports such a statement; empty for a query.
+/// Returns the command tag of a session statement such as SET or BEGIN, or nullopt for a query.
 std::optional<std::string> session_tag(const std::string& statement);
 
 /// A transaction isolates nothing, but it limits SET LOCAL, and ROLLBACK restores the time zone and the search path.
@@ -43,7 +44,7 @@ class SessionState {
   const SessionSettings& settings() const { return current_; }
   bool in_transaction() const { return in_transaction_; }
 
-  /// A statement that has a session_tag(). Throws Failure for one that asks for other rows than Weir gives.
+  /// Executes a statement that has a session_tag(). Throws Failure if it requests behavior that Weir cannot provide.
   void execute(const std::string& statement);
   /// Ends the implicit transaction of the statements since the last ReadyForQuery, unless BEGIN has made it explicit.
   void end_implicit_transaction();

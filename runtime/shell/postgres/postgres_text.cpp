@@ -16,7 +16,7 @@ bool begins_comment(std::string_view text) { return text.starts_with("--") || te
 bool is_blank_piece(std::string_view piece) { return begins_comment(piece) || std::isspace(static_cast<unsigned char>(piece[0])) != 0; }
 bool is_word_byte(unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '$' || c >= 0x80; }
 
-/// A doubled quote is a part of it. In E'...' a backslash escapes.
+/// Returns the length of a quoted token. A doubled quote does not end it, and in E'...' a backslash escapes.
 std::size_t quoted_size(std::string_view text, std::size_t opening) {
   const char quote = text[opening];
   for (std::size_t at = opening + 1; at < text.size(); ++at) {
@@ -36,7 +36,7 @@ std::size_t piece_size(std::string_view text) {
   return std::max<std::size_t>(static_cast<std::size_t>(std::ranges::find_if_not(text, is_word_byte) - text.begin()), 1);
 }
 
-/// 0 for any other piece.
+/// Returns n for the token `$n`, and 0 for any other token.
 std::size_t parameter_number(std::string_view piece) {
   constexpr std::size_t kMostParameters = 65'535;  // the protocol counts them in two bytes
   if (piece.size() < 2 || piece[0] != '$' || piece.find_first_not_of("0123456789", 1) != std::string_view::npos) return 0;
@@ -53,7 +53,7 @@ std::string respelled_type(std::string_view name) {
   return found == types.end() ? std::string(name) : found->second;
 }
 
-/// Of a quoted text that is a whole number and a unit.
+/// Rewrites a quoted interval that consists of an integer and a unit.
 std::string respelled_interval(std::string_view literal) {
   static const std::set<std::string> units = {"SECOND", "MINUTE", "HOUR", "DAY", "WEEK", "MONTH", "YEAR"};
   const std::size_t digits_end = literal.find_first_not_of("0123456789", 1);
@@ -107,7 +107,7 @@ std::size_t parameter_count(std::string_view statement) {
 }
 
 std::string with_parameters(std::string_view statement, const std::vector<std::string>& literals) {
-  constexpr std::size_t kLongestFilled = 128 << 10;  // bytes; twice what a query may have
+  constexpr std::size_t kLongestFilled = 128 << 10;  // bytes; twice the limit of a query
   std::string filled;
   for (const std::string_view piece : pieces_of(statement)) {
     const std::size_t number = parameter_number(piece);
@@ -120,9 +120,9 @@ std::string with_parameters(std::string_view statement, const std::vector<std::s
 
 std::string respelled(std::string_view statement) {
   std::string text;
-  std::string_view last;  // of the pieces that are not blank
+  std::string_view last;  // the last token that is not whitespace
   std::string_view before_last;
-  std::vector<bool> of_cast = {false};  // for each open parenthesis
+  std::vector<bool> of_cast = {false};  // for each open parenthesis, whether it belongs to a CAST
   for (const std::string_view piece : pieces_of(statement)) {
     if (piece == "(") of_cast.push_back(sql::equal_but_for_case(last, "CAST"));
     if (piece == ")" && of_cast.size() > 1) of_cast.pop_back();

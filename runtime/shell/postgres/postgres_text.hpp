@@ -1,5 +1,5 @@
-// The text of a client's statements: where they end, their parameters, and PostgreSQL's spellings that Weir's SQL has in another form. It
-// knows quotes and comments as Weir's lexer does, and no grammar.
+// Text-level handling of a client's statements: splitting them, substituting parameters, and rewriting PostgreSQL syntax that Weir's SQL
+// writes differently. It recognizes quotes and comments as Weir's lexer does, but does not parse.
 #pragma once
 
 #include <string>
@@ -8,24 +8,24 @@
 
 namespace weir::shell {
 
-/// Each is a word, a quoted text or name, a comment, a parameter, or one other byte. They borrow the text.
+/// Splits a text into tokens: words, quoted strings or names, comments, parameters, and single other bytes. The tokens point into `text`.
 std::vector<std::string_view> pieces_of(std::string_view text);
 
-/// The same without blanks and comments.
+/// The same, without whitespace and comments.
 std::vector<std::string_view> pieces_without_blanks(std::string_view text);
 
-/// Without their semicolons and leading comments; empty ones are left out.
+/// Splits a text into statements, without semicolons and leading comments. Empty statements are omitted.
 std::vector<std::string> statements_in(std::string_view text);
 
-/// The words and numbers of a statement's beginning, also those in quotes, in capitals.
+/// Returns the first words and numbers of a statement in upper case, including quoted ones.
 std::vector<std::string> first_words(const std::string& statement);
 
-/// The highest n of `$n`.
+/// Returns the highest n of any `$n`.
 std::size_t parameter_count(std::string_view statement);
-/// Throws Failure for a `$n` without a literal.
+/// Replaces each `$n` by its literal. Throws Failure if there is none.
 std::string with_parameters(std::string_view statement, const std::vector<std::string>& literals);
 
-/// With Weir's names for the types of casts, `text[]` as `STRING ARRAY`, and `INTERVAL '5 minutes'` as `INTERVAL '5' MINUTE`.
+/// Rewrites the type names in casts to Weir's, `text[]` to `STRING ARRAY`, and `INTERVAL '5 minutes'` to `INTERVAL '5' MINUTE`.
 std::string respelled(std::string_view statement);
 
 }  // namespace weir::shell

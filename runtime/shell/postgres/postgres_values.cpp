@@ -15,11 +15,11 @@
 namespace weir::shell {
 namespace {
 
-// PostgreSQL counts from the year 2000.
+// PostgreSQL's epoch is 2000-01-01.
 constexpr std::int64_t kEpochDays = 10'957;
 constexpr std::int64_t kEpochMicros = kEpochDays * 86'400'000'000;
 
-// The numbers of types.
+// Type OIDs.
 constexpr std::uint32_t kOpen = 0;
 constexpr std::uint32_t kBool = 16;
 constexpr std::uint32_t kBytea = 17;
@@ -45,7 +45,7 @@ T required(const std::optional<T>& value) {
   return *value;
 }
 
-/// count:2 weight:2 sign:2 scale:2, and digits to the base 10,000 of 2 bytes each.
+/// numeric := count:2 weight:2 sign:2 scale:2, then base-10,000 digits of 2 bytes each
 std::string binary_numeric(std::string_view text) {
   const bool negative = text.starts_with('-');
   text.remove_prefix(negative ? 1 : 0);
@@ -62,9 +62,9 @@ std::string binary_numeric(std::string_view text) {
   return bytes;
 }
 
-/// The other way than binary_numeric().
+/// The inverse of binary_numeric().
 std::string text_of_numeric(const std::string& bytes) {
-  constexpr std::int64_t kMostGroups = 10;  // of four digits, on either side of the point
+  constexpr std::int64_t kMostGroups = 10;  // groups of four digits, on either side of the point
   if (bytes.size() < 8 || bytes.size() != 8 + 2 * PostgresFields(bytes).count()) throw Failure("a binary parameter is not a valid numeric");
   PostgresFields fields(std::string_view(bytes).substr(2));
   const std::int64_t weight = fields.number(2);
@@ -92,7 +92,7 @@ std::string real_text(Real value) {
   return {text.data(), std::to_chars(text.data(), text.data() + text.size(), value, format).ptr};
 }
 
-/// The local time of an instant, with its offset from UTC.
+/// Formats an instant as local time with its offset from UTC.
 std::string zoned_text(const std::string& utc, int precision, const rows::TimeZone& zone) {
   const std::optional<rows::Moment> moment = rows::timestamp_from(utc);
   if (!moment) return utc + "+00";  // its year has more than four digits
@@ -105,7 +105,7 @@ std::string zoned_text(const std::string& utc, int precision, const rows::TimeZo
   return text;
 }
 
-/// Of an array type; empty for any other.
+/// Returns the element type of an array type, or nullopt for any other type.
 std::optional<std::uint32_t> element_type(std::uint32_t type) {
   static const std::map<std::uint32_t, std::uint32_t> elements = {{1000, kBool}, {1001, kBytea},  {1003, kName},        {1005, kInt2},
                                                                   {1007, kInt4}, {1009, kText},   {1014, kChar},        {1015, kVarChar},
@@ -238,7 +238,7 @@ std::string parameter_literal(const std::optional<std::string>& value, std::uint
   return type == kInt8 ? "CAST(" + text + " AS BIGINT)" : " " + text + " ";
 }
 
-/// LIMIT takes no NULL.
+/// Integers get a value, since LIMIT does not accept NULL.
 std::string sample_literal(std::uint32_t type) {
   if (type == kInt2 || type == kInt4 || type == kInt8) return type == kInt8 ? "CAST(1 AS BIGINT)" : "1";
   return parameter_literal(std::nullopt, type, PostgresFormat::Text);

@@ -1,5 +1,5 @@
-// Values as PostgreSQL's protocol has them: results in its text and binary formats, and parameters as literals of Weir's SQL. Functions
-// throw Failure.
+// Converts values for the PostgreSQL protocol: results to its text and binary formats, and parameters to literals of Weir's SQL. The
+// functions throw Failure.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +17,9 @@ enum class PostgresFormat : std::uint8_t { Text, Binary };
 std::string text_value(const std::string& text, const rows::DataType& type, const rows::TimeZone& zone);
 std::string binary_value(const std::string& text, const rows::DataType& type);
 
-/// Type 0, which the client left open, gives a text literal, which takes its type from its context.
+/// Type 0 (unspecified by the client) produces a string literal, which takes its type from its context.
 std::string parameter_literal(const std::optional<std::string>& value, std::uint32_t type, PostgresFormat format);
-/// For planning a statement whose parameters have no values yet.
+/// Returns a placeholder literal, for planning a statement whose parameters are not bound yet.
 std::string sample_literal(std::uint32_t type);
 
 std::string text_literal(const std::string& text);

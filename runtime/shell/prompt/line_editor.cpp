@@ -14,7 +14,7 @@ namespace {
 
 constexpr int kHistoryEntries = 1000;
 
-// libedit's callbacks and signal handlers have no argument that could lead to these.
+// Globals, because libedit's callbacks and signal handlers take no context argument.
 const LineEditor* open_editor = nullptr;          // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
 volatile std::sig_atomic_t line_interrupted = 0;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
 
@@ -25,7 +25,7 @@ LineEditor::LineEditor() {
   struct sigaction action = {};
   action.sa_handler = [](int) { line_interrupted = 1; };
   ::sigaction(SIGINT, &action, nullptr);
-  static_cast<void>(std::setlocale(LC_CTYPE, "C.UTF-8"));  // otherwise libedit drops all that is not ASCII
+  static_cast<void>(std::setlocale(LC_CTYPE, "C.UTF-8"));  // otherwise libedit drops non-ASCII characters
   rl_readline_name = "weir";
   rl_basic_word_break_characters = " \t\n\"'`.,;()<>=+-*/|";
   rl_completion_entry_function = next_match;

@@ -1,5 +1,5 @@
-// Reads lines from the terminal by libedit, with a history in ~/.weir_history and completion of words. libedit's state is that of the
-// process, so there is one editor at a time, on one thread.
+// Reads lines from the terminal with libedit, with a history in ~/.weir_history and word completion. libedit has process-wide state, so
+// only one editor may exist at a time, on one thread.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ class LineEditor {
     std::string text = {};
   };
 
-  /// From now on SIGINT only interrupts the line.
+  /// After this, SIGINT only interrupts the current line.
   LineEditor();
   ~LineEditor();
   LineEditor(const LineEditor&) = delete;
@@ -30,7 +30,7 @@ class LineEditor {
   static char* next_match(const char* typed, int number);
 
   std::set<std::string> words_;
-  std::string history_file_;  // empty without a home
+  std::string history_file_;  // empty if there is no home directory
 };
 
 }  // namespace weir::shell

@@ -44,7 +44,7 @@ std::optional<cli::Connection> connection_in(const std::vector<std::string>& wor
   return connection;
 }
 
-/// Empty while the last statement is not ended. A statement set has semicolons within it.
+/// Splits the input into statements. Returns none while the last one is incomplete. A statement set counts as one, despite its semicolons.
 std::vector<std::string> ended_statements(const std::string& input) {
   std::vector<std::string> statements = statements_in(input + "\nx");
   if (statements.empty() || statements.back() != "x") return {};
@@ -62,7 +62,7 @@ std::vector<std::string> ended_statements(const std::string& input) {
   return in_set ? std::vector<std::string>() : ended;
 }
 
-/// What the prompt must know of a statement.
+/// What the prompt needs to know about a statement.
 struct TypedStatement {
   bool defines = false;
   bool defines_and_runs = false;
@@ -92,7 +92,7 @@ bool asks_to_leave(const std::string& input) {
   return input == "\\q" || (words.size() == 1 && (words[0] == "QUIT" || words[0] == "EXIT"));
 }
 
-/// Ctrl-C ends only the child. Returns what waitpid() tells of it.
+/// Runs `work` in a child process, which alone is ended by Ctrl-C. Returns the status from waitpid().
 int run_in_child(const std::function<int()>& work) {
   std::cout.flush();
   const pid_t child = ::fork();
@@ -151,7 +151,7 @@ class Prompt {
     return cli::answer<api::QueryResult>(cluster_->post("/query", api::to_json(request)));
   }
 
-  /// Returns whether it succeeded: what was typed behind it on the same line counts on that.
+  /// Returns true on success. After a failure the remaining statements of the line are skipped.
   bool carry_out(const std::string& statement) {
     try {
       const TypedStatement typed = look_at(statement);
@@ -163,7 +163,7 @@ class Prompt {
     }
   }
 
-  /// A query ends on its node when the child's connection is closed.
+  /// Closing the child's connection cancels the query on the node.
   bool ask_cluster(const std::string& statement) {
     const std::vector<std::string> words = first_words(statement);
     if (words.size() > 1 && (words[0] == "SET" || words[0] == "RESET") && words[1] == "READ") {
@@ -190,7 +190,7 @@ class Prompt {
   const RunScript& run_;
   LineEditor editor_;
   std::optional<cli::ApiClient> cluster_;
-  SessionState session_{SessionSettings()};  // of queries
+  SessionState session_{SessionSettings()};  // the settings for queries on the cluster
   std::string definitions_;
 };
 

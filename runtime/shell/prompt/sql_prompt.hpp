@@ -1,5 +1,5 @@
-// `weir sql` on a terminal. With --node its statements are queries over that cluster's materialized views. Without, they run here: each
-// as a script of its own behind the definitions so far. Either way a statement has a child process, so that
+// The interactive prompt of `weir sql`. With --node, statements are queries over that cluster's materialized views. Otherwise each
+// statement runs locally, as a script that begins with the definitions entered so far. In both cases it runs in a child process, so that
 // Ctrl-C and failures end only the statement.
 #pragma once
 
@@ -11,10 +11,10 @@
 
 namespace weir::shell {
 
-/// Prints its errors, and returns the exit status.
+/// Runs a script, prints its errors, and returns the exit status.
 using RunScript = std::function<int(const sql::Script& script)>;
 
-/// Returns when the input ends. `words` are the command's options. Throws Failure when they make no sense.
+/// Returns at the end of the input. `words` are the command's arguments. Throws Failure if they are invalid.
 void run_prompt(const std::vector<std::string>& words, const RunScript& run);
 
 }  // namespace weir::shell

@@ -31,7 +31,7 @@ rows::MessageWriter answer_to_python(const sql::PlannedScript& planned) {
   return answer;
 }
 
-/// A program that was killed takes its job with it, as a job's own program would.
+/// Kills this process when the Python program ends, so that a job does not outlive its program.
 void end_with_python(int socket) {
   std::thread([socket] {
     pollfd watched{socket, POLLRDHUP, 0};

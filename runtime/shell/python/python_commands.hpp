@@ -1,11 +1,12 @@
-// What the package `weir` starts. The word behind the command is the number of a socket to it; when that is closed, the process ends.
+// The commands that the Python package `weir` starts. The first argument is the file descriptor of a socket to Python; the process ends
+// when that socket is closed.
 #pragma once
 
 namespace weir::shell {
 
 /// `weir python-plan SOCKET` plans one script after another, and runs none.
 ///
-///   question := script;  answer := "ok", what it prints, the fields of its last DESCRIBE, the name of its event time  |  "refused", why
+///   request := script;  reply := "ok", printed text, the fields of its last DESCRIBE, the name of its event time  |  "refused", reason
 int run_python_plan(int socket);
 
 /// `weir python-run SOCKET [OPTIONS]` is `weir sql` for a job in Python.

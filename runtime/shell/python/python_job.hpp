@@ -1,8 +1,8 @@
-// A job that is written in Python is a script and what ScriptBundle::python has, in the parts of a message (python_message.hpp):
+// A Python job is a SQL script plus ScriptBundle::python, which is encoded as the parts of a message (python_message.hpp):
 //
-//   python := code, (name, help, value, required)*     the pickled functions, or nothing; and the options that the file has asked for
+//   python := code, (name, help, value, required)*     the pickled functions (may be empty), and the options that the file declares
 //
-// Functions throw Failure.
+// The functions throw Failure.
 #pragma once
 
 #include <filesystem>
@@ -19,19 +19,19 @@ namespace weir::shell {
 /// The time zone of a job in Python, unless its script sets another.
 inline constexpr const char* kPythonTimeZone = "UTC";
 
-/// Runs the file up to its weir.main(). Without options, only to learn which it takes.
+/// Runs the file up to its call of weir.main(). Without `options`, it runs only to find out which options it declares.
 ScriptBundle read_python_job(const std::filesystem::path& file, const std::optional<std::map<std::string, std::string>>& options);
 
-/// A value; copies share their processes.
+/// A value type. Copies share their Python processes.
 class PythonJob {
  public:
-  /// Of a script in SQL it has nothing. Tables are served by `program`, or without one by the processes of the functions.
+  /// `python` is empty for a SQL script. Python tables are served by `program`, or without one by the processes that run the functions.
   explicit PythonJob(const std::string& python, const std::shared_ptr<rows::PythonHost>& program = {});
 
   const rows::TableConnectors& connectors() const { return connectors_; }
-  /// The file has run with the options' values, so others are refused.
+  /// Declares the job's options. The file has already run with their values, so different values are rejected.
   void declare(const Options& options) const;
-  /// Starts a process, which refuses code that does not fit its Python.
+  /// Starts a process to verify that the pickled code is compatible with the installed Python.
   void check() const;
 
  private:

@@ -14,8 +14,8 @@
 namespace weir::shell {
 namespace {
 
-constexpr int kPythonSocket = 3;       // its number in the child
-constexpr int kPythonExitMs = 10'000;  // for close() and the handlers of atexit, before the process is killed
+constexpr int kPythonSocket = 3;       // the descriptor's number in the child
+constexpr int kPythonExitMs = 10'000;  // the time for close() and atexit handlers before the process is killed
 
 std::array<Descriptor, 2> python_socket_pair() {
   std::array<int, 2> ends{};
@@ -59,7 +59,7 @@ PythonProcess::PythonProcess(const std::string& module) {
   ::posix_spawn_file_actions_init(&actions);
   ::posix_spawn_file_actions_adddup2(&actions, theirs.get(), kPythonSocket);
   ::posix_spawn_file_actions_addclosefrom_np(&actions, kPythonSocket + 1);
-  // Without -P a folder weir in the working directory would be taken for the package.
+  // Without -P, a directory named weir in the working directory would shadow the package.
   std::array<std::string, 4> words{python_interpreter(), "-Pu", "-c", "__import__('weir." + module + "', fromlist=['main']).main()"};
   const std::array<char*, 5> pointers{words[0].data(), words[1].data(), words[2].data(), words[3].data(), nullptr};
   const int error = ::posix_spawnp(&process_, pointers[0], &actions, nullptr, pointers.data(), environ);
@@ -83,7 +83,7 @@ rows::MessageReader PythonProcess::ask(const rows::MessageWriter& question) cons
 }
 
 bool PythonProcess::has_ended() const {
-  pollfd watched{socket(), POLLIN, 0};  // it says nothing unasked
+  pollfd watched{socket(), POLLIN, 0};  // it sends nothing unprompted, so readable means closed
   return ::poll(&watched, 1, 0) > 0;
 }
 

@@ -1,5 +1,6 @@
-// The Python processes that serve a job. Each has a socket to the engine, over which it gets the job's code, and then a new socket for
-// each operator. It ends when that first socket is closed, so also when the engine is killed. Functions throw Failure.
+// The Python processes that serve a job. Each has a control socket to the engine, over which it receives the job's code and then a new
+// socket for each operator. It exits when the control socket is closed, and therefore also when the engine is killed. The functions throw
+// Failure.
 #pragma once
 
 #include <map>
@@ -13,7 +14,7 @@
 
 namespace weir::shell {
 
-/// Runs main() of a module of the package weir, by the interpreter that WEIR_PYTHON names, or else by python3. A resource.
+/// Runs main() of a module of the package weir, with the interpreter named by WEIR_PYTHON or else with python3.
 class PythonProcess {
  public:
   explicit PythonProcess(const std::string& module);
@@ -31,11 +32,11 @@ class PythonProcess {
   pid_t process_ = 0;
 };
 
-/// A process for each number of a task, so that plain Python uses as many cores as the job's parallelism. One that has ended is replaced.
+/// One process per task index, so that Python code can use as many cores as the job's parallelism. A process that has ended is replaced.
 class PythonPool final : public rows::PythonHost {
  public:
   explicit PythonPool(std::string code) : code_(std::move(code)) {}
-  /// The processes exit at the same time.
+  /// Lets all processes exit concurrently.
   ~PythonPool() override;
   Descriptor connect(std::uint32_t task) override;
 

@@ -10,7 +10,7 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::uint64_t kOldCutMs = 10'000;  // up to this age, the job is not disturbed for a newer one
+constexpr std::uint64_t kOldCutMs = 10'000;  // an aligned checkpoint up to this age is used without requesting a newer one
 
 std::string job_of(const wire::TaskViews& task) { return "job " + std::to_string(task.job); }
 
@@ -58,7 +58,7 @@ std::vector<sql::QueriedView> ClusterViews::views(const std::vector<std::string>
   return views;
 }
 
-/// What one task knows to be a cut, all have taken.
+/// Chooses the checkpoint at which a job's views are read. If one task knows that a checkpoint is complete and aligned, all tasks have it.
 CheckpointId ClusterViews::cut_of(const Tasks& tasks) {
   const wire::TaskViews& any = tasks.front();
   if (const auto known = std::ranges::find(cuts_, any.job, &api::QueryCut::job); known != cuts_.end()) return known->checkpoint;

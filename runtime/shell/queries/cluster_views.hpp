@@ -1,5 +1,6 @@
-// The materialized views of a cluster's running jobs, as one query sees them. A survey of the tasks has found the views, and for each job
-// the newest cut: a complete checkpoint without rows in flight. All pages of the job's views are read at that one. One thread.
+// The materialized views of a cluster's running jobs, as one query sees them. A survey of all tasks has found the views, and for each job
+// its newest completed aligned checkpoint, which has no rows in flight. All pages of a job's views are read at that checkpoint, so they are
+// consistent with each other. Not thread-safe.
 #pragma once
 
 #include <map>
@@ -11,7 +12,7 @@
 
 namespace weir::shell {
 
-/// A view cannot be read now. A later survey may do better.
+/// Thrown when a view cannot be read now. A retry with a new survey may succeed.
 class ViewUnavailable final : public Failure {
  public:
   using Failure::Failure;
@@ -19,22 +20,22 @@ class ViewUnavailable final : public Failure {
 
 class ClusterViews {
  public:
-  /// An answer whose parallelism is 0 stands for views that were there lately. `ask` outlives this.
+  /// An entry with parallelism 0 stands for views that were seen recently but whose tasks do not respond. `ask` must outlive this object.
   ClusterViews(const std::vector<wire::TaskViews>& survey, const AskTasks& ask);
   ClusterViews(const ClusterViews&) = delete;
   ClusterViews& operator=(const ClusterViews&) = delete;
 
-  /// Each in `public` and in `job_7`, and information_schema. Those in the schemas of the search path come once more without a schema, in
-  /// the order of the path. They borrow this, and their pages throw ViewUnavailable.
+  /// Returns each view in the schemas `public` and `job_N`, plus information_schema. The views in the schemas of the search path are listed
+  /// again without a schema, in the order of the path. The results refer to this object, and reading their pages may throw ViewUnavailable.
   std::vector<sql::QueriedView> views(const std::vector<std::string>& search_path);
-  /// Before any page is read.
+  /// Call it before any page is read.
   void set_reading(sql::Reading reading) { reading_ = reading; }
-  /// Of the jobs whose pages were read.
+  /// The checkpoint that was read, for each job whose pages were read.
   const std::vector<api::QueryCut>& cuts() const { return cuts_; }
   const std::vector<std::string>& notices() const { return notices_; }
 
  private:
-  using Tasks = std::vector<wire::TaskViews>;  // of one attempt at one job
+  using Tasks = std::vector<wire::TaskViews>;  // the tasks of one attempt of one job
 
   CheckpointId cut_of(const Tasks& tasks);
   void ask_for_cut(const wire::TaskViews& task) const;

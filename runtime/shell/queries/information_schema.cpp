@@ -7,7 +7,7 @@
 namespace weir::shell {
 namespace {
 
-/// A name that begins with '#' is that of a number.
+/// A column name that begins with '#' is a BIGINT column; all others are strings.
 sql::QueriedView schema_view(const char* name, const std::vector<std::string>& columns, const std::vector<sql::TextRow>& rows) {
   sql::QueriedView view{sql::kInformationSchema, name, {}};
   for (const std::string& column : columns) {

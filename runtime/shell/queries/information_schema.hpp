@@ -1,4 +1,4 @@
-// The standard's views that say which views there are, with the names that PostgreSQL gives to types.
+// The standard information_schema views, which list the materialized views and use PostgreSQL's type names.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,10 @@ struct ListedView {
 /// `schemata`, `tables`, `views` and `columns`.
 std::vector<sql::QueriedView> information_schema(const std::vector<ListedView>& views);
 
-/// How PostgreSQL knows a type. What it lacks, and what is nested, is text.
+/// The PostgreSQL type that corresponds to a Weir type. Nested types, and types that PostgreSQL lacks, map to text.
 struct PostgresType {
   std::uint32_t oid = 0;
-  std::int16_t bytes = -1;  // -1: any number
+  std::int16_t bytes = -1;  // -1 for variable length
   const char* name = "";
   const char* long_name = "";
   std::int32_t modifier = -1;

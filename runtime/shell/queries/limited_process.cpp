@@ -31,12 +31,12 @@ void limit_child_memory() {
   const std::uint64_t bytes = pages.back() * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)) + kChildMemoryBytes;
   const rlimit memory{bytes, bytes};
   ::setrlimit(RLIMIT_DATA, &memory);
-  std::ofstream("/proc/self/oom_score_adj") << "1000";  // a machine without memory loses a query first
+  std::ofstream("/proc/self/oom_score_adj") << "1000";  // the OOM killer then picks a query first
 }
 
 }  // namespace
 
-/// /proc/self/exe is the node's own program, also after an update has replaced the file.
+/// /proc/self/exe is the running binary, even after an update has replaced the file.
 LimitedProcess::LimitedProcess(std::string_view word) {
   const auto refuse = [](int error) { throw Failure("cannot start a process for the query: " + std::string(std::strerror(error))); };
   std::array<int, 2> ends{};

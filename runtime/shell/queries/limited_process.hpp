@@ -1,5 +1,5 @@
-// A user's SQL may take any time and any memory, in one call of one function. So it runs in a child process of this binary, which has a
-// limit of memory and can be killed. Its standard input is a socket to its parent, and it inherits no other connection.
+// A single function call in a user's SQL can take unlimited time and memory. Such SQL therefore runs in a child process of this binary,
+// which has a memory limit and can be killed. Its standard input is a socket to the parent, and it inherits no other connection.
 #pragma once
 
 #include <chrono>
@@ -11,17 +11,17 @@
 
 namespace weir::shell {
 
-/// The parent's end. A resource; one thread at a time.
+/// The parent's handle of the process. Not thread-safe.
 class LimitedProcess {
  public:
-  /// `word` is the binary's one argument. Throws Failure.
+  /// `word` is the binary's only argument. Throws Failure.
   explicit LimitedProcess(std::string_view word);
   /// Kills the process.
   ~LimitedProcess();
   LimitedProcess(const LimitedProcess&) = delete;
   LimitedProcess& operator=(const LimitedProcess&) = delete;
 
-  /// It does not block.
+  /// The socket is non-blocking.
   int socket() const { return socket_.get(); }
 
  private:
@@ -29,10 +29,10 @@ class LimitedProcess {
   pid_t process_ = 0;
 };
 
-/// Also if the other end is closed.
+/// Also returns true if the other end is closed.
 bool becomes_readable(int socket, std::chrono::milliseconds within);
 
-/// The first thing that the child does. From here on it may take 1 GiB more memory, and `ps` shows the name.
+/// The child calls this first. It limits further memory to 1 GiB, and sets the name that `ps` shows.
 void enter_limits(const char* name);
 
 }  // namespace weir::shell

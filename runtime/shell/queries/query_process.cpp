@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t kLongestProcessMessage = 512 << 20;  // bytes; a page has at least one row, of up to 256 MiB
 constexpr std::chrono::milliseconds kCheckEvery{50};
-constexpr unsigned kOrphanLifeSeconds = rows::kLongestQuery.count() + 5;  // of a query whose node was killed
+constexpr unsigned kOrphanLifeSeconds = rows::kLongestQuery.count() + 5;  // ends a query whose node was killed
 
 std::string packed_texts(const std::vector<sql::TextRow>& rows) {
   std::string bytes;
@@ -30,7 +30,7 @@ std::string packed_texts(const std::vector<sql::TextRow>& rows) {
   return bytes;
 }
 
-/// The one catch site of a query in its process.
+/// Runs a query inside the process. This is the only catch site there.
 QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
   const auto failed = [](std::string_view error) { return QueryProcess::Outcome{{}, {.error = std::string(error)}}; };
   try {
@@ -46,7 +46,7 @@ QueryProcess::Outcome outcome_of(const QueryOrder& order, const AskTasks& ask) {
   } catch (const ViewUnavailable& unavailable) {
     return {{}, {.error = unavailable.what(), .may_succeed_later = true}};
   } catch (const sql::SqlError& error) {
-    const std::string_view whole = error.what();  // its place outlived the query's text
+    const std::string_view whole = error.what();  // place() is dangling here, since the query's text is gone
     const std::string line(whole.substr(0, whole.find('\n')));
     const bool is_partial = std::ranges::any_of(order.survey, [](const wire::TaskViews& task) { return task.job == 0; });
     if (!is_partial || line.find("there is no table or view") == std::string::npos) return failed(line);

@@ -1,4 +1,4 @@
-// A query runs in a LimitedProcess. The process answers one query after the other, and the node asks the tasks for it.
+// A query runs in a LimitedProcess. The process handles one query at a time, and the node fetches view pages from the tasks on its behalf.
 //
 //   query   := node: 'Q' QueryOrder, (process: 'A' ViewQuestion, node: 'T' ViewAnswers)*, process: 'D' rows, 'R' QueryReport
 //   rows    := (size:4 bytes)*       a text for each value, row by row; the size of NULL is -1
@@ -20,13 +20,13 @@
 
 namespace weir::shell {
 
-/// The one argument with which the binary becomes such a process.
+/// The argument that makes the binary run as a query process.
 inline constexpr std::string_view kQueryProcessWord = "query-process";
 
 struct QueryOrder {
   std::string sql;
   bool live = false;
-  bool only_plans = false;  // the fields are wanted, and no rows
+  bool only_plans = false;  // only the result's fields are needed
   std::vector<wire::TaskViews> survey = {};
   bool has_checkpoints = true;
   bool from_postgres_client = false;
@@ -39,15 +39,15 @@ struct QueryReport {
   std::string columns = {};  // packed
   std::vector<api::QueryCut> cuts = {};
   std::vector<std::string> notices = {};
-  std::string error = {};  // empty: there is none
+  std::string error = {};  // empty on success
   bool may_succeed_later = false;
 };
 WEIR_LAZY_RECORD(QueryReport, columns, cuts, notices, error, may_succeed_later);
 
-/// Takes the next value off rows.
+/// Removes and returns the next value of the packed rows.
 std::optional<std::string> take_text(PostgresFields& rows);
 
-/// The node's end; making it throws Failure, and destroying it kills the process. One thread at a time.
+/// The node's handle of a query process. The constructor throws Failure, and the destructor kills the process. Not thread-safe.
 class QueryProcess {
  public:
   struct Outcome {
@@ -55,16 +55,17 @@ class QueryProcess {
     QueryReport report;
   };
 
-  /// Between two queries.
+  /// Call it only between queries.
   bool has_ended() const;
-  /// Calls `check` many times a second. After that has thrown, or the process's end has thrown Failure, no other query may follow.
+  /// Runs a query, and calls `check` many times per second meanwhile. If `check` throws, or the process dies (Failure), the object must not
+  /// be reused.
   Outcome run(const QueryOrder& order, const AskTasks& ask, const std::function<void()>& check);
 
  private:
   LimitedProcess process_{kQueryProcessWord};
 };
 
-/// The process's end. Returns its exit status when the node has closed the socket.
+/// The main function of the query process. Returns the exit status when the node has closed the socket.
 int run_query_process();
 
 }  // namespace weir::shell

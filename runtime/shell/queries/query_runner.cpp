@@ -14,14 +14,15 @@ namespace {
 
 constexpr std::size_t kLongestQueryBytes = 64 << 10;
 constexpr std::chrono::milliseconds kBetweenAttempts{200};
-constexpr std::chrono::seconds kLastAttempt{5};               // after the first
-constexpr std::chrono::milliseconds kLookAtClient{50};        // a shorter query is never cancelled
-constexpr std::chrono::seconds kViewRemembered{30};           // a job restarts within this
-constexpr std::size_t kMostHeldResultBytes = 256 << 20;       // that slow clients have not fetched yet
-constexpr std::size_t kSmallResultBytes = 64 << 10;           // such a result is given all the same
-constexpr std::chrono::seconds kShortQuery{1};                // in which a process takes little memory
-constexpr std::size_t kMostHttpQueries = 8;                   // running and waiting: half of the HTTP server's threads for SQL
-constexpr std::chrono::milliseconds kHttpWaitsForTurn{1000};  // many short queries get through, and no thread waits for long ones
+constexpr std::chrono::seconds kLastAttempt{5};          // how long after the first attempt retries stop
+constexpr std::chrono::milliseconds kLookAtClient{50};   // a shorter query is never cancelled
+constexpr std::chrono::seconds kViewRemembered{30};      // long enough for a job to restart
+constexpr std::size_t kMostHeldResultBytes = 256 << 20;  // results that slow clients have not fetched yet
+constexpr std::size_t kSmallResultBytes = 64 << 10;      // a result this small is exempt from that limit
+constexpr std::chrono::seconds kShortQuery{1};           // a process is reused only after a query this short
+constexpr std::size_t kMostHttpQueries = 8;              // running and waiting: half of the HTTP server's threads for SQL
+/// Long enough for short queries to pass, without holding a thread during long ones.
+constexpr std::chrono::milliseconds kHttpWaitsForTurn{1000};
 
 class QueryEnded final : public Failure {
  public:
@@ -79,7 +80,7 @@ class NodeQueries final : public QueryService {
 
 }  // namespace
 
-/// Between two attempts its place is free for others.
+/// Between attempts the query releases its slot for others.
 Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryClient& client) {
   if (order.sql.size() > kLongestQueryBytes) return QueryError{{"the query exceeds the limit of 64 KiB"}};
   const Clock::time_point began = Clock::now();
@@ -100,7 +101,7 @@ Result<QueryRows, QueryError> QueryRunner::answer(QueryOrder order, const QueryC
   }
 }
 
-/// The one catch site of a query in the node.
+/// Runs one attempt. This is the only catch site for a query in the node.
 Result<QueryRows, QueryError> QueryRunner::attempt(QueryOrder& order, const QueryClient& client) {
   using Fault = QueryError::Fault;
   try {
@@ -117,13 +118,13 @@ Result<QueryRows, QueryError> QueryRunner::attempt(QueryOrder& order, const Quer
   }
 }
 
-/// Only a process that has had little to do is kept for the next query: others may keep much memory.
+/// A process is reused only after a small query, since it may otherwise hold on to much memory.
 QueryProcess::Outcome QueryRunner::run_in_process(QueryOrder& order, const QueryClient& client) {
   const Clock::time_point began = Clock::now();
   order.survey = survey();
   std::unique_ptr<QueryProcess> process = take_process();
   QueryProcess::Outcome outcome = process->run(order, ask_, [&] {
-    if (Clock::now() < began + kLookAtClient) return;  // some clients close their half of the connection, and wait
+    if (Clock::now() < began + kLookAtClient) return;  // some clients half-close the connection and wait for the result
     if (const std::optional<QueryError> ended = why_unwanted(client)) throw QueryEnded(ended->message);
     if (Clock::now() > began + client.time_limit) throw QueryEnded("the query exceeded its timeout of " + limit_text(client.time_limit));
   });
@@ -132,7 +133,8 @@ QueryProcess::Outcome QueryRunner::run_in_process(QueryOrder& order, const Query
   return outcome;
 }
 
-/// The tasks of a job that restarts or is changed do not answer. Its views are still known then, so a query waits instead of being wrong.
+/// Asks all tasks for their views. The tasks of a job that is restarting or being changed do not respond, so recently seen views are
+/// remembered. A query on them then waits instead of failing with an unknown name.
 std::vector<wire::TaskViews> QueryRunner::survey() {
   std::vector<wire::TaskViews> tasks = ask_({});
   const std::lock_guard lock(mutex_);

@@ -1,5 +1,5 @@
-// Answers queries over a cluster's views, a few at a time and each in a process, while the thread that asked waits. While a job has no
-// checkpoint to show, or restarts, it tries again for some seconds. Any thread.
+// Runs queries over a cluster's views, a few at a time and each in a process, while the calling thread waits. If a job has no checkpoint to
+// read or is restarting, the query is retried for a few seconds. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -19,16 +19,16 @@ namespace weir::shell {
 
 struct QueryRows {
   rows::Fields fields;
-  /// As query_process.hpp has them. Owned by those who send them; the runner counts their bytes until they are freed.
+  /// Packed as in query_process.hpp. Shared by whoever sends them; the runner counts their bytes until they are freed.
   std::shared_ptr<const std::string> rows;
   std::vector<api::QueryCut> cuts;
   std::vector<std::string> notices;
 };
 
-/// Who waits for a query.
+/// The client that waits for a query.
 struct QueryClient {
-  int socket = -1;                               // when the other end closes it, the query ends
-  const std::atomic<bool>* cancelled = nullptr;  // and when this is set
+  int socket = -1;                               // the query is cancelled when the peer closes it
+  const std::atomic<bool>* cancelled = nullptr;  // the query is also cancelled when this is set
   Duration time_limit = rows::kLongestQuery;
   Duration waits_for_turn = rows::kLongestQuery;
 };
@@ -37,7 +37,7 @@ class QueryRunner {
  public:
   explicit QueryRunner(AskTasks ask) : ask_(std::move(ask)) {}
 
-  /// Takes the order's survey itself. The runner outlives the rows.
+  /// Fills in `order.survey` itself. The runner must outlive the returned rows.
   Result<QueryRows, QueryError> answer(QueryOrder order, const QueryClient& client);
 
  private:
@@ -58,15 +58,15 @@ class QueryRunner {
   AskTasks ask_;
   std::counting_semaphore<kQueriesAtOnce> places_{kQueriesAtOnce};
   std::atomic<std::size_t> result_bytes_ = 0;
-  std::mutex mutex_;  // for the next two
+  std::mutex mutex_;  // guards idle_ and seen_
   std::vector<std::unique_ptr<QueryProcess>> idle_;
   std::map<std::string, SeenView> seen_;
 };
 
-/// A StartQueries.
+/// Has the signature of StartQueries.
 std::unique_ptr<QueryService> start_queries(const NodeOptions& options, const AccessToken& token, AskTasks ask);
 
-/// For the one job of `weir sql`. Without checkpoints there are only its newest rows, so a query that does not say reads those.
+/// Serves queries for the single job of `weir sql`. `usual` is the default read mode, which is live if the job takes no checkpoints.
 std::unique_ptr<QueryService> start_run_queries(AskTasks ask, sql::Reading usual);
 
 }  // namespace weir::shell

@@ -12,7 +12,7 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::chrono::seconds kPreviewKept{15};  // after the last request; a page asks about twice a second
+constexpr std::chrono::seconds kPreviewKept{15};  // after the last request; the dashboard polls about twice a second
 constexpr std::chrono::milliseconds kLookAtPreview{50};
 constexpr std::size_t kMostRowsInAnswer = 2000;
 
@@ -68,7 +68,7 @@ bool Preview::is_abandoned() const {
 
 bool Preview::is_unwanted() const { return unwanted_ || (planned_ && Clock::now() > asked_at_ + kPreviewKept); }
 
-/// The one catch site of the thread.
+/// The only catch site of the thread.
 void Preview::run(const api::ScriptRequest& request) {
   try {
     follow(request);
@@ -99,7 +99,7 @@ void Preview::follow(const api::ScriptRequest& request) {
     has_plan = true;
   }
   const std::lock_guard lock(mutex_);
-  unwanted_ = unwanted_ || all_.status == "running";  // a request that comes now must not find it running without a process
+  unwanted_ = unwanted_ || all_.status == "running";  // a request that arrives now must not see it running without a process
 }
 
 void Preview::add(api::PreviewInfo news) {

@@ -1,5 +1,5 @@
-// One preview as its server has it: a thread that takes in what the preview's process sends, and the rows so far. The thread kills the
-// process at the limit of time, and frees the rows once nobody asks for them any more. A resource; any thread.
+// The server's side of one preview: a thread that receives the output of the preview process, and the rows received so far. The thread
+// kills the process at the time limit, and frees the rows once no client polls for them. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -15,16 +15,16 @@ namespace weir::shell {
 
 class Preview {
  public:
-  /// The request is as script_process.hpp wants it.
+  /// The request must be complete; see script_process.hpp.
   Preview(std::string id, api::ScriptRequest request);
-  /// Ends it.
+  /// Ends the preview.
   ~Preview();
   Preview(const Preview&) = delete;
   Preview& operator=(const Preview&) = delete;
 
-  /// Blocks until the script is planned or refused, and answers as read() does, but without rows.
+  /// Blocks until the script is planned or rejected. Returns the same as read(), but without rows.
   api::PreviewInfo await_plan();
-  /// Keeps the preview for a while longer.
+  /// Returns the rows from index `from` on, and extends the preview's lifetime.
   api::PreviewInfo read(std::uint64_t from);
 
   bool has_process() const;
@@ -37,7 +37,7 @@ class Preview {
   void follow(const api::ScriptRequest& request);
   void add(api::PreviewInfo news);
   void end(const char* status, std::string message);
-  /// These two need the lock.
+  /// The caller of these two must hold the lock.
   bool is_unwanted() const;
   api::PreviewInfo answer(std::size_t from, std::size_t most_rows);
 
@@ -47,7 +47,7 @@ class Preview {
   bool planned_ = false;
   bool unwanted_ = false;
   Clock::time_point asked_at_ = Clock::now();
-  std::thread thread_;  // the last to be made: it uses the others
+  std::thread thread_;  // declared last, since it uses the other members
 };
 
 }  // namespace weir::shell

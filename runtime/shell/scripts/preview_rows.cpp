@@ -6,7 +6,7 @@
 namespace weir::shell {
 namespace {
 
-constexpr std::size_t kMostPreviewBytes = 8 << 20;  // which a node holds for each preview
+constexpr std::size_t kMostPreviewBytes = 8 << 20;  // the memory that a node holds for each preview
 constexpr std::size_t kMostPreviewNotices = 50;
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What the sinks of a preview get, until it is sent on, and the limits of that. Any thread.
+// Buffers the rows that the sinks of a preview receive until they are sent to the server, and enforces the limits on them. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,20 @@ namespace weir::shell {
 
 class PreviewRows {
  public:
-  /// Of each output.
+  /// `most_rows` applies to each output.
   explicit PreviewRows(std::size_t most_rows) : most_rows_(most_rows) {}
 
-  /// For an output that is planned. Only those that are opened are shown.
+  /// Returns an id for a planned output. Only outputs that are opened are shown.
   std::uint32_t next_id();
   void open(const api::PreviewOutput& output);
-  /// One row, or the two of an update. Returns false, and drops them, once the output is full.
+  /// Adds one row, or the two rows of an update. Once the output is full, it drops them and returns false.
   bool add(std::vector<api::PreviewRow> change);
-  /// Repetitions are left out.
+  /// Duplicates are dropped.
   void notice(const std::string& message);
 
-  /// The outputs, rows and notices since the last call.
+  /// Returns the outputs, rows and notices that were added since the last call.
   api::PreviewInfo take();
-  /// Whether no output that has been opened since begin_job() takes more rows.
+  /// Returns true if all outputs that were opened since begin_job() are full.
   bool is_job_full() const;
   void begin_job();
   /// Why rows were dropped, if any were.
@@ -43,7 +43,7 @@ class PreviewRows {
   const std::size_t most_rows_;
   mutable std::mutex mutex_;
   std::uint32_t ids_ = 0;
-  std::map<std::uint32_t, Output> outputs_;  // of the job that runs
+  std::map<std::uint32_t, Output> outputs_;  // those of the running job
   std::size_t bytes_ = 0;
   std::set<std::string> noticed_;
   std::optional<std::string> limit_;

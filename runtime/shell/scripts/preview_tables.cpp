@@ -19,7 +19,7 @@ constexpr std::size_t kLongestPreviewValue = 4096;  // bytes
 struct PreviewedSink {
   api::PreviewOutput output;
   rows::Fields fields;
-  rows::ColumnList key;  // tells an update from a deletion and an insertion
+  rows::ColumnList key;  // distinguishes an update from a deletion followed by an insertion
   rows::TimeZone zone;
 };
 
@@ -30,7 +30,7 @@ std::string cut_for_preview(std::string text) {
   return text.substr(0, end) + "…";
 }
 
-/// Names the kinds of rows as the connector 'print' does: a row that is taken back waits a moment for the other half of its update.
+/// Labels rows with their kind as the connector 'print' does. A retraction is held briefly, in case it is the first half of an update.
 class PreviewWriter final : public rows::RowWriter {
  public:
   PreviewWriter(PreviewedSink sink, PreviewRows& shown) : sink_(std::move(sink)), shown_(shown) {}
@@ -91,7 +91,7 @@ GraphNode preview_node(const std::string& name, PreviewedSink sink, PreviewRows&
   return rows::sink_node(name, [sink = std::move(sink), &shown] { return std::make_unique<PreviewWriter>(sink, shown); });
 }
 
-/// A pipe, a device or a socket gives each byte once.
+/// Reading a pipe, a device or a socket would consume its data.
 void refuse_special_file(const std::string& path) {
   if (path.find("://") != std::string::npos && !path.starts_with("file:")) return;
   std::error_code unknown;
@@ -120,7 +120,8 @@ class PreviewConnector final : public rows::TableConnector {
     return real_->source(traceless, plan);
   }
 
-  /// What the table refuses stays refused. Upserts become changes, which can be read without knowing a key.
+  /// The preview rejects the same queries as the real table. Upserts become a retracting changelog, which can be read without knowing the
+  /// key.
   rows::WriteFacts writing(const rows::TableSpec& table) const override {
     rows::WriteFacts facts = real_->writing(table);
     if (facts.takes == rows::RowChanges::Appends) return facts;
@@ -159,7 +160,7 @@ void preview_views(JobGraph& graph, PreviewRows& shown) {
     const std::unique_ptr<Operator> made = node.make();
     auto* wrapper = dynamic_cast<OperatorWrapper*>(made.get());
     const auto* view = dynamic_cast<KeptView*>(wrapper != nullptr ? &wrapper->wrapped() : made.get());
-    if (view == nullptr) continue;  // a table that is called so
+    if (view == nullptr) continue;  // an ordinary table with such a name
     node.make = preview_node(node.name, {{.name = view->view_name()}, rows::unpacked_columns(view->view_columns()), {}, {}}, shown).make;
   }
 }

@@ -1,5 +1,5 @@
-// A preview must leave no trace outside its process. Its tables are the real ones behind a guard: no connector is ever asked for a sink,
-// Kafka commits no offsets, and a source whose reading consumes something is refused while the script is planned.
+// A preview must have no effects outside its process. It uses the real connectors through a wrapper that never creates a sink, keeps Kafka
+// from committing offsets, and rejects during planning any source whose reads consume data.
 #pragma once
 
 #include <weir/graph/job_graph.hpp>
@@ -8,10 +8,10 @@
 
 namespace weir::shell {
 
-/// Every sink's rows go to `shown`, which outlives the connectors and their jobs.
+/// Redirects the rows of every sink to `shown`, which must outlive the connectors and their jobs.
 rows::TableConnectors preview_connectors(const rows::TableConnectors& real, PreviewRows& shown);
 
-/// Materialized views have no connector. Their changes go to `shown` too, instead of into state.
+/// Materialized views have no connector, so this redirects their changes from state to `shown`.
 void preview_views(JobGraph& graph, PreviewRows& shown);
 
 }  // namespace weir::shell

@@ -21,8 +21,8 @@ namespace weir::shell {
 namespace {
 
 constexpr Duration kBetweenPreviewNews{100};
-constexpr int kPreviewNiceness = 5;           // jobs come first
-constexpr std::uint32_t kPreviewThreads = 2;  // a source that waits for its server leaves one for the rest
+constexpr int kPreviewNiceness = 5;           // real jobs take priority
+constexpr std::uint32_t kPreviewThreads = 2;  // a source that blocks on its server leaves one thread for the rest
 constexpr std::chrono::seconds kOrphanGrace{5};
 
 template <class Info>
@@ -31,7 +31,7 @@ void send_report(PostgresChannel& channel, const Info& info) {
   channel.flush();
 }
 
-/// What a client library prints may name a secret, and belongs in no node's log.
+/// The output of a client library may contain a secret, and must not reach the node's log.
 void silence_output() {
   const Descriptor nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
   ::dup2(nowhere.get(), STDOUT_FILENO);
@@ -62,7 +62,7 @@ class PreviewRun {
   }
 
  private:
-  /// Returns why it failed.
+  /// Returns the error message if the job fails.
   std::optional<std::string> run_job(JobGraph graph) {
     try {
       start(std::move(graph));
@@ -100,7 +100,7 @@ class PreviewRun {
   PreviewRun preview(request, channel);
   try {
     preview.run();
-  } catch (...) {  // the server is gone, or finds the socket closed
+  } catch (...) {  // the server is gone, or will see the socket close
     std::_Exit(kFailed);
   }
   std::_Exit(kDone);

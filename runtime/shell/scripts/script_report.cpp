@@ -47,7 +47,7 @@ class ScriptReporter {
   }
 
  private:
-  /// An end of 0 is nowhere.
+  /// `end` is 0 for a message without a location.
   api::ScriptMessage placed(std::string message, std::size_t begin, std::size_t end) const {
     const std::string_view all = text_.text();
     if (end == 0 || begin > all.size()) return {std::move(message)};
@@ -117,12 +117,12 @@ class ScriptReporter {
     }
   }
 
-  static constexpr std::size_t kMostMissing = 10;  // as many errors as the planner tells
+  static constexpr std::size_t kMostMissing = 10;  // as many errors as the planner reports
 
   const api::ScriptRequest& request_;
   ScriptUse use_;
   sql::Script script_;
-  sql::ScriptText text_;  // for its lines
+  sql::ScriptText text_;  // for line numbers
   ScriptReport report_;
 };
 

@@ -1,4 +1,5 @@
-// Plans the script of an HTTP request, and says what came of it as records: errors and notices with their places, and each job's plan.
+// Plans the script of an HTTP request, and reports the result as API records: errors and notices with their locations, and the plan of each
+// job.
 #pragma once
 
 #include <cstdint>
@@ -10,21 +11,21 @@
 
 namespace weir::shell {
 
-/// The values are the kinds of script_process.hpp's orders.
+/// The values are the message kinds of script_process.hpp.
 enum class ScriptUse : char { Check = 'C', Pack = 'B', Preview = 'P', Mask = 'M' };
 
-/// Planning takes time by the square of the parallelism, since every task is wired to every receiver.
+/// Planning time is quadratic in the parallelism, since every task is connected to every receiver.
 inline constexpr std::uint32_t kMostShownParallelism = 1024;
 
 struct ScriptReport {
-  api::ScriptInfo info;               // of Mask only `printed`: the script with stars for its passwords
+  api::ScriptInfo info;               // for Mask only `printed` is set: the script with its passwords masked
   std::vector<JobGraph> graphs = {};  // one for each of its jobs
 };
 
-/// The request has a name and a time zone. Whatever planning throws becomes one of the report's errors.
+/// The request must have a name and a time zone. Any exception during planning becomes an error in the report.
 ScriptReport report_script(const api::ScriptRequest& request, ScriptUse use, const rows::TableConnectors& connectors);
 
-/// What messages call the script.
+/// The script's name in messages.
 inline std::string script_file(const api::ScriptRequest& request) { return request.name.value() + ".sql"; }
 
 }  // namespace weir::shell

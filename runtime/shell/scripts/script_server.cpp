@@ -19,10 +19,10 @@ constexpr std::uint32_t kUsualPreviewRows = 1000;
 constexpr std::uint32_t kMostPreviewRows = 10'000;
 constexpr std::size_t kLongestScriptName = 200;  // bytes
 constexpr std::ptrdiff_t kPreviewsAtOnce = 4;
-constexpr std::size_t kMostKeptPreviews = 16;    // with those that have ended, whose rows may still be fetched
+constexpr std::size_t kMostKeptPreviews = 16;    // including finished ones, whose rows can still be fetched
 constexpr std::chrono::seconds kWaitsToPlan{2};  // most scripts take some milliseconds
 
-/// With all that script_process.hpp wants.
+/// Fills in the defaults that script_process.hpp requires, and validates the request.
 Result<api::ScriptRequest, QueryError> completed(api::ScriptRequest request) {
   if (request.name.value_or("").empty()) request.name = "script";
   if (!request.time_zone) request.time_zone = machine_time_zone();
@@ -36,7 +36,7 @@ Result<api::ScriptRequest, QueryError> completed(api::ScriptRequest request) {
   return request;
 }
 
-/// The one catch site of planning in the server.
+/// Plans in a child process. This is the server's only catch site for planning.
 api::ScriptInfo planned_in_process(const api::ScriptRequest& request, ScriptUse use) {
   const auto deadline = std::chrono::steady_clock::now() + kLongestPlanning;
   try {
@@ -55,7 +55,7 @@ api::ScriptInfo planned_in_process(const api::ScriptRequest& request, ScriptUse 
   }
 }
 
-/// Not to be guessed, and unlike any of an earlier start of the server.
+/// Ids are unguessable, and differ from those of an earlier run of the server.
 std::string new_preview_id() {
   std::random_device random;
   return hex_text(big_endian(steady_now().ms, 6) + big_endian(random(), 4) + big_endian(random(), 4));
@@ -136,7 +136,7 @@ std::optional<api::PreviewInfo> ScriptServer::read_preview(const std::string& id
 bool ScriptServer::end_preview(const std::string& id) {
   std::unique_lock lock(mutex_);
   const auto ended = previews_.extract(id);
-  lock.unlock();  // before the preview's thread is waited for
+  lock.unlock();  // before the preview's thread is joined
   return !ended.empty();
 }
 

@@ -1,4 +1,4 @@
-// Checks, packs and previews the scripts that come over HTTP, a few at a time and each in a process of its own. Any thread.
+// Checks, packs and previews the scripts that arrive over HTTP, a few at a time and each in its own process. Thread-safe.
 #pragma once
 
 #include <map>
@@ -26,12 +26,12 @@ class ScriptServer final : public ScriptService {
   static constexpr std::ptrdiff_t kPlannedAtOnce = 2;
 
   Result<api::ScriptInfo, QueryError> plan(const api::ScriptRequest& whole, ScriptUse use);
-  /// Needs the lock.
+  /// The caller must hold the lock.
   std::optional<QueryError> make_room();
 
   std::counting_semaphore<kPlannedAtOnce> places_{kPlannedAtOnce};
   std::mutex mutex_;
-  /// Also owned by the request that waits for a preview's plan. Ids ascend with time.
+  /// Shared with the request that waits for a preview's plan. Ids increase with time.
   std::map<std::string, std::shared_ptr<Preview>> previews_;
 };
 

@@ -18,13 +18,13 @@ struct AggregateName {
   std::string_view name;
   AggregateKind kind;
   std::size_t most_arguments = 1;
-  std::string_view takes = {};  // for the message about an argument's type
+  std::string_view takes = {};  // the expected argument type, for error messages
 };
 
 // A SUM whose result is a BIGINT for every type of integer. Its state is that of SUM, which has 64 bits anyway.
 constexpr std::string_view kWideSum = "$SUM64";
 
-// Plans call a kind by its first name.
+// Where a kind has several names, plans show the first one.
 constexpr std::array<AggregateName, 23> kAggregateNames = {{
     {"COUNT", AggregateKind::Count, 64},
     {"APPROX_COUNT_DISTINCT", AggregateKind::Count},  // counts exactly
@@ -68,7 +68,8 @@ std::string aggregate_text(const BoundAggregate& aggregate, const std::function<
          (arguments.empty() ? "*" : arguments) + ")" + (aggregate.filter ? " FILTER (WHERE " + text_of(*aggregate.filter) + ")" : "");
 }
 
-/// Binds one call.
+/// Binds one aggregate call: checks its arguments, derives its result type, and moves constant arguments (a separator, percentiles) into
+/// the AggregateCall.
 class AggregateBinder {
  public:
   AggregateBinder(const syntax::Expr& call, const ExpressionContext& context)
@@ -111,7 +112,7 @@ class AggregateBinder {
     throw SqlError(argument < written_.size() ? written_[argument].place : call_.place, call_.text + " " + message);
   }
 
-  /// In a query over views a sum of integers does not wrap, and their mean and variance have a fraction.
+  /// Widens an argument for a query over views, where a sum of integers must not wrap and their mean and variance have a fraction.
   Expression widened(const Expression& number) const {
     const rows::DataType& type = number.type();
     const auto as = [&](rows::TypeId id) { return rows::cast_to(number, rows::DataType::of(id), context_.session); };
@@ -153,14 +154,15 @@ class AggregateBinder {
     return bind_call(name, std::move(arguments), call_.place, context_);
   }
 
-  /// NULL where the value is to be absent.
+  /// Returns the value as JSON text. The result is SQL NULL where the value is to be left out (ABSENT ON NULL).
   Expression as_json(const Expression& value) const {
     const Expression json = rows::builds_json(value) ? value : called("JSON_STRING", {value});
     return call_.arguments.front().text == "NULL" ? called("COALESCE", {json, rows::text_of("null")}) : json;
   }
 
   void make_member(BoundAggregate& bound) const {
-    if (rows::builds_json(bound.arguments[0])) bound.arguments[0] = called("JSON_STRING", {bound.arguments[0]});  // a name is a plain text
+    // A key is always a plain string.
+    if (rows::builds_json(bound.arguments[0])) bound.arguments[0] = called("JSON_STRING", {bound.arguments[0]});
     bound.arguments[1] = called("CONCAT", {called("JSON_STRING", {bound.arguments[0]}), rows::text_of(":"), as_json(bound.arguments[1])});
   }
 

@@ -1,4 +1,5 @@
-// A call of an aggregate function whose arguments are expressions, as GROUP BY, OVER and MATCH_RECOGNIZE bind it. Values.
+// A call of an aggregate function whose arguments are bound expressions. GROUP BY, OVER and MATCH_RECOGNIZE all use it. The planner later
+// computes the arguments as columns, and turns the call into a rows::AggregateCall for the operator.
 #pragma once
 
 #include <functional>
@@ -13,34 +14,34 @@
 namespace weir::sql {
 
 struct BoundAggregate {
-  rows::AggregateCall call = {};  // without columns and identity
+  rows::AggregateCall call = {};  // its column indexes and identity are not set yet
   Expressions arguments = {};
   std::optional<Expression> filter = {};
 
-  /// The arguments, then the filter.
+  /// Returns the arguments, followed by the filter if there is one.
   Expressions inputs() const;
-  /// The same call of other inputs(), of the same types.
+  /// Returns the same call with its inputs() replaced by `values`, which must have the same types.
   BoundAggregate with_inputs(const Expressions& values) const;
-  /// For an operator that has inputs() in these columns. `over` is the relation whose columns the expressions name.
+  /// Returns the call for an operator that finds inputs() in `columns`. `over` is the relation whose columns the expressions refer to.
   rows::AggregateCall in_columns(const ColumnList& columns, const Relation& over) const;
-  /// Its value for no rows.
+  /// Returns the result of the aggregate for empty input.
   Expression of_no_rows() const;
 
   /// "COUNT(DISTINCT bid.bidder) FILTER (WHERE bid.price < 100)".
   std::string text(const Relation& over) const;
-  /// Equal only for calls that compute the same of the same columns.
+  /// Two calls have the same identity only if they compute the same function of the same columns.
   std::string identity() const;
 };
 
-/// By its name in capitals.
+/// `name` must be in upper case.
 bool is_aggregate_function(std::string_view name);
 
 using ArgumentBinder = std::function<Expression(const syntax::Expr&)>;
 
-/// A Call for which is_aggregate_function(), with its DISTINCT, FILTER and IGNORE NULLS; its OVER is not looked at. Throws SqlError.
+/// Binds a call for which is_aggregate_function() is true, with its DISTINCT, FILTER and IGNORE NULLS. Ignores its OVER. Throws SqlError.
 BoundAggregate bind_aggregate(const syntax::Expr& call, const ArgumentBinder& bind_argument, const ExpressionContext& context);
 
-/// For calls that the planner makes, such as COUNT(*) or SINGLE_VALUE(x). Arguments that do not fit are a Bug.
+/// Creates a call that the planner needs itself, such as COUNT(*) or SINGLE_VALUE(x). Arguments of the wrong type are a Bug.
 BoundAggregate aggregate_of(rows::AggregateKind kind, Expressions arguments, const Place& place);
 
 }  // namespace weir::sql

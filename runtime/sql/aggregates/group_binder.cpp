@@ -1,4 +1,4 @@
-// Binds GROUP BY and the calls that have a value for each group: see clauses.hpp.
+// Binds GROUP BY and the calls that have one value per group; see clauses.hpp.
 #include <algorithm>
 #include <map>
 #include <unordered_map>
@@ -13,7 +13,8 @@
 namespace weir::sql {
 namespace {
 
-/// Whether a column has lost its time attribute above a join. Which of its rows a window would drop depends on which side is read first.
+/// Returns true if a column has lost its time attribute above a join. Which of its rows a window drops as late then depends on which side
+/// of the join is read first.
 bool is_late_by_chance(const Expression& time, const RelationPtr& relation) {
   const auto is_join = [](const RelationPtr& below) { return dynamic_cast<const Join*>(below.get()) != nullptr; };
   return relation->columns()[time.index()].time == TimeKind::None && std::ranges::any_of(inputs_first({relation}), is_join);
@@ -23,7 +24,7 @@ constexpr std::size_t kMostGroupingArguments = 63;  // bits of a BIGINT
 
 bool is_group_window(std::string_view name) { return name == "TUMBLE" || name == "HOP" || name == "SESSION"; }
 
-/// Of TUMBLE_START, HOP_ROWTIME and their like: what follows the window's name. Empty for other functions.
+/// Returns the suffix of TUMBLE_START, HOP_ROWTIME and similar functions, such as "START". Empty for other functions.
 std::string_view window_property_of(std::string_view name) {
   const std::size_t cut = name.find('_');
   if (cut == std::string_view::npos || !is_group_window(name.substr(0, cut))) return {};
@@ -33,6 +34,8 @@ std::string_view window_property_of(std::string_view name) {
 
 bool asks_for_set(std::string_view name) { return name == "GROUPING" || name == "GROUPING_ID" || name == "GROUP_ID"; }
 
+/// Binds the keys, the grouping sets, a group window and the aggregate calls of one SELECT, and passes them to plan_groups(). In a
+/// correlated subquery the correlation columns are added to every grouping set.
 class GroupBinder {
  public:
   GroupBinder(QueryBinder& binder, const GroupClause& clause, Block rows) : binder_(binder), clause_(clause), rows_(std::move(rows)) {
@@ -42,7 +45,7 @@ class GroupBinder {
   Groups bind() {
     bind_keys();
     const std::size_t written_keys = request_.spec.keys.size();
-    ColumnList correlated;  // numbers of keys
+    ColumnList correlated;  // key indexes
     for (const std::uint32_t column : rows_.correlation) correlated.push_back(number_of(rows_.relation->column(column)));
     for (ColumnList& set : request_.sets) {
       set.insert(set.end(), correlated.begin(), correlated.end());
@@ -112,7 +115,7 @@ class GroupBinder {
             bind_window_shape(function, std::span(call.arguments).subspan(1), binder_)};
   }
 
-  /// Returns its number.
+  /// Returns the index of the call. Equal calls are computed once.
   std::size_t add_aggregate(const syntax::Expr& call) {
     const auto bind_argument = [&](const syntax::Expr& argument) { return binder_.bind(argument, rows_, call.text); };
     BoundAggregate bound = bind_aggregate(call, bind_argument, binder_.context());
@@ -140,7 +143,7 @@ class GroupBinder {
     return plan_.bounds[property == "START" ? 0 : property == "END" ? 1 : 2];
   }
 
-  /// For each set, how many equal ones are before it.
+  /// Returns GROUP_ID for each grouping set: the number of equal sets before it.
   std::vector<std::int64_t> ordinals_of_sets(const syntax::Expr& call) const {
     if (!call.arguments.empty()) throw SqlError(call.place, "GROUP_ID takes no arguments");
     std::map<ColumnList, std::int64_t> seen;
@@ -150,7 +153,7 @@ class GroupBinder {
     return ordinals;
   }
 
-  /// For each set, a bit for each argument that it lacks; the last argument has the lowest.
+  /// Returns GROUPING for each grouping set: one bit for each argument that the set lacks. The last argument has the lowest bit.
   std::vector<std::int64_t> missing_keys_of_sets(const syntax::Expr& call) {
     if (call.arguments.empty() || call.arguments.size() > kMostGroupingArguments) {
       throw SqlError(call.place, call.text + " takes 1 to " + std::to_string(kMostGroupingArguments) + " keys of GROUP BY");
@@ -166,7 +169,7 @@ class GroupBinder {
     return bits;
   }
 
-  /// The value of a row's set.
+  /// Returns an expression that selects from `values` by the row's grouping set.
   Expression by_set(const std::vector<std::int64_t>& values) const {
     Expressions constants;
     for (const std::int64_t value : values) constants.push_back(rows::integer_of(value, rows::TypeId::BigInt));

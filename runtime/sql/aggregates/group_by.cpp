@@ -16,7 +16,8 @@ ColumnList input_columns_of(const BoundAggregate& call) {
   return columns;
 }
 
-/// A window's end tells it from all others, and mostly its start and its time do.
+/// Adds the window columns and the unique keys that they form with the group key. The end always identifies a window. The start does so
+/// except for CUMULATE, and window_time does so in a time zone with a fixed offset.
 void add_window_facts(const Relation& input, const Windowing& windowing, const ColumnList& key, Facts& facts) {
   for (Attribute& bound : windowing.bounds(input, 0)) {
     const WindowBound::Which which = bound.window->which;
@@ -51,7 +52,7 @@ Facts group_facts(const Relation& input, const GroupBy::Spec& spec, const Place&
   }
   facts.unique_keys = {key};
   if (spec.calls.empty() && input.facts().appends() && !spec.upserts) {
-    if (spec.time_to_live) facts.unique_keys.clear();  // a key comes again when it was forgotten
+    if (spec.time_to_live) facts.unique_keys.clear();  // a key is emitted again after its state has expired
     return facts;
   }
   facts.changes = spec.upserts ? Changes::Upserts : Changes::Retracts;
@@ -60,7 +61,7 @@ Facts group_facts(const Relation& input, const GroupBy::Spec& spec, const Place&
   return facts;
 }
 
-/// Whether a call keeps values beside its result.
+/// Returns true if a call stores its input values, and not only a fixed-size accumulator.
 bool keeps_values(const rows::AggregateCall& call, const Facts& input) {
   return call.distinct || call.kind >= (input.appends() ? rows::AggregateKind::ListAgg : rows::AggregateKind::Min);
 }
@@ -165,7 +166,7 @@ RowStream GroupBy::build(GraphBuilder& builder) const {
   for (const BoundAggregate& call : spec_.calls) aggregate.calls.push_back(call.in_columns(input_columns_of(call), input()));
   merge_batches(builder, in, aggregate);
   aggregate.output = row_type();
-  // State is found only where it is dealt as before.
+  // State can be restored only under the same partitioning, so the partitioning is part of its name.
   const std::string dealt = in.dealt_by == spec_.keys ? "" : ", dealt by " + input().text_of(in.dealt_by);
   return builder.add({.name = builder.state_name("group" + grouping_text() + dealt),
                       .make = make_operator(aggregate),
@@ -174,7 +175,7 @@ RowStream GroupBy::build(GraphBuilder& builder) const {
                       .dealt_by = surviving_keys({in.dealt_by}, places_among(spec_.keys, input().width()))});
 }
 
-/// Puts a batch_merge() before the exchange, if there is one and that changes no row.
+/// Adds local pre-aggregation (batch_merge) before the shuffle, if there is a shuffle and pre-aggregation cannot change the result.
 void GroupBy::merge_batches(GraphBuilder& builder, RowInput& in, rows::AggregateSpec& aggregate) const {
   const bool stays = std::ranges::count(in.stream.dealt_by, in.dealt_by) > 0 || builder.node(in.stream).parallelism == 1;
   const bool has_sessions = spec_.windowing && spec_.windowing->windows().kind == rows::Windows::Kind::Session;

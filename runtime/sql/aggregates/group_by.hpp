@@ -1,5 +1,6 @@
-// The relation that aggregates. Its columns are the keys, one for each call, and with windows their three columns, of which given windows
-// lack the start. Without windows its rows change, unless there are no calls and the input only appends.
+// The relation that aggregates. Its columns are the keys, then one column per call, then window_start, window_end and window_time if it has
+// windows. If the input rows already carry their windows (Windowing::given), window_start is omitted. Without windows the result is
+// updating, except for a DISTINCT (no calls) of append-only input.
 #pragma once
 
 #include <optional>
@@ -17,10 +18,10 @@ class GroupBy final : public Relation {
  public:
   struct Spec {
     ColumnList keys = {};
-    std::vector<BoundAggregate> calls = {};  // of columns
+    std::vector<BoundAggregate> calls = {};  // their arguments are plain columns
     std::optional<Windowing> windowing = {};
     bool newest_slice_first = false;            // see WindowAggregateSpec
-    std::optional<Duration> time_to_live = {};  // this and the next three without windows: see GroupAggregateSpec
+    std::optional<Duration> time_to_live = {};  // this field and the next three apply only without windows; see GroupAggregateSpec
     bool has_row_for_no_rows = false;
     bool upserts = false;
     bool at_end = false;
@@ -39,7 +40,7 @@ class GroupBy final : public Relation {
   RowStream build(GraphBuilder& builder) const override;
 
  private:
-  /// The numbers of the calls among these columns.
+  /// Returns the indexes of the calls whose results are among these output columns.
   ColumnList calls_in(const ColumnList& columns) const;
   std::string grouping_text() const;
   void merge_batches(GraphBuilder& builder, RowInput& in, rows::AggregateSpec& aggregate) const;

@@ -11,6 +11,7 @@
 namespace weir::sql {
 namespace {
 
+/// Recognizes a window aggregate, computes the keys and the arguments as columns, expands grouping sets, and creates the GroupBy.
 class GroupPlanner {
  public:
   GroupPlanner(const QueryBinder& binder, RelationPtr input, GroupRequest request)
@@ -59,7 +60,7 @@ class GroupPlanner {
     return sets_.size() < 2 || std::ranges::all_of(sets_, [&](const ColumnList& set) { return std::ranges::binary_search(set, key); });
   }
 
-  /// What a key that all groups have is of a window.
+  /// Returns the window bound that a key is, if it is one and belongs to every grouping set.
   std::optional<WindowBound> bound_of(std::size_t key) const {
     return values_[key].is_column() && is_in_all_sets(key) ? input_->columns()[values_[key].index()].window : std::nullopt;
   }
@@ -86,9 +87,9 @@ class GroupPlanner {
     }
   }
 
-  /// False, with nothing changed, where the window table function must stay.
+  /// Merges the window table function below into this aggregate. Returns false, and changes nothing, if that is not possible.
   bool replace_window_table() {
-    Expressions values = values_;  // and behind them the conditions on the way down
+    Expressions values = values_;  // followed by the conditions of the Calcs in between
     const Relation* below = input_.get();
     for (const Calc* calc = nullptr; (calc = dynamic_cast<const Calc*>(below)) != nullptr; below = &calc->input()) {
       for (Expression& value : values) {
@@ -115,7 +116,7 @@ class GroupPlanner {
     RelationPtr rows = table->inputs().front();
     for (; values.size() > values_.size(); values.pop_back()) rows = filtered(rows, values.back(), place_);
     for (std::size_t key = 0; key < key_count(); ++key) {
-      if (bounds[key]) values[key] = Expression();  // is not computed
+      if (bounds[key]) values[key] = Expression();  // the aggregate produces this column itself
     }
     windowing_ = table->windowing();
     input_ = std::move(rows);
@@ -125,7 +126,7 @@ class GroupPlanner {
   }
 
   void copy_for_sets() {
-    ColumnList varying;  // numbers of keys
+    ColumnList varying;  // indexes of the keys that some grouping set lacks
     for (std::uint32_t key = 0; key < key_count(); ++key) {
       if (!is_in_all_sets(key)) varying.push_back(key);
     }
@@ -140,7 +141,7 @@ class GroupPlanner {
     set_column_ = next;
   }
 
-  /// Of grouping sets that are all empty: the groups, and a row for each set while there are no rows.
+  /// For grouping sets that are all empty, adds one result row per set for the case that the input is empty.
   RelationPtr with_rows_for_no_rows(const RelationPtr& groups, const RelationPtr& rows) const {
     const GroupBy::Spec count{.calls = {aggregate_of(rows::AggregateKind::Count, {}, place_)}, .has_row_for_no_rows = true, .at_end = true};
     const RelationPtr counted = std::make_shared<GroupBy>(rows, count, place_);
@@ -156,7 +157,7 @@ class GroupPlanner {
     return union_all(std::move(parts), place_);
   }
 
-  /// In the order of what they mean, so that the order in GROUP BY is no part of the state.
+  /// Returns the key columns sorted by origin, so that reordering GROUP BY does not invalidate the state.
   ColumnList key_columns() const {
     ColumnList keys;
     for (std::size_t key = 0; key < key_count(); ++key) {
@@ -201,8 +202,8 @@ class GroupPlanner {
   std::optional<Windowing> windowing_;
 
   Expressions values_;                                     // the keys, then the inputs of each call
-  std::vector<std::optional<WindowBound::Which>> bounds_;  // for each key: the column of the windows that stands for it
-  ColumnList columns_;                                     // of input_, for each of values_
+  std::vector<std::optional<WindowBound::Which>> bounds_;  // for each key, the window column that replaces it
+  ColumnList columns_;                                     // the column of input_ for each of values_
   std::uint32_t set_column_ = kNoColumn;
 };
 

@@ -1,10 +1,10 @@
-// Decides how rows are grouped. Keys that hold a window's start and end make a window aggregate:
+// Chooses the physical form of a GROUP BY. If the keys include a window's start and end, it becomes a window aggregate in one of two ways:
 //
-//   right above the window table function, with only filters and projections in between that ignore the window: it takes the function's
-//                                          place, so that a row is added once whatever the number of its windows
-//   above anything else that keeps the window's columns, by event time: each row is added to the window that it names
+//   - Directly above the window table function, with only filters and projections in between that do not read the window, it
+//     replaces that function. Each row is then aggregated once, however many windows contain it.
+//   - Above any other relation that preserves event-time window columns, each row is added to the window that it carries.
 //
-// Other keys make groups that change.
+// With any other keys it is a group aggregate, whose result is updating.
 #pragma once
 
 #include <optional>
@@ -18,17 +18,17 @@ namespace weir::sql {
 
 struct GroupRequest {
   GroupSpec spec;
-  GroupingSets sets = {};                   // of the keys; fewer than two: all keys
-  std::optional<Windowing> windowing = {};  // that GROUP BY names itself
+  GroupingSets sets = {};                   // lists of key indexes; with fewer than two sets, all keys are used
+  std::optional<Windowing> windowing = {};  // set for a group window, such as GROUP BY TUMBLE(...)
 };
 
-/// A relation, and values over it.
+/// The aggregating relation, and expressions over its columns for each requested key and call.
 struct GroupPlan {
   RelationPtr relation;
   Expressions keys = {};
   Expressions calls = {};
-  Expression set = {};      // with grouping sets: the number of the row's, from 1
-  Expressions bounds = {};  // with windows: the last of the relation's columns
+  Expression set = {};      // with grouping sets: the number of the row's set, from 1
+  Expressions bounds = {};  // with windows: the window columns, which are the relation's last
 };
 
 GroupPlan plan_groups(const QueryBinder& binder, RelationPtr input, GroupRequest request);

@@ -1,4 +1,4 @@
-// GROUP BY for the planner's own use: sets, subqueries, DISTINCT.
+// GROUP BY for the planner's own use in set operations, subqueries and DISTINCT.
 #pragma once
 
 #include <vector>
@@ -14,8 +14,9 @@ struct GroupSpec {
   Place place = {};
 };
 
-/// A row for each group: its keys, then a column for each call. Without keys there is no row for no rows, except in batch mode. Where the
-/// keys have a window's start and end, a group is sent once, when the watermark closes its window; otherwise the result changes.
+/// Returns one row per group: its keys, then a column for each call. Without keys, empty input gives no row except in batch mode. If the
+/// keys include a window's start and end, each group is emitted once, when the watermark closes its window; otherwise the result is
+/// updating.
 RelationPtr grouped(QueryBinder& binder, RelationPtr input, GroupSpec spec);
 
 }  // namespace weir::sql

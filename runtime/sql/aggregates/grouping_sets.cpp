@@ -8,7 +8,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kMostGroupingSets = 4096;  // a CUBE of 12 keys; each is a copy of every row
+constexpr std::size_t kMostGroupingSets = 4096;  // a CUBE of 12 keys; each set copies every row
 
 using KeyNumberer = std::function<std::uint32_t(const syntax::Expr&)>;
 

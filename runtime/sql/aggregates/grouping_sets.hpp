@@ -1,5 +1,5 @@
-// GROUPING SETS, ROLLUP and CUBE group the same rows in several ways. Each row is sent once for each set, with NULL for the keys that the
-// set lacks and with the set's number as a further key, and one GROUP BY does the rest.
+// GROUPING SETS, ROLLUP and CUBE group the same rows in several ways. Each row is copied once per set, with NULL for the keys that the set
+// lacks and with the set's number as an additional key. A single GROUP BY then aggregates the copies.
 #pragma once
 
 #include <functional>
@@ -10,15 +10,16 @@
 
 namespace weir::sql {
 
-/// For each set the numbers of its keys, ascending.
+/// For each set, the indexes of its keys in ascending order.
 using GroupingSets = std::vector<ColumnList>;
 
-/// The sets that the items of a GROUP BY stand for; there is one unless they have ROLLUP or the like. `number_of` is asked for each key.
-/// Throws SqlError if there are more than 4096.
+/// Expands the items of a GROUP BY into grouping sets. Without ROLLUP, CUBE or GROUPING SETS there is one set. `number_of` maps each key to
+/// its index. Throws SqlError if there are more than 4096 sets.
 GroupingSets grouping_sets_of(const std::vector<const syntax::Expr*>& items,
                               const std::function<std::uint32_t(const syntax::Expr&)>& number_of);
 
-/// The input's columns, then `keys` as each set has them, then the set's number from 1. Here sets name places in `keys`.
+/// Returns a copy of each row for each set: the input's columns, then `keys` (NULL where the set lacks one), then the set's number from 1.
+/// Here `sets` holds indexes into `keys`.
 RelationPtr copied_for_sets(const RelationPtr& input, ColumnList keys, GroupingSets sets, const Place& place);
 
 }  // namespace weir::sql

@@ -43,7 +43,7 @@ std::vector<ColumnList> WindowTable::needs(const ColumnList& wanted) const {
     if (column < input().width()) needed.push_back(column);
   }
   if (windowing_.time_column != kNoColumn) needed.push_back(windowing_.time_column);
-  if (needed.empty() && has_sessions()) needed.push_back(0);  // a ROW has a field
+  if (needed.empty() && has_sessions()) needed.push_back(0);  // a ROW needs at least one field
   return {needed};
 }
 
@@ -79,7 +79,7 @@ RowStream WindowTable::build(GraphBuilder& builder) const {
                       .dealt_by = stream.dealt_by});
 }
 
-/// A session collects its rows as an array.
+/// Builds SESSION as a session aggregate that collects the rows in an array, and emits them when the session closes.
 RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
   const RowStream stream = builder.stream_of(input());
   const Expression whole = rows::make_call("ROW", input().all_columns(), {});
@@ -101,7 +101,7 @@ RowStream WindowTable::build_sessions(GraphBuilder& builder) const {
                                       .key = {key, key},
                                       .calls = {rows_of_session.in_columns({static_cast<std::uint32_t>(values.size() - 1)}, input())},
                                       .output = type};
-  // Rows of other columns cannot be read, so they must be other state.
+  // Stored rows cannot be read with other columns, so the columns are part of the state's name.
   const std::string kept = input().text_of(first_columns(input().width())) + " as " + rows::packed_shape(whole.type());
   return builder.add({.name = builder.state_name(describe().text + (stream.type->has_signs() ? " of changing " : " of ") + kept),
                       .make = rows::session_aggregate({.aggregate = aggregate, .windows = windows, .spreads_rows = true}),

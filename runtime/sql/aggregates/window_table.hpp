@@ -1,5 +1,5 @@
-// A window table function by itself: the input's rows, each once for each of its windows, with the window's three columns behind their
-// own. A GROUP BY above it mostly takes its place (grouped.hpp).
+// A window table function (TUMBLE, HOP, CUMULATE, SESSION). It emits each input row once for each of its windows, followed by the three
+// window columns. A GROUP BY directly above it normally replaces it (group_planner.hpp).
 #pragma once
 
 #include <weir/sql/windowing.hpp>
@@ -8,7 +8,7 @@ namespace weir::sql {
 
 class WindowTable final : public Relation {
  public:
-  /// Only sessions have a partition.
+  /// `partition` is empty except for SESSION.
   WindowTable(const RelationPtr& input, Windowing windowing, ColumnList partition, const Place& place);
 
   const Windowing& windowing() const { return windowing_; }

@@ -1,4 +1,4 @@
-// How a relation cuts its input into windows, as a window table function or GROUP BY says it. A value.
+// How a relation assigns its input to windows, as given by a window table function or a group window in GROUP BY. A value type.
 #pragma once
 
 #include <span>
@@ -15,32 +15,32 @@ inline constexpr std::uint32_t kWindowColumns = 3;
 
 struct Windowing {
   WindowShape shape = {};
-  std::uint32_t time_column = kNoColumn;  // none by processing time
-  bool given = false;                     // the rows have their windows already, and the time column is their window_end
-  bool batch = false;                     // windows close at the end of the input, whatever the watermark says
+  std::uint32_t time_column = kNoColumn;  // kNoColumn for processing time
+  bool given = false;                     // the rows already carry their windows, and the time column is their window_end
+  bool batch = false;                     // windows close at the end of the input, regardless of the watermark
   rows::TimeZone zone = {};               // UTC unless the shape is local
 
-  /// For the operators.
+  /// Converts to the form that the operators take.
   rows::Windows windows() const;
   Windowing renumbered(const ColumnList& places) const;
 
-  /// The window's columns, where no row comes with a time at or before the watermark plus `after_watermark_ms`.
+  /// Returns the three window columns. `after_watermark_ms` is that of the time column; see Attribute.
   Attributes bounds(const Relation& input, std::optional<std::int64_t> after_watermark_ms) const;
 
-  /// "hop of 15 min every 5 min on sales.ts".
+  /// Returns a text such as "hop of 15 min every 5 min on sales.ts". It is part of state names, so its wording must not change.
   std::string text(const Relation& input) const;
   std::string identity() const;
   void describe_dependencies(const Relation& input, Description& description) const;
 };
 
-/// The intervals of TUMBLE, HOP, CUMULATE or SESSION, in the order in which they are written. Throws SqlError.
+/// Binds the interval arguments of TUMBLE, HOP, CUMULATE or SESSION, given in the order of the call. Throws SqlError.
 WindowShape bind_window_shape(std::string_view function, std::span<const syntax::Expr> intervals, const QueryBinder& binder);
 
-/// Windows of a shape by a time over `block.relation`, which gets a column for it if it needs one. Throws SqlError at `place` unless the
-/// shape has the kind of that time, or in batch mode it is any timestamp.
+/// Binds windows of `shape` over `time`, and adds a column to `block.relation` if the time is computed. Throws SqlError at `place` unless
+/// `shape.time` names a time attribute; in batch mode any timestamp is accepted.
 Windowing bind_windowing(WindowShape shape, const Expression& time, Block& block, const QueryBinder& binder, const Place& place);
 
-/// "90 s", "2 h".
+/// Formats a duration, such as "90 s" or "2 h".
 std::string duration_text(std::int64_t ms);
 
 }  // namespace weir::sql

@@ -76,7 +76,7 @@ class Apply final : public Relation {
                                   .kept = spec_.kept};
     const std::vector<ColumnList> dealt_by = function.by_key ? std::vector<ColumnList>{dealt.front().dealt_by} : stream.dealt_by;
     std::string verb = function.name;
-    std::ranges::replace(verb, '/', '_');  // only the name of state has one
+    std::ranges::replace(verb, '/', '_');  // a slash would mark the name as that of a state
     return builder.add({.name = function.state ? builder.state_name(meaning()) : verb,
                         .make = function.make(applying),
                         .inputs = std::move(dealt),
@@ -106,7 +106,7 @@ class Apply final : public Relation {
 
   std::string meaning() const { return spec_.function.name + (spec_.keys.empty() ? "" : " by " + input().text_of(spec_.keys)); }
 
-  /// The wanted columns, and those that the operator always makes.
+  /// Returns the wanted columns plus those that the operator always produces.
   ColumnList given(ColumnList wanted) const {
     const std::size_t first = spec_.function.gives == Gives::OfKeys ? 0 : spec_.kept.size();
     for (std::size_t column = first; column < width(); ++column) wanted.push_back(static_cast<std::uint32_t>(column));

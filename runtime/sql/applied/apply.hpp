@@ -1,4 +1,4 @@
-// The relation of a table function: some columns of its input's rows, and those that the function adds.
+// The relation for a table function: some columns of its input, followed by the columns that the function adds.
 #pragma once
 
 #include <functional>
@@ -10,35 +10,35 @@
 
 namespace weir::sql {
 
-/// A function with its arguments bound. A value.
+/// A table function with its arguments bound. A value type.
 struct TableFunction {
   enum class Gives : std::uint8_t {
-    OneForEach,  // a row for each row, with all its columns
-    AnyForEach,  // any number of rows for each row, with all its columns
-    OfKeys,      // rows at any time, with the columns of PARTITION BY and then the event time, if the input has one
-    OwnRows,     // rows with no column of the input
+    OneForEach,  // one row per input row, with all input columns
+    AnyForEach,  // any number of rows per input row, with all input columns
+    OfKeys,      // rows at any time, with the PARTITION BY columns and then the input's event time, if any
+    OwnRows,     // rows without any input column
   };
 
-  std::string name;      // in EXPLAIN and in the name of its state: "logistic regression"
-  std::string identity;  // all else that decides what it does, but for the numbers of columns
+  std::string name;      // shown in EXPLAIN and part of the state name: "logistic regression"
+  std::string identity;  // everything else that determines its results, except column indexes
   ColumnList arguments;  // the input's columns that it reads
   rows::Fields adds;
   Gives gives = Gives::OneForEach;
-  /// What it keeps. With `by_key`, rows are dealt by PARTITION BY, and without that go to one task.
+  /// Describes its state, if any. With `by_key`, rows are hash-partitioned by PARTITION BY, or sent to one task if there is none.
   std::optional<StateNote> state = {};
   bool by_key = false;
-  bool deterministic = false;  // equal rows give equal results at any time, so it may get rows that change
+  bool deterministic = false;  // equal rows always give equal results, so the input may be updating
   bool starts_task = false;    // see GraphNode
-  /// Broadcast to its tasks with all their columns, as the operator's inputs from 1 on.
+  /// Further tables, which are broadcast with all their columns as the operator's inputs 1, 2 and so on.
   Relations tables = {};
-  bool tables_are_versions = false;  // they need not end, and all tasks get their rows in one order
+  bool tables_are_versions = false;  // the tables may be unbounded, and all tasks receive their rows in the same order
   std::function<OperatorFactory(const rows::Applying&)> make = {};
 };
 
-/// The function's result: what `gives` keeps of the input, in the input's order except for OfKeys, and then `adds`.
+/// Returns the function's result: the input columns that `gives` keeps (in input order, except for OfKeys), then `adds`.
 RelationPtr applied(const RelationPtr& input, ColumnList keys, TableFunction function, const Place& place);
 
-/// The column that the watermark is about.
+/// Returns the relation's event-time attribute, if it has one.
 std::optional<std::uint32_t> event_time_column(const Relation& relation);
 
 }  // namespace weir::sql

@@ -17,7 +17,7 @@ using rows::TypeId;
 
 constexpr std::uint32_t kNegativesOfClicks = 3;
 
-/// What a learner takes a column as.
+/// The kinds of column that a parameter of a learner accepts.
 enum class Reads : std::uint8_t { Number, NumberOrText, Id };
 
 ColumnList columns_read_as(FunctionCall& call, const std::string& parameter, Reads reads) {
@@ -52,7 +52,7 @@ ColumnList features_for(FunctionCall& call) {
   }
 }
 
-// These leave an option alone that was not given, and return its value as a text.
+// These overloads read an option if it was given, and return its resulting value as text.
 
 std::string read_option(FunctionCall& call, const std::string& name, double& option) {
   option = call.number(name).value_or(option);
@@ -103,10 +103,10 @@ std::vector<std::string> parameters_of() {
   return names;
 }
 
-/// A learner, and what it reads.
+/// A learner and its input columns.
 struct BoundLearner {
   rows::AnyLearner learner;
-  std::string options = {};  // their values
+  std::string options = {};  // the values of its options, as text
   ColumnList features = {};
   ColumnList label = {};
 };
@@ -129,7 +129,7 @@ BoundLearner bind_arguments(FunctionCall& call) {
   return bound;
 }
 
-/// Where columns come from, and the kinds of those that are no numbers.
+/// Describes columns by their origins, and marks those that are not numbers. The text is stored with the learner's state.
 std::string meaning_of_columns(const Relation& input, const ColumnList& columns) {
   std::vector<std::string> each;
   for (const std::uint32_t index : columns) {
@@ -150,7 +150,7 @@ RelationPtr apply_learner(FunctionCall& call, const BoundLearner& bound) {
                          .time_to_live = call.binder().settings().state_ttl};
   if (!bound.label.empty()) spec.description += " and the label " + meaning_of_columns(call.input(), bound.label);
   const bool is_shared = call.keys().empty();
-  if (is_shared) spec.time_to_live.reset();  // the time to live is there to bound the number of keys
+  if (is_shared) spec.time_to_live.reset();  // the TTL exists only to bound the number of keys
   return call.apply({
       .name = std::visit([]<class L>(const L&) { return std::string(L::kName); }, bound.learner),
       .identity = bound.options + (spec.time_to_live ? to_text(*spec.time_to_live) : ""),

@@ -1,4 +1,4 @@
-// What CREATE MODEL says, checked and in the operator's terms. No file is read: the job does that when it starts.
+// Validates CREATE MODEL and converts it to the operator's specification. No file is read until the job starts.
 #pragma once
 
 #include <weir/rows/predict_rows.hpp>
@@ -6,10 +6,10 @@
 
 namespace weir::sql {
 
-/// Its `inputs` are as INPUT has them, or empty. Throws SqlError for a bad column or option.
+/// The result's `inputs` are those of the INPUT clause, or empty. Throws SqlError for an invalid column or option.
 rows::PredictSpec spec_of_model(const CatalogEntry& model);
 
-/// The type in which a model gets values of this one: decimals become DOUBLE. Throws SqlError if no model takes them.
+/// Returns the type in which a model receives values of `type`: decimals become DOUBLE. Throws SqlError if no model accepts the type.
 rows::DataType model_input_type(const rows::DataType& type, const Place& place);
 
 }  // namespace weir::sql

@@ -19,7 +19,7 @@ CatalogEntryPtr model_of_call(FunctionCall& call) {
   return context.catalog->model(given.path, context.database);
 }
 
-/// Integers may become reals, and nothing else changes its kind.
+/// An integer may be passed for a floating-point input; all other kinds of type must match.
 void require_model_input(const rows::Field& input, const rows::DataType& given, const Place& place) {
   if (given.id == rows::TypeId::Null) return;
   const auto wanted = rows::model_column_of(input);
@@ -30,7 +30,8 @@ void require_model_input(const rows::Field& input, const rows::DataType& given, 
   throw SqlError(place, "the model's input '" + input.name + "' is " + to_text(input.type) + ", and this is " + to_text(given.or_null()));
 }
 
-/// A value keeps its own type, since a cast to a narrower one would wrap. Without INPUT, the model's inputs have the columns' names.
+/// An argument keeps its own type, since a cast to a narrower one could wrap. Without INPUT, the model's inputs are named after the
+/// columns.
 ColumnList bind_model_inputs(FunctionCall& call, rows::Fields& inputs) {
   const syntax::Expr& descriptor = call.required("args");
   const std::size_t count = descriptor.arguments.size();
@@ -55,7 +56,7 @@ ColumnList bind_model_inputs(FunctionCall& call, rows::Fields& inputs) {
   });
 }
 
-/// With the columns of ModelVersion, in its order.
+/// Projects the table to the columns of ModelVersion, in that order.
 RelationPtr bind_model_versions(FunctionCall& call, const RelationPtr& table) {
   const Place& place = call.required("versions").place;
   if (!table->facts().appends())
@@ -80,7 +81,7 @@ RelationPtr bind_model_versions(FunctionCall& call, const RelationPtr& table) {
   return projected(table, std::move(values), names, place);
 }
 
-/// As in Flink, an output that has the name of a column gets a number behind it.
+/// As in Flink, an output whose name collides with an input column gets a numeric suffix.
 rows::Fields columns_added_by(const CatalogEntry& model, const Relation& input) {
   rows::Fields added;
   for (const syntax::Column& column : model.table.columns) {

@@ -1,11 +1,11 @@
-// The functions that take a table. Each is defined in a file of its own, and throws SqlError.
+// The binders of the built-in table functions. They throw SqlError.
 #pragma once
 
 #include <weir/sql/function_call.hpp>
 
 namespace weir::sql {
 
-// learner_binder.cpp
+// The learners are in learner_binder.cpp.
 RelationPtr bind_standard_scaler(FunctionCall& call);
 RelationPtr bind_linear_regression(FunctionCall& call);
 RelationPtr bind_logistic_regression(FunctionCall& call);

@@ -11,7 +11,7 @@ bool is_call_of_group(const syntax::Expr& expression) {
   return expression.kind == syntax::Expr::Kind::Call && expression.over == nullptr && is_group_call(expression);
 }
 
-/// As Scope::find(), but in `a.b` a table of an enclosing query comes before a column of this one.
+/// Like Scope::find(), but in `a.b` a table of an enclosing query takes precedence over a column of this one.
 std::optional<Scope::Found> find_in_block(const Block& block, const syntax::Path& path) {
   const std::optional<Scope::Found> found = block.scope.find(path);
   if (!found || found->names > 1 || path.size() == 1) return found;
@@ -73,7 +73,7 @@ const syntax::Item* item_called(const syntax::Expr& name, const std::vector<synt
 }
 
 ExpressionScope::Resolved BlockScope::resolve(const syntax::Path& path) {
-  // `t.x` is not looked for further out once t is a table here.
+  // If t is a table of this block, `t.x` is not searched for in enclosing blocks.
   const bool own_table = path.size() > 1 && !block_.scope.star({path.front()}).empty();
   if (const std::optional<Scope::Found> found = find_in_block(block_, path)) {
     if (found->by_inner_table) {
@@ -154,7 +154,8 @@ std::optional<Expression> BlockScope::bind_of_groups(const syntax::Expr& express
   BlockScope rows(binder_, block_, rules_);
   rows.of_rows_ = true;
   const Expression value = bind_expression(expression, rows, binder_.context());
-  // Of a call that is no key itself, the arguments are asked about next: binding may reshape a key within it, as in `(a AND b) AND c`.
+  // If a call is not computable from the keys as a whole, its arguments are tried next, since binding may restructure a key inside it, as
+  // in `(a AND b) AND c`.
   if (!expression.arguments.empty() && !block_.grouping->covers(value)) return std::nullopt;
   return block_.grouping->of_groups(value, expression.place);
 }

@@ -1,4 +1,5 @@
-// What the names, aggregates, windows and subqueries of an expression mean within a SELECT. Lives while one expression is bound.
+// Resolves the names, aggregates, window functions and subqueries of an expression within a SELECT. A BlockScope lives while one expression
+// is bound.
 #pragma once
 
 #include <functional>
@@ -10,46 +11,46 @@
 
 namespace weir::sql {
 
-/// The values of calls that were bound beforehand, by their place in the tree.
+/// The values of calls that were bound in advance, by their node in the syntax tree.
 using BoundCalls = std::map<const syntax::Expr*, Expression>;
 
-/// What is left of the rows behind GROUP BY.
+/// The values that remain available after GROUP BY.
 struct Grouping {
-  std::unordered_map<Expression, Expression, Expression::Hash> keys;  // over the rows, and over the groups
+  std::unordered_map<Expression, Expression, Expression::Hash> keys;  // maps a key over the input rows to the same key over the groups
   BoundCalls calls;
 
-  /// Whether a value of the rows is made of keys alone.
+  /// Returns true if an expression over the input rows can be computed from the keys alone.
   bool covers(const Expression& value) const;
-  /// A value of the rows as one of their groups. Throws SqlError for a column that is no key.
+  /// Rewrites an expression over the input rows into one over the groups. Throws SqlError for a column that is not a key.
   Expression of_groups(const Expression& value, const Place& place) const;
 };
 
-/// A clause names columns of the enclosing query where they cannot wait for the join. The SELECT is then bound again with these columns
-/// imported; where that does not help, this is its error.
+/// Thrown when a clause uses correlated columns in a position from which they cannot be deferred to the join with the enclosing query. The
+/// SELECT is then bound again with these columns joined in. If that does not help, this is the error that the user sees.
 class OuterColumnsWanted final : public SqlError {
  public:
   OuterColumnsWanted(const Place& place, std::string_view clause, const Block* block, ColumnList wanted)
       : SqlError(place, "Weir does not support a correlated column in " + std::string(clause)), outer(block), columns(std::move(wanted)) {}
 
   const Block* outer;
-  ColumnList columns;  // of its relation, ascending
+  ColumnList columns;  // columns of the outer block's relation, ascending
 };
 
 bool is_subquery(const syntax::Expr& expression);
-/// Whether an expression or a part of it matches. It looks into FILTER and OVER, but not into subqueries.
+/// Returns true if the expression or any part of it matches. It searches FILTER and OVER, but not subqueries.
 bool any_part(const syntax::Expr& expression, const std::function<bool(const syntax::Expr&)>& matches);
 
-/// What a clause allows beside the columns of its block.
+/// What a clause may refer to besides the columns of its block.
 struct ClauseRules {
   std::string_view clause;                             // for messages
-  bool takes_outer = false;                            // the columns of the enclosing query
+  bool takes_outer = false;                            // columns of the enclosing query
   const BoundCalls* windows = nullptr;                 // calls with OVER
-  const std::vector<syntax::Item>* aliases = nullptr;  // the items of the list, where no column has their name
-  bool aliases_first = false;                          // also where one has
-  const BoundCalls* subqueries = nullptr;              // those that were bound beforehand
+  const std::vector<syntax::Item>* aliases = nullptr;  // aliases of the select list, unless a column has the same name
+  bool aliases_first = false;                          // aliases take precedence over columns
+  const BoundCalls* subqueries = nullptr;              // subqueries that were bound in advance
 };
 
-/// The item that has this expression for its alias, if it is a single name; else null.
+/// If `name` is a single identifier, returns the item with that alias; otherwise null.
 const syntax::Item* item_called(const syntax::Expr& name, const std::vector<syntax::Item>& items);
 
 class BlockScope final : public ExpressionScope {
@@ -61,16 +62,16 @@ class BlockScope final : public ExpressionScope {
 
  private:
   const syntax::Item* aliased_item(const syntax::Expr& expression) const;
-  /// Over the relation of an enclosing block, which may in turn have it from further out.
+  /// Resolves a name in an enclosing block, which may in turn import it from a block further out.
   std::optional<Resolved> resolve_in(const Block* block, const syntax::Path& path) const;
-  /// A value over the enclosing block as one over this block's rows.
+  /// Rewrites an expression over the enclosing block into one over this block's rows.
   Expression imported_into(const Block& block, const Expression& value, const Place& place) const;
   std::optional<Expression> bind_of_groups(const syntax::Expr& expression);
 
   QueryBinder& binder_;
   Block& block_;
   ClauseRules rules_;
-  bool of_rows_ = false;  // in a grouped block: a part without aggregates is being bound over the rows
+  bool of_rows_ = false;  // in a grouped block: a part without aggregates is being bound over the input rows
 };
 
 }  // namespace weir::sql

@@ -33,7 +33,7 @@ void Correlation::settle(const Place& place) {
     }
   }
   if (!unequal.empty()) {
-    // The equalities give that join its keys.
+    // The equalities become the keys of that join.
     for (std::size_t i = inner_values.size(); i-- > 0; ties_.pop_back()) {
       unequal.push_back(rows::equals(inner_values[i], ties_.back().outer_value, binder_.session()));
     }

@@ -1,6 +1,7 @@
-// The conjuncts of a subquery that name columns of the enclosing query are not applied: they wait, and become the condition of a join. A
-// clause that looks at several rows cannot wait for that. It works for each inner value of a conjunct `inner = outer` by itself; for
-// any other conjunct the enclosing rows' values are joined in, and it works for each of those.
+// Decorrelates a subquery. Conjuncts that refer to the enclosing query are not applied at once: they are deferred, and become the condition
+// of the join with that query. A clause that combines rows (GROUP BY, DISTINCT, OVER, LIMIT) cannot be evaluated before them, so they are
+// resolved first. For a conjunct `inner = outer`, the clause is evaluated separately for each inner value. For any other conjunct, the
+// distinct values of the enclosing rows are joined in, and the clause is evaluated separately for each of those.
 #pragma once
 
 #include <vector>
@@ -11,35 +12,36 @@ namespace weir::sql {
 
 class Correlation {
  public:
-  /// Borrows both. `block` is that of the SELECT, and is changed.
+  /// Both arguments must outlive this object. `block` belongs to the SELECT, and is modified.
   Correlation(QueryBinder& binder, Block& block) : binder_(binder), block_(block) {}
 
-  /// The conjuncts that wait, over the block's relation.
+  /// The deferred conjuncts, over the block's relation.
   Expressions& waiting() { return waiting_; }
-  /// Turns the waiting conjuncts into the block's correlation.
+  /// Turns the deferred conjuncts into the block's correlation columns.
   void settle(const Place& place);
   /// Joins in columns of the enclosing block: see OuterColumnsWanted.
   void import_columns(const ColumnList& columns, const Place& place);
   /// Whether settle() or import_columns() has found anything.
   bool has_settled() const { return !ties_.empty() || !outer_filters_.empty(); }
-  /// All conjuncts of the join with the enclosing block.
+  /// Returns all conjuncts of the join with the enclosing block.
   Expressions condition() const;
 
  private:
-  /// What a column of the correlation must equal.
+  /// The outer value that a correlation column must equal.
   struct Tie {
     Expression outer_value;
     bool null_matches = false;
   };
 
-  /// Joins the rows with all values that the enclosing rows have in some columns, by a condition that names no other columns of those.
+  /// Joins the rows with the distinct values that the enclosing rows have in the `named` columns. `condition` may use no other outer
+  /// columns.
   void join_outer_values(const ColumnList& named, const Expression& condition, const Place& place);
 
   QueryBinder& binder_;
   Block& block_;
   Expressions waiting_;
-  std::vector<Tie> ties_;      // for each column of the block's correlation
-  Expressions outer_filters_;  // conjuncts about the enclosing row alone
+  std::vector<Tie> ties_;      // one for each correlation column of the block
+  Expressions outer_filters_;  // conjuncts that refer only to the enclosing row
 };
 
 }  // namespace weir::sql

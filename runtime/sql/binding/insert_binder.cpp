@@ -11,7 +11,7 @@ namespace {
 
 using rows::TypeId;
 
-/// Fills in what the connector takes.
+/// Asks the connector which changes the table accepts.
 std::shared_ptr<WrittenTable> written_table(OpenTable table, const ScriptSettings& settings, const Place& place) {
   auto written = std::make_shared<WrittenTable>(WrittenTable{std::move(table), {}});
   try {
@@ -36,6 +36,7 @@ std::shared_ptr<WrittenTable> written_table(OpenTable table, const ScriptSetting
   return written;
 }
 
+/// Computes a value for each column that the table stores: from the PARTITION clause, from the query (cast to the column's type), or NULL.
 class InsertBinder {
  public:
   InsertBinder(const syntax::Statement& insert, QueryBinder& binder, const WrittenTable& table)
@@ -45,7 +46,7 @@ class InsertBinder {
     }
   }
 
-  /// The query's rows with the table's columns.
+  /// Returns the query's rows, converted to the table's columns.
   RelationPtr bind() {
     bind_partition();
     const ColumnList targets = target_columns();
@@ -134,7 +135,7 @@ class InsertBinder {
   Expression converted(const Expression& value, const rows::DataType& type, const Place& place) const {
     const bool has_length = (type.is_text() || type.id == TypeId::Bytes) && type.precision != rows::kAnyLength;
     if (has_length && binder_.settings().trim_and_pad && rows::keeps_entries(value.type(), type)) {
-      // A source may give a longer value than its type says.
+      // A source may produce a value that is longer than its type allows.
       const Expression any = value.with_type(rows::DataType::of(type.is_text() ? TypeId::VarChar : TypeId::Bytes));
       return bind_cast(any, type, place, binder_.context());
     }
@@ -146,7 +147,7 @@ class InsertBinder {
   const WrittenTable& table_;
   std::string name_;
   rows::Fields declared_;                          // the columns that are written
-  std::vector<std::optional<Expression>> values_;  // for each of those
+  std::vector<std::optional<Expression>> values_;  // the value of each of declared_
 };
 
 }  // namespace
@@ -172,7 +173,7 @@ std::shared_ptr<const Sink> bind_kept(const CatalogEntryPtr& view, QueryBinder& 
     }
     spec.columns.push_back({column.name, column.type});
   }
-  spec.options.set("connector", "print");  // which takes the same rows: any changes, without a key
+  spec.options.set("connector", "print");  // that connector accepts the same input: any changelog, without a key
   const auto table = written_table({view, {}, rows::ConnectedTable(std::move(spec), rows::builtin_connectors())}, {}, view->name.place);
   table->is_view = true;
   return std::make_shared<Sink>(rows, table, view->name.place);

@@ -1,4 +1,4 @@
-// Makes the sink of a statement. INSERT goes by position, whatever the query calls its columns.
+// Creates the sink of a statement. INSERT matches columns by position, regardless of their names in the query.
 #pragma once
 
 #include <weir/sql/named_relations.hpp>
@@ -7,13 +7,13 @@
 
 namespace weir::sql {
 
-/// A statement of the kind Insert. Throws SqlError.
+/// Binds a statement of the kind Insert. Throws SqlError.
 std::shared_ptr<const Sink> bind_insert(const syntax::Statement& insert, QueryBinder& binder, const NamedRelations& named);
 
-/// Keeps the rows of a materialized view.
+/// Creates the sink that stores the rows of a materialized view.
 std::shared_ptr<const Sink> bind_kept(const CatalogEntryPtr& view, QueryBinder& binder);
 
-/// A bare SELECT, whose rows go to the connector 'print'.
+/// Creates the sink of a bare SELECT, whose rows go to the connector 'print'.
 std::shared_ptr<const Sink> bind_printed(const syntax::Query& query, QueryBinder& binder, const rows::TableConnectors& connectors);
 
 }  // namespace weir::sql

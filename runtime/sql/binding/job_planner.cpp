@@ -39,7 +39,7 @@ bool has_several_watermarks(const RelationPtr& sink) {
   return std::ranges::count_if(inputs_first({sink}), has_watermark) > 1;
 }
 
-/// The builder has built the sinks.
+/// `builder` must have built the sinks.
 std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& builder) {
   constexpr std::size_t kLongestText = 400;  // bytes, as in EXPLAIN
   std::vector<PlannedState> states;
@@ -55,7 +55,8 @@ std::vector<PlannedState> planned_states(const Relations& sinks, GraphBuilder& b
   return states;
 }
 
-/// Planning makes calls that no script wrote, and so has no place for one that is too large.
+/// Locates a CallError at `place`. Planning creates calls that the script does not contain, so one that grows too large has no location of
+/// its own.
 template <class Work>
 auto at_place(const Place& place, const Work& work) {
   try {
@@ -73,7 +74,7 @@ struct JobPlanner::Parts {
   std::vector<Notice> notices = {};
   std::set<std::string> told = {};
   StateNames state_names = {};
-  bool sets_parallelism = false;  // without that, Flink runs one task
+  bool sets_parallelism = false;  // otherwise Flink would run a single task
 
   void add(const std::shared_ptr<const Sink>& sink, const ScriptSettings& settings) {
     for (const auto& [key, value] : settings.given) {

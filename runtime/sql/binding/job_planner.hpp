@@ -1,5 +1,6 @@
-// Plans the statements of one job. It binds each statement at once, by the catalog and the settings of that moment, and optimises them
-// together, so that they share what they read. All functions throw SqlError. One thread; the script's text must outlive it.
+// Plans the statements of one job. Each statement is bound when it is added, with the catalog and the settings of that moment. All are
+// optimised together, so that they share their sources. All functions throw SqlError. Not thread-safe; the script's text must outlive the
+// planner.
 #pragma once
 
 #include <memory>
@@ -22,22 +23,22 @@ struct DescribedColumn {
   bool processing_time = false;
 };
 
-/// One of EXPLAIN's notes on state.
+/// One of the states that EXPLAIN lists.
 struct PlannedState {
   std::string step;
   std::string grows_by;
-  std::string until;  // empty: for ever
+  std::string until;  // empty if it never expires
   Place place;
-  std::optional<NodeId> node = {};  // that keeps it, or the last of several
+  std::optional<NodeId> node = {};  // the operator that holds it, or the last of several
 };
 
 struct PlannedJob {
   JobGraph graph;    // without a name
   std::string text;  // what EXPLAIN shows; the same on every machine
-  /// One line that names the states which grow for ever on unbounded input; empty if there are none.
+  /// One line that names the states which grow without bound on unbounded input; empty if there are none.
   std::string endless_state = {};
   std::vector<PlannedState> states = {};
-  /// The tables that publish files only at checkpoints and at the job's end, if the job has no end.
+  /// If the job is unbounded, the tables that publish their files only at checkpoints and at the end of the job.
   std::vector<std::string> needs_checkpoints = {};
 };
 
@@ -48,23 +49,23 @@ class JobPlanner {
   JobPlanner& operator=(const JobPlanner&) = delete;
   ~JobPlanner();
 
-  /// Of a table or a view. Checks a table's computed columns and its watermark, but not its options.
+  /// Returns the columns of a table or a view. Checks a table's computed columns and its watermark, but not its options.
   std::vector<DescribedColumn> columns_of(const CatalogEntryPtr& entry, const Catalog& catalog, const ScriptSettings& settings);
   std::vector<DescribedColumn> columns_of(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings);
 
-  /// A statement of the kind Insert.
+  /// Adds a statement of the kind Insert.
   void add_insert(const syntax::Statement& insert, const Catalog& catalog, const ScriptSettings& settings);
-  /// Its rows are printed.
+  /// Adds a query whose rows are printed.
   void add_select(const syntax::Query& query, const Catalog& catalog, const ScriptSettings& settings);
-  /// A materialized view, whose rows the job keeps.
+  /// Adds a materialized view, whose rows the job stores.
   void add_view(const CatalogEntryPtr& view, const Catalog& catalog, const ScriptSettings& settings);
   bool empty() const;
-  /// Whether all that they read has an end.
+  /// Returns true if all sources of the added statements are bounded.
   bool bounded() const;
 
-  /// Of all statements that were added. `stored_states` is as in Script.
+  /// Plans all added statements. `stored_states` is as in Script.
   PlannedJob plan(std::set<std::string> stored_states = {});
-  /// Those since the last call, each once.
+  /// Returns the notices since the last call, without duplicates.
   std::vector<Notice> take_notices();
 
  private:

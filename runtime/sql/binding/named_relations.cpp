@@ -44,7 +44,7 @@ ColumnList stored_numbers(const rows::TableSpec& spec, const std::vector<syntax:
   return numbers;
 }
 
-/// Adds the fields of ROWs behind the columns, level by level.
+/// Appends the nested fields of ROW columns, breadth first.
 void add_nested_fields(ScannedTable& table) {
   for (std::size_t number = 0; number < table.fields.size(); ++number) {
     if (table.fields[number].type.id != rows::TypeId::Row) continue;
@@ -58,7 +58,7 @@ void add_nested_fields(ScannedTable& table) {
   }
 }
 
-/// Whether a value is always one of the fields that the connector says ascend.
+/// Returns true if the value is always one of the fields that the connector declares to be ascending.
 bool ascends(const Expression& time, const ScannedTable& table) {
   if (time.is_null()) return true;
   if (time.is_column()) return std::ranges::count(table.reading.ascending, table.paths[time.index()]) > 0;
@@ -71,7 +71,7 @@ bool ascends(const Expression& time, const ScannedTable& table) {
   return true;
 }
 
-/// Of times that ascend, equal ones are late unless the watermark stays behind.
+/// Returns true if the watermark lags strictly behind the event time. Otherwise rows with equal times can be late even if times ascend.
 bool stays_behind(const ScannedTable::Watermark& watermark) {
   if (!watermark.value.is_call("-") || watermark.value.argument(0) != watermark.time) return false;
   const Expression& distance = watermark.value.argument(1);
@@ -88,7 +88,7 @@ void set_watermark(ScannedTable& table, const ScannedTable::Watermark& declared,
     });
   };
   table.watermark = {declared.name, of_paths(declared.time), of_paths(declared.value), declared.step};
-  if (settings.batch) table.watermark->value = rows::null_of(declared.value.type());  // time moves when the input ends
+  if (settings.batch) table.watermark->value = rows::null_of(declared.value.type());  // event time advances only at the end of the input
   table.punctual = settings.batch || settings.no_late_rows || (ascends(table.watermark->time, table) && stays_behind(*table.watermark));
 }
 
@@ -113,7 +113,7 @@ std::string scanned_identity(const ScannedTable& table) {
   return text + (table.punctual ? " punctual" : "");
 }
 
-/// Fills in the paths and fields, and returns each stored column as it was declared.
+/// Fills in the table's paths and fields, and returns each stored column with its declared type.
 Expressions add_stored_columns(ScannedTable& table, const Place& place, const ExpressionContext& context) {
   Expressions stored;
   for (const rows::TableColumn& column : table.table.connected.spec().columns) {
@@ -209,7 +209,7 @@ RelationPtr NamedRelations::table(const Use& use, const ScriptSettings& settings
   if (table->reading.changes == rows::RowChanges::Changes && changes_may_repeat(settings)) {
     if (table->table.connected.spec().primary_key.empty())
       throw SqlError(use.place, use.table->short_name() + " needs a PRIMARY KEY, since '" + kRepeatedChanges + "' is set");
-    table->reading.changes = rows::RowChanges::Upserts;  // applying an upsert twice does no harm
+    table->reading.changes = rows::RowChanges::Upserts;  // upserts are idempotent
   }
   if (!settings.batch && table->reading.changes == rows::RowChanges::Upserts) table->time_to_live = settings.state_ttl;
   if (const auto pace = settings.given.find("weir.source.rows-per-second"); pace != settings.given.end()) {

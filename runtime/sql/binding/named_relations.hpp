@@ -1,4 +1,4 @@
-// The tables and views that one statement names, each bound once however often it is named. One thread.
+// The tables and views that one statement refers to. Each is bound once, however often it is used. Not thread-safe.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace weir::sql {
 
-/// A table's columns as expressions over its stored ones.
+/// A table's columns as expressions over its stored columns.
 struct TableColumns {
   Expressions values;  // for each column of the definition
   std::optional<std::size_t> time = {};
@@ -21,12 +21,12 @@ struct TableColumns {
 /// `stored` has a value for each column that is not computed. Throws SqlError for a bad computed column or watermark.
 TableColumns bind_table_columns(const CatalogEntry& table, const Expressions& stored, ExpressionContext context);
 
-/// What a connector is told of a table, without options.
+/// Returns the description of a table for its connector, without the options.
 rows::TableSpec describe_table(const CatalogEntry& table, const rows::Session& session);
 
 class NamedRelations {
  public:
-  /// Borrows both.
+  /// Both arguments must outlive this object.
   NamedRelations(const rows::TableConnectors& connectors, Owners& owners) : connectors_(connectors), owners_(owners) {}
 
   const rows::TableConnectors& connectors() const { return connectors_; }
@@ -37,10 +37,10 @@ class NamedRelations {
     Place place;
   };
   OpenTable open(const Use& use, const ExpressionContext& context) const;
-  /// A Calc with the table's columns over a Scan.
+  /// Returns a Calc with the table's columns over a Scan.
   RelationPtr table(const Use& use, const ScriptSettings& settings, const ExpressionContext& context);
 
-  /// Null until it was added.
+  /// Returns null if the view has not been added.
   RelationPtr view(const CatalogEntryPtr& view) const;
   void add_view(const CatalogEntryPtr& view, const RelationPtr& relation);
 

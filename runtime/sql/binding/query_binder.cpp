@@ -18,7 +18,7 @@ namespace {
 using FromKind = syntax::From::Kind;
 using QueryKind = syntax::Query::Kind;
 
-constexpr int kMostRebindings = 200;  // in a statement; those of nested subqueries multiply
+constexpr int kMostRebindings = 200;  // per statement; rebindings of nested subqueries multiply
 
 /// Gives a variable another value until the end of a scope.
 template <class T>
@@ -46,7 +46,7 @@ std::vector<std::string> renamed(std::vector<std::string> names, const std::vect
   return names;
 }
 
-/// With its values for columns, and no others.
+/// Returns a relation whose columns are exactly the query's values.
 RelationPtr as_relation(const BoundQuery& query, const std::vector<syntax::Name>& names, const Place& place) {
   if (query.is_correlated()) throw SqlError(place, "Weir does not support a correlated column in this part of a subquery");
   const BoundQuery whole = BoundQuery::of(query.relation);
@@ -68,7 +68,7 @@ void widen(rows::DataType& type, const rows::DataType& other, const std::string&
   type = *common;
 }
 
-/// A time attribute stays one where only the name of its type differs.
+/// Casts a value unless only its nullability differs, so that a time attribute stays one.
 Expression in_type(const Expression& value, const rows::DataType& type, const Place& place, const ExpressionContext& context) {
   return value.type().or_null() == type.or_null() ? value : bind_cast(value, type, place, context);
 }

@@ -1,9 +1,10 @@
-// Makes relations of queries. A SELECT is bound on a Block that grows clause by clause:
+// Turns queries into relations. A SELECT is bound on a Block that grows clause by clause:
 //
-//   FROM -> WHERE -> GROUP BY -> HAVING -> OVER -> QUALIFY -> the list -> DISTINCT -> ORDER BY and LIMIT
+//   FROM -> WHERE -> GROUP BY -> HAVING -> OVER -> QUALIFY -> select list -> DISTINCT -> ORDER BY and LIMIT
 //
-// Subqueries and OVER add columns at the end of the block's relation, so what was bound before stays valid. The clauses that need
-// operators with state are bound by the functions of clauses.hpp, which call back here. All functions throw SqlError. One thread.
+// Subqueries and OVER only append columns to the block's relation, so expressions that were bound earlier stay valid. The clauses that need
+// stateful operators are bound by the functions of clauses.hpp, which call back into this class. All functions throw SqlError. Not
+// thread-safe.
 #pragma once
 
 #include <map>
@@ -25,43 +26,43 @@ struct BoundQuery;
 struct Grouping;
 class NamedRelations;
 
-/// In what is bound within a subquery, column kOuterColumns + i is column i of the enclosing block's relation.
+/// In an expression of a subquery, column kOuterColumns + i refers to column i of the enclosing block's relation.
 inline constexpr std::uint32_t kOuterColumns = 1U << 24U;
 bool has_outer_columns(const Expression& expression);
-/// In the numbers of the enclosing block, ascending.
+/// Returns the correlated columns as indexes of the enclosing block, ascending.
 ColumnList outer_columns_of(const Expression& expression);
 
-/// A SELECT as far as it is bound.
+/// A query block: the part of a SELECT that has been bound so far.
 struct Block {
   RelationPtr relation;
   Scope scope = {};
-  const Block* outer = nullptr;  // of a subquery: where names are looked for next
-  /// Of a correlated subquery: the columns that must equal values of the enclosing row. Whatever looks at several rows (GROUP BY,
-  /// DISTINCT, OVER, LIMIT) does so for each value of these by itself.
+  const Block* outer = nullptr;  // for a subquery: the block in which unresolved names are searched next
+  /// For a correlated subquery: the columns that must equal values of the enclosing row. GROUP BY, DISTINCT, OVER and LIMIT are evaluated
+  /// separately for each value of these columns.
   ColumnList correlation = {};
-  /// Behind GROUP BY, where `scope` is still that of the rows that were grouped.
+  /// Set after GROUP BY. `scope` then still describes the rows before grouping.
   std::shared_ptr<const Grouping> grouping = {};
-  /// Columns of the enclosing block that were joined in, and the columns that have them among the rows of `scope`.
+  /// Maps each column of the enclosing block that was joined in to its column among the rows of `scope`.
   std::map<std::uint32_t, std::uint32_t> imported = {};
 };
 
-/// A query that may name columns of an enclosing one, as a relation that does not. For a row of the enclosing block, it gives `values`
-/// for each row of `relation` for which `condition` is TRUE. In both, columns are numbered as in a join: the enclosing relation's as it
-/// was at the call, then those of `relation`.
+/// A decorrelated subquery: `relation` does not refer to the enclosing query. For a row of the enclosing block, the subquery's result is
+/// `values` for each row of `relation` that satisfies `condition`. Both number their columns as a join does: first those that the enclosing
+/// relation had at the time of the call, then those of `relation`.
 struct Subquery {
   RelationPtr relation;
   Expression condition;  // TRUE if it is not correlated
   Expressions values;    // mostly just columns
   std::vector<std::string> names;
-  /// Of an aggregate without GROUP BY, HAVING and LIMIT, else empty: its `values` where `relation` has no such row, such as 0 for COUNT.
+  /// For an aggregate without GROUP BY, HAVING and LIMIT: its `values` if no row matches, such as 0 for COUNT. Otherwise empty.
   Expressions values_of_no_rows = {};
 };
 
 class QueryBinder {
  public:
-  using StateTtl = std::optional<ScriptSettings::Milliseconds>;  // empty: for ever
+  using StateTtl = std::optional<ScriptSettings::Milliseconds>;  // empty if state never expires
 
-  /// Borrows all.
+  /// All arguments must outlive the binder.
   QueryBinder(const Catalog& catalog, const ScriptSettings& settings, NamedRelations& named, std::vector<Notice>& notices);
   QueryBinder(const QueryBinder&) = delete;
   QueryBinder& operator=(const QueryBinder&) = delete;
@@ -72,27 +73,27 @@ class QueryBinder {
   const ExpressionContext& context() const { return context_; }
   const rows::Session& session() const { return context_.session; }
   void notice(const Place& place, std::string message);
-  /// How long a join keeps the rows of the table that has this alias or name: by the SELECT's hint STATE_TTL, or else by SET.
+  /// Returns the TTL of a join's state for the table with this alias or name: from the SELECT's STATE_TTL hint, or else from SET.
   StateTtl state_ttl_of(const std::string& table) const;
-  /// What the SELECT's hint LOOKUP says of the table that has this alias or name.
+  /// Returns the retry policy that the SELECT's LOOKUP hint sets for the table with this alias or name.
   LookupRetry retry_of(const std::string& table) const;
-  /// Counts that a part of the statement is bound once more. False when that has happened too often, since nested parts multiply.
+  /// Counts one more rebinding of a part of the statement. Returns false beyond a limit, since nested rebindings multiply.
   bool may_bind_again();
 
-  /// A query that names no column of another. The result's columns have the names that it gives them.
+  /// Binds an uncorrelated query. The result's columns have the names that the query gives them.
   RelationPtr bind_query(const syntax::Query& query);
   RelationPtr bind_view(const CatalogEntryPtr& view);
-  /// Throws for a kind of correlation that cannot be made a join.
+  /// Throws if the correlation cannot be rewritten as a join.
   Subquery bind_subquery(const syntax::Query& query, const Block& outer);
-  /// A table, a join or whatever else follows FROM, under its alias. `outer` is passed on to the result.
+  /// Binds an item of FROM, such as a table or a join, under its alias. `outer` is passed on to the result.
   Block bind_from(const syntax::From& from, const Block* outer);
-  /// The same for a From of the kind Table, whose `as_of` it leaves to the caller. Of a table of the catalog, see scan.hpp.
+  /// The same for a From of the kind Table, but leaves `as_of` to the caller. For tables of the catalog see scan.hpp.
   Block bind_table(const syntax::From& from, const Block* outer);
-  /// The names of some values under the alias, and the aliases of columns, that `from` has.
+  /// Returns a scope for `values`, with the table alias and the column aliases of `from` applied.
   static Scope scope_of(const syntax::From& from, const Expressions& values, const std::vector<std::string>& names);
 
-  /// Over the block's relation, which subqueries in it make wider. `clause` is for messages: "ON". Aggregates are refused unless the block
-  /// is grouped, and so is OVER. The result has no columns of an enclosing query.
+  /// Binds an expression over the block's relation, to which subqueries append columns. `clause` names the clause in messages, such as
+  /// "ON". OVER is rejected, and so are aggregates unless the block is grouped. The result has no correlated columns.
   Expression bind(const syntax::Expr& expression, Block& block, std::string_view clause);
   Expression bind_condition(const syntax::Expr& expression, Block& block, std::string_view clause);
 
@@ -108,14 +109,14 @@ class QueryBinder {
   Block bind_unnest(const syntax::From& from, Block left, const syntax::From* join);
 
   const Catalog& catalog_;
-  ScriptSettings settings_;  // with the hint STATE_TTL of the SELECT that is being bound
+  ScriptSettings settings_;  // includes the STATE_TTL hint of the SELECT that is being bound
   StateTtl script_ttl_;
   SelectHints hints_;  // of the SELECT that is being bound
   NamedRelations& named_;
   ExpressionContext context_;
   const syntax::Query* outermost_ = nullptr;
   int rebindings_ = 0;
-  With* with_ = nullptr;  // the innermost
+  With* with_ = nullptr;  // the innermost WITH clause in scope
 };
 
 }  // namespace weir::sql

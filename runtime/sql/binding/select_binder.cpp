@@ -13,7 +13,7 @@
 namespace weir::sql {
 namespace {
 
-/// Whether a top-n is followed by a sort of the rows that remain at the end of the input.
+/// Returns true if a Top-N is to be followed by a sort of the rows that remain at the end of the input.
 bool sorts_final_rows(const Relation& top, const ScriptSettings& settings) {
   const auto given = settings.given.find("weir.sort-top-n");
   return given != settings.given.end() && equal_but_for_case(given->second, "true") && top.facts().bounded && !top.facts().appends();
@@ -58,6 +58,7 @@ BoundQuery SelectBinder::bind_order_of(BoundQuery rows) && {
   return finish();
 }
 
+/// Binds FROM. A correlated subquery in FROM is not turned into a join here: its correlated conjuncts are deferred like this SELECT's own.
 void SelectBinder::bind_source() {
   if (!query_.from) {
     block_ = {one_row(query_.place), {}, outer_};
@@ -77,6 +78,7 @@ void SelectBinder::bind_source() {
   correlation_.waiting() = std::move(inner.correlated);
 }
 
+/// Binds WHERE. A conjunct that uses the alias of a window function cannot be evaluated yet, and is moved to QUALIFY.
 void SelectBinder::bind_where() {
   if (query_.qualify) add_conjuncts(*query_.qualify, qualifying_);
   if (!query_.where) return;
@@ -93,6 +95,8 @@ void SelectBinder::bind_where() {
   filter(early, {.clause = "WHERE", .takes_outer = true});
 }
 
+/// Applies the plain conjuncts first, so that the joins of the subqueries see fewer rows. A conjunct that only tests a subquery becomes a
+/// semi join or an anti join.
 void SelectBinder::filter(const Conjuncts& conjuncts, const ClauseRules& rules) {
   BlockScope scope(binder_, block_, rules);
   Expressions plain;
@@ -108,6 +112,7 @@ void SelectBinder::filter(const Conjuncts& conjuncts, const ClauseRules& rules) 
   }
 }
 
+/// Filters the block by the uncorrelated conjuncts, and defers the others to the join with the enclosing query.
 void SelectBinder::apply(const Expression& condition, const Place& place) {
   Expressions own;
   for (const Expression& conjunct : rows::conjuncts_of(rows::simplify_condition(condition))) {
@@ -125,6 +130,8 @@ std::vector<const syntax::Expr*> SelectBinder::late_expressions() const {
   return expressions;
 }
 
+/// Binds GROUP BY and HAVING. The aggregate calls of all later clauses are collected and bound at once. From then on the block has a
+/// Grouping, through which expressions can refer only to keys and to those calls.
 void SelectBinder::bind_groups() {
   GroupClause clause{.place = query_.group_by_place, .keys = group_keys(query_, block_.scope), .calls = {}};
   for (const syntax::Expr* expression : late_expressions()) add_group_calls(*expression, clause.calls);
@@ -135,7 +142,7 @@ void SelectBinder::bind_groups() {
   Groups groups = bind_group_by(binder_, clause, block_);
   Grouping grouping;
   for (const Groups::Key& key : groups.keys) grouping.keys.emplace(key.of_rows, key.of_groups);
-  for (std::size_t i = 0; i < block_.imported.size(); ++i) {  // they are the first of the correlation
+  for (std::size_t i = 0; i < block_.imported.size(); ++i) {  // imported columns come first in the correlation
     grouping.keys.emplace(block_.relation->column(block_.correlation[i]), groups.relation->column(groups.correlation[i]));
   }
   if (groups.of_no_rows.size() == clause.calls.size() && clause.keys.empty()) {
@@ -153,6 +160,7 @@ void SelectBinder::bind_groups() {
   filter(conjuncts, {.clause = "HAVING", .takes_outer = true, .aliases = &query_.items});
 }
 
+/// Binds all calls with OVER in advance, then applies QUALIFY.
 void SelectBinder::bind_windows() {
   std::vector<const syntax::Expr*> calls;
   for (const syntax::Expr* expression : late_expressions()) add_window_calls(*expression, calls);
@@ -181,6 +189,7 @@ void SelectBinder::bind_items() {
   number_twins(result_.names);
 }
 
+/// Expands `*`, `table.*`, or `row.*` for a column of the type ROW.
 void SelectBinder::bind_star(const syntax::Expr& star) {
   const auto add = [&](const Expression& value, const std::string& name, const std::string& table) {
     result_.values.push_back(block_.grouping == nullptr ? value : block_.grouping->of_groups(value, star.place));
@@ -204,6 +213,9 @@ void SelectBinder::bind_star(const syntax::Expr& star) {
   for (std::size_t i = 0; i < row.type().fields.size(); ++i) add(rows::field_of(row, i), row.type().fields[i].name, "");
 }
 
+/// For a subquery that is a global aggregate, computes the select list for empty input, such as 0 for COUNT(*). After decorrelation such a
+/// subquery has no group for an outer row without matches, so the join must supply these values (the "COUNT bug"). A correlated query for
+/// which they cannot be derived is rejected, unless HAVING would drop that row anyway.
 void SelectBinder::bind_values_of_no_rows() {
   const bool correlated = correlation_.has_settled();
   if (no_rows_ == nullptr || outer_ == nullptr) return;
@@ -222,6 +234,7 @@ void SelectBinder::bind_values_of_no_rows() {
   throw SqlError(query_.place, "Weir cannot determine the result of this correlated aggregate for empty input; add a GROUP BY");
 }
 
+/// A sort key is a position in the select list, the name of an output column, or an expression, tried in that order.
 Expression SelectBinder::bind_sort_key(const syntax::Expr& key) {
   if (const std::optional<std::size_t> position = listed_position(key, result_.values.size())) return result_.values[*position];
   if (key.kind == syntax::Expr::Kind::Name && key.path.size() == 1) {
@@ -266,6 +279,7 @@ ColumnList SelectBinder::project(const Expressions& extra) {
   return extra_places;
 }
 
+/// Projects to the select list, and applies DISTINCT, ORDER BY and LIMIT.
 BoundQuery SelectBinder::finish() {
   Expressions sort_keys;
   for (const syntax::SortKey& key : query_.order_by) sort_keys.push_back(bind_sort_key(key.value));

@@ -1,4 +1,4 @@
-// Binds one SELECT, clause by clause, as query_binder.hpp has them.
+// Binds one SELECT, in the order of clauses that query_binder.hpp lists.
 #pragma once
 
 #include <string>
@@ -9,16 +9,16 @@
 
 namespace weir::sql {
 
-/// A query, which may name columns of an enclosing one: see kOuterColumns.
+/// A bound query, which may refer to columns of an enclosing query; see kOuterColumns.
 struct BoundQuery {
   RelationPtr relation;
   Expressions values;  // over `relation`
   std::vector<std::string> names;
-  std::vector<std::string> tables = {};  // for each value the table whose column it is, if that is known
-  Expressions correlated = {};           // conjuncts over `relation`
+  std::vector<std::string> tables = {};  // for each value, the table that it is a column of, if known
+  Expressions correlated = {};           // the correlated conjuncts, over `relation`
   Expressions of_no_rows = {};           // see Subquery
 
-  /// The columns of a relation, by their names.
+  /// Returns a query of all columns of a relation, under their names.
   static BoundQuery of(RelationPtr relation);
   bool is_correlated() const;
 };
@@ -27,9 +27,9 @@ class SelectBinder {
  public:
   SelectBinder(QueryBinder& binder, const syntax::Query& query, const Block* outer) : binder_(binder), query_(query), outer_(outer) {}
 
-  /// A query of the kind Select. `imported` are columns of the enclosing block: see OuterColumnsWanted.
+  /// Binds a query of the kind Select. `imported` lists the columns of the enclosing block to join in; see OuterColumnsWanted.
   BoundQuery bind(const ColumnList& imported) &&;
-  /// The ORDER BY and LIMIT of a query of another kind, whose rows are bound.
+  /// Binds the ORDER BY and LIMIT of any other kind of query, whose rows are already bound.
   BoundQuery bind_order_of(BoundQuery rows) &&;
 
  private:
@@ -39,9 +39,9 @@ class SelectBinder {
   void bind_where();
   void filter(const Conjuncts& conjuncts, const ClauseRules& rules);
   void apply(const Expression& condition, const Place& place);
-  /// As in Flink, an ORDER BY without a limit counts only in the outermost query.
+  /// As in Flink, ORDER BY without a limit has an effect only in the outermost query.
   bool has_order() const { return (!query_.order_by.empty() && binder_.outermost_ == &query_) || query_.limit || query_.offset; }
-  /// The list, QUALIFY and ORDER BY.
+  /// Returns the expressions of the select list, QUALIFY and ORDER BY.
   std::vector<const syntax::Expr*> late_expressions() const;
   void bind_groups();
   void bind_windows();
@@ -49,7 +49,8 @@ class SelectBinder {
   void bind_star(const syntax::Expr& star);
   void bind_values_of_no_rows();
   Expression bind_sort_key(const syntax::Expr& key);
-  /// Leaves the list's values, the `extra` ones and what waits for the join as the relation's columns. Returns where the extra ones are.
+  /// Projects the relation to the select list, the `extra` values and the columns of the deferred correlation. Returns the columns of
+  /// `extra`.
   ColumnList project(const Expressions& extra);
   BoundQuery finish();
 
@@ -59,9 +60,9 @@ class SelectBinder {
   Block block_;
   Correlation correlation_{binder_, block_};
   BoundQuery result_;
-  Conjuncts qualifying_;  // of QUALIFY, and those of WHERE that name a window function's alias
+  Conjuncts qualifying_;  // the conjuncts of QUALIFY, and those of WHERE that use the alias of a window function
   BoundCalls windows_;
-  std::shared_ptr<const Grouping> no_rows_;  // of an aggregate without keys: its calls' values for no rows
+  std::shared_ptr<const Grouping> no_rows_;  // for a global aggregate: the values of its calls for empty input
 };
 
 }  // namespace weir::sql

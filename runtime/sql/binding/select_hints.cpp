@@ -14,7 +14,7 @@ void add_table_names(const syntax::From& from, std::vector<std::string>& names) 
   for (const syntax::From& input : from.inputs) add_table_names(input, names);
 }
 
-/// A word of a hint that must name a table of the SELECT.
+/// Checks that an argument of a hint names a table of the SELECT, and returns it.
 const std::string& hinted_table(const syntax::Name& table, const syntax::Query& query) {
   std::vector<std::string> tables;
   if (query.from) add_table_names(*query.from, tables);

@@ -1,4 +1,4 @@
-// What the hints behind the word SELECT say. Tables are called by their alias or their name. A value.
+// The hints that follow the keyword SELECT. They refer to tables by alias or name. A value type.
 #pragma once
 
 #include <chrono>
@@ -13,7 +13,7 @@
 namespace weir::sql {
 
 struct SelectHints {
-  std::map<std::string, std::optional<std::chrono::milliseconds>> state_ttls;  // empty: for ever
+  std::map<std::string, std::optional<std::chrono::milliseconds>> state_ttls;  // nullopt if state never expires
   std::map<std::string, LookupRetry> retries;
 
   /// Adds a notice for each hint that only tunes Flink. Throws SqlError.

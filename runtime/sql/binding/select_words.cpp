@@ -10,7 +10,7 @@
 namespace weir::sql {
 namespace {
 
-/// The number that a key is written as, or 0 if that is too large.
+/// Returns the value of a key that is an integer literal, or 0 if it is too large.
 std::optional<std::size_t> written_position(const syntax::Expr& key) {
   if (key.kind != syntax::Expr::Kind::Number || key.text.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
   std::size_t position = 0;
@@ -23,7 +23,7 @@ bool is_constant_key(const syntax::Expr& key, const syntax::Query& query) {
   const std::optional<std::size_t> position = written_position(key);
   if (!position) return false;
   if (*position >= 1 && *position <= query.items.size()) return any_part(query.items[*position - 1].value, &is_group_call);
-  // With no other key a listed column could not be bound, and the wrong position is the likelier mistake.
+  // If this is the only key, a column in the select list could not be bound, so a wrong position is the more likely mistake.
   const auto is_column = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Name; };
   const auto is_star = [](const syntax::Item& item) { return item.value.kind == syntax::Expr::Kind::Star; };
   return std::ranges::none_of(query.items, is_star) && (query.group_by.size() > 1 || std::ranges::none_of(query.items, is_column));
@@ -70,7 +70,7 @@ std::optional<std::size_t> listed_position(const syntax::Expr& key, std::size_t 
 
 void number_twins(std::vector<std::string>& names) {
   std::unordered_set<std::string> taken(names.begin(), names.end());
-  std::unordered_map<std::string, std::size_t> next;  // by name, the number to try
+  std::unordered_map<std::string, std::size_t> next;  // for each name, the next suffix to try
   for (std::string& name : names) {
     const auto [entry, first] = next.try_emplace(name, 0);
     if (first) continue;

@@ -32,15 +32,16 @@ RelationPtr make_join(JoinClause clause, ColumnList results) {
   return std::make_shared<Join>(std::move(clause), std::move(plan), std::move(results));
 }
 
-/// Whether the rows of a side that fail a conjunct of the condition can be left out before the join.
+/// Returns true if rows of `side` that fail a conjunct of the join condition can be filtered out before the join.
 bool may_filter_first(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
   if (rows::counts_partners(clause.type, side) && clause.type != JoinType::Semi) return false;
-  if (side == kRightSide && clause.reading == Reading::Versions) return false;  // an older version would hold in its place
-  // The other side's rows go when they find their key here. Without the row that has it they would wait for ever.
+  if (side == kRightSide && clause.reading == Reading::Versions) return false;  // an older version would become current instead
+  // Rows of the other side leave the state when they find their unique match on this side. If that match were filtered out, they would stay
+  // forever.
   return !plan.retention[1 - side].other_key_is_unique || plan.retention[side].other_key_is_unique || plan.keys.empty();
 }
 
-/// Moves the conjuncts that look at one side to that side.
+/// Pushes the conjuncts that refer to only one side into that side.
 JoinClause with_filters_first(JoinClause clause) {
   clause.condition = rows::simplify_condition(clause.condition);
   const JoinPlan plan = plan_join(clause);
@@ -48,7 +49,7 @@ JoinClause with_filters_first(JoinClause clause) {
   Expressions staying;
   for (const Expression& conjunct : rows::conjuncts_of(clause.condition)) {
     const std::optional<std::uint32_t> side = clause.side_of(conjunct);
-    // NOW and its like could not be computed again for a pair that is taken back. A side's filter keeps what it has decided.
+    // A non-deterministic conjunct cannot be evaluated again for a retracted pair. As a filter on one side, its result is kept in state.
     const bool may_move = conjunct.is_deterministic() || (conjunct.has_columns() && tests_pairs_again(clause, plan));
     if (side && may_move && may_filter_first(clause, plan, *side)) filters[*side].push_back(clause.within(*side, conjunct));
     else staying.push_back(conjunct);
@@ -60,7 +61,7 @@ JoinClause with_filters_first(JoinClause clause) {
   return clause;
 }
 
-/// The type that gives the same rows below a filter.
+/// Returns the simplest join type that gives the same rows under `filter`: a side stays outer only if the filter accepts its NULLs.
 JoinType type_below(const JoinClause& clause, const Expression& filter) {
   if (!rows::makes_pairs(clause.type) || clause.single_partner) return clause.type;
   const std::uint32_t first_right = clause.first_column(kRightSide);
@@ -70,7 +71,7 @@ JoinType type_below(const JoinClause& clause, const Expression& filter) {
   return right ? JoinType::Right : JoinType::Inner;
 }
 
-/// A copy of a lookup's table that gives the wanted columns.
+/// Returns a copy of a lookup table's relations, pruned to the wanted columns.
 Rebuilt pruned_table(const Relation& table, const ColumnList& wanted) {
   std::vector<Rebuilt> inputs;
   if (!table.inputs().empty()) inputs.push_back(pruned_table(table.input(), as_set(table.needs(wanted).front())));

@@ -1,18 +1,19 @@
-// A join of any kind as a relation. Conditions that look at one side only are applied to that side where this changes no row, and a
-// filter above an outer join that NULLs cannot pass makes it an inner one.
+// The relation for every kind of join. A condition that refers to only one side is pushed into that side where this does not change the
+// result. A filter above an outer join that rejects NULLs turns it into an inner join.
 #pragma once
 
 #include <weir/sql/join_plan.hpp>
 
 namespace weir::sql {
 
-/// With all columns that join_facts() names.
+/// Creates a join with all columns that join_facts() lists.
 RelationPtr joined(JoinClause clause);
 
-/// The right side of a lookup is no input: nothing else may read its source, which would wait for the stream and the stream for it.
+/// The right side of a lookup join is not among inputs(), so that the optimiser does not share its source. With another reader, the source
+/// and the stream could each wait for the other.
 class Join final : public Relation {
  public:
-  /// `results` are its columns, among those that join_facts() names; they ascend.
+  /// `results` selects the output columns from those of join_facts(), in ascending order.
   Join(JoinClause clause, JoinPlan plan, ColumnList results);
 
   const JoinClause& clause() const { return clause_; }

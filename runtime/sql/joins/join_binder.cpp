@@ -21,7 +21,7 @@ JoinType type_of_join(syntax::JoinKind kind) {
   }
 }
 
-/// By which a hint calls a side.
+/// Returns the name by which a hint refers to a side.
 std::string hinted_name_of(const syntax::From& side) {
   return side.alias.text.empty() && side.kind == syntax::From::Kind::Table ? side.path.back().text : side.alias.text;
 }
@@ -31,7 +31,8 @@ void add_subqueries(const syntax::Expr& expression, std::vector<const syntax::Ex
   for (const syntax::Expr& argument : expression.arguments) add_subqueries(argument, outermost);
 }
 
-/// Binds a From of the kind Join.
+/// Binds one JOIN of a FROM clause. It first builds the cross join, so that ON can be bound over the columns of both sides, and then builds
+/// the join with its real type and condition.
 class JoinBinder {
  public:
   JoinBinder(QueryBinder& binder, const syntax::From& from, const Block* outer)
@@ -60,7 +61,7 @@ class JoinBinder {
   }
 
  private:
-  /// A column that both sides have: its numbers in their scopes.
+  /// A column of USING or NATURAL: its two indexes in the joined scope.
   using Common = std::array<std::size_t, 2>;
 
   JoinClause all_pairs_with(RelationPtr right) const {
@@ -81,7 +82,7 @@ class JoinBinder {
                      "Weir does not support subqueries in the ON clause of a LEFT JOIN with LATERAL or FOR SYSTEM_TIME AS OF");
   }
 
-  /// The value of a subquery over a side, which it makes wider. Empty if it names other columns.
+  /// Binds a subquery over one side, which gains columns for it. Returns nullopt if the subquery refers to the other side.
   std::optional<Expression> bind_within(Block& side, const syntax::Expr& subquery) {
     if (!binder_.may_bind_again()) return std::nullopt;
     Block alone{side.relation, side.scope};
@@ -89,7 +90,7 @@ class JoinBinder {
       Expression value = binder_.bind(subquery, alone, "ON");
       side.relation = alone.relation;
       return value;
-    } catch (const SqlError&) {  // it was bound over both sides, so only a name can be missing
+    } catch (const SqlError&) {  // it was already bound over both sides, so the only possible error is an unknown name
       return std::nullopt;
     }
   }
@@ -146,7 +147,7 @@ class JoinBinder {
     return rows::all_of(std::move(equalities));
   }
 
-  /// The columns of USING come first and once, with the value of the side that has one.
+  /// The columns of USING come first and only once, with the value of the side that is not padded with NULLs.
   void merge_common_columns(Scope& scope, const Scope& right) const {
     std::vector<NamedColumn> merged;
     for (const auto& [a, b] : common_columns(right)) {
@@ -218,7 +219,7 @@ class JoinBinder {
     const Subquery subquery = binder_.bind_subquery(*right_from_.query, left_);
     JoinClause clause = all_pairs_with(subquery.relation);
     clause.condition = subquery.condition;
-    // As in Flink, an aggregate of no rows has a row only in a left join.
+    // As in Flink, a correlated aggregate of empty input produces its row only in a left join.
     const bool has_one_row = from_.join == syntax::JoinKind::Left && !subquery.values_of_no_rows.empty() && !subquery.condition.is_true();
     Expressions values = subquery.values;
     if (has_one_row) {
@@ -243,7 +244,7 @@ class JoinBinder {
     return lateral_block(joined(std::move(clause)), values, subquery.names);
   }
 
-  /// The values are over the joined relation already.
+  /// `values` must already refer to the columns of the joined relation.
   Block lateral_block(RelationPtr relation, const Expressions& values, const std::vector<std::string>& names) const {
     Scope scope = Scope::joined(left_.scope, QueryBinder::scope_of(right_from_, values, names), 0, relation->columns(), from_.place);
     return {std::move(relation), std::move(scope), outer_};

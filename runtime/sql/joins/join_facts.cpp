@@ -31,7 +31,8 @@ std::vector<ColumnList> joined_unique_keys(const JoinClause& clause, const JoinP
   const bool one_version = plan.way == JoinPlan::Way::Temporal;
   if (!rows::makes_pairs(clause.type) || clause.single_partner || one_version) return left.unique_keys;
 
-  // A row is a result once at the most if the other side has one row for its key; but rows of NULLs are all equal.
+  // A row appears at most once in the result if the join key is unique on the other side. This fails if the other side is preserved, since
+  // its NULL-padded rows are all equal on this side.
   std::vector<ColumnList> keys;
   const bool left_once = right.is_unique(plan.key_columns(kRightSide)) && !rows::preserves(clause.type, kRightSide);
   const bool right_once = left.is_unique(plan.key_columns(kLeftSide)) && !rows::preserves(clause.type, kLeftSide);
@@ -53,7 +54,7 @@ std::vector<ColumnList> joined_unique_keys(const JoinClause& clause, const JoinP
   return keys;
 }
 
-/// Whether the old and the new row of each unique key of a side reach the same task, in order.
+/// Returns true if the retraction and the new row of each unique key of `side` reach the same task, in order.
 bool keeps_order_of_keys(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side) {
   const Facts& facts = clause.side(side).facts();
   if (facts.appends()) return true;

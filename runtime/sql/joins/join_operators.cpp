@@ -15,14 +15,14 @@
 namespace weir::sql {
 namespace {
 
-/// A side as the operator gets it.
+/// One input of the join operator, after projection.
 struct BuiltSide {
   RowStream stream;
-  ColumnList places;  // of the relation's columns
+  ColumnList places;  // for each column of the side's relation, its index in `stream`
   rows::KeyColumns key;
 };
 
-/// The columns of a side that the operator reads beside its keys.
+/// Returns the columns of a side that the operator reads in addition to its keys.
 ColumnList read_by_join(const JoinToBuild& join, std::uint32_t side) {
   ColumnList all = join.results;
   for (const Expression& conjunct : join.plan.rest) add_columns(all, conjunct);
@@ -37,7 +37,8 @@ ColumnList read_by_join(const JoinToBuild& join, std::uint32_t side) {
   return columns;
 }
 
-/// Changing rows go by the first unique key, so that its old and new row stay in order.
+/// Returns the columns by which the stream side of a lookup join is partitioned. Updating rows are partitioned by their first unique key,
+/// so that a retraction and its new row stay in order.
 ColumnList dealing_of_stream(const Relation& stream) {
   if (stream.facts().appends()) return {};
   const std::vector<ColumnList>& keys = stream.facts().unique_keys;
@@ -100,7 +101,7 @@ rows::JoinSpec spec_of_join(const JoinToBuild& join, const std::array<BuiltSide,
   return spec;
 }
 
-/// The results that hold what the sides were dealt by.
+/// Returns the lists of output columns by which the result is already hash-partitioned.
 std::vector<ColumnList> dealing_of_results(const rows::JoinSpec& spec) {
   std::vector<ColumnList> dealt;
   for (const std::uint32_t side : {kLeftSide, kRightSide}) {
@@ -138,7 +139,7 @@ void check_join(const JoinClause& clause, const JoinPlan& plan) {
   }
   if (plan.way != JoinPlan::Way::Temporal) return;
   if (std::ranges::includes(as_set(plan.key_columns(kRightSide)), as_set(clause.version_key))) return;
-  Expressions compared;  // a cast that keeps all keys apart will do
+  Expressions compared;  // a cast that preserves uniqueness is also accepted
   for (const JoinKey& key : plan.keys) compared.push_back(key.values[kRightSide]);
   if (projected(clause.sides[kRightSide], compared, {}, clause.place)->facts().is_unique(first_columns(compared.size()))) return;
   throw SqlError(clause.place, "the condition of a temporal join needs an equality for each column of the versioned table's primary key (" +
@@ -150,7 +151,7 @@ RowInput stream_of_lookup(const JoinClause& clause, const BuiltSide& left) {
   return stream.facts().appends() ? forwarded(left.stream) : dealt_by(left.stream, renumbered(dealing_of_stream(stream), left.places));
 }
 
-/// The rows of a lookup's table as a filter and results over its Scan.
+/// Flattens the Calcs of a lookup table into one filter and projection over its Scan.
 rows::CalcSpec calc_of_table(const Relation& table) {
   const auto* calc = dynamic_cast<const Calc*>(&table);
   if (calc == nullptr) return {rows::boolean_of(true), table.all_columns(), table.row_type()};
@@ -160,7 +161,7 @@ rows::CalcSpec calc_of_table(const Relation& table) {
   return spec;
 }
 
-/// Asks for each stored column that must equal a value of the stream's row, or a constant.
+/// Chooses the lookup key: each stored column that must equal a value of the stream's row, or a constant.
 void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookupSpec& spec, rows::LookupPlan& lookup) {
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
   const auto ask = [&](const Expression& of_table, const Expression& value) {
@@ -183,8 +184,8 @@ void plan_questions(const JoinClause& clause, const JoinPlan& plan, ServerLookup
   }
 }
 
-/// Removes the equalities of texts that the server tests. Its rules count, as in Flink: char(n) ignores trailing blanks, and citext case.
-/// All other conditions are tested on the rows of the answer.
+/// Removes the string equalities that the external system evaluates, so that its comparison rules apply, as in Flink: char(n) ignores
+/// trailing spaces, and citext ignores case. All other conditions are evaluated on the returned rows.
 void leave_texts_to_server(const JoinClause& clause, const rows::LookupPlan& lookup, ServerLookupSpec& spec) {
   const Scan& scan = *scan_of_table(clause.side(kRightSide));
   const auto is_asked = [&](const Expression& of_table, const Expression& value) {

@@ -1,5 +1,5 @@
-// Adds the operators of a join to a graph. Each side is cut down to the columns that the join reads, with its keys computed, and is dealt
-// by the keys. A join without keys has one task.
+// Adds the operators of a join to the job graph. Each side is projected to the columns that the join reads plus its computed keys, and is
+// hash-partitioned by the keys. A join without keys runs in a single task.
 #pragma once
 
 #include <weir/sql/graph_builder.hpp>
@@ -14,15 +14,15 @@ struct JoinToBuild {
   const JoinPlan& plan;
   ColumnList results;  // as in rows::JoinSpec
   rows::RowTypePtr output;
-  std::string name;  // of its state
+  std::string name;  // the name of its state
 };
 
 /// Throws SqlError for a join that cannot run.
 RowStream add_join(GraphBuilder& builder, const JoinToBuild& join);
 
-/// Null unless the relation is a Scan, or Calcs over one.
+/// Returns the Scan if the relation is a Scan or a chain of Calcs over one, and otherwise null.
 const Scan* scan_of_table(const Relation& table);
-/// Whether a lookup asks a server for each key. Otherwise it reads the whole table.
+/// Returns true if a lookup join queries an external system for each key, and false if it loads the whole table.
 bool asks_server(const JoinClause& lookup);
 
 }  // namespace weir::sql

@@ -12,14 +12,14 @@ namespace {
 
 using Way = JoinPlan::Way;
 
-/// Keys are packed and hashed alike in every width of integer.
+/// Strips casts to a wider integer, since integers of every width are packed and hashed identically.
 Expression without_widening(const Expression& value) {
   if (!value.is_call("CAST")) return value;
   const rows::DataType& from = value.argument(0).type();
   return from.is_integer() && value.type().is_integer() && from.id <= value.type().id ? without_widening(value.argument(0)) : value;
 }
 
-/// Of `a = b OR (a IS NULL AND b IS NULL)`.
+/// Returns the equality of a conjunct of the form `a = b OR (a IS NULL AND b IS NULL)`, or null.
 const Expression* equality_or_both_null(const Expression& conjunct) {
   if (!conjunct.is_call("OR") || conjunct.arguments().size() != 2) return nullptr;
   const std::size_t arm = conjunct.argument(0).is_call("=") ? 0 : 1;
@@ -46,7 +46,7 @@ std::optional<JoinKey> join_key_of(const JoinClause& clause, const Expression& c
   return key;
 }
 
-/// The bound of event time that both values of a key are.
+/// If both values of a key are the same bound of event-time windows, returns which bound.
 std::optional<WindowBound::Which> window_bound_of(const JoinClause& clause, const JoinKey& key) {
   if (!key.values[0].is_column() || !key.values[1].is_column()) return std::nullopt;
   const std::optional<WindowBound>& left = clause.side(kLeftSide).columns()[key.values[0].index()].window;
@@ -67,7 +67,7 @@ bool plan_window_join(const JoinClause& clause, JoinPlan& plan) {
   return true;
 }
 
-/// A column of timestamps plus a constant.
+/// A timestamp column plus a constant offset.
 struct ShiftedTime {
   std::uint32_t column = 0;
   std::int64_t ms = 0;
@@ -105,7 +105,8 @@ std::optional<TimeDistance> time_distance_of(const JoinClause& clause, const Exp
   return distance;
 }
 
-/// Takes the conjuncts that bound the distance of two time attributes from both sides out of the list.
+/// Plans an interval join if the condition bounds the distance between time attributes of both sides, and removes those bounds from
+/// `conjuncts`.
 bool plan_interval_join(const JoinClause& clause, Expressions& conjuncts, JoinPlan& plan) {
   const std::vector<TimeDistance> pairs = bounded_distances(clause);
   const auto bounded = std::ranges::find_if(pairs, [&](const TimeDistance& pair) {
@@ -128,7 +129,7 @@ void plan_keys(const JoinClause& clause, const Expressions& conjuncts, JoinPlan&
   }
 }
 
-/// The watermark does not wait for an input that is idle, so what that sends afterwards may be late.
+/// Returns true if a source below has an idle timeout. The watermark does not wait for an idle input, so its next rows may be late.
 bool may_be_idle(const RelationPtr& relation) {
   return std::ranges::any_of(inputs_first({relation}), [](const RelationPtr& below) {
     const auto* scan = dynamic_cast<const Scan*>(below.get());
@@ -136,7 +137,8 @@ bool may_be_idle(const RelationPtr& relation) {
   });
 }
 
-/// The partners of a row are no later than a time in it, and the other side has no late rows.
+/// Derives when a row of `side` can leave the state of a regular join. That is possible if the condition bounds the time of its matches by
+/// one of its own columns, and the other side has no late rows.
 std::optional<rows::Retention::Until> until_of(const JoinClause& clause, std::uint32_t side) {
   const Facts& other = clause.side(1 - side).facts();
   if (!other.punctual) return std::nullopt;

@@ -1,5 +1,6 @@
-// What a join says, and how it is run. The way follows from the condition and from the facts of both sides, as it does in Flink, since it
-// decides whether the result appends and what becomes of late rows. Columns are numbered as in join_spec.hpp. Values.
+// A JoinClause is a join as the query states it, and a JoinPlan is the algorithm chosen for it: regular, interval, window, temporal or
+// lookup. The choice follows Flink's rules, from the condition and the properties of both sides, because it decides whether the result is
+// append-only and how late rows are handled. Columns are numbered as in join_spec.hpp. All types here are values.
 #pragma once
 
 #include <array>
@@ -30,27 +31,27 @@ struct JoinClause {
   Place place = {};
   rows::TimeZone zone = {};
   std::array<std::optional<Duration>, 2> time_to_live = {};
-  bool single_partner = false;  // a scalar subquery that may have more rows than one, which fails the job
+  bool single_partner = false;  // for a scalar subquery that is not known to be unique: a second match fails the job
   bool batch = false;           // only final rows are emitted, and no row expires
 
   Reading reading = Reading::Stream;
-  std::array<std::uint32_t, 2> times = {};  // of Versions: each side's column
-  ColumnList version_key = {};              // of Versions: columns of the right side
-  LookupRetry retry = {};                   // of Lookup
+  std::array<std::uint32_t, 2> times = {};  // for Versions: the time column of each side
+  ColumnList version_key = {};              // for Versions: the primary key of the right side
+  LookupRetry retry = {};                   // for Lookup
 
   const Relation& side(std::uint32_t number) const { return *sides[number]; }
   std::uint32_t first_column(std::uint32_t number) const { return number == kLeftSide ? 0 : static_cast<std::uint32_t>(sides[0]->width()); }
-  /// The columns of both sides.
+  /// The number of columns of both sides together.
   std::uint32_t width() const { return static_cast<std::uint32_t>(sides[0]->width() + sides[1]->width()); }
-  /// The side that has all columns of an expression; the left one if there are none.
+  /// Returns the side that holds all columns of the expression, or nullopt. An expression without columns belongs to the left side.
   std::optional<std::uint32_t> side_of(const Expression& expression) const;
-  /// An expression over one side, in that side's own numbers.
+  /// Rewrites an expression over one side to that side's own column indexes.
   Expression within(std::uint32_t number, const Expression& expression) const;
-  /// In the words of the columns' origins.
+  /// Formats the expression with the origins of its columns.
   std::string text_of(const Expression& expression) const;
 };
 
-/// Two values that must be equal, each over its own side.
+/// An equi-join key: two expressions that must be equal, each over the columns of its own side.
 struct JoinKey {
   std::array<Expression, 2> values;
   bool null_matches = false;
@@ -62,33 +63,34 @@ struct JoinPlan {
 
   Way way = Way::Regular;
   std::vector<JoinKey> keys = {};
-  Expressions rest = {};  // the conjuncts that neither keys nor bounds stand for
+  Expressions rest = {};  // the residual conjuncts, which are neither keys nor time bounds
 
-  std::array<std::uint32_t, 2> times = {};  // each side's time column; of Window, the windows' ends
-  std::int64_t lower_ms = 0;                // of Interval, as in IntervalJoinSpec
+  std::array<std::uint32_t, 2> times = {};  // the time column of each side; for Window, its window_end
+  std::int64_t lower_ms = 0;                // for Interval, as in IntervalJoinSpec
   std::int64_t upper_ms = 0;
-  std::array<rows::Retention, 2> retention = {};  // of Regular
+  std::array<rows::Retention, 2> retention = {};  // for Regular
 
-  /// A side's keys that are just columns.
+  /// Returns the keys of a side that are plain columns.
   ColumnList key_columns(std::uint32_t side) const;
 };
 
-/// What a condition says of a timestamp of the right side less one of the left side.
+/// The bounds that a condition puts on a timestamp of the right side minus a timestamp of the left side.
 struct TimeDistance {
-  std::array<std::uint32_t, 2> columns = {};  // each in its side's own numbers
+  std::array<std::uint32_t, 2> columns = {};  // each as an index within its own side
   std::optional<std::int64_t> lower_ms = {};
   std::optional<std::int64_t> upper_ms = {};
 };
-/// Those that have both bounds.
+/// Returns the time distances for which the condition has both a lower and an upper bound.
 std::vector<TimeDistance> bounded_distances(const JoinClause& clause);
 
 JoinPlan plan_join(const JoinClause& clause);
-/// Whether a temporal join's left rows have passed a rank, which takes them back with their old times.
+/// Returns true if a temporal join must remember the version that each left row matched. That is so when the left rows come from a Top-N,
+/// which retracts them later with their original times.
 bool remembers_versions(const JoinClause& clause);
-/// Whether the condition is also computed for rows that are taken back.
+/// Returns true if the condition is evaluated again for retractions.
 bool tests_pairs_again(const JoinClause& clause, const JoinPlan& plan);
 
-/// Of all its columns: both sides, the left one, or the left one and the mark.
+/// Derives the properties of the join's full output: the columns of both sides, of the left side only, or of the left side and the mark.
 Facts join_facts(const JoinClause& clause, const JoinPlan& plan);
 
 }  // namespace weir::sql

@@ -104,7 +104,7 @@ std::string name_of_join(const JoinClause& clause, const JoinPlan& plan) {
     name += " by " + clause.side(kLeftSide).text_of(ColumnList{plan.times[kLeftSide]}) + ", " +
             clause.side(kRightSide).text_of(ColumnList{plan.times[kRightSide]});
   }
-  // What is stored about a row's partners holds only for the same condition.
+  // Stored match counts are valid only for the same condition.
   const bool counts = clause.type != JoinType::Inner && plan.way != JoinPlan::Way::Temporal;
   return counts && !plan.rest.empty() ? name + " where " + clause.text_of(rows::all_of(plan.rest)) : name;
 }

@@ -1,4 +1,4 @@
-// A join in words, for EXPLAIN and for the names of its state.
+// Formats a join for EXPLAIN and for the name of its state.
 #pragma once
 
 #include <string>
@@ -9,12 +9,13 @@ namespace weir::sql {
 
 Description describe_join(const JoinClause& clause, const JoinPlan& plan);
 
-/// All that its state cannot outlive: "left join sales.customer = customers.id".
+/// Returns the state name, such as "left join sales.customer = customers.id". It includes everything whose change invalidates the state,
+/// and its wording must not change.
 std::string name_of_join(const JoinClause& clause, const JoinPlan& plan);
 
-/// "until 2 min after it came"; empty for ever.
+/// Returns a text such as "until 2 min after it arrived", or an empty one if there is no TTL.
 std::string text_of_life(const std::optional<Duration>& time_to_live);
-/// As name_of_join() has it.
+/// Formats one key as it appears in name_of_join().
 std::string text_of_join_key(const JoinClause& clause, const JoinKey& key);
 
 }  // namespace weir::sql

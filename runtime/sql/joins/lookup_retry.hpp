@@ -1,4 +1,4 @@
-// How often a lookup that finds no row asks its server again: for tables that are written a little later than the stream. A value.
+// How often a lookup that finds no row is retried. Retries help with tables that are written slightly later than the stream.
 #pragma once
 
 #include <chrono>
@@ -7,7 +7,7 @@
 namespace weir::sql {
 
 struct LookupRetry {
-  std::int64_t times = 0;  // after the first question
+  std::int64_t times = 0;  // not counting the first attempt
   std::chrono::milliseconds delay{0};
 };
 

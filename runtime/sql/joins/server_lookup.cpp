@@ -41,7 +41,7 @@ class ServerLookup final : public ContextOperator {
   double capacity_in_use() const override { return std::min(1.0, static_cast<double>(waiting_.batches().size()) / kMostQuestions); }
   void show_figures() override {
     if (context().metrics() == nullptr) return;
-    const bool waits = !unanswered_.empty() && !context().output_full();  // while the task is held back, answers wait for it
+    const bool waits = !unanswered_.empty() && !context().output_full();  // under backpressure a pending response is not the server's delay
     context().metrics()->show_calls(unanswered_.size(), kMostQuestions, waits ? unanswered_.front()->age_ns() : 0);
   }
 
@@ -77,20 +77,20 @@ class ServerLookup final : public ContextOperator {
   void before_snapshot(CheckpointId) override { waiting_.before_snapshot(); }
 
  private:
-  static constexpr std::size_t kMostQuestions = 4;  // under way: the server works on one while the task works on another
+  static constexpr std::size_t kMostQuestions = 4;  // requests in flight, so that the server and the task work concurrently
 
   struct Question {
     rows::Vectors keys;
     std::size_t size = 0;
-    std::int64_t retries = 0;                              // that are left
-    std::optional<ProcessingTime> due = {};                // to be asked again
-    std::optional<rows::TableLookup::Answer> answer = {};  // the one that counts
-    std::optional<EventTime> watermark = {};               // the last one that came behind its batch
+    std::int64_t retries = 0;                              // remaining
+    std::optional<ProcessingTime> due = {};                // the time of the next retry
+    std::optional<rows::TableLookup::Answer> answer = {};  // the final response, after any retries
+    std::optional<EventTime> watermark = {};               // the latest watermark that arrived after this batch
     std::chrono::steady_clock::time_point asked = {};
 
     std::int64_t age_ns() const { return std::chrono::nanoseconds(std::chrono::steady_clock::now() - asked).count(); }
 
-    /// A key with a NULL is no miss, since it will never find a row.
+    /// Returns true if some key found no row. A key with a NULL does not count, since a retry cannot find a row for it.
     bool is_missed_by(const rows::TableLookup::Answer& given) const {
       for (std::size_t row = 0; row < size; ++row) {
         if (given.ends[row] > (row == 0 ? 0 : given.ends[row - 1])) continue;
@@ -104,11 +104,11 @@ class ServerLookup final : public ContextOperator {
     if (!drained()) context().wake_at(context().now());
   }
 
-  /// Asks what was not asked yet, and joins what is answered.
+  /// Sends the requests that have not been sent, and joins the completed batches at the front of the queue.
   void go_on() {
     std::deque<BatchPtr>& batches = waiting_.batches();
     if (batches.empty()) return;
-    if (!server_) {  // only now, since an operator that opens ahead touches nothing outside
+    if (!server_) {  // connects lazily, since an operator that opens ahead must have no external effects
       const MetricScope scope(context().metrics());
       server_ = spec_.server();
       server_->open(context());
@@ -142,7 +142,7 @@ class ServerLookup final : public ContextOperator {
     }
   }
 
-  /// False if none has come.
+  /// Takes the next response. Returns false if none has arrived.
   bool take_answer() {
     std::optional<rows::TableLookup::Answer> answer = unanswered_.empty() ? std::nullopt : server_->answer();
     if (!answer) return false;
@@ -175,14 +175,14 @@ class ServerLookup final : public ContextOperator {
   }
 
   ServerLookupSpec spec_;
-  rows::ColumnList kept_;  // of the right side
+  rows::ColumnList kept_;  // the columns of the right side that the join reads
   rows::Evaluator questions_;
   rows::Evaluator table_;
   rows::JoinOutput output_;
   rows::WaitingRows waiting_;
   std::unique_ptr<rows::TableLookup> server_;
-  std::deque<Question> asked_;        // for the first waiting batches
-  std::deque<Question*> unanswered_;  // of those, in the order in which the server has them
+  std::deque<Question> asked_;        // one for each waiting batch that has been sent, in input order
+  std::deque<Question*> unanswered_;  // the requests in flight, in the order in which they were sent
   bool idle_ = false;
 
   rows::PackedRows packed_;

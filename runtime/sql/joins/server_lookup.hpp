@@ -1,7 +1,8 @@
-// Joins each row with the rows that a server has for it at that moment. A batch is one question, and a few are under way at a time.
-// Results keep the order of their rows, and no watermark overtakes them. The operator must begin a task, since it refuses batches.
+// The asynchronous lookup join: joins each row with the rows that an external system holds for its key at that moment. Each batch is one
+// request, and a few requests are in flight at a time. Results keep the order of the input, and watermarks do not overtake them. The
+// operator must be the first of its task, because it applies backpressure by refusing batches.
 //
-// State: the rows whose answers have not come, which are asked for again after a restore.
+// State: the rows whose responses have not arrived. They are requested again after a restore.
 #pragma once
 
 #include <weir/rows/calc_operator.hpp>
@@ -13,11 +14,11 @@ namespace weir::sql {
 
 struct ServerLookupSpec {
   rows::JoinSpec join = {};          // Inner or Left, without keys
-  rows::Expressions questions = {};  // over the stream: a value for each column of the server's key
+  rows::Expressions questions = {};  // over the stream's columns: one value for each column of the lookup key
   rows::LookupFactory server = {};
-  rows::CalcSpec table;                   // makes the right side's rows of those of an answer
-  rows::ColumnList stream_dealt_by = {};  // if the stream is dealt by columns
-  LookupRetry retry = {};                 // a batch is asked for again while one of its rows finds nothing
+  rows::CalcSpec table;                   // filters and projects the rows of a response into those of the right side
+  rows::ColumnList stream_dealt_by = {};  // empty unless the stream is hash-partitioned
+  LookupRetry retry = {};                 // a whole batch is retried while any of its rows has no match
 };
 
 OperatorFactory server_lookup(ServerLookupSpec spec);

@@ -1,4 +1,4 @@
-// INTERSECT and EXCEPT, with and without ALL. Both inputs are dealt by all their columns.
+// INTERSECT and EXCEPT, with and without ALL. Both inputs are hash-partitioned by all their columns.
 #include <array>
 
 #include <weir/rows/set_operation.hpp>
@@ -45,7 +45,8 @@ class SetRelation final : public Relation {
   }
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
-    // What was simplified for columns without NULL may not hold for the right input, and filtering the left one is enough.
+    // Filtering the left input is sufficient. The conjunct may have been simplified for NOT NULL columns, and so be wrong for the right
+    // input.
     return {{0, conjunct}};
   }
 

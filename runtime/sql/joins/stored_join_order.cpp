@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kMostJoinOrders = 120;  // all orders of five conditions
 
-/// Where a name has the text as a whole word or words; npos if it does not.
+/// Returns the position at which `name` contains `text` between word boundaries, or npos.
 std::size_t position_in_name(const std::string& name, const std::string& text) {
   const auto is_boundary = [&](std::size_t at) {
     return at >= name.size() || std::string_view(" ,()").find(name[at]) != std::string::npos;
@@ -21,10 +21,11 @@ std::size_t position_in_name(const std::string& name, const std::string& text) {
   return at;
 }
 
-/// The items in the order in which a name has their texts. A long name is truncated, so the items that it lacks follow in every order.
+/// Returns the candidate orders of `items`, sorted by where their texts occur in `name`. A long name is truncated, so the items that it
+/// lacks are appended in every permutation.
 template <class Item, class TextOf>
 std::vector<std::vector<Item>> orders_in_name(const std::string& name, const std::vector<Item>& items, const TextOf& text_of) {
-  std::vector<std::pair<std::size_t, std::size_t>> places;  // in the name, and among the items
+  std::vector<std::pair<std::size_t, std::size_t>> places;  // the position in the name, and the index of the item
   places.reserve(items.size());
   for (const Item& item : items) places.emplace_back(position_in_name(name, text_of(item)), places.size());
   std::ranges::sort(places);
@@ -55,7 +56,7 @@ NamedJoinPlan in_stored_order(const GraphBuilder& builder, const JoinClause& cla
       for (const Expressions& rest : rests) {
         ordered.rest = rest;
         if (GraphBuilder::node_name(name_of(ordered)) != stored) continue;
-        named.plan.keys = keys;  // the other conditions are evaluated as they are written
+        named.plan.keys = keys;  // the residual conditions are still evaluated in their written order
         named.name = name_of(ordered);
         return named;
       }

@@ -1,6 +1,6 @@
-// A join hashes and stores its keys in the order of its equalities, and the operators behind it may rely on that partitioning. So stored
-// state can be used only with the order that it was written in. If an edit has only reordered the condition, the join takes over the
-// order and the name of the stored state.
+// A join hashes and stores its keys in the order of its equalities, and downstream operators may rely on that partitioning. Stored state
+// can therefore be used only with the order that it was written in. If an edit has only reordered the condition, the join adopts the order
+// and the name of the stored state.
 #pragma once
 
 #include <string>
@@ -12,10 +12,10 @@ namespace weir::sql {
 
 struct NamedJoinPlan {
   JoinPlan plan;
-  std::string name;  // of its state
+  std::string name;  // the name of its state
 };
 
-/// The plan as it is, unless the builder knows of stored state whose name differs only in the order of the conditions.
+/// Returns the plan unchanged, unless the builder knows stored state whose name differs only in the order of the conditions.
 NamedJoinPlan in_stored_order(const GraphBuilder& builder, const JoinClause& clause, const JoinPlan& plan);
 
 }  // namespace weir::sql

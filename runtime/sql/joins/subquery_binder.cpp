@@ -1,5 +1,6 @@
-// A subquery in an expression becomes a join with its block. `x IN (q)` and `x < SOME (q)` are TRUE if a row of q makes the comparison
-// TRUE, else NULL if a row makes it NULL, else FALSE: that is two joins, of which the first has the keys and the second few different rows.
+// Rewrites a subquery in an expression into a join with the enclosing block. `x IN (q)` and `x < SOME (q)` are TRUE if a row of q makes the
+// comparison TRUE, otherwise NULL if a row makes it NULL, and otherwise FALSE. That takes two joins: an equi-join for the first case, and a
+// join with only a few distinct right rows for the second.
 #include <weir/rows/calls.hpp>
 #include <weir/rows/simplify.hpp>
 #include <weir/sql/calc.hpp>
@@ -54,7 +55,7 @@ class SubqueryBinder {
   }
 
  private:
-  /// Rows, and a condition that is numbered as the subquery's.
+  /// The right side of a join and its condition, whose columns are numbered as in the subquery's expressions.
   struct Test {
     RelationPtr relation;
     Expression condition;
@@ -69,7 +70,8 @@ class SubqueryBinder {
     return operands;
   }
 
-  /// As in Flink, an aggregate of no rows has a row for EXISTS and as a correlated value, but not for IN, and not as any other value.
+  /// As in Flink, an aggregate of empty input produces a row for EXISTS and for a correlated scalar subquery, but not for IN or for an
+  /// uncorrelated scalar subquery.
   bool always_exists() const { return words_.kind == syntax::Expr::Kind::Exists && !subquery_.values_of_no_rows.empty(); }
   std::string comparison() const { return words_.kind == syntax::Expr::Kind::SomeQuery ? words_.text : "="; }
   bool is_inner(const Expression& value) const { return value.has_columns() && rows::columns_of(value).front() >= first_inner_; }
@@ -89,14 +91,14 @@ class SubqueryBinder {
     const Expression compared = compared_with(subquery_.values);
     if (!ordered || !subquery_.condition.is_true() || !is_inner(value) || value.type().is_nested())
       return {subquery_.relation, rows::all_of({subquery_.condition, compared})};
-    // The least or the greatest value stands for all, so that not every pair is compared.
+    // Comparing with the minimum or the maximum is equivalent, and avoids comparing every pair.
     const auto kind = comparison().starts_with('>') ? rows::AggregateKind::Min : rows::AggregateKind::Max;
     const BoundAggregate extreme = aggregate_of(kind, {rows::shift_columns(value, -std::int64_t{first_inner_})}, words_.place);
     const RelationPtr relation = grouped(binder_, subquery_.relation, {{}, {extreme}, words_.place});
     return {relation, compared_with({rows::shift_columns(relation->column(0), first_inner_)})};
   }
 
-  /// The rows that make the comparison NULL.
+  /// Returns the test for rows that make the comparison NULL.
   Test doubting() const {
     const Expression compared = compared_with(subquery_.values);
     if (!compared.type().nullable) return {subquery_.relation, rows::boolean_of(false)};
@@ -105,7 +107,7 @@ class SubqueryBinder {
       return {subquery_.relation, rows::all_of({subquery_.condition, rows::is_null(compared)})};
     const Expression operand_is_null = rows::is_null(operands_.front());
     if (!value.type().nullable) return {subquery_.relation, rows::all_of({subquery_.condition, operand_is_null})};
-    // As a column of its own, so that the join keeps two different rows for a key, and not each value.
+    // IS NULL becomes a column of its own, so that the join stores at most two distinct rows per key instead of every value.
     const Extended nulls =
         extended(subquery_.relation, {rows::is_null(rows::shift_columns(value, -std::int64_t{first_inner_}))}, words_.place);
     const Expression value_is_null = rows::shift_columns(nulls.relation->column(nulls.columns.front()), first_inner_);
@@ -145,9 +147,9 @@ class SubqueryBinder {
   QueryBinder& binder_;
   const syntax::Expr& words_;
   Block& block_;
-  Expressions operands_;  // of IN and SOME
+  Expressions operands_;  // the left operands of IN and SOME
   Subquery subquery_;
-  std::uint32_t first_inner_;  // the number of the subquery's first column in its expressions
+  std::uint32_t first_inner_;  // the index of the subquery's first column in its expressions
 };
 
 }  // namespace

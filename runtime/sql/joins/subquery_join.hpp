@@ -1,4 +1,4 @@
-// What joins and subqueries share when they are bound.
+// Building blocks that the binders of joins and of subqueries share.
 #pragma once
 
 #include <weir/sql/join_plan.hpp>
@@ -6,11 +6,11 @@
 
 namespace weir::sql {
 
-/// An inner join of all rows, with the settings of the script.
+/// Returns a cross join that has the script's settings.
 JoinClause cross_join_of(const QueryBinder& binder, RelationPtr left, RelationPtr right, const Place& place);
 
-/// Makes a left join of a subquery's rows give the subquery's values. Returns them over the join's columns, where a left row without a
-/// partner has `otherwise`, or NULLs if that is empty. May add a column at the end of the clause's right side.
+/// Rewrites the values of a subquery for a left join with its rows. Returns expressions over the join's columns that give `otherwise` for a
+/// left row without a match, or NULLs if `otherwise` is empty. May append a column to the clause's right side.
 Expressions values_of_left_join(JoinClause& clause, const Expressions& values, const Expressions& otherwise);
 
 }  // namespace weir::sql

@@ -8,7 +8,8 @@
 namespace weir::sql {
 namespace {
 
-/// Values of a relation, and the conjuncts that its rows have passed, over the first relation below it that is no Calc.
+/// Expressions over a relation, and the filters that its rows have passed, both rewritten for the first relation below it that is not a
+/// Calc.
 struct BelowCalcs {
   const Relation* base = nullptr;
   Expressions values;
@@ -31,7 +32,7 @@ std::optional<BelowCalcs> below_calcs(const Relation& relation, Expressions valu
   return below;
 }
 
-/// The call that a column of an aggregate is, if that is a plain MAX or MIN over all rows of each tumbling window.
+/// Returns the call behind an output column of an aggregate, if it is an unfiltered MAX or MIN over whole tumbling windows.
 const BoundAggregate* extreme_of_windows(const GroupBy& groups, const Expression& column) {
   const GroupBy::Spec& spec = groups.spec();
   if (!spec.keys.empty() || !spec.windowing || spec.windowing->given || spec.windowing->batch) return nullptr;
@@ -57,7 +58,7 @@ std::optional<rows::ExtremeFilterSpec> filter_by(const JoinClause& clause, std::
   const std::optional<WindowBound>& bound = groups->columns()[of_groups->values[1].index()].window;
   if (!bound) return std::nullopt;
 
-  // Each row of the stream must count in the aggregate, with the same value and time.
+  // Every row of the stream must also enter the aggregate, with the same value and time.
   const auto counted =
       below_calcs(groups->input(), {call->arguments.front(), groups->input().column(groups->spec().windowing->time_column)});
   const auto own = below_calcs(stream, {value, stream.column(distance.columns[side])});

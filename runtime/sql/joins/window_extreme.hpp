@@ -1,5 +1,5 @@
-// Finds the joins that ask for the rows with the greatest or the least value of their tumbling window, by joining a stream with its own
-// aggregate. Without extreme_filter.hpp such a join keeps every row of the stream.
+// Recognizes joins that select the rows with the maximum or minimum value of their tumbling window, by joining a stream with its own window
+// aggregate (Nexmark query 7). Without the filter of extreme_filter.hpp such a join stores every row of the stream.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 
 namespace weir::sql {
 
-/// The filter for one side, over that side's columns. It finds one only in a plan whose equal relations are shared.
+/// Returns the filter for one side, over that side's columns. The pattern is found only after equal relations have been shared.
 std::optional<rows::ExtremeFilterSpec> extreme_filter_of(const JoinClause& clause, const JoinPlan& plan, std::uint32_t side);
 
 }  // namespace weir::sql

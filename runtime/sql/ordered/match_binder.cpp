@@ -1,4 +1,4 @@
-// MATCH_RECOGNIZE. What Flink refuses of patterns is refused here too, by name.
+// Binds MATCH_RECOGNIZE. Pattern features that Flink rejects are rejected here too, with a message that names them.
 #include <algorithm>
 #include <utility>
 
@@ -181,9 +181,9 @@ class MatchBinder {
   const syntax::Match& match_;
   Block input_;
   PatternMatch::Spec spec_;
-  std::vector<std::string> names_;  // of the result's columns
+  std::vector<std::string> names_;  // the names of the result's columns
   std::int64_t repeats_ = 0;
-  Place last_place_;  // of the last variable
+  Place last_place_;  // the location of the last variable
 };
 
 }  // namespace

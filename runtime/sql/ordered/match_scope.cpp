@@ -33,7 +33,7 @@ ExpressionScope::Resolved MatchScope::resolve(const syntax::Path& path) {
   rows::MatchValue value{.type = column.type().or_null(), .variable = variable, .column = add_input(column)};
   value.from_first = navigation_.from_first;
   value.offset = navigation_.offset;
-  // As in Flink, a condition takes PREV of anything but its own variable for LAST.
+  // As in Flink, a condition treats PREV of any variable but its own as LAST.
   const bool means_last = !navigation_.logical && defined_ && variable != defined_;
   (means_last ? value.offset : value.back) = navigation_.previous.value_or(0);
   return {add_value(value, syntax::text_of(syntax::Path(path.begin(), path.begin() + static_cast<std::ptrdiff_t>(names)))), names};

@@ -1,5 +1,5 @@
-// What names mean in DEFINE and MEASURES. Each column of a pattern variable, and each aggregate, becomes a value of a formula. FIRST, LAST
-// and PREV apply to every column within them. One thread.
+// Resolves names in DEFINE and MEASURES. Each column of a pattern variable, and each aggregate, becomes an input value of a MatchFormula.
+// FIRST, LAST and PREV apply to every column inside them. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -13,17 +13,17 @@ namespace weir::sql {
 
 class MatchScope final : public ExpressionScope {
  public:
-  /// What all formulas of a pattern share.
+  /// The context that all formulas of a pattern share.
   struct Shared {
     const ExpressionContext& context;
     const Block& input;
     const std::vector<rows::PatternVariable>& variables;
-    std::optional<rows::DataType> event_time;  // the type of the column that rows go by
-    /// Over the input's relation. Until they are columns of it, the columns of a MatchValue are indexes into this.
+    std::optional<rows::DataType> event_time;  // the type of the ORDER BY column; empty for processing time
+    /// Expressions over the input relation. Until the binder has made them columns, the columns of a MatchValue are indexes into this list.
     Expressions inputs = {};
   };
 
-  /// Of the condition of a variable, or else of the measures. Adds to the values of the formula.
+  /// Creates the scope of a variable's condition, or of the measures if `variable` is empty. Binding adds values to `formula`.
   MatchScope(Shared& shared, std::optional<std::uint32_t> variable, rows::MatchFormula& formula)
       : shared_(shared), defined_(variable), formula_(formula) {}
 
@@ -51,7 +51,8 @@ class MatchScope final : public ExpressionScope {
   rows::MatchFormula& formula_;
   Navigation navigation_;
   bool in_aggregate_ = false;
-  std::vector<std::optional<std::uint32_t>> aggregated_;  // the variable that its arguments have named, if they have
+  /// The variable that the aggregate's arguments refer to; empty before the first reference.
+  std::vector<std::optional<std::uint32_t>> aggregated_;
 };
 
 }  // namespace weir::sql

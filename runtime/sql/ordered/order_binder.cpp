@@ -1,4 +1,5 @@
-// ORDER BY, LIMIT and OFFSET. With a limit they are ranks; without, rows are sorted as the watermark passes, or when the input has ended.
+// Binds ORDER BY, LIMIT and OFFSET. With a limit the query is a Top-N. Without one, rows are sorted as the watermark passes them, or at the
+// end of the input.
 #include <algorithm>
 #include <utility>
 

@@ -1,4 +1,4 @@
-// Calls with OVER. Those with one window become one OverWindow.
+// Binds calls with OVER. Calls that share a window become one OverWindow relation.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -24,10 +24,10 @@ class OverBinder {
     const Extended input = extended(block_.relation, values_, calls.front()->place);
     block_.relation = input.relation;
     columns_ = input.columns;
-    std::vector<std::pair<std::size_t, std::size_t>> places;  // of each call: its window, and its place in that
+    std::vector<std::pair<std::size_t, std::size_t>> places;  // for each call, the index of its window and its index within that window
     places.reserve(bound_.size());
     for (const Bound& call : bound_) places.push_back(add_to_window(call));
-    // A filter can limit only the ROW_NUMBER that is on top.
+    // ROW_NUMBER windows go on top, because only there can a filter turn them into a Top-N.
     std::vector<std::size_t> first_column(windows_.size());
     for (const bool numbers : {false, true}) {
       for (std::size_t index = 0; index < windows_.size(); ++index) {
@@ -45,13 +45,13 @@ class OverBinder {
  private:
   using Kind = rows::OverCall::Kind;
 
-  /// Its lists have indexes into values_.
+  /// A bound call. Its column lists hold indexes into values_.
   struct Bound {
     const syntax::Expr* syntax = nullptr;
     ColumnList keys = {};
     ColumnList order = {};
     ColumnList arguments = {};
-    std::optional<std::uint32_t> offset = {};  // of LAG and LEAD, unless it is a constant
+    std::optional<std::uint32_t> offset = {};  // the offset of LAG or LEAD, unless it is a constant
     OverWindow::Call call = {};
     BoundAggregate aggregate = {};
   };
@@ -163,7 +163,7 @@ class OverBinder {
     return real;
   }
 
-  /// In the units of the column that a RANGE goes by.
+  /// Returns the offset of a RANGE frame in the units of the ORDER BY column.
   std::int64_t range_distance(const syntax::Expr& distance, const Bound& bound) const {
     if (bound.order.size() != 1) throw SqlError(distance.place, "a RANGE with an offset needs exactly one ORDER BY expression");
     const rows::DataType& sorted = values_[bound.order.front()].type();
@@ -243,8 +243,8 @@ class OverBinder {
 
   QueryBinder& binder_;
   Block& block_;
-  Expressions values_;  // that the calls need as columns
-  ColumnList columns_;  // for each of those
+  Expressions values_;  // the expressions that the calls need as input columns
+  ColumnList columns_;  // the column for each of values_
   std::vector<Bound> bound_;
   std::vector<Window> windows_;
 };

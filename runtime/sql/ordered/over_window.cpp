@@ -11,7 +11,8 @@ namespace {
 
 using OverKind = rows::OverCall::Kind;
 
-/// Whether a row's results are known when the rows up to its time are.
+/// Returns true if a row's results depend only on rows up to its own time. The window can then be computed as time advances, with
+/// append-only output.
 bool goes_by_time(const Relation& input, const OverWindow::Spec& spec) {
   const Partitions& partitions = spec.partitions;
   const bool by_time_alone = partitions.ascends_in_time(input) && partitions.order.columns.size() == (partitions.by_arrival ? 0U : 1U);
@@ -50,7 +51,7 @@ ColumnList columns_of_call(const rows::OverCall& call) {
   return columns;
 }
 
-/// Narrows the ranks if a conjunct compares the number with a constant.
+/// Narrows `ranks` and returns true if the conjunct compares the column `number` with a constant.
 bool narrow_ranks(rows::RankRange& ranks, const Expression& conjunct, std::uint32_t number) {
   if (!conjunct.is_call() || conjunct.arguments().size() != 2) return false;
   const bool mirrored = conjunct.argument(0).is_constant();
@@ -231,7 +232,7 @@ RowStream OverWindow::build(GraphBuilder& builder) const {
 }
 
 RowStream OverWindow::build_sorted(GraphBuilder& builder, const PartitionedStep& step, rows::OverSpec spec) const {
-  if (spec_.partitions.by_arrival) {  // no two rows are peers
+  if (spec_.partitions.by_arrival) {  // in arrival order no two rows are peers
     if (spec.frame.unit == rows::OverFrame::Unit::Range && (spec.frame.from.value_or(0) != 0 || spec.frame.to.value_or(0) != 0)) {
       throw SqlError(place(), "a RANGE over processing time must be ascending, end at CURRENT ROW, and have append-only input");
     }

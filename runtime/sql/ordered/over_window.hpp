@@ -1,5 +1,5 @@
-// Functions with one OVER. It has the columns of its input, and then one for each call. A ROW_NUMBER whose value a filter limits becomes
-// RankedRows.
+// The window functions that share one OVER clause. The relation has the columns of its input, then one column per call. A ROW_NUMBER whose
+// value a filter limits is replaced by RankedRows.
 #pragma once
 
 #include <vector>
@@ -25,7 +25,8 @@ class OverWindow final : public Relation {
 
   OverWindow(const RelationPtr& input, Spec spec, const Place& place);
 
-  /// For a sole reader that applies this condition: the same without the rows that it drops for their rank. Null if it limits no rank.
+  /// For a sole reader that filters by `condition`, returns the same relation without the rows whose rank the filter rejects. Returns null
+  /// if the condition limits no rank.
   RelationPtr limited_by(const Expression& condition) const;
 
   std::string identity() const override;
@@ -46,7 +47,7 @@ class OverWindow final : public Relation {
   Spec spec_;
 };
 
-/// The columns that an aggregate names, and the same with places[c] for each column c.
+/// Return the columns that an aggregate reads, and the same aggregate with each column c replaced by places[c].
 ColumnList columns_of(const rows::AggregateCall& call);
 rows::AggregateCall renumbered(rows::AggregateCall call, const ColumnList& places);
 /// For Relation::identity().

@@ -1,4 +1,4 @@
-// PARTITION BY and ORDER BY, as the relations that go by the order of rows have them. Values.
+// PARTITION BY and ORDER BY, as used by OVER, Top-N, sorting and MATCH_RECOGNIZE. Value types.
 #pragma once
 
 #include <optional>
@@ -14,53 +14,53 @@ namespace weir::sql {
 
 struct Partitions {
   ColumnList keys = {};
-  /// Processing time is no column of it: rows go by their arrival from there on, and `ties` says in which direction.
+  /// Processing time is not a sort column. From its position on, rows are ordered by arrival, in the direction given by `ties`.
   rows::RowOrder order = {};
   bool by_arrival = false;  // ORDER BY names processing time
 
-  /// `columns` has one for each sort key.
+  /// `columns` has one column for each sort key.
   static Partitions of(const Relation& input, const ColumnList& keys, const std::vector<syntax::SortKey>& sort_keys,
                        const ColumnList& columns);
 
-  /// The first column of the order, if that is event time.
+  /// Returns the first sort column if it is an event-time attribute.
   std::optional<std::uint32_t> time_column(const Relation& input) const;
   /// Whether ORDER BY begins with event time or processing time, ascending.
   bool ascends_in_time(const Relation& input) const;
 
   ColumnList columns() const;
   Partitions renumbered(const ColumnList& places) const;
-  /// Whether a condition has the same value for all rows of a partition.
+  /// Returns true if the condition reads only partition keys, and so has the same value for all rows of a partition.
   bool decides(const Expression& condition) const;
 
   std::string identity() const;
-  /// " by sales.shop in order of sales.qty DESC", or less.
+  /// Returns a text such as " by sales.shop in order of sales.qty DESC". It is part of state names, so its wording must not change.
   std::string text(const Relation& input) const;
-  /// " per sales.shop", or nothing.
+  /// Returns a text such as " per sales.shop", or an empty one without keys.
   std::string per_key(const Relation& input) const;
-  /// What the bytes of sort keys mean, for Partitioning.
+  /// Describes the encoding of the sort keys, for Partitioning. The text is stored.
   std::string stored_order(const Relation& input) const;
 
   friend bool operator==(const Partitions&, const Partitions&) = default;
 };
 
-/// An operator that looks at partitions.
+/// Builds an operator that processes its input partition by partition.
 struct PartitionedStep {
   RowInput input;
   rows::Partitioning partitioning;
 
-  /// Deals the input of `relation`. What the state holds is said to be its input's rows.
+  /// Hash-partitions the input of `relation`. The state is described as holding rows of that input.
   static PartitionedStep of(GraphBuilder& builder, const Relation& relation, const Partitions& partitions);
-  /// For an operator whose output begins with the columns of its input.
+  /// Adds the operator. Its output must begin with the columns of its input.
   RowStream add(GraphBuilder& builder, const std::string& name, OperatorFactory make) const;
 };
 
-/// What the packed values of these columns mean, for Partitioning. It stays the same when a type only gets wider.
+/// Describes the packed values of these columns, for Partitioning. The text is stored, and stays the same when a type is only widened.
 std::string stored_columns(const Relation& relation, const ColumnList& columns);
 
-/// For StateNote::until.
+/// Formats a TTL for StateNote::until.
 std::string until_unused_for(const std::optional<Duration>& time_to_live);
 
-/// Of a relation that begins with its input's columns and has `added` more, all of which stay.
+/// Returns the column mapping of a rebuilt relation that has its input's columns followed by `added` more, none of which is pruned.
 ColumnList places_with_added(const Rebuilt& input, std::size_t added);
 
 }  // namespace weir::sql

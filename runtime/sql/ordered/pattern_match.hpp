@@ -1,4 +1,4 @@
-// MATCH_RECOGNIZE: a row for each match, with the columns of the partition and then the measures.
+// The relation for MATCH_RECOGNIZE. It has one row per match: the partition keys, then the measures.
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@ namespace weir::sql {
 class PatternMatch final : public Relation {
  public:
   struct Spec {
-    Partitions partitions;  // without the time
+    Partitions partitions;  // its order excludes the leading time attribute
     rows::TimeOrder order;
     rows::RowPattern pattern;
     Attributes measures;
@@ -34,7 +34,7 @@ class PatternMatch final : public Relation {
   Spec spec_;
 };
 
-/// Calls visit(value) for those of all conditions and of the measures.
+/// Calls visit(value) for each MatchValue of the conditions and of the measures.
 template <class Pattern, class Visit>
 void for_each_match_value(Pattern& pattern, const Visit& visit) {
   for (auto& variable : pattern.variables) {

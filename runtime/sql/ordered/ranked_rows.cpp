@@ -27,7 +27,7 @@ std::string kind_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
   return by_time && spec.ranks.last == 1 ? "deduplicate" : "top-n";
 }
 
-/// The key by which a row takes the place of another one.
+/// Returns the upsert key of the result: the partition keys, plus the row number unless there is only one rank.
 std::optional<ColumnList> key_of_ranks(const RankedRows::Spec& spec, const Relation& input) {
   ColumnList key = spec.partitions.keys;
   if (spec.number) key.push_back(static_cast<std::uint32_t>(input.width()));
@@ -40,14 +40,15 @@ Facts facts_of_ranks(const Relation& input, const RankedRows::Spec& spec, const 
   const ColumnList partition = as_set(spec.partitions.keys);
   for (Attribute& column : facts.columns) {
     if (spec.way == Way::First || (spec.way == Way::Window && column.window)) continue;
-    // Flink's windows and temporal joins go by the time of a row that has won its rank.
+    // In Flink, windows and temporal joins can still use the time attribute of a ranked row.
     const TimeKind time = spec.way == Way::Changing || spec.way == Way::Earliest ? column.time : TimeKind::None;
     column = column.without_time();
     column.time = time;
   }
   if (spec.number) facts.columns.push_back(*spec.number);
   if (spec.way == Way::Changing) {
-    // A row whose number changes comes anew before it is taken back, and so may one that moves to another partition.
+    // The input's unique keys may not survive: when a row's number changes, its new version is emitted before the old one is retracted. The
+    // same can happen when a row moves to another partition.
     if (spec.number || !facts.keys_in_order) facts.unique_keys.clear();
     for (ColumnList& key : facts.unique_keys) key.insert(key.end(), partition.begin(), partition.end());
     if (facts.appends()) facts.why_changes = text_of_ranks(spec, input) + ", " + place.where();
@@ -63,7 +64,7 @@ Facts facts_of_ranks(const Relation& input, const RankedRows::Spec& spec, const 
   return facts;
 }
 
-/// Among the keys, if the window's start is one too.
+/// Returns the window_end among the keys, if the start of the same window is also a key.
 std::optional<std::uint32_t> window_end_among(const Relation& input, const ColumnList& keys) {
   for (const std::uint32_t end : keys) {
     const std::optional<WindowBound>& bound = input.columns()[end].window;
@@ -118,7 +119,7 @@ std::string RankedRows::identity() const {
 std::vector<ColumnList> RankedRows::needs(const ColumnList& wanted) const {
   ColumnList needed = spec_.partitions.columns();
   std::ranges::copy_if(wanted, std::back_inserter(needed), [&](std::uint32_t column) { return column < input().width(); });
-  // Of rows that ORDER BY does not tell apart, the right one must be taken back.
+  // The unique key is needed to retract the right one among rows that tie in ORDER BY.
   const Facts& known = input().facts();
   if (!known.appends() && !known.unique_keys.empty()) needed.insert(needed.end(), known.unique_keys[0].begin(), known.unique_keys[0].end());
   return {needed};
@@ -129,7 +130,7 @@ Rebuilt RankedRows::rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>
   Spec spec = spec_;
   spec.partitions = spec.partitions.renumbered(source.places);
   if (spec.way == Way::Window) spec.window_end = source.places[spec.window_end];
-  // A filter that has come down may have turned rows that appended into a top-n.
+  // Filter pushdown may have turned an append-only input into an updating Top-N.
   const bool needs_appends = spec.way != Way::Changing && spec.way != Way::AtEnd;
   if (needs_appends && !source.relation->facts().appends()) spec.way = Way::Changing;
   if (!spec.upserts && (wanted.empty() || wanted.back() < input().width())) spec.number.reset();

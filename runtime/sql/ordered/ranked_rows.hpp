@@ -1,5 +1,5 @@
-// The rows of each partition whose ROW_NUMBER is within a range: top-n, deduplication, LIMIT. It has the columns of its input, and then the
-// number if that is wanted.
+// The rows of each partition whose ROW_NUMBER is within a range: Top-N, deduplication and LIMIT. The relation has the columns of its input,
+// followed by the row number if that is selected.
 #pragma once
 
 #include <optional>
@@ -10,12 +10,12 @@
 
 namespace weir::sql {
 
-/// What SET has said about ranks.
+/// The script's settings that affect ranking.
 struct RankSettings {
   std::optional<Duration> time_to_live = {};
   rows::TimeZone zone = {};
   bool batch = false;
-  bool mini_batch = false;  // Flink then corrects a key's first row, instead of waiting for the watermark
+  bool mini_batch = false;  // Flink then updates a key's first row instead of waiting for the watermark
 
   static RankSettings of(const ScriptSettings& settings, const rows::Session& session);
   std::string identity() const;
@@ -24,11 +24,11 @@ struct RankSettings {
 class RankedRows final : public Relation {
  public:
   enum class Way : std::uint8_t {
-    Changing,  // ranks are corrected as rows come
-    First,     // the rows that come first
+    Changing,  // results are updated as rows arrive
+    First,     // the rows that arrive first
     Earliest,  // the first row by event time, once the watermark has reached it
-    Window,    // when the window closes
-    AtEnd,     // when the input has ended
+    Window,    // emitted when the window closes
+    AtEnd,     // emitted at the end of the input
   };
 
   struct Spec {
@@ -43,7 +43,7 @@ class RankedRows final : public Relation {
 
   RankedRows(const RelationPtr& input, Spec spec, const Place& place);
 
-  /// Of ROW_NUMBER under a filter: goes the way that gives Flink's rows.
+  /// Creates the relation for a filtered ROW_NUMBER, with the strategy that produces the same rows as Flink.
   static RelationPtr of_numbered(const RelationPtr& input, Spec spec, const Place& place);
 
   std::string identity() const override;

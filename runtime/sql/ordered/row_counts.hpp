@@ -1,4 +1,4 @@
-// The numbers of rows that a script gives: LIMIT, ROWS n PRECEDING, the offsets of LAG and of LAST.
+// Binds the row counts in a query: LIMIT, ROWS n PRECEDING, and the offsets of LAG and LAST.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +8,10 @@
 
 namespace weir::sql {
 
-/// A greater number counts as this one, which no stream reaches. Two of them can be added.
+/// Larger counts are clamped to this one, which no stream reaches. The sum of two counts cannot overflow.
 inline constexpr std::int64_t kMostRowsCounted = std::int64_t{1} << 61;
 
-/// A constant integer that is not negative. `what` is for the message of the SqlError: "LIMIT".
+/// Binds a constant non-negative integer. `what` names it in the SqlError, such as "LIMIT".
 std::int64_t bind_row_count(const syntax::Expr& count, const ExpressionContext& context, const std::string& what);
 
 }  // namespace weir::sql

@@ -13,13 +13,13 @@
 namespace weir::sql {
 namespace {
 
-// Limits on what substituting may make of an expression. Beyond them Calcs stay apart, so that views which use a column twice do not
-// double its expression at each level.
+// Limits on the growth of an expression by substitution. Beyond them Calcs are not merged, so that nested views that each use a column
+// twice do not grow its expression exponentially.
 constexpr std::size_t kMostAddedParts = 1000;
 constexpr std::size_t kDeepestSubstituted = 100;
 constexpr int kMostCalcsToAbsorbThrough = 32;
 
-/// Whether a cast keeps different values apart.
+/// Returns true if the cast maps different values to different values.
 bool is_one_to_one(const rows::DataType& from, const rows::DataType& to) {
   if (rows::keeps_entries(from, to)) return true;
   if (from.is_integer() && to.is_integer()) return from.id <= to.id;
@@ -32,7 +32,7 @@ bool is_one_to_one(const rows::DataType& from, const rows::DataType& to) {
          from.id != rows::TypeId::TimestampLtz;
 }
 
-/// For each column of the input, the first result that tells all its values apart.
+/// Returns, for each input column, the first result that is that column or an injective cast of it.
 ColumnList places_of_keys(const Expressions& results, std::size_t width) {
   ColumnList sources;
   for (const Expression& result : results) {
@@ -53,7 +53,7 @@ std::optional<std::int64_t> after_watermark(const Expression& value, const Attri
   return base ? std::optional(value.is_call("+") ? *base + ms : *base - ms) : std::nullopt;
 }
 
-/// Marks the columns that `column = constant` fixes. Zero and minus zero are equal, so numbers with a floating point are left out.
+/// Marks the columns that `column = constant` fixes. Floating-point columns are skipped, since 0 and -0 are equal but distinct.
 void add_constants(const Expression& condition, Attributes& columns) {
   for (const Expression& conjunct : rows::conjuncts_of(condition)) {
     if (!conjunct.is_call("=")) continue;
@@ -104,7 +104,7 @@ bool may_absorb(const Relation& relation) {
   return !below->inputs().empty();
 }
 
-/// Whether the old row of a unique key is taken back before its new one comes.
+/// Returns true if there is a unique key whose old row is always retracted before its new row arrives.
 bool has_ordered_key(const Facts& facts) { return !facts.unique_keys.empty() && facts.keys_in_order; }
 
 }  // namespace
@@ -235,7 +235,7 @@ std::vector<InputFilter> Calc::filters_below(const Expression& conjunct) const {
 RelationPtr Calc::as_upserts(const ColumnList& key) const {
   const ColumnList places = places_of_keys(results(), input().width());
   for (const ColumnList& inner : input().facts().unique_keys) {
-    // A filter of other columns might let a key's old row through and not its new one, which would leave the old one in place.
+    // A filter on non-key columns might pass a key's old row and drop its new one. Without a retraction the old row would then remain.
     if (as_set(renumbered(inner, places)) != as_set(key) || !std::ranges::includes(inner, rows::columns_of(condition()))) continue;
     if (!condition().is_deterministic()) continue;
     if (const RelationPtr upserts = input().as_upserts(inner)) return make_calc(upserts, spec_, place());
@@ -275,7 +275,7 @@ RowStream Calc::build(GraphBuilder& builder) const {
 
 RowStream Calc::build_remembering(GraphBuilder& builder) const {
   const Facts& known = input().facts();
-  // Without a key, a row is known by the columns that are read: rows that are equal in those can stand for each other.
+  // Without a unique key, a row is identified by the columns that the Calc reads: rows that are equal in those are interchangeable.
   const bool keyed = has_ordered_key(known);
   const ColumnList key = keyed ? known.unique_keys.front() : as_set(needs(first_columns(width())).front());
   Expressions values = results();

@@ -1,5 +1,5 @@
-// A filter, and columns that are computed of the rows that pass it: WHERE and the list of a SELECT. A result that is just a column of the
-// input keeps all that is known about it.
+// A Calc is a filter followed by a projection: WHERE and the select list. A result that is a plain input column keeps all properties of
+// that column.
 #pragma once
 
 #include <string>
@@ -9,18 +9,18 @@
 
 namespace weir::sql {
 
-/// The rows for which the condition is TRUE. Offers its conjuncts to absorb(), also through the Calcs in between.
+/// Returns the rows for which the condition is TRUE. First offers the conjuncts to the input's absorb(), also through Calcs in between.
 RelationPtr filtered(RelationPtr input, const Expression& condition, const Place& place);
 
-/// A column for each result. Where a name is missing or empty, a column keeps its own and anything else is called by its text.
+/// Returns one column per result. Where a name is missing or empty, a plain column keeps its name and an expression is named by its text.
 RelationPtr projected(RelationPtr input, Expressions results, std::vector<std::string> names, const Place& place);
-/// These columns, in this order; the input itself if they are all of its own.
+/// Returns these columns in this order, or the input itself if that changes nothing.
 RelationPtr with_columns(RelationPtr input, const ColumnList& columns);
 
-/// A relation that has some values as columns.
+/// A relation that was extended so that some expressions are available as columns.
 struct Extended {
-  RelationPtr relation;  // the input's columns, then the values that were no columns yet, each once
-  ColumnList columns;    // for each value
+  RelationPtr relation;  // the input's columns, then each distinct value that was not a column yet
+  ColumnList columns;    // the column of each value
 };
 Extended extended(RelationPtr input, const Expressions& values, const Place& place);
 
@@ -37,7 +37,8 @@ class Calc final : public Relation {
   const Expression& condition() const { return spec_.condition; }
   const Expressions& results() const { return spec_.results; }
   const Spec& spec() const { return spec_; }
-  /// An expression over its columns as one over its input's. Empty if that would compute again what is not deterministic, or grow large.
+  /// Rewrites an expression over this Calc's columns into one over its input's. Returns nullopt if that would evaluate a non-deterministic
+  /// result a second time, or make the expression too large.
   std::optional<Expression> below(const Expression& expression) const;
 
   std::string identity() const override;
@@ -50,7 +51,7 @@ class Calc final : public Relation {
   RowStream build(GraphBuilder& builder) const override;
 
  private:
-  /// Whether it must remember its results, since it could not compute them again for a row that is taken back.
+  /// Returns true if the results must be kept in state, because they are non-deterministic and a retraction must carry the original values.
   bool remembers() const;
   RowStream build_remembering(GraphBuilder& builder) const;
 

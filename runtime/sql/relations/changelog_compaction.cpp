@@ -22,7 +22,7 @@ std::set<const Relation*> scans_to_compact(const Relations& roots) {
 }
 
 RowStream add_compaction(GraphBuilder& builder, const RowStream& changes, const std::string& table) {
-  // Rows that are not partitioned yet go to one task, which keeps their order for LAST_VALUE and its like.
+  // Rows that are not partitioned yet go to a single task, which preserves their order for LAST_VALUE and similar aggregates.
   const RowInput in = dealt_by(changes, changes.dealt_by.empty() ? ColumnList() : changes.dealt_by.front());
   return builder.add({.name = table + std::string(kCompactionSuffix),
                       .make = rows::compacted_changes(changes.type, in.dealt_by),

@@ -1,4 +1,4 @@
-// In batch mode a table that is read as a changelog stands for the rows that remain at its end, so its scan emits only those.
+// In batch mode a changelog stands for the rows that remain at its end, so its scan emits only those rows.
 #pragma once
 
 #include <set>
@@ -8,10 +8,11 @@
 
 namespace weir::sql {
 
-/// The scans of changelogs in batch mode, except those whose earlier versions a temporal join needs.
+/// Returns the scans of changelogs in batch mode, except those whose earlier versions a temporal join needs.
 std::set<const Relation*> scans_to_compact(const Relations& roots);
 
-/// Adds the operator behind the scan of this table. The result is partitioned as `changes` is, since the names of state downstream depend on that.
+/// Adds the compaction operator after the scan of `table`. The result is partitioned like `changes`, since downstream state names depend on
+/// that.
 RowStream add_compaction(GraphBuilder& builder, const RowStream& changes, const std::string& table);
 
 }  // namespace weir::sql

@@ -9,7 +9,7 @@
 namespace weir::sql {
 
 std::int64_t watermark_grid_of(const Relation& relation) {
-  constexpr std::int64_t kZoneStepMs = 900'000;  // zones differ from UTC by quarters of an hour
+  constexpr std::int64_t kZoneStepMs = 900'000;  // time zones differ from UTC by multiples of 15 minutes
   const auto* groups = dynamic_cast<const GroupBy*>(&relation);
   const auto* table = dynamic_cast<const WindowTable*>(&relation);
   const Windowing* windowing = table != nullptr && table->has_sessions() ? &table->windowing() : nullptr;

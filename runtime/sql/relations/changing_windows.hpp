@@ -1,5 +1,5 @@
-// A rank, a GROUP BY or a table of upserts sends or takes back rows whose windows may have closed since. Whether they have should depend
-// on the order of the input alone, and not on its batches or on the pace of tasks.
+// Windows over updating input. A Top-N, a GROUP BY or an upsert table may emit or retract rows whose windows have closed in the meantime.
+// Whether such a row is late should depend only on the order of the input, not on batch boundaries or on the relative speed of tasks.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +9,13 @@
 
 namespace weir::sql {
 
-/// Of such windows: a time of which all their bounds are multiples, since the watermark must come at each bound. Otherwise 0.
+/// For windows over updating input or over a former time attribute, returns a duration that divides every window bound. The source must
+/// emit a watermark at each multiple of it. Returns 0 for any other relation.
 std::int64_t watermark_grid_of(const Relation& relation);
 
-/// All that is below a window of event time over bounded rows that change. Whether a row is taken back before its window closes
-/// depends, with several tasks, on how far the slowest one has got; and while files are read at full speed, that may be far behind.
+/// Returns all relations below an event-time window over bounded, updating input. They must run in a single task. With several tasks, the
+/// progress of the slowest one decides whether a retraction arrives before its window closes, and when files are read at full speed that
+/// task may be far behind.
 std::set<const Relation*> racing_with_windows(const Relations& roots);
 
 }  // namespace weir::sql

@@ -11,7 +11,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kMostCauses = 3;     // of one kind
+constexpr std::size_t kMostCauses = 3;     // listed per kind of dependency
 constexpr std::size_t kLongestCause = 80;  // bytes
 constexpr std::array<std::string_view, 5> kDependencyNames = {"idleness", "TTL", "processing time", "arrival order", "functions"};
 

@@ -1,9 +1,9 @@
-// A plan in words: a line for each relation, below the one that reads it. It says what the relation does, how its rows change, how they
-// reach it, and each state with what it grows by and when it goes.
+// Formats a plan for EXPLAIN, with one line per relation below the relation that reads it. A line shows what the relation does, its
+// changelog mode, how its input is partitioned, and for each state what it holds and when that expires.
 //
 //   insert into report
-//     <- count by sales.shop      changes   dealt by shop; state: a row per sales.shop, for ever
-//       <- scan sales (shop)      appends
+//     <- aggregate COUNT(*) by sales.shop   updating; hash-partitioned by shop; state: a row per sales.shop, kept forever
+//       <- scan sales (shop)                append-only
 #pragma once
 
 #include <string>
@@ -12,10 +12,10 @@
 
 namespace weir::sql {
 
-/// The builder has built the sinks. A relation with several readers is numbered, and shown once.
+/// `builder` must have built the sinks. A relation with several readers is numbered, and shown only once.
 std::string explain(const Relations& sinks, const GraphBuilder& builder);
 
-/// One line with the states that have no end though their input has none either; empty if there are none.
+/// Returns one line that lists the states which never expire although their input is unbounded, or an empty string if there are none.
 std::string endless_state(const Relations& sinks);
 
 }  // namespace weir::sql

@@ -9,9 +9,9 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kMostPushes = 20'000;  // of one conjunct by one step; after them filters stay where they are
+constexpr std::size_t kMostPushes = 20'000;  // moves of one conjunct by one step; beyond this limit filters stay where they are
 
-/// In their order, each once.
+/// Returns the conjuncts of all conditions in order, without duplicates.
 Expressions flat_conjuncts(const Expressions& conditions) {
   Expressions flat;
   std::unordered_set<Expression, Expression::Hash> seen;
@@ -28,11 +28,13 @@ RelationPtr under_filter(const RelationPtr& input, Expressions conjuncts, const 
   return std::make_shared<Calc>(input, Calc::Spec{rows::all_of(std::move(conjuncts)), input->all_columns(), {}}, place);
 }
 
+/// Rebuilds the plan from the sinks down, carrying the conjuncts that have not found their final position. Each relation absorbs them,
+/// passes them to its inputs, or leaves them in a Calc above itself.
 class FilterPusher {
  public:
   explicit FilterPusher(LogicalPlan& plan) : readers_(readers_of(plan.sinks)), owners_(plan.owners) {}
 
-  /// The rows of a relation for which all conjuncts are TRUE.
+  /// Returns the relation filtered by all conditions, with the filters pushed down.
   RelationPtr filter(const RelationPtr& relation, const Expressions& conditions) {
     Expressions conjuncts = flat_conjuncts(conditions);
     const auto readers = readers_.find(relation.get());
@@ -87,9 +89,9 @@ class FilterPusher {
     return under_filter(with_inputs(*relation, inputs), std::move(above), relation->place());
   }
 
-  Readers readers_;  // of the plan as it was
+  Readers readers_;  // in the plan before this pass
   Owners& owners_;
-  std::map<RelationPtr, RelationPtr> done_;  // without a filter from above
+  std::map<RelationPtr, RelationPtr> done_;  // the result for each relation without filters from above
   std::size_t pushes_ = 0;
 };
 

@@ -1,5 +1,5 @@
-// Moves the conjuncts of filters as far down as the relations let them. None goes into a relation that has other readers, which would
-// then be computed twice.
+// Pushes the conjuncts of filters as far down as the relations allow. No conjunct enters a relation that has other readers, since that
+// relation would then be computed twice.
 #pragma once
 
 #include <weir/sql/optimiser.hpp>

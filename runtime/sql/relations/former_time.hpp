@@ -1,5 +1,5 @@
-// A regular join, a GROUP BY or a rank sends rows whatever the watermark is, so its columns are no time attributes. Flink's temporal joins
-// and its older windows go by such a column all the same, and take the rows that are behind the watermark for late.
+// A regular join, a GROUP BY or a Top-N emits rows regardless of the watermark, so its columns are not time attributes. Flink's temporal
+// joins and group windows accept such a column anyway, and treat rows behind the watermark as late.
 #pragma once
 
 #include <vector>
@@ -8,7 +8,7 @@
 
 namespace weir::sql {
 
-/// The kind of time attribute that a value over the relation is, or was further down. Adds a notice at `place` if it was an event time.
+/// Returns the kind of time attribute that `value` is, or was further down in the plan. Adds a notice at `place` for a former event time.
 TimeKind present_or_former_time(const Expression& value, const RelationPtr& relation, const Place& place, std::vector<Notice>& notices);
 
 }  // namespace weir::sql

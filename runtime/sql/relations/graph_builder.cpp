@@ -18,7 +18,7 @@ std::string names_of_columns(const RowStream& stream, const ColumnList& columns)
   return names;
 }
 
-/// An edge borrows its type. Its routing holds it, and goes wherever the edge is copied to.
+/// An edge only borrows its row type. The routing owns the type, and is copied together with the edge.
 Routing holding(Routing routing, rows::RowTypePtr type) {
   return {routing.kind, [make = std::move(routing.partitioner), type = std::move(type)](const EdgeShape& shape) { return make(shape); }};
 }
@@ -70,7 +70,8 @@ RowStream GraphBuilder::add(NewOperator spec) {
   }
   RowStream stream = add(std::move(node), spec.inputs, std::move(spec.type));
   if (spec.name.find('/') != std::string::npos) states_[building_].push_back(stream.node);
-  // Each chain of fused operators has key ranges of its own, which only an exchange by key follows.
+  // Each operator chain has its own key group assignment, and only a hash exchange follows it. So partitioning survives only inside a
+  // chain.
   const bool fused = spec.inputs.size() == 1 && !spec.starts_task;
   if (keyed || (fused && spec.inputs.front().kind == RowInput::Kind::Forward)) stream.dealt_by = std::move(spec.dealt_by);
   std::erase(stream.dealt_by, ColumnList());
@@ -83,7 +84,7 @@ RowStream GraphBuilder::add(GraphNode node, const std::vector<RowInput>& inputs,
   node.name = next_name(wanted);
   if (node.name != wanted) ++names_[wanted];
   ++names_[node.name];
-  // A reader without a file holds the watermark back until it has ended.
+  // A source task without a file would hold the watermark back until it has ended.
   if (node.kind == GraphNode::Kind::Source && !node.parallelism && in_one_task_.contains(building_)) node.parallelism = 1;
   set_parallelism(node, inputs);
   const bool fusable = inputs.size() == 1 && !node.starts_task && node.fusable;
@@ -116,7 +117,7 @@ RowInput GraphBuilder::versions_of(const RowStream& input) {
   GraphNode node = version_funnel();
   node.name = state_name("versions");
   RowStream funnel = add(std::move(node), {to_one_task(input)}, input.type);
-  exchanges_[building_].clear();  // the operator that reads them has any number of tasks
+  exchanges_[building_].clear();  // the operator that reads the versions can have any parallelism
   funnels_.push_back(funnel.node);
   return {std::move(funnel), RowInput::Kind::Versions};
 }

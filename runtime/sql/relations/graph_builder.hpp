@@ -1,12 +1,13 @@
-// Turns relations into the operators of a JobGraph. A relation's build() takes its inputs' streams, says how each must be dealt, and adds
-// its operators:
+// Turns relations into the operators of a JobGraph. A relation's build() takes its inputs' streams, says how each must be partitioned, and
+// adds its operators:
 //
 //   const RowInput in = grouped_by(builder.stream_of(input()), keys);
 //   return builder.add({.name = builder.state_name("group", input(), keys),
 //                       .make = group_aggregate({.key = {keys, in.dealt_by}, ...}),
 //                       .inputs = {in}, .type = type, .dealt_by = surviving_keys({in.dealt_by}, places_in_the_output)});
 //
-// Rows are never rebalanced: a split's rows keep their order, and -old and +new of a row take the same way. One thread.
+// Rows are not rebalanced between operators, so the rows of a split keep their order and a retraction follows the same path as the row that
+// it retracts. Not thread-safe.
 #pragma once
 
 #include <map>
@@ -20,11 +21,12 @@
 
 namespace weir::sql {
 
-/// The rows that leave an operator.
+/// The output of an operator.
 struct RowStream {
   NodeId node = 0;
   rows::RowTypePtr type = {};
-  /// Each list of columns for which rows::key_routing() would leave every row in the task where it is.
+  /// The column lists by which the stream is already hash-partitioned: rows::key_routing() by any of them would leave every row in its
+  /// task.
   std::vector<ColumnList> dealt_by = {};
 };
 
@@ -34,78 +36,79 @@ struct RowInput {
   RowStream stream;
   Kind kind = Kind::Forward;
   ColumnList dealt_by = {};  // for rows::KeyColumns; empty unless Dealt
-  /// Where `dealt_by` is not just the keys that were asked for, its places among them. State that was dealt otherwise cannot be restored,
-  /// so they become a part of its name.
+  /// If `dealt_by` differs from the requested keys, the indexes of its columns among those keys. State cannot be restored under another
+  /// partitioning, so they become part of its name.
   ColumnList part_of_keys = {};
 };
 
-/// Rows stay in their task. The operator is as parallel as its input.
+/// Rows stay in their task. The operator has the parallelism of its input.
 RowInput forwarded(RowStream stream);
-/// By the hash of exactly these columns in this order, as the two sides of a join need it. Without columns, to one task.
+/// Hash-partitions by exactly these columns in this order, as both sides of a join require. Without columns, all rows go to one task.
 RowInput dealt_by(RowStream stream, ColumnList columns);
-/// Rows with equal keys to one task. What is dealt by a part of the keys is not dealt again, so ask the result for its `dealt_by`.
+/// Sends rows with equal keys to the same task. A stream that is already partitioned by a subset of the keys is not shuffled again, so
+/// callers must use the result's `dealt_by`.
 RowInput grouped_by(RowStream stream, const ColumnList& keys);
-/// The operator has one task, and so have those that follow it without an exchange.
+/// The operator runs in a single task, as do the operators that follow it without a shuffle.
 RowInput to_one_task(RowStream stream);
-/// Every task gets all rows, as a table to look rows up in: their event time means nothing to the operator.
+/// Every task receives all rows, as a lookup table. Their event time does not affect the operator's watermark.
 RowInput broadcast(RowStream stream);
 
 struct NewOperator {
-  /// Of an operator with state, from state_name(); of any other, a verb such as "calc".
+  /// For a stateful operator, a name from state_name(); for a stateless one, a verb such as "calc".
   std::string name;
   OperatorFactory make;
-  std::vector<RowInput> inputs;  // in the order of their numbers in Operator::process
-  rows::RowTypePtr type;         // of what it emits on port 0
-  /// As in RowStream: the columns of its output that hold what its input was dealt by.
+  std::vector<RowInput> inputs;  // in the order of the input indexes of Operator::process
+  rows::RowTypePtr type;         // the type of its output on port 0
+  /// As in RowStream: the output columns that hold the values by which the input was partitioned.
   std::vector<ColumnList> dealt_by = {};
   bool starts_task = false;  // see GraphNode
 };
 
 class GraphBuilder {
  public:
-  /// Builds the relation when it is first asked for.
+  /// Returns the output of a relation, and builds the relation on first use.
   RowStream stream_of(const Relation& relation);
 
-  /// Numbers a name that is taken.
+  /// Adds an operator. A name that is already taken gets a numeric suffix.
   RowStream add(NewOperator spec);
-  /// A source, a sink, or an operator that needs more than NewOperator says. It keeps a parallelism that it has.
+  /// Adds a source, a sink, or an operator that NewOperator cannot describe. A parallelism that the node already has is kept.
   RowStream add(GraphNode node, const std::vector<RowInput>& inputs, rows::RowTypePtr type);
-  /// A filter and a projection between the operators of one relation.
+  /// Adds a filter and a projection between the operators of one relation.
   RowStream add_calc(const RowStream& input, const Expression& condition, const Expressions& results, rows::RowTypePtr type);
-  /// Every task gets all rows, in the same order and at any time; see version_funnel.hpp.
+  /// Every task receives all rows in the same order, at any point of the job; see version_funnel.hpp.
   RowInput versions_of(const RowStream& input);
   const GraphNode& node(const RowStream& stream) const { return graph_.nodes[stream.node]; }
 
-  /// Names state by what it means, so that it is found again when the query has been edited: "report/group by sales.shop". `what` should
-  /// hold all that the state cannot outlive, such as a window's size or a join's condition, in the words of Relation::text_of().
+  /// Names state by its meaning, such as "report/group by sales.shop", so that it is found again after the query is edited. `what` should
+  /// include everything whose change invalidates the state, such as a window size or a join condition, formatted by Relation::text_of().
   std::string state_name(const std::string& what) const;
   std::string state_name(const std::string& verb, const Relation& keyed, const ColumnList& keys) const;
 
-  /// The name as a node has it, before it is numbered: a long one is truncated.
+  /// Returns the name as a node has it before any numeric suffix: a long name is truncated.
   static std::string node_name(std::string name);
-  /// The name that add() would give a node of this name now.
+  /// Returns the name that add() would give a node of this name now.
   std::string next_name(const std::string& name) const;
 
-  /// Says which view or sink the names of a relation's state begin with.
+  /// Sets the view or sink whose name is the prefix of the relation's state names.
   void set_owner(const Relation& relation, std::string owner) { owners_[&relation] = std::move(owner); }
-  /// Says, before anything is built, that the watermarks of several tables meet in the job.
+  /// Records that the watermarks of several tables are combined in the job. Call it before building.
   void set_watermarks_meet() { watermarks_meet_ = true; }
   bool watermarks_meet() const { return watermarks_meet_; }
-  /// Says, before anything is built, whose keyed operators have one task.
+  /// Sets the relations whose keyed operators must run in a single task. Call it before building.
   void keep_in_one_task(std::set<const Relation*> relations) { in_one_task_ = std::move(relations); }
-  /// Says, before anything is built, the names of the states that the job may be restored from.
+  /// Sets the names of the states from which the job may be restored. Call it before building.
   void set_stored_states(std::set<std::string> names) { stored_states_ = std::move(names); }
   const std::set<std::string>& stored_states() const { return stored_states_; }
-  /// Of a relation that was built: how rows reach its operators, for EXPLAIN.
+  /// For EXPLAIN: describes how the inputs of a relation that has been built are partitioned.
   std::vector<std::string> exchanges_of(const Relation& relation) const;
-  /// The sources, and the operators that were named by state_name(), by the relations that added them.
+  /// Returns the sources and the stateful operators, by the relation that added them.
   const std::map<const Relation*, std::vector<NodeId>>& states() const { return states_; }
   /// The graph owns the types of its rows.
   JobGraph finish() &&;
 
  private:
   void set_parallelism(GraphNode& node, const std::vector<RowInput>& inputs) const;
-  /// `fusable`: the node has no other input, and may join the task of this one.
+  /// `fusable` is true if the node has no other input and may be chained to this input's task.
   Routing routing_of(const RowInput& input, const GraphNode& node, bool fusable);
 
   JobGraph graph_;
@@ -113,7 +116,7 @@ class GraphBuilder {
   std::map<const Relation*, std::string> owners_;
   std::map<const Relation*, std::vector<std::string>> exchanges_;
   std::map<const Relation*, std::vector<NodeId>> states_;
-  std::map<std::string, int> names_;  // how often each was asked for
+  std::map<std::string, int> names_;  // how often each name was requested
   std::set<const Relation*> in_one_task_;
   std::set<std::string> stored_states_;
   std::vector<NodeId> funnels_;

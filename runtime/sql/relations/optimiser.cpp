@@ -19,7 +19,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kLargestRepeated = 40;  // parts of a cheap expression of a shared Calc that each reader may compute for itself
+constexpr std::size_t kLargestRepeated = 40;  // the size in nodes up to which an expression of a shared Calc may be copied into each reader
 
 void list_inputs_first(const RelationPtr& relation, std::unordered_set<const Relation*>& seen, Relations& order) {
   if (!seen.insert(relation.get()).second) return;
@@ -42,13 +42,14 @@ ColumnList columns_taken_by(const Calc& reader) {
   return taken;
 }
 
-/// JSON functions nest built JSON only where they see the call that builds it, and a second reader must not change that.
+/// Returns true if `reader` uses a result that constructs JSON. JSON functions nest such a value only where they see the constructing call,
+/// so the Calcs must merge even if the lower one is shared.
 bool takes_built_json(const Calc& shared, const Calc& reader) {
   return shared.condition().is_deterministic() &&
          std::ranges::any_of(columns_taken_by(reader), [&](std::uint32_t column) { return rows::builds_json(shared.results()[column]); });
 }
 
-/// Whether the readers of a shared Calc lose nothing if `reader` computes for itself what it takes from there.
+/// Returns true if `reader` can cheaply compute for itself what it takes from the shared Calc.
 bool is_cheap_to_repeat(const Calc& shared, const Calc& reader) {
   if (!shared.condition().is_true()) return false;
   return std::ranges::all_of(columns_taken_by(reader), [&](std::uint32_t column) {
@@ -57,12 +58,12 @@ bool is_cheap_to_repeat(const Calc& shared, const Calc& reader) {
   });
 }
 
-/// Both as one Calc, or empty.
+/// Returns the two Calcs merged into one, or nullopt if they cannot be merged.
 std::optional<Calc::Spec> merged(const Calc& lower, const Calc::Spec& upper) {
   const std::optional<Expression> condition = lower.below(upper.condition);
   if (!condition || lower.condition().size() + condition->size() >= Expression::kLargest) return std::nullopt;
   Calc::Spec spec{rows::all_of({lower.condition(), *condition}), {}, upper.names};
-  // Copies of a large result are cheap to make, but not to walk.
+  // Copies of a large expression share their nodes and are cheap to make, but expensive to traverse.
   std::size_t size = 0;
   std::size_t allowed = Expression::kLargest / 100;
   for (const Expression& result : lower.results()) allowed += result.size();
@@ -77,7 +78,7 @@ std::optional<Calc::Spec> merged(const Calc& lower, const Calc::Spec& upper) {
   return spec;
 }
 
-/// A result that is just a column stays one, with all that is known about it.
+/// Simplifies the condition, and the results under that condition. A plain column is left alone, so that it keeps its properties.
 Calc::Spec simplified(Calc::Spec spec) {
   spec.condition = rows::simplify_condition(spec.condition);
   Expressions facts = rows::conjuncts_of(spec.condition);
@@ -101,7 +102,7 @@ bool calls_current_watermark(const Relation& relation) {
   return found;
 }
 
-/// A relation that reads or gives a column of event time may wait for the watermarks of all its inputs.
+/// Returns true if the relation may depend on the watermarks of its inputs, which is assumed if it reads or produces an event-time column.
 bool asks_for_watermark(const Relation& relation) {
   if (const auto* sink = dynamic_cast<const Sink*>(&relation)) {
     const auto& options = sink->table().table.connected.spec().options.all();
@@ -116,7 +117,8 @@ bool asks_for_watermark(const Relation& relation) {
   return calls_current_watermark(relation);
 }
 
-/// The uses of a table share one Scan, unless hints set them apart or only some take its rows as versions.
+/// Rejects a plan that scans a consuming source, such as a queue, twice. All uses of a table share one Scan, unless their hints differ or
+/// only some of them read it as a versioned table.
 void refuse_second_readers(const Relations& sinks) {
   std::unordered_map<std::string, const Scan*> readers;
   for (const RelationPtr& relation : inputs_first(sinks)) {
@@ -131,6 +133,7 @@ void refuse_second_readers(const Relations& sinks) {
   }
 }
 
+/// Runs the passes in a fixed order. Relations are immutable, so each pass builds a new plan and carries the owners over to it.
 class Optimiser {
  public:
   explicit Optimiser(LogicalPlan plan) : plan_(std::move(plan)) {}
@@ -154,7 +157,7 @@ class Optimiser {
   }
 
  private:
-  /// Gets a relation as it was, and the same over its new inputs; returns what takes its place, with the same columns.
+  /// Receives a relation as it was, and the same relation over its rewritten inputs. Returns its replacement, which has the same columns.
   using Step = std::function<RelationPtr(const Relation& old, RelationPtr now)>;
 
   void rewrite(const Step& step) {
@@ -186,7 +189,7 @@ class Optimiser {
 
   void merge_calcs() {
     const Readers readers = readers_of(plan_.sinks);
-    std::unordered_set<const Relation*> shared;  // of the new relations
+    std::unordered_set<const Relation*> shared;  // the rewritten relations that have several readers
     rewrite([&](const Relation& old, RelationPtr now) {
       if (const auto* calc = dynamic_cast<const Calc*>(now.get())) now = merge_calc(*calc, shared);
       if (const auto found = readers.find(&old); found != readers.end() && found->second.size() > 1) shared.insert(now.get());
@@ -245,7 +248,8 @@ class Optimiser {
     plan_.owners = std::move(owners);
   }
 
-  /// Tells an OVER of the limit that its only reader puts on a rank. It comes late, so that no OVER is made two for its readers' sake.
+  /// Passes to an OVER the limit that its only reader puts on a rank. The pass runs late, so that a shared OVER is not duplicated for its
+  /// readers.
   void limit_ranks() {
     const Readers readers = readers_of(plan_.sinks);
     rewrite([&](const Relation& old, const RelationPtr& now) {
@@ -257,14 +261,14 @@ class Optimiser {
     });
   }
 
-  /// Leaves out the watermarks that nothing looks at, and tells connectors of the filters that all their readers have.
+  /// Removes watermarks that no operator uses, and pushes the filters that all readers of a scan share into its connector.
   void narrow_scans() {
     const Readers readers = readers_of(plan_.sinks);
     const Relations order = inputs_first(plan_.sinks);
     std::unordered_set<const Relation*> timed;
     std::unordered_map<const Relation*, std::int64_t> grids;
     for (auto relation = order.rbegin(); relation != order.rend(); ++relation) {
-      // CURRENT_WATERMARK shows each step of the watermark, so none may wait for the end of its batch.
+      // CURRENT_WATERMARK exposes every advance of the watermark, so none may be delayed to the end of its batch.
       const std::int64_t grid = calls_current_watermark(**relation) ? 1 : std::gcd(grids[relation->get()], watermark_grid_of(**relation));
       for (const RelationPtr& input : (*relation)->inputs()) grids[input.get()] = std::gcd(grids[input.get()], grid);
       if (!timed.contains(relation->get()) && !asks_for_watermark(**relation)) continue;
@@ -284,9 +288,10 @@ class Optimiser {
     });
   }
 
-  /// What holds for each row that one of the readers lets through, as far as it is about single columns.
+  /// Returns conditions that hold for every row that any reader accepts. With several readers, only conditions on one column are
+  /// considered.
   static Expressions common_conjuncts(const std::vector<const Relation*>& readers) {
-    std::map<std::uint32_t, Expressions> arms;  // by column: a conjunct of each reader
+    std::map<std::uint32_t, Expressions> arms;  // for each column, one conjunct of each reader
     for (std::size_t done = 0; done < readers.size(); ++done) {
       const auto* calc = dynamic_cast<const Calc*>(readers[done]);
       if (calc == nullptr) return {};
@@ -304,7 +309,8 @@ class Optimiser {
     return common;
   }
 
-  /// Where a sink needs only the newest row of each key, and shares nothing that would have to be computed twice for it.
+  /// Omits the retraction of an update where a sink needs only the newest row of each key, unless a shared relation would have to be
+  /// computed twice for that.
   void send_upserts() {
     const Readers readers = readers_of(plan_.sinks);
     for (RelationPtr& root : plan_.sinks) {
@@ -321,7 +327,7 @@ class Optimiser {
     }
   }
 
-  /// For two plans of one shape.
+  /// Copies the owners from one plan to another of the same shape.
   void inherit_owners(const RelationPtr& old, const RelationPtr& now) {
     if (plan_.owners.contains(now) || !plan_.owners.contains(old)) return;
     plan_.owners[now] = plan_.owners.at(old);

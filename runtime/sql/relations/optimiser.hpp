@@ -1,5 +1,5 @@
-// Makes the relations of a job's statements into a plan that gives the same rows for less. Each pass visits a relation once however many
-// readers it has, so the time is polynomial in the size of the script. See README.md for the passes.
+// Rewrites the relations of a job's statements into an equivalent, cheaper plan. Each pass visits a relation once however many readers it
+// has, so the time is polynomial in the size of the script. README.md lists the passes.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace weir::sql {
 
-/// The view or the sink with whose name the state of a relation is named.
+/// For each relation, the view or sink whose name is the prefix of its state names.
 using Owners = std::map<RelationPtr, std::string>;
 
 struct LogicalPlan {
@@ -21,13 +21,13 @@ struct LogicalPlan {
 
 LogicalPlan optimise(LogicalPlan plan);
 
-/// Gives an owner to a relation and to all below it that have none yet.
+/// Assigns `owner` to a relation and to all relations below it that have no owner yet.
 void claim(Owners& owners, const RelationPtr& relation, const std::string& owner);
 
-/// Each relation once, behind its inputs.
+/// Returns every relation once, in topological order: each one after its inputs.
 Relations inputs_first(const Relations& roots);
 
-/// For each relation but the roots, those that have it as an input; one that has it twice comes twice.
+/// For each relation except the roots, the relations that read it. A relation that reads it twice is listed twice.
 using Readers = std::unordered_map<const Relation*, std::vector<const Relation*>>;
 Readers readers_of(const Relations& roots);
 

@@ -8,7 +8,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kDeepestPlan = 1500;   // relations; the optimiser and the builder recurse
+constexpr std::size_t kDeepestPlan = 1500;   // in relations; it bounds the recursion of the optimiser and the builder
 constexpr std::size_t kMostUniqueKeys = 8;   // joins multiply them
 constexpr std::size_t kLongestOrigin = 120;  // bytes; each level of views could double it
 
@@ -82,7 +82,7 @@ std::string shortened(std::string text, std::size_t most) {
   if (text.size() <= most) return text;
   std::uint64_t hash = hash_bytes(text);
   std::size_t end = most - kHashDigits - 3;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;  // within a character
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;  // do not cut inside a UTF-8 character
   text.resize(end);
   text += "...";
   for (std::size_t digit = 0; digit < kHashDigits; ++digit, hash >>= 4U) text += kHexDigits[hash & 15U];

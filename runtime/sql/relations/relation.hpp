@@ -1,12 +1,12 @@
-// A node of the logical plan: rows that are made of the rows of its inputs. A relation is never changed, so views, statements and plans
-// share it. It works out its facts when it is made; the optimiser makes new relations by asking the old ones.
+// A node of the logical plan, which derives its rows from those of its inputs. A relation is immutable, so views, statements and plans can
+// share it. It derives its properties when it is constructed, and the optimiser creates new relations by calling the old ones:
 //
 //   binding      WHERE offers its conjuncts to absorb()
-//   optimiser    equal identity() and inputs: one relation;  filters_below() and absorb();  needs() and rebuilt();  as_upserts()
+//   optimiser    relations with equal identity() and inputs are shared; filters_below() and absorb(); needs() and rebuilt(); as_upserts()
 //   afterwards   describe() for EXPLAIN, build() for the job
 //
-// Each of these asks one relation about itself and does not recurse, unless its comment says so: that keeps planning polynomial where
-// views are shared. What cannot run is an SqlError, from binding if possible, else from build().
+// Each of these functions concerns one relation and does not recurse, unless its comment says so. That keeps planning polynomial when views
+// are shared. A query that cannot run raises an SqlError, during binding if possible and otherwise in build().
 #pragma once
 
 #include <memory>
@@ -23,19 +23,19 @@ namespace weir::sql {
 class GraphBuilder;
 struct RowStream;
 class Relation;
-using RelationPtr = std::shared_ptr<const Relation>;  // owned by the relations that read it, and by the binder's views
+using RelationPtr = std::shared_ptr<const Relation>;  // shared by the relations that read it and by the binder's views
 using Relations = std::vector<RelationPtr>;
 
-/// A relation that takes the place of another one.
+/// The replacement of a relation, with the mapping from the old columns to the new ones.
 struct Rebuilt {
   RelationPtr relation;
-  ColumnList places;  // for each column of the old one, its number in the new one, or kNoColumn
+  ColumnList places;  // for each old column, its new index or kNoColumn
 };
 
-/// A relation that has taken some conjuncts of a filter into itself.
+/// A relation that has incorporated some conjuncts of a filter.
 struct Absorbed {
   RelationPtr relation;  // with the same columns
-  Expressions rest;      // to be applied above it
+  Expressions rest;      // the conjuncts that must still be applied above it
 };
 
 /// A condition over the columns of one input.
@@ -46,7 +46,7 @@ struct InputFilter {
 
 struct StateNote {
   std::string grows_by;    // "a row per category"
-  std::string until = {};  // "until the watermark is at expires"; empty: for ever
+  std::string until = {};  // "until the watermark reaches expires"; empty if it never expires
 };
 
 /// Something other than the input that can change a relation's final rows.
@@ -58,7 +58,7 @@ struct Dependency {
 
 /// A line of EXPLAIN.
 struct Description {
-  std::string text;  // "max(price) by auction.id"
+  std::string text;  // "aggregate MAX(bid.price) by bid.auction"
   std::vector<StateNote> states = {};
   std::vector<Dependency> dependencies = {};
 
@@ -80,46 +80,50 @@ class Relation : public std::enable_shared_from_this<Relation> {
   const Facts& facts() const { return facts_; }
   const Attributes& columns() const { return facts_.columns; }
   std::size_t width() const { return facts_.columns.size(); }
-  /// The words that it was made of.
+  /// The location in the script of the clause that produced it.
   const Place& place() const { return place_; }
-  /// Relations on the longest way down from it.
+  /// The number of relations on the longest path down from it.
   std::size_t depth() const { return depth_; }
 
   rows::Fields fields() const;
-  /// With signs unless it appends. A new object each time.
+  /// Returns a new row type, which has signs unless the relation is append-only.
   rows::RowTypePtr row_type() const;
   Expression column(std::uint32_t index) const;
   Expressions all_columns() const;
-  /// In the words of the columns' origins: "sales.shop, sales.item", "sales.price > 3".
+  /// Formats columns or an expression by the columns' origins: "sales.shop, sales.item", "sales.price > 3".
   std::string text_of(const ColumnList& columns) const;
   std::string text_of(const Expression& expression) const;
 
-  /// Its kind and all that it does, without its inputs and without names: two relations with equal texts and the same inputs are
-  /// computed once. rows::identity_of() gives the texts of expressions.
+  /// Returns a text that determines what the relation computes, apart from its inputs and its column names. Two relations with equal
+  /// identities and the same inputs are computed once. Use rows::identity_of() for expressions.
   virtual std::string identity() const = 0;
 
-  /// For each input the columns that it must read to give the `wanted` ones, in any order and also twice. The columns whose facts it
-  /// relies on belong to them. `wanted` ascends, and may be empty.
+  /// For projection pushdown: returns, for each input, the columns that are needed to produce the `wanted` ones, in any order and possibly
+  /// with duplicates. They include the columns whose properties the relation relies on. `wanted` is ascending, and may be empty.
   virtual std::vector<ColumnList> needs(const ColumnList& wanted) const = 0;
-  /// The same relation over other inputs, which have at least the columns that needs(wanted) named, in their old order, and perhaps better
-  /// facts. The result has at least the wanted columns. If all are wanted and no input's column has moved, none of its own does.
+  /// Returns the same relation over other inputs. These have at least the columns that needs(wanted) named, in their old order, and
+  /// possibly stronger properties. The result has at least the wanted columns. If all columns are wanted and no input column has moved,
+  /// none of its own moves.
   virtual Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const = 0;
 
-  /// Takes the conjuncts that change what the relation is: the condition of a join, the limit of a ROW_NUMBER. Empty if there are none. It
-  /// is asked while binding, so that the facts are right for what comes above, and again when filters come down. May call filtered().
+  /// Incorporates the conjuncts that change what kind of relation this is, such as a join condition or the limit of a ROW_NUMBER. Returns
+  /// nullopt if there are none. It is called during binding, so that the relations above see the right properties, and again during filter
+  /// pushdown. May call filtered().
   virtual std::optional<Absorbed> absorb(const Expressions& /*conjuncts*/) const { return std::nullopt; }
-  /// Filters of its inputs that do all that a deterministic conjunct above it does. None: the conjunct stays.
+  /// For filter pushdown: returns filters on the inputs that are equivalent to a deterministic conjunct above this relation. An empty
+  /// result means that the conjunct stays above.
   virtual std::vector<InputFilter> filters_below(const Expression& /*conjunct*/) const { return {}; }
-  /// For a reader that needs only the newest row of each `key`, which is one of the unique keys: the same rows as Upserts, without the
-  /// -old of an update. Null if it cannot, or appends. May ask its inputs. rebuilt() keeps this form.
+  /// For a reader that needs only the newest row of each `key`, which must be a unique key: returns the same rows as upserts, without the
+  /// retraction that precedes an update. Returns null if that is not possible, or if the relation is append-only. May recurse into the
+  /// inputs. rebuilt() preserves this form.
   virtual RelationPtr as_upserts(const ColumnList& /*key*/) const { return nullptr; }
 
   virtual Description describe() const = 0;
-  /// Adds its operators, and gets its inputs from builder.stream_of(). Called once.
+  /// Adds the relation's operators, taking its inputs from builder.stream_of(). Called once.
   virtual RowStream build(GraphBuilder& builder) const = 0;
 
  protected:
-  /// Gives a column without an origin its name for one. Throws SqlError if the plan gets too deep.
+  /// A column without an origin gets its name as its origin. Throws SqlError if the plan becomes too deep.
   Relation(Relations inputs, Facts facts, const Place& place);
 
  private:
@@ -129,13 +133,13 @@ class Relation : public std::enable_shared_from_this<Relation> {
   std::size_t depth_ = 1;
 };
 
-/// The same relation over inputs with the same columns.
+/// Returns the same relation over other inputs that have the same columns.
 RelationPtr with_inputs(const Relation& relation, const Relations& inputs);
 
-/// A text of up to `most` bytes; one that is longer ends in a hash of the whole.
+/// Truncates a text to at most `most` bytes. A truncated text ends in a hash of the whole, so that it stays unique.
 std::string shortened(std::string text, std::size_t most);
 
-/// "1,0,4", for identity().
+/// Returns a text such as "1,0,4", for identity().
 std::string identity_of(const ColumnList& columns);
 
 }  // namespace weir::sql

@@ -1,5 +1,5 @@
-// What a planner knows about the rows of a relation before any has come. Every fact is a promise that others rely on, so leaving one out
-// is always safe. Values.
+// The logical properties of a relation: what the planner knows about its rows before any has arrived. Other relations rely on each
+// property, so omitting one is always safe and claiming a false one is not. Value types.
 #pragma once
 
 #include <cstdint>
@@ -16,20 +16,20 @@ using rows::ColumnList;
 using rows::Expression;
 using rows::Expressions;
 
-/// Whether a column is a time attribute, by which windows, temporal joins and OVER may go.
+/// Whether a column is a time attribute, which windows, temporal joins and OVER require.
 enum class TimeKind : std::uint8_t {
   None,
-  Event,       // the watermark is about it
-  Processing,  // PROCTIME(). An operator that goes by it asks the clock, and does not need the column
+  Event,       // the column to which the watermark refers
+  Processing,  // PROCTIME(); operators read the clock, and do not need the column
 };
 
-/// How a window table function cuts time.
+/// The kind and the intervals of a window table function.
 struct WindowShape {
   enum class Kind : std::uint8_t { Tumble, Hop, Cumulate, Session };
   Kind kind = Kind::Tumble;
   TimeKind time = TimeKind::Event;
-  bool local = false;        // the time column is a TIMESTAMP_LTZ, so the bounds are in the session's zone and the watermark is not
-  std::int64_t size_ms = 0;  // of a session, its gap
+  bool local = false;  // the time column is a TIMESTAMP_LTZ, so the bounds are in the session's time zone while the watermark is in UTC
+  std::int64_t size_ms = 0;  // for a session, its gap
   std::int64_t step_ms = 0;  // the slide of HOP, the step of CUMULATE
   std::int64_t offset_ms = 0;
 
@@ -45,64 +45,66 @@ struct WindowBound {
   friend bool operator==(const WindowBound&, const WindowBound&) = default;
 };
 
-/// A column of a relation. One that a relation passes on keeps all this, unless the relation holds rows back.
+/// A column of a relation. A column that a relation passes through keeps these properties, unless the relation delays rows.
 struct Attribute {
   std::string name;
   rows::DataType type;
-  /// What it means whatever the aliases are, for EXPLAIN and the names of state: `sales.price`, `MAX(sales.price)`.
+  /// What the column means regardless of aliases, such as `sales.price` or `MAX(sales.price)`. EXPLAIN and state names use it.
   std::string origin = {};
   TimeKind time = TimeKind::None;
   std::optional<WindowBound> window = {};
-  std::optional<Expression> constant = {};  // the value that all rows have
-  /// No row that is still to come, late ones aside, has a value here at or before the watermark plus this.
+  std::optional<Expression> constant = {};  // set if all rows have this value
+  /// If set, every future row that is not late has a value in this column that is greater than the watermark plus this offset.
   std::optional<std::int64_t> after_watermark_ms = {};
 
-  /// Behind an operator that sends rows whatever the watermark is, as a regular join does: no time attribute, and no window's bound.
+  /// Returns the column as it is after an operator that emits rows regardless of the watermark, such as a regular join: neither a time
+  /// attribute nor a window bound.
   Attribute without_time() const;
-  /// On the outer side of a join.
+  /// Returns the column as it is on the NULL-padded side of an outer join.
   Attribute or_null() const;
 };
 using Attributes = std::vector<Attribute>;
 
-/// See newest_rows.hpp.
+/// The changelog mode; see newest_rows.hpp.
 enum class Changes : std::uint8_t {
   Appends,
   Retracts,  // +row and -row
-  Upserts,   // only of what Relation::as_upserts() returns
+  Upserts,   // only for the result of Relation::as_upserts()
 };
 
 struct Facts {
   Attributes columns;
   Changes changes = Changes::Appends;
-  /// Unless it appends, the first cause, for the message of a sink that cannot take changes: "GROUP BY auction, q.sql:9:1".
+  /// For an updating relation, the first cause of updates, such as "GROUP BY auction, q.sql:9:1". Error messages quote it.
   std::string why_changes = {};
-  /// Sets of columns in which no two rows are equal at the same time, with NULL equal to NULL. An empty one: there is one row at most.
-  /// The relation sorts each, and keeps a few of the smallest.
+  /// Sets of columns in which no two current rows are equal, where NULL equals NULL. An empty set means that there is at most one row. The
+  /// relation sorts each set, and keeps only a few of the smallest.
   std::vector<ColumnList> unique_keys = {};
-  /// False where the +new of a unique key may come before its -old, as behind a join that deals changing rows by other columns.
+  /// False if the new row of a unique key may arrive before the retraction of the old one, as after a join that partitions updating rows by
+  /// other columns.
   bool keys_in_order = true;
   bool bounded = false;
   bool punctual = false;  // no row is late
 
   bool appends() const { return changes == Changes::Appends; }
-  /// Whether these columns, with the constant ones, hold a unique key.
+  /// Returns true if these columns, together with the constant columns, contain a unique key.
   bool is_unique(const ColumnList& key) const;
 };
 
-/// In the place of a column's number: the column is gone.
+/// A column index that means that the column has been pruned.
 inline constexpr std::uint32_t kNoColumn = 0xffffffff;
 
 /// 0, 1, ..., count - 1.
 ColumnList first_columns(std::size_t count);
-/// Ascending, each once.
+/// Sorts the columns and removes duplicates.
 ColumnList as_set(ColumnList columns);
-/// Adds the columns of an expression at the end.
+/// Appends the columns that an expression reads.
 void add_columns(ColumnList& columns, const Expression& expression);
-/// With places[c] for each column c.
+/// Replaces each column c by places[c].
 ColumnList renumbered(const ColumnList& columns, const ColumnList& places);
-/// The same for each key, without the keys of which a column is gone.
+/// Renumbers each key in the same way, and drops the keys that have lost a column.
 std::vector<ColumnList> surviving_keys(const std::vector<ColumnList>& keys, const ColumnList& places);
-/// For each of `count` columns, where it first comes among `kept`, or kNoColumn.
+/// Inverts a column list: returns, for each of `count` columns, its first index in `kept`, or kNoColumn.
 ColumnList places_among(const ColumnList& kept, std::size_t count);
 
 }  // namespace weir::sql

@@ -17,7 +17,7 @@ namespace {
 
 using rows::RowChanges;
 
-/// Among the numbers of Scan::Spec::columns.
+/// Returns the event-time column, as an index in the sense of Scan::Spec::columns.
 std::uint32_t number_of_time(const ScannedTable& table) {
   if (!table.watermark) return kNoColumn;
   return table.watermark->time.is_column() ? table.watermark->time.index() : static_cast<std::uint32_t>(table.paths.size());
@@ -47,7 +47,7 @@ Facts scan_facts(const Scan::Spec& spec, const Place& place) {
   return facts;
 }
 
-/// Of `column = constant`, `column IN (constants)`, and an OR of those for one column.
+/// Converts `column = constant`, `column IN (constants)`, or an OR of those on one column, to a filter for the connector.
 std::optional<rows::Restriction> restriction_of(const Expression& conjunct, const ScannedTable& table) {
   if (conjunct.is_call("OR")) {
     std::optional<rows::Restriction> all = restriction_of(conjunct.argument(0), table);
@@ -79,7 +79,7 @@ rows::RowTypePtr scanned_type(const ScannedTable& table, const ColumnList& numbe
   return rows::make_row_type(std::move(fields), appends ? rows::RowType::Signs::None : rows::RowType::Signs::Some);
 }
 
-/// A stream, and which of the table's numbers its columns have.
+/// A stream, and for each of its columns the index in the sense of Scan::Spec::columns.
 struct ScannedStream {
   RowStream stream;
   ColumnList numbers;
@@ -97,7 +97,7 @@ ScannedStream select_numbers(GraphBuilder& builder, const ScannedTable& table, c
   return {builder.add_calc(from.stream, rows::boolean_of(true), results, scanned_type(table, numbers)), numbers};
 }
 
-/// The watermark's expression, with a computed time as a column so that it is computed once.
+/// Returns the watermark expression with a computed event time replaced by its column, so that the time is computed once.
 Expression watermark_of_time(const ScannedTable& table) {
   const ScannedTable::Watermark& watermark = *table.watermark;
   const Expression time = Expression::column(number_of_time(table), watermark.time.type(), watermark.name);
@@ -133,15 +133,16 @@ ScannedStream add_event_time(GraphBuilder& builder, const Scan::Spec& spec, Scan
   return {builder.add(std::move(node), {forwarded(read.stream)}, read.stream.type), read.numbers};
 }
 
-/// A task that has read all files of a followed folder falls idle, so that the table's other tasks go on. Flink's default is one task, which
-/// never does: what joins the table waits for its next file. Weir reads such a table by one task, too, and keeps its idleness from the rest.
+/// Returns true if a monitored directory must hold back the watermark while it has no new files. Normally a task that has read all its
+/// files becomes idle, so that the table's other tasks can proceed. Flink by default reads such a table in one task, which never becomes
+/// idle, so a join with the table waits for its next file. To match that, Weir also reads it in one task and hides that task's idleness.
 bool must_hold_watermark(const ScannedTable& table) {
   const rows::ConnectedTable& connected = table.table.connected;
   return connected.connector() == "filesystem" && !table.reading.bounded && !table.reading.idle_timeout &&
          connected.spec().options.text("scan.parallelism").value_or("1") == "1";
 }
 
-/// What decides, beside the rows themselves, which of a table's rows are late.
+/// Adds what, besides the data itself, decides which rows of a table are late.
 void describe_watermark(const ScannedTable& table, Description& description) {
   using enum Dependency::Kind;
   if (table.punctual) return;
@@ -160,7 +161,7 @@ void describe_watermark(const ScannedTable& table, Description& description) {
     description.depends_on(ArrivalOrder, "late rows of " + spec.name + " if it has several splits");
 }
 
-/// Passes on rows and watermarks. As a maker of watermarks it is asked what to do about idleness, and does nothing.
+/// Forwards rows and watermarks, but not idleness. It declares itself a watermark generator so that the task leaves idleness to it.
 class HoldWatermark final : public ContextOperator {
  public:
   bool opens_ahead() const override { return true; }
@@ -224,7 +225,7 @@ std::uint32_t number_of_field(const ScannedTable& table, const Expression& value
 }
 
 RelationPtr Scan::promising(const Expressions& conjuncts) const {
-  // Rows that are left out would not move the watermark, and other rows would be late.
+  // Rows that the connector skips would not advance the watermark, which would change which other rows are late.
   const bool moves_watermark = table().watermark && spec_.timed && !table().punctual;
   if (moves_watermark || !facts().appends()) return nullptr;
   Spec spec = spec_;

@@ -1,6 +1,6 @@
-// The rows of a table as its connector reads them, with event times if it has a watermark. Binding a table gives a Calc over a Scan: the
-// Calc has the table's columns, computed ones too, and the Scan offers each stored column and each field within its ROWs as a column
-// of its own, so that pruning columns also prunes fields.
+// The rows of a table as its connector reads them, with event times if it has a watermark. Binding a table produces a Calc over a Scan. The
+// Calc has the table's columns, including computed ones. The Scan offers each stored column, and each nested field of its ROWs, as a column
+// of its own, so that projection pushdown also prunes nested fields.
 #pragma once
 
 #include <memory>
@@ -17,10 +17,10 @@ namespace weir::sql {
 /// A table with its connector, for reading or for writing.
 struct OpenTable {
   CatalogEntryPtr entry;
-  std::vector<syntax::Option> options;  // with those of hints
+  std::vector<syntax::Option> options;  // including those of OPTIONS hints
   rows::ConnectedTable connected;
 
-  /// Throws the error as an SqlError at the option or the column that it is about, or else at `otherwise`.
+  /// Throws the error as an SqlError located at the option or column that it concerns, or else at `otherwise`.
   [[noreturn]] void fail(const rows::TableError& error, const Place& otherwise) const;
 };
 
@@ -41,30 +41,31 @@ struct ScannedTable {
   OpenTable table;
   rows::ReadFacts reading;
   std::vector<rows::FieldPath> paths = {};  // each stored column in order, then the fields within ROWs
-  rows::Fields fields = {};                 // for each of those, as it is read
+  rows::Fields fields = {};                 // the name and type that each of `paths` is read as
   std::optional<Watermark> watermark = {};
   bool punctual = false;
   double rows_per_second = 0;  // as in a ReadPlan
   std::string identity = {};
-  std::optional<Duration> time_to_live = {};  // of the newest rows of a table of upserts
+  std::optional<Duration> time_to_live = {};  // for the state that normalizes an upsert table
   bool batch = false;                         // the runtime mode
 };
 
-/// Which of `paths` a field of a ROW is, such as `a.b.c`, where column i is the path numbers[i]; kNoColumn for any other value.
+/// If `value` selects a nested field such as `a.b.c`, returns the field's index in `paths`; otherwise kNoColumn. Column i of the expression
+/// is the path numbers[i].
 std::uint32_t number_of_field(const ScannedTable& table, const Expression& value, const ColumnList& numbers);
 
-/// Such a table ends, but may be silent for any time before.
+/// Such a table is bounded, but may pause for any length of time.
 bool reads_standard_input(const ScannedTable& table);
 
 class Scan final : public Relation {
  public:
   struct Spec {
-    std::shared_ptr<const ScannedTable> table;  // owned by its scans
-    /// Numbers of `paths`, ascending; the number of paths stands for the event time, where that is computed.
+    std::shared_ptr<const ScannedTable> table;  // shared by the scans of the table
+    /// Indexes into `paths`, ascending. The index paths.size() stands for the event-time column if that is computed.
     ColumnList columns;
-    Expressions promised = {};  // over `paths`: conditions that every reader applies, so the connector may
+    Expressions promised = {};  // filters over `paths` that every reader applies, so the connector may apply them too
     bool as_upserts = false;
-    bool timed = true;           // false where no reader looks at the watermark
+    bool timed = true;           // false if no reader uses the watermark
     Duration watermark_grid{0};  // see RowEventTimeSpec
     bool compacted = false;      // a changelog in batch mode: only the rows that remain are emitted, at its end
   };
@@ -73,11 +74,11 @@ class Scan final : public Relation {
 
   const ScannedTable& table() const { return *spec_.table; }
   const Spec& spec() const { return spec_; }
-  /// What a column is in the table; null for an event time that is computed.
+  /// Returns the path of a column in the table, or null for a computed event time.
   const rows::FieldPath* path_of(std::uint32_t column) const;
-  /// With its own columns in the place of the fields of ROWs.
+  /// Replaces each access to a nested field by the scan's own column for that field.
   Expression with_fields_as_columns(const Expression& expression) const;
-  /// The same rows for readers that all apply these conjuncts; null if the connector has no use for them.
+  /// Returns the scan with these conjuncts pushed into the connector, or null if it can use none. All readers must apply the conjuncts.
   RelationPtr promising(const Expressions& conjuncts) const;
 
   std::string identity() const override;
@@ -94,7 +95,7 @@ class Scan final : public Relation {
   Spec spec_;
 };
 
-/// Whether the connector says that no two rows have the same value in this column, NULL aside. Looks through Calcs at a Scan.
+/// Returns true if the connector declares the column unique apart from NULLs. Looks through Calcs down to a Scan.
 bool is_unique_but_for_null(const Relation& relation, std::uint32_t column);
 
 }  // namespace weir::sql

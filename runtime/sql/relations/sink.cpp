@@ -13,7 +13,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kLongestViewState = 120;  // bytes of its name; a longer one ends in a hash
+constexpr std::size_t kLongestViewState = 120;  // the length of a view's state name in bytes; a longer name ends in a hash
 
 }  // namespace
 
@@ -34,7 +34,8 @@ std::optional<ColumnList> Sink::upsert_key() const {
   if (known.changes != Changes::Retracts || !known.keys_in_order || keeps_final_rows() || table_->drops_nulls) return std::nullopt;
   if (table_->writing.takes_any) return known.unique_keys.empty() ? std::nullopt : std::optional(known.unique_keys.front());
   if (table_->writing.takes != rows::RowChanges::Upserts) return std::nullopt;
-  // Where the table's key has more columns than the rows', an update may move a row to another key, and the old one must be deleted.
+  // If the table's key has more columns than the query's unique key, an update may move a row to another key, and the old key must be
+  // deleted.
   ColumnList key = as_set(table_->key);
   std::erase_if(key, [&](std::uint32_t column) { return known.columns[column].constant; });
   return std::ranges::count(known.unique_keys, key) > 0 ? std::optional(key) : std::nullopt;
@@ -85,7 +86,7 @@ RowStream Sink::in_its_type(GraphBuilder& builder, const RowStream& stream) cons
       {.name = "check", .make = rows::pass_rows(spec), .inputs = {forwarded(stream)}, .type = spec.output, .dealt_by = stream.dealt_by});
 }
 
-/// The state's name says what its rows hold and how they are dealt, since no other rows can be taken back from it.
+/// The state's name records the columns and the partitioning, since retractions can only be applied to rows of the same form.
 RowStream Sink::build_view(GraphBuilder& builder) const {
   const ColumnList all = first_columns(input().width());
   const RowInput in = grouped_by(builder.stream_of(input()), all);

@@ -1,11 +1,11 @@
-// The root of a statement's plan: rows that go into a table, in the form that its connector takes.
+// The root of a statement's plan. It converts the query's changelog to the form that the table's connector accepts:
 //
-//   the rows        the table                      in between
-//   append          any                            nothing
-//   change          wants only the final rows      final_rows()
-//   change          only appends                   refused
-//   change          has a key that is theirs       dealt by that key
-//   change          upserts by another key         upserts_of_changes()
+//   query         table                          conversion
+//   append-only   any                            none
+//   updating      takes only final rows          final_rows()
+//   updating      append-only                    rejected
+//   updating      has a key of the query         hash partitioning by that key
+//   updating      upserts by another key         upserts_of_changes()
 #pragma once
 
 #include <memory>
@@ -18,24 +18,24 @@ struct WrittenTable {
   OpenTable table;
   rows::WriteFacts writing;
   rows::Fields fields = {};  // the columns that are not virtual
-  ColumnList key = {};       // the primary key, among those
+  ColumnList key = {};       // the primary key, as indexes into `fields`
   bool drops_nulls = false;
-  bool prints = false;                        // it stands for a bare SELECT
-  bool is_view = false;                       // a materialized one, whose rows stay in the job
-  std::optional<Duration> time_to_live = {};  // of the rows that are kept by its key
+  bool prints = false;                        // the sink prints the result of a bare SELECT
+  bool is_view = false;                       // a materialized view, whose rows stay in the job's state
+  std::optional<Duration> time_to_live = {};  // for the state that materializes upserts by the table's key
 };
 
 class Sink final : public Relation {
  public:
-  /// The input has the values of the table's `fields`.
+  /// The input's columns must correspond to the table's `fields`.
   Sink(const RelationPtr& input, std::shared_ptr<const WrittenTable> table, const Place& place);
 
   const std::string& name() const { return table_->table.connected.spec().name; }
   const WrittenTable& table() const { return *table_; }
-  /// The key by which the newest rows are all that the table needs, if there is one.
+  /// Returns the key by which upserts without retractions are sufficient for the table, if there is one.
   std::optional<ColumnList> upsert_key() const;
 
-  /// Two statements that write the same rows write them twice.
+  /// Unique for each statement, since two statements that write the same rows must write them twice.
   std::string identity() const override;
   std::vector<ColumnList> needs(const ColumnList&) const override { return {first_columns(input().width())}; }
   Rebuilt rebuilt(const ColumnList& wanted, const std::vector<Rebuilt>& inputs) const override;

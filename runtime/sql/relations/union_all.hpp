@@ -1,11 +1,11 @@
-// UNION ALL: the rows of several relations, in no order between them.
+// UNION ALL: the rows of several relations, with no order between the inputs.
 #pragma once
 
 #include <weir/sql/relation.hpp>
 
 namespace weir::sql {
 
-/// The inputs have the same types, but for where NULL is allowed. The columns have the names of the first.
+/// The inputs must have the same types, apart from nullability. The columns are named as in the first input.
 RelationPtr union_all(Relations inputs, const Place& place);
 
 }  // namespace weir::sql

@@ -60,7 +60,7 @@ class Unnest final : public Relation {
 
   std::vector<InputFilter> filters_below(const Expression& conjunct) const override {
     const ColumnList named = rows::columns_of(conjunct);
-    // What may fail must not meet the rows whose lists are empty.
+    // A conjunct that can fail must not be evaluated on rows whose collections are empty, which UNNEST would have dropped.
     if ((!named.empty() && named.back() >= spec_.kept.size()) || (conjunct.is_guarded() && !spec_.keeps_empty)) return {};
     return {{0, rows::renumber(conjunct, spec_.kept)}};
   }
@@ -82,13 +82,13 @@ class Unnest final : public Relation {
   }
 
  private:
-  /// The wanted columns and those of the condition.
+  /// Returns the wanted columns plus those that the condition reads.
   ColumnList with_tested(ColumnList wanted) const {
     if (spec_.condition) add_columns(wanted, *spec_.condition);
     return as_set(std::move(wanted));
   }
 
-  rows::UnnestSpec spec_;  // without its output
+  rows::UnnestSpec spec_;  // its `output` is not set
 };
 
 }  // namespace

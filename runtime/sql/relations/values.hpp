@@ -1,4 +1,4 @@
-// VALUES: rows that the script lists.
+// VALUES: rows that are listed in the script.
 #pragma once
 
 #include <vector>
@@ -7,10 +7,10 @@
 
 namespace weir::sql {
 
-/// Each row has an expression without columns for each field, of its type.
+/// Each row must have one expression per field, of that field's type and without column references.
 RelationPtr listed_values(const rows::Fields& fields, std::vector<Expressions> rows, const Place& place);
 
-/// One row without columns: what a SELECT without FROM reads.
+/// Returns one row without columns, which is what a SELECT without FROM reads.
 RelationPtr one_row(const Place& place);
 
 }  // namespace weir::sql

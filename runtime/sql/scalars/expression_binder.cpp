@@ -14,7 +14,7 @@
 namespace weir::sql {
 namespace {
 
-/// Where no name means anything.
+/// A scope in which no name can be resolved.
 class ConstantScope final : public ExpressionScope {
  public:
   explicit ConstantScope(std::string_view what) : what_(what) {}
@@ -24,7 +24,7 @@ class ConstantScope final : public ExpressionScope {
   std::string_view what_;
 };
 
-/// The parameters of a function of the script, as the columns of its body.
+/// Resolves the parameters of a user-defined SQL function as the columns of its body.
 class ParameterScope final : public ExpressionScope {
  public:
   ParameterScope(const CatalogEntry& function, rows::Expressions values) : function_(function), values_(std::move(values)) {}
@@ -48,7 +48,7 @@ class ParameterScope final : public ExpressionScope {
   rows::Expressions values_;
 };
 
-/// For the message when one stands where it cannot.
+/// Recognizes aggregate and window functions, for a better message where they are not allowed.
 bool looks_at_many_rows(std::string_view function) {
   constexpr std::array<std::string_view, 29> kNames = {
       "COUNT",          "SUM",        "AVG",        "MIN",          "MAX",        "STDDEV",      "STDDEV_POP", "STDDEV_SAMP",
@@ -58,19 +58,19 @@ bool looks_at_many_rows(std::string_view function) {
   return std::ranges::find(kNames, function) != kNames.end();
 }
 
-/// What the binder calls itself, and a script cannot name.
+/// Functions that only the binder calls; a script cannot name them.
 bool is_inner_function(std::string_view name) { return name == "FIELD" || name == "NEGATE" || name == "ITEM"; }
 
 bool has_binary(const syntax::TypeName& type) { return type.name == "BINARY" || std::ranges::any_of(type.children, has_binary); }
 
-/// A VARBINARY(n) as a BINARY(n), which is no type of its own.
+/// Pads a VARBINARY(n) to a BINARY(n), which has no type of its own.
 rows::Expression padded_with_zeros(const rows::Expression& bytes) {
   const rows::Expression zeros = rows::make_call("REPEAT", {rows::text_of({"\0", 1}), rows::integer_of(bytes.type().precision)}, {});
   const rows::Expression longer = rows::make_call("||", {bytes, rows::cast_to(zeros, rows::DataType::of(rows::TypeId::Bytes), {})}, {});
   return rows::cast_to(longer, bytes.type(), {});
 }
 
-/// Functions of Flink that Weir lacks, and what to say about them.
+/// Returns a remark for the error message about a function of Flink that Weir lacks.
 std::string_view remark_on_lacking(std::string_view function) {
   if (function == "SOURCE_WATERMARK") return ": none of its connectors generates watermarks, so write an expression of the time column";
   if (function.starts_with("BITMAP_")) return ", nor the type BITMAP";
@@ -85,12 +85,12 @@ rows::Expression call_in_dialect(std::string_view name, rows::Expressions argume
 
 class ExpressionBinder {
  public:
-  /// A function whose body is being bound, and those that called it.
+  /// The stack of user-defined functions whose bodies are being inlined.
   struct Inlining {
     const CatalogEntry* function = nullptr;
     const Inlining* caller = nullptr;
   };
-  /// Of the expression and the bodies of the functions that it calls.
+  /// The size and depth of the expression so far, including inlined function bodies.
   struct Work {
     std::size_t parts = 0;
     std::size_t depth = 0;
@@ -177,7 +177,7 @@ class ExpressionBinder {
     context_.notices->push_back({cast.type->place, "in a script this type is DECIMAL(10, 0), which has no fraction; write DECIMAL(p, s)"});
   }
 
-  /// `x = ANY (y)`. Unless y is an array, it is a list of one value.
+  /// Binds `x = ANY (y)`. Unless y is an array, it is treated as a list of one value.
   rows::Expression bind_quantified(const syntax::Expr& call) {
     const rows::Expressions sides = {bind(call.arguments[0]), bind(call.arguments[1])};
     try {

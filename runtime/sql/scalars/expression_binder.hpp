@@ -1,5 +1,5 @@
-// Makes a typed expression of the words for one. The binder knows literals, operators and scalar functions. What a name means, and
-// everything that looks at more than one row, it asks of an ExpressionScope. All functions throw SqlError.
+// Turns the syntax tree of an expression into a typed Expression. The binder handles literals, operators and scalar functions, and
+// delegates names and everything that involves several rows to an ExpressionScope. All functions throw SqlError.
 #pragma once
 
 #include <optional>
@@ -19,21 +19,22 @@ class ExpressionScope {
 
   struct Resolved {
     rows::Expression value;
-    std::size_t names = 1;  // of the path, that were used; the binder takes the rest for fields of a ROW
+    std::size_t names = 1;  // how many names of the path were consumed; the rest are fields of a ROW
   };
-  /// The column that a path begins with. Throws SqlError if there is none.
+  /// Returns the column that a path begins with. Throws SqlError if there is none.
   virtual Resolved resolve(const syntax::Path& path) = 0;
 
-  /// Asked first about every part of an expression that is no literal, from the top down: for aggregates, keys of groups, OVER,
-  /// subqueries, pattern variables. What it returns stands for the whole part. Of what it leaves, the binder refuses all that is not scalar.
+  /// Called top-down for every part of an expression that is not a literal, so that the scope can bind aggregates, group keys, OVER,
+  /// subqueries and pattern variables. A returned value replaces the whole part. The binder rejects any non-scalar part that is not
+  /// intercepted.
   virtual std::optional<rows::Expression> intercept(const syntax::Expr&) { return std::nullopt; }
 };
 
-/// What binding depends on beside the scope. Borrows the catalog and the notices.
+/// What binding depends on besides the scope. The catalog and the notices are borrowed.
 struct ExpressionContext {
   rows::Session session = {};
   const Catalog* catalog = nullptr;  // for the script's own functions
-  Database database = {};            // in which these are looked for
+  Database database = {};            // the database in which those functions are searched
   std::vector<Notice>* notices = nullptr;
   Dialect dialect = Dialect::Script;
 };
@@ -44,18 +45,18 @@ rows::Session session_of(const ScriptSettings& settings);
 /// A bare NULL has the type NULL, which can be cast to any other.
 rows::Expression bind_expression(const syntax::Expr& expression, ExpressionScope& scope, const ExpressionContext& context);
 
-/// One that must be a BOOLEAN; `clause` is for the message: "WHERE".
+/// Binds an expression that must be a BOOLEAN. `clause` names the clause in messages, such as "WHERE".
 rows::Expression bind_condition(const syntax::Expr& expression, ExpressionScope& scope, const ExpressionContext& context,
                                 std::string_view clause);
 
-/// One that must come to a constant, such as the size of a window; `what` is for the message: "the size of a window".
+/// Binds an expression that must fold to a constant. `what` names it in messages, such as "the size of a window".
 rows::Expression bind_constant(const syntax::Expr& expression, const ExpressionContext& context, std::string_view what);
 
-/// rows::make_call() and rows::cast_to(), with errors at a place.
+/// Like make_call() and cast_to(), but errors are located at `place`.
 rows::Expression bind_call(std::string_view name, rows::Expressions arguments, const Place& place, const ExpressionContext& context);
 rows::Expression bind_cast(const rows::Expression& value, const rows::DataType& type, const Place& place, const ExpressionContext& context);
 
-/// The field of a ROW by its name, or by the only one that differs from it in case alone.
+/// Selects the field of a ROW by its name, or by a unique case-insensitive match.
 rows::Expression bind_field(const rows::Expression& row, const syntax::Name& name);
 
 }  // namespace weir::sql

@@ -18,7 +18,7 @@ using rows::DataType;
 using rows::Datum;
 using rows::TypeId;
 
-/// An INT or a BIGINT where it fits, a DOUBLE with an exponent, or else a DECIMAL of the digits that are written.
+/// The type is INT or BIGINT if the number fits, DOUBLE if it has an exponent, and otherwise a DECIMAL with the written digits.
 rows::Expression number_literal(const syntax::Expr& literal) {
   const std::string_view text = literal.text;
   if (text.find_first_of("eE") != std::string_view::npos) {
@@ -38,7 +38,7 @@ rows::Expression number_literal(const syntax::Expr& literal) {
   return rows::Expression::constant(Datum::of_integer(*parse_decimal(text, type.digits(), Rounding::Refuse)), type);
 }
 
-/// A time has as many digits as are written.
+/// A time or timestamp without a declared precision gets that of its written fraction.
 rows::Expression typed_literal(const syntax::Expr& literal, rows::Session session) {
   session.zone = {};
   DataType type = type_of(*literal.type);
@@ -61,7 +61,7 @@ struct IntervalUnit {
   std::string_view name;
   TypeId type;
   std::int64_t length;  // in months or milliseconds
-  char before = 0;      // what parts it from the unit above, as in DAY TO SECOND
+  char before = 0;      // the separator between it and the next larger unit, as in DAY TO SECOND
 };
 
 constexpr std::array<IntervalUnit, 9> kIntervalUnits = {{

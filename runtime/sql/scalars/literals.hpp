@@ -8,7 +8,7 @@
 
 namespace weir::sql {
 
-/// Empty for what is no literal. A keyword is a text. A TIMESTAMP_LTZ is written in UTC.
+/// Returns nullopt if the expression is not a literal. A keyword argument becomes a string. A TIMESTAMP_LTZ literal is read as UTC.
 std::optional<rows::Expression> bind_literal(const syntax::Expr& literal, const rows::Session& session);
 
 }  // namespace weir::sql

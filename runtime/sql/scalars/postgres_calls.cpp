@@ -26,7 +26,7 @@ bool has_operands_of_one_type(std::string_view name) {
   return std::ranges::find(kNames, name) != kNames.end();
 }
 
-/// Gives text constants the type of the first operand that varies, or else of the first that has a type.
+/// Gives string literals the type of the first non-constant operand, or else of the first operand that has a type.
 void type_text_constants(std::string_view name, Expressions& arguments, const rows::Session& session) {
   if (name == "CASE OF") {
     for (std::size_t i = 1; i + 1 < arguments.size(); i += 2) arguments[i] = postgres_input(arguments[i], arguments[0].type(), session);

@@ -13,14 +13,14 @@ namespace weir::sql {
 /// The scale of means, quotients and other results for which PostgreSQL has a numeric of unlimited precision.
 inline constexpr int kNumericScale = 16;
 
-/// As rows::make_call(), but a text constant takes the type of the other operand, and decimals are compared without rounding.
+/// Like make_call(), but a string literal takes the type of the other operand, and decimals are compared without rounding.
 rows::Expression postgres_call(std::string_view name, rows::Expressions arguments, const rows::Session& session);
 
 /// A cast to an integer rounds, NUMERIC without a precision keeps the fraction, and FLOAT has eight bytes.
 rows::Expression postgres_cast(const rows::Expression& value, const syntax::TypeName& name, const rows::Session& session);
 
-/// `value = ANY (array)`, where `name` is a comparison and its quantifier. Empty unless `array` is an ARRAY[...], a constant array or
-/// the text of one.
+/// Binds `value = ANY (array)`, where `name` is a comparison with its quantifier. Returns nullopt unless `array` is an ARRAY[...], a
+/// constant array or a string that holds one.
 std::optional<rows::Expression> compared_with_elements(std::string_view name, const rows::Expression& value, const rows::Expression& array,
                                                        const rows::Session& session);
 

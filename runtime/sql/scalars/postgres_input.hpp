@@ -1,5 +1,5 @@
-// Reads texts by PostgreSQL's input rules. In PostgreSQL a quoted literal or a parameter without a type takes its type from its context, and
-// its value is never truncated to the digits of a column. Functions throw rows::CallError.
+// Parses strings by PostgreSQL's input rules. In PostgreSQL a quoted literal or an untyped parameter takes its type from its context, and
+// its value is never truncated to the precision of a column. The functions throw CallError.
 #pragma once
 
 #include <optional>

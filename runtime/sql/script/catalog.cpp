@@ -79,7 +79,7 @@ CatalogEntryPtr Catalog::find_function(const syntax::Path& path, const Database&
     if (is_function_entry(entry)) return entry;
   }
   if (path.size() > 1) return nullptr;
-  // A TEMPORARY SYSTEM function belongs to no database, so a temporary one is found from all.
+  // A TEMPORARY SYSTEM function belongs to no database, so temporary functions are visible from every database.
   for (const auto& [other, unused] : databases_) {
     for (const CatalogEntryPtr& entry : entries_named(other, path.back().text)) {
       if (is_function_entry(entry) && entry->temporary) return entry;

@@ -1,7 +1,8 @@
-// The tables, views, functions and models that a script has defined so far. A catalog is in memory and begins empty with every run.
+// The tables, views, functions and models that a script has defined so far. The catalog lives in memory, and is empty at the start of every
+// run.
 //
-// It keeps definitions as they were written; the binder gives them types where a query names them. Entries are never changed, so a
-// plan that holds one is not touched by a later DROP or ALTER.
+// It stores definitions as syntax trees, which the binder types wherever a query uses them. Entries are immutable, so a later DROP or ALTER
+// does not affect a plan that holds one.
 #pragma once
 
 #include <map>
@@ -17,7 +18,7 @@ struct ModelCommands;
 
 namespace weir::sql {
 
-/// Where names without a catalog or a database are looked for.
+/// The database in which unqualified names are resolved.
 struct Database {
   std::string catalog = "default_catalog";
   std::string name = "default_database";
@@ -33,24 +34,24 @@ struct CatalogEntry {
   syntax::Name name = {};
   bool temporary = false;
 
-  /// Of a table. LIKE is merged in, no name or option comes twice, the names of its key, partitions and watermark are exactly those of
-  /// columns, and the key's columns are NOT NULL. Of a function, the columns are its parameters.
+  /// For a table: its normalized definition. LIKE is merged in, names and options are unique, the names in the key, the partitions and the
+  /// watermark match their columns exactly, and the key's columns are NOT NULL. For a function, the columns are its parameters.
   syntax::TableDefinition table = {};
 
-  /// Of a view, with the names that it gives to the columns, if it does.
+  /// For a view: its query, and its column names if it declares any.
   std::shared_ptr<const syntax::Query> query = {};
   std::vector<syntax::Name> column_names = {};
-  Database written_in = {};  // look there for the names in `query` and `body`
+  Database written_in = {};  // the database in which the names in `query` and `body` are resolved
 
-  /// Of a function: an expression of its parameters, or else the name of a Java class.
+  /// For a function: an expression over its parameters, or else the name of a Java class.
   std::optional<syntax::Expr> body = {};
   syntax::Name foreign_class = {};
 
-  /// Of a model, whose outputs and options are in `table`.
+  /// For a model: its inputs. Its outputs and options are in `table`.
   std::vector<syntax::Column> model_inputs = {};
-  std::shared_ptr<const ModelCommands> model_commands = {};  // shared by all models of its name; null where nothing can be set
+  std::shared_ptr<const ModelCommands> model_commands = {};  // shared by all models of this name; null if there are no live options
 
-  /// Tables and views share their names; functions and models each have their own.
+  /// Tables and views share a namespace; functions and models each have their own.
   bool is_relation() const { return kind != Kind::Function && kind != Kind::Model; }
   /// `sales`, or `other.sales` outside the default database.
   std::string short_name() const;
@@ -58,7 +59,7 @@ struct CatalogEntry {
   std::string full_name() const;
 };
 
-/// Shared by the catalog and by the plans that name it.
+/// Shared by the catalog and by the plans that use the entry.
 using CatalogEntryPtr = std::shared_ptr<const CatalogEntry>;
 
 class Catalog {
@@ -67,22 +68,22 @@ class Catalog {
 
   const Database& current() const { return current_; }
 
-  /// The table or view `[[catalog.]database.]name`. A name that matches none may match a single one in another case. Throws
-  /// SqlError with the nearest name.
+  /// Returns the table or view `[[catalog.]database.]name`. A name without an exact match may match a single name case-insensitively.
+  /// Throws SqlError, suggesting the most similar name.
   CatalogEntryPtr table(const syntax::Path& path, const Database& from) const;
   /// Null if there is none.
   CatalogEntryPtr find_table(const syntax::Path& path, const Database& from) const;
-  /// Null if the script has defined none of that name, in any case.
+  /// Matches case-insensitively. Null if the script has defined no such function.
   CatalogEntryPtr find_function(const syntax::Path& path, const Database& from) const;
 
   /// Null if there is none of exactly that name.
   CatalogEntryPtr find_model(const syntax::Path& path, const Database& from) const;
-  /// Throws SqlError with the nearest name.
+  /// Throws SqlError, suggesting the most similar name.
   CatalogEntryPtr model(const syntax::Path& path, const Database& from) const;
 
-  /// The database in which `path` names something. Throws SqlError if there is no such database.
+  /// Returns the database that `path` refers into. Throws SqlError if there is no such database.
   Database database_of(const syntax::Path& path, const Database& from) const;
-  /// By name, the temporary one first; it hides the other.
+  /// Sorted by name. A temporary entry comes before the permanent one that it shadows.
   std::vector<CatalogEntryPtr> entries(const Database& database) const;
   std::vector<CatalogEntryPtr> entries_named(const Database& database, const std::string& name) const;
   void add(CatalogEntryPtr entry);
@@ -95,7 +96,7 @@ class Catalog {
   void use(Database database) { current_ = std::move(database); }
 
  private:
-  using Entries = std::multimap<std::string, CatalogEntryPtr>;  // by name in capitals
+  using Entries = std::multimap<std::string, CatalogEntryPtr>;  // by upper-case name
 
   std::map<Database, Entries> databases_;
   Database current_;

@@ -49,7 +49,7 @@ void check_function(const CatalogEntry& function) {
   }
 }
 
-/// A query that has all expressions of a definition, to measure them as a whole.
+/// Wraps all expressions of a definition in one query, so that their size can be checked together.
 syntax::Query query_of_expressions(const CatalogEntry& entry) {
   syntax::Query query{.place = entry.name.place};
   for (const syntax::Column& column : entry.table.columns) query.items.push_back({column.value});
@@ -58,7 +58,7 @@ syntax::Query query_of_expressions(const CatalogEntry& entry) {
   return query;
 }
 
-/// Flink's views keep the order that their `*` had when they were made, and Weir's would follow the table.
+/// A view in Flink keeps the column order that its `*` had when it was created, while one in Weir would follow the table.
 void refuse_moves_below_views(const syntax::Statement& alter, const CatalogEntryPtr& table, const Catalog& catalog) {
   const auto moved = std::ranges::find_if(alter.table.columns, [](const syntax::Column& column) { return column.after.has_value(); });
   if (moved == alter.table.columns.end()) return;
@@ -94,7 +94,7 @@ CatalogEntryPtr CatalogEditor::apply(const syntax::Statement& statement, JobPlan
     }
     default:
       if (of_entry) alter(statement, {planner, settings});
-      else if (!catalog_.has(database_named(statement)))  // its options mean nothing in memory
+      else if (!catalog_.has(database_named(statement)))  // its options have no effect in an in-memory catalog
         throw SqlError(place_of(statement.name), "there is no database '" + statement.name.back().text + "'");
   }
   return nullptr;
@@ -115,7 +115,7 @@ std::shared_ptr<const ModelCommands> CatalogEditor::commands_of(const CatalogEnt
   return commands;
 }
 
-// The entry is in the catalog while it is checked, so that a view which would name itself is found out.
+// The entry is in the catalog while it is checked, so that a view that refers to itself is detected.
 CatalogEntryPtr CatalogEditor::put(CatalogEntry entry, const CatalogEntryPtr& replaced, const Checker& checker) {
   if (entry.kind == EntryKind::Table) entry.table = checked_definition(std::move(entry.table));
   if (entry.kind == EntryKind::Function) check_function(entry);
@@ -194,7 +194,7 @@ void CatalogEditor::alter(const syntax::Statement& alter, const Checker& checker
   put(std::move(entry), old, checker);
 }
 
-// A name in another case is not taken here: DROP ... IF EXISTS would then drop what Flink keeps.
+// Names must match exactly here, or DROP ... IF EXISTS would drop an entry that Flink keeps.
 void CatalogEditor::drop(const syntax::Statement& drop) {
   const bool function = drop.object == DefinedObject::Function;
   if (drop.if_exists && !entry_named_by(drop, catalog_)) return;

@@ -1,5 +1,5 @@
-// Carries out CREATE, ALTER, DROP and USE. A definition is bound once when it is made, so that its faults are told there and not
-// where it is used; a table's options are checked when it is used, as in Flink. A statement that fails leaves the catalog as it was.
+// Executes CREATE, ALTER, DROP and USE. A definition is bound once when it is created, so that its errors are reported there and not where
+// it is used. As in Flink, a table's options are checked only when it is used. A statement that fails leaves the catalog unchanged.
 #pragma once
 
 #include <map>
@@ -15,16 +15,16 @@ namespace weir::sql {
 
 class CatalogEditor {
  public:
-  /// Models declare their commands among the options, if there are any. Borrows them.
+  /// If `options` is not null, models declare their live options in it. It must outlive the editor.
   explicit CatalogEditor(const Options* options = nullptr) : options_(options) {}
 
   const Catalog& catalog() const { return catalog_; }
 
-  /// Returns the table, view, function or model that CREATE has made, else null. Throws SqlError.
+  /// Returns the table, view, function or model that a CREATE has made, and otherwise null. Throws SqlError.
   CatalogEntryPtr apply(const syntax::Statement& statement, JobPlanner& planner, const ScriptSettings& settings);
 
  private:
-  /// What binds definitions.
+  /// What is needed to bind a definition.
   struct Checker {
     JobPlanner& planner;
     const ScriptSettings& settings;
@@ -38,7 +38,7 @@ class CatalogEditor {
   void drop_databases(const syntax::Statement& drop);
 
   CatalogEntryPtr put(CatalogEntry entry, const CatalogEntryPtr& replaced, const Checker& checker);
-  /// The one that CREATE would collide with.
+  /// Returns the existing entry that `entry` would collide with.
   CatalogEntryPtr same_as(const CatalogEntry& entry) const;
   Database database_named(const syntax::Statement& statement) const;
 

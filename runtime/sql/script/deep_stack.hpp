@@ -1,5 +1,4 @@
-// Parsing and planning recurse as deep as a statement is nested. What stack the calling thread has is not theirs to know, so they get
-// one of their own.
+// Parsing and planning recurse as deeply as a statement is nested. The caller's stack size is unknown, so they run on a stack of their own.
 #pragma once
 
 #include <functional>

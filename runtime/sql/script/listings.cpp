@@ -40,7 +40,7 @@ std::string boxed(const ListedRow& heading, const std::vector<ListedRow>& rows) 
   return text + rule + std::to_string(rows.size()) + (rows.size() == 1 ? " row" : " rows") + " in set\n";
 }
 
-/// `%` is any run of bytes and `_` one.
+/// `%` matches any run of bytes, and `_` matches one byte.
 bool name_is_like(std::string_view name, std::string_view pattern) {
   std::size_t at = 0, in_pattern = 0, behind_percent = 0, percent_ends = 0;
   while (at < name.size()) {
@@ -85,7 +85,7 @@ std::string shown_value(const std::string& key, const std::string& value) {
   return rows::is_secret_option(key, value) ? kHiddenValue : value;
 }
 
-/// A hint may have a password.
+/// Formats a query with its passwords masked, since a hint may contain one.
 std::string shown_query(const syntax::Query& query) {
   ScriptText text("", text_of(query));
   tokens_of(text, [](const std::string& name) { return name; });

@@ -1,4 +1,4 @@
-// What SHOW, DESCRIBE and SET print, laid out as Flink's client has it. Passwords are stars. All functions throw SqlError.
+// The output of SHOW, DESCRIBE and SET, in the layout of Flink's SQL client. Passwords are masked. All functions throw SqlError.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace weir::sql {
 /// The definition of a table or a view, and its columns as the planner sees them.
 std::string describe_columns(const CatalogEntry& entry, const std::vector<DescribedColumn>& columns, const syntax::Statement& statement);
 
-/// A statement of the kind Show, but not SHOW COLUMNS.
+/// Executes a statement of the kind Show, other than SHOW COLUMNS.
 std::string show_catalog(const Catalog& catalog, const syntax::Statement& show);
 
 std::string list_settings(const ScriptSettings& settings);

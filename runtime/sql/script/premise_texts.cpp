@@ -47,7 +47,7 @@ std::string text_of_match_value(const rows::MatchValue& value, const PatternMatc
   return value.back > 0 ? "PREV(" + text + ", " + std::to_string(value.back) + ")" : text;
 }
 
-/// What decided which matches are under way.
+/// Describes the rules that decided which partial matches are in the state.
 std::string rules_of_match(const PatternMatch& match) {
   using Skip = rows::RowPattern::Skip;
   const rows::RowPattern& pattern = match.spec().pattern;
@@ -65,7 +65,7 @@ std::string rules_of_match(const PatternMatch& match) {
   return text + (pattern.skip == Skip::ToFirst ? "skip to first " : "skip to last ") + pattern.variables[pattern.skip_to].name;
 }
 
-/// Of the operators that keep rows by changes_of_upserts() and its like, and of INTERSECT and EXCEPT.
+/// Describes the stored columns of INTERSECT, EXCEPT, and the operators that store whole rows, such as changes_of_upserts().
 std::string whole_rows_of(const Relation& relation) {
   std::vector<std::string> columns;
   const auto add = [&](const std::string& name, const rows::DataType& type) { columns.push_back(name + rows::packed_shape(type)); };
@@ -92,13 +92,14 @@ std::string whole_rows_of(const Relation& relation) {
   return weir::joined(columns, ", ");
 }
 
-/// Whether a table of changes is read through a row per key, since its changes may come twice.
+/// Returns true if a changelog is normalized by key because it may contain duplicate changes.
 bool drops_repeated_changes(const Relation& relation) {
   const auto* scan = dynamic_cast<const Scan*>(&relation);
   return scan != nullptr && !scan->spec().as_upserts && scan->table().reading.changes != scan->table().table.connected.reading().changes;
 }
 
-/// Looks down from one state to the tables, or to the next states: a change below one of those is that one's to tell.
+/// Computes the signature of one state by walking down the plan to the tables or to the next states. An edit below another state is
+/// reported by that state's signature.
 class PremiseFinder {
  public:
   PremiseFinder(const GraphBuilder& builder, const StateNames& names) : builder_(builder), names_(names) {}
@@ -133,7 +134,7 @@ class PremiseFinder {
     found_.texts[shortened(std::move(name), kLongestPremise)] = shortened(std::move(text), kLongestPremise);
   }
 
-  /// Its source and its operators with state; empty if it has none.
+  /// Returns the names of the relation's source and stateful operators.
   std::vector<std::string> states_of(const Relation& relation) const {
     std::vector<std::string> names;
     if (const auto found = builder_.states().find(&relation); found != builder_.states().end()) {
@@ -156,7 +157,7 @@ class PremiseFinder {
       }
       const std::vector<std::string> states = states_of(*below);
       if (const auto* scan = dynamic_cast<const Scan*>(below.get())) {
-        // By its source's name: a second source for the table would read again what the state has counted.
+        // The source's name is used, since a second source for the same table would read rows again that the state has already counted.
         way.origins.insert(states.empty() ? scan->table().table.connected.spec().name : states.front());
         if (drops_repeated_changes(*scan)) way.conditions.insert("changes of " + states.front() + " count once");
       } else if (!states.empty()) {
@@ -183,7 +184,7 @@ class PremiseFinder {
     add("keeping of right rows", kept(plan.retention.back()));
   }
 
-  /// Where both sides read one table, the text of all inputs does not say which of them has a filter.
+  /// If both sides read the same table, the combined text does not show which side has a filter, so each side gets an entry.
   void add_sides(const Relation& relation) {
     if (relation.inputs().size() != 2) return;
     const Way left = way_to({relation.inputs().front()});
@@ -211,7 +212,7 @@ class PremiseFinder {
     for (std::size_t i = 0; i < needed.size(); ++i) follow(relation.input(i), as_set(needed[i]));
   }
 
-  /// Finds what the origins of these columns leave unsaid.
+  /// Adds what the origins of these columns do not show: definitions, time zones, union branches and join conditions.
   void follow(const Relation& relation, ColumnList columns) {
     const auto [followed, is_first] = followed_.try_emplace(&relation);
     std::erase_if(columns, [&, &known = followed->second](std::uint32_t column) { return !known.insert(column).second; });
@@ -255,7 +256,7 @@ class PremiseFinder {
     rows::walk(expression, [&](const Expression& part) {
       if (!goes_by_zone(part)) return true;
       add("time zone in " + rows::to_text(part, names), part.session().zone.name());
-      return false;  // its arguments have the same one
+      return false;  // its arguments use the same time zone
     });
   }
 
@@ -268,7 +269,7 @@ class PremiseFinder {
     }
   }
 
-  /// Such as the bounds of windows, whose origins have neither the column of time nor the zone.
+  /// Adds the definitions of window bounds, whose origins include neither the time column nor the time zone.
   void add_made_columns(const Relation& relation, const ColumnList& columns) {
     for (const std::uint32_t column : columns) {
       const Attribute& made = relation.columns()[column];
@@ -276,7 +277,8 @@ class PremiseFinder {
     }
   }
 
-  /// A join keeps its name, and its rows, when only this changes; the state above it gets other rows then.
+  /// Describes a join's residual condition. If only that changes, the join keeps its name and its state, but the state above it receives
+  /// different rows.
   std::string condition_of(const Join& join) const {
     Words conjuncts;
     for (const Expression& conjunct : join.plan().rest) conjuncts.insert(join.clause().text_of(conjunct));
@@ -292,7 +294,8 @@ class PremiseFinder {
       open.pop_back();
       if (below->facts().appends() || !seen.insert(below.get()).second) continue;
       if (const std::vector<std::string> states = states_of(*below); !states.empty()) found_.taken_back_by.push_back(states.back());
-      if (drops_repeated_changes(*below)) found_.taken_back_by.push_back(states_of(*below).front());  // its rows per key may be new
+      // The state that normalizes it may be new.
+      if (drops_repeated_changes(*below)) found_.taken_back_by.push_back(states_of(*below).front());
       open.insert(open.end(), below->inputs().begin(), below->inputs().end());
     }
   }

@@ -1,7 +1,8 @@
-// What the rows in a state rest on, as far as its name does not say so, in words that aliases and the order of conditions do not change.
+// The signature of a state: what its contents depend on beyond what its name says, such as the filters below it. The texts do not depend on
+// aliases or on the order of conditions.
 //
-// Checkpoints store these texts, and one that differs counts as an edit, so a release must not reword them. It may add a premise: only
-// those are compared that both sides have.
+// Checkpoints store these texts, and any difference counts as an edit of the query, so a release must not reword them. A release may add an
+// entry, since only the entries that both sides have are compared.
 #pragma once
 
 #include <map>
@@ -12,23 +13,25 @@
 
 namespace weir::sql {
 
-/// By the name that the planner gives a state, the one that the script wants for it.
+/// Maps the name that the planner gives a state to the name that the script sets for it.
 using StateNames = std::map<std::string, std::string>;
 
 struct Premises {
-  /// By their names. With another text the state goes on if that is accepted.
+  /// The entries by name. If one changes, the state can be kept with --accept.
   std::map<std::string, std::string> texts = {};
-  /// Of a state that holds whole rows in a table whose name says nothing of them; else empty. With other columns it cannot go on.
+  /// The columns of a state that stores whole rows in a table whose name does not describe them; otherwise empty. If they change, the state
+  /// cannot be kept.
   std::string columns = {};
-  /// Of a join or a set operation, the inputs that change; else empty. It must have had each row that these take back.
+  /// The updating inputs of a join or a set operation; otherwise empty. The state must have seen every row that they retract, so it cannot
+  /// be kept if they change.
   std::string changing_input = {};
-  /// The states and sources that may take rows back from it. Empty for one that passes over a row which it never had.
+  /// The states and sources that may send retractions to this state. Empty if it ignores the retraction of a row that it never saw.
   std::vector<std::string> taken_back_by = {};
 };
 
 std::string name_of_state(const std::string& planned, const StateNames& names);
 
-/// Of a relation that has state.
+/// The relation must have state.
 Premises premises_of(const Relation& relation, const GraphBuilder& builder, const StateNames& names);
 
 }  // namespace weir::sql

@@ -8,7 +8,7 @@
 namespace weir::sql {
 namespace {
 
-/// Of a tree with all that it names put in.
+/// The depth and the number of table uses of a tree after everything that it refers to is inlined.
 struct Extent {
   int depth = 0;
   std::uint64_t uses = 0;
@@ -19,6 +19,7 @@ struct Extent {
   }
 };
 
+/// Computes the Extent of each view, function and WITH query once, and reuses it at every reference.
 class ReachWalk {
  public:
   explicit ReachWalk(const Catalog& catalog) : catalog_(catalog), database_(catalog.current()) {}
@@ -32,7 +33,7 @@ class ReachWalk {
   }
 
  private:
-  using Named = std::multimap<std::string, std::pair<std::string, Extent>>;  // the WITH queries in scope, by their names in capitals
+  using Named = std::multimap<std::string, std::pair<std::string, Extent>>;  // the WITH queries in scope, by upper-case name
 
   template <class Part>
   void add(Extent& extent, const std::vector<Part>& parts) {
@@ -85,7 +86,7 @@ class ReachWalk {
     add(extent, expression.filter);
     add(extent, expression.over);
     if (expression.kind != syntax::Expr::Kind::Call || expression.path.empty()) return extent;
-    // A function's arguments may end up below all of its body.
+    // After inlining, a function's arguments may lie below its whole body.
     if (const CatalogEntryPtr function = catalog_.find_function(expression.path, database_))
       extent.depth += of(function, expression.place).depth;
     return extent;
@@ -124,7 +125,7 @@ class ReachWalk {
     return extent;
   }
 
-  /// A name that matches no WITH query exactly may mean one in another case, or a table: the largest counts.
+  /// A name without an exact match among the WITH queries may mean one in a different case, or a table. The largest candidate counts.
   Extent of_table(const syntax::Path& path) {
     Extent extent;
     const auto [first, end] = path.size() == 1 ? named_.equal_range(in_capitals(path[0].text)) : std::pair(named_.end(), named_.end());
@@ -161,8 +162,8 @@ class ReachWalk {
   Database database_;
   Named named_;
   std::map<const CatalogEntry*, Extent> extents_;
-  std::set<const CatalogEntry*> open_;  // that the walk is in
-  Place outermost_;                     // where the statement itself names the first of those
+  std::set<const CatalogEntry*> open_;  // the entries that the walk is currently inside
+  Place outermost_;                     // where the statement itself refers to the outermost of those
   int level_ = 0;
   std::vector<CatalogEntryPtr> tables_;
 };

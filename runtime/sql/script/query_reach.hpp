@@ -1,5 +1,6 @@
-// The parser limits how deep one statement is, but views, WITH and functions put one tree into another, and may do so twice at each
-// level or in a circle. This walks a query with all that it names, before the binder does, and keeps the limits for the whole.
+// The parser limits the depth of one statement, but views, WITH and functions insert one tree into another, possibly twice at each level or
+// in a cycle. This pass walks a query with everything that it refers to before the binder does, and enforces the limits on the expanded
+// whole.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +10,11 @@
 
 namespace weir::sql {
 
-/// How often a statement may read a table, a VALUES list or a SELECT without FROM, counting each use of a view anew.
+/// How often a statement may read a table, a VALUES list or a SELECT without FROM. Each use of a view counts separately.
 inline constexpr std::uint64_t kMostTableUses = 10'000;
 
-/// Returns the tables that it reads, each once. Throws SqlError beyond the limits. Takes time by the size of the trees, however often they are used.
+/// Returns the distinct tables that the query reads. Throws SqlError if it exceeds a limit. The time is linear in the size of the trees,
+/// however often they are used.
 std::vector<CatalogEntryPtr> reach_of(const syntax::Query& query, const Catalog& catalog);
 
 }  // namespace weir::sql

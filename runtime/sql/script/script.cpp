@@ -21,10 +21,10 @@ std::string lines_of_errors(const std::vector<SqlError>& errors) {
   return text;
 }
 
-/// Where tables keep rows that a statement finds when it begins, as paths that end in a slash.
+/// The storage locations of tables whose contents a statement reads when it starts, as paths that end in a slash.
 using Stores = std::set<std::string>;
 
-/// Not of a table that is followed as it grows, or keeps nothing.
+/// Adds the storage location of a table, unless the table is monitored continuously or stores nothing.
 void add_store(Stores& stores, const CatalogEntry& table) {
   std::map<std::string, std::string> options;
   for (const auto& [key, value] : table.table.options) options[key.text] = value.text;
@@ -35,21 +35,21 @@ void add_store(Stores& stores, const CatalogEntry& table) {
   stores.insert(path.ends_with('/') ? path : path + "/");
 }
 
-/// Whether one of them is one of the others, or lies within it or around it.
+/// Returns true if a location of one set equals, contains or lies within a location of the other.
 bool overlap(const Stores& some, const Stores& others) {
   return std::ranges::any_of(some, [&](const std::string& one) {
     return std::ranges::any_of(others, [&](const std::string& other) { return one.starts_with(other) || other.starts_with(one); });
   });
 }
 
-/// The INSERT that fills the table of CREATE TABLE ... AS. The query's columns go by their names.
+/// Returns the INSERT that fills the table of CREATE TABLE ... AS. Columns are matched by name.
 syntax::Statement insert_of_create(const syntax::Statement& create, const std::vector<DescribedColumn>& results) {
   syntax::Statement insert{.kind = StatementKind::Insert, .place = create.place, .name = create.name, .query = create.query};
   for (const DescribedColumn& result : results) insert.columns.push_back({result.name, place_of(create.name)});
   return insert;
 }
 
-/// Goes through the statements of a script, and keeps what they have defined and set.
+/// Processes the statements of a script in order, tracks the catalog and the settings, and groups the statements into jobs.
 class ScriptPlanner {
  public:
   ScriptPlanner(const Script& script, const rows::TableConnectors& connectors, PlannedScript& planned, const Options* options)
@@ -71,7 +71,8 @@ class ScriptPlanner {
   }
 
  private:
-  /// An error at the name of something whose definition failed follows from that one, and is not told.
+  /// Runs `work` and records its error. An error about a name whose definition has failed is a consequence of that failure, and is
+  /// suppressed.
   template <class Work>
   bool attempt(const Work& work) {
     try {
@@ -111,7 +112,7 @@ class ScriptPlanner {
     add_to_job(insert_of_create(statement, job_->columns_of(*statement.query, catalog(), settings_)));
   }
 
-  /// A view's rows live as long as its job, so one whose input ends is not worth keeping.
+  /// A materialized view lives only as long as its job, so a view over bounded input is not materialized.
   void keep(const CatalogEntryPtr& view, const Place& place) {
     JobPlanner alone(connectors_);
     alone.add_view(view, catalog(), settings_);
@@ -161,7 +162,7 @@ class ScriptPlanner {
     take_notices(planner);
   }
 
-  /// The table is made in a copy of the catalog.
+  /// The table is created in a copy of the catalog.
   void explain_filling(const syntax::Statement& create, JobPlanner& planner) {
     CatalogEditor trial = editor_;
     trial.apply(create, planner, settings_);
@@ -228,14 +229,14 @@ class ScriptPlanner {
   ScriptSettings settings_;
   std::vector<syntax::Option> applied_;  // the SETs that are in force, for RESET
 
-  std::unique_ptr<JobPlanner> job_;  // that statements are added to
+  std::unique_ptr<JobPlanner> job_;  // the job to which statements are being added
   ScriptSettings job_settings_;
   Place job_place_;
-  Stores read_;  // by that job
+  Stores read_;  // the locations that this job reads
   Stores written_;
 
   std::vector<SqlError> errors_;
-  std::set<std::string> undefined_;  // in capitals: names whose definitions failed
+  std::set<std::string> undefined_;  // upper-case names whose definitions failed
   std::set<std::pair<std::uint32_t, std::string>> noted_;
 };
 

@@ -1,9 +1,9 @@
-// From the text of a script to what is to be done: texts to print and jobs to run, in order. All of a script is checked and planned
-// before any of it runs, and planning looks at no file, clock or environment, so every node of a cluster comes to the same jobs.
+// Turns the text of a script into its steps: texts to print and jobs to run, in order. The whole script is checked and planned before any
+// of it runs. Planning reads no file, clock or environment, so every node of a cluster derives the same jobs.
 //
-// INSERTs and SELECTs join one job, and share what they read. That job ends, and the next statement begins another,
-//   - behind each INSERT, statement set or SELECT under 'table.dml-sync';
-//   - if the job's input is bounded, also behind a SELECT, and before a statement that reads what the job writes or writes what it reads.
+// Consecutive INSERTs and SELECTs form one job, and share their sources. The job ends, and the next statement begins a new one,
+//   - after each INSERT, statement set or SELECT if 'table.dml-sync' is set;
+//   - if the job's input is bounded, also after a SELECT, and before a statement that reads what the job writes or writes what it reads.
 #pragma once
 
 #include <memory>
@@ -21,29 +21,29 @@ class Options;
 
 namespace weir::sql {
 
-/// A value.
+/// A script to plan. A value type.
 struct Script {
   std::string name;  // in messages
   std::string text;
-  std::string time_zone = "UTC";  // until SET says otherwise
-  /// The names of the states that its jobs are restored from. A join orders its keys as its stored state does.
+  std::string time_zone = "UTC";  // until a SET changes it
+  /// The names of the states from which its jobs are restored. A join orders its keys as its stored state does.
   std::set<std::string> stored_states = {};
 };
 
 struct ScriptJob {
   PlannedJob planned;
-  ScriptSettings settings;  // at its last statement
-  Place place;              // of its first
+  ScriptSettings settings;  // as of its last statement
+  Place place;              // the location of its first statement
 };
 
 struct ScriptStep {
   std::string printed = {};
   std::optional<ScriptJob> job = {};
-  std::vector<DescribedColumn> described = {};  // of DESCRIBE
+  std::vector<DescribedColumn> described = {};  // the result of a DESCRIBE
 };
 
 struct PlannedScript {
-  std::shared_ptr<const ScriptText> text;  // for the places below
+  std::shared_ptr<const ScriptText> text;  // keeps the locations below valid
   std::vector<ScriptStep> steps = {};
   std::vector<Notice> notices = {};
   std::vector<syntax::Name> secrets = {};  // the keys of options that hold a password
@@ -51,10 +51,10 @@ struct PlannedScript {
   std::vector<const ScriptJob*> jobs() const;
 };
 
-/// Up to ten errors, each with its place and its marked line.
+/// Up to ten errors, each with its location and its marked source line.
 class ScriptErrors final : public PermanentFailure {
  public:
-  /// With bytes of the script in the place of a Place, which does not outlive planning. An end of 0 is nowhere.
+  /// An error with byte offsets instead of a Place, which would not outlive planning. `end` is 0 if there is no location.
   struct Entry {
     std::string message;
     std::uint32_t begin = 0;
@@ -62,7 +62,7 @@ class ScriptErrors final : public PermanentFailure {
   };
 
   explicit ScriptErrors(const std::vector<SqlError>& errors);
-  /// The first, as `q.sql:3:1: what is wrong`.
+  /// Returns the first error as `q.sql:3:1: what is wrong`.
   const std::string& in_one_line() const { return first_; }
   const std::vector<Entry>& entries() const { return entries_; }
 
@@ -71,10 +71,10 @@ class ScriptErrors final : public PermanentFailure {
   std::vector<Entry> entries_;
 };
 
-/// The NAME of each `${NAME}`, once, in order. Throws Failure for a script that is too long.
+/// Returns the distinct NAMEs of all `${NAME}`, in order. Throws Failure if the script is too long.
 std::vector<std::string> placeholders_of(const Script& script);
 
-/// Throws ScriptErrors, and what `placeholders` throws. Models declare their live options in `options`. Any thread.
+/// Throws ScriptErrors, and whatever `placeholders` throws. Models declare their live options in `options`. Thread-safe.
 PlannedScript plan_script(const Script& script, const Placeholders& placeholders, const rows::TableConnectors& connectors,
                           const Options* options = nullptr);
 

@@ -12,7 +12,7 @@
 namespace weir::sql {
 namespace {
 
-/// The value of a setting, read as those of tables' options are. Throws TableError.
+/// The value of a setting, parsed in the same way as table options. Throws TableError.
 class SettingValue {
  public:
   explicit SettingValue(const syntax::Option& option)
@@ -23,7 +23,7 @@ class SettingValue {
   bool flag() const { return *read_.flag(key()); }
   std::int64_t integer(std::int64_t least, std::int64_t most) const { return *read_.integer(key(), least, most); }
   std::size_t choice(const std::vector<std::string>& words) const { return *read_.choice(key(), words); }
-  /// Flink takes 0 for "never".
+  /// In Flink, 0 means "never".
   std::optional<Duration> duration() const {
     const Duration duration = *read_.duration(key());
     return duration.count() > 0 ? std::optional(duration) : std::nullopt;
@@ -84,7 +84,7 @@ constexpr std::array<Setting, 21> kSettings = {{
     {"weir.source.rows-per-second", [](S&, const V& v) { v.integer(1, std::numeric_limits<std::int32_t>::max()); }},
 }};
 
-/// A setting of Flink that changes rows, and the one value with which Weir's are the same.
+/// A setting of Flink that affects results, and the only value for which Weir's results are the same.
 struct FixedSetting {
   std::string_view key;
   std::string_view value;
@@ -105,7 +105,7 @@ constexpr std::array<FixedSetting, 12> kFixedSettings = {{
     {"execution.type", "streaming"},
 }};
 
-// Settings that tune Flink, and change no row that remains in the end. One that ends in '*' stands for all that begin so.
+// Settings that only tune Flink, and do not affect final results. A trailing '*' matches any suffix.
 constexpr std::string_view kTuningSettings =
     "table.optimizer.* table.exec.mini-batch.* table.exec.async-* table.exec.deduplicate.* table.exec.rank.* table.exec.resource.* "
     "table.exec.sort.* table.exec.spill-* table.exec.uid.* table.exec.local-hash-agg.* table.exec.delta-join.* table.exec.window-agg.* "
@@ -148,7 +148,7 @@ Notice ignored_setting(const syntax::Name& key) {
   for (const Setting& setting : kSettings) known.emplace_back(setting.key);
   for (const FixedSetting& setting : kFixedSettings) known.emplace_back(setting.key);
   const std::string guess = did_you_mean(key.text, known);
-  // Flink takes any key. One of its planner's may change rows.
+  // Flink accepts any key, but an unknown key of its planner may affect results.
   if (!guess.empty() || key.text.starts_with("table.")) throw SqlError(key.place, "there is no setting '" + key.text + "'" + guess);
   return {key.place, "'" + key.text + "' is not a setting of Weir, and is ignored"};
 }

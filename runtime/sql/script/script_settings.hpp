@@ -1,4 +1,4 @@
-// What SET has said so far, as far as a plan or its run depends on it.
+// The settings that SET has made so far and that affect planning or execution.
 #pragma once
 
 #include <chrono>
@@ -12,11 +12,11 @@
 
 namespace weir::sql {
 
-/// Whose rules apply where Flink and PostgreSQL give different results for the same expression.
+/// Which rules apply where Flink and PostgreSQL give different results for the same expression.
 enum class Dialect : std::uint8_t {
   Script,    // Flink's
-  Query,     // over views: SUM and AVG widen integers, `::` is PostgreSQL's cast, and ANY and ALL take arrays
-  Postgres,  // on PostgreSQL's port: CAST is PostgreSQL's too, and a text constant takes the type of its context
+  Query,     // queries over views: SUM and AVG widen integers, `::` is PostgreSQL's cast, and ANY and ALL take arrays
+  Postgres,  // the PostgreSQL port: CAST follows PostgreSQL too, and a string literal takes the type of its context
 };
 
 struct ScriptSettings {
@@ -24,10 +24,10 @@ struct ScriptSettings {
 
   std::string time_zone = "UTC";  // table.local-time-zone; `weir sql` begins with the machine's
   Place time_zone_place = {};
-  std::optional<Milliseconds> state_ttl = {};     // table.exec.state.ttl; empty: for ever
+  std::optional<Milliseconds> state_ttl = {};     // table.exec.state.ttl; empty if state never expires
   std::optional<Milliseconds> idle_timeout = {};  // table.exec.source.idle-timeout
   Milliseconds watermark_step{200};               // pipeline.auto-watermark-interval
-  bool batch = false;                             // execution.runtime-mode: the input is bounded, and sinks get the last rows only
+  bool batch = false;                             // execution.runtime-mode: the input is bounded, and sinks get only the final rows
   bool overflow_fails = false;                    // overflow: 'wrap' or 'fail'
   bool drop_nulls = false;                        // table.exec.sink.not-null-enforcer: 'ERROR' or 'DROP'
   bool trim_and_pad = false;                      // table.exec.sink.type-length-enforcer: 'IGNORE' or 'TRIM_PAD'
@@ -42,11 +42,12 @@ struct ScriptSettings {
 
   Dialect dialect = Dialect::Script;  // no SET changes it
 
-  /// All that was set, also what has no member above.
+  /// Every setting that was made, including those without a member above.
   std::map<std::string, std::string> given = {};
 };
 
-/// Throws SqlError for a key that is misspelt or would change rows, and for a bad value. A key that only tunes Flink gives a notice.
+/// Throws SqlError for a misspelt key, for an unsupported setting that would change results, and for an invalid value. A key that only
+/// tunes Flink gives a notice.
 std::optional<Notice> apply_setting(ScriptSettings& settings, const syntax::Option& option);
 
 }  // namespace weir::sql

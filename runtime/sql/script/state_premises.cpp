@@ -23,7 +23,7 @@ void declare_premises(const Premises& of_rows, OperatorContext& context) {
     state.setting("changing input", of_rows.changing_input, "it would receive retractions of rows that it never saw" + refused);
 }
 
-/// An operator that declares and stores its premises, and is otherwise the one that it holds.
+/// Wraps an operator to declare and store its state signature, and forwards everything else.
 class PremisedOperator final : public Operator, public OperatorWrapper {
  public:
   PremisedOperator(std::unique_ptr<Operator> inner, Premises premises) : inner_(std::move(inner)), premises_(std::move(premises)) {}

@@ -1,6 +1,6 @@
-// State is found again by its name, which an edited filter does not change. Yet a sum that goes on under another filter, or an
-// aggregate that begins in the middle, is the result of neither query. So each operator with state declares and stores its premises
-// (premise_texts.hpp) as settings, where whoever compares two outlines of a job finds them (dataflow/premises.hpp).
+// State is restored by its name, which an edited filter does not change. But a sum that continues under a different filter, or an aggregate
+// that starts midway, is the result of neither query. Each stateful operator therefore declares and stores its signature
+// (premise_texts.hpp) as settings, which are compared when a job is restored or upgraded (dataflow/premises.hpp).
 #pragma once
 
 #include <weir/sql/graph_builder.hpp>
@@ -8,8 +8,8 @@
 
 namespace weir::sql {
 
-/// The builder's graph, in which states have the names that the script gives them, and declare their premises. Throws SqlError at
-/// `place` if two states get the same name.
+/// Finishes the builder's graph, renames the states as the script requests, and makes each stateful operator declare its signature. Throws
+/// SqlError at `place` if two states get the same name.
 JobGraph finish_with_premises(GraphBuilder builder, const StateNames& names, const Place& place);
 
 }  // namespace weir::sql

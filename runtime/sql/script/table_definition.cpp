@@ -13,7 +13,7 @@ namespace {
 using syntax::TableDefinition;
 using ColumnKind = syntax::Column::Kind;
 
-/// Columns of one table; it keeps the time for a table's checks small.
+/// The limit keeps the checks of a table fast.
 constexpr std::size_t kMostTableColumns = 4096;
 
 syntax::Column* find_defined_column(TableDefinition& table, const std::string& name) {
@@ -21,7 +21,7 @@ syntax::Column* find_defined_column(TableDefinition& table, const std::string& n
   return found == table.columns.end() ? nullptr : &*found;
 }
 
-/// A name that matches none may match a single one in another case.
+/// A name without an exact match may match a single column case-insensitively.
 syntax::Column& defined_column(TableDefinition& table, const syntax::Name& name) {
   if (syntax::Column* exact = find_defined_column(table, name.text)) return *exact;
   const auto similar = [&](const syntax::Column& column) { return equal_but_for_case(column.name.text, name.text); };
@@ -42,7 +42,7 @@ void resolve_physical_columns(TableDefinition& table, std::vector<syntax::Name>&
   }
 }
 
-/// Of options with one key the last counts.
+/// If a key is repeated, its last value wins.
 std::vector<syntax::Option> without_repeated_options(const std::vector<syntax::Option>& options) {
   std::vector<syntax::Option> kept;
   std::map<std::string, std::size_t> places;
@@ -59,7 +59,7 @@ void refuse_too_many_columns(const TableDefinition& table) {
   throw SqlError(table.columns[kMostTableColumns].name.place, "a table can have at most " + std::to_string(kMostTableColumns) + " columns");
 }
 
-/// INCLUDING, EXCLUDING or OVERWRITING. A rule for the part itself counts before one for ALL.
+/// Returns INCLUDING, EXCLUDING or OVERWRITING. A rule for the part itself overrides one for ALL.
 std::string like_rule_for(const syntax::Statement& create, std::string_view part) {
   std::string how = part == "OPTIONS" ? "OVERWRITING" : "INCLUDING";
   for (const std::string_view what : {std::string_view("ALL"), part}) {
@@ -104,7 +104,7 @@ void merge_like_options(const syntax::Statement& create, TableDefinition& table)
   }
 }
 
-/// A key without a name is called as in Flink.
+/// An unnamed key gets the name that Flink would give it.
 std::string name_of_key(const TableDefinition& table) {
   if (!table.key_name.text.empty()) return table.key_name.text;
   std::string name = "PK";
@@ -112,7 +112,7 @@ std::string name_of_key(const TableDefinition& table) {
   return name;
 }
 
-/// An expression that names the column is refused when the table is checked.
+/// Expressions are not rewritten; one that uses the old name is rejected when the table is checked.
 void rename_column(TableDefinition& table, const syntax::Name& from, const syntax::Name& to) {
   const syntax::Name old = std::exchange(defined_column(table, from).name, to);
   for (syntax::Name& name : table.primary_key) {
@@ -120,7 +120,7 @@ void rename_column(TableDefinition& table, const syntax::Name& from, const synta
   }
 }
 
-/// Where FIRST or AFTER says.
+/// Inserts the column at the position given by FIRST or AFTER.
 void insert_column(TableDefinition& table, syntax::Column column) {
   const syntax::Name after = *std::exchange(column.after, {});
   const std::ptrdiff_t index = after.text.empty() ? 0 : &defined_column(table, after) - table.columns.data() + 1;
@@ -209,7 +209,7 @@ TableDefinition definition_like(const syntax::Statement& create, const TableDefi
   return table;
 }
 
-// Columns that only the statement has come first; one that the query has too takes its place there.
+// Columns that only the statement declares come first. A column that the query also has keeps its position in the query.
 TableDefinition definition_of_query(const syntax::Statement& create, const std::vector<DescribedColumn>& results) {
   refuse_too_many_columns(create.table);
   TableDefinition of_query;

@@ -1,4 +1,4 @@
-// A table's definition may be put together from several statements: its own, the table that it is LIKE, the query that fills it, and
+// A table's definition can be assembled from several statements: its own CREATE, the table that it is LIKE, the query that fills it, and
 // later ALTERs. All functions throw SqlError.
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace weir::sql {
 
-/// What CatalogEntry::table promises: names that are unique and resolved, and a key that is NOT NULL.
+/// Normalizes a definition as CatalogEntry::table requires: names are unique and resolved, and the key is NOT NULL.
 syntax::TableDefinition checked_definition(syntax::TableDefinition table);
 
 /// CREATE TABLE ... LIKE source.

@@ -59,7 +59,7 @@ From parse_applied_function(TokenCursor& cursor) {
   From apply{.kind = From::Kind::Apply, .place = name.place, .call = operation(in_capitals(name.text), name.place)};
   apply.call.path = {name};
   cursor.expect("(");
-  if (cursor.at("=>", 1)) cursor.go_to(cursor.position() + 2);  // the table's name says nothing
+  if (cursor.at("=>", 1)) cursor.go_to(cursor.position() + 2);  // the parameter name of the first table is ignored
   apply.inputs.push_back(parse_table_argument(cursor));
   parse_partitions(cursor, apply);
   while (cursor.accept(",")) {

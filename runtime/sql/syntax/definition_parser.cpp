@@ -94,7 +94,7 @@ void parse_create_function(TokenCursor& cursor, Statement& statement) {
       cursor.one_of({"JAR", "ARTIFACT"});
       cursor.text("a path");
     }
-    if (cursor.skip("WITH")) parse_options(cursor);  // for the class
+    if (cursor.skip("WITH")) parse_options(cursor);  // options of the class, which are ignored
     return;
   }
   while (!cursor.accept(")")) {

@@ -10,7 +10,7 @@
 namespace weir::sql::syntax {
 namespace {
 
-// Names that the parser would take for keywords in some place.
+// Names that the parser would read as keywords in some position.
 constexpr std::string_view kWordsWithMeaning =
     " ABSENT ANY ARRAY ASYMMETRIC BOTH CATALOG CONSTRAINT CUBE CURRENT CURRENT_DATE CURRENT_TIME CURRENT_TIMESTAMP DESCRIPTOR DISTRIBUTION "
     "EXISTS FINAL FIRST GROUPING IF INTERVAL KEY LAST LEADING LOCALTIME LOCALTIMESTAMP MAP MODULES NEXT PARTITION PERMUTE PRIMARY "
@@ -37,7 +37,7 @@ bool is_plain_word(std::string_view name) {
 Binding binding_of(const Expr& e) {
   if (e.kind == Expr::Kind::InQuery) return Binding::Predicate;
   if (e.kind == Expr::Kind::SomeQuery) return Binding::Comparison;
-  if (e.kind == Expr::Kind::Number) return Binding::Sign;  // `1.f` is no field of 1
+  if (e.kind == Expr::Kind::Number) return Binding::Sign;  // needs parentheses, since `1.f` is not a field of 1
   if (e.kind != Expr::Kind::Call || !e.path.empty()) return Binding::Suffix;
   const std::string& name = e.text;
   if (name == "OR") return Binding::Or;

@@ -1,4 +1,4 @@
-// What follows FROM: tables, subqueries, table functions and joins.
+// Parses the FROM clause: tables, subqueries, table functions and joins.
 #include <weir/sql/grammar.hpp>
 
 #include <algorithm>
@@ -10,7 +10,7 @@ namespace {
 
 struct WindowFunction {
   std::string_view name;
-  std::vector<std::string> intervals;  // the names of its parameters behind DATA and TIMECOL
+  std::vector<std::string> intervals;  // the names of its parameters after DATA and TIMECOL
   std::size_t required;
 };
 
@@ -32,7 +32,7 @@ void parse_window_input(TokenCursor& cursor, From& window) {
   if (parenthesized) cursor.expect(")");
 }
 
-/// Which parameter the next argument is for: the one that it names, or the one at `position`.
+/// Returns the index of the parameter that the next argument belongs to: the one that it names, or else `position`.
 std::size_t parse_parameter(TokenCursor& cursor, const std::vector<std::string>& parameters, std::size_t position) {
   if (!cursor.at("=>", 1)) return position;
   const Name name = cursor.any_name("a parameter name");
@@ -114,7 +114,7 @@ From parse_table_primary(TokenCursor& cursor) {
   return from;
 }
 
-/// Their words are not reserved: `t pivot (a, b)` is an alias with names for the columns.
+/// These keywords are not reserved: `t pivot (a, b)` is a table alias with column aliases.
 void refuse_table_operators(const TokenCursor& cursor) {
   const bool may_be_alias = cursor.at("(", 1) ? cursor.at(",", 3) || cursor.at(")", 3) : !cursor.at("NULLS", 2);
   for (const char* lacking : {"PIVOT", "UNPIVOT", "EXTEND"}) {

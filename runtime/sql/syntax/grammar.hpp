@@ -1,5 +1,5 @@
-// The rules of the grammar that call each other across files; README.md has the grammar. Each takes its words from the cursor, or
-// throws SqlError. Only the parser's own files include this.
+// The grammar rules that call each other across files; README.md has the grammar. Each consumes its tokens from the cursor, or throws
+// SqlError. Only the parser's own files include this header.
 #pragma once
 
 #include <optional>
@@ -14,21 +14,21 @@ namespace weir::sql::syntax {
 /// How tightly operators bind, loosest first.
 enum class Binding : std::uint8_t { Or, And, Not, Comparison, Predicate, Concatenation, Sum, Product, Sign, Suffix };
 
-/// Takes operators that bind at least as tightly as `loosest`.
+/// Consumes operators that bind at least as tightly as `loosest`.
 Expr parse_expression(TokenCursor& cursor, Binding loosest = Binding::Or);
 std::vector<Expr> parse_expressions(TokenCursor& cursor);
 Expr parse_primary(TokenCursor& cursor);
-/// From the parenthesis behind the function's name.
+/// Starts at the parenthesis after the function's name.
 Expr parse_call(TokenCursor& cursor, Path name);
-/// The arguments of a function with keywords among them, up to the closing parenthesis. False if `call` is of no such function.
+/// Parses the arguments of a function that has keywords among them, up to the closing parenthesis. Returns false for any other function.
 bool parse_special_arguments(TokenCursor& cursor, Expr& call);
 /// A unit of time as a Symbol.
 Expr parse_unit(TokenCursor& cursor);
 bool at_unit(const TokenCursor& cursor, std::size_t ahead);
-/// `( ... )` behind OVER or in a WINDOW clause.
+/// `( ... )` after OVER or in a WINDOW clause.
 Over parse_window(TokenCursor& cursor);
 std::vector<SortKey> parse_sort_keys(TokenCursor& cursor);
-/// Behind PARTITION BY, with or without parentheses.
+/// The keys after PARTITION BY, with or without parentheses.
 std::vector<Expr> parse_partition_keys(TokenCursor& cursor);
 
 TypeName parse_type(TokenCursor& cursor);
@@ -39,11 +39,11 @@ std::shared_ptr<const Query> parse_subquery(TokenCursor& cursor);
 From parse_from(TokenCursor& cursor);
 /// `TABLE t` or `TABLE (query)` among the arguments of a function.
 From parse_table_argument(TokenCursor& cursor);
-/// At the name of a function whose first argument is a table.
+/// Returns true at the name of a function whose first argument is a table.
 bool at_applied_function(const TokenCursor& cursor);
 From parse_applied_function(TokenCursor& cursor);
 Match parse_match(TokenCursor& cursor);
-/// None if the cursor is at no hint.
+/// Returns no hints if the cursor is not at one.
 std::vector<Hint> parse_hints(TokenCursor& cursor);
 
 /// `( 'key' = 'value', ... )`
@@ -59,7 +59,7 @@ inline Expr symbol(std::string_view word, const Place& place) {
   return {.kind = Expr::Kind::Symbol, .place = place, .text = std::string(word)};
 }
 
-/// Moves its arguments, where a list in braces would copy whole trees.
+/// Moves its arguments, whereas an initializer list would copy whole trees.
 template <class... Arguments>
 Expr operation(std::string_view name, const Place& place, Arguments... arguments) {
   Expr call{.kind = Expr::Kind::Call, .place = place, .text = std::string(name)};

@@ -17,7 +17,7 @@ bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 bool is_blank(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 bool continues_word(char c) { return is_letter(c) || is_digit(c) || c == '$' || static_cast<unsigned char>(c) >= 0x80; }
 
-/// The bytes of the number at the beginning of a text, or 0.
+/// Returns the length of the number at the beginning of `text`, or 0.
 std::size_t number_size(std::string_view text) {
   const auto behind_digits = [&](std::size_t at) { return std::min(text.find_first_not_of("0123456789", at), text.size()); };
   const std::size_t whole = behind_digits(0);
@@ -34,7 +34,7 @@ std::optional<std::uint32_t> hex_number(std::string_view text, std::size_t digit
   return number;
 }
 
-/// As UTF-8. The second half of a surrogate pair joins the first.
+/// Appends a code point as UTF-8. The second half of a surrogate pair is merged with the first.
 void append_code_point(std::string& out, std::uint32_t code) {
   const auto byte = [&](std::size_t back) -> std::uint32_t { return static_cast<unsigned char>(out[out.size() - back]); };
   if (code >= 0xDC00 && code < 0xE000 && out.size() >= 3 && byte(3) == 0xED && (byte(2) & 0xF0) == 0xA0) {
@@ -102,7 +102,7 @@ std::optional<std::string> bytes_of_hex(std::string_view text) {
   return bytes;
 }
 
-/// What stands before the quote of a literal at the beginning of `text`, in capitals; empty if there is no such literal.
+/// Returns the upper-case prefix before the quote of a literal at the beginning of `text`, or an empty string if there is no such literal.
 std::string_view text_prefix(std::string_view text) {
   for (const std::string_view prefix : {"X", "E", "N", "U&", "_UTF8", "_UTF-8", "_UTF16", "_UTF-16LE", "_LATIN1", "_ISO-8859-1"}) {
     if (text.size() > prefix.size() && text[prefix.size()] == '\'' && equal_but_for_case(text.substr(0, prefix.size()), prefix))
@@ -111,6 +111,8 @@ std::string_view text_prefix(std::string_view text) {
   return {};
 }
 
+/// A single pass over the script. A lexical error becomes a Fault token instead of an exception, so that the parser can report it and
+/// continue with the next statement.
 class Lexer {
  public:
   Lexer(const ScriptText& script, const Placeholders& placeholders) : script_(script), text_(script.text()), placeholders_(placeholders) {}
@@ -118,7 +120,7 @@ class Lexer {
   std::vector<Token> run() && {
     if (text_.starts_with("\xEF\xBB\xBF")) at_ = 3;  // a byte order mark
     while (skip_blanks_and_comments()) read_token();
-    // A message about the end points behind the last word, not at empty lines.
+    // An error at the end of the script points after the last token, not at trailing empty lines.
     const std::uint32_t end = tokens_.empty() ? 0 : tokens_.back().place.end;
     tokens_.push_back({Token::Kind::End, "", {&script_, end, end}});
     return std::move(tokens_);
@@ -131,7 +133,7 @@ class Lexer {
     tokens_.push_back({kind, std::move(text), {&script_, static_cast<std::uint32_t>(begin_), static_cast<std::uint32_t>(at_)}});
   }
 
-  /// False at the end of the script.
+  /// Returns false at the end of the script.
   bool skip_blanks_and_comments() {
     while (at_ < text_.size()) {
       if (is_blank(text_[at_])) {
@@ -230,7 +232,8 @@ class Lexer {
     at_ = end;
   }
 
-  /// What is between the quote at `at_` and its partner, with doubled quotes made single. Where a backslash escapes, it stays.
+  /// Returns the text between the quote at `at_` and its closing quote, with doubled quotes collapsed. Backslash escapes are left as they
+  /// are.
   std::optional<std::string> read_between_quotes(char escape) {
     const char quote = text_[at_];
     std::string content;
@@ -309,7 +312,7 @@ class Lexer {
   std::string_view text_;
   const Placeholders& placeholders_;
   std::vector<Token> tokens_;
-  std::size_t begin_ = 0;  // of the token that is being read
+  std::size_t begin_ = 0;  // the start of the token that is being read
   std::size_t at_ = 0;
   bool in_hint_ = false;
 };

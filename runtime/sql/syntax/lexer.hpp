@@ -1,4 +1,4 @@
-// Cuts a script into words with their places.
+// Splits a script into tokens with their locations.
 //
 //   word    := (letter | '_' | '$' | any character beyond ASCII) (the same | digit)*
 //   name    := '`' ... '`' | '"' ... '"'                    a doubled quote is one
@@ -7,8 +7,8 @@
 //   number  := digit+ ['.' digit*] [exponent] | '.' digit+ [exponent]
 //   comment := '--' to the line's end | '//' to the line's end | '/*' ... '*/'         but '/*+' opens a hint
 //
-// `${NAME}` stands for an option of the job. In quotes its value is a part of the text; elsewhere it is one name or number, or a part
-// of one. It is never read as SQL. `$${NAME}` in quotes is the text `${NAME}`.
+// `${NAME}` stands for an option of the job. Inside quotes its value becomes part of the string; elsewhere it is one name or number, or
+// part of one. It is never parsed as SQL. `$${NAME}` in quotes is the text `${NAME}`.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@
 
 namespace weir::sql {
 
-/// A tree takes up to 200 times the room of its text.
+/// A syntax tree takes up to 200 times the memory of its text.
 inline constexpr std::size_t kLongestScriptBytes = std::size_t{4} << 20;
 
 struct Token {
@@ -31,7 +31,7 @@ struct Token {
     Bytes,
     Number,
     Symbol,
-    Fault,  // text says what is wrong there
+    Fault,  // a lexical error; `text` is the message
     End,
   };
   Kind kind = Kind::End;
@@ -39,13 +39,13 @@ struct Token {
   Place place = {};
 };
 
-/// The value of `${name}`. With an empty function the text has no placeholders, and nothing escapes one.
+/// Returns the value of `${name}`. With an empty function, placeholders and their escapes are not recognized.
 using Placeholders = std::function<std::string(const std::string& name)>;
 
-/// The last token is End. Hides the values of options that hold passwords in `script`.
+/// The last token is End. Also masks the values of password options in `script`.
 std::vector<Token> tokens_of(ScriptText& script, const Placeholders& placeholders);
 
-/// The bytes of the `${NAME}` at the beginning of a text, or 0.
+/// Returns the length of the `${NAME}` at the beginning of `text`, or 0.
 std::size_t placeholder_size(std::string_view text);
 
 }  // namespace weir::sql

@@ -44,7 +44,7 @@ Statement parse_statement_set(TokenCursor& cursor, const Place& first) {
   return set;
 }
 
-/// What runs or is explained: a query, an INSERT or a set of them. Nothing if the cursor is at another statement.
+/// Parses a statement that can run or be explained: a query, an INSERT or a statement set. Returns nullopt at any other statement.
 std::optional<Statement> parse_job_statement(TokenCursor& cursor) {
   const Place first = cursor.place();
   if (cursor.at("EXECUTE PLAN")) cursor.refuse("EXECUTE PLAN");
@@ -72,7 +72,7 @@ Statement parse_filled_table(TokenCursor& cursor) {
 void parse_explain(TokenCursor& cursor, Statement& explain) {
   explain.kind = Statement::Kind::Explain;
   cursor.skip("PLAN FOR");
-  // Weir's plan always tells how rows change, and has no costs.
+  // Weir's plan always shows the changelog mode, and has no costs.
   while (cursor.skip("ESTIMATED_COST") || cursor.skip("CHANGELOG_MODE") || cursor.skip("PLAN_ADVICE") || cursor.skip(",")) {}
   if (cursor.at("JSON_EXECUTION_PLAN")) cursor.refuse("EXPLAIN JSON_EXECUTION_PLAN");
   std::optional<Statement> explained =
@@ -108,7 +108,7 @@ void parse_set(TokenCursor& cursor, Statement& set) {
   set.table.options.push_back({std::move(key), cursor.text("a value")});
 }
 
-/// Jars and modules bring classes to a JVM. What a script then uses of them is refused where it is used.
+/// Jars and modules load classes into a JVM. These statements are ignored, and any use of their classes is rejected where it occurs.
 bool parse_jvm_statement(TokenCursor& cursor, Statement& statement) {
   for (const char* phrase : {"ADD JAR", "REMOVE JAR", "LOAD MODULE", "UNLOAD MODULE", "USE MODULES"}) {
     if (!cursor.skip(phrase)) continue;
@@ -168,7 +168,7 @@ std::vector<Name> secrets_ahead(const TokenCursor& cursor) {
   return keys;
 }
 
-/// Goes behind the semicolon of the statement that begins at `begin`, which for a set of statements is the one behind END.
+/// Skips past the semicolon of the statement that starts at `begin`. For a statement set that is the semicolon after END.
 void skip_statement(TokenCursor& cursor, std::size_t begin) {
   const std::size_t failed_at = cursor.position();
   cursor.go_to(begin);

@@ -1,5 +1,5 @@
-// From the text of a script to its statements. After an error parsing goes on behind the next semicolon, so that one run tells
-// several. The trees borrow the script, through their places.
+// Parses a script into statements. After an error, parsing resumes after the next semicolon, so that one run reports several errors. The
+// trees refer to the script through their locations.
 #pragma once
 
 #include <cstddef>
@@ -16,10 +16,10 @@ inline constexpr std::size_t kMostErrors = 10;
 struct ParsedScript {
   std::vector<syntax::Statement> statements;  // those without an error
   std::vector<SqlError> errors;
-  std::vector<syntax::Name> secrets;  // the keys of options that hold a password, wherever they stand
+  std::vector<syntax::Name> secrets;  // the keys of all options that hold a password
 };
 
-/// Throws what `placeholders` throws.
+/// Propagates the exceptions of `placeholders`.
 ParsedScript parse_script(ScriptText& script, const Placeholders& placeholders);
 
 }  // namespace weir::sql

@@ -16,7 +16,7 @@ constexpr std::string_view kBlankCharacters = " \t\r\n";
 bool is_any_of(char c, std::string_view characters) { return characters.find(c) != std::string_view::npos; }
 bool is_key_character(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || is_any_of(c, "_.-"); }
 
-/// Also keys that no connector has, since the message about an unknown option shows its line.
+/// Also matches keys that no connector has, since the message about an unknown option shows its line.
 bool names_secret(std::string_view key) {
   constexpr std::size_t kLongestTypoBytes = 10;
   if (rows::is_secret_option(key, "")) return true;
@@ -42,7 +42,7 @@ class PasswordMasker {
 
  private:
   enum class Region : std::uint8_t {
-    Comment,  // or blanks between tokens
+    Comment,  // or whitespace between tokens
     Query,
     Other,
   };
@@ -84,9 +84,9 @@ class PasswordMasker {
     return (key.kind == Token::Kind::Text || is_quoted_key) && names_secret(key.text);
   }
 
-  /// Finds what the bare text does not show: values of several lines, and keys with placeholders or escapes.
+  /// Finds what the raw text does not reveal: multi-line values, and keys with placeholders or escapes.
   void mask_tokens() {
-    bool continues = false;  // the value of a secret
+    bool continues = false;  // inside the value of a secret
     for (std::size_t index = 0; index < tokens_.size(); ++index) {
       const Token& token = tokens_[index];
       if (token.kind != Token::Kind::Text && token.kind != Token::Kind::QuotedName) {
@@ -100,7 +100,7 @@ class PasswordMasker {
     }
   }
 
-  /// A URL that ends behind `user:` is continued by ||.
+  /// A URL that ends after `user:` may be continued by ||.
   void mask_urls() {
     for (std::size_t place = text_.find("://"); place != std::string_view::npos; place = text_.find("://", place)) {
       const std::size_t end = std::min(text_.find_first_of("'\" \t\r\n", place), text_.size());
@@ -121,13 +121,13 @@ class PasswordMasker {
     }
   }
 
-  /// Where the value begins, if these characters stand as the key of an option does.
+  /// If the given range is in the position of an option's key, returns where its value begins.
   std::optional<std::size_t> value_behind(std::size_t key, std::size_t key_end) const {
     if (regions_[key] == Region::Query && at(key_end) != '\'') return std::nullopt;
     const bool quoted = is_any_of(at(key_end), kQuoteCharacters);
     const std::size_t end = key_end + (quoted ? 1 : 0);
     const std::size_t next = behind(end, kBlankCharacters);
-    const bool is_port = !quoted && is_key_character(at(next + 1));  // of a host that happens to have such a name
+    const bool is_port = !quoted && is_key_character(at(next + 1));  // the port of a host that happens to have such a name
     if (at(next) == '=' || (at(next) == ':' && !is_port)) return behind(behind(next, "=:>"), kBlankCharacters);
     return next > end && at(next) == '\'' ? std::optional(next) : std::nullopt;
   }
@@ -138,14 +138,14 @@ class PasswordMasker {
     return end > key && is_any_of(at(behind(end + key - place, kBlankCharacters)), "=:");
   }
 
-  /// Whether a character outside of quotes ends a value. One that has no quotes may hold any of these.
+  /// Returns true if a character outside quotes ends a value. An unquoted value may itself contain any of these characters.
   bool ends_value(std::size_t place) const {
     const char next = at(place + 1);
     if (at(place) == ',') return is_any_of(next, kBlankCharacters) || begins_option(place + 1);
     return is_any_of(at(place), ");") && (is_any_of(next, kBlankCharacters) || is_any_of(next, ");,*"));
   }
 
-  /// Leaves quotes, blanks and || as they are. Returns the end of the value.
+  /// Masks a value except for its quotes, whitespace and ||. Returns the end of the value.
   std::size_t mask_value(std::size_t place) {
     for (int depth = 0; place < text_.size() && (depth > 0 || !ends_value(place));) {
       const char c = text_[place];
@@ -168,7 +168,7 @@ class PasswordMasker {
     return place;
   }
 
-  /// Up to the end of the line or of the comment, which it returns.
+  /// Masks up to the end of the line or of the comment, and returns that position.
   std::size_t mask_comment_from(std::size_t begin) {
     std::size_t end = begin;
     while (at(end) != '\n' && regions_[end] == Region::Comment && !text_.substr(end).starts_with("*/")) ++end;
@@ -176,7 +176,7 @@ class PasswordMasker {
     return end;
   }
 
-  /// Such a comment may hold the former password.
+  /// A comment next to a password may hold the previous password.
   void mask_comments_beside_stars() {
     const std::string_view shown = script_.shown();
     for (std::size_t line = 0; line < text_.size(); line = end_of_line(line) + 1) {

@@ -8,7 +8,7 @@
 namespace weir::sql {
 namespace {
 
-constexpr std::size_t kExcerptMarginBytes = 80;  // of a long line, on each side of the marked word
+constexpr std::size_t kExcerptMarginBytes = 80;  // the context on each side of the marked range in a long line
 
 char capital(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
 bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
@@ -18,7 +18,7 @@ std::size_t characters_in(std::string_view text) {
   return text.size() - static_cast<std::size_t>(std::ranges::count_if(text, continues_character));
 }
 
-/// The line on which a place begins, and carets under the place.
+/// Returns the line on which a location begins, with carets under the location.
 std::string marked_line(const Place& place) {
   const std::string_view all = place.script->shown();
   const std::size_t line_begin = place.script->begin_of_line(place.script->line_of(place.begin));

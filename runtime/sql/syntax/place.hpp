@@ -1,10 +1,10 @@
-// Whoever is told that a script is wrong wants to see where. Every word keeps its Place, and an SqlError shows it:
+// Source locations for error messages. Every token keeps its Place, and an SqlError shows it:
 //
 //   q3.sql:14:7: error: auction has no column 'sellr'; did you mean 'seller'?
 //       A.sellr = P.id
 //         ^^^^^
 //
-// A Place borrows its ScriptText, which lives as long as planning does. Operators outlive that: they keep `where()`.
+// A Place borrows its ScriptText, which lives only during planning. Operators outlive it, so they store the text of `where()`.
 #pragma once
 
 #include <cstdint>
@@ -18,15 +18,15 @@ namespace weir::sql {
 
 class ScriptText;
 
-/// A run of bytes of a script, or nowhere.
+/// A byte range of a script. It is empty, with a null `script`, if there is no location.
 struct Place {
   const ScriptText* script = nullptr;
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
 
-  /// `q3.sql:14:7`; empty for nowhere.
+  /// Returns `q3.sql:14:7`, or an empty string if there is no location.
   std::string where() const;
-  /// The words as they were written, on one line, with stars for passwords.
+  /// Returns the source text on one line, with passwords masked.
   std::string words() const;
 };
 
@@ -42,10 +42,10 @@ class ScriptText {
 
   const std::string& name() const { return name_; }
   const std::string& text() const { return text_; }
-  /// The text with stars for passwords; every byte is where it is in `text()`.
+  /// The text with passwords masked. Its offsets are the same as those of `text()`.
   const std::string& shown() const { return shown_; }
   void hide(std::uint32_t begin, std::uint32_t end);
-  /// The line of a byte, from 0, and where a line begins.
+  /// Return the 0-based line of an offset, and the offset at which a line begins.
   std::size_t line_of(std::uint32_t offset) const;
   std::uint32_t begin_of_line(std::size_t line) const { return lines_[line]; }
 
@@ -56,8 +56,8 @@ class ScriptText {
   std::vector<std::uint32_t> lines_;
 };
 
-/// The script is wrong, or asks for what Weir lacks. `what()` has the place, the message and the marked line. A message begins
-/// in lower case and has no full stop.
+/// Thrown if the script is invalid or uses a feature that Weir lacks. `what()` has the location, the message and the marked source line. A
+/// message begins in lower case and has no full stop.
 class SqlError : public PermanentFailure {
  public:
   SqlError(const Place& place, const std::string& message);
@@ -69,7 +69,7 @@ class SqlError : public PermanentFailure {
   std::string message_;
 };
 
-/// What the user should know though the script runs: an option that only tunes Flink, a liberty that was taken.
+/// A remark about a script that still runs, such as an option that only tunes Flink, or syntax that Flink would reject.
 struct Notice {
   Place place;
   std::string message;
@@ -78,7 +78,7 @@ struct Notice {
   std::string text() const;
 };
 
-/// "; did you mean 'seller'?", or nothing if none of the words is near.
+/// Returns "; did you mean 'seller'?", or an empty string if none of the words is similar.
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& words);
 
 /// ASCII letters only.

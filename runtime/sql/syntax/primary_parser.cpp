@@ -1,4 +1,4 @@
-// What operators work on: literals, names, CASE, and whatever is in parentheses or brackets.
+// Parses the operands of operators: literals, names, CASE, and anything in parentheses or brackets.
 #include <weir/sql/grammar.hpp>
 
 #include <algorithm>
@@ -12,7 +12,7 @@ constexpr std::array<std::string_view, 19> kTimeUnits = {"YEAR",   "QUARTER",   
                                                          "SECOND", "MILLISECOND", "MICROSECOND", "NANOSECOND", "DOW",  "ISODOW", "ISOYEAR",
                                                          "DOY",    "DECADE",      "CENTURY",     "MILLENNIUM", "EPOCH"};
 
-/// Empty if the token is none.
+/// Returns the time unit that a token names, or an empty string.
 std::string_view unit_named(const Token& token) {
   if (token.kind != Token::Kind::Word) return {};
   std::string word = in_capitals(token.text);
@@ -40,7 +40,7 @@ bool at_interval(const TokenCursor& cursor) {
   return (cursor.at(Token::Kind::Number, value) || cursor.at_name(value) || cursor.at("(", value)) && at_unit(cursor, cursor.behind(value));
 }
 
-/// In `FLOOR(t - INTERVAL '1' HOUR TO DAY)` the TO is FLOOR's.
+/// In `FLOOR(t - INTERVAL '1' HOUR TO DAY)` the TO belongs to FLOOR.
 bool at_end_of_range(const TokenCursor& cursor, std::string_view first) {
   constexpr std::array<std::string_view, 4> kOfDay = {"DAY", "HOUR", "MINUTE", "SECOND"};
   const std::string_view last = unit_named(cursor.peek(1));
@@ -81,7 +81,7 @@ Expr parse_case(TokenCursor& cursor) {
     while (has_operand && cursor.skip(","));
     cursor.expect("THEN");
     Expr result = parse_expression(cursor);
-    cursor.count_copies(result, values.size() - 1);  // of WHEN 1, 2 THEN result
+    cursor.count_copies(result, values.size() - 1);  // WHEN 1, 2 THEN result copies the result
     for (std::size_t i = 0; i + 1 < values.size(); ++i) choice.arguments.insert(choice.arguments.end(), {values[i], result});
     choice.arguments.push_back(std::move(values.back()));
     choice.arguments.push_back(std::move(result));

@@ -44,7 +44,7 @@ Expr parse_grouping(TokenCursor& cursor) {
 
 bool at_window_clause(const TokenCursor& cursor, std::size_t ahead) { return cursor.at("WINDOW", ahead) && cursor.at("AS (", ahead + 2); }
 
-/// The WINDOW clause of a SELECT stands behind the calls that use it, so it is read first. Returns where it ends.
+/// The WINDOW clause of a SELECT follows the calls that use it, so it is parsed first. Returns the position of its end.
 std::size_t parse_windows_ahead(TokenCursor& cursor) {
   std::size_t ahead = 0;
   for (; !at_window_clause(cursor, ahead); ahead = cursor.behind(ahead)) {
@@ -130,7 +130,7 @@ std::optional<Query::Kind> set_operation_at(const TokenCursor& cursor) {
   return std::nullopt;
 }
 
-/// INTERSECT binds more tightly than the others, so its operands take no operation at all, and theirs take only INTERSECT.
+/// INTERSECT binds more tightly than UNION and EXCEPT. Its operands therefore contain no set operation, and theirs contain only INTERSECT.
 Query parse_set_operations(TokenCursor& cursor, std::optional<Query::Kind> only) {
   const TokenCursor::Level level(cursor);
   Query left = parse_query_core(cursor);

@@ -12,7 +12,7 @@ void add_argument(TokenCursor& cursor, Expr& call, Binding loosest = Binding::Or
   call.arguments.push_back(parse_expression(cursor, loosest));
 }
 
-/// An argument behind `keyword`, or behind a comma as in other functions.
+/// Parses an argument after `keyword`, or after a comma as in ordinary functions.
 bool add_argument_behind(TokenCursor& cursor, Expr& call, std::string_view keyword) {
   if (!cursor.accept(keyword) && !cursor.accept(",")) return false;
   add_argument(cursor, call);

@@ -15,8 +15,8 @@ struct Column {
   enum class Kind : std::uint8_t { Physical, Computed, Metadata };
   Kind kind = Kind::Physical;
   Name name = {};
-  TypeName type = {};       // of Physical and Metadata
-  Expr value = {};          // of Computed
+  TypeName type = {};       // for Physical and Metadata
+  Expr value = {};          // for Computed
   Name metadata_key = {};   // FROM 'key', else the column's name
   bool is_virtual = false;  // metadata that is read, never written
   std::string comment = {};
@@ -34,13 +34,13 @@ struct TableDefinition {
   std::vector<Column> columns = {};
   std::optional<Watermark> watermark = {};
   std::vector<Name> primary_key = {};
-  Name key_name = {};  // CONSTRAINT name; empty: none
+  Name key_name = {};  // CONSTRAINT name; may be empty
   std::vector<Name> partitioned_by = {};
   std::vector<Option> options = {};
   std::string comment = {};
 };
 
-/// `EXCLUDING OPTIONS` behind LIKE, in capitals.
+/// An option of LIKE, such as `EXCLUDING OPTIONS`, in upper case.
 struct LikeRule {
   Name how;
   Name what;
@@ -72,12 +72,12 @@ struct Statement {
     Reset,           // argument: the key, or empty for all
     Show,            // argument: TABLES, CURRENT DATABASE, CREATE TABLE, ...; name; body: NOT or LIKE around a pattern, if any
     Describe,        // object, name
-    Ignored,         // argument: ADD JAR, LOAD MODULE, ...: what only a JVM needs
+    Ignored,         // argument: ADD JAR, LOAD MODULE or another statement for a JVM
   };
   enum class Object : std::uint8_t { Table, View, Function, Database, Catalog, Model };
 
   Kind kind = Kind::Select;
-  Place place = {};  // its first words
+  Place place = {};  // the location of its first keywords
   Object object = Object::Table;
   Path name = {};
   bool temporary = false;
@@ -102,7 +102,7 @@ struct Statement {
   std::vector<Statement> statements = {};
 };
 
-/// As SQL that parses to the same tree, without the semicolon.
+/// Formats a statement as SQL that parses to the same tree, without the semicolon.
 std::string text_of(const Statement& statement);
 
 }  // namespace weir::sql::syntax

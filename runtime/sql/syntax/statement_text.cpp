@@ -8,7 +8,7 @@ namespace {
 
 std::string comment_text(const std::string& comment) { return comment.empty() ? "" : " COMMENT " + quoted_text(comment); }
 
-/// With a blank before it, or empty.
+/// The result begins with a space, or is empty.
 std::string elements_text(const TableDefinition& table) {
   std::string text = clause_of(", ", table.columns);
   if (table.watermark) text += ", WATERMARK FOR " + text_of(table.watermark->column) + " AS " + text_of(table.watermark->value);

@@ -1,8 +1,8 @@
-// What a query says, as values with the places of their words. Nothing here knows tables or types; statement.hpp has the
-// statements around queries.
+// The syntax tree of a query, as values with source locations. Nothing here knows about tables or types; statement.hpp has the statements
+// around queries.
 //
-// No tree is deeper than kDeepestNesting, with the views that it names, so whoever walks one may recurse. Lists (AND, OR, IN,
-// CASE, UNION, VALUES) are flat and may have many thousand entries.
+// No tree is deeper than kDeepestNesting, including the views that it uses, so code that walks a tree may recurse. Lists (AND, OR, IN,
+// CASE, UNION, VALUES) are flat, and may have many thousands of entries.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@
 
 namespace weir::sql::syntax {
 
-/// Levels of a tree. Each link of a chain such as `a + b + c`, or of joins, is one.
+/// The maximum depth of a tree. Each operator in a chain such as `a + b + c`, and each join, is one level.
 inline constexpr int kDeepestNesting = 300;
 
-/// Without its quotes, in the case in which it was written.
+/// An identifier without its quotes, in the case in which it was written.
 struct Name {
   std::string text;
   Place place = {};
@@ -37,12 +37,12 @@ struct Option {
 
 /// `/*+ OPTIONS('a' = 'b') */` has options, `/*+ BROADCAST(t) */` has words.
 struct Hint {
-  Name name;  // in capitals
+  Name name;  // in upper case
   std::vector<Option> options = {};
   std::vector<Name> words = {};
 };
 
-/// type_names.hpp makes a type of it.
+/// A type as written; type_names.hpp converts it to a DataType.
 struct TypeName {
   Place place = {};
   /// One spelling for each type: BOOLEAN TINYINT SMALLINT INT BIGINT FLOAT DOUBLE DECIMAL CHAR VARCHAR STRING BINARY VARBINARY BYTES
@@ -50,7 +50,7 @@ struct TypeName {
   std::string name = {};
   std::vector<std::int64_t> numbers = {};  // in its parentheses
   std::vector<TypeName> children = {};
-  std::vector<Name> fields = {};  // of a ROW, one for each child
+  std::vector<Name> fields = {};  // the field names of a ROW, one for each child
   bool not_null = false;
 };
 
@@ -99,7 +99,7 @@ struct Expr {
   };
 
   Kind kind = Kind::Null;
-  Place place = {};  // all its words
+  Place place = {};  // covers the whole expression
   std::string text = {};
   Path path = {};
   std::vector<Expr> arguments = {};
@@ -147,7 +147,7 @@ struct Item {
   Name alias = {};  // empty: none
 };
 
-/// A variable or a group, and how often it comes.
+/// A pattern variable or a group, with its quantifier.
 struct Pattern {
   enum class Kind : std::uint8_t { Variable, Sequence, Alternatives };
   Kind kind = Kind::Variable;
@@ -169,14 +169,14 @@ struct Match {
   bool all_rows = false;  // ALL ROWS PER MATCH
   Skip skip = Skip::ToNextRow;
   Name skip_to = {};
-  Pattern pattern = {};  // always a Sequence that comes once
+  Pattern pattern = {};  // always a Sequence without a quantifier
   std::optional<Expr> within = {};
   std::vector<Item> definitions = {};  // the alias is the variable
 };
 
 enum class JoinKind : std::uint8_t { Inner, Left, Right, Full, Cross };
 
-/// What follows FROM.
+/// An item of the FROM clause.
 struct From {
   enum class Kind : std::uint8_t {
     Table,     // path, hints, as_of
@@ -186,13 +186,13 @@ struct From {
     Unnest,    // call: UNNEST and its arguments; with_ordinality
     Function,  // call: any other `[LATERAL] TABLE(f(...))`
     Match,     // inputs[0], match
-    /// A function of inputs[0], with partition_by and order_by; call: its name and its other arguments. Among these each Symbol TABLE
-    /// stands for the next of the inputs, and `MODEL m` is a Call with that path.
+    /// A table function over inputs[0], with partition_by and order_by. `call` has its name and its other arguments, in which each Symbol
+    /// TABLE stands for the next of the inputs, and `MODEL m` is a Call with that path.
     Apply,
   };
 
   Kind kind = Kind::Table;
-  Place place = {};  // of a join, the words such as LEFT JOIN
+  Place place = {};  // for a join, its keywords, such as LEFT JOIN
   Name alias = {};   // empty: none
   std::vector<Name> column_aliases = {};
 
@@ -256,7 +256,7 @@ struct Query {
   std::optional<Expr> offset = {};
 };
 
-/// As SQL that parses to the same tree. Trees that differ in more than their places have different texts.
+/// These format a tree as SQL that parses to the same tree. Trees that differ in more than their locations have different texts.
 std::string text_of(const TypeName& type);
 std::string text_of(const Expr& expression);
 std::string text_of(const Over& over);

@@ -1,4 +1,4 @@
-// The pieces from which trees are written as SQL again; `text_of` in syntax.hpp and statement.hpp is made of them.
+// Building blocks for formatting syntax trees as SQL. `text_of` in syntax.hpp and statement.hpp uses them.
 #pragma once
 
 #include <string>
@@ -13,17 +13,17 @@ namespace weir::sql::syntax {
 std::string quoted_text(std::string_view text);
 /// In backticks.
 std::string quoted_name(std::string_view name);
-/// In backticks only where it must be.
+/// Quotes the name in backticks only if necessary.
 std::string text_of(const Name& name);
 std::string text_of(const Option& option);
 std::string text_of(const SortKey& key);
 std::string text_of(const Item& item);
 std::string text_of(const From& from);
 std::string text_of(const Column& column);
-/// With a blank before it, or empty.
+/// The result begins with a space, or is empty.
 std::string text_of(const std::vector<Hint>& hints);
 
-/// With commas between them.
+/// Joins the parts with commas.
 template <class Part>
 std::string list_of(const std::vector<Part>& parts) {
   std::string list;
@@ -31,7 +31,7 @@ std::string list_of(const std::vector<Part>& parts) {
   return list;
 }
 
-/// Nothing for no parts.
+/// Returns an empty string if there are no parts.
 template <class Part>
 std::string clause_of(std::string_view before, const std::vector<Part>& parts, std::string_view behind = "") {
   return parts.empty() ? "" : std::string(before) + list_of(parts) + std::string(behind);

@@ -15,7 +15,7 @@ constexpr std::string_view kReservedWords =
 constexpr std::string_view kWordsBehindItems =
     " DROP FETCH FULL LEFT MATCH_RECOGNIZE MINUS NATURAL OFFSET OUTER QUALIFY RIGHT TABLESAMPLE WINDOW ";
 constexpr std::size_t kMostCopiedNodes = 100'000;  // 30 MB
-constexpr std::size_t kLongestQuotedBytes = 40;    // of a word in a message; the marked line has more
+constexpr std::size_t kLongestQuotedBytes = 40;    // a longer token is not quoted in a message; the marked line shows it
 
 bool is_listed(std::string_view list, std::string_view word) { return list.find(" " + in_capitals(word) + " ") != std::string_view::npos; }
 

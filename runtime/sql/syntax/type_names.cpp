@@ -11,7 +11,7 @@ namespace {
 using rows::DataType;
 using rows::TypeId;
 
-/// A type without children, and the number in its parentheses.
+/// A type without children, with the default and the range of its parameter.
 struct PlainType {
   std::string_view name;
   TypeId id;

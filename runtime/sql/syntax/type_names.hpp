@@ -1,4 +1,4 @@
-// From the words for a type to the type, and back.
+// Converts between the syntax of a type and DataType.
 #pragma once
 
 #include <weir/rows/data_type.hpp>
@@ -9,7 +9,7 @@ namespace weir::sql {
 /// With Flink's defaults for lengths and precisions. Throws SqlError for a number out of range.
 rows::DataType type_of(const syntax::TypeName& name);
 
-/// Every part of the name gets that place.
+/// Every node of the result gets the location `place`.
 syntax::TypeName name_of_type(const rows::DataType& type, const Place& place);
 
 }  // namespace weir::sql

@@ -1,4 +1,4 @@
-// The words for a type. Synonyms get one name here.
+// Parses type names, and normalizes synonyms to one name.
 #include <weir/sql/grammar.hpp>
 
 #include <array>
@@ -12,7 +12,7 @@ struct TypeSpelling {
   std::string_view name = phrase;
 };
 
-// A phrase stands before those that it begins with.
+// A phrase must come before any shorter phrase that is its prefix.
 constexpr std::array<TypeSpelling, 32> kTypeSpellings = {{
     {"STRING"},
     {"VARCHAR"},
@@ -120,7 +120,7 @@ TypeName parse_type(TokenCursor& cursor) {
   const Place first = cursor.place();
   TypeName type = parse_plain_type(cursor);
   for (;;) {
-    // In JSON_VALUE, `RETURNING INT NULL ON EMPTY` is about something else.
+    // In JSON_VALUE's `RETURNING INT NULL ON EMPTY`, the NULL is not part of the type.
     if (cursor.skip("NOT NULL")) type.not_null = true;
     else if (!cursor.at("ON", 1)) cursor.skip("NULL");
     type.place = cursor.since(first);

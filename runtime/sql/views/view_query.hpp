@@ -1,5 +1,5 @@
-// One SELECT over tables that come in pages, planned as a batch job and run to its end in one thread. It can name nothing but those tables.
-// All functions throw Failure: SqlError for what is wrong with the text. One thread.
+// One SELECT over tables that are fetched page by page. It is planned as a batch job, and run to completion on the calling thread. It can
+// refer to nothing but those tables. All functions throw Failure, or SqlError for errors in the text. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -13,31 +13,31 @@
 
 namespace weir::sql {
 
-/// The database of the views that say which views there are: `tables`, `columns` and others.
+/// The database of the catalog views, such as `tables` and `columns`.
 inline constexpr const char* kInformationSchema = "information_schema";
 
 /// The setting 'read'.
 enum class Reading : std::uint8_t { Checkpoint, Live };
-/// Empty for a text that is not 'checkpoint' or 'live'.
+/// Returns nullopt for anything but 'checkpoint' and 'live'.
 std::optional<Reading> reading_named(std::string_view name);
 
 struct QuerySettings {
   Dialect dialect = Dialect::Query;
-  std::string time_zone = "UTC";  // of its expressions; the result shows a TIMESTAMP_LTZ in UTC
+  std::string time_zone = "UTC";  // for its expressions; the result shows a TIMESTAMP_LTZ in UTC
 };
 
 class ViewQuery {
  public:
-  /// Also takes SHOW VIEWS, SHOW TABLES and DESCRIBE, which need `information_schema.views` among the views. Before the
-  /// statement there may be `SET 'read' = 'live';`.
+  /// Also accepts SHOW VIEWS, SHOW TABLES and DESCRIBE, which need `information_schema.views` among the views. The statement may be
+  /// preceded by `SET 'read' = 'live';`.
   ViewQuery(const std::string& text, std::vector<QueriedView> views, const QuerySettings& settings);
   ViewQuery(const ViewQuery&) = delete;
   ViewQuery& operator=(const ViewQuery&) = delete;
 
   const rows::Fields& fields() const { return tables_.result_fields; }
-  /// What the text has set; empty if it has no SET.
+  /// The read mode that the text sets, if any.
   std::optional<Reading> reading() const { return reading_; }
-  /// Has no limit of time or memory, and is meant for a process that has.
+  /// Enforces no time or memory limit, so run it in a process that does.
   std::vector<TextRow> run() &&;
 
  private:
@@ -49,12 +49,12 @@ class ViewQuery {
   ScriptText text_;
   QueryTables tables_;
   Catalog catalog_;
-  JobGraph graph_;  // without nodes if the result is there already
+  JobGraph graph_;  // empty if the result is already known
   std::optional<Reading> reading_;
-  std::optional<std::size_t> limit_;  // of the outermost SELECT: with these rows the result is whole
+  std::optional<std::size_t> limit_;  // the LIMIT of the outermost SELECT; the query stops once it has this many rows
 };
 
-/// A table of texts and integers, for those that describe views.
+/// Returns a table with fixed rows of strings and integers, for the catalog views.
 QueriedView listed_view(QueriedView view, const std::vector<TextRow>& rows);
 
 }  // namespace weir::sql

@@ -56,7 +56,7 @@ class PageReader final : public AnySplitReader {
   SplitPosition position() const override { return {read_, read_ + 1}; }
 
  private:
-  /// In this page.
+  /// Returns true if the current page has another row.
   bool has_row() {
     if (copies_ > 0) return true;
     if (rest_.empty()) return false;
@@ -72,7 +72,7 @@ class PageReader final : public AnySplitReader {
   std::string page_;
   std::string_view rest_;
   std::string_view row_;
-  std::int64_t copies_ = 0;  // of that row, still to be read
+  std::int64_t copies_ = 0;  // how many copies of row_ remain to be read
   std::int64_t read_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// The two connectors of a query over views: one asks for pages of rows as the plan reads on, and the other collects the result as text.
+// The two connectors of a query over views. One fetches pages of rows on demand, and the other collects the result as text.
 #pragma once
 
 #include <functional>
@@ -11,22 +11,22 @@
 
 namespace weir::sql {
 
-/// Each call gives a page, as operators/rows/views/view_rows.hpp has them, and nothing after the last. What it throws ends the query.
+/// Returns the next page in the format of operators/rows/views/view_rows.hpp, or nullopt after the last one. An exception ends the query.
 using NextPage = std::function<std::optional<std::string>()>;
 using TextRow = std::vector<std::optional<std::string>>;
 
-/// A table that a query may read. A value.
+/// A table that a query may read. A value type.
 struct QueriedView {
   std::string database;  // empty: the default one
   std::string name;
   rows::Fields fields;
-  /// Called for each scan, when the query runs. The pages may leave out rows that do not pass the filter.
+  /// Called for each scan when the query runs. The pages may omit rows that do not pass the filter.
   std::function<NextPage(const std::string& filter)> pages = {};
   std::string refusal = {};  // if not empty, why it cannot be read
   std::string catalog = {};  // empty: the default one
 };
 
-/// What the connectors share with their query, which outlives them. One thread.
+/// The data that the connectors share with their query, which outlives them. Not thread-safe.
 struct QueryTables {
   std::map<std::string, QueriedView> views;  // by the name that messages use
   rows::Fields result_fields;
@@ -34,7 +34,7 @@ struct QueryTables {
   std::size_t result_bytes = 0;
 };
 
-/// 'view', and 'print' for the result. There are no others, so a query can reach nothing else.
+/// Returns only the connectors 'view' and 'print' (for the result), so that a query can access nothing else.
 rows::TableConnectors query_connectors(QueryTables& tables);
 
 }  // namespace weir::sql
