@@ -1,4 +1,4 @@
-//   saved := cells [size journal]       the journal where there are bags; its size as pack_integer() writes it
+// saved := cells [size journal]       the journal is present if there are bags; its size is written by pack_integer()
 #include <weir/rows/accumulator.hpp>
 
 #include <algorithm>

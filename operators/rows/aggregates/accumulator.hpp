@@ -1,10 +1,10 @@
-// Aggregates of one group of rows at a time, for operators that walk rows themselves: the frame of an OVER, the rows of a match.
+// Aggregates for one group at a time, for operators that iterate over rows themselves, such as the frame of an OVER or the rows of a match.
 //
 //   Accumulators sums(calls, input_fields, RowType::Signs::Some);
 //   Accumulator frame = sums.make();
 //   sums.add(frame, batch.columns, row);  sums.take_back(frame, older.columns, oldest);  sums.append_results(frame, out);
 //
-// Adding and taking back take constant or logarithmic time. One thread.
+// Adding and retracting a row take constant or logarithmic time. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,8 @@ namespace weir::rows {
 class Aggregates;
 class Bags;
 
-/// What all the calls know of one group. It means something only to the Accumulators that made it. Moved, and copied by merging.
+/// The state of all calls for one group. Only the Accumulators that created it can interpret it. It is move-only; to copy it, merge it into
+/// an empty one.
 class Accumulator {
  public:
   Accumulator();
@@ -38,30 +39,30 @@ class Accumulator {
 
 class Accumulators {
  public:
-  /// The calls name columns of `input`. Rows can be taken back only with Signs::Some, under which MIN, MAX, FIRST_VALUE and LAST_VALUE
-  /// keep all values.
+  /// The calls refer to columns of `input`. Rows can be retracted only with Signs::Some, in which case MIN, MAX, FIRST_VALUE and LAST_VALUE
+  /// store all values.
   Accumulators(const std::vector<AggregateCall>& calls, const Fields& input, RowType::Signs signs);
   ~Accumulators();
 
-  /// Of no rows.
+  /// Returns the accumulator of an empty group.
   Accumulator make() const;
   void clear(Accumulator& group) const;
 
-  /// Adds `count` rows from `row` on. Only the columns that the calls name are looked at; the others may be null.
+  /// Adds `count` rows starting at `row`. Only the columns that the calls use are read; the others may be null.
   void add(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count = 1);
-  /// Of equal values the one that came first goes.
+  /// Retracts rows. Among equal values, the oldest is removed.
   void take_back(Accumulator& group, const Vectors& columns, std::size_t row, std::size_t count = 1);
-  /// As if the rows of `from` were added behind those of `to`.
+  /// Has the same effect as adding the rows of `from` after those of `to`.
   void merge(Accumulator& to, const Accumulator& from);
 
-  /// Adds an entry to each vector, one for each call.
+  /// Appends the result of each call to the corresponding vector.
   void append_results(const Accumulator& group, std::span<Vector> out);
 
-  /// Appends all of it as bytes.
+  /// Serializes the accumulator, appending to `out`.
   void save(const Accumulator& group, std::string& out) const;
-  /// Takes what save() appended off the front of the bytes. Throws Failure when they end too early.
+  /// Consumes what save() wrote from the front of `bytes`. Throws Failure if they are truncated.
   Accumulator load(std::string_view& bytes) const;
-  /// Bytes can be loaded only where this is the same as where they were saved: a text for OperatorState::label.
+  /// Describes the serialized format, for OperatorState::label. Bytes can be loaded only under the shape that they were saved with.
   std::string shape() const;
 
  private:

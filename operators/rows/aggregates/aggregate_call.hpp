@@ -1,7 +1,7 @@
-// An aggregate function applied to columns: what GROUP BY, windows, OVER and patterns compute of many rows. Types and arithmetic are
-// Flink's. Values.
+// An aggregate function applied to columns: what GROUP BY, windows, OVER and patterns compute over many rows. Types and arithmetic follow
+// Flink. Value types.
 //
-//   kind                      arguments                   of no values   type
+//   kind                      arguments                   if empty       type
 //   Count                     none, or any                0              BIGINT
 //   Sum; Sum0                 a number                    NULL; 0        the argument's, which wraps; DECIMAL(38, s)
 //   Avg                       a number                    NULL           the argument's; DECIMAL(38, max(s, 6))
@@ -49,22 +49,22 @@ enum class AggregateKind : std::uint8_t {
 
 struct AggregateCall {
   AggregateKind kind = AggregateKind::Count;
-  DataType type = {};  // of the result
+  DataType type = {};  // the result type
   ColumnList arguments = {};
   std::optional<std::uint32_t> filter = {};  // a BOOLEAN column: only rows where it is TRUE count
   bool distinct = false;
-  bool keeps_nulls = false;            // otherwise rows where an argument is NULL do not count
-  bool overflow_fails = false;         // otherwise a sum of integers wraps, and one of decimals is NULL
-  bool rounds_steps = false;           // a variance of exact numbers, as in Flink's OVER and patterns
-  std::string separator = ",";         // of ListAgg
-  std::vector<double> fractions = {};  // of Percentile
-  std::string identity = {};           // what it means, in words that survive an edit of the query; stored state is matched by it
-  std::string where = {};              // its place in a script, for messages
+  bool keeps_nulls = false;            // otherwise rows with a NULL argument are skipped
+  bool overflow_fails = false;         // otherwise a sum of integers wraps, and a sum of decimals becomes NULL
+  bool rounds_steps = false;           // rounds the intermediate results of a variance of exact numbers, as Flink's OVER and patterns do
+  std::string separator = ",";         // for ListAgg
+  std::vector<double> fractions = {};  // for Percentile
+  std::string identity = {};           // its meaning as text that survives edits of the query; stored state is matched by it
+  std::string where = {};              // its location in the script, for messages
 
   friend bool operator==(const AggregateCall&, const AggregateCall&) = default;
 };
 
-/// The type of the result, by that of the first argument. Nothing where the function does not take such an argument.
+/// Returns the result type for a type of the first argument, or nullopt if the function does not accept that type.
 std::optional<DataType> aggregate_type(AggregateKind kind, const DataType& argument);
 
 }  // namespace weir::rows

@@ -7,9 +7,9 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kValuesAhead = 8;  // look-ups whose cache misses overlap
+constexpr std::size_t kValuesAhead = 8;  // lookups whose cache misses overlap
 
-/// Makes the weights 0 where a byte equals `unwanted`, which is 0 or 1.
+/// Sets the weights to 0 where a byte equals `unwanted`, which is 0 or 1.
 void clear_weights(std::span<Sign> weights, const std::uint8_t* bytes, std::uint8_t unwanted) {
   for (Sign& weight : weights) weight = *bytes++ == unwanted ? Sign{0} : weight;
 }
@@ -100,7 +100,7 @@ void Aggregates::add(const WeightedRows& rows) {
   }
 }
 
-/// Valid until the next call.
+/// Returns the weights of the rows for one call, after FILTER and NULLs. The result is valid until the next call.
 std::span<const Sign> Aggregates::weigh(const AggregateCall& call, const WeightedRows& rows) {
   bool copied = false;
   const auto clear = [&](std::span<const std::uint8_t> bytes, std::uint8_t unwanted) {
@@ -164,14 +164,14 @@ void Aggregates::add_marked(const Gate& gate, const WeightedRows& rows) {
 void Aggregates::add_counted(const Gate& gate, const WeightedRows& rows) {
   Aggregator& aggregator = *aggregators_[gate.calls.front()];
   const std::span<const Sign> wanted = weigh(aggregator.call, rows);
-  weights_.resize(wanted.size());  // which may be what `wanted` is
+  weights_.resize(wanted.size());  // `wanted` may alias weights_
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     weights_[i] = static_cast<Sign>(wanted[i] == 0 ? 0 : count(gate, *rows.groups[i].bags, values_[i], wanted[i]));
   }
   aggregator.add(with_weights(rows, weights_));
 }
 
-/// Adds each row to the calls that bits_ has for it, whatever its weight is.
+/// Adds each row to the calls whose bits are set for it in bits_, regardless of the row's weight.
 void Aggregates::add_fresh(const Gate& gate, const WeightedRows& rows, Sign sign) {
   weights_.resize(bits_.size());
   for (std::size_t bit = 0; bit < gate.calls.size(); ++bit) {
@@ -200,7 +200,7 @@ void Aggregates::merge_distinct_cells(Group to, Group from) {
 
 void Aggregates::slide_distinct(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign) {
   for (const Gate& gate : gates_) {
-    std::vector<std::string_view> crossing;  // the values that come to the total, or leave it
+    std::vector<std::string_view> crossing;  // the values that enter or leave the total
     bits_.clear();
     slice.bags->at<HashedValues>(lanes_[gate.first_lane]).for_each_number([&](std::string_view bytes, std::uint64_t number) {
       const HashedValue value(bytes);
@@ -219,7 +219,7 @@ void Aggregates::slide_distinct(Group total, std::span<CountedValues> slices_wit
   }
 }
 
-/// The values that are new to `to` become rows again.
+/// The values that are new to `to` are converted back to rows, and added to the gate's aggregators.
 void Aggregates::merge_gate(const Gate& gate, Group to, Group from) {
   std::vector<std::string_view> fresh;
   bits_.clear();
@@ -237,7 +237,7 @@ void Aggregates::merge_gate(const Gate& gate, Group to, Group from) {
   add_fresh(gate, {columns_of_values(gate, fresh), 0, {}, groups.data(), true});
 }
 
-/// As rows of the input, with only the columns that the gate's calls read.
+/// Converts packed values to input rows that have only the columns which the gate's calls read.
 Vectors Aggregates::columns_of_values(const Gate& gate, std::span<std::string_view> values) const {
   Vectors columns(input_.size());
   if (std::ranges::all_of(gate.calls, [&](std::size_t call) { return aggregators_[call]->call.kind == AggregateKind::Count; }))

@@ -1,8 +1,10 @@
-// The aggregate calls of one operator, applied to many rows of many groups at a time. It lays out the cells and bags of a group, weighs
-// each row for each call by its sign, its FILTER, its NULLs and DISTINCT, and runs one loop for each call. One thread.
+// The aggregate calls of one operator, applied to many rows of many groups at once. The class lays out the cells (fixed-size accumulators)
+// and bags (collections of values) of a group. For each call it derives a weight per row from the row's sign, the FILTER, NULLs and
+// DISTINCT, and then runs one loop over the rows. Not thread-safe.
 //
-// DISTINCT is a gate before an aggregator: a bag of the values seen, which lets a value pass when it is new, and takes it back when it is
-// gone. On rows that only append, the calls with the same arguments share a gate, whatever their FILTERs are.
+// DISTINCT is implemented as a gate in front of an aggregator: a bag of the values seen so far, which passes a value on its first
+// occurrence and retracts it when its last occurrence is retracted. For append-only input, calls with the same arguments share a gate
+// regardless of their FILTERs.
 #pragma once
 
 #include <memory>
@@ -17,53 +19,53 @@ namespace weir::rows {
 
 class Aggregates {
  public:
-  /// What a call keeps in a group.
+  /// The part of a group's state that belongs to one call.
   struct Part {
-    std::string identity;  // of the call
+    std::string identity;  // that of the call
     std::string shape;
     std::uint32_t offset = 0;
     std::uint32_t bytes = 0;
-    std::uint32_t number = 0;  // from which the ids of its lanes follow
+    std::uint32_t number = 0;  // the ids of its lanes are derived from this
   };
 
   Aggregates(const std::vector<AggregateCall>& calls, Fields input, RowType::Signs signs);
 
   std::size_t size() const { return aggregators_.size(); }
-  /// Of a group; a multiple of 8.
+  /// The size of a group's cells; a multiple of 8.
   std::size_t cell_bytes() const { return cell_bytes_; }
   bool has_bags() const { return !bag_kinds_.empty(); }
-  /// Null unless it has bags.
+  /// Returns null if no call needs a bag.
   std::unique_ptr<Bags> make_bags() const;
   std::span<const Lane> lanes() const { return lanes_; }
-  /// Whether there are only cells, whose results do not depend on the order of adding and merging.
+  /// Returns true if all calls use only cells, and their results do not depend on the order of adding and merging.
   bool commutes() const;
-  /// The same of the calls without DISTINCT.
+  /// The same, ignoring the calls with DISTINCT.
   bool commutes_but_for_distinct() const;
-  /// Whether there are calls with DISTINCT, and all of them can take a value back without a trace: counts, and exact sums and means.
+  /// Returns true if there are calls with DISTINCT, and all of them can retract a value exactly: counts, and exact sums and averages.
   bool distinct_slides() const;
 
   const std::vector<Part>& parts() const { return parts_; }
-  /// Gives each part another number, before any journal is written.
+  /// Assigns a new number to each part. Call it before any journal is written.
   void renumber(std::span<const std::uint32_t> numbers);
 
-  /// The weights are the rows' signs, or 0.
+  /// The weights are the rows' signs, or 0 for rows to skip.
   void add(const WeightedRows& rows);
   void merge(Group to, Group from);
   void merge_but_for_distinct(Group to, Group from);
 
-  /// These two need distinct_slides(). The first adds the different values of a slice to the cells of `total`, or takes them back.
-  /// `slices_with` has an entry for each call, and says how many slices have each value.
+  /// These two require distinct_slides(). The first adds the distinct values of a slice to the cells of `total`, or retracts them.
+  /// `slices_with` has one entry per call, which counts the slices that contain each value.
   void slide_distinct(Group total, std::span<CountedValues> slices_with, Group slice, Sign sign);
   void merge_distinct_cells(Group to, Group from);
 
-  /// Adds an entry for each group to the vector of each call.
+  /// Appends the result of each group to the vector of each call.
   void append_results(std::span<const Group> groups, std::span<Vector> out);
   std::vector<Vector> make_results() const;
 
  private:
   struct Gate {
     ColumnList arguments;
-    std::vector<std::size_t> calls;  // by bit
+    std::vector<std::size_t> calls;  // indexed by the call's bit
     std::size_t first_lane = 0;
   };
 
@@ -83,13 +85,13 @@ class Aggregates {
   std::vector<std::unique_ptr<Aggregator>> aggregators_;
   std::vector<Gate> gates_;
   std::vector<BagKind> bag_kinds_;
-  std::vector<Lane> lanes_;  // those of one bag side by side
+  std::vector<Lane> lanes_;  // the lanes of one bag are adjacent
   std::vector<Part> parts_;
   std::size_t cell_bytes_ = 0;
 
-  // For each row of a call of add().
+  // Scratch space for add(), with one entry per row.
   std::vector<Sign> weights_;
-  std::vector<std::uint64_t> bits_;  // of the calls behind a gate for which it counts
+  std::vector<std::uint64_t> bits_;  // the calls behind a gate that the row counts for
   std::vector<HashedValue> values_;
   PackedRows packed_;
 };

@@ -1,5 +1,5 @@
-// One aggregate function for one storage of its argument. It keeps nothing itself: what it knows of a group lies in the group's cells, of
-// which it has some bytes that begin as zeros, and perhaps in a bag. It is called once for many rows. One thread.
+// One aggregate function, specialized for one storage type of its argument. It holds no state itself. Its state for a group is a range of
+// the group's cells, initially zero, and possibly a bag. Each call processes many rows. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -15,28 +15,28 @@
 
 namespace weir::rows {
 
-/// Where the aggregates of a group are. Borrowed.
+/// Pointers to the aggregate state of one group.
 struct Group {
   char* cells = nullptr;
-  Bags* bags = nullptr;  // null where no aggregate has one
+  Bags* bags = nullptr;  // null if no aggregate has a bag
 };
 
-/// Row first + i of the columns goes to groups[i]: with the weight 1 it is added, with -1 taken back, and with 0 passed over.
+/// Row first + i of the columns belongs to groups[i]. Weight 1 adds it, -1 retracts it, and 0 skips it.
 struct WeightedRows {
   const Vectors& columns;
   std::size_t first = 0;
   std::span<const Sign> weights;
   const Group* groups = nullptr;
-  bool of_one_group = false;  // a loop may then keep its cell in a register
+  bool of_one_group = false;  // all rows have the same group, so a loop may keep its cell in a register
 };
 
 class Aggregator {
  public:
   struct Needs {
-    std::string shape;  // what was stored under another shape cannot be read
+    std::string shape;  // state that was stored under another shape cannot be read
     std::size_t cell_bytes = 0;
     std::optional<BagKind> bag = {};
-    bool commutes = false;  // the result is the same in whatever order rows are added and groups are merged
+    bool commutes = false;  // the result does not depend on the order in which rows are added and groups are merged
   };
 
   Aggregator(AggregateCall its_call, Needs its_needs) : call(std::move(its_call)), needs(std::move(its_needs)) {}
@@ -50,21 +50,22 @@ class Aggregator {
 
   const AggregateCall call;
   const Needs needs;
-  std::size_t offset = 0;  // of its cell
+  std::size_t offset = 0;  // of its cell within the group's cells
   Lane lane;
 
  protected:
-  /// Throws PermanentFailure with the call's place.
+  /// Throws PermanentFailure with the call's location.
   [[noreturn]] void fail(const std::string& message) const;
   [[noreturn]] void fail_second_row() const;
 };
 
-/// The aggregator of a call that needs only a cell, or null. FILTER, DISTINCT and leaving out NULLs are the caller's business.
+/// Returns the aggregator for a call that needs only a cell, and otherwise null. The caller handles FILTER, DISTINCT and NULLs.
 std::unique_ptr<Aggregator> make_cell_aggregator(const AggregateCall& call, const Fields& input, RowType::Signs signs);
-/// The same for all other calls.
+/// Returns the aggregator for any other call.
 std::unique_ptr<Aggregator> make_bag_aggregator(const AggregateCall& call, RowType::Signs signs);
 
-/// Equal for types whose values mean the same when they are packed: INT and BIGINT, or texts of any length.
+/// Returns a text that is equal for types whose packed values are compatible, such as INT and BIGINT, or strings of any length. It is
+/// stored.
 std::string packed_shape(const DataType& type);
 
 /// Cells are aligned to 8 bytes only.

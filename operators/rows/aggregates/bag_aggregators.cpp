@@ -1,6 +1,6 @@
-// The aggregates that keep values. Where order counts, a value is in a form whose bytes sort as it does:
+// The aggregates that store values in a bag. Where order matters, a value is encoded so that its bytes sort as the value does:
 //
-//   ordered := a text's bytes | an integer's 8 or 16 bytes, the greatest first, sign inverted | a double's 8 bytes, ordered likewise
+//   ordered := a string's bytes | an integer's 8 or 16 bytes, big-endian, sign inverted | a double's 8 bytes, ordered likewise
 #include <bit>
 #include <cmath>
 #include <limits>
@@ -55,7 +55,7 @@ void push_ordered(std::string_view bytes, Vector& out) {
 
 void push_packed(std::string_view bytes, Vector& out) { unpack_value(bytes, out); }
 
-/// Puts the bytes that stand for each row into a bag.
+/// The base class of aggregators that encode each row as bytes and put these into a bag.
 class BagAggregator : public Aggregator {
  public:
   BagAggregator(const AggregateCall& of, const std::string& shape, BagKind kind)
@@ -79,7 +79,7 @@ class BagAggregator : public Aggregator {
  protected:
   const Vector& argument(const Vectors& columns, std::size_t index = 0) const { return *columns[call.arguments[index]]; }
 
-  /// Returns how many times the row counts.
+  /// Encodes a row, and returns how many times it counts.
   virtual std::int64_t write_row(const Vectors& columns, std::size_t row, std::string& out) const {
     pack_value(argument(columns), row, out);
     return 1;
@@ -91,7 +91,7 @@ class BagAggregator : public Aggregator {
   std::string bytes_;
 };
 
-/// MIN and MAX of texts that only append.
+/// MIN and MAX of strings, for append-only input.
 class BestText final : public BagAggregator {
  public:
   explicit BestText(const AggregateCall& of) : BagAggregator(of, "text", BagKind::One) {}
@@ -115,7 +115,7 @@ class BestText final : public BagAggregator {
   }
 };
 
-/// MIN and MAX of rows that change.
+/// MIN and MAX for updating input, which need all values in order.
 class BestOfAll final : public BagAggregator {
  public:
   explicit BestOfAll(const AggregateCall& of)
@@ -133,7 +133,7 @@ class BestOfAll final : public BagAggregator {
   }
 };
 
-/// FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of texts and nested values that only append.
+/// FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of strings and nested values, for append-only input.
 class KeptValue final : public BagAggregator {
  public:
   explicit KeptValue(const AggregateCall& of) : BagAggregator(of, packed_shape(of.type), BagKind::One) {}
@@ -150,7 +150,7 @@ class KeptValue final : public BagAggregator {
   }
 };
 
-/// The same of any values that change.
+/// FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of any type, for updating input.
 class EndOfQueue final : public BagAggregator {
  public:
   explicit EndOfQueue(const AggregateCall& of) : BagAggregator(of, packed_shape(of.type), BagKind::Queued) {}
@@ -217,7 +217,7 @@ class MultisetOfValues final : public BagAggregator {
   }
 };
 
-/// A value is the name, a zero, and the member as JSON, which has no zeros.
+/// JSON_OBJECTAGG. A stored value is the key, a zero byte, and the member as JSON, which contains no zero bytes.
 class JsonMembers final : public BagAggregator {
  public:
   explicit JsonMembers(const AggregateCall& of) : BagAggregator(of, "members", BagKind::Sorted) {}
@@ -244,7 +244,7 @@ class JsonMembers final : public BagAggregator {
   }
 };
 
-/// Interpolates between the two nearest values.
+/// PERCENTILE, which interpolates between the two nearest values.
 class Percentiles final : public BagAggregator {
  public:
   explicit Percentiles(const AggregateCall& of) : BagAggregator(of, "real", BagKind::Sorted) {}
@@ -264,7 +264,7 @@ class Percentiles final : public BagAggregator {
     if (is_array) out.push_nested();
   }
 
-  /// The least value has the rank 1.
+  /// The smallest value has rank 1.
   static double at_rank(const SortedValues::Counts& counts, double rank) {
     const double below = std::floor(rank);
     const double above = std::ceil(rank);

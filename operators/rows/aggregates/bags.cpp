@@ -11,9 +11,9 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kChangeBytes = 6;       // of a usual change, beside its value
-constexpr std::size_t kSmallBagBytes = 1024;  // a checkpoint's entry for a journal would cost as much as writing these again
-constexpr std::size_t kSpareEntries = 16;     // of values that are gone, which are not worth a compaction
+constexpr std::size_t kChangeBytes = 6;       // the typical overhead of a change besides its value
+constexpr std::size_t kSmallBagBytes = 1024;  // below this, a journal entry in a checkpoint costs as much as rewriting the bags
+constexpr std::size_t kSpareEntries = 16;     // so few removed values are not worth a compaction
 
 void write_change(std::uint32_t lane, std::string_view value, std::int64_t count, std::string& out) {
   pack_integer(lane, out);
@@ -49,7 +49,7 @@ HashedValue::HashedValue(std::string_view value) : bytes(value) {
     hash = hash_bytes(value);
     return;
   }
-  // Parts that may overlap, which is faster than a loop or a memcpy of any length.
+  // Loads two possibly overlapping parts, which is faster than a loop or a variable-length memcpy.
   const std::size_t size = value.size();
   if (size >= 4) word = part_of_word<std::uint32_t>(value, 0) | part_of_word<std::uint32_t>(value, size - 4);
   else if (size >= 2) word = part_of_word<std::uint16_t>(value, 0) | part_of_word<std::uint16_t>(value, size - 2);
@@ -200,7 +200,7 @@ std::size_t Bags::bytes() const {
 
 void Bags::write_all(std::span<const Lane> lanes, std::string& out) const {
   for (std::size_t first = 0; first < lanes.size(); ++first) {
-    if (lanes[first].bit != 0) continue;  // the lanes of a bag follow one another, by their bits
+    if (lanes[first].bit != 0) continue;  // the lanes of a bag are adjacent, ordered by bit
     const Lane* const of_bag = &lanes[first];
     at(*of_bag).for_each(
         [of_bag, &out](std::string_view value, std::int64_t count, std::uint32_t bit) { write_change(of_bag[bit].id, value, count, out); });

@@ -1,6 +1,6 @@
-// Most aggregates need a few numbers for a group. Some need its values: DISTINCT, lists, and MIN or MAX of rows that may be taken back.
-// A bag holds such values as bytes. Every change of a bag is "this value so many times more", so one journal of changes stores all kinds
-// of them, and a checkpoint of a large bag costs what has changed in it. One thread.
+// Most aggregates need only a few numbers per group. Some need the group's values: DISTINCT, lists, and MIN or MAX of updating input. A bag
+// holds such values as bytes. Every change to a bag has the form "add this value n times", where n may be negative. One journal format
+// therefore serves all kinds of bags, and checkpointing a large bag costs only as much as has changed. Not thread-safe.
 //
 //   journal := change*
 //   change  := lane count size byte*       the numbers as pack_integer() writes them
@@ -24,21 +24,21 @@ namespace weir::rows {
 
 class Bag {
  public:
-  /// `bit` tells apart the aggregates that share a MarkedValues; elsewhere it is 0.
+  /// `bit` distinguishes the aggregates that share a MarkedValues; for other bags it is 0.
   using Visit = std::function<void(std::string_view value, std::int64_t count, std::uint32_t bit)>;
 
   virtual ~Bag() = default;
-  /// Taking back a value that is not there does nothing.
+  /// Retracting a value that is not present has no effect.
   virtual void change(std::string_view value, std::int64_t count, std::uint32_t bit) = 0;
-  /// Gives the changes that make an empty bag equal to this one.
+  /// Visits the changes that would rebuild this bag from an empty one.
   virtual void for_each(const Visit& visit) const = 0;
-  /// About how long these changes are in a journal.
+  /// The approximate size of those changes in a journal.
   virtual std::size_t bytes() const = 0;
 };
 
 enum class BagKind : std::uint8_t { Marked, Counted, Sorted, Appended, Queued, One };
 
-/// A value that is ready to be looked up. Borrows its bytes.
+/// A value with its hash, prepared for a lookup. It borrows its bytes.
 struct HashedValue {
   HashedValue() = default;
   explicit HashedValue(std::string_view value);
@@ -48,7 +48,7 @@ struct HashedValue {
   std::uint64_t hash = 0;
 };
 
-/// Different values in the order of their first coming, each with a number that is not 0.
+/// Distinct values in the order of their first occurrence, each with a nonzero number.
 class HashedValues : public Bag {
  public:
   [[gnu::always_inline]] void prefetch(const HashedValue& value) const { index_.prefetch(value.hash); }
@@ -63,7 +63,7 @@ class HashedValues : public Bag {
   }
 
  protected:
-  /// Makes an entry with 0 where there is none.
+  /// Creates an entry with the number 0 if there is none.
   std::uint64_t& number_of(const HashedValue& value);
   /// Drops the entries whose number is 0.
   void compact();
@@ -72,7 +72,7 @@ class HashedValues : public Bag {
 
  private:
   struct Entry {
-    std::uint64_t word = 0;  // the value, or where it begins in long_values_
+    std::uint64_t word = 0;  // the value itself, or its offset in long_values_
     std::uint64_t number = 0;
     std::size_t size = 0;
   };
@@ -86,30 +86,30 @@ class HashedValues : public Bag {
   std::size_t bytes_ = 0;
 };
 
-/// For DISTINCT of rows that only append: a bit for each aggregate that has seen the value.
+/// For DISTINCT on append-only input: stores with each value one bit for each aggregate that has seen it.
 class MarkedValues final : public HashedValues {
  public:
   static constexpr std::size_t kBits = 64;
 
-  /// Returns those of the bits that are new.
+  /// Sets the bits for a value, and returns those that were not set before.
   std::uint64_t mark(const HashedValue& value, std::uint64_t bits);
   void change(std::string_view value, std::int64_t count, std::uint32_t bit) override;
   void for_each(const Visit& visit) const override;
 };
 
-/// How often each value is there.
+/// A multiset: counts the occurrences of each value.
 class CountedValues final : public HashedValues {
  public:
-  /// Returns 1 if the value is new, -1 if it is gone, else 0.
+  /// Adds `more` to the count. Returns 1 if the value has appeared, -1 if it has disappeared, and otherwise 0.
   int count(const HashedValue& value, std::int64_t more);
   void change(std::string_view value, std::int64_t count, std::uint32_t bit) override;
   void for_each(const Visit& visit) const override;
 
  private:
-  std::size_t size_ = 0;  // values that are there
+  std::size_t size_ = 0;  // the number of values with a nonzero count
 };
 
-/// The same in the order of the bytes.
+/// A multiset that is sorted by the values' bytes.
 class SortedValues final : public Bag {
  public:
   using Counts = std::map<std::string, std::int64_t, std::less<>>;
@@ -124,7 +124,7 @@ class SortedValues final : public Bag {
   std::size_t bytes_ = 0;
 };
 
-/// Values in the order of their coming. None is taken back.
+/// Values in arrival order, without retractions.
 class AppendedValues final : public Bag {
  public:
   void change(std::string_view value, std::int64_t count, std::uint32_t bit) override;
@@ -136,7 +136,7 @@ class AppendedValues final : public Bag {
   std::vector<std::size_t> ends_;
 };
 
-/// The same where values are taken back; of equal ones the oldest goes.
+/// Values in arrival order, with retractions. Among equal values the oldest is removed.
 class QueuedValues final : public Bag {
  public:
   std::size_t size() const { return by_age_.size(); }
@@ -149,12 +149,12 @@ class QueuedValues final : public Bag {
 
  private:
   std::map<std::uint64_t, std::string> by_age_;
-  std::set<std::pair<std::string_view, std::uint64_t>> by_value_;  // the bytes are those of by_age_
+  std::set<std::pair<std::string_view, std::uint64_t>> by_value_;  // the views point into by_age_
   std::uint64_t next_ = 0;
   std::size_t bytes_ = 0;
 };
 
-/// The last value that came.
+/// Holds only the most recent value.
 class OneValue final : public Bag {
  public:
   bool empty() const { return empty_; }
@@ -169,14 +169,14 @@ class OneValue final : public Bag {
   bool empty_ = true;
 };
 
-/// An aggregate's way into a bag.
+/// Identifies the bag of an aggregate, and its bit if the bag is shared.
 struct Lane {
   std::uint32_t bag = 0;
   std::uint32_t bit = 0;
-  std::uint32_t id = 0;  // in journals; it stays the aggregate's when a query is edited
+  std::uint32_t id = 0;  // used in journals; it stays the same when the query is edited
 };
 
-/// The bags of one group, and the journal of what has changed in them.
+/// The bags of one group, and the journal of their changes.
 class Bags {
  public:
   explicit Bags(std::span<const BagKind> kinds);
@@ -189,22 +189,23 @@ class Bags {
     bags_[lane.bag]->change(value, count, lane.bit);
     note(lane, value, count);
   }
-  /// For a change that was made in the bag itself.
+  /// Records a change that the caller has made directly in a bag.
   void note(const Lane& lane, std::string_view value, std::int64_t count) {
     changed_ = true;
     if (journal_limit_ > 0) append_change(lane, value, count);
   }
 
   std::size_t bytes() const;
-  /// Appends a journal that makes empty bags equal to these.
+  /// Appends a journal that rebuilds these bags from empty ones.
   void write_all(std::span<const Lane> lanes, std::string& out) const;
-  /// Passes over the changes of other lanes than these, and notes none. Throws Failure when the journal ends within a change.
+  /// Applies a journal without recording its changes, and skips changes of other lanes. Throws Failure if the journal is truncated.
   void replay(std::span<const Lane> lanes, std::string_view journal);
 
-  /// Forgets all changes so far. Later ones are kept until they outgrow the bags, unless these are so small that writing all is as cheap.
+  /// Starts a new journal. Changes are recorded until they outgrow the bags, and not at all if the bags are so small that rewriting them is
+  /// as cheap.
   void begin_journal();
   bool changed() const { return changed_; }
-  /// All changes since begin_journal(); empty if they were not kept.
+  /// All changes since begin_journal(), or empty if they were not recorded.
   std::string_view journal() const { return journal_; }
 
  private:

@@ -26,7 +26,7 @@ std::uint64_t word_of(const Text& text) {
   return word;
 }
 
-/// Calls visit(values) for a column of small integers or of texts, and says whether it is one.
+/// Calls visit(values) and returns true if the column holds booleans, integers of up to 64 bits, or strings.
 template <class Visit>
 bool with_plain_values(const Vector& column, Visit&& visit) {
   switch (column.storage()) {
@@ -46,7 +46,7 @@ void BatchGroups::assign(const Vectors& key, std::size_t rows) {
   else if (!number_by_hashes(key)) number_by_bytes(key);
 }
 
-/// Rows are of one group where their hashes are equal and same(row, row) says so.
+/// Two rows belong to the same group if their hashes are equal and same(row, row) confirms it.
 template <class Same>
 void BatchGroups::number(Same same) {
   const std::size_t rows = numbers_.size();
@@ -68,7 +68,8 @@ void BatchGroups::number(Same same) {
   }
 }
 
-/// Trusts cheap hashes, and checks them a column at a time. False if the key has other columns, or two keys have one hash.
+/// The fast path: groups by cheap hashes, and then verifies the result column by column. Returns false if a key column has another type, or
+/// if two keys collide.
 bool BatchGroups::number_by_hashes(const Vectors& key) {
   const std::size_t rows = numbers_.size();
   hashes_.assign(rows, 0);
@@ -145,7 +146,7 @@ std::size_t RowAdder::count_rows(std::span<const std::uint32_t> numbers, std::sp
   return dropped;
 }
 
-/// Adds the rows that stand for several, each of which has been counted as one. Returns how many more rows are dropped.
+/// Merges the pre-aggregated rows, each of which has been counted as one row so far. Returns how many more rows are dropped.
 std::size_t RowAdder::add_merged(const Vector& merged, std::size_t first) {
   const std::size_t width = spare_.words().size();
   const std::int64_t* const words = merged.child().values<std::int64_t>().data();

@@ -30,8 +30,8 @@ class BatchMerge final : public ContextOperator {
   }
 
  private:
-  static constexpr std::size_t kLeastRowsToAGroup = 4;  // a merged row costs the receiver about as much as so many others
-  static constexpr std::size_t kBatchesOfRest = 31;     // after one that did not pay
+  static constexpr std::size_t kLeastRowsToAGroup = 4;  // a merged row costs the receiver about as much as this many ordinary rows
+  static constexpr std::size_t kBatchesOfRest = 31;     // batches to pass through after one for which merging did not pay off
 
   bool pays_for(const RowBatch& rows) {
     if (context().parallelism() == 1 || rows.size() < kLeastRowsToAGroup) return false;

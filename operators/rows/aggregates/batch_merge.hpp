@@ -1,9 +1,10 @@
-// All rows of a hot key go to one task, which then sets the pace. Before the exchange this operator makes one row of a batch's rows of one
-// group and slice: their first, with the head and cells of them all in a further column, an ARRAY of BIGINT. It keeps nothing, so rows
-// stay on their side of each watermark and are as late as without it.
+// Local pre-aggregation, the first phase of a two-phase aggregate. All rows of a hot key go to one task, which then limits the throughput.
+// Before the shuffle, this operator combines the rows of a batch that share a group and a slice into one row: the first of them, plus an
+// ARRAY of BIGINT column with the head and the cells of their aggregate. It has no state, so rows stay on their side of each watermark and
+// lateness is unaffected.
 //
-// Where that does not pay, with one task or with few rows to a group, rows pass with an empty array, which says that they stand for
-// themselves. RowAdder reads both.
+// Where this does not pay off, with one task or with few rows per group, rows pass through with an empty array, which marks them as
+// ordinary rows. RowAdder reads both forms.
 #pragma once
 
 #include <optional>
@@ -13,13 +14,14 @@
 
 namespace weir::rows {
 
-/// Whether merging changes no result: the rows only append, and the calls need only cells and do not depend on order.
+/// Returns true if pre-aggregation cannot change the result: the input is append-only, and all calls use only cells and are
+/// order-independent.
 bool can_merge_batches(const AggregateSpec& spec);
 
-/// The input's columns, and the array.
+/// Returns the input's columns followed by the array.
 RowTypePtr merged_row_type(const RowType& input);
 
-/// The spec's output is merged_row_type(). The windows, if there are any, have slices.
+/// `spec.output` must be merged_row_type(). The windows, if any, must consist of slices.
 OperatorFactory batch_merge(AggregateSpec spec, std::optional<Windows> windows);
 
 }  // namespace weir::rows

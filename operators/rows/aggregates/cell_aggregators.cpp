@@ -1,4 +1,4 @@
-// The aggregates that need a fixed number of bytes. A cell begins with the number of values that it has, in 8 bytes:
+// The aggregates whose accumulator, the cell, has a fixed size. A cell begins with its number of values, in 8 bytes:
 //
 //   COUNT                   count
 //   SUM, AVG                count sum            an int64 or a double; of decimals an Int128, and an int64 of how often that has wrapped
@@ -36,7 +36,7 @@ std::uint64_t weighted(std::int64_t value, Sign weight) {
   return static_cast<std::uint64_t>(value) * static_cast<std::uint64_t>(std::int64_t{weight});
 }
 
-/// Cuts a number to the width of an integer type.
+/// Truncates a number to the width of an integer type.
 std::int64_t cut_to(TypeId type, std::int64_t value) {
   switch (type) {
     case TypeId::TinyInt: return static_cast<std::int8_t>(value);
@@ -108,7 +108,7 @@ class IntegerSumCell final : public Aggregator {
   }
 };
 
-/// Of decimals, and of integers whose sum must not wrap.
+/// SUM and AVG of decimals, and of integers whose sum must not wrap.
 class ExactSumCell final : public Aggregator {
  public:
   ExactSumCell(const AggregateCall& of, int scale)
@@ -173,7 +173,7 @@ class ExactSumCell final : public Aggregator {
   int scale_;
 };
 
-/// Sums are rounded to `Sum` at each step: Flink's SUM of FLOAT is a float all the way, its AVG a double.
+/// The sum is rounded to `Sum` at each step. In Flink, SUM of FLOAT is computed in float throughout, and AVG in double.
 template <class T, class Sum>
 class RealSumCell final : public Aggregator {
  public:
@@ -205,7 +205,7 @@ class RealSumCell final : public Aggregator {
   static void add_one(char* cell, std::int64_t count, double value) {
     add_to_word(cell, count);
     const Sum sum = static_cast<Sum>(load_cell<double>(cell + kWordBytes)) + static_cast<Sum>(value);
-    store_cell<double>(cell + kWordBytes, count_in(cell) == 0 ? 0 : sum);  // what rounding left over goes with the last value
+    store_cell<double>(cell + kWordBytes, count_in(cell) == 0 ? 0 : sum);  // rounding residue is discarded with the last value
   }
 
   void add_retractable(const WeightedRows& rows, const T* values) {
@@ -219,7 +219,7 @@ class RealSumCell final : public Aggregator {
     }
   }
 
-  /// Where the tally overflows, its infinities go into the sum and can no longer be retracted.
+  /// If the tally overflows, its infinities are added to the sum and can no longer be retracted.
   static void add_tallied(char* cell, const ValueTally& more, double finite) {
     if (ValueTally::is_plain(count_in(cell)) && more.positive == 0 && more.negative == 0) return add_one(cell, more.count, finite);
     const ValueTally tally = ValueTally::of(count_in(cell)) + more;
@@ -276,7 +276,7 @@ class SpreadCell final : public Aggregator {
   struct Moments {
     std::int64_t count;
     double mean;
-    double squares;  // of the distances from the mean
+    double squares;  // the sum of squared distances from the mean
   };
 
   struct Spread {
@@ -331,7 +331,7 @@ class SpreadCell final : public Aggregator {
     if (values.storage() == Storage::Float) return values.values<float>()[row];
     return scale_ == 0 ? static_cast<double>(values.integer(row)) : decimal_to_double({values.integer(row), scale_});
   }
-  /// As CAST makes it of a DOUBLE.
+  /// Converts the result as a CAST from DOUBLE would.
   void push_result(double value, Vector& out) const {
     if (call.type.is_real()) return push_fraction(out, value);
     if (call.type.is_integer()) {
@@ -347,7 +347,7 @@ class SpreadCell final : public Aggregator {
   bool retracts_;
 };
 
-/// MIN, MAX, FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of rows that only append.
+/// MIN, MAX, FIRST_VALUE, LAST_VALUE and SINGLE_VALUE of fixed-size values, for append-only input.
 template <class T>
 class KeptValueCell final : public Aggregator {
  public:

@@ -10,6 +10,8 @@
 namespace weir::rows {
 namespace {
 
+/// For each batch: finds the batch's groups in the state, computes their old results, adds all rows, computes the new results, and emits
+/// the differences.
 class GroupAggregate final : public ContextOperator {
  public:
   explicit GroupAggregate(GroupAggregateSpec spec)
@@ -69,7 +71,7 @@ class GroupAggregate final : public ContextOperator {
     if (options_.has_row_for_no_rows) begin_without_rows();
     return options_.at_end ? release_withheld() : Progress::Done;
   }
-  /// Rows may follow the end of event time where a resumed source has more input.
+  /// More rows can follow the end of event time if a resumed source has new input.
   Progress finish() override {
     while (options_.at_end && on_watermark(context().watermark()) == Progress::More) {}
     return Progress::Done;
@@ -83,8 +85,8 @@ class GroupAggregate final : public ContextOperator {
   }
 
  private:
-  static constexpr std::size_t kWritten = 0;   // in GroupHead::times: when the last row came, by the clock
-  static constexpr std::size_t kWithheld = 1;  // in GroupHead::times: 1 while downstream has no result of the group, otherwise 0
+  static constexpr std::size_t kWritten = 0;   // index into GroupHead::times: the processing time of the last row
+  static constexpr std::size_t kWithheld = 1;  // index into GroupHead::times: 1 while the group's result has not been emitted, otherwise 0
   static constexpr std::size_t kExpiriesInOneStep = 4096;
 
   bool has_result(Group group) const { return head_of(group).rows > 0 || options_.has_row_for_no_rows; }
@@ -113,7 +115,7 @@ class GroupAggregate final : public ContextOperator {
     return key;
   }
 
-  /// `results` has those of known_ before the batch, if they are needed, and then those of groups_.
+  /// `results` holds the old results of known_, if they are needed, followed by the new results of groups_.
   void list_changes(const std::vector<Vector>& results) {
     const auto first_new = static_cast<std::uint32_t>(needs_old_ ? known_.size() : 0);
     for (std::uint32_t group = 0; group < groups_.size(); ++group) {
@@ -137,7 +139,8 @@ class GroupAggregate final : public ContextOperator {
     sent_signs_.push_back(sign);
   }
 
-  /// Erases the groups that have no rows left, and notes when the others were written, also for a time to live that is set later.
+  /// Erases the groups that have become empty, and records the update time of the others. The time is recorded even without a TTL, in case
+  /// one is set later.
   void note_times() {
     const std::int64_t now = context().now().ms;
     for (std::size_t i = 0; i < groups_.size(); ++i) {
@@ -180,7 +183,7 @@ class GroupAggregate final : public ContextOperator {
   }
 
   void track_withheld(GroupTable::Options& table) {
-    // A job in streaming mode would never emit these groups. It does not declare the marker, so it refuses a checkpoint that has some.
+    // A job in streaming mode would never emit withheld groups. It does not declare this marker, so it refuses a checkpoint that has any.
     withheld_marker_ = &context().state().list<std::string>("results withheld in batch mode", ChunkKind::Union);
     table.forgetting = [this](Slot slot, const RowKey&, const GroupHead&) { withheld_.cancel(slot); };
     table.restored = [this](Slot slot, const RowKey&, const GroupHead& head) {
@@ -195,7 +198,7 @@ class GroupAggregate final : public ContextOperator {
     withheld_.set(slot, 0);
   }
 
-  /// Adds a batch without computing new results, and retracts those that its groups have emitted.
+  /// Adds a batch without computing new results, and retracts the results that its groups have already emitted.
   void add_withheld(const RowBatch& rows, const Vectors& key) {
     std::vector<Vector> emitted = aggregates_.make_results();
     aggregates_.append_results(known_, emitted);
@@ -233,7 +236,7 @@ class GroupAggregate final : public ContextOperator {
 
   std::int64_t expiry_of(const GroupHead& head) const { return (ProcessingTime{head.times[kWritten]} + *options_.time_to_live).ms; }
 
-  /// A timer stays as it is when its group gets rows, and is put off when it is due.
+  /// A group's timer is not moved when the group gets rows. It is rescheduled when it fires too early.
   Progress expire(std::size_t budget) {
     const std::int64_t now = context().now().ms;
     for (; budget > 0; --budget) {
@@ -252,24 +255,24 @@ class GroupAggregate final : public ContextOperator {
 
   const GroupAggregateSpec options_;
   const AggregateSpec& spec_;
-  bool repeats_ = false;    // a group that gets a row is sent without a look at whether it has changed
-  bool needs_old_ = false;  // the results from before a batch
+  bool repeats_ = false;    // every group that gets a row is emitted, whether or not its result has changed
+  bool needs_old_ = false;  // the results from before a batch are needed
   Aggregates aggregates_;
   RowAdder adder_;
   SlotTimers expiry_;
   SlotTimers withheld_;                                  // in batch mode: the groups whose results are still to be emitted, all due at 0
-  std::vector<std::string>* withheld_marker_ = nullptr;  // has an item while there are such groups
+  std::vector<std::string>* withheld_marker_ = nullptr;  // has one item while there are withheld groups
   std::optional<GroupTable> table_;
 
-  // For each group of a batch.
+  // Scratch space, with one entry per group of the batch.
   BatchGroups in_batch_;
   RowKeys keys_;
   std::vector<Slot> slots_;
   std::vector<Group> groups_;
-  RowNumbers old_rows_;       // its place in known_, or kNoRow
-  std::vector<Group> known_;  // those that had a result before
+  RowNumbers old_rows_;       // the group's index in known_, or kNoRow
+  std::vector<Group> known_;  // the groups that had a result before the batch
 
-  // For each row to send.
+  // One entry per output row.
   RowNumbers sent_keys_;
   RowNumbers sent_results_;
   std::vector<Sign> sent_signs_;

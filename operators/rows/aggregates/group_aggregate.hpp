@@ -1,5 +1,5 @@
-// GROUP BY without a window: a row for each group, which changes as rows come and are taken back. A batch gives one change for each of its
-// groups at the most, and none where the result is the same as before. The output has the key's columns, then one for each call.
+// GROUP BY without a window: one row per group, which is updated as rows are added and retracted. A batch produces at most one update per
+// group, and none if the group's result is unchanged. The output has the key columns, then one column per call.
 #pragma once
 
 #include <optional>
@@ -11,12 +11,12 @@
 
 namespace weir::rows {
 
-/// What all operators that aggregate are told.
+/// The specification that all aggregating operators share.
 struct AggregateSpec {
   RowTypePtr input;
   KeyColumns key = {};
   std::vector<AggregateCall> calls = {};
-  std::optional<std::uint32_t> merged = {};  // the column that batch_merge() has added, if the rows come through one
+  std::optional<std::uint32_t> merged = {};  // the column that batch_merge() has added, if the input is pre-aggregated
   RowTypePtr output = {};
 
   Fields key_fields() const;
@@ -25,17 +25,17 @@ struct AggregateSpec {
 
 struct GroupAggregateSpec {
   AggregateSpec aggregate;
-  bool upserts = false;  // an update is sent without its -old
-  /// A group is forgotten, without a word downstream, when it has had no row for so long by the clock. A result that stays the same is then
-  /// sent again, so that it does not expire downstream.
+  bool upserts = false;  // an update is emitted without the retraction of the old row
+  /// A group is dropped, without a retraction, when it has received no row for this long in processing time. With a TTL, unchanged results
+  /// are emitted again, so that they do not expire downstream.
   std::optional<Duration> time_to_live = {};
-  bool has_row_for_no_rows = false;  // only without a key: there is always a result, from the first row or the end of the input on
-  /// Batch mode: a group's result is withheld until event time ends. Only a result that was emitted before the job was restored is ever
-  /// retracted. Excludes a time to live.
+  bool has_row_for_no_rows = false;  // only without a key: a result always exists, from the first row or the end of the input on
+  /// Batch mode: a group's result is withheld until event time ends. A result is retracted only if it was emitted before the job was
+  /// restored. Cannot be combined with a TTL.
   bool at_end = false;
 };
 
-/// State: a group for each key.
+/// State: one group per key.
 OperatorFactory group_aggregate(GroupAggregateSpec spec);
 
 }  // namespace weir::rows

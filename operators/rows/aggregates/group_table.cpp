@@ -19,11 +19,11 @@ WEIR_RECORD(StoredAggregates, parts, next_number);
 namespace {
 
 constexpr std::size_t kPieceBytes = std::size_t{256} * 1024;  // half a chunk of a checkpoint
-constexpr std::size_t kPieceCostBytes = 64;                   // of an entry, beside its value
+constexpr std::size_t kPieceCostBytes = 64;                   // the overhead of an entry besides its value
 constexpr std::size_t kHeadWords = sizeof(GroupHead) / sizeof(std::int64_t);
 
 std::size_t usual_key_bytes(const Fields& key) {
-  constexpr std::size_t kNumberBytes = 7;  // of a packed time, or of an id below 2^47
+  constexpr std::size_t kNumberBytes = 7;  // the size of a packed time, or of an id below 2^47
   constexpr std::size_t kTextBytes = 16;
   std::size_t bytes = 0;
   for (const Field& field : key) bytes += field.type.storage() >= Storage::Text ? kTextBytes : kNumberBytes;
@@ -142,7 +142,7 @@ void GroupTable::catch_up() {
 }
 
 void GroupTable::take_restored() {
-  const StoredAggregates& stored = stored_->front();  // those of all tasks are equal
+  const StoredAggregates& stored = stored_->front();  // all tasks store the same
   const std::vector<const AggregatePart*> sources = match_parts(stored);
   bool same_cells = sources.size() == stored.parts.size();
   for (std::size_t i = 0; same_cells && i < sources.size(); ++i) same_cells = sources[i] == &stored.parts[i];
@@ -155,7 +155,7 @@ void GroupTable::take_restored() {
   if (!same_cells) groups_->note_rewritten();
 }
 
-/// Finds the stored part of each call, or null, and numbers the calls accordingly.
+/// Returns the stored part that matches each call, or null, and numbers the calls accordingly.
 std::vector<const AggregatePart*> GroupTable::match_parts(const StoredAggregates& stored) {
   std::vector<const AggregatePart*> sources;
   std::vector<std::uint32_t> numbers;
@@ -198,7 +198,7 @@ std::pair<Slot, bool> GroupTable::find_or_add(const RowKey& key) {
 
 void GroupTable::erase(Slot slot) {
   if (has_bags_) {
-    bags_of(slot);  // counts the pieces
+    bags_of(slot);  // loading the bags counts their pieces
     erase_pieces(slot);
     kept_[slot] = {};
   }
@@ -213,7 +213,7 @@ RowKey GroupTable::piece_key(Slot slot, std::uint32_t number) const {
   return key_in(group.hash, bytes_);
 }
 
-/// Replays only the new pieces where the bags have had the others.
+/// If the bags already contain the earlier pieces, only the new ones are replayed.
 void GroupTable::load_bags(Slot slot) const {
   Kept& kept = kept_[slot];
   const Slot first = groups_->is_live(slot) ? values_->find(piece_key(slot, 0)) : kNoSlot;

@@ -1,13 +1,14 @@
-// The state of an operator that aggregates: for each key a head, the cells of its aggregates, and their bags. Heads and cells are the
-// entries of a RowTable. Bags live in memory, and before each checkpoint or flush their journals go to a second table.
+// The state of an aggregating operator: for each key a head, the cells of its aggregates, and their bags. Heads and cells are the entries
+// of a RowTable. Bags live in memory, and their journals are written to a second table before each checkpoint or flush.
 //
 //   "groups"       key -> rows time time cell*          int64s; the cells are those of cell_aggregators.cpp
-//   "values"       key 0 -> checkpoint piece            4 bytes behind the group's key number the pieces of its journal (bags.hpp). All
-//                  key n -> piece                       are replaced when they outgrow the bags; `checkpoint`, 8 bytes, says when
-//   "aggregates"   what each call is, where its cell lies, and the number of its lanes
+//   "values"       key 0 -> checkpoint piece            4 bytes after the group's key number the pieces of its journal (bags.hpp). When the
+//                  key n -> piece                       pieces outgrow the bags they are rewritten; `checkpoint`, 8 bytes, says when
+//   "aggregates"   the identity and shape of each call, the offset of its cell, and the number of its lanes
 //
-// So the calls may differ from those that were stored: each keeps what one with its identity and shape has left, or else begins empty.
-// The names of the two tables end in the packed_shape() of the key, so keys of other types are never misread. One thread.
+// The calls may therefore differ from the stored ones. Each takes over the state of the stored call with the same identity and shape, or
+// else starts empty. The names of the first two tables end in the packed_shape() of the key, so keys of other types are never misread. Not
+// thread-safe.
 #pragma once
 
 #include <array>
@@ -22,21 +23,21 @@
 namespace weir::rows {
 
 struct GroupHead {
-  std::int64_t rows = 0;                   // that were added and not taken back
-  std::array<std::int64_t, 2> times = {};  // whatever the operator wants
+  std::int64_t rows = 0;                   // rows added minus rows retracted
+  std::array<std::int64_t, 2> times = {};  // for the operator's own use
 };
 
-/// Of a group in a GroupTable or a SpareGroups.
+/// The group must belong to a GroupTable or a SpareGroups.
 inline GroupHead& head_of(Group group) { return *(reinterpret_cast<GroupHead*>(group.cells) - 1); }
 
-/// Groups outside a table, to merge others into.
+/// Temporary groups outside the state, into which other groups are merged.
 class SpareGroups {
  public:
   explicit SpareGroups(const Aggregates& aggregates) : aggregates_(aggregates) {}
 
-  /// Of no rows. Valid until the next call.
+  /// Returns empty groups, which are valid until the next call.
   std::span<const Group> make(std::size_t count);
-  /// The head and the cells of each, one after the other.
+  /// The head and the cells of each group, one group after the other.
   std::span<const std::int64_t> words() const { return words_; }
 
  private:
@@ -46,7 +47,7 @@ class SpareGroups {
   std::vector<Group> groups_;
 };
 
-/// Merges both the aggregates and the numbers of rows.
+/// Merges both the aggregates and the row counts.
 void merge_groups(Aggregates& aggregates, Group to, Group from);
 void merge_groups_but_for_distinct(Aggregates& aggregates, Group to, Group from);
 
@@ -65,12 +66,12 @@ class GroupTable {
     std::string form = {};
   };
 
-  /// Declares the state. Borrows the context and the aggregates.
+  /// Declares the state. The context and the aggregates must outlive the table.
   GroupTable(OperatorContext& context, Aggregates& aggregates, Options options);
   GroupTable(const GroupTable&) = delete;
   GroupTable& operator=(const GroupTable&) = delete;
 
-  /// For Operator's functions of these names.
+  /// Call these from the Operator functions of the same names.
   void catch_up();
   void before_snapshot(CheckpointId checkpoint);
 
@@ -80,21 +81,21 @@ class GroupTable {
     groups_->prefetch(keys);
     if (values_->is_on_disk()) fetch_pieces(keys);
   }
-  /// Also says whether the group is new. A group stays where it is until it is erased.
+  /// Also returns whether the group is new. A group keeps its slot until it is erased.
   std::pair<Slot, bool> find_or_add(const RowKey& key);
   void erase(Slot slot);
 
   RowKey key(Slot slot) const { return groups_->key(slot); }
-  /// Must not be changed.
+  /// Returns a group for reading only.
   Group look(Slot slot) const { return group_at(const_cast<char*>(groups_->value(slot).data()), slot); }
-  /// To be changed before the operator's call returns.
+  /// Returns a group for writing. Changes must be made before the operator's call returns.
   Group edit(Slot slot) {
     if (saves_bags_) note(slot, edited_);
     return group_at(groups_->edit(slot).data(), slot);
   }
 
  private:
-  /// The bags of a group, and what "values" has of them.
+  /// The bags of a group, and what the table "values" holds for them.
   struct Kept {
     std::unique_ptr<Bags> bags;
     std::uint32_t pieces = 0;
@@ -102,14 +103,14 @@ class GroupTable {
     std::uint64_t key_hash = 0;
     CheckpointId rewritten = 0;
   };
-  /// Slots, each once.
+  /// A set of slots.
   struct SlotList {
     std::vector<Slot> slots;
     std::vector<bool> has;
   };
 
   Group group_at(char* value, Slot slot) const { return {value + sizeof(GroupHead), has_bags_ ? bags_of(slot) : nullptr}; }
-  /// Where state may go to disk, they are made when they are first used.
+  /// With state on disk, bags are loaded on first use.
   Bags* bags_of(Slot slot) const {
     if (!kept_[slot].bags) [[unlikely]]
       load_bags(slot);
@@ -138,13 +139,13 @@ class GroupTable {
   RowTable* groups_ = nullptr;
   RowTable* values_ = nullptr;
   std::vector<StoredAggregates>* stored_ = nullptr;
-  std::uint32_t next_number_ = 0;  // no call has had it
+  std::uint32_t next_number_ = 0;  // the lowest number that no call has used
   bool warned_ = false;
 
   CheckpointId last_checkpoint_ = 0;
   mutable std::vector<Kept> kept_;  // by slot
-  SlotList restored_;               // or erased by a restore, since the last catch_up()
-  SlotList edited_;                 // since the last snapshot
+  SlotList restored_;               // slots that a restore has written or erased since the last catch_up()
+  SlotList edited_;                 // slots edited since the last snapshot
   mutable std::string bytes_;
 };
 

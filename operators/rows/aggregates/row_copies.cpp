@@ -56,7 +56,7 @@ class WindowRows final : public ContextOperator {
 
   Slicer slicer_;
   RowTypePtr output_;
-  // For each row to send.
+  // One entry per output row.
   RowNumbers rows_;
   std::vector<std::int64_t> starts_;
   std::vector<std::int64_t> ends_;

@@ -1,4 +1,4 @@
-// Operators without state that send each row several times, with its time and sign.
+// Stateless operators that emit several copies of each row, with its time and sign.
 #pragma once
 
 #include <vector>
@@ -8,18 +8,18 @@
 
 namespace weir::rows {
 
-/// TUMBLE, HOP or CUMULATE as a table: each row once for each of its windows, open or not, with window_start, window_end and window_time
-/// behind its columns.
+/// The table functions TUMBLE, HOP and CUMULATE. Emits each row once for each of its windows, open or closed, followed by window_start,
+/// window_end and window_time.
 OperatorFactory window_rows(Windows windows, RowTypePtr output);
 
 struct GroupingSetsSpec {
   ColumnList keys;
-  std::vector<std::vector<bool>> sets;  // for each of the keys, whether the set has it
+  std::vector<std::vector<bool>> sets;  // for each set and key, whether the set contains the key
   RowTypePtr output;
 };
 
-/// Each row once for each grouping set. Behind its columns come the keys, which are NULL where the set lacks them, and the set's number as
-/// an INT, from 1.
+/// Emits each row once per grouping set. Its columns are followed by the keys, which are NULL where the set lacks them, and by the set's
+/// number as an INT, from 1.
 OperatorFactory grouping_sets(GroupingSetsSpec spec);
 
 }  // namespace weir::rows

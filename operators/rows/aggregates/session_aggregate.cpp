@@ -1,5 +1,6 @@
-// A row opens a session that lasts for the gap, and sessions that overlap or touch are merged. A row is late only if the session that it
-// then belongs to is closed. A session's timer stays as it is when the session grows, and is put off when it is due.
+// Session windows. A row opens a session as long as the gap, and sessions that overlap or touch are merged. A row is late only if the
+// session that it would belong to is closed. A session's timer is not moved when the session grows; it is rescheduled when it fires too
+// early.
 #include <weir/rows/window_operator_base.hpp>
 
 namespace weir::rows {
@@ -10,16 +11,16 @@ class SessionAggregate final : public WindowOperatorBase {
   using WindowOperatorBase::WindowOperatorBase;
 
  private:
-  // In GroupHead::times.
+  // Indexes into GroupHead::times.
   static constexpr std::size_t kStart = 0;
   static constexpr std::size_t kEnd = 1;
 
-  /// A key of the batch, and the session of its last row.
+  /// A key of the batch, and the session of its most recent row.
   struct Current {
     KeyChains::Id chain = 0;
     GroupHead* session = nullptr;
-    std::uint32_t number = 0;     // in groups_
-    std::int64_t next_start = 0;  // of the session that follows
+    std::uint32_t number = 0;     // the session's index in groups_
+    std::int64_t next_start = 0;  // the start of the key's next session
   };
 
   std::size_t add(const RowBatch& rows) override {
@@ -30,7 +31,7 @@ class SessionAggregate final : public WindowOperatorBase {
     const Vector local = slicer().times_of(rows.columns, rows.size(), now());
     const std::span<const std::int64_t> times = local.values<std::int64_t>();
     const std::int64_t gap = windows().size_ms;
-    groups_.assign(1, {});  // for late rows
+    groups_.assign(1, {});  // group 0 takes the late rows
     added_ = 0;
     late_ = 0;
     for (std::size_t row = 0; row < times.size(); ++row) {
@@ -49,14 +50,14 @@ class SessionAggregate final : public WindowOperatorBase {
     return late_;
   }
 
-  /// Adds the rows that have been given their sessions.
+  /// Aggregates the rows that have been assigned to sessions so far.
   void add_numbered(const RowBatch& rows) {
     late_ += adder().add(rows, added_, numbers_, groups_);
     added_ += numbers_.size();
     numbers_.clear();
   }
 
-  /// Makes the session of a row the current one; none if the row is late.
+  /// Finds, creates or merges the session of a row, and makes it current. A late row has no session.
   void enter(const RowBatch& rows, std::int64_t time, Current& current) {
     current = {current.chain};
     if (time == kNoTime) return;
@@ -113,12 +114,12 @@ class SessionAggregate final : public WindowOperatorBase {
   bool chains_groups() const override { return true; }
   RowTable::Due due(const GroupHead& head) const override { return head.times[kEnd]; }
 
-  KeyChains chains_;  // by the starts of sessions
+  KeyChains chains_;  // the sessions of each key, by start
 
-  // Of a batch.
+  // Scratch space for one batch.
   std::vector<Current> currents_;
   std::vector<Group> groups_;
-  std::vector<std::uint32_t> numbers_;  // in groups_, of the rows from added_ on
+  std::vector<std::uint32_t> numbers_;  // the index in groups_ of each row from added_ on
   std::size_t added_ = 0;
   std::size_t late_ = 0;
 };

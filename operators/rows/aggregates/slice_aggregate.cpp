@@ -1,6 +1,6 @@
-// A slice of TUMBLE is a window, and has its own timer. The slices of HOP and CUMULATE are chained by key, and the first of a chain has the
-// timer for the key's next window. HOP merges the slices of each window, many of them by a SlidingTotal and a SlidingDistinct;
-// CUMULATE merges them into the first.
+// TUMBLE, HOP and CUMULATE by slicing: each row is aggregated into exactly one slice. For TUMBLE a slice is a window, and has its own
+// timer. For HOP and CUMULATE the slices of a key form a chain, whose first slice holds the timer for the key's next window. HOP merges the
+// slices of each window, using SlidingTotal and SlidingDistinct if there are many. CUMULATE merges them into the first slice.
 #include <unordered_map>
 
 #include <weir/rows/sliding_distinct.hpp>
@@ -20,11 +20,11 @@ class SliceAggregate final : public WindowOperatorBase {
         spare_(aggregates()) {}
 
  private:
-  static constexpr std::int64_t kManySlices = 16;  // fewer are merged faster than a SlidingTotal is kept
+  static constexpr std::int64_t kManySlices = 16;  // with fewer, merging directly is faster than maintaining a SlidingTotal
 
-  // In GroupHead::times.
+  // Indexes into GroupHead::times.
   static constexpr std::size_t kSlice = 0;
-  static constexpr std::size_t kDue = 1;  // the window of its timer, or kNoTime
+  static constexpr std::size_t kDue = 1;  // the window that its timer is set for, or kNoTime
 
   bool has_many_slices() const { return windows().kind == Windows::Kind::Hop && windows().size_ms / windows().slice_ms() >= kManySlices; }
 
@@ -40,13 +40,13 @@ class SliceAggregate final : public WindowOperatorBase {
     return adder().add(rows, 0, in_batch().numbers(), groups_);
   }
 
-  /// Without cells if all the slice's windows are closed.
+  /// Returns a group without cells if all windows of the slice are closed.
   Group find_slice(RowKey key, std::int64_t slice) {
     const std::int64_t open = open_from(key.hash);
     if (slice < open) {
       if (slice == kNoTime || windows().last_with(slice) < open) return {};
       if (windows().kind == Windows::Kind::Cumulate) {
-        slice = first_slice_with(slice);  // which has what this slice had
+        slice = first_slice_with(slice);  // the first slice has absorbed this one
         key = with_time(slice, without_time(key));
       }
     }
@@ -150,13 +150,13 @@ class SliceAggregate final : public WindowOperatorBase {
   const bool is_chained_;
   const bool slides_distinct_;
   const bool slides_far_;
-  KeyChains chains_;  // by the ends of slices
+  KeyChains chains_;  // the slices of each key, by end
   std::unordered_map<KeyChains::Id, SlidingTotal> totals_;
   std::unordered_map<KeyChains::Id, SlidingDistinct> distincts_;
   SpareGroups spare_;
-  // Of a batch.
+  // Scratch space for one batch.
   std::vector<Group> groups_;
-  Group between_windows_;  // takes the rows that are in no window, and so not late either
+  Group between_windows_;  // takes the rows that belong to no window, which are not late
 };
 
 }  // namespace

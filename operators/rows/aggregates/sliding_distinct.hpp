@@ -1,7 +1,8 @@
-// The aggregates with DISTINCT of one key's windows of HOP. Merging a window's slices would look at each value once for each window that it
-// is in. This counts the slices that have a value, so it is looked at when its slice comes and when that goes.
+// Computes DISTINCT aggregates over the HOP windows of one key. Merging a window's slices would process each value once per window that
+// contains it. This class instead counts the slices that contain each value, so a value is processed only when its slice enters and when it
+// leaves.
 //
-// Needs Aggregates::distinct_slides(). It is not stored. One thread.
+// Requires Aggregates::distinct_slides(). It is not part of the checkpointed state. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +17,13 @@ namespace weir::rows {
 
 class SlidingDistinct {
  public:
-  /// Borrows both.
+  /// Both arguments must outlive this object.
   SlidingDistinct(Aggregates& aggregates, const GroupTable& table)
       : aggregates_(aggregates), table_(table), spare_(aggregates), total_(spare_.make(1).front()), slices_with_(aggregates.size()) {}
 
-  /// Merges into `total` the slices that end at `end` or before. From call to call `end` grows.
+  /// Merges into `total` the slices that end at or before `end`. `end` must increase from call to call.
   void merge_into(Group total, const std::map<std::int64_t, Slot>& slices, std::int64_t end);
-  /// Call it before a slice changes or is erased. If it is still there at the next merge_into(), it is counted anew.
+  /// Call it before a slice is changed or erased. If the slice still exists at the next merge_into(), it is counted again.
   void take_out(std::int64_t slice, Slot slot);
 
  private:
@@ -31,8 +32,8 @@ class SlidingDistinct {
   SpareGroups spare_;
   Group total_;
   std::vector<CountedValues> slices_with_;                        // by call
-  std::int64_t seen_ = std::numeric_limits<std::int64_t>::min();  // slices up to here are in the total,
-  std::set<std::int64_t> taken_out_;                              // but for these
+  std::int64_t seen_ = std::numeric_limits<std::int64_t>::min();  // slices up to this one are in the total
+  std::set<std::int64_t> taken_out_;                              // except these
 };
 
 }  // namespace weir::rows

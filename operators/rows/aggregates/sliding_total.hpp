@@ -1,9 +1,9 @@
-// A window of HOP may have thousands of slices, and differs from the one before by two. This merges each slice about twice, however many
-// windows it is in: the older slices are kept as the totals from each of them to a split, the newer ones as one running total, and when the
-// older ones are used up the split moves to the end: a queue made of two stacks.
+// A HOP window may have thousands of slices, but differs from the previous window by only two. This class merges each slice about twice,
+// however many windows contain it, using a queue made of two stacks. Slices before a split point are kept as suffix totals up to the split,
+// and later slices as one running total. When the older slices are used up, the split moves to the end.
 //
-// For one key, and aggregates that commute; those with DISTINCT are left to SlidingDistinct. It is not stored, and must be thrown away when
-// a slice that it has seen changes. One thread.
+// It serves one key, and only order-independent aggregates; DISTINCT is left to SlidingDistinct. It is not part of the checkpointed state,
+// and must be discarded when a slice that it has seen changes. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,11 @@ namespace weir::rows {
 
 class SlidingTotal {
  public:
-  /// Borrows both.
+  /// Both arguments must outlive this object.
   SlidingTotal(Aggregates& aggregates, const GroupTable& table) : aggregates_(aggregates), table_(table), spare_(aggregates) {}
 
-  /// Merges into `total` the slices that end at `end` or before. From call to call `end` grows, and the first slices go.
+  /// Merges into `total` the slices that end at or before `end`. From call to call `end` must increase, and slices may leave only at the
+  /// front.
   void merge_into(Group total, const std::map<std::int64_t, Slot>& slices, std::int64_t end);
 
  private:
@@ -28,9 +29,9 @@ class SlidingTotal {
   Aggregates& aggregates_;
   const GroupTable& table_;
   SpareGroups spare_;
-  std::span<const Group> totals_;    // the running one, then one for each of older_
+  std::span<const Group> totals_;    // the running total, then one suffix total for each of older_
   std::vector<std::int64_t> older_;  // the ends of the slices before the split, the oldest last
-  std::int64_t seen_ = 0;            // slices up to here are in a total
+  std::int64_t seen_ = 0;            // slices up to this one are in some total
 };
 
 }  // namespace weir::rows

@@ -23,7 +23,7 @@ struct ValueTally {
     return {word & kMostValues, word >> kPositiveShift & kMostSpecial, word >> kNegativeShift & kMostSpecial};
   }
 
-  /// Empty if the numbers do not fit.
+  /// Returns nullopt if the counts do not fit.
   std::optional<std::int64_t> word() const {
     if (positive == 0 && negative == 0) return count;
     const auto fits = [](std::int64_t number, std::int64_t most) { return number >= 0 && number <= most; };

@@ -1,8 +1,8 @@
-// GROUP BY with a window: one row for each key and window that has rows, sent when the window closes. The output has the key's columns,
-// one for each call, and then window_start, window_end and window_time, of which Given windows lack the start.
+// GROUP BY with a window: one row for each key and non-empty window, emitted when the window closes. The output has the key columns, one
+// column per call, and then window_start, window_end and window_time. For Given windows, window_start is omitted.
 //
-// A row behind the watermark counts in those of its windows that are still open. If there is none it is dropped, and counted as late. The
-// end of the input closes all windows, also those by processing time.
+// A row behind the watermark is added to those of its windows that are still open. If there is none, it is dropped and counted as late. The
+// end of the input closes all windows, including processing-time windows.
 #pragma once
 
 #include <weir/rows/group_aggregate.hpp>
@@ -13,8 +13,9 @@ namespace weir::rows {
 struct WindowAggregateSpec {
   AggregateSpec aggregate;
   Windows windows = {};
-  bool newest_slice_first = false;  // the order in which HOP merges, which shows in LISTAGG and in the rounding of doubles
-  /// The only call is ARRAY_AGG of a ROW, and the output has a row for each element: its fields, then the window's three columns.
+  bool newest_slice_first = false;  // the order in which HOP merges slices, which affects LISTAGG and floating-point rounding
+  /// For the SESSION table function: the only call is ARRAY_AGG of a ROW, and the output has one row per element, with its fields and then
+  /// the three window columns.
   bool spreads_rows = false;
 };
 

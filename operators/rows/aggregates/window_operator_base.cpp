@@ -17,10 +17,10 @@ namespace {
 
 constexpr std::uint32_t kLatePort = 1;
 constexpr std::size_t kTimersInOneStep = 4096;
-constexpr std::size_t kStepsOfWaking = 128;  // so that pages which turn out not to be due can leave again
+constexpr std::size_t kStepsOfWaking = 128;  // so that loaded pages which turn out not to be due can be evicted again
 constexpr std::int64_t kEndOfTime = EventTime::max().ms;
 
-/// Of rows that have their own times; the end of time otherwise.
+/// Returns the smallest event time in the batch, or the maximum time if the windows do not use the rows' event times.
 EventTime earliest_time(const RowBatch& rows, const Windows& windows) {
   EventTime earliest = EventTime::max();
   if (windows.clock != Windows::Clock::Watermark || windows.kind == Windows::Kind::Given) return earliest;
@@ -47,7 +47,7 @@ KeyChains::Chain::iterator KeyChains::link(Id chain, std::int64_t time, Slot gro
 
 void KeyChains::unlink(std::int64_t time, Slot group) {
   Chain& chain = chains_[of_group(group)];
-  // Within a restore another group may have taken its time.
+  // During a restore, another group may have taken over this time.
   if (const auto found = chain.find(time); found != chain.end() && found->second == group) chain.erase(found);
   release(of_group(group));
 }
@@ -158,7 +158,7 @@ Progress WindowOperatorBase::on_watermark(EventTime time) {
   return close_until(slicer_.clock().closed_until(time.ms));
 }
 
-/// A changelog is not held back, since a retraction must not overtake its row.
+/// Late rows of a changelog are not held back, since a retraction must not overtake its row.
 std::optional<Duration> WindowOperatorBase::lateness_horizon() const {
   if (windows().clock != Windows::Clock::Watermark || spec_.aggregate.input->has_signs()) return std::nullopt;
   if (windows().kind == Windows::Kind::Session || windows().kind == Windows::Kind::Given) return Duration::max();
@@ -177,7 +177,8 @@ void WindowOperatorBase::wake_for_timers() {
   if (!end) return;
   const std::int64_t from = now();
   const std::int64_t wait = std::max<std::int64_t>(*end - 1 - slicer_.clock().closed_until(from - 1), 0);
-  context().wake_at({from + (windows().zone.is_fixed() ? wait : std::min(wait, kMsPerSecond))});  // the clocks may be put forward
+  // Polls every second, since the clocks may go forward.
+  context().wake_at({from + (windows().zone.is_fixed() ? wait : std::min(wait, kMsPerSecond))});
 }
 
 Progress WindowOperatorBase::close_until(std::int64_t closed) {

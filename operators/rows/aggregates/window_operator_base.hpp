@@ -1,7 +1,7 @@
-// What the operators of window_aggregate.hpp share: a table of groups, each with a timer for when a window closes, the passing of time, and
-// the rows that wait to be sent. A window is taken out of the state as it is sent, so a checkpoint may fall between any two.
+// The base of the operators in window_aggregate.hpp: a table of groups with timers for closing windows, the handling of time, and an output
+// buffer. A window is removed from the state as it is emitted, so a checkpoint may fall between any two windows.
 //
-//   a group's key := time key       the time as pack_integer() writes it: of a slice its end, of a session that of its first row
+//   a group's key := time key       the time as pack_integer() writes it: the end of a slice, or the time of a session's first row
 //   "closed"      := for ranges of key groups, the local time up to which windows are closed, so that late rows stay late after a restore
 #pragma once
 
@@ -17,13 +17,13 @@
 
 namespace weir::rows {
 
-/// The groups of each key, by a time. It is not stored. One thread.
+/// An in-memory index of the groups of each key, ordered by time. Not thread-safe.
 class KeyChains {
  public:
   using Chain = std::map<std::int64_t, Slot>;
   using Id = Slot;
 
-  /// Of a key without a group's time. The id is good until the chain has become empty in unlink() or release().
+  /// `key` is without a group's time. The id is valid until the chain becomes empty in unlink() or release().
   Id find_or_add(const RowKey& key);
   Id of_group(Slot group) const { return of_groups_[group]; }
   Chain& operator[](Id chain) { return chains_[chain]; }
@@ -31,7 +31,7 @@ class KeyChains {
 
   Chain::iterator link(Id chain, std::int64_t time, Slot group);
   void unlink(std::int64_t time, Slot group);
-  /// Forgets the key if it has no groups.
+  /// Removes the key if it has no groups.
   void release(Id chain);
 
  private:
@@ -57,14 +57,14 @@ class WindowOperatorBase : public ContextOperator {
   std::optional<Duration> lateness_horizon() const final;
 
  protected:
-  /// Returns how many rows were late.
+  /// Aggregates a batch, and returns how many rows were late.
   virtual std::size_t add(const RowBatch& rows) = 0;
-  /// The group's timer is due, and windows that end at `end` are closed.
+  /// Called when a group's timer fires. Windows that end at `end` are closed.
   virtual void fire(Slot slot, std::int64_t end) = 0;
-  /// A restore has put a group, or is about to take it away. Its timer is cancelled for it.
+  /// Called after a restore has inserted a group, and before it removes one. The base class cancels the removed group's timer.
   virtual void restored(Slot slot, const RowKey& key, const GroupHead& head) = 0;
   virtual void forgetting(Slot slot, const GroupHead& head) = 0;
-  /// For groups on disk: whether those of a key are needed together, and the time of a group's timer.
+  /// For state on disk: whether the groups of a key must be loaded together, and the time of a group's timer.
   virtual bool chains_groups() const = 0;
   virtual RowTable::Due due(const GroupHead& head) const = 0;
 
@@ -76,19 +76,19 @@ class WindowOperatorBase : public ContextOperator {
   GroupTable& table() { return *table_; }
   SlotTimers& timers() { return timers_; }
 
-  /// The instant that rows have by processing time. It never goes back.
+  /// The current processing time, as assigned to rows. It never decreases.
   std::int64_t now();
-  /// The least end of a window that is open for keys with this hash.
+  /// Returns the smallest end of a window that is still open for keys with this hash.
   std::int64_t open_from(std::uint64_t hash) const;
 
-  /// The keys of the batch's groups, made of these columns.
+  /// Groups the batch by these columns, and returns the key of each group.
   std::span<const RowKey> find_keys(const RowBatch& rows, const Vectors& key);
   const BatchGroups& in_batch() const { return in_batch_; }
-  /// A group's key without its time, and with one. The second is valid until the next call.
+  /// Remove and add the time prefix of a group's key. The result of with_time() is valid until the next call.
   static RowKey without_time(const RowKey& key);
   RowKey with_time(std::int64_t time, const RowKey& key);
 
-  /// Sends the result of a group, unless it has no rows, with the key of the one in `keyed`.
+  /// Emits the result of a group unless it is empty, with the key of the group in slot `keyed`.
   void send(Group group, Slot keyed, std::int64_t start, std::int64_t end);
 
  private:
@@ -109,11 +109,11 @@ class WindowOperatorBase : public ContextOperator {
   std::string key_;
 
   std::int64_t now_ = 0;
-  std::int64_t closed_ = kNoTime;              // as WindowClock::closed_until(); at the end of time, what the last window needed
-  std::vector<std::int64_t> restored_closed_;  // by key group, as long as some are further than closed_
+  std::int64_t closed_ = kNoTime;  // as WindowClock::closed_until(); at the end of time, only as far as the last window required
+  std::vector<std::int64_t> restored_closed_;  // by key group, for as long as any of them is ahead of closed_
   std::vector<ClosedWindows>* stored_closed_ = nullptr;
 
-  // The rows that wait to be sent.
+  // The output buffer.
   std::string sent_keys_;
   std::vector<std::size_t> sent_key_ends_;
   std::vector<Vector> sent_results_;

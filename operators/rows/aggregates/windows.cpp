@@ -8,7 +8,7 @@
 namespace weir::rows {
 namespace {
 
-/// The greatest multiple of the period, moved by the offset, that is not after the time.
+/// Returns the largest multiple of the period, shifted by the offset, that is not after `time`.
 std::int64_t period_start(std::int64_t time, std::int64_t period, std::int64_t offset) { return time - floor_mod(time - offset, period); }
 
 }  // namespace
@@ -55,7 +55,7 @@ Vector Slicer::slices_of(const Vectors& columns, std::size_t size, std::int64_t 
   Vector slices = times_of(columns, size, now);
   if (windows_.kind == Windows::Kind::Given) return slices;
   const std::int64_t length = windows_.slice_ms();
-  std::int64_t begin = 0;  // of the last row's slice: most rows need no division
+  std::int64_t begin = 0;  // the bounds of the previous row's slice, so that most rows need no division
   std::int64_t end = 0;
   for (std::int64_t& time : slices.edit<std::int64_t>()) {
     if (time < begin || time >= end) {

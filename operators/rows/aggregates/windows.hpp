@@ -1,6 +1,6 @@
-// How rows are cut into windows. A window has the times from its start up to but not including its end, in local milliseconds
-// (window_clock.hpp). The windows of TUMBLE, HOP and CUMULATE consist of slices, which do not overlap, so a row need be added only once.
-// A window and a slice are both known by their end.
+// How rows are assigned to windows. A window covers the local milliseconds (window_clock.hpp) from its start up to but excluding its end.
+// TUMBLE, HOP and CUMULATE windows consist of non-overlapping slices, so each row needs to be aggregated only once. Windows and slices are
+// both identified by their end.
 #pragma once
 
 #include <cstdint>
@@ -13,44 +13,44 @@
 
 namespace weir::rows {
 
-/// A value.
+/// A value type.
 struct Windows {
   enum class Kind : std::uint8_t {
     Tumble,
     Hop,
     Cumulate,
     Session,
-    Given,  // each row is of one window, whose local end is its time
+    Given,  // each row belongs to one window, whose local end is in the time column
   };
   enum class Clock : std::uint8_t {
     Watermark,
-    Processing,  // rows have no time
+    Processing,  // rows have no time column
     EndOfInput,  // rows have times, and none is late
   };
 
   Kind kind = Kind::Tumble;
-  std::int64_t size_ms = 0;  // of a session, its gap
+  std::int64_t size_ms = 0;  // for a session, its gap
   std::int64_t step_ms = 0;  // the slide of HOP, the step of CUMULATE
   std::int64_t offset_ms = 0;
   Clock clock = Clock::Watermark;
   std::uint32_t time_column = 0;  // in milliseconds
   TimeZone zone = {};
 
-  // Of Tumble, Hop and Cumulate; and but for start_of() and slice_ms(), of Given.
+  // These apply to Tumble, Hop and Cumulate, and except for start_of() and slice_ms() also to Given.
 
   std::int64_t slice_ms() const;
   std::int64_t slice_of(std::int64_t time) const;
-  /// The first window that ends at `least` or later.
+  /// Returns the first window that ends at or after `least`.
   std::int64_t first_from(std::int64_t least) const;
-  /// The last window that has the slice. It ends before the slice if that lies between two windows.
+  /// Returns the last window that contains the slice. If the slice lies between two windows, the result ends before the slice.
   std::int64_t last_with(std::int64_t slice) const;
   std::int64_t start_of(std::int64_t end) const;
 };
 
-/// In the place of a time, or of a slice: NULL. It is before every watermark.
+/// Stands for a NULL time or slice. It is before every watermark.
 inline constexpr std::int64_t kNoTime = EventTime::min().ms;
 
-/// Tells the local times and the slices of rows. One thread.
+/// Computes the local times and the slices of rows. Not thread-safe.
 class Slicer {
  public:
   explicit Slicer(Windows windows) : windows_(std::move(windows)), clock_(windows_.zone) {}
@@ -58,7 +58,7 @@ class Slicer {
   const Windows& windows() const { return windows_; }
   WindowClock& clock() { return clock_; }
 
-  /// `now` is the instant that rows have by processing time.
+  /// `now` is the time that rows get under processing time.
   Vector times_of(const Vectors& columns, std::size_t size, std::int64_t now);
   Vector slices_of(const Vectors& columns, std::size_t size, std::int64_t now);
 

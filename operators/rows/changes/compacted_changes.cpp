@@ -1,4 +1,4 @@
-// Equal rows are numbered, so that each keeps its own place in the order of arrival.
+// Equal rows are numbered, so that each keeps its own position in the arrival order.
 //
 //   "copies":    row -> the number of the oldest copy, and the number that the next one gets      int64 each
 //   "rows":      (number of the copy, row) -> its arrival                                         int64
@@ -70,7 +70,7 @@ class CompactedChanges final : public ContextOperator {
     out_.flush();
     return order_.earliest() ? Progress::More : Progress::Done;
   }
-  /// Rows may follow the end of event time where a resumed source has more input.
+  /// More rows can follow the end of event time if a resumed source has new input.
   Progress finish() override {
     while (on_watermark(context().watermark()) == Progress::More) {}
     return Progress::Done;
@@ -127,7 +127,7 @@ class CompactedChanges final : public ContextOperator {
   KeyColumns key_;
   RowTable* copies_ = nullptr;
   RowTable* rows_ = nullptr;
-  SlotTimers order_;  // each entry of rows_ is due at its arrival
+  SlotTimers order_;  // orders the entries of rows_ by arrival
   std::int64_t arrival_ = 0;
   std::vector<std::int64_t>* stored_arrivals_ = nullptr;
   RowKeys keys_;

@@ -1,4 +1,4 @@
-// In batch mode a changelog stands for the rows that remain at its end, and no operator may compute on the others.
+// In batch mode a changelog stands for the rows that remain at its end, and no operator may compute on rows that are retracted later.
 #pragma once
 
 #include <weir/dataflow/operator.hpp>

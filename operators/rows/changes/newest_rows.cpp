@@ -13,7 +13,7 @@
 namespace weir::rows {
 namespace {
 
-/// Packed rows on their way into a batch.
+/// Buffers packed rows until they are emitted as a batch.
 class PendingChanges {
  public:
   void add(std::string_view row, Sign sign, EventTime time) {
@@ -47,7 +47,7 @@ class PendingChanges {
   std::vector<EventTime> times_;
 };
 
-/// What all have in common: packed rows and keys of each batch, and a table.
+/// The base of these operators: packs the rows and keys of each batch, and owns the table.
 class KeyedRows : public ContextOperator {
  public:
   KeyedRows(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live = {})
@@ -110,7 +110,7 @@ class KeyedRows : public ContextOperator {
   RowKeys keys_;
   PackedRows packed_;
   PendingChanges pending_;
-  EventTime time_ = EventTime::min();  // of the last row
+  EventTime time_ = EventTime::min();  // the event time of the last row
 };
 
 ///   entry := key -> row
@@ -134,7 +134,7 @@ class ChangesOfUpserts final : public KeyedRows {
   }
 };
 
-/// A key mostly has one row, and for a moment two.
+/// A key usually has one row, and briefly two during an update.
 ///
 ///   entry := key -> (row, its size in 4 bytes)*       the newest last
 class UpsertsOfChanges final : public KeyedRows {
@@ -158,7 +158,7 @@ class UpsertsOfChanges final : public KeyedRows {
     std::memcpy(to + row.copy(to, size), &size, sizeof size);
     send(row, 1);
   }
-  /// The oldest of equal rows goes, as in Flink.
+  /// Among equal rows the oldest is removed, as in Flink.
   void take_back(const RowKey& key, std::string_view row) override {
     const Slot slot = table().find(key);
     if (slot == kNoSlot) return;
@@ -237,12 +237,12 @@ class RowsAsTheyCame final : public KeyedRows {
   std::string numbered_;
 };
 
-///   entry := row -> how often it is there, in 8 bytes
+/// entry := row -> its count, in 8 bytes
 class FinalRows final : public KeyedRows {
  public:
   using KeyedRows::KeyedRows;
 
-  /// Each call sends a batch, with or without room: behind another operator of its task, it is called again at once.
+  /// Each call emits one batch, even if the output is full: when chained after another operator, it is called again immediately.
   Progress on_watermark(EventTime time) override {
     if (time != EventTime::max()) return Progress::Done;
     Slot slot = next();
@@ -255,7 +255,7 @@ class FinalRows final : public KeyedRows {
     next_ = 0;
     return Progress::Done;
   }
-  /// Operators before this one may send more while event time ends for them.
+  /// Upstream operators may emit more rows while event time ends for them.
   Progress finish() override {
     while (on_watermark(context().watermark()) == Progress::More) {}
     return Progress::Done;
@@ -296,7 +296,7 @@ class FinalRows final : public KeyedRows {
   void add(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, 1); }
   void take_back(const RowKey& key, std::string_view) override { count(table().find_or_add(key, sizeof(std::int64_t)).first, -1); }
 
-  Slot next_ = 0;  // to be sent
+  Slot next_ = 0;  // the next slot to emit
   std::vector<PageId> woken_;
 };
 

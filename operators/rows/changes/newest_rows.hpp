@@ -1,10 +1,10 @@
-// Operators that keep the newest row of each key, between the two ways in which a result changes:
+// Operators that convert between the two encodings of an updating result by keeping the current rows of each key:
 //
-//   changes   +row and -row, where a row that is taken back is equal to one that came
-//   upserts   +row replaces the row of its key, if there is one; -row deletes it, and only its key counts
+//   changes   +row and -row, where a retraction equals a row that was added before
+//   upserts   +row replaces the row of its key, if any; -row deletes it, and only its key is significant
 //
-// Each sends rows of the type that it is given, which has the columns of its input, and reads an input that is dealt by `key.dealt_by`.
-// With a time to live, a key is forgotten that long after its last change.
+// Each operator emits rows of the given type, which has the columns of its input. The input must be hash-partitioned by `key.dealt_by`.
+// With a TTL, a key is dropped that long after its last change.
 #pragma once
 
 #include <optional>
@@ -14,19 +14,20 @@
 
 namespace weir::rows {
 
-/// Upserts to changes. A row that equals the one it replaces gives nothing, unless there is a time to live: then it is sent again, so that
-/// it does not expire downstream. State: a row per key.
+/// Converts upserts to changes, like Flink's ChangelogNormalize. A row that equals the one it replaces emits nothing, unless there is a
+/// TTL: then it is emitted again, so that it does not expire downstream. State: one row per key.
 OperatorFactory changes_of_upserts(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live = {});
 
-/// Changes to upserts, where rows are not known to be unique by the key, or where those of a key may overtake one another: a key's row is
-/// the last that came and was not taken back. State: all rows that were not taken back.
+/// Converts changes to upserts, like Flink's SinkUpsertMaterializer. It is needed if rows are not known to be unique by the key, or if the
+/// changes of a key may be reordered. A key's row is the latest one that has not been retracted. State: all current rows.
 OperatorFactory upserts_of_changes(RowTypePtr type, KeyColumns key, std::optional<Duration> time_to_live);
 
-/// For changes whose columns outside the key were computed anew for a row that is taken back: -row takes back the newest row that came with
-/// its key. Any number of rows may have one key. State: all rows that were not taken back.
+/// For changes whose non-key columns were recomputed non-deterministically for the retraction: replaces each retraction by that of the
+/// newest row with the same key. Any number of rows may share a key. State: all current rows.
 OperatorFactory rows_as_they_came(RowTypePtr type, KeyColumns key);
 
-/// Changes to the rows that remain, sent without signs when event time ends. The key is all columns. State: those rows.
+/// Reduces changes to the rows that remain, and emits them as append-only rows when event time ends. The key is all columns. State: all
+/// current rows.
 OperatorFactory final_rows(RowTypePtr type, ColumnList dealt_by);
 
 }  // namespace weir::rows

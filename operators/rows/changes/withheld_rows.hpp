@@ -22,12 +22,12 @@ namespace weir::rows {
 
 class WithheldRows {
  public:
-  /// Declares its table. The state must not be used once this is gone.
+  /// Declares its table. The state must not be used after this object is destroyed.
   WithheldRows(OperatorState& state, const std::string& name);
   WithheldRows(const WithheldRows&) = delete;
   WithheldRows& operator=(const WithheldRows&) = delete;
 
-  /// Adds a packed row or cancels one. Returns false for the retraction of a row that is not here.
+  /// Adds a packed row or cancels one. Returns false for the retraction of a row that is not withheld.
   bool withhold(const RowKey& key, std::string_view row, Sign sign);
 
   /// Removes up to `most` rows and passes them to `emit`, which borrows them for the call.
@@ -43,7 +43,7 @@ class WithheldRows {
   void write(Slot slot, const Value& value);
 
   SlotTimers waiting_;  // every entry is due at 0
-  std::string key_;     // of the entry at hand
+  std::string key_;     // scratch space for the current entry's key
   RowTable* table_ = nullptr;
 };
 

@@ -1,5 +1,5 @@
-// The type of a column whose rows are told at run time: SQL's types, as Flink has them. A type says what values mean; its Storage says
-// how they lie in a Vector. Values.
+// The type of a column of dynamically typed rows: the SQL types as Flink defines them. A type gives values their meaning, and its Storage
+// gives their physical representation in a Vector. Value types.
 //
 //   type                                  storage   an entry is
 //   BOOLEAN, and the type of NULL         Bool      0 or 1
@@ -52,7 +52,7 @@ enum class Storage : std::uint8_t { Bool, Int32, Int64, Int128, Float, Double, T
 
 /// The length of STRING and BYTES.
 inline constexpr int kAnyLength = std::numeric_limits<int>::max();
-/// The most digits of a second that a timestamp in milliseconds has.
+/// The largest precision for which a timestamp is stored in milliseconds.
 inline constexpr int kMillisPrecision = 3;
 
 struct Field;
@@ -61,11 +61,11 @@ using Fields = std::vector<Field>;
 struct DataType {
   TypeId id = TypeId::Null;
   bool nullable = true;
-  int precision = 0;  // digits of a decimal, or of a second; the length of a text or of bytes
-  int scale = 0;      // of a decimal
-  Fields fields;      // of a ROW; a list has one, its element
+  int precision = 0;  // the digits of a decimal, the fractional digits of a time, or the length of a string or of bytes
+  int scale = 0;      // for a decimal
+  Fields fields;      // the fields of a ROW; a list has one, its element
 
-  /// With the precision that SQL gives the bare word: STRING, DECIMAL(10, 0), TIMESTAMP(6), TIME(0). Not for nested types.
+  /// Uses SQL's default precision: STRING, DECIMAL(10, 0), TIMESTAMP(6), TIME(0). Not for nested types.
   static DataType of(TypeId id);
   static DataType of(TypeId id, int precision, int scale = 0);
   static DataType row(Fields fields);
@@ -77,9 +77,9 @@ struct DataType {
   DataType not_null() const;
 
   Storage storage() const;
-  /// What the child of a list holds: see the table above.
+  /// The type of a list's child vector; see the table above.
   const DataType& element() const;
-  /// Of a MAP or a MULTISET.
+  /// For a MAP or a MULTISET.
   const DataType& key() const;
   const DataType& value() const;
   DecimalType digits() const { return {precision, scale}; }
@@ -103,10 +103,10 @@ struct Field {
   friend bool operator==(const Field&, const Field&) = default;
 };
 
-/// Whether two types differ in nothing but where NULL is allowed and what fields are called.
+/// Returns true if two types differ only in nullability and field names.
 bool same_values(const DataType& a, const DataType& b);
 
-/// As Flink's TYPEOF says it: "DECIMAL(7, 2) NOT NULL", "ROW<`a` INT, `b` ARRAY<STRING>>".
+/// Formats a type as Flink's TYPEOF does: "DECIMAL(7, 2) NOT NULL", "ROW<`a` INT, `b` ARRAY<STRING>>".
 std::string to_text(const DataType& type);
 
 }  // namespace weir::rows

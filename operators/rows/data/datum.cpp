@@ -34,7 +34,7 @@ std::string shortest_digits(Real number) {
 std::string text_of_timestamp(Int128 value, const DataType& type) {
   std::string text = to_text(Timestamp::from_nanos(type.storage() == Storage::Int64 ? value * 1'000'000 : value));
   std::ranges::replace(text, 'T', ' ');
-  if (type.id == TypeId::Timestamp) text.pop_back();  // the Z
+  if (type.id == TypeId::Timestamp) text.pop_back();  // removes the Z
   return text;
 }
 

@@ -1,5 +1,5 @@
-// One value of any type: a constant in a plan, or an entry on a path that is too rare to be written for each storage. Like a Vector it
-// does not know its type. A value; any thread.
+// A single value of any type. It is used for constants in plans, and on paths that are too rare to be specialized per storage type. Like a
+// Vector, it does not know its SQL type. A value type.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ class Datum {
  public:
   /// NULL.
   Datum() = default;
-  static Datum of_integer(Int128 value) { return Datum(value); }  // also booleans, the units of decimals, and times
+  static Datum of_integer(Int128 value) { return Datum(value); }  // also for booleans, unscaled decimals and times
   static Datum of_real(double value) { return Datum(value); }
   static Datum of_text(Text value) { return Datum(std::move(value)); }
   /// The fields of a row, or the elements of a list.
@@ -22,7 +22,7 @@ class Datum {
   static Datum at(const Vector& vector, std::size_t row);
 
   bool is_null() const { return content_.index() == 0; }
-  /// Asking for what it is not is a Bug.
+  /// Accessing a datum as the wrong kind is a Bug.
   Int128 integer() const;
   double real() const;
   const Text& text() const;
@@ -33,7 +33,7 @@ class Datum {
 
   /// NULL equals NULL, and doubles are compared by their bits.
   friend bool operator==(const Datum& a, const Datum& b);
-  /// In the order of compare() in vector.hpp.
+  /// Uses the order of compare() in vector.hpp.
   friend int compare(const Datum& a, const Datum& b);
 
  private:
@@ -43,7 +43,7 @@ class Datum {
   Content content_;
 };
 
-/// For messages and plans, much as a script would write it: 17, 4.90, 'Oslo', NULL, 2025-05-06 08:00:26.500, [1, 2].
+/// Formats a value for messages and plans, much like a SQL literal: 17, 4.90, 'Oslo', NULL, 2025-05-06 08:00:26.500, [1, 2].
 std::string to_text(const Datum& value, const DataType& type);
 
 }  // namespace weir::rows

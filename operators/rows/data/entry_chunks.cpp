@@ -6,7 +6,7 @@
 namespace weir::rows {
 namespace {
 
-/// An eighth more, since the last entry of a chunk lies beyond its limit.
+/// Reserves an eighth more, since the last entry of a chunk exceeds its limit.
 void make_room_as_in(const ByteBuffer& full, ByteBuffer& empty) {
   const std::size_t bytes = std::min(full.size(), EntryChunks::kChunkBytes);
   empty.extend(bytes + bytes / 8);

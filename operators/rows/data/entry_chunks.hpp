@@ -1,5 +1,5 @@
-// The entries of a snapshot, cut into chunks as ChunkWriter cuts them, for tables whose entries are bytes already: those are copied once,
-// from the table into a column. A chunk that follows a full one starts with room for as much, so its columns do not grow. One thread.
+// Splits the entries of a snapshot into chunks as ChunkWriter does, for tables whose entries are already bytes. Each entry is copied once,
+// from the table into a column. A chunk that follows a full one is preallocated to the same size. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ namespace weir::rows {
 
 class EntryChunks {
  public:
-  /// LMDB writes large values fastest from here on.
+  /// LMDB writes large values fastest from this size on.
   static constexpr std::size_t kChunkBytes = 512 * 1024;
 
   /// `schema` is the text of a schema that has `columns` columns.
@@ -31,7 +31,7 @@ class EntryChunks {
       begin_next();
   }
 
-  /// Whether a chunk is full.
+  /// Returns true if a full chunk is ready to be sent.
   bool ready() const { return !closed_.empty(); }
   void send_full(const ChunkSink& sink);
   void send_all(const ChunkSink& sink);

@@ -16,7 +16,7 @@ std::string last_uses_of(const std::string& table) { return annotation_name("las
 
 std::string_view bytes_of_time(const ProcessingTime& time) { return {reinterpret_cast<const char*>(&time.ms), sizeof time.ms}; }
 
-/// Sends the chunk, and for a checkpoint without the times of last use also a chunk of those.
+/// Forwards a restored chunk. If the checkpoint has no times of last use, it also generates a chunk of those.
 void add_last_uses(const StateChunk& chunk, const TimeToLiveChange& change, const ChunkSink& sink) {
   sink({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
   if (change.stored) return;

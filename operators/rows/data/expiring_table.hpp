@@ -1,10 +1,10 @@
-// A RowTable whose entries may have a time to live. The time of an entry's last use is in a second table, so that using a large entry adds
-// little to the next checkpoint, and entries have one format with and without a time to live:
+// A RowTable whose entries may have a TTL. The time of an entry's last use is in a second table. Using a large entry therefore adds little
+// to the next checkpoint, and entries have the same format with and without a TTL:
 //
 //   annotation "last use of NAME" := key -> time      of 8 bytes
 //
-// That table exists only with a time to live. Entries that are restored without it count as used at the restore.
-// Declares its tables, and borrows the context. One thread.
+// That table exists only with a TTL. Entries that are restored without it count as used at the time of the restore. The class declares its
+// tables, and borrows the context. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -25,18 +25,18 @@ class ExpiringTable {
   RowTable& entries() const { return *entries_; }
   bool expires() const { return time_to_live_.has_value(); }
 
-  /// Before entries are looked up. Reads them from disk together, and erases those that have expired.
+  /// Call it before looking entries up. It loads them from disk together, and erases those that have expired.
   void fetch(std::span<const RowKey> keys) {
     entries_->fetch_all(keys);
     if (time_to_live_) erase_expired_among(keys);
   }
-  /// Restarts its time to live. Must be called for each entry that is made.
+  /// Restarts an entry's TTL. Must be called for every new entry.
   void prolong(Slot slot) {
     if (time_to_live_) prolong(slot, context_.now());
   }
   void prolong(Slot slot, ProcessingTime now);
   void erase(Slot slot);
-  /// For on_processing_time(), which it asks for.
+  /// Call it from on_processing_time(). The table requests the wake-ups itself.
   void expire(ProcessingTime now);
 
  private:
@@ -49,7 +49,7 @@ class ExpiringTable {
   OperatorContext& context_;
   std::optional<Duration> time_to_live_;
   RowTable* entries_ = nullptr;
-  RowTable* last_uses_ = nullptr;  // null without a time to live
+  RowTable* last_uses_ = nullptr;  // null without a TTL
   SlotTimers deadlines_;           // by the slots of last_uses_
 };
 

@@ -16,10 +16,10 @@ namespace {
 __extension__ using UInt128 = unsigned __int128;
 
 constexpr std::size_t kMostNumberBytes = 1 + sizeof(Int128);
-constexpr std::size_t kMostVarintBytes = 5;  // of the length of a text or a list
-constexpr std::size_t kRowsInCache = 64;     // so many stay in the first cache while their columns are gone through
+constexpr std::size_t kMostVarintBytes = 5;  // for the length of a string or a list
+constexpr std::size_t kRowsInCache = 64;     // this many rows stay in the L1 cache while their columns are processed
 
-// Each put_ writes a value, returns where it ends, and may write over the bytes behind it, up to most_bytes_of().
+// Each put_ function writes a value and returns its end. It may overwrite the following bytes, up to most_bytes_of().
 
 template <class T>
 constexpr std::size_t most_bytes_of(const T& entry) {
@@ -72,14 +72,14 @@ void append_entry(const T& entry, std::string& out) {
   return {begin, count};
 }
 
-/// The first number of every value. 0 is NULL.
+/// Reads the tag that begins every value. 0 means NULL.
 [[gnu::always_inline]] inline std::size_t take_tag(std::string_view& bytes) {
   if (const auto number = read_varint(bytes, kMostVarintBytes)) [[likely]]
     return *number;
   fail_packed();
 }
 
-/// What follows a tag that is not 0.
+/// Reads the payload that follows a nonzero tag.
 template <class T>
 [[gnu::always_inline]] inline T take_entry(std::string_view& bytes, std::size_t tag) {
   if constexpr (std::is_same_v<T, Text>) {
@@ -115,7 +115,7 @@ void unpack_column(std::span<std::string_view> rows, Vector& out) {
   T* const entries = out.edit<T>().data() + first;
   std::uint8_t* nulls = nullptr;
   for (std::size_t row = 0; row < rows.size(); ++row) {
-    std::string_view bytes = rows[row];  // in registers
+    std::string_view bytes = rows[row];  // a local copy stays in registers
     if (const std::size_t tag = bytes.empty() ? 0 : take_tag(bytes); tag != 0) {
       entries[row] = take_entry<T>(bytes, tag);
     } else {
@@ -133,7 +133,7 @@ void unpack_nested_column(std::span<std::string_view> rows, Vector& out) {
   }
 }
 
-/// The most bytes that a row of values that are not nested takes.
+/// Returns an upper bound on the packed size of a row without nested values.
 std::size_t most_bytes_of_row(const Vectors& columns, std::size_t row) {
   std::size_t bytes = kMostNumberBytes * columns.size();
   for (const VectorPtr& column : columns) {
@@ -142,7 +142,7 @@ std::size_t most_bytes_of_row(const Vectors& columns, std::size_t row) {
   return bytes;
 }
 
-/// Adds the most bytes that each row's value can take to its `end`.
+/// Adds an upper bound on the size of each row's value to the row's `end`.
 void add_room(const Vector& column, std::span<PackedRows::Span> spans) {
   if (is_nested(column)) {
     std::string bytes;
@@ -159,7 +159,7 @@ void add_room(const Vector& column, std::span<PackedRows::Span> spans) {
   });
 }
 
-/// Of the rows from `first` on.
+/// Packs one column of the rows from `first` on.
 void pack_column(const Vector& column, std::size_t first, std::span<PackedRows::Span> spans, char* bytes) {
   if (is_nested(column)) {
     std::string value;

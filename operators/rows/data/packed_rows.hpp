@@ -1,15 +1,15 @@
-// State keeps rows, and keys, as bytes: one place in memory for a row, no text that holds the chunk of others, and equal rows have equal
-// bytes. A row is its values one after the other, so rows can be joined by appending them. The bytes stay the same when an integer or a
-// decimal gets more digits before the point, a FLOAT becomes a DOUBLE, or a text longer.
+// The packed encoding in which state stores rows and keys. A packed row is contiguous, keeps no shared string buffer alive, and equal rows
+// have equal bytes. A row is the concatenation of its values, so rows can be joined by appending them. The bytes stay the same when an
+// integer or a decimal gets more digits before the point, when a FLOAT becomes a DOUBLE, and when a string type gets longer.
 //
 //   value   := 0                                     NULL
-//            | n + 1, n bytes                        an integer of any storage: zigzag, the least byte first, without zeros at the end
+//            | n + 1, n bytes                        an integer of any storage: zigzag, little-endian, without trailing zeros
 //            | 1, 8 bytes                            FLOAT and DOUBLE: the bits of the double; all NaNs are one
 //            | varint(n + 1), n bytes                a text
 //            | 1, value*                             a row
 //            | varint(n + 1), n values               a list
 //
-// Reading bytes that end too early throws Failure.
+// Reading truncated bytes throws Failure.
 #pragma once
 
 #include <cstddef>
@@ -24,20 +24,20 @@ namespace weir::rows {
 
 void pack_value(const Vector& vector, std::size_t row, std::string& out);
 void pack_row(const Vectors& columns, std::size_t row, std::string& out);
-/// As a value of a column of integers is packed.
+/// Packs an integer in the same way as a value of an integer column.
 void pack_integer(Int128 value, std::string& out);
 
-/// These take what they read off the front of the bytes.
+/// These consume what they read from the front of `bytes`.
 void unpack_value(std::string_view& bytes, Vector& out);
 void unpack_row(std::string_view& bytes, std::span<Vector> out);
 Int128 unpack_integer(std::string_view& bytes);  // 0 for NULL
-/// Returns the bytes of the value.
+/// Consumes one value, and returns its bytes.
 std::string_view take_value(std::string_view& bytes, const DataType& type);
 
-/// Adds many rows, a column at a time, which is several times as fast. A row without bytes gives NULLs.
+/// Unpacks many rows column by column, which is several times as fast as row by row. An empty view gives a row of NULLs.
 void unpack_rows(std::span<std::string_view> rows, std::span<Vector> out);
 
-/// The rows of a batch, packed a column at a time. Keeps its memory from one batch to the next. One thread.
+/// The rows of a batch, packed column by column. Reuses its memory from one batch to the next. Not thread-safe.
 class PackedRows {
  public:
   void assign(const Vectors& columns, std::size_t size);

@@ -1,4 +1,4 @@
-// Rows in state lie all over the memory. Asking for many of them before the first is read lets their cache misses overlap.
+// Rows in state are scattered across memory. Prefetching many of them before reading the first lets their cache misses overlap.
 #pragma once
 
 #include <algorithm>
@@ -7,10 +7,10 @@
 
 namespace weir::rows {
 
-/// Always inline, because g++ 12 drops the calls of a function that only fetches.
+/// Always inlined, because g++ 12 removes calls to a function that only prefetches.
 [[gnu::always_inline]] inline void prefetch_bytes(std::string_view bytes) {
   constexpr std::size_t kLineBytes = 64;
-  constexpr std::size_t kMostBytes = 512;  // from there on the processor reads ahead by itself
+  constexpr std::size_t kMostBytes = 512;  // beyond this the hardware prefetcher takes over
   const std::size_t size = std::min(bytes.size(), kMostBytes);
   for (std::size_t at = 0; at < size; at += kLineBytes) __builtin_prefetch(bytes.data() + at);
   __builtin_prefetch(bytes.data() + size);

@@ -17,10 +17,10 @@ Schema schema_of_batch(const Fields& fields, RowType::Signs signs) {
   return {Kind::Tuple, {}, {{{}, Codec<EventTime>::schema()}, {{}, record}, {{}, Codec<StoredOrigin>::schema()}}};
 }
 
-/// A column that its batch alone has, to be appended to.
+/// Copies a column if it is shared, so that it can be appended to.
 Vector& own_column(VectorPtr& column) {
   if (column.use_count() > 1) column = share(column->copy());
-  return const_cast<Vector&>(*column);  // share() made it as one that may change
+  return const_cast<Vector&>(*column);  // share() created it as non-const
 }
 
 void append_rows(const RowBatch& from, std::span<const std::uint32_t> numbers, RowBatch& to) {
@@ -63,7 +63,7 @@ void RowType::append(AnyBatch& from, AnyBatch& to) const {
 
 void RowType::scatter(AnyBatch& from, const std::vector<std::uint32_t>& targets, std::vector<BatchPtr>& to) const {
   const std::vector<std::uint32_t> counts = weir::detail::prepare_parts(from, targets, to);
-  RowNumbers next(counts.size());  // where the numbers of each part's rows go
+  RowNumbers next(counts.size());  // the next write position for each part
   for (std::size_t part = 1; part < counts.size(); ++part) next[part] = next[part - 1] + counts[part - 1];
   RowNumbers numbers(targets.size());
   for (std::uint32_t row = 0; row < targets.size(); ++row) numbers[next[targets[row]]++] = row;
@@ -87,7 +87,7 @@ void RowType::encode(const AnyBatch& batch, Columns& block) const {
 
 BatchPtr RowType::decode(Cursors& in, std::uint32_t rows) const {
   auto batch = std::make_unique<RowBatch>(shared_from_this());
-  weir::detail::read_times(in, rows, *batch);  // first, since it finds a number of rows that cannot be
+  weir::detail::read_times(in, rows, *batch);  // first, since it detects an impossible row count
   std::size_t at = 1;
   for (const Field& field : fields_) {
     batch->columns.push_back(share(read_vector(field.type, rows, in, at)));

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t kHashOfNull = 0x6e756c6c6e756c6c;
 
-/// Of any value; the others give the same hash in every storage that holds the value.
+/// The generic hash, for any value. The specialized ones give equal hashes for a value in every storage type that can hold it.
 std::uint64_t hash_packed(const Vector& column, std::size_t row, std::string& room) {
   room.clear();
   pack_value(column, row, room);
@@ -59,7 +59,7 @@ class RowPartitioner final : public GroupPartitioner {
 
  private:
   void sample(const RowBatch& rows, std::size_t row) {
-    constexpr std::size_t kMostShown = 100;  // bytes of each value
+    constexpr std::size_t kMostShown = 100;  // bytes per value
     std::string* const text = frequent().count(hashes_[row]);
     if (text == nullptr) return;
     std::string values;

@@ -1,9 +1,9 @@
-// Rows are dealt to tasks by the hash of some columns, and state is found by a key that often has more columns than those. One hash
-// serves both: its upper half is that of the columns that rows are dealt by, which decides the key group, and its lower half, by which
-// a table finds the key, is that of all the key's bytes.
+// Rows are partitioned across tasks by the hash of some columns, and state is looked up by a key that often has more columns than those.
+// One hash serves both purposes. Its upper half is the hash of the partitioning columns, and determines the key group. Its lower half is
+// the hash of all the key's bytes, and locates the key in a table.
 //
-// Hashes are stored, so they never change. Equal values have equal hashes in every width of integer; NULL is a value like any other.
-// State can be restored only where rows are dealt by the same columns as before.
+// Hashes are stored, so they must never change. Equal integers have equal hashes in every width, and NULL is hashed like any other value.
+// State can be restored only if rows are partitioned by the same columns as before.
 #pragma once
 
 #include <cstdint>
@@ -17,27 +17,27 @@
 
 namespace weir::rows {
 
-/// The hash by which each of `size` rows is dealt. Without columns it is 0, which belongs to the first task.
+/// Computes the partitioning hash of each of `size` rows. Without columns it is 0, which belongs to the first task.
 void hash_rows(const Vectors& columns, std::size_t size, std::vector<std::uint64_t>& hashes);
 
 /// Sends each row to the task that owns the hash of these columns.
 Routing key_routing(ColumnList columns);
 
-/// Borrows its bytes.
+/// A packed key with its hash. It borrows its bytes.
 struct RowKey {
   std::uint64_t hash = 0;
   std::string_view bytes;
 };
 
-/// A key that lives in the key group of `dealt`: a hash of hash_rows(), or that of another key.
+/// Returns a key in the key group of `dealt`, which is a hash from hash_rows() or that of another key.
 RowKey key_in(std::uint64_t dealt, std::string_view bytes);
 
 struct KeyColumns {
   ColumnList key;
-  ColumnList dealt_by;  // as key_routing() was told; rows with equal keys must be equal in these
+  ColumnList dealt_by;  // the columns given to key_routing(); rows with equal keys must be equal in these
 };
 
-/// The keys of a batch's rows. Keeps its memory from one batch to the next. One thread.
+/// The keys of a batch's rows. Reuses its memory from one batch to the next. Not thread-safe.
 class RowKeys {
  public:
   void assign(const RowBatch& batch, const KeyColumns& columns);

@@ -10,20 +10,20 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kCachedEntries = 1 << 14;     // a table of fewer lies in a core's cache
-constexpr std::size_t kLookupsAhead = 16;           // as many misses as a core can have
+constexpr std::size_t kCachedEntries = 1 << 14;     // a smaller table fits in a core's cache
+constexpr std::size_t kLookupsAhead = 16;           // about as many cache misses as a core can have outstanding
 constexpr std::size_t kMostEntryBytes = 256 << 20;  // a chunk of a checkpoint holds twice as much
 
 using SlabAllocator = PageAllocator<std::uint64_t>;
 
 }  // namespace
 
-/// The base class writes tombstones, and reads.
+/// The base class writes tombstones and reads chunks.
 class RowTable::Stored : public SnapshotRows<StateKey, std::string> {
  public:
   using SnapshotRows::SnapshotRows;
 
-  /// True when all have left.
+  /// Returns true when all tombstones have been written.
   bool write_tombstones(std::size_t budget, const ChunkSink& sink) {
     return write_some(budget, [] { return false; }, [] {}, sink);
   }
@@ -90,7 +90,7 @@ std::pair<Slot, bool> RowTable::find_or_add(const RowKey& wanted, std::size_t va
 }
 
 void RowTable::find_or_add(std::span<const RowKey> keys, std::size_t value_bytes, std::vector<Slot>& slots) {
-  constexpr std::size_t kRun = 256;  // keys whose entries the first cache holds
+  constexpr std::size_t kRun = 256;  // keys whose entries fit in the L1 cache
   slots.resize(keys.size());
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (i % kRun == 0) prefetch(keys.subspan(i, std::min(kRun, keys.size() - i)));
@@ -194,7 +194,7 @@ void RowTable::freeze(SnapshotMode mode) {
 
 bool RowTable::write_some(std::size_t budget, const ChunkSink& sink) {
   if (!marks_.writing()) return true;
-  if (!stored_->write_tombstones(budget, sink)) return false;  // a key may have been erased and made again
+  if (!stored_->write_tombstones(budget, sink)) return false;  // tombstones go first, since a key may have been erased and added again
   while (budget > 0 && marks_.left() && !stored_->entries.ready()) {
     std::array<Slot, kLookupsAhead> due{};
     std::size_t count = 0;
@@ -208,7 +208,7 @@ bool RowTable::write_some(std::size_t budget, const ChunkSink& sink) {
       due[count++] = slot;
     }
     for (const Slot slot : std::span(due).first(count)) {
-      if (marks_.pending(head(slot).mark)) write_out(slot);  // a slot that was used again is listed twice
+      if (marks_.pending(head(slot).mark)) write_out(slot);  // a reused slot is listed twice
     }
   }
   if (marks_.left()) {
@@ -300,7 +300,7 @@ std::vector<Dues> RowTable::dues_of_rows(const StateChunk& chunk) const {
 }
 
 std::size_t RowTable::held_bytes() {
-  constexpr std::size_t kBesideBytes = 32;  // of an operator's timers and links
+  constexpr std::size_t kBesideBytes = 32;  // an estimate for an operator's timers and links
   if (const auto& bytes_beside = options_.on_disk->bytes_beside) {
     beside_.take(slots_, [&](Slot slot) {
       if (is_live(slot)) beside_.add(bytes_beside(slot), size());

@@ -1,9 +1,9 @@
-// Keyed state of row operators: bytes by key. What the bytes mean is the operator's business: packed rows, counts, the cells of
-// aggregates. An entry has a slot, a small number that stays its own until it is erased, so an operator may keep arrays by slot beside the
-// table. Slots are not stored: what refers to another entry in a checkpoint does so by its key.
+// The keyed state of row operators: a map from bytes to bytes. The operator decides what the bytes mean, such as packed rows, counts or the
+// cells of aggregates. Each entry has a slot, a small integer that stays fixed until the entry is erased, so an operator can keep arrays
+// indexed by slot next to the table. Slots are not checkpointed: stored data must refer to other entries by key.
 //
-// A checkpoint has the entries that changed since the last one, each as a whole. So keep entries small, and give a key with many rows
-// many entries (key_in). Stored as (StateKey, text). One thread.
+// A checkpoint contains every entry that changed since the previous one, in full. So keep entries small, and give a key with many rows many
+// entries (key_in). Entries are stored as (StateKey, text). Not thread-safe.
 #pragma once
 
 #include <array>
@@ -36,32 +36,32 @@ class RowTable final : public HotTable, public UnpackedPages {
  public:
   using Due = std::optional<std::int64_t>;
 
-  /// For a table that may go to disk (hot_table.hpp). An entry that leaves memory loses its slot, as by a restore, and `restored` tells of
-  /// it when it is back. That may be in any look-up, unless its page was fetched earlier in the operator's call.
+  /// Options for a table that may spill to disk (hot_table.hpp). An evicted entry loses its slot, as in a restore, and `restored` is called
+  /// when it is loaded again. That can happen in any lookup, unless its page was fetched earlier in the operator's call.
   struct OnDisk {
-    bool by_partition = false;  // all entries that are dealt alike are one page; otherwise each is one
-    std::function<Due(std::string_view key, std::string_view value)> due = {};  // in the first lane
-    std::function<Due(Slot)> due_in_memory = {};                                // where the operator knows that it is later
-    std::function<std::size_t(Slot)> bytes_beside = {};                         // that the operator keeps for an entry
-    std::function<void(const StateChunk&, const ChunkSink&)> translate = {};    // chunks of another schema
-    std::function<void()> settle = {};                                          // this and the next two: as in Paging
+    bool by_partition = false;  // all entries with the same partitioning hash form one page; otherwise each entry is a page
+    std::function<Due(std::string_view key, std::string_view value)> due = {};  // when an entry is due, in the first lane
+    std::function<Due(Slot)> due_in_memory = {};                                // for entries that the operator knows to be due later
+    std::function<std::size_t(Slot)> bytes_beside = {};                         // the extra memory that the operator holds for an entry
+    std::function<void(const StateChunk&, const ChunkSink&)> translate = {};    // converts chunks of another schema
+    std::function<void()> settle = {};                                          // for this and the next two, see Paging
     std::function<void()> evicted = {};
     std::string form = {};
   };
 
   struct Options {
-    /// Entries whose key, rounded up to 8 bytes, and value have no more than this need no allocation. Every entry takes 24 bytes more.
+    /// An entry whose key (rounded up to 8 bytes) and value fit in this size needs no allocation. Every entry takes another 24 bytes.
     std::size_t usual_bytes = 40;
-    /// For indexes and timers beside the table. A restore, also one after open(), calls the first before it replaces or erases an entry,
-    /// and the second after it has put one. They must not change the table.
+    /// Hooks for indexes and timers next to the table. A restore, including one after open(), calls the first before it replaces or erases
+    /// an entry, and the second after it has inserted one. They must not modify the table.
     std::function<void(const RowTable&, Slot)> forgetting = {};
     std::function<void(const RowTable&, Slot)> restored = {};
-    std::optional<OnDisk> on_disk = {};  // empty: it stays in memory
+    std::optional<OnDisk> on_disk = {};  // if empty, the table stays in memory
   };
 
-  /// Makes a table that the state owns, with what the checkpoint has for it.
+  /// Creates a table that the state owns, and restores its entries from the checkpoint.
   static RowTable& declare(OperatorState& state, const std::string& name, Options options);
-  /// The same for hooks that need the table while it is restored.
+  /// The same, for hooks that need access to the table while it is restored.
   static void adopt(OperatorState& state, const std::string& name, std::unique_ptr<RowTable> table);
   static std::string entry_schema();
 
@@ -71,24 +71,24 @@ class RowTable final : public HotTable, public UnpackedPages {
   RowTable& operator=(const RowTable&) = delete;
 
   std::size_t size() const { return index_.size(); }
-  /// All slots lie below this.
+  /// All slots are less than this.
   Slot slots() const { return slots_; }
   bool is_live(Slot slot) const { return SnapshotMarks::live(head(slot).mark); }
 
-  /// Starts to load what look-ups of these keys will read. Call it for some hundred keys at a time, then look them up.
+  /// Prefetches the memory that lookups of these keys will read. Call it for a few hundred keys at a time, and then look them up.
   void prefetch(std::span<const RowKey> keys) const;
-  /// kNoSlot when the key has no entry.
+  /// Returns kNoSlot if the key has no entry.
   Slot find(const RowKey& wanted) const {
     fetch(wanted.hash);
     return find_in_memory(wanted);
   }
-  /// Also says whether the entry is new. Its value is then `value_bytes` zeros.
+  /// Also returns whether the entry is new, in which case its value is `value_bytes` zeros.
   std::pair<Slot, bool> find_or_add(const RowKey& wanted, std::size_t value_bytes = 0);
   /// The same for all keys of a batch, with their cache misses overlapped.
   void find_or_add(std::span<const RowKey> keys, std::size_t value_bytes, std::vector<Slot>& slots);
   void erase(Slot slot);
 
-  /// What these three return is valid until the entry is erased or its value changes its size. A value is aligned to 8 bytes.
+  /// The results of these three are valid until the entry is erased or its value is resized. A value is aligned to 8 bytes.
   RowKey key(Slot slot) const {
     const Head& entry = head(slot);
     return {entry.hash, {bytes_of(entry), entry.key_bytes}};
@@ -97,16 +97,16 @@ class RowTable final : public HotTable, public UnpackedPages {
     const Head& entry = head(slot);
     return {bytes_of(entry) + padded(entry.key_bytes), entry.value_bytes};
   }
-  /// To be changed before the operator's call returns: a snapshot may begin after that.
+  /// Changes must be made before the operator's call returns, since a snapshot may begin after that.
   std::span<char> edit(Slot slot) {
     Head& entry = head(slot);
     if (!marks_.settled(entry.mark)) [[unlikely]]
       touch(slot);
     return {const_cast<char*>(bytes_of(entry)) + padded(entry.key_bytes), entry.value_bytes};
   }
-  /// Keeps the bytes that fit; new ones are zeros. Growing by little, again and again, takes constant time on average.
+  /// Keeps the bytes that fit, and fills new ones with zeros. Repeated small growth takes amortized constant time.
   std::span<char> resize(Slot slot, std::size_t value_bytes);
-  /// The bytes must not be the entry's own.
+  /// `bytes` must not point into the entry itself.
   void assign(Slot slot, std::string_view bytes);
 
   void freeze(SnapshotMode mode) override;
@@ -115,9 +115,9 @@ class RowTable final : public HotTable, public UnpackedPages {
   void restore(const StateChunk& chunk) override;
   std::size_t memory_bytes() const override;
 
-  /// Of a page in memory; by partition, oldest first. Valid until the next call.
+  /// Returns the slots of a page in memory; with `by_partition`, oldest first. Valid until the next call.
   const std::vector<Slot>& slots_in(PageId page) const;
-  /// In a hook: whether the entry only comes from disk or goes there.
+  /// Inside a hook: true if the entry is only being loaded from disk or evicted to it.
   bool is_paging() const { return is_paging_; }
   void page_through(Pager& pager) override;
   std::string stored_schema() const override { return entry_schema(); }
@@ -130,12 +130,12 @@ class RowTable final : public HotTable, public UnpackedPages {
   std::size_t bytes_beside(PageId page) override;
 
  private:
-  /// The entry's bytes follow it, or the address of them where there are more than usual.
+  /// The entry's bytes follow the head inline. If they do not fit, a pointer to them follows instead.
   struct Head {
     std::uint64_t hash;
     std::uint32_t key_bytes;
     std::uint32_t value_bytes;
-    std::uint32_t outside_bytes;  // allocated; 0: the bytes follow
+    std::uint32_t outside_bytes;  // the size of the separate allocation; 0 if the bytes are inline
     Mark mark;
   };
   class Stored;
@@ -165,12 +165,12 @@ class RowTable final : public HotTable, public UnpackedPages {
   SnapshotMarks marks_;
   Slot slots_ = 0;
   std::vector<Slot> free_;
-  std::array<std::uintptr_t, SlabSizes::kMost> slabs_{};  // addressed as if slot 0 were in them
+  std::array<std::uintptr_t, SlabSizes::kMost> slabs_{};  // base addresses, offset as if each slab began at slot 0
   std::size_t slab_count_ = 0;
   std::size_t outside_bytes_ = 0;
   KeyOwnership ownership_;
   std::unique_ptr<Stored> stored_;
-  std::unique_ptr<PageSlots> partitions_;  // if it may go to disk by partition
+  std::unique_ptr<PageSlots> partitions_;  // only if the table spills to disk by partition
   mutable std::vector<Slot> found_;
   HeapSample beside_;
   bool is_paging_ = false;

@@ -1,4 +1,4 @@
-// Rows carry no position of their own, so the message about a row that fails a job shows its values, by which people find it.
+// Rows carry no source position, so the message about a row that fails a job shows its values, by which users can find it.
 #pragma once
 
 #include <cstddef>
@@ -8,12 +8,12 @@
 
 namespace weir::rows {
 
-/// A value as a script would write it, cut where it would make a message unreadable.
+/// Formats a value like a SQL literal, truncated to keep a message readable.
 std::string shown_value(const Vector& vector, std::size_t row, const DataType& type);
-/// The text, or its first 200 bytes and "...".
+/// Returns the text, or its first 200 bytes followed by "...".
 std::string shown_text(std::string text);
 
-/// "; the row has id = 7, name = 'Ann'", cut behind some lines. Fields without a name are left out; empty if all are.
+/// Returns "; the row has id = 7, name = 'Ann'", truncated after a few lines. Unnamed fields are omitted; if all are, the result is empty.
 std::string shown_row(const Fields& fields, const Vectors& columns, std::size_t row);
 
 }  // namespace weir::rows

@@ -9,7 +9,7 @@ void SlotTimers::set(Slot slot, std::int64_t time) {
   if (is_due_at(slot, time)) return;
   set_ += timers_[slot].set ? 0 : 1;
   timers_[slot] = {time, true};
-  buckets_.try_emplace(buckets_.end(), time)->second.slots.push_back(slot);  // times mostly rise
+  buckets_.try_emplace(buckets_.end(), time)->second.slots.push_back(slot);  // times mostly increase
   constexpr std::size_t kFewOutdated = 1024;                                 // not worth a pass over all buckets
   if (++listed_ > 2 * set_ + kFewOutdated) drop_outdated();
 }
@@ -55,7 +55,7 @@ void SlotTimers::drop_outdated() {
     for (const Slot slot : std::span(bucket.slots).subspan(bucket.taken)) {
       if (!is_due_at(slot, time)) continue;
       kept.try_emplace(kept.end(), time)->second.slots.push_back(slot);
-      timers_[slot].set = false;  // for now, since it may be listed twice
+      timers_[slot].set = false;  // temporarily, since the slot may be listed twice
     }
   }
   buckets_ = std::move(kept);

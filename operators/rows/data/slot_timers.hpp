@@ -1,6 +1,6 @@
-// When the entries of a RowTable are due: a window's end, a row's time, the end of a time to live. A slot has one time at the most.
-// Timers are not stored: the entry holds what its time follows from, and RowTable::Options sets and cancels it on a restore.
-// Slots that are due at the same time come in the order in which they were set. One thread.
+// Timers for the entries of a RowTable, such as a window's end, a row's time or the end of a TTL. A slot has at most one timer. Timers are
+// not checkpointed: the entry holds the data from which its time is derived, and the hooks of RowTable::Options set and cancel it during a
+// restore. Timers for the same time fire in the order in which they were set. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,20 @@ namespace weir::rows {
 
 class SlotTimers {
  public:
-  /// Replaces the slot's time. In milliseconds of any clock.
+  /// Sets or replaces the slot's timer, in milliseconds of any clock.
   void set(Slot slot, std::int64_t time);
   void cancel(Slot slot);
   std::optional<std::int64_t> time_of(Slot slot) const;
 
-  /// Of entries on disk, only that none is due before.
+  /// For entries on disk the result is only a lower bound.
   std::optional<std::int64_t> earliest() { return table_ == nullptr ? earliest_in_memory() : earliest_due(earliest_in_memory(), *table_); }
 
-  /// The table may go to disk, with these times as its dues. Borrows it.
+  /// Declares that the table may spill to disk, with these times as the due times of its pages. The table must outlive this object.
   void follow(const RowTable& table) { table_ = &table; }
-  /// Loads some entries that may be due at `time` or before, unless one in memory is first. Returns whether it has. take_due() takes only
-  /// timers of entries in memory.
+  /// Loads some entries from disk that may be due at or before `time`, unless a timer in memory comes first. Returns true if it loaded any.
+  /// take_due() returns only timers of entries in memory.
   bool wake_some(std::int64_t time);
-  /// Takes the timer that is due first, if that is at or before `time`; otherwise returns kNoSlot.
+  /// Removes the earliest timer and returns its slot, if it is at or before `time`. Otherwise returns kNoSlot.
   Slot take_due(std::int64_t time);
 
  private:
@@ -36,7 +36,7 @@ class SlotTimers {
     std::int64_t time = 0;
     bool set = false;
   };
-  /// Slots stay in it when their time changes, and are passed over then.
+  /// The slots of one time. A slot whose timer changes is not removed, but skipped later.
   struct Bucket {
     std::vector<Slot> slots;
     std::size_t taken = 0;
@@ -49,8 +49,8 @@ class SlotTimers {
   const RowTable* table_ = nullptr;
   std::vector<Timer> timers_;  // by slot
   std::map<std::int64_t, Bucket> buckets_;
-  std::size_t set_ = 0;     // timers
-  std::size_t listed_ = 0;  // slots in buckets
+  std::size_t set_ = 0;     // the number of timers that are set
+  std::size_t listed_ = 0;  // the number of slots in buckets, including outdated ones
 };
 
 }  // namespace weir::rows

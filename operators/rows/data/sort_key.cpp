@@ -62,7 +62,7 @@ void append_sort_key(const Vectors& columns, std::span<const SortColumn> order, 
       continue;
     }
     out += '\1';
-    if (column.storage() == Storage::Int64) {  // most are: times, counts, prices
+    if (column.storage() == Storage::Int64) {  // the fast path for times, counts and prices
       const std::uint64_t word = static_cast<std::uint64_t>(column.values<std::int64_t>()[row]) ^ kSignBit;
       append_sorted_word(by.descending ? ~word : word, out);
       continue;

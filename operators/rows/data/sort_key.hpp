@@ -1,9 +1,9 @@
-// Bytes whose order, as std::string compares them, is that of compare() in vector.hpp: what keeps rows in order then needs no types.
-// No key is the beginning of another, so keys of several columns, or a number that breaks ties, may be appended.
+// Normalized sort keys: bytes whose lexicographic order equals that of compare() in vector.hpp, so that sorted containers need no types. No
+// key is a prefix of another, so keys of several columns, or a tie-breaking number, can be concatenated.
 //
 //   key     := 0 | 2                          NULL, first or last
 //            | 1 value                        in descending order every byte of the value is inverted
-//   value   := integer: 8 bytes, of Int128 16, the greatest first, sign inverted | double: 8 bytes, ordered likewise
+//   value   := integer: 8 bytes, of Int128 16, big-endian, sign inverted | double: 8 bytes, ordered likewise
 //            | text: its bytes, 0 as 0 255, then 0 0 | row: key* | list: (1 key)* 0
 #pragma once
 
@@ -18,7 +18,7 @@ namespace weir::rows {
 struct SortColumn {
   std::uint32_t column = 0;
   bool descending = false;
-  bool nulls_last = false;  // SQL's default is `descending`, since NULL is the least value
+  bool nulls_last = false;  // SQL's default equals `descending`, since NULL is the smallest value
 
   friend bool operator==(const SortColumn&, const SortColumn&) = default;
 };

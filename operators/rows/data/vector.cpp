@@ -8,7 +8,7 @@
 namespace weir::rows {
 namespace {
 
-/// Bytes of an entry in data_.
+/// Returns the size of an entry in data_.
 std::size_t entry_width(Storage storage) {
   constexpr std::array<std::size_t, 9> kWidths = {1, 4, 8, 16, 4, 8, 0, 0, 4};
   return kWidths[static_cast<std::size_t>(storage)];
@@ -117,7 +117,7 @@ Vector Vector::copy() const {
   vector.size_ = size_;
   vector.texts_ = texts_;
   vector.nulls_ = nulls_;
-  vector.children_ = children_;  // edit_child() copies them when it has to
+  vector.children_ = children_;  // edit_child() copies them on write
   return vector;
 }
 
@@ -153,7 +153,7 @@ void Vector::add_nulls(const Vector& other) {
 Vector& Vector::edit_child(std::size_t index) {
   VectorPtr& child = children_[index];
   if (child.use_count() > 1) child = share(child->copy());
-  return const_cast<Vector&>(*child);  // share() made it as one that may change
+  return const_cast<Vector&>(*child);  // share() created it as non-const
 }
 
 void Vector::push_integer(Int128 value) {
@@ -274,7 +274,7 @@ void Vector::reserve(std::size_t size) {
   if (storage_ == Storage::Text && size > texts_.capacity()) texts_.reserve(std::max(size, 2 * texts_.capacity()));
   const std::size_t width = entry_width(storage_);
   if (width == 0 || size <= capacity_) return;
-  constexpr std::size_t kLeast = 16;  // entries: also what has the allocator align them for Int128
+  constexpr std::size_t kLeast = 16;  // entries; this size also makes the allocator align them for Int128
   capacity_ = std::max({size, 2 * capacity_, kLeast});
   auto data = std::make_unique_for_overwrite<std::byte[]>(capacity_ * width);
   if (size_ > 0) std::memcpy(data.get(), data_.get(), size_ * width);

@@ -1,12 +1,12 @@
-// A column to compute with: the entries of some rows in one array, and a byte for each that says whether it is NULL. A vector knows its
-// storage (data_type.hpp), not its type. It is built by one thread and then shared, by share(); what is shared is never changed.
+// A column of a batch: the values of its rows in one array, and one byte per value that says whether it is NULL. A vector knows its storage
+// (data_type.hpp), not its type. It is built by one thread and then published with share(), after which it is immutable.
 //
 //   Vector sums(type, rows);                              Vector names(type);
 //   const auto out = sums.edit<std::int64_t>();           names.push(Text("Oslo"));
 //   for (…) out[i] = a[i] + b[i];                         names.push_null();
 //
-// The entry of a NULL is any value of the storage: ask for NULL first. The fields of a ROW that is NULL are NULL too, so that a field of
-// a column of rows is just its child.
+// The entry of a NULL holds an arbitrary value, so check for NULL first. The fields of a NULL ROW are NULL too, so selecting a field of a
+// ROW column simply returns its child.
 #pragma once
 
 #include <cstddef>
@@ -24,12 +24,12 @@
 namespace weir::rows {
 
 class Vector;
-using VectorPtr = std::shared_ptr<const Vector>;  // owned by the batches, and the vectors of rows, that have it
+using VectorPtr = std::shared_ptr<const Vector>;  // shared by the batches and the nested vectors that contain it
 using Vectors = std::vector<VectorPtr>;
 
-/// Numbers of rows, in any order and any number of times.
+/// Row indexes, in any order and possibly repeated.
 using RowNumbers = std::vector<std::uint32_t>;
-/// In the place of a row's number: a NULL.
+/// A row index that stands for NULL.
 inline constexpr std::uint32_t kNoRow = 0xffffffff;
 
 /// The storage whose entries are of a C++ type. Booleans are std::uint8_t.
@@ -57,10 +57,10 @@ decltype(auto) with_entries(Storage storage, Visit&& visit) {
   }
 }
 
-/// Moved, and copied only by name.
+/// Move-only; use copy() for an explicit copy.
 class Vector {
  public:
-  /// `size` entries that are not NULL: zeros, empty texts and empty lists.
+  /// Creates `size` non-NULL entries: zeros, empty strings or empty lists.
   explicit Vector(const DataType& type, std::size_t size = 0);
   explicit Vector(Storage storage, std::size_t size = 0);
   Vector(Vector&& other) noexcept;
@@ -68,18 +68,18 @@ class Vector {
   ~Vector();
 
   static Vector nulls_of(const DataType& type, std::size_t size);
-  /// Rows that are not NULL, of fields that have `size` entries each.
+  /// Creates non-NULL ROWs from fields that have `size` entries each.
   static Vector rows_of(Vectors fields, std::size_t size);
-  /// Lists that are not NULL. List i ends at element ends[i], where the next one begins.
+  /// Creates non-NULL lists. List i ends at element ends[i], where the next one begins.
   static Vector lists_of(VectorPtr elements, std::span<const std::uint32_t> ends);
-  /// Without entries, for the same type.
+  /// Returns an empty vector of the same type.
   Vector empty_copy() const;
   Vector copy() const;
 
   Storage storage() const { return storage_; }
   std::size_t size() const { return size_; }
 
-  /// Valid until the size changes. Another T than the storage's is a Bug.
+  /// Valid until the size changes. A T that does not match the storage is a Bug.
   template <class T>
   std::span<const T> values() const {
     if (storage_ != kStorageOf<T>) [[unlikely]]
@@ -91,21 +91,21 @@ class Vector {
   std::span<T> edit() {
     return {const_cast<T*>(values<T>().data()), size_};
   }
-  /// An entry of Bool, Int32, Int64 or Int128.
+  /// Reads an entry of the storage Bool, Int32, Int64 or Int128.
   Int128 integer(std::size_t row) const;
 
-  /// False where no entry is NULL; true where one may be.
+  /// If false, no entry is NULL. If true, some may be.
   bool has_nulls() const { return !nulls_.empty(); }
   bool is_null(std::size_t row) const { return has_nulls() && nulls_[row] != 0; }
   /// 1 for each NULL, else 0; empty unless has_nulls().
   std::span<const std::uint8_t> nulls() const { return nulls_; }
-  /// The same for all entries, to be changed. Not for rows, whose fields must follow: see set_null() and add_nulls().
+  /// Returns the NULL flags of all entries for writing. Not for ROWs, whose fields must be updated too; see set_null() and add_nulls().
   std::span<std::uint8_t> edit_nulls();
   void set_null(std::size_t row);
-  /// Makes NULL what is NULL in a vector of the same size.
+  /// Sets to NULL every entry that is NULL in `other`, which must have the same size.
   void add_nulls(const Vector& other);
 
-  /// The fields of rows, or as the only child the elements of lists.
+  /// The fields of a ROW vector, or the elements of a list vector as its only child.
   const Vectors& children() const { return children_; }
   const Vector& child(std::size_t index = 0) const { return *children_[index]; }
   Vector& edit_child(std::size_t index = 0);
@@ -127,19 +127,19 @@ class Vector {
     if (has_nulls()) nulls_.push_back(0);
     ++size_;
   }
-  /// To Bool, Int32, Int64 or Int128; what does not fit is cut.
+  /// Appends to a vector of Bool, Int32, Int64 or Int128, truncating a value that does not fit.
   void push_integer(Int128 value);
   void push_null();
-  /// Adds the row whose fields, or the list whose elements, were just added to edit_child().
+  /// Appends the ROW or the list whose fields or elements were just appended to edit_child().
   void push_nested();
 
-  /// Adds entries of another vector of the same type: all, one, or those that are named, where kNoRow adds a NULL.
+  /// Appends entries of another vector of the same type: all, a range, or selected rows, where kNoRow appends a NULL.
   void append(const Vector& from) { append(from, 0, from.size()); }
   void append(const Vector& from, std::size_t first, std::size_t count);
   void append(const Vector& from, std::span<const std::uint32_t> rows);
 
   void reserve(std::size_t size);
-  /// New entries are as the constructor makes them.
+  /// New entries are initialized as by the constructor.
   void resize(std::size_t size);
 
  private:
@@ -151,7 +151,7 @@ class Vector {
   Storage storage_;
   std::size_t size_ = 0;
   std::size_t capacity_ = 0;           // of data_, in entries
-  std::unique_ptr<std::byte[]> data_;  // numbers, or the ends of lists
+  std::unique_ptr<std::byte[]> data_;  // the numbers, or the end offsets of lists
   std::vector<Text> texts_;
   std::vector<std::uint8_t> nulls_;
   Vectors children_;
@@ -160,14 +160,14 @@ class Vector {
 VectorPtr share(Vector vector);
 Vectors share(std::vector<Vector> vectors);
 
-/// A vector without entries for each field.
+/// Returns an empty vector for each field.
 std::vector<Vector> vectors_for(const Fields& fields);
 
-/// The entries of these rows; kNoRow gives a NULL.
+/// Returns the entries of the selected rows; kNoRow gives a NULL.
 VectorPtr gather(const Vector& vector, std::span<const std::uint32_t> rows);
 Vectors gather(const Vectors& vectors, std::span<const std::uint32_t> rows);
 
-/// Below, at or above 0 as an entry sorts before, with or after one of the same type. NULL is the least value, NaN the greatest.
+/// Three-way comparison of two entries of the same type. NULL is the smallest value, and NaN the largest.
 int compare(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row);
 
 }  // namespace weir::rows

@@ -26,7 +26,7 @@ Kind stored_kind(const DataType& type) {
   }
 }
 
-/// The rows that are not NULL.
+/// Returns the indexes of the non-NULL rows.
 RowNumbers present_rows(std::span<const std::uint8_t> nulls) {
   RowNumbers present;
   for (std::uint32_t row = 0; row < nulls.size(); ++row) {
@@ -52,7 +52,7 @@ void write_entries(const Vector& vector, Kind kind, Column& column) {
   }
 }
 
-/// Of a vector without NULLs.
+/// Writes a vector that has no NULLs.
 std::size_t write_values(const Vector& vector, const DataType& type, Columns& block, std::size_t at) {
   if (type.storage() == Storage::Row) {
     for (std::size_t i = 0; i < type.fields.size(); ++i) at = write_vector(vector.child(i), type.fields[i].type, block, at);
@@ -150,7 +150,7 @@ std::size_t write_vector(const Vector& vector, const DataType& type, Columns& bl
 Vector read_vector(const DataType& type, std::size_t count, Cursors& in, std::size_t at) {
   if (in.absent(at)) return Vector::nulls_of(type, count);
   if (in.always_present(at)) return read_values(type, count, in, at + 1);
-  RowNumbers places;  // of each row's value among those that are there
+  RowNumbers places;  // for each row, the index of its value among the non-NULL values
   std::uint32_t present = 0;
   in.next_run<std::uint8_t>(at, Kind::Optional, count,
                             [&](std::size_t, std::uint8_t has) { places.push_back(has != 0 ? present++ : kNoRow); });

@@ -1,5 +1,5 @@
-// Vectors are sent and stored as Columns, in the form that a C++ record with optional fields has, so that what looks at any stream, such
-// as `weir tap`, can read them. Every value is optional there, whatever its type says. Any thread.
+// Vectors are sent and stored as Columns, in the same form as a C++ record with optional fields, so that generic tools such as `weir tap`
+// can read them. Every value is optional in that form, regardless of its type. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -10,13 +10,13 @@
 namespace weir::rows {
 
 Schema schema_of(const DataType& type);
-/// A record. Names that a schema cannot hold, or that come twice, are changed.
+/// Returns a record schema. Names that are invalid in a schema, or duplicated, are changed.
 Schema schema_of(const Fields& fields);
 
-/// Appends a vector to the columns from `at` on. Returns the column behind them.
+/// Appends a vector to the columns starting at `at`. Returns the index of the next column.
 std::size_t write_vector(const Vector& vector, const DataType& type, Columns& block, std::size_t at);
 
-/// Reads `count` entries from the columns from `at` on. Throws Failure when they have fewer.
+/// Reads `count` entries from the columns starting at `at`. Throws Failure if they have fewer.
 Vector read_vector(const DataType& type, std::size_t count, Cursors& in, std::size_t at);
 
 }  // namespace weir::rows

@@ -11,10 +11,10 @@
 namespace weir::rows {
 namespace {
 
-/// The same in every task, so only the first one writes it.
+/// The lookup table. It is the same in every task, so only the first task checkpoints it.
 class LookedUpRows final : public Table {
  public:
-  static constexpr const char* kName = "rows";  // by which the engine renews it
+  static constexpr const char* kName = "rows";  // the name under which the engine reloads it
 
   LookedUpRows(const StateScope& scope, std::uint32_t layout) : scope_(scope), layout_(layout) {}
 
@@ -97,7 +97,7 @@ class BoundedLookup final : public ContextOperator {
     if (joined < batch->size()) context().postpone(std::move(batch), joined, input);
   }
 
-  /// When the job is stopped first, the rest of the table comes when it is resumed, and what waits for it goes on waiting.
+  /// If the job is stopped before the table ends, the rest of the table arrives after a resume, and waiting rows keep waiting.
   void on_input_end(std::uint32_t input, EventTime reached) override {
     if (input != kRightSide || loaded_) return;
     stopped_ = reached != EventTime::max();
@@ -110,7 +110,7 @@ class BoundedLookup final : public ContextOperator {
     if (idle_) context().emit_idle();
   }
 
-  /// No watermark may overtake the rows that wait.
+  /// No watermark may overtake the waiting rows.
   bool makes_watermarks() const override { return !loaded_; }
   void on_idle() override { idle_ = true; }
   Progress on_watermark(EventTime) override {
@@ -134,7 +134,7 @@ class BoundedLookup final : public ContextOperator {
     }
   }
 
-  /// Joins at least one row from `first` on. Returns the row behind the last.
+  /// Joins at least one row from `first` on, and returns the index after the last joined row.
   std::size_t join(const RowBatch& in, std::size_t first) {
     JoinInput& input = inputs_[kLeftSide];
     input.assign(in);
@@ -163,7 +163,7 @@ class BoundedLookup final : public ContextOperator {
   SurplusRows surplus_;
   Partners partners_;
   bool loaded_ = false;
-  bool stopped_ = false;  // before the table's end
+  bool stopped_ = false;  // the job was stopped before the table ended
   bool idle_ = false;
 };
 

@@ -10,7 +10,7 @@ namespace weir::rows {
 
 CountedRows::CountedRows(OperatorState& state, const std::string& name) {
   static_assert(offsetof(Value, until) == kDeadlineOffset);
-  constexpr std::size_t kUsualRowBytes = 40;  // with its key: some numbers and a short text
+  constexpr std::size_t kUsualRowBytes = 40;  // a typical row with its key: a few numbers and a short string
   const auto end_of_life = [](std::string_view, std::string_view value) {
     const std::int64_t until = read(value).until;
     return is_endless(until) ? RowTable::Due() : until;
@@ -85,7 +85,7 @@ void CountedRows::find(const RowKey& key, std::uint32_t probe, Partners& found) 
   if (oldest == kNoSlot) return;
   Slot slot = oldest;
   do {
-    // Packed values say where they end, so no key begins with another.
+    // Packed values are self-delimiting, so no key is a prefix of another.
     const std::string_view bytes = table_->key(slot).bytes;
     if (bytes.starts_with(key.bytes)) found.push_back({bytes.substr(key.bytes.size()), nullptr, slot, probe});
     slot = links_[slot].later;

@@ -1,11 +1,11 @@
-// The rows that one side of a join keeps where they, or their partners, may be taken back. Each different row is an entry of a RowTable,
-// so taking one back is one look-up, and a checkpoint has only the rows that changed, however many their key has. The entries of a key
-// are linked beside the table, oldest first.
+// The rows that one side of a join stores if they, or their matches, can be retracted. Each distinct row is one entry of a RowTable. A
+// retraction is therefore a single lookup, and a checkpoint contains only the rows that changed, however many rows their key has. The
+// entries of a join key are linked in memory, oldest first.
 //
 //   key   := the join's key, the row
-//   value := count, partners, end of its life: int64 each; the lower half of the hash of the join's key: uint32; 4 zeros
+//   value := count, matches, expiry time: int64 each; the lower half of the hash of the join's key: uint32; 4 zeros
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -20,34 +20,34 @@ namespace weir::rows {
 
 class CountedRows {
  public:
-  static constexpr std::size_t kDeadlineOffset = 2 * sizeof(std::int64_t);  // bytes, in a value
+  static constexpr std::size_t kDeadlineOffset = 2 * sizeof(std::int64_t);  // the byte offset within a value
 
-  /// Declares its table. The state must not be used once this is gone.
+  /// Declares its table. The state must not be used after this object is destroyed.
   CountedRows(OperatorState& state, const std::string& name);
   CountedRows(const CountedRows&) = delete;
   CountedRows& operator=(const CountedRows&) = delete;
 
   struct Change {
     Sign sign = 1;
-    std::int64_t partners = 0;         // that the row has now
-    std::int64_t until = kLatestTime;  // its deadline: see stored_deadlines.hpp
+    std::int64_t partners = 0;         // the number of matches that the row has now
+    std::int64_t until = kLatestTime;  // its expiry time; see stored_deadlines.hpp
   };
-  /// Adds a row or takes one back. True if it is the first such row, or was the last. Taking back what is not there does nothing.
+  /// Adds or retracts a row. Returns true if it is the first copy of that row, or was the last. Retracting an absent row has no effect.
   bool change(const RowKey& key, std::string_view row, const Change& change);
 
-  /// As in RowBucket. What is found stays valid until change() or expire().
+  /// As in RowBucket. The results stay valid until change() or expire().
   void prepare(std::span<const RowKey> keys) const;
   void find(const RowKey& key, std::uint32_t probe, Partners& found) const;
   std::optional<Partner> find_row(const RowKey& key, std::string_view row);
-  /// How many such rows there are.
+  /// Returns the number of copies of the row.
   std::int64_t count_of(const Partner& partner) const { return read(*table_, partner.number).count; }
-  /// The row gets a partner, or loses one. Returns how many it had before.
+  /// Adds a match to the row's count, or removes one. Returns the previous count.
   std::int64_t count_partner(const Partner& partner, Sign sign);
 
   const HotTable& table() const { return *table_; }
-  /// Loads some rows from disk whose life has ended.
+  /// Loads some expired rows from disk.
   void wake_expired(std::int64_t now) { ends_.wake_some(now); }
-  /// Erases up to `most` rows in memory whose life has ended. Returns when the next one's does.
+  /// Erases up to `most` expired rows in memory. Returns when the next row expires.
   std::optional<std::int64_t> expire(std::int64_t now, std::size_t most);
 
  private:
@@ -58,7 +58,7 @@ class CountedRows {
     std::uint32_t key_hash = 0;
     std::uint32_t zeros = 0;
   };
-  /// In a ring.
+  /// A circular list.
   struct Links {
     Slot earlier = kNoSlot;
     Slot later = kNoSlot;
@@ -70,10 +70,10 @@ class CountedRows {
   void link(Slot slot, const Value& value);
   void unlink(Slot slot, const Value& value);
 
-  SlotIndex oldest_;  // by the hash of the join's key
+  SlotIndex oldest_;  // the oldest entry, by the hash of the join's key
   std::vector<Links> links_;
   SlotTimers ends_;
-  std::string key_;  // of the entry at hand
+  std::string key_;  // scratch space for the current entry's key
   RowTable* table_ = nullptr;
 };
 

@@ -37,10 +37,10 @@ class ExtremeFilter final : public ContextOperator {
     const Vector& times = in.column(spec_.time);
     const std::span<const Number> numbers = values.values<Number>();
     const std::span<const std::int64_t> milliseconds = times.values<std::int64_t>();
-    const std::int64_t flip = spec_.extreme == ExtremeFilterSpec::Extreme::Least ? -1 : 0;  // turns the order round
+    const std::int64_t flip = spec_.extreme == ExtremeFilterSpec::Extreme::Least ? -1 : 0;  // XOR with it reverses the order
     std::int64_t start = 0;
     std::int64_t end = 0;
-    std::int64_t* best = nullptr;  // of that window, unless it is closed
+    std::int64_t* best = nullptr;  // the extreme of that window; null if it is closed
     for (std::uint32_t row = 0; row < in.size(); ++row) {
       if (values.is_null(row) || times.is_null(row)) continue;
       const std::int64_t time = milliseconds[row];

@@ -5,9 +5,9 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kHotKeyRows = 128;     // fewer are tested, as columns, faster than they are searched one by one
-constexpr std::size_t kRowsPerIndexed = 4;   // that come, for each row that an index was made of, until it is thrown away
-constexpr std::size_t kFirstTestedRows = 4;  // where one partner is enough; each further test has twice as many
+constexpr std::size_t kHotKeyRows = 128;     // with fewer rows, a vectorized test of all is faster than an index search
+constexpr std::size_t kRowsPerIndexed = 4;   // new rows per indexed row after which the indexes are discarded
+constexpr std::size_t kFirstTestedRows = 4;  // if one match is enough; each further round tests twice as many
 
 bool both_sides_append(const JoinSpec& spec) {
   return !spec.sides[kLeftSide].type->has_signs() && !spec.sides[kRightSide].type->has_signs();
@@ -45,7 +45,7 @@ void HotPartners::find(const RowBatch& probes, std::uint32_t probe, const RowKey
   found.insert(found.end(), offered_.begin(), offered_.end());
 }
 
-/// Fills offered_ with the rows within the band around a value of the other side, or without one with all rows.
+/// Fills offered_ with the rows within the band around a value of the other side, or with all rows if there is no value.
 void HotPartners::search(Index& index, std::optional<Int128> value, const RowKey& key, std::uint32_t probe) {
   const auto bound = [&](const std::optional<Int128>& of_right, const std::optional<Int128>& of_left) -> std::optional<Int128> {
     if (side_ == kRightSide) return of_right ? std::optional(*value + *of_right) : std::nullopt;
@@ -69,7 +69,7 @@ void HotPartners::search(Index& index, std::optional<Int128> value, const RowKey
   }
 }
 
-/// Empty if the row is gone, or needs no more partners.
+/// Returns nullopt if the row has been removed or needs no more matches.
 std::optional<Partner> HotPartners::partner_of(const Entry& entry, const RowKey& key) {
   if (stored_.log == nullptr) return stored_.counted->find_row(key, entry.row);
   if (entry.until <= stored_.log->gone_until() || RowLog::row_of(entry.logged).mark != 0) return std::nullopt;

@@ -1,11 +1,12 @@
-// Finds the partners on one side of a semi, anti or mark join whose condition is more than equal keys. Such a join has few results, so
-// testing each pair of a hot key would be nearly all its work. This keeps an index for each key with many rows, and tests fewer pairs:
+// Finds the matches on one side of a semi, anti or mark join whose condition goes beyond equal keys. Such a join emits few rows, so testing
+// every pair of a hot key would dominate its cost. This class keeps an index for each key with many rows, and reduces the pairs to test in
+// two ways:
 //
-//   with a JoinBand, rows are sorted by its column, and only those within it are offered
-//   where both sides append, a left row that has found a partner is offered no more, and one partner is enough for a left row that comes
+//   - With a JoinBand, rows are sorted by its column, and only those within the band are candidates.
+//   - If both sides are append-only, a matched left row is no longer a candidate, and a new left row stops at its first match.
 //
-// Indexes are in memory only. They are made when a search meets a hot key, and thrown away when enough rows have come to pay for making
-// them anew; that also frees the entries of rows that are gone. One thread.
+// Indexes exist only in memory. They are built when a search meets a hot key, and discarded once enough rows have arrived to amortize
+// rebuilding them, which also frees the entries of removed rows. Not thread-safe.
 #pragma once
 
 #include <map>
@@ -23,26 +24,26 @@ namespace weir::rows {
 
 class HotPartners {
  public:
-  /// The rows of the side: one of these is null. Borrowed.
+  /// The side's stored rows. Exactly one pointer is set, and it is borrowed.
   struct Stored {
     RowLog* log = nullptr;
     CountedRows* counted = nullptr;
   };
 
-  /// Whether there is a pair that it could spare the join.
+  /// Returns true if the class can save this join any work.
   static bool helps(const JoinSpec& spec);
-  /// Borrows the output, to unpack and test rows with it.
+  /// `output` must outlive this object, which uses it to unpack and test rows.
   HotPartners(const JoinSpec& spec, std::uint32_t side, Stored stored, JoinOutput& output);
 
-  /// Adds the rows that must be tested against a row of the other side's batch, which the output has begun.
+  /// Appends the candidates that must be tested against a row of the other side's batch. The output must have begun that batch.
   void find(const RowBatch& probes, std::uint32_t probe, const RowKey& key, Partners& found);
-  /// A row of this side's batch has been stored.
+  /// Call it after a row of this side's batch has been stored.
   void added(const RowBatch& batch, std::uint32_t row, const RowKey& key, const Partner& stored);
-  /// After a restore.
+  /// Call it after a restore.
   void clear();
 
  private:
-  /// A row of a log is known by its place, which is good until its time has passed. A counted row is looked up by its bytes.
+  /// A row of a log is referenced by its position, which is valid until its time has passed. A counted row is looked up by its bytes.
   struct Entry {
     Int128 value = 0;
     std::uint64_t arrival = 0;
@@ -54,7 +55,7 @@ class HotPartners {
   };
   struct Index {
     std::set<Entry> entries;
-    bool follows_band = true;  // no value may wrap around
+    bool follows_band = true;  // false if a value might overflow in the condition
   };
 
   Index& make_index(const RowKey& key, std::span<const Partner> all);
@@ -70,8 +71,8 @@ class HotPartners {
 
   std::map<std::string, Index, std::less<>> indexes_;  // by key
   std::uint64_t arrivals_ = 0;
-  std::size_t credit_ = 0;  // rows that may come before the indexes are thrown away
-  Partners offered_;        // of one search
+  std::size_t credit_ = 0;  // how many more rows may arrive before the indexes are discarded
+  Partners offered_;        // the candidates of one search
 };
 
 }  // namespace weir::rows

@@ -1,5 +1,5 @@
-// What a join's condition says of a right column less a left one, as `b.ts > a.ts AND b.ts < a.ts + INTERVAL '5' SECOND` does. With it, the
-// partners of a row lie side by side among rows that are sorted by their column. A value.
+// The bounds that a join's condition puts on a right column minus a left column, as in `b.ts > a.ts AND b.ts < a.ts + INTERVAL '5' SECOND`.
+// Among rows sorted by that column, the matches of a row are then contiguous. A value type.
 #pragma once
 
 #include <array>
@@ -9,15 +9,15 @@
 
 namespace weir::rows {
 
-/// In the entries of the columns: integers, decimals, dates and times.
+/// The bounds are in the storage units of the columns, which may be integers, decimals, dates or times.
 struct JoinBand {
-  std::array<std::uint32_t, 2> columns = {};  // each in its side's own numbers
+  std::array<std::uint32_t, 2> columns = {};  // each as an index within its own side
   std::optional<Int128> least = {};
   std::optional<Int128> most = {};
-  /// A value of a greater magnitude may wrap around in the condition, so the bounds say nothing about it.
+  /// A value of larger magnitude may overflow in the condition, so the bounds do not apply to it.
   std::optional<Int128> largest = {};
 
-  /// Of the pair of columns with the most bounds; empty if the condition compares none.
+  /// Returns the band of the column pair with the most bounds, or nullopt if the condition compares no such pair.
   static std::optional<JoinBand> of(const JoinSpec& spec);
 
   bool holds_for(Int128 value) const { return !largest || (value <= *largest && value >= -*largest); }

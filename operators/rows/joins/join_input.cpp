@@ -24,11 +24,11 @@ void JoinInput::assign(const RowBatch& batch) {
 }
 
 std::span<const RowKey> JoinInput::keys_ahead(std::size_t first) const {
-  constexpr std::size_t kKeysAhead = 256;  // what they fetch stays in the first cache
+  constexpr std::size_t kKeysAhead = 256;  // the prefetched data stays in the L1 cache
   return keys_.all().subspan(first, std::min(kKeysAhead, keys_.size() - first));
 }
 
-/// Packing a whole batch is several times as fast for each row, so it pays once a good part of the rows is asked for.
+/// Packing a whole batch is several times as fast per row, so it pays off once a large share of the rows is requested.
 std::string_view JoinInput::pack(std::size_t row) {
   constexpr std::size_t kRowsToJudgeBy = 8;
   ++packed_singly_;

@@ -1,7 +1,7 @@
-// The rows that one side of a join keeps where none is ever taken back. A row has a key and a time, and changes once at the most: it is
-// marked when it has found a partner, or has been dealt with. Rows go when their time has passed.
+// The rows that one side of a join stores if none is ever retracted. A row has a key and a time, and changes at most once: it is marked
+// when it has found a match or has been processed. Rows are removed when their time has passed.
 //
-// A RowLog has them in memory, and a PagedRowLog also on disk. Each restores what the other has stored. One thread.
+// RowLog keeps the rows in memory, and PagedRowLog can spill them to disk. Each can restore the other's checkpoints. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -16,21 +16,21 @@ namespace weir::rows {
 
 class JoinLog {
  public:
-  /// Makes a log that the state owns, with what the checkpoint has for it.
+  /// Creates a log that the state owns, and restores its rows from the checkpoint.
   static JoinLog& declare(OperatorState& state, const std::string& name);
 
   virtual ~JoinLog() = default;
 
-  /// Takes in what was restored after declare(): call it in Operator::catch_up().
+  /// Incorporates rows that were restored after declare(). Call it from Operator::catch_up().
   virtual void catch_up() = 0;
   /// Whether it holds no memory for rows.
   virtual bool empty() const = 0;
-  /// Reads the rows of these keys from disk together.
+  /// Loads the rows of these keys from disk together.
   virtual void fetch(std::span<const RowKey> keys) = 0;
 
   /// The time must be after gone_until().
   virtual Partner add(const RowKey& key, std::int64_t time, std::string_view row) = 0;
-  /// As in RowBucket. What is found stays valid until forget(), and on disk within the operator's call.
+  /// As in RowBucket. The results stay valid until forget(); with state on disk, only during the operator's call.
   virtual void prepare(std::span<const RowKey> keys) = 0;
   virtual void find(const RowKey& key, TimeRange range, std::uint32_t probe, Partners& found) = 0;
 
@@ -39,17 +39,17 @@ class JoinLog {
     std::int64_t time = 0;
   };
   virtual Place place_of(const Partner& partner) const = 0;
-  /// False if the row was marked already.
+  /// Returns false if the row was already marked.
   virtual bool mark(const Partner& partner) = 0;
 
-  /// The row without a mark that is first by time, then by arrival, if its time is `until` or less. Marked rows before it may go. Also
-  /// empty when has_paused(): the operator's call should end then, and a later one ask again.
+  /// Returns the first unmarked row by time and then by arrival, if its time is at most `until`. Marked rows before it may be removed. The
+  /// result is also empty if has_paused(); the operator's call should then return, and a later call should ask again.
   virtual std::optional<Partner> first_unmarked(std::int64_t until) = 0;
   bool has_paused() const { return has_paused_; }
-  /// No row without a mark has a time before this.
+  /// A lower bound on the times of unmarked rows.
   virtual std::int64_t unmarked_from() const = 0;
 
-  /// The rows up to this time are gone. More: some are still to be erased.
+  /// Removes the rows up to this time. More means that some remain to be erased.
   virtual Progress forget(std::int64_t until) = 0;
   std::int64_t gone_until() const { return gone_until_; }
 

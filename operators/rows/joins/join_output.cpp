@@ -103,7 +103,7 @@ VectorPtr JoinOutput::probe_column(std::uint32_t column, const RowNumbers& rows)
   return gather(*probe_columns_[column], rows);
 }
 
-/// A hot row is the partner of many, and gathering a value costs far less than unpacking it.
+/// A hot row matches many probes, and gathering a value is far cheaper than unpacking it, so repeated rows are unpacked once.
 Vectors JoinOutput::unpack(const Side& side, std::size_t columns, std::span<std::string_view> rows) {
   Vectors unpacked(side.fields.size());
   if (columns == 0) return unpacked;
@@ -118,7 +118,7 @@ Vectors JoinOutput::unpack(const Side& side, std::size_t columns, std::span<std:
   return unpacked;
 }
 
-/// Tells rows by their addresses, and may miss a repetition.
+/// Detects repeated rows by their addresses. It may miss some repetitions.
 void JoinOutput::find_repeated(std::span<const std::string_view> rows) {
   constexpr unsigned kBits = 9;
   constexpr std::uint64_t kSpread = 0x9e3779b97f4a7c15;  // 2^64 divided by the golden ratio

@@ -1,6 +1,6 @@
-// Makes the batches that a join emits. A result is a row of the batch at hand, the probe, beside a stored row of the other side. Results
-// are collected as numbers and addresses, and become columns a batch at a time. The join's condition is computed in the same way.
-// One thread.
+// Builds the output batches of a join. A result combines a row of the current batch (the probe) with a stored row of the other side.
+// Results are collected as row indexes and pointers, and converted to columns once per batch. The join's condition is evaluated in the same
+// way. Not thread-safe.
 #pragma once
 
 #include <array>
@@ -14,26 +14,27 @@
 
 namespace weir::rows {
 
-/// So many partners are collected before the condition is computed for them, unless one row has more.
+/// This many candidate matches are collected before the condition is evaluated, unless a single row has more.
 inline constexpr std::size_t kPartnersPerStep = 2048;
-/// When one call has looked at so many, the rest of its batch waits, so that a barrier need not: some milliseconds.
+/// After a call has examined this many candidates (a few milliseconds), the rest of its batch is postponed so that barriers are not
+/// delayed.
 inline constexpr std::size_t kPartnersPerCall = 256 * 1024;
 
 class JoinOutput {
  public:
   explicit JoinOutput(const JoinSpec& spec);
-  /// Borrows the context.
+  /// The context must outlive this object.
   void open(OperatorContext& context);
 
-  /// The probes are these rows of a side from now on. Columns that are not kept may be null.
+  /// Sets the probe rows and their side. Columns that are not stored may be null.
   void begin(std::uint32_t side, Vectors columns, std::size_t size);
-  /// There are no probes; the stored rows are those of `side`.
+  /// Begins results without probe rows, from the stored rows of `side`.
   void begin_with_stored(std::uint32_t side);
 
-  /// Removes the partners for which the join's condition is not TRUE.
+  /// Removes the candidates for which the join's condition is not TRUE.
   void test(Partners& partners);
 
-  /// kNoRow, and a stored row without bytes, give NULLs. The bytes must stay until flush().
+  /// Adds a result. kNoRow as the probe, or an empty stored row, gives NULLs for that side. The bytes must stay valid until flush().
   void add(std::uint32_t probe, std::string_view stored, Sign sign) {
     probes_.push_back(probe);
     stored_.push_back(stored);
@@ -41,21 +42,21 @@ class JoinOutput {
     if (probes_.size() >= most_) flush();
   }
   enum class Partnered : std::uint8_t { No, Yes };
-  /// A left row of a join that makes no pairs. It is left out unless the join's type wants it.
+  /// Adds a left row of a semi, anti or mark join, if the join type emits it.
   void add_left(std::uint32_t probe, std::string_view stored, Sign sign, Partnered partnered);
-  /// Adds all results of a left probe whose partners will never change.
+  /// Adds all results of a left probe whose matches will never change.
   void add_final(std::uint32_t probe, Sign sign, std::span<const Partner> partners);
   void flush();
 
-  /// Stored rows of a side as its columns, of which those that are not kept are null. Changes the views.
+  /// Unpacks stored rows of a side into its columns; those that are not stored are null. Modifies the views in `rows`.
   Vectors unpack(std::uint32_t side, std::span<std::string_view> rows) { return unpack(sides_[side], sides_[side].kept.size(), rows); }
 
  private:
   struct Side {
-    std::uint32_t first = 0;  // its first column's number
+    std::uint32_t first = 0;  // the index of its first column
     Fields fields;
     ColumnList kept;
-    std::size_t tested = 0;  // the first of `kept`
+    std::size_t tested = 0;  // how many leading columns of `kept` the condition reads
     bool in_results = false;
   };
 
@@ -74,21 +75,21 @@ class JoinOutput {
   std::uint32_t probe_side_ = kLeftSide;
   Vectors probe_columns_;  // empty without probes
   std::size_t probe_rows_ = 0;
-  std::size_t most_ = 1;  // results in a batch
+  std::size_t most_ = 1;  // the number of results per batch
 
   RowNumbers probes_;
   std::vector<std::string_view> stored_;
   std::vector<Sign> signs_;
   std::vector<std::uint8_t> marks_;
 
-  // Of one call.
+  // Scratch space for one call.
   RowNumbers tested_probes_;
   std::vector<std::string_view> tested_stored_;
-  std::vector<std::string_view> different_;  // stored rows
-  RowNumbers among_different_;               // for each row
+  std::vector<std::string_view> different_;  // the distinct stored rows
+  RowNumbers among_different_;               // for each row, its index in different_
 };
 
-/// The partners of one probe, which are the first of `rest`, and are taken off it.
+/// Removes the matches of one probe from the front of `rest`, and returns them.
 inline std::span<const Partner> take_partners(std::span<const Partner>& rest, std::uint32_t probe) {
   std::size_t count = 0;
   while (count < rest.size() && rest[count].probe == probe) ++count;

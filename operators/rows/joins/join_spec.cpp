@@ -7,7 +7,7 @@
 namespace weir::rows {
 namespace {
 
-/// Equal for types whose packed values mean the same.
+/// Returns a text that is equal for types whose packed values are compatible.
 std::string packing_of(const DataType& type) {
   if (type.is_exact()) return type.scale == 0 ? "number" : "number." + std::to_string(type.scale);
   if (type.is_real()) return "real";

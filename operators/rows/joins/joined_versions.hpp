@@ -1,10 +1,10 @@
-// A deduplication takes back rows whose time is long past, and whose version a temporal join has replaced since. So that the result is
-// taken back as it was sent, this remembers the version that each left row got, until the row is taken back.
+// A deduplication retracts rows whose time is long past, and for which a temporal join has since replaced the version. So that the join
+// retracts exactly what it emitted, this class remembers the version that each left row matched, until the row is retracted.
 //
 //   key   := the join's key, time: int64, the left row
-//   value := how many such rows there are: int64; 0, or 1 and the version
+//   value := the number of such rows: int64; 0, or 1 and the version
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -26,12 +26,12 @@ class JoinedVersions {
     std::string_view row;
   };
 
-  /// Declares its table, and borrows the context. With a time to live, a row is forgotten that long after it came or was restored.
+  /// Declares its table, and borrows the context. With a TTL, a row is dropped that long after it arrived or was restored.
   JoinedVersions(OperatorContext& context, const std::string& name, std::optional<Duration> time_to_live);
   JoinedVersions(const JoinedVersions&) = delete;
   JoinedVersions& operator=(const JoinedVersions&) = delete;
 
-  /// The version that an equal row got, or else `found`. Valid until the next call.
+  /// Returns the version that an equal row matched before, or else `found`. Valid until the next call.
   Version settle(const LeftRow& left, Version found);
   void expire(ProcessingTime now) { table_.expire(now); }
 

@@ -1,9 +1,9 @@
 // The two forms in which a JoinLog is stored: that of row_log.hpp, and as the entries of a RowTable.
 //
-//   row  := number -> time key-bytes 0 key row      number and time of 8 bytes, key-bytes and the 0 of 4; dealt as the row's key is
+//   row  := number -> time key-bytes 0 key row      number and time of 8 bytes, key-bytes and the 0 of 4; partitioned like the row's key
 //   mark := number "m" -> nothing
 //
-// Numbers are in order of arrival among the rows that are dealt alike.
+// Numbers are in arrival order among the rows with the same partitioning hash.
 #pragma once
 
 #include <cstring>
@@ -15,16 +15,16 @@
 
 namespace weir::rows {
 
-/// Of a task: its first and its end key group, and the time up to which their rows are gone.
+/// For one task: its first and its end key group, and the time up to which their rows have been removed.
 using GoneUntil = std::tuple<std::uint32_t, std::uint32_t, std::int64_t>;
 
-/// One of row_log.hpp. Borrows its bytes.
+/// An entry in the format of row_log.hpp. It borrows its bytes.
 struct LogEntry {
   enum State : std::uint8_t { UnmarkedRow, MarkedRow, LaterMark };
   static constexpr std::size_t kColumns = 6;
 
   static std::string schema();
-  /// Throws Failure when the chunk has other rows.
+  /// Throws Failure if the chunk has another schema.
   static void read_all(const StateChunk& chunk, const std::function<void(const LogEntry&)>& visit);
 
   RowKey key;
@@ -44,7 +44,7 @@ struct PagedRow {
   std::string_view row;
 };
 
-/// The keys of a row's entry and of its mark's.
+/// The keys of a row's entry and of the entry for its mark.
 class PagedKeys {
  public:
   PagedKeys(std::uint64_t dealt, std::uint64_t number) : dealt_(dealt) { std::memcpy(bytes_.data(), &number, sizeof number); }
@@ -61,7 +61,7 @@ class PagedKeys {
   RowKey mark() const { return key_of(bytes_.size()); }
 
  private:
-  /// Numbers repeat from key to key, and a table finds entries by the lower half.
+  /// Row numbers repeat across join keys, and a table locates entries by the lower half of the hash, so the upper half is mixed in.
   RowKey key_of(std::size_t size) const {
     RowKey key = key_in(dealt_, {bytes_.data(), size});
     key.hash ^= dealt_ >> 32;

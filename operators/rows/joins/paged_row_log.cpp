@@ -18,7 +18,7 @@ PagedRowLog::PagedRowLog(OperatorState& state, const std::string& name)
     : name_(name), ownership_(state.scope().ownership), gone_(name, ChunkKind::Union, state.scope().task, state.scope().parallelism) {}
 
 RowTable::Options PagedRowLog::table_options() {
-  constexpr std::size_t kUsualBytes = 72;  // some numbers and a short text
+  constexpr std::size_t kUsualBytes = 72;  // a typical row: a few numbers and a short string
   constexpr std::size_t kFewOutdated = 1024;
   RowTable::OnDisk disk{.by_partition = true};
   disk.due = [](std::string_view key, std::string_view value) {
@@ -37,7 +37,7 @@ RowTable::Options PagedRowLog::table_options() {
   return {.usual_bytes = kUsualBytes, .restored = [this](const RowTable& table, Slot slot) { enqueue(table, slot); }, .on_disk = disk};
 }
 
-/// A RowLog leaves rows that are gone in its earlier checkpoints.
+/// Converts a RowLog's chunk. Its earlier checkpoints still contain removed rows, which are skipped.
 void PagedRowLog::translate(const StateChunk& chunk, const ChunkSink& sink) const {
   EntryChunks entries(name_, RowTable::entry_schema(), Codec<StateKey>::columns + 1);
   std::string value;
@@ -58,7 +58,7 @@ bool PagedRowLog::was_gone(std::uint64_t hash, std::int64_t time) const {
   });
 }
 
-/// When a running job moves its state to disk, rows of an earlier round of copying may have gone since.
+/// When a running job moves its state to disk, rows from an earlier round of copying may have been removed since.
 void PagedRowLog::catch_up() {
   if (gone_.items.empty()) return;
   std::int64_t latest = kEarliestTime;
@@ -93,7 +93,7 @@ bool PagedRowLog::holds(const Queued& queued) const {
 }
 
 Partner PagedRowLog::add(const RowKey& key, std::int64_t time, std::string_view row) {
-  table_->fetch(key.hash);  // and with that the numbers that are taken
+  table_->fetch(key.hash);  // loading the page reveals which numbers are taken
   PagedRow{time, key.bytes, row}.write(value_);
   const Slot slot = table_->find_or_add(PagedKeys(key.hash, next_number_).row(), value_.size()).first;
   table_->assign(slot, value_);
@@ -116,7 +116,7 @@ JoinLog::Place PagedRowLog::place_of(const Partner& partner) const {
   return {key_in(table_->key(partner.number).hash, row.key), row.time};
 }
 
-/// Of all rows up to a time, in memory or not. It pauses now and then, so that pages can leave again.
+/// Returns the first row up to a time, in memory or on disk. It pauses periodically, so that pages can be evicted again.
 std::optional<PagedRowLog::Queued> PagedRowLog::first(std::int64_t until) {
   constexpr std::size_t kWakesPerStep = 32;
   for (has_paused_ = false;;) {

@@ -1,5 +1,5 @@
-// A JoinLog whose rows may go to disk, as entries of a RowTable (log_entries.hpp). The rows of a key are one page, which is due with the
-// earliest of them. Each is erased by itself, and a search costs as much as its key has rows. One thread.
+// A JoinLog whose rows can spill to disk, as entries of a RowTable (log_entries.hpp). The rows of a key form one page, which is due when
+// its earliest row is. Rows are erased individually, and a search is linear in the number of rows of its key. Not thread-safe.
 #pragma once
 
 #include <vector>
@@ -9,7 +9,7 @@
 
 namespace weir::rows {
 
-/// The state owns it as the list of what is gone, which for its own rows says nothing.
+/// As a Table it stores only the list of removal times, which matters only for rows restored from a RowLog.
 class PagedRowLog final : public JoinLog, public Table {
  public:
   static PagedRowLog& declare(OperatorState& state, const std::string& name);
@@ -46,10 +46,10 @@ class PagedRowLog final : public JoinLog, public Table {
 
   RowTable::Options table_options();
   void translate(const StateChunk& chunk, const ChunkSink& sink) const;
-  /// Whether the RowLog whose checkpoint is restored had forgotten such a row.
+  /// Returns true if the RowLog whose checkpoint is being restored had already removed such a row.
   bool was_gone(std::uint64_t hash, std::int64_t time) const;
   void enqueue(const RowTable& table, Slot slot);
-  /// Whether its row is still in its slot.
+  /// Returns true if the queued row is still in its slot.
   bool holds(const Queued& queued) const;
   std::optional<Queued> first(std::int64_t until);
   void pass_first();
@@ -59,10 +59,10 @@ class PagedRowLog final : public JoinLog, public Table {
   KeyOwnership ownership_;
   ListState<GoneUntil> gone_;
   RowTable* table_ = nullptr;
-  std::vector<Queued> queue_;   // a heap, the earliest first; rows stay in it when they leave memory
-  std::vector<Queued> passed_;  // to be erased, though the operator may still hold their bytes
+  std::vector<Queued> queue_;   // a heap, earliest first; evicted rows stay in it
+  std::vector<Queued> passed_;  // rows to erase later, since the operator may still use their bytes
   std::uint64_t next_number_ = 0;
-  std::size_t wakes_ = 0;  // since the last pause
+  std::size_t wakes_ = 0;  // pages loaded since the last pause
   std::string value_;
 };
 

@@ -15,7 +15,7 @@
 namespace weir::rows {
 namespace {
 
-/// The stored rows of a side: a log where they and their partners only come, counted rows otherwise.
+/// The stored rows of one side: a JoinLog if neither they nor their matches are ever retracted, and CountedRows otherwise.
 class KeptSide {
  public:
   void open(OperatorContext& context, const JoinSpec& spec, std::uint32_t side, const Retention& retention) {
@@ -43,7 +43,7 @@ class KeptSide {
     log_ != nullptr ? log_->find(key, {}, probe, found) : counted_->find(key, probe, found);
   }
   std::int64_t count_of(const Partner& partner) const { return log_ != nullptr ? 1 : counted_->count_of(partner); }
-  /// Returns how many partners the row had before; of a log, only whether it had one.
+  /// Returns how many matches the row had before. A log only tells whether it had any.
   std::int64_t count_partner(const Partner& partner, Sign sign) {
     return log_ != nullptr ? (log_->mark(partner) ? 0 : 1) : counted_->count_partner(partner, sign);
   }
@@ -53,6 +53,8 @@ class KeptSide {
   std::optional<CountedRows> counted_;
 };
 
+/// Each arriving row probes the other side's state, emits its results, and is then stored on its own side. Rows of a side whose unmatched
+/// rows matter carry a match count, whose transitions between 0 and 1 trigger the corrections.
 class RegularJoin final : public ContextOperator {
  public:
   explicit RegularJoin(const RegularJoinSpec& spec)
@@ -72,7 +74,7 @@ class RegularJoin final : public ContextOperator {
       if (at_end_ && counts_partners(spec_.type, side) && spec_.type != JoinType::Semi)
         unmatched_[side].emplace(context.state(), spec_.state_of(side) + ", without a partner");
     }
-    if (lives_end()) context.wake_at(context.now());  // restored rows expire also without input
+    if (lives_end()) context.wake_at(context.now());  // restored rows must expire even without input
   }
   bool opens_ahead() const override { return true; }
   void catch_up() override {
@@ -102,13 +104,13 @@ class RegularJoin final : public ContextOperator {
 
   Progress on_watermark(EventTime time) override {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
-      // A source that has ended may have more when the job is resumed.
+      // A source that has ended may have more input when the job is resumed.
       if (!goes_by_watermark(side) || time == EventTime::max()) continue;
       if (kept_[side].log()->forget(time.ms) == Progress::More) return Progress::More;
     }
     return time == EventTime::max() ? release_unmatched() : Progress::Done;
   }
-  /// Rows may follow the end of event time where a resumed source has more input.
+  /// More rows can follow the end of event time if a resumed source has new input.
   Progress finish() override {
     while (context().watermark() == EventTime::max() && release_unmatched() == Progress::More) {}
     return Progress::Done;
@@ -148,7 +150,7 @@ class RegularJoin final : public ContextOperator {
     }
   }
 
-  /// Fills probes_ and partners_ with the rows from `first` on. Returns the row behind them.
+  /// Fills probes_ and partners_ for the rows from `first` on. Returns the index after the last of them.
   std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
     JoinInput& input = inputs_[side];
     KeptSide& other = kept_[1 - side];
@@ -184,7 +186,7 @@ class RegularJoin final : public ContextOperator {
     if (!is_settled) keep(in, side, probe, std::ssize(partners));
   }
 
-  /// Returns how many partners the row has.
+  /// Emits the pairs of one probe, and corrects NULL-padded results of the other side. Returns the number of matches.
   std::int64_t pair(std::uint32_t side, std::uint32_t row, Sign sign, std::span<const Partner> partners) {
     KeptSide& other = kept_[1 - side];
     const bool other_is_preserved = preserves(spec_.type, 1 - side);
@@ -203,8 +205,8 @@ class RegularJoin final : public ContextOperator {
     return matches;
   }
 
-  /// These two offer unmatched_ the result of a row without a partner: of the probe, or of a stored row with the probe's key. They return
-  /// false if the result must be emitted now.
+  /// These two try to withhold the result of an unmatched row in unmatched_: that of the probe, or of a stored row with the probe's key.
+  /// They return false if the result must be emitted now.
   bool withholds_probe(std::uint32_t side, std::uint32_t probe, Sign sign) {
     return unmatched_[side] && unmatched_[side]->withhold(inputs_[side].key(probe), inputs_[side].packed(probe), sign);
   }
@@ -231,7 +233,7 @@ class RegularJoin final : public ContextOperator {
     if (!spec_.single_partner_at.empty()) throw PermanentFailure(spec_.single_partner_at + ": a scalar subquery has more than one row");
   }
 
-  /// A right row of a join that makes no pairs has come for the first time, or has gone for the last.
+  /// In a semi, anti or mark join, corrects the left rows after the first copy of a right row has arrived or its last copy was retracted.
   void correct_left_rows(std::uint32_t probe, Sign sign, std::span<const Partner> partners) {
     using enum JoinOutput::Partnered;
     KeptSide& left = kept_[kLeftSide];
@@ -266,7 +268,7 @@ class RegularJoin final : public ContextOperator {
     if (hot_[side]) hot_[side]->added(in, probe.row, input.key(probe.row), kept);
   }
 
-  /// True if it is the first such row, or was the last.
+  /// Returns true if it is the first copy of the row, or was the last.
   bool change_counted(const RowBatch& in, std::uint32_t side, std::uint32_t row, std::int64_t matches) {
     const RowKey& key = inputs_[side].key(row);
     const std::string_view packed = inputs_[side].packed(row);
@@ -282,8 +284,8 @@ class RegularJoin final : public ContextOperator {
   std::array<KeptSide, 2> kept_;
   JoinOutput output_;
   std::array<std::optional<HotPartners>, 2> hot_;
-  std::array<std::optional<WithheldRows>, 2> unmatched_;                      // in batch mode: the rows that have no partner so far
-  std::array<std::int64_t, 2> end_of_life_ = {kEarliestTime, kEarliestTime};  // of a row that comes now
+  std::array<std::optional<WithheldRows>, 2> unmatched_;                      // in batch mode: the rows that are unmatched so far
+  std::array<std::int64_t, 2> end_of_life_ = {kEarliestTime, kEarliestTime};  // the expiry time of a row that arrives now
 
   std::vector<Probe> probes_;
   Partners partners_;

@@ -1,8 +1,9 @@
-// Joins two streams of rows without regard to time: its results, with those taken back, are at each moment the join of all rows so far.
-// Either side may change. A row that loses its last partner, or gets its first, corrects the results of an outer, semi or anti join.
+// The regular join, a symmetric hash join without time bounds. At every moment its output, net of retractions, is the join of all rows so
+// far. Either side may be updating. When a row gains its first match or loses its last one, the results of an outer, semi or anti join are
+// corrected.
 //
-// State: the rows of both sides, unless they can have no partner any more. Of the right side of a join that makes no pairs, each different
-// row once, so that a hot key costs no more than its results.
+// State: the rows of both sides, except those that can no longer match. A semi, anti or mark join stores each distinct right row once, so
+// that a hot key costs no more than its results.
 #pragma once
 
 #include <array>
@@ -13,26 +14,26 @@
 
 namespace weir::rows {
 
-/// When the rows of a side may go.
+/// When the rows of a side can be removed from the state.
 struct Retention {
-  /// A row has no further partner once the watermark is at its time in `column` plus `offset_ms`.
+  /// A row can have no further match once the watermark reaches its time in `column` plus `offset_ms`.
   struct Until {
     std::uint32_t column = 0;
     std::int64_t offset_ms = 0;
   };
 
-  /// By the clock, whether or not partners may still come. Results are not taken back when a row goes.
+  /// In processing time, regardless of whether matches may still arrive. Results are not retracted when a row expires.
   std::optional<Duration> time_to_live = {};
-  /// These two are for joins of which both sides append. The first gives way to a time to live.
+  /// These two apply only if both sides are append-only. A TTL overrides the first.
   std::optional<Until> until = {};
-  bool other_key_is_unique = false;  // a row that finds its key there is not kept
+  bool other_key_is_unique = false;  // a row that finds its key on the other side is not stored
 };
 
 struct RegularJoinSpec {
   JoinSpec join;
   std::array<Retention, 2> retention = {};
-  /// Batch mode: the results of rows without a partner are withheld until event time ends. Inputs that only add rows then give an output
-  /// that only adds rows.
+  /// Batch mode: the results of unmatched rows are withheld until event time ends. Inputs without retractions then give an output without
+  /// retractions.
   bool at_end = false;
 };
 

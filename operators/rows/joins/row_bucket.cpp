@@ -11,13 +11,13 @@ namespace weir::rows {
 namespace {
 
 constexpr std::size_t kSmallestBlockBytes = 1024;
-constexpr std::size_t kLargeBlockBytes = 256 * 1024;  // allocating costs nothing beside filling it
-constexpr std::size_t kHugeBlockBytes = 2 << 20;      // a huge page: one fault in place of 512
-constexpr std::size_t kHugeFromBytes = 8 << 20;       // of a bucket, which then leaves a fifth unused at the most
-constexpr std::size_t kLongestChain = 32;             // rows: a longer search costs more than it does to have them in order
-constexpr std::uint32_t kIndexedAhead = 16;           // rows whose places in the index are on their way to the cache
-constexpr std::size_t kFilledAheadBytes = 2048;       // the memory of the rows to come is on its way to the cache
-constexpr std::size_t kCachedKeys = 1 << 13;          // an index of so many is in the cache anyway
+constexpr std::size_t kLargeBlockBytes = 256 * 1024;  // allocating it is negligible compared with filling it
+constexpr std::size_t kHugeBlockBytes = 2 << 20;      // a huge page: one fault instead of 512
+constexpr std::size_t kHugeFromBytes = 8 << 20;       // a bucket of this size then wastes at most a fifth
+constexpr std::size_t kLongestChain = 32;             // rows; a longer chain is more expensive to search than to keep sorted
+constexpr std::uint32_t kIndexedAhead = 16;           // the prefetch distance for index entries, in rows
+constexpr std::size_t kFilledAheadBytes = 2048;       // the prefetch distance for the memory of new rows
+constexpr std::size_t kCachedKeys = 1 << 13;          // an index of this size is in the cache anyway
 
 }  // namespace
 
@@ -42,7 +42,7 @@ void RowBucket::add_block(std::size_t at_least) {
   const std::size_t usual =
       block_bytes_ >= kHugeFromBytes ? kHugeBlockBytes : std::clamp(block_bytes_, kSmallestBlockBytes, kLargeBlockBytes);
   free_bytes_ = std::max(at_least, usual);
-  const std::size_t words = free_bytes_ / sizeof(std::uint64_t);  // rows are whole words
+  const std::size_t words = free_bytes_ / sizeof(std::uint64_t);  // row sizes are multiples of a word
   std::unique_ptr<std::uint64_t, FreeBlock> block(PageAllocator<std::uint64_t>().allocate(words), {words});
   free_ = reinterpret_cast<char*>(blocks_.emplace_back(std::move(block)).get());
   block_bytes_ += free_bytes_;
@@ -101,7 +101,7 @@ void RowBucket::find(const RowKey& key, TimeRange range, std::uint32_t probe, Pa
   ordered_[newest - kOrdered].for_range({range.from}, {range.to}, consider);
 }
 
-/// Returns what the index has from now on.
+/// Converts a key's chain to a sorted list, and returns its new index value.
 std::uint32_t RowBucket::put_in_order(std::uint64_t hash, std::uint32_t newest) {
   std::vector<std::uint32_t> chain;
   for (std::uint32_t number = newest; number != kNone; number = older_[number]) {
@@ -115,7 +115,7 @@ std::uint32_t RowBucket::put_in_order(std::uint64_t hash, std::uint32_t newest) 
 }
 
 std::size_t RowBucket::memory_bytes() const {
-  constexpr std::size_t kTwoWords = 2 * sizeof(std::uint64_t);  // a row's address and hash, or its place in an order
+  constexpr std::size_t kTwoWords = 2 * sizeof(std::uint64_t);  // a row's address and hash, or its entry in a sorted list
   return block_bytes_ + (rows_.capacity() + ordered_rows_) * kTwoWords + older_.capacity() * sizeof(std::uint32_t) + newest_.memory_bytes();
 }
 

@@ -10,15 +10,15 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::uint64_t kSmallestBucket = 256;  // rows: fewer are not worth another search
-constexpr std::uint32_t kWrittenAhead = 16;     // rows that are on their way to the cache
+constexpr std::uint64_t kSmallestBucket = 256;  // rows; a smaller bucket is not worth an additional search
+constexpr std::uint32_t kWrittenAhead = 16;     // the prefetch distance in rows
 
 }  // namespace
 
 struct RowLog::Bucket : RowBucket {
-  std::uint64_t first = 0;  // the arrival of its first row
+  std::uint64_t first = 0;  // the arrival number of its first row
 
-  // Rows from `listed` on are not in the heap of those without a mark.
+  // Rows from `listed` on are not yet in the heap of unmarked rows.
   std::uint32_t listed = 0;
   std::int64_t unlisted_from = kLatestTime;
 
@@ -26,7 +26,7 @@ struct RowLog::Bucket : RowBucket {
   std::uint32_t written = 0;
   std::uint32_t frozen = 0;
   std::vector<std::uint32_t> frozen_marks;
-  std::vector<std::uint32_t> new_marks;  // of rows before `frozen`
+  std::vector<std::uint32_t> new_marks;  // new marks of rows before `frozen`
 
   bool is_being_written() const { return written < frozen || !frozen_marks.empty(); }
 };
@@ -40,10 +40,10 @@ struct RowLog::Stored {
   std::int64_t frozen_until = kEarliestTime;
   EntryChunks entries{name, LogEntry::schema(), LogEntry::kColumns};
 
-  // Restored rows all lie in the first bucket.
-  std::vector<std::uint64_t> numbers = {};  // that they have in the checkpoint
-  SlotIndex by_number = {};                 // of as many of them as there were when a mark came last
-  std::unique_ptr<RowTable> paged = {};     // what a PagedRowLog has stored
+  // All restored rows are in the first bucket.
+  std::vector<std::uint64_t> numbers = {};  // their numbers in the checkpoint
+  SlotIndex by_number = {};                 // an index of the rows that had been restored when the last mark arrived
+  std::unique_ptr<RowTable> paged = {};     // the entries that a PagedRowLog has stored
 };
 
 RowLog& RowLog::declare(OperatorState& state, const std::string& name) {
@@ -143,7 +143,7 @@ Progress RowLog::forget(std::int64_t until) {
   if (buckets_.empty()) return Progress::Done;
   for (; !unmarked_.empty() && unmarked_.front().time <= gone_until_; unmarked_.pop_back()) std::ranges::pop_heap(unmarked_, is_later);
 
-  // A bucket that is closed has a fifth of all rows, so there are few even where single rows keep old ones alive.
+  // A bucket is closed only once it has a fifth of all rows, so there are few buckets even if single rows keep old ones alive.
   const Bucket& last = *buckets_.back();
   std::uint64_t others = 0;
   for (const auto& bucket : buckets_) others += bucket.get() == &last ? 0 : bucket->size();
@@ -229,7 +229,7 @@ void RowLog::restore(const StateChunk& chunk) {
   });
 }
 
-/// In the place of those of earlier checkpoints.
+/// Replaces the rows of earlier checkpoints by those that a PagedRowLog has stored.
 void RowLog::take_paged_rows() {
   const RowTable& table = *stored_->paged;
   std::vector<std::pair<std::uint64_t, Slot>> rows;  // by number

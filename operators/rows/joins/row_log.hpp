@@ -1,12 +1,12 @@
-// A JoinLog in memory. Rows go a bucket at a time, so there are no tombstones, and a checkpoint has only the rows and the marks that are new.
+// A JoinLog in memory. Rows are freed a bucket at a time, so there are no tombstones, and a checkpoint contains only new rows and marks.
 //
-//   entries := (hash, number, time, state, key, row)*     number: in order of arrival, within the task and the run that wrote it
-//   state   := 0 | 1                                      a row that is not marked, or is
+//   entries := (hash, number, time, state, key, row)*     number: in arrival order, within the task and the run that wrote it
+//   state   := 0 | 1                                      an unmarked or a marked row
 //            | 2                                          the mark of a row in an earlier checkpoint; key and row are empty
-//   union   := (first group, end group, time)*            for each task: the rows of these key groups are gone up to that time
+//   union   := (first group, end group, time)*            for each task: the rows of these key groups are removed up to that time
 //
-// A bucket takes rows until the first of them has passed, so there are mostly two, whatever the rate and the length of time are.
-// One thread.
+// A bucket accepts rows until its first row has expired, so there are usually two buckets, whatever the rate and the retention are. Not
+// thread-safe.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@ namespace weir::rows {
 
 class RowLog final : public JoinLog, public Table {
  public:
-  /// Makes a log that the state owns, with what the checkpoint has for it.
+  /// Creates a log that the state owns, and restores its rows from the checkpoint.
   static RowLog& declare(OperatorState& state, const std::string& name);
 
   RowLog(std::string name, const StateScope& scope);
@@ -70,9 +70,9 @@ class RowLog final : public JoinLog, public Table {
 
   std::vector<std::unique_ptr<Bucket>> buckets_;  // oldest first
   bool last_is_closed_ = true;
-  std::uint64_t added_ = 0;         // rows
-  std::vector<Unmarked> unmarked_;  // a heap; rows stay in it when they are marked
-  std::uint32_t epoch_ = 1;         // what a mark is made of; it grows with each freeze
+  std::uint64_t added_ = 0;         // the number of rows added so far
+  std::vector<Unmarked> unmarked_;  // a heap; rows stay in it after they are marked
+  std::uint32_t epoch_ = 1;         // the value written as a mark; it increases with each freeze
   std::unique_ptr<Stored> stored_;
 };
 

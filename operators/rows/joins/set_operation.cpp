@@ -64,7 +64,7 @@ class SetOperator final : public ContextOperator {
       released_.flush();
     });
   }
-  /// Rows may follow the end of event time where a resumed source has more input.
+  /// More rows can follow the end of event time if a resumed source has new input.
   Progress finish() override {
     while (on_watermark(context().watermark()) == Progress::More) {}
     return Progress::Done;
@@ -116,7 +116,7 @@ class SetOperator final : public ContextOperator {
     return std::max<std::int64_t>(0, left - right);
   }
 
-  /// Returns by how much the row is more often a result now.
+  /// Updates a row's count, and returns the change of its multiplicity in the result.
   Sign count(const RowKey& key, std::uint32_t input, Sign sign, ProcessingTime until) {
     const Slot slot = table_->find_or_add(key, sizeof(Counts)).first;
     const Counts before = read(*table_, slot);

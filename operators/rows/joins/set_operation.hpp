@@ -1,9 +1,9 @@
-// INTERSECT and EXCEPT of two inputs with the same columns, either of which may change. NULL equals NULL. How often a row is a result
-// follows from how often each input has it, so a change costs one look-up.
+// INTERSECT and EXCEPT of two inputs with the same columns, either of which may be updating. NULL equals NULL. A row's multiplicity in the
+// result follows from its count in each input, so a change costs one lookup.
 //
-// State: an entry for each different row.
+// State: one entry per distinct row.
 //
-//   key := the row     value := how often the left input has it, and the right one; the end of its life: int64 each
+//   key := the row     value := its count in the left input, its count in the right input, its expiry time: int64 each
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct SetOperationSpec {
   SetOperation operation = SetOperation::Intersect;
   KeyColumns key;  // all columns
   RowTypePtr output;
-  std::optional<Duration> time_to_live = {};  // of an entry, since it last changed
+  std::optional<Duration> time_to_live = {};  // measured from an entry's last change
   bool at_end = false;                        // batch mode: EXCEPT withholds its rows until event time ends
 };
 

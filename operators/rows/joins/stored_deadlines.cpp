@@ -10,7 +10,7 @@
 namespace weir::rows {
 namespace {
 
-/// A value that is too short to have a deadline, such as the mark of a logged row, stays as it is.
+/// A value that is too short to have a deadline, such as the mark of a logged row, is left unchanged.
 void move_entry_deadlines(const StateChunk& chunk, std::size_t offset, const TimeToLiveChange& change, const ChunkSink& sink) {
   if (chunk.kind != ChunkKind::Entries) return sink({chunk.table, chunk.kind, chunk.schema, chunk.block.copy()});
   EntryChunks entries(chunk.table, RowTable::entry_schema(), Codec<StateKey>::columns + 1);
@@ -26,7 +26,7 @@ void move_entry_deadlines(const StateChunk& chunk, std::size_t offset, const Tim
   entries.send_all(sink);
 }
 
-/// Rows that had expired stay expired, so the time up to which they have moves with the deadlines.
+/// Expired rows must stay expired, so the removal time moves together with the deadlines.
 void move_expired_until(const StateChunk& chunk, const TimeToLiveChange& change, const ChunkSink& sink) {
   ListState<GoneUntil> gone(chunk.table, ChunkKind::Union, 0, 1);
   gone.restore(chunk);

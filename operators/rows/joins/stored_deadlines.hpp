@@ -1,5 +1,5 @@
-// Joins and set operations store a deadline with each row: its arrival plus the time to live, or plus kEndlessLife if there is none. These
-// functions make restored deadlines follow the time to live of the running job. Call them before the table is declared.
+// Joins and set operations store a deadline with each row: its arrival time plus the TTL, or plus kEndlessLife without one. These functions
+// adjust restored deadlines to the TTL of the running job. Call them before the table is declared.
 #pragma once
 
 #include <cstddef>

@@ -46,7 +46,7 @@ class TemporalJoin final : public ContextOperator {
     waiting_[side]->fetch(input.keys());
     lives_->fetch(input.keys());
     for (std::size_t row = 0; row < in.size(); ++row) {
-      if (side == kRightSide && input.matches_nothing(row)) continue;  // so such a left row finds no version
+      if (side == kRightSide && input.matches_nothing(row)) continue;  // so a left row with such a key finds no version
       const std::int64_t time = event_time_at(in.column(spec_.times[side]), row);
       signed_row_.assign(1, static_cast<char>(in.sign(row))).append(input.packed(row));
       if (time > waiting_[side]->gone_until()) waiting_[side]->add(input.key(row), time, signed_row_);
@@ -133,9 +133,9 @@ class TemporalJoin final : public ContextOperator {
     return versions_->value(slot).substr(kTimeBytes + 1);
   }
 
-  /// Releases up to 0.11 have stored a deletion as the version of its key.
+  /// Releases up to 0.11 stored a deletion as the version of its key.
   bool is_deletion(Slot slot) const { return static_cast<Sign>(versions_->value(slot).at(kTimeBytes)) < 0; }
-  /// Those on disk are erased when their keys are used.
+  /// Stored deletions on disk are erased when their keys are next used.
   void erase_stored_deletions() {
     for (Slot slot = 0; slot < versions_->slots(); ++slot) {
       if (versions_->is_live(slot) && is_deletion(slot)) lives_->erase(slot);
@@ -177,13 +177,13 @@ class TemporalJoin final : public ContextOperator {
   JoinOutput output_;
   std::array<JoinLog*, 2> waiting_ = {};
   std::optional<ExpiringTable> lives_;
-  RowTable* versions_ = nullptr;  // its entries
+  RowTable* versions_ = nullptr;  // the entries of lives_
   std::optional<JoinedVersions> joined_;
 
-  // Of one call.
+  // Scratch space for one call.
   std::string signed_row_;
   std::vector<Taken> taken_;
-  std::string taken_bytes_;  // copies, since the next version may replace one before the results are made
+  std::string taken_bytes_;  // copies, since a version may be replaced before the results are built
   std::vector<std::string_view> left_rows_;
   Partners partners_;
 };

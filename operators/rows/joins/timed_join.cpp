@@ -17,7 +17,7 @@ std::int64_t moved_by(std::int64_t time, std::int64_t distance) { return (EventT
 /// A window join is an interval join of length 0, in which a row's time is the last millisecond of its window.
 class TimedJoin final : public ContextOperator {
  public:
-  /// With a zone, the times are the ends of windows.
+  /// With a zone, the times are window ends.
   TimedJoin(IntervalJoinSpec spec, std::optional<TimeZone> window_zone)
       : spec_(std::move(spec)),
         window_zone_(std::move(window_zone)),
@@ -58,12 +58,12 @@ class TimedJoin final : public ContextOperator {
 
   bool makes_watermarks() const override { return delay_ms() > 0; }
   void on_idle() override { context().emit_idle(); }
-  /// A window join need not wait: whether it drops a row depends on the watermark of the row's split alone.
+  /// A window join needs no horizon: whether it drops a row depends only on the watermark of the row's split.
   std::optional<Duration> lateness_horizon() const override {
     if (!spec_.times || window_zone_) return std::nullopt;
     if (tells_of_lone_rows(kLeftSide) || tells_of_lone_rows(kRightSide)) return Duration::max();
     const std::int64_t reach = moved_by(std::max<std::int64_t>(delay_ms(), 0), 1);
-    return Duration(moved_by(reach, reach));  // such a row has no partner left, and is not kept
+    return Duration(moved_by(reach, reach));  // a row this late has no match left, and is not stored
   }
 
   Progress on_watermark(EventTime time) override {
@@ -85,14 +85,14 @@ class TimedJoin final : public ContextOperator {
     std::int64_t time;
   };
 
-  static constexpr std::uint32_t kLatePort = 1;  // only for counting
+  static constexpr std::uint32_t kLatePort = 1;  // only for the metric
 
   JoinType type() const { return spec_.join.type; }
   std::int64_t delay_ms() const { return spec_.times ? std::max(spec_.wait_ms(kLeftSide), spec_.wait_ms(kRightSide)) : 0; }
-  /// Whether a side's rows give a result when they go without having had a partner.
+  /// Returns true if unmatched rows of a side produce a result when they expire.
   bool tells_of_lone_rows(std::uint32_t side) const { return counts_partners(type(), side) && type() != JoinType::Semi; }
 
-  /// Returns the row behind those that it has put into probes_ and partners_.
+  /// Fills probes_ and partners_ for the rows from `first` on. Returns the index after the last of them.
   std::size_t find_partners(const RowBatch& in, std::uint32_t side, std::size_t first) {
     const JoinInput& input = inputs_[side];
     JoinLog& other = *logs_[1 - side];
@@ -133,7 +133,7 @@ class TimedJoin final : public ContextOperator {
     return last_window_.second;
   }
 
-  /// Of a join that makes no pairs: where the key alone decides, a second right row of a key changes nothing.
+  /// For a semi, anti or mark join: if the key alone decides a match, a second right row with that key is redundant.
   bool keep_unless_known(std::uint32_t row, std::int64_t time) {
     JoinInput& input = inputs_[kRightSide];
     JoinLog& log = *logs_[kRightSide];
@@ -179,7 +179,7 @@ class TimedJoin final : public ContextOperator {
     else output_.add_left(probe, stored, 1, JoinOutput::Partnered::No);
   }
 
-  /// The time of the last rows that get no partner once time is at `now`. Like Flink's, an interval join waits a millisecond longer.
+  /// Returns the latest time of rows that can no longer match at `now`. Like Flink's, an interval join waits one more millisecond.
   std::int64_t last_passed(std::uint32_t side, std::int64_t now) const {
     return now == kLatestTime || window_zone_ ? now : moved_by(now, -spec_.wait_ms(side) - 1);
   }
@@ -206,7 +206,7 @@ class TimedJoin final : public ContextOperator {
     return room == 0 || logs_[side]->has_paused() ? Progress::More : Progress::Done;
   }
 
-  /// By the clock: when a lone row may be due, and now and then while memory is held.
+  /// For processing time: requests a wake-up when an unmatched row may be due, and periodically while rows are stored.
   void wake_for_next() {
     for (const std::uint32_t side : {kLeftSide, kRightSide}) {
       if (logs_[side]->empty()) continue;
@@ -221,8 +221,8 @@ class TimedJoin final : public ContextOperator {
   std::array<JoinInput, 2> inputs_;
   std::array<JoinLog*, 2> logs_ = {};
   JoinOutput output_;
-  std::int64_t clock_ = kEarliestTime;                                      // never goes back
-  std::pair<std::int64_t, std::int64_t> last_window_ = {kEarliestTime, 0};  // its end, and its last instant
+  std::int64_t clock_ = kEarliestTime;                                      // never decreases
+  std::pair<std::int64_t, std::int64_t> last_window_ = {kEarliestTime, 0};  // a cache: the end of the last window, and its last instant
 
   std::vector<Probe> probes_;
   Partners partners_;

@@ -1,5 +1,6 @@
-// Batches that a lookup join has taken and cannot join yet. They are few, so each checkpoint has them all, and every task of the next run
-// picks those of its key groups, in order. Rows that are not dealt by columns count as those of their task's first group.
+// Batches that a lookup join has accepted but cannot join yet. They are few, so each checkpoint contains all of them, and each task of the
+// next run picks the rows of its key groups, in order. Rows that are not hash-partitioned count as belonging to their task's first key
+// group.
 //
 //   item := (key group, layout_of() the columns, sign, packed row)
 //
@@ -18,9 +19,9 @@ namespace weir::rows {
 
 class WaitingRows {
  public:
-  /// Declares its state, and takes in what the checkpoint has.
+  /// Declares its state, and restores the rows from the checkpoint.
   void open(OperatorState& state, RowTypePtr type, ColumnList dealt_by);
-  /// For the calls of Operator that have these names.
+  /// Call these from the Operator functions of the same names.
   void catch_up();
   void before_snapshot();
 

@@ -1,4 +1,6 @@
-// "best":  partition -> BestRow::Head sort-key row?       without the row if the output is upserts
+// Top-1 for append-only input: keeps the best row of each partition, and emits an update whenever a better one arrives.
+//
+//   "best":  partition -> BestRow::Head sort-key row?       without the row if the output is upserts
 #include <weir/rows/rank_operators.hpp>
 
 #include <utility>
@@ -26,7 +28,7 @@ class BestRow final : public PartitionedOperator {
 
   void process(BatchPtr batch, std::uint32_t) override {
     const RowBatch& in = rows_of(*batch);
-    if (upserts_ && order_.columns.empty()) return send(in, in.columns, in.size());  // the latest row is the best
+    if (upserts_ && order_.columns.empty()) return send(in, in.columns, in.size());  // the latest row always wins
     keys_.assign(in, partitioning().key);
     table_->fetch_all(keys_.all());
     now_ = begin_batch();
@@ -111,7 +113,7 @@ class BestRow final : public PartitionedOperator {
   std::vector<Slot> slots_;
   PackedRows packed_;
   std::string value_;
-  RowNumbers sent_;  // of the batch's rows, and behind those of the replaced ones
+  RowNumbers sent_;  // indexes into the batch's rows, followed by the replaced rows
   std::string replaced_;
   std::vector<std::size_t> replaced_ends_;
 };

@@ -1,5 +1,5 @@
-// Of a row's head, `time` is the last millisecond of its window. While a partition is being sent, `number` of its first row is how many
-// went before it.
+// In a row's head, `time` is the last millisecond of its window. While a partition is being emitted, `number` of its first row counts the
+// rows that were emitted before it.
 #include <weir/rows/rank_operators.hpp>
 
 #include <algorithm>
@@ -64,7 +64,7 @@ class FinalRanks final : public PartitionedOperator {
     due_.wake_some(closed.ms);
     for (auto due = due_.earliest(); due && *due <= closed.ms && room > 0; due = due_.earliest()) {
       const Slot partition = due_.take_due(*due);
-      if (partition == kNoSlot) break;  // the next is on disk
+      if (partition == kNoSlot) break;  // the next partition is on disk
       if (window_) passed_.sent(*due);
       room -= send_some(partition, room);
       if (!sorted_.rows(partition).empty()) due_.set(partition, *due);
@@ -93,7 +93,7 @@ class FinalRanks final : public PartitionedOperator {
     due_.set(partition, due);
   }
 
-  /// Returns how many rows of the partition have gone.
+  /// Emits up to `most` rows of a partition, and returns how many were removed.
   std::size_t send_some(Slot partition, std::size_t most) {
     const SlotSequence& rows = sorted_.rows(partition);
     const std::size_t count = std::min(most, rows.size());
@@ -116,7 +116,7 @@ class FinalRanks final : public PartitionedOperator {
   std::optional<WindowEnd> window_;
   WindowClock clock_;
   SortedPartitions sorted_;
-  SlotTimers due_;  // of partitions
+  SlotTimers due_;  // when each partition is due
   PassedTime passed_;
   PackedEmitter out_;
   RowKeys keys_;

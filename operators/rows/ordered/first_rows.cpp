@@ -34,7 +34,7 @@ class FirstRows final : public TimeOrderedOperator {
 
   bool is_full(Slot slot) const { return head_in<Count>(counts_->value(slot)).rows >= ranks_.last; }
 
-  /// As in Flink, a row right at the watermark is not late.
+  /// As in Flink, a row exactly at the watermark is not late.
   Arrival arrive(const RowKey& partition, std::int64_t time) override {
     if (has_passed(partition, (EventTime{time} + Duration(1)).ms)) return Arrival::Late;
     const Slot slot = counts_->find(partition);

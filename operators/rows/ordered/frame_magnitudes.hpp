@@ -1,6 +1,6 @@
-// A sliding frame subtracts the values that leave it. In floating point that is inexact: a small value that was added beside a large one
-// is lost, and stays lost after the large one has left. This class follows the greatest magnitude in the frame, and says when the
-// aggregates should be computed again from the frame's rows. One thread.
+// A sliding frame subtracts the values that leave it. In floating point that is inexact: a small value that was added beside a large one is
+// lost, and stays lost after the large one has left. This class tracks the largest magnitude in the frame, and reports when the aggregates
+// should be recomputed from the frame's rows. One thread.
 #pragma once
 
 #include <cstddef>
@@ -13,10 +13,10 @@ namespace weir::rows {
 
 class FrameMagnitudes {
  public:
-  /// Follows the calls that sum floating-point values. They name columns of `input`.
+  /// Tracks the calls that sum floating-point values. The calls refer to columns of `input`.
   FrameMagnitudes(const std::vector<AggregateCall>& calls, const Fields& input);
 
-  /// The frame is empty.
+  /// Resets to an empty frame.
   void clear();
   /// The frame now holds the rows from `first` up to `end`; neither moves backwards. Returns whether the aggregates must be computed again.
   /// That costs amortized constant time for each row, since the greatest magnitude must have fallen by a fixed factor.
@@ -30,7 +30,7 @@ class FrameMagnitudes {
   struct Sum {
     std::uint32_t column = 0;
     std::optional<std::uint32_t> filter = {};
-    std::deque<Candidate> candidates = {};  // the rows that no later one exceeds; the greatest is first
+    std::deque<Candidate> candidates = {};  // a monotonic queue of the rows that no later row exceeds, largest first
     double peak = 0;                        // the greatest magnitude since the aggregates were last computed from the rows
 
     double magnitude_at(const Vectors& columns, std::size_t row) const;

@@ -1,5 +1,5 @@
-// Computes a condition or the measures for many matches at once: add() collects the values that they name of each match, and evaluate()
-// then runs over columns. One thread.
+// Evaluates a condition or the measures for many matches at once. add() collects the values that the expressions use from each match, and
+// evaluate() then runs over columns. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +13,12 @@
 
 namespace weir::rows {
 
-/// Where the rows of a partition are. Borrows all.
+/// Access to the rows of a partition. All members are borrowed.
 struct MatchedRows {
   RecentRows& recent;
   RowKey partition;
   std::int64_t time = 0;
-  // The row that is being tried, if there is one. It is not among the recent rows yet.
+  // The current row, if one is being tested. It is not among the recent rows yet.
   const RowBatch* batch = nullptr;
   std::size_t row = 0;
   std::int64_t number = -1;
@@ -26,19 +26,19 @@ struct MatchedRows {
 
 class MatchFormulas {
  public:
-  /// Of the condition of a variable, or else of the measures. Borrows the pattern and the fields.
+  /// For the condition of `variable`, or for the measures if that is empty. The pattern and the fields must outlive this object.
   MatchFormulas(const RowPattern& pattern, std::optional<std::uint32_t> variable, const Fields& input);
   void open(const OperatorContext& context);
 
-  /// Whether a condition names more than the row that is being tried.
+  /// Returns true if a condition refers to more than the current row.
   bool looks_back() const;
-  /// Whether it may be computed for all rows of a batch, by of_rows(), whether or not a match asks.
+  /// Returns true if the condition may be evaluated for all rows of a batch by of_rows(), whether or not a match needs it.
   bool is_eager() const;
   Vectors of_rows(const RowBatch& batch);
 
   void add(PartialMatch& match, const MatchedRows& rows);
   std::size_t size() const { return size_; }
-  /// For the matches that were added since the last call.
+  /// Evaluates the expressions for the matches that were added since the last call.
   Vectors evaluate();
 
  private:
@@ -57,7 +57,7 @@ class MatchFormulas {
   std::optional<std::uint32_t> variable_;
   const MatchFormula& formula_;
   const Fields& input_;
-  std::size_t running_from_ = 0;                          // the place of the first value in PartialMatch::running
+  std::size_t running_from_ = 0;                          // the index of its first value in PartialMatch::running
   std::vector<std::unique_ptr<Accumulators>> functions_;  // for each value; null unless it is an aggregate
   Evaluator evaluator_;
   const OperatorContext* context_ = nullptr;

@@ -1,7 +1,7 @@
-// "matches":  partition -> PartialMatches, written at a checkpoint, and before it goes to disk
+// "matches":  partition -> PartialMatches, written at a checkpoint and before the partition is evicted to disk
 //
-// A batch goes in rounds, each with one row of every partition that has one left. Within a round a condition that looks back is computed
-// once, for all the matches that ask for it.
+// A batch is processed in rounds, each of which takes the next row of every partition. Within a round, a condition that refers to earlier
+// rows is evaluated once, over all partial matches that need it.
 #include <weir/rows/match_operator.hpp>
 
 #include <algorithm>
@@ -76,7 +76,8 @@ class MatchRows final : public TimeOrderedOperator {
   using Variables = patterns::Conditions;
   using Move = patterns::Automaton::Move;
 
-  // Are all kept, since even those that cannot win take part in deciding between matches of one start: see earliest_match.hpp.
+  // Up to this many matches are all kept, since even those that cannot win affect the choice between matches with the same start; see
+  // earliest_match.hpp.
   static constexpr std::size_t kFewMatches = 32;
 
   struct Partition {
@@ -165,7 +166,7 @@ class MatchRows final : public TimeOrderedOperator {
     }
   }
 
-  /// Begins a match at the row, and collects what the conditions need for each match.
+  /// Starts a new match at the row, and collects the values that the conditions need for each partial match.
   void ask(PartialMatches& matches, const MatchedRows& rows) {
     time_out(matches, rows);
     if ((automaton_.asked_in(automaton_.start()) & (lazy_ | holding_[rows.row])) != 0) {
@@ -228,7 +229,7 @@ class MatchRows final : public TimeOrderedOperator {
     else matches.open.push_back(std::move(match));
   }
 
-  /// Where conditions name the tried row alone, matches in one state fare alike, and the one that comes first wins.
+  /// If conditions refer only to the current row, matches in the same state behave identically, so only the first can win.
   void drop_followers(PartialMatches& matches) {
     const bool later_starts_lose = pattern_.skip == RowPattern::Skip::PastLastRow && !pattern_.within && matches.complete.empty();
     for (const PartialMatch& match : matches.open) last_in_state_[match.state] = -1;
@@ -279,7 +280,7 @@ class MatchRows final : public TimeOrderedOperator {
     send(std::move(columns), count);
   }
 
-  /// After a partition has changed.
+  /// After a partition has changed: erases the rows that no match needs, and marks the partition for storing.
   void tidy(Slot slot) {
     PartialMatches& matches = partitions_[slot].matches;
     const std::int64_t needed = matches.earliest_start() - back_;
@@ -328,27 +329,27 @@ class MatchRows final : public TimeOrderedOperator {
   patterns::Automaton automaton_;
   std::vector<MatchFormulas> conditions_;
   MatchFormulas measures_;
-  std::vector<Vector> partition_columns_;  // of the matches in measures_
-  Variables lazy_ = 0;                     // whose conditions are computed for each match that asks
+  std::vector<Vector> partition_columns_;  // the partition keys of the matches in measures_
+  Variables lazy_ = 0;                     // the variables whose conditions are evaluated per match, on demand
   bool looks_back_ = false;
-  std::int64_t back_ = 0;  // the most rows that a PREV goes back
+  std::int64_t back_ = 0;  // the largest offset of any PREV
 
   RowTable* table_ = nullptr;
   RecentRows recent_;
   std::vector<Partition> partitions_;  // by slot
   std::vector<Slot> unstored_;
 
-  // For each row of the batch.
+  // Scratch space, with one entry per row of the batch.
   std::vector<Slot> slots_;
   PackedRows packed_;
-  std::vector<Variables> holding_;  // of the eager conditions
+  std::vector<Variables> holding_;  // the eager conditions that the row satisfies
 
   std::vector<RowNumbers> rounds_;
   std::vector<std::vector<PartialMatch*>> asking_;  // by variable
-  std::vector<std::int64_t> last_in_state_;         // the start of a match
+  std::vector<std::int64_t> last_in_state_;         // for each state, the start of the last match seen in it
   std::vector<Move> moves_;
   std::vector<PartialMatch> before_;
-  std::vector<PartialMatch> spare_;  // lend their memory
+  std::vector<PartialMatch> spare_;  // recycled for their memory
 };
 
 }  // namespace

@@ -1,7 +1,7 @@
 // "frames":  partition -> OverByTime::Frame
 //
-// Recent rows have only the columns that calls look at. A batch is done in two passes, so that old rows are unpacked a column at a time:
-// the first moves the frames and collects the rows that leave them, and the second computes.
+// Recent rows store only the columns that the calls read. A batch is processed in two passes, so that old rows can be unpacked column by
+// column: the first pass moves the frames and collects the rows that leave them, and the second computes the results.
 #include <weir/rows/over_operators.hpp>
 
 #include <algorithm>
@@ -67,22 +67,22 @@ class OverByTime final : public TimeOrderedOperator {
   }
 
  private:
-  /// Rows are numbered from 0.
+  /// The state of one partition, whose rows are numbered from 0.
   struct Frame {
-    std::int64_t end = 0;         // of a bounded RANGE: when the partition is forgotten; else when it was written
-    std::int64_t last_time = 0;   // of a row that was sent
-    std::int64_t oldest = 0;      // of the recent rows
-    std::int64_t first = 0;       // of a bounded frame; else of the recent rows that the stored aggregates need
-    std::int64_t next = 0;        // to come
-    std::int64_t large_sums = 0;  // of an unbounded frame: the bytes that are stored, if they are too many to be stored each time
+    std::int64_t end = 0;         // for a bounded RANGE, when the partition expires; otherwise when it was last written
+    std::int64_t last_time = 0;   // the time of the last emitted row
+    std::int64_t oldest = 0;      // the number of the oldest recent row
+    std::int64_t first = 0;       // the first row of a bounded frame; otherwise the first recent row that the stored aggregates need
+    std::int64_t next = 0;        // the number of the next row
+    std::int64_t large_sums = 0;  // for an unbounded frame: the stored size in bytes, if it is too large to store every time
   };
 
   bool ends_by_time() const { return by_range_ && preceding_; }
   Frame& edit_frame(Slot slot) { return head_in<Frame>(frames_->edit(slot)); }
 
   RowTable::OnDisk frames_on_disk() {
-    constexpr std::size_t kSumsBytes = 128;  // in memory, without the values that they keep
-    constexpr std::size_t kValueBytes = 48;  // of each of those
+    constexpr std::size_t kSumsBytes = 128;  // in memory, without their stored values
+    constexpr std::size_t kValueBytes = 48;  // per stored value
     constexpr std::size_t kMemoryPerStoredByte = 4;
     const auto end_of = [](std::string_view value) { return head_in<Frame>(value).end; };
     RowTable::OnDisk disk = on_disk(end_of);
@@ -108,7 +108,7 @@ class OverByTime final : public TimeOrderedOperator {
     else written(slot, frame.end);
   }
 
-  /// A partition of a bounded RANGE is kept half a range longer than needed, so that its deadline seldom moves.
+  /// A partition of a bounded RANGE is kept half a range longer than necessary, so that its deadline rarely moves.
   void keep_for_row_at(Slot slot, std::int64_t time) {
     Frame& frame = edit_frame(slot);
     const EventTime needed = EventTime{time} + Duration(preceding_.value_or(0)) + Duration(1);
@@ -123,13 +123,13 @@ class OverByTime final : public TimeOrderedOperator {
     const Slot slot = frames_->find(partition);
     if (slot == kNoSlot) return Arrival::Waits;
     if (time <= head_in<Frame>(frames_->value(slot)).last_time) return Arrival::Late;
-    // The end of a RANGE moves only when rows are sent, in order of time. Otherwise the fate of a late row would depend on how far other
+    // The expiry of a RANGE moves only when rows are emitted, in time order. Otherwise the fate of a late row would depend on how far other
     // splits have been read.
     if (!ends_by_time()) keep_for_row_at(slot, time);
     return Arrival::Waits;
   }
 
-  /// Behind the last of the rows from `first` on that get their results together.
+  /// Returns the end of the peer group that starts at `first`. Peers get their results together.
   std::size_t end_of_peers(const Ordered& rows, std::size_t first) const {
     std::size_t end = first + 1;
     while (by_range_ && by_event_time() && end < rows.times.size() && rows.times[end] == rows.times[first]) ++end;
@@ -179,7 +179,7 @@ class OverByTime final : public TimeOrderedOperator {
     ++frame.next;
   }
 
-  /// In the places that the columns have in the input.
+  /// Unpacks recent rows into the column positions of the input.
   Vectors unpack_old_rows(std::vector<std::string_view>& rows) const {
     Vectors kept = unpacked_columns(kept_fields_, rows);
     Vectors columns(partitioning().input->fields().size());
@@ -209,7 +209,7 @@ class OverByTime final : public TimeOrderedOperator {
   }
 
   VectorPtr lagged(const Ordered& rows, const OverCall& call) {
-    RowNumbers sources;  // among the fallbacks, and behind those among the earlier rows
+    RowNumbers sources;  // indexes into the default values, followed by the earlier rows
     const auto fallbacks = static_cast<std::uint32_t>(call.fallback ? slots_.size() : 0);
     for (std::uint32_t row = 0; row < slots_.size(); ++row) {
       const std::int64_t number = counts_[row] - 1 + call.number;
@@ -266,9 +266,9 @@ class OverByTime final : public TimeOrderedOperator {
   }
 
   void store_sums(Slot slot) {
-    constexpr std::int64_t kFewRows = 64;      // of a bounded frame, whose values are stored each time
-    constexpr std::int64_t kFewBytes = 1024;   // the same of an unbounded one
-    constexpr std::int64_t kBytesPerRow = 32;  // that storing may cost for each row that has come since the last time
+    constexpr std::int64_t kFewRows = 64;      // a bounded frame up to this size has its values stored every time
+    constexpr std::int64_t kFewBytes = 1024;   // the same limit for an unbounded frame
+    constexpr std::int64_t kBytesPerRow = 32;  // the cost of storing that each new row amortizes
     const RowKey partition = frames_->key(slot);
     Frame& frame = edit_frame(slot);
     if (preceding_) {
@@ -306,11 +306,11 @@ class OverByTime final : public TimeOrderedOperator {
   std::vector<Slot> unstored_;  // partitions whose aggregates have changed since the last checkpoint
   std::vector<bool> is_unstored_;
 
-  // For each row of the batch.
+  // Scratch space, with one entry per row of the batch.
   std::vector<Slot> slots_;
   PackedRows packed_;
   std::vector<std::size_t> leaving_;  // how many rows leave the frame before it
-  std::vector<std::int64_t> counts_;  // of the rows of its partition so far, with its peers
+  std::vector<std::int64_t> counts_;  // the number of rows of its partition so far, including its peers
   std::vector<std::string_view> old_rows_;
 };
 

@@ -1,5 +1,5 @@
-// Positions within one sorted partition: the frame of a row, and the rows whose results a change can reach. Borrows all. The `number` of a
-// row's head must be its measure_of().
+// Computes positions within one sorted partition: the frame of a row, and the rows whose results a change can affect. All arguments are
+// borrowed. The `number` of a row's head must be its measure_of().
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,8 @@ struct Positions {
   std::size_t end = 0;
 };
 
-/// A number that ascends in the order of a column of numbers. For Int32 and Int64 it keeps distances. NULL is the least or the greatest.
+/// Maps a numeric sort column to an integer that ascends in the sort order. For Int32 and Int64 it preserves distances. NULL maps to the
+/// minimum or the maximum.
 std::int64_t measure_of(const Vector& column, std::size_t row, const SortColumn& order);
 
 class OverFrames {
@@ -26,15 +27,15 @@ class OverFrames {
   OverFrames(const SortedPartitions& sorted, Slot partition, const OverFrame& frame)
       : sorted_(sorted), partition_(partition), rows_(sorted.rows(partition)), frame_(frame) {}
 
-  /// Both ends ascend with the position. The end of an empty frame may lie before its first.
+  /// Both ends increase with the position. For an empty frame, the end may be before the first.
   Positions frame_of(std::size_t position, Slot row) const;
-  /// The rows that are equal to this one in the order. It need not be there any more.
+  /// Returns the peers of a row: the rows that are equal to it in the sort order. The row itself may have been removed.
   Positions peers_of(std::size_t position, Slot row) const;
-  /// The rows for which a call may give something else since this row has come or was taken.
+  /// Returns the rows whose results may have changed because this row was inserted or removed.
   Positions reach_of(Slot row, const std::vector<OverCall>& calls) const;
-  /// Behind the last row whose ROW_NUMBER, RANK or DENSE_RANK is `last` or less.
+  /// Returns the position after the last row whose ROW_NUMBER, RANK or DENSE_RANK is at most `last`.
   std::size_t end_of_rank(OverCall::Kind kind, std::size_t last) const;
-  /// Within the partition.
+  /// Returns position + distance, clamped to the partition.
   std::size_t moved(std::size_t position, std::int64_t distance) const;
 
  private:

@@ -1,7 +1,7 @@
-// Of a row's head, `time` is when it was written and `number` its measure for a RANGE. Its note is the results that were sent for it, packed;
-// a row beyond the limit of a rank has none.
+// In a row's head, `time` is when the row was written, and `number` is its measure for a RANGE. Its note holds the packed results that were
+// emitted for it; a row beyond the rank limit has none.
 //
-// After a batch, the stretches of rows that its changes can reach are computed again, and the results that differ are sent.
+// After each batch, the ranges of rows that its changes can affect are recomputed, and the results that differ are emitted.
 #include <weir/rows/over_operators.hpp>
 
 #include <algorithm>
@@ -17,7 +17,7 @@
 namespace weir::rows {
 namespace {
 
-/// Of rows from 0, the tile from 1; the first tiles have one row more than the others.
+/// Returns the NTILE (from 1) of a position (from 0). The first tiles have one row more than the others.
 std::int64_t tile_of(std::int64_t position, std::int64_t rows, std::int64_t tiles) {
   const std::int64_t small = rows / tiles;
   const std::int64_t in_large = rows % tiles * (small + 1);
@@ -68,7 +68,7 @@ class OverSorted final : public PartitionedOperator {
   }
 
   void process(BatchPtr batch, std::uint32_t input) override {
-    constexpr std::size_t kRowsPerStep = 1 << 20;  // that may have changed, before downstream is asked whether it has room
+    constexpr std::size_t kRowsPerStep = 1 << 20;  // potentially changed rows between checks for room in the output
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, partitioning().key);
     sorted_.prefetch(keys_.all());
@@ -88,7 +88,7 @@ class OverSorted final : public PartitionedOperator {
     waiting_.wake_some(0);
     for (std::size_t rows = 0, bytes = 0; rows < kRowsAtOnce && bytes < kStepBytes && waiting_.earliest();) {
       const Slot partition = waiting_.take_due(0);
-      if (partition == kNoSlot) break;  // the next is on disk
+      if (partition == kNoSlot) break;  // the next partition is on disk
       const SlotSequence& all = sorted_.rows(partition);
       whole.push_back({partition, {0, all.size()}});
       rows += all.size();
@@ -100,18 +100,18 @@ class OverSorted final : public PartitionedOperator {
   }
 
  private:
-  static constexpr std::size_t kRowsAtOnce = 1 << 14;  // that are unpacked, unless one stretch has more
+  static constexpr std::size_t kRowsAtOnce = 1 << 14;  // rows unpacked at a time, unless a single range has more
 
-  /// Rows of a partition to compute, and those that are unpacked for it.
+  /// A range of a partition's rows to recompute, and the wider range that must be unpacked for it.
   struct Stretch {
     Slot partition = kNoSlot;
     Positions computed = {};
     Positions loaded = {};
-    std::size_t loaded_at = 0;  // where they begin among all that are unpacked
+    std::size_t loaded_at = 0;  // their offset among all unpacked rows
 
     std::size_t row_of(std::size_t position) const { return loaded_at + position - loaded.first; }
   };
-  /// The aggregates of a partition's first rows.
+  /// The accumulator of a partition's rows before `end`.
   struct Prefix {
     std::size_t end = 0;
     Accumulator sums;
@@ -139,7 +139,7 @@ class OverSorted final : public PartitionedOperator {
     written(partition, now);
   }
 
-  /// The first partition does not count: a step for each of its changes would send its rows again and again.
+  /// The first partition of a step is not counted, since ending a step after each of its changes would emit its rows repeatedly.
   void count_reachable(Slot partition) {
     if (partition >= step_of_.size()) step_of_.resize(partition + 1);
     if (std::exchange(step_of_[partition], step_) != step_ && !changed_.empty()) reachable_ += sorted_.rows(partition).size();
@@ -158,7 +158,7 @@ class OverSorted final : public PartitionedOperator {
     reachable_ = 0;
   }
 
-  /// In order within each partition, and apart from each other.
+  /// Returns the affected ranges, sorted and disjoint within each partition.
   std::vector<Stretch> reached_stretches() {
     std::vector<Stretch> reached;
     reached.reserve(changed_.size());
@@ -181,8 +181,8 @@ class OverSorted final : public PartitionedOperator {
     return merged;
   }
 
-  /// With a rank, a partition has one stretch, up to its last row. It is cut at the limit. It is also extended over the rows before it that
-  /// have no results, as when the limit was lower before the query was edited.
+  /// With a rank function, a partition has one range, which extends to its last row. This cuts it at the rank limit. It also extends it
+  /// back over rows without results, which exist if the limit was lower before the query was edited.
   void fit_to_ranks(std::vector<Stretch>& stretches) {
     if (limit_) std::ranges::sort(changed_);
     for (Stretch& stretch : stretches) {
@@ -198,7 +198,8 @@ class OverSorted final : public PartitionedOperator {
     std::erase_if(stretches, [](const Stretch& stretch) { return stretch.computed.first == stretch.computed.end; });
   }
 
-  /// The rows that were sent are the first of their partition, but for those that have just come between them.
+  /// Retracts the rows from `position` on. The emitted rows form a prefix of the partition, apart from rows that were just inserted among
+  /// them.
   void take_back_from(Slot partition, std::size_t position) {
     const SlotSequence& rows = sorted_.rows(partition);
     std::size_t between = std::ranges::equal_range(changed_, partition, {}, &std::pair<Slot, Slot>::first).size();
@@ -292,7 +293,8 @@ class OverSorted final : public PartitionedOperator {
     }
   }
 
-  /// Leaves copies behind, so that a change near the end of a long partition need not start from its first row.
+  /// Extends the last prefix to `end`. Copies are kept at intervals, so that a change near the end of a long partition need not start from
+  /// its first row.
   const Accumulator& extended_prefix(std::vector<Prefix>& prefixes, std::size_t end, const Stretch& stretch, const Vectors& columns) {
     constexpr std::size_t kRowsBetweenCopies = 64;
     const std::size_t copied = prefixes.size() > 1 ? prefixes[prefixes.size() - 2].end : 0;
@@ -368,7 +370,7 @@ class OverSorted final : public PartitionedOperator {
 
   bool at_end_;
   std::optional<RankLimit> limit_;
-  SlotTimers waiting_;  // for the end: the partitions that have changed
+  SlotTimers waiting_;  // in batch mode: the partitions that have changed
   OverFrame frame_;
   std::optional<SortColumn> measured_;
   std::vector<OverCall> calls_;
@@ -383,10 +385,10 @@ class OverSorted final : public PartitionedOperator {
   SortedPartitions sorted_;
   PackedEmitter out_;
   RowKeys keys_;
-  std::vector<std::pair<Slot, Slot>> changed_;  // partitions, and their rows that came or went
+  std::vector<std::pair<Slot, Slot>> changed_;  // pairs of a partition and a row that was inserted or removed
   std::uint32_t step_ = 1;
-  std::vector<std::uint32_t> step_of_;  // by partition: the last that changed it
-  std::size_t reachable_ = 0;           // rows of the partitions of this step
+  std::vector<std::uint32_t> step_of_;  // by partition: the last step that changed it
+  std::size_t reachable_ = 0;           // the total rows of the partitions that this step has changed
   std::vector<Slot> loaded_;
   std::vector<std::string_view> rows_;
   PackedRows packed_;

@@ -16,7 +16,7 @@ void PackedEmitter::add(Sign sign, std::string_view row) {
   if (signs_.empty()) full_ = context_->batch_records();
   rows_.push_back(row);
   signs_.push_back(sign);
-  // The +new of an update stays with its -old.
+  // The new row of an update stays in the same batch as its retraction.
   if (signs_.size() >= (sign > 0 ? full_ : 2 * full_)) flush();
 }
 

@@ -1,5 +1,5 @@
-// The matches under way in one partition, whose rows are numbered from 0. A complete match waits while one that began earlier may still
-// succeed. Values.
+// The partial matches of one partition, whose rows are numbered from 0. A complete match waits while one that began earlier may still
+// succeed. Value types.
 //
 //   stored := oldest next open-count complete-count match*      numbers, packed as integers are
 //   match  := state start-time bound*                           one bound more than there are variables
@@ -17,7 +17,7 @@
 
 namespace weir::rows {
 
-/// An aggregate of the rows from `first` up to `end`, which a condition has asked for and will probably ask for again with more rows.
+/// A cached aggregate of the rows from `first` up to `end`. A condition has needed it, and will probably need it again with more rows.
 struct RunningAggregate {
   std::int64_t first = 0;
   std::int64_t end = 0;
@@ -29,20 +29,20 @@ struct PartialMatch {
   std::int64_t start_time = 0;
   std::vector<std::int64_t> bounds;  // the rows of variable i are those from bounds[i] up to bounds[i + 1]
 
-  // Not stored.
-  patterns::Conditions holding = 0;                        // for the row that is being tried
+  // The remaining members are not checkpointed.
+  patterns::Conditions holding = 0;                        // the conditions that the current row satisfies
   std::vector<std::shared_ptr<RunningAggregate>> running;  // shared with the matches that branched off this one
 
   std::int64_t start() const { return bounds.front(); }
 };
 
 struct PartialMatches {
-  std::int64_t oldest = 0;  // of the rows that are kept
+  std::int64_t oldest = 0;  // the number of the oldest stored row
   std::int64_t next = 0;
-  std::vector<PartialMatch> open;      // by their starts
+  std::vector<PartialMatch> open;      // sorted by start
   std::vector<PartialMatch> complete;  // see earliest_match.hpp
 
-  /// Of the first row that a match has, or else `next`.
+  /// Returns the number of the first row that any match uses, or `next` if there is no match.
   std::int64_t earliest_start() const;
 
   void save(std::string& out) const;

@@ -66,10 +66,10 @@ void PartitionedOperator::expire_until(std::int64_t time) {
 }
 
 std::size_t usual_entry_bytes(const Fields& fields, std::size_t more) {
-  constexpr std::size_t kOfNumber = 6;  // bytes of a packed number, of which most are small
+  constexpr std::size_t kOfNumber = 6;  // the typical size of a packed number, most of which are small
   constexpr std::size_t kOfPointer = 8;
   for (const Field& field : fields) {
-    if (field.type.storage() >= Storage::Text) return kOfPointer;  // no size is usual, and room that is not used would be lost
+    if (field.type.storage() >= Storage::Text) return kOfPointer;  // no size is typical, and unused inline space would be wasted
   }
   return more + kOfNumber * fields.size();
 }

@@ -1,5 +1,5 @@
-// What the operators that go by the order of rows have in common: each looks at the rows of a partition, keeps them packed, and forgets a
-// partition when its time to live is over. One thread.
+// The base of the operators that depend on row order. Each processes the rows of a partition, stores them packed, and drops a partition
+// when its TTL has expired. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +17,14 @@ struct Partitioning {
   RowTypePtr input;
   RowTypePtr output;
   KeyColumns key;
-  std::optional<Duration> time_to_live = {};  // of a partition, from when it was last written
-  // What the bytes of keys and of values mean, in any words. The names of tables end in a hash of these, so that state which an edited query
-  // cannot read is another table's: the job says that it would be lost, and starts once it may be dropped.
+  std::optional<Duration> time_to_live = {};  // measured from a partition's last write
+  // Free-form descriptions of what the bytes of keys and values mean. Table names end in a hash of these. State that an edited query cannot
+  // read therefore belongs to another table, and the job refuses to start until that table is dropped explicitly.
   std::string stored_key = {};
   std::string stored_values = {};
 
   std::string table_name(const std::string& table) const;
-  /// Of a table whose values have nothing of the rows.
+  /// Returns the name of a table whose values do not depend on the rows' columns.
   std::string key_table_name(const std::string& table) const;
 };
 
@@ -38,25 +38,25 @@ class PartitionedOperator : public ContextOperator {
 
   const Partitioning& partitioning() const { return partitioning_; }
 
-  /// Call these around the work on a batch. The first expires what is due, and returns the time of the clock.
+  /// Call these before and after processing a batch. The first expires the partitions that are due, and returns the processing time.
   std::int64_t begin_batch();
   void end_batch();
 
-  /// Starts the time to live anew, if there is one.
+  /// Restarts a partition's TTL, if there is one.
   void written(Slot partition, std::int64_t time) {
     if (partitioning_.time_to_live) keep_until(partition, (ProcessingTime{time} + *partitioning_.time_to_live).ms);
   }
-  /// expire() comes at this time of the clock, unless a later one is set.
+  /// Schedules expire() for this processing time, unless a later one is set.
   void keep_until(Slot partition, std::int64_t time);
   void cancel_expiry(Slot partition) { expiry_.cancel(partition); }
-  /// For a table that may go to disk. written(value) is the time that written() was told, at the latest.
+  /// Returns the options for a table that may spill to disk. written(value) must not be later than the time passed to written().
   RowTable::OnDisk on_disk(std::function<std::int64_t(std::string_view value)> written) const;
-  /// Once that table is declared. Fetch a batch's partitions before begin_batch(), which expires only those in memory.
+  /// Call it once that table is declared. Fetch a batch's partitions before begin_batch(), which expires only those in memory.
   void follow(const RowTable& table);
   std::optional<std::int64_t> expiry_of(Slot partition) const { return expiry_.time_of(partition); }
 
   virtual void expire(Slot partition, std::int64_t time) = 0;
-  /// After any number of calls of expire().
+  /// Called after a series of calls to expire().
   virtual void expired() {}
 
  private:
@@ -66,7 +66,7 @@ class PartitionedOperator : public ContextOperator {
   SlotTimers expiry_;
 };
 
-/// The numbers that a value of a RowTable begins with. They are stored as they lie in memory: the least byte first.
+/// The fixed-size header of a RowTable value. It is stored as it is laid out in memory, in little-endian order.
 template <class Head>
 const Head& head_in(std::string_view value) {
   return *reinterpret_cast<const Head*>(value.data());
@@ -80,7 +80,7 @@ std::string_view bytes_of_head(const Head& head) {
   return {reinterpret_cast<const char*>(&head), sizeof head};
 }
 
-/// RowTable::Options::usual_bytes for entries that have rows of these fields and `more` bytes.
+/// Returns RowTable::Options::usual_bytes for entries that hold a row of these fields plus `more` bytes.
 std::size_t usual_entry_bytes(const Fields& fields, std::size_t more);
 
 }  // namespace weir::rows

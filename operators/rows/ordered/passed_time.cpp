@@ -5,7 +5,7 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::uint32_t kPortOfLateRows = 1;  // nothing reads it
+constexpr std::uint32_t kPortOfLateRows = 1;  // only for the metric; nothing is connected to it
 
 }  // namespace
 

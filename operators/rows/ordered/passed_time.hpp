@@ -1,6 +1,7 @@
-// How far event time has come for an operator that drops late rows. The task's watermark does not tell after a restore: an operator before
-// this one in the task may still have rows to send for it, and keys may come from tasks that were further. So each task stores the time
-// that has passed for its key groups. The end of time is not stored, since a job may be continued with more input. One thread.
+// Tracks how far event time has advanced for an operator that drops late rows. After a restore the task's watermark is not sufficient: an
+// upstream operator in the same task may still have rows to emit for it, and keys may come from tasks that were further ahead. Each task
+// therefore stores the time that has passed for its key groups. The end of time is not stored, since a job may be resumed with more input.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,19 +14,19 @@ namespace weir::rows {
 class PassedTime {
  public:
   void open(OperatorContext& context);
-  /// For Operator::catch_up() and Operator::before_snapshot().
+  /// Call these from Operator::catch_up() and Operator::before_snapshot().
   void read();
   void save();
 
   void advance(EventTime watermark);
-  /// Something that was due at this time has been sent.
+  /// Records that output which was due at this time has been emitted.
   void sent(std::int64_t time) { passed_ = std::max(passed_, time); }
 
   /// Whether the watermark has reached a time, for a key with this hash.
   bool has_passed(std::int64_t time, std::uint64_t hash) const {
     return time <= passed_ || (time <= furthest_restored_ && had_passed(time, hash));
   }
-  /// Shows in the operator's metrics. `earliest` is the least time of these rows.
+  /// Counts late rows in the operator's metrics. `earliest` is their smallest time.
   void count_late(std::size_t rows, std::int64_t earliest);
 
  private:

@@ -1,5 +1,5 @@
-// The rows of each partition whose ROW_NUMBER is within a range: top-n, deduplication, LIMIT. The output has the columns of the input, and
-// then the number if that is asked for.
+// Operators that emit the rows of each partition whose ROW_NUMBER is within a range: Top-N, deduplication and LIMIT. The output has the
+// columns of the input, followed by the row number if it is requested.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace weir::rows {
 struct RankRange {
   static constexpr std::size_t kAll = std::numeric_limits<std::int64_t>::max();
 
-  std::size_t skipped = 0;  // the first rank is one more
+  std::size_t skipped = 0;  // the first rank is skipped + 1
   std::size_t last = kAll;
 
   bool is_single() const { return last == skipped + 1; }
@@ -27,26 +27,26 @@ struct RankSpec {
   RowOrder order = {};
   RankRange ranks = {};
   bool numbered = false;
-  /// Leaves out the -old of an update, by the key of the partition and the number. Only of rows that are numbered, or of a single rank.
+  /// Omits the retraction of an update. The upsert key is the partition plus the row number, so this needs numbered rows or a single rank.
   bool upserts = false;
 };
 
-/// Of rank 1 without its number, for input that appends. Sends every change. State: a row per partition; of upserts, only its sort key.
+/// Rank 1 without its number, for append-only input. Emits every change. State: one row per partition; with upserts, only its sort key.
 OperatorFactory best_row(RankSpec spec);
 
-/// Of any ranks. Sends what a batch has changed. State: the rows up to the last rank, or all if the input has signs.
+/// Any range of ranks. Emits the net changes of each batch. State: the rows up to the last rank, or all rows for updating input.
 OperatorFactory top_rows(RankSpec spec);
 
-/// The rows that come first, for input that appends; so does the output. With a column of event time, rows wait for the watermark and
-/// those behind it are dropped. Ignores `order`. State: a count per partition.
+/// The first rows of each partition; the input and the output are append-only. With an event-time column, rows wait for the watermark, and
+/// late rows are dropped. Ignores `order`. State: a count per partition.
 OperatorFactory first_rows(RankSpec spec, std::optional<std::uint32_t> time_column);
 
 struct WindowEnd {
-  std::uint32_t column = 0;  // one of the partition's
-  TimeZone zone = {};        // of the column, where the watermark is in UTC
+  std::uint32_t column = 0;  // one of the partition keys
+  TimeZone zone = {};        // the time zone of the column; the watermark is in UTC
 };
-/// Sends the rows of a partition once and in order: when its window closes, or without a window at the end of time. Rows of a window that
-/// has closed are dropped. State: as of top_rows().
+/// Emits the rows of a partition once and in order: when its window closes, or without a window at the end of the input. Rows of a closed
+/// window are dropped. State: as for top_rows().
 OperatorFactory final_ranks(RankSpec spec, std::optional<WindowEnd> window);
 
 }  // namespace weir::rows

@@ -1,5 +1,5 @@
-// The last rows of each partition, by their numbers in it: those of a frame, or of the matches under way. Which numbers a partition has is
-// the operator's to know.
+// The most recent rows of each partition, by their sequence numbers: the rows of a frame, or of the partial matches. The operator must
+// track which numbers a partition has.
 //
 //   "recent":  partition number -> time row      both numbers of 8 bytes
 //
@@ -23,13 +23,13 @@ class RecentRows {
   };
 
   void open(OperatorState& state, const std::string& name, const Fields& fields);
-  /// Reads the rows of these partitions from disk together.
+  /// Loads the rows of these partitions from disk together.
   void fetch(std::span<const RowKey> partitions) const { table_->fetch_all(partitions); }
 
   void add(const RowKey& partition, std::int64_t number, const Row& row);
-  /// A row that is not there is a Bug.
+  /// A missing row is a Bug.
   Row at(const RowKey& partition, std::int64_t number);
-  /// Those from `first` up to `end`.
+  /// Erases the rows from `first` up to `end`.
   void erase(const RowKey& partition, std::int64_t first, std::int64_t end);
 
  private:

@@ -1,4 +1,4 @@
-// ORDER BY within a partition. Rows that are equal in all its columns go by their arrival, so the order is total. A value.
+// ORDER BY within a partition. Ties are broken by arrival, so the order is total. A value type.
 #pragma once
 
 #include <cstdint>

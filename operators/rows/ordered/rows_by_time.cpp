@@ -65,7 +65,7 @@ inline void RowsByTime::push(const Place& place) {
   std::push_heap(heap_.begin(), heap_.end(), std::greater<>());
 }
 
-/// A row that has come back from disk to its old slot is in the heap twice.
+/// A row that has returned from disk to its old slot is in the heap twice.
 inline RowsByTime::Place RowsByTime::pop() {
   const Place first = heap_.front();
   do {
@@ -75,7 +75,7 @@ inline RowsByTime::Place RowsByTime::pop() {
   return first;
 }
 
-/// Afterwards the heap begins with the first row of all, if that is due at this time.
+/// Loads rows from disk until the heap begins with the earliest row overall, if that is due at `time`.
 void RowsByTime::wake_first(std::int64_t time) {
   const auto is_there = [this](const Place& place) { return table_->is_live(place.slot) && place_of(*table_, place.slot) == place; };
   while (true) {

@@ -1,4 +1,4 @@
-// Rows that wait for the watermark, and come out in order of their times, and at one time of their arrival. They are stored in the key groups
+// Buffers rows until the watermark reaches them, and releases them in order of time and then of arrival. They are stored in the key groups
 // of their partitions.
 //
 //   "waiting":  group arrival -> time row      group: the upper half of the partition's hash; all three numbers of 8 bytes
@@ -19,7 +19,7 @@ class RowsByTime {
  public:
   void open(OperatorState& state, const std::string& name, const Fields& fields);
 
-  /// For the operator's functions of these names.
+  /// Call these from the Operator functions of the same names.
   void catch_up();
   void before_snapshot();
 
@@ -30,7 +30,8 @@ class RowsByTime {
     std::vector<std::int64_t> times;
   };
   bool any_due(std::int64_t time);
-  /// Takes rows at or before a time: `enough` of them if there are so many, or fewer large ones, and then the others that have the last one's time.
+  /// Removes rows at or before `time`: up to `enough` of them, or fewer if they are large, plus all further rows with the same time as the
+  /// last.
   Due take(std::int64_t time, std::size_t enough);
 
  private:
@@ -55,10 +56,10 @@ class RowsByTime {
 
   Fields fields_;
   RowTable* table_ = nullptr;
-  std::vector<Place> heap_;  // the earliest first; rows that have gone to disk stay in it, and are passed over
-  bool restored_ = false;    // the heap is outdated
+  std::vector<Place> heap_;  // earliest first; evicted rows stay in it, and are skipped
+  bool restored_ = false;    // the heap must be rebuilt
   std::uint64_t arrivals_ = 0;
-  std::vector<std::uint64_t>* stored_arrivals_ = nullptr;  // where rows may go to disk, since a restore may then read none of them
+  std::vector<std::uint64_t>* stored_arrivals_ = nullptr;  // only with state on disk, where a restore may load none of the rows
   std::vector<Slot> taken_;
   std::vector<std::string_view> rows_;
 };

@@ -38,7 +38,7 @@ void SlotSequence::insert(std::size_t position, Slot slot) {
 void SlotSequence::insert_below(std::size_t position, Slot slot) {
   ++size_;
   if (parts_.empty()) {
-    constexpr std::size_t kFirstSlots = 4;  // the allocator gives no less
+    constexpr std::size_t kFirstSlots = 4;  // the allocator's minimum size
     if (slots_.empty()) slots_.reserve(kFirstSlots);
     slots_.insert(slots_.begin() + static_cast<std::ptrdiff_t>(position), slot);
     return;

@@ -1,5 +1,6 @@
-// The rows of a partition in their order, by their slots. A rank is a position in it, and a partition may have millions of rows: reading,
-// adding and removing at any position, and searching, take logarithmic time. A B+ tree that counts; a short sequence is one array. A value.
+// The slots of a partition's rows in sort order, so that a rank is a position. A partition may have millions of rows, so access, insertion
+// and removal at any position, and searching, take logarithmic time. It is a B+ tree with subtree counts; a short sequence is a single
+// array. A value type.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +20,7 @@ class SlotSequence {
   /// Appends the slots from `first` up to `end`.
   void copy(std::size_t first, std::size_t end, std::vector<Slot>& out) const;
 
-  /// How many slots there are for which `before` holds. It must hold for all up to some position, and for no other.
+  /// Returns the length of the prefix for which `before` holds. The sequence must be partitioned by `before`.
   template <class Before>
   std::size_t count_while(const Before& before) const {
     std::size_t count = 0;
@@ -37,16 +38,16 @@ class SlotSequence {
   Slot erase(std::size_t position);
 
  private:
-  static constexpr std::size_t kMostSlots = 256;  // of a leaf: moving half of them costs as much as a cache miss
-  static constexpr std::size_t kMostParts = 32;   // of any other node, whose sizes are added up on the way down
+  static constexpr std::size_t kMostSlots = 256;  // per leaf; moving half of them costs as much as a cache miss
+  static constexpr std::size_t kMostParts = 32;   // per inner node, whose sizes are summed on the way down
 
   Slot at_in_parts(std::size_t position) const;
   void insert_below(std::size_t position, Slot slot);
   bool is_overfull() const { return slots_.size() > kMostSlots || parts_.size() > kMostParts; }
   void split_part(std::size_t index);
 
-  std::vector<Slot> slots_;          // of a leaf
-  std::vector<SlotSequence> parts_;  // of any other node; none of them is empty
+  std::vector<Slot> slots_;          // in a leaf
+  std::vector<SlotSequence> parts_;  // the children of an inner node; none is empty
   std::size_t size_ = 0;
 };
 

@@ -12,13 +12,13 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::uint64_t kIndexPlacesInLine = 8;  // of the cache
-constexpr std::uint64_t kIndexedRowsInLine = 4;  // the index is half full at the most
+constexpr std::uint64_t kIndexPlacesInLine = 8;  // index entries per cache line
+constexpr std::uint64_t kIndexedRowsInLine = 4;  // the index is at most half full
 
 }  // namespace
 
 void SortedPartitions::open(OperatorState& state, const Partitioning& partitioning, Listener listener) {
-  constexpr std::size_t kOfPartition = 16;  // bytes, as of two numbers
+  constexpr std::size_t kOfPartition = 16;  // bytes, enough for two numbers
   constexpr std::size_t kOfKey = 32;
   const std::string name = partitioning.table_name("rows");
   listener_ = std::move(listener);
@@ -36,17 +36,17 @@ void SortedPartitions::open(OperatorState& state, const Partitioning& partitioni
   RowTable::adopt(state, name, std::move(table));
 }
 
-/// The lower half of a row's hash. Rows that come one after the other share a cache line of the table's index.
+/// Returns the lower half of a row's hash, chosen so that consecutive rows share a cache line of the table's index.
 std::uint32_t SortedPartitions::place_in_index(std::uint64_t arrival) const {
   const std::uint64_t line = hash_join(hash_integer(task_), arrival / kIndexedRowsInLine);
   return static_cast<std::uint32_t>(line * kIndexPlacesInLine + arrival % kIndexedRowsInLine * (kIndexPlacesInLine / kIndexedRowsInLine));
 }
 
 void SortedPartitions::prefetch(std::span<const RowKey> keys) {
-  constexpr std::size_t kCachedRows = 1 << 12;  // so few are in the cache anyway
+  constexpr std::size_t kCachedRows = 1 << 12;  // a smaller table is in the cache anyway
   table_->fetch_all(keys);
   if (table_->size() < kCachedRows) return;
-  std::array<std::uint64_t, 512> recent{};  // hashes; a partition that comes twice only costs time
+  std::array<std::uint64_t, 512> recent{};  // a filter of hashes; missing a duplicate only costs time
   coming_keys_.clear();
   for (const RowKey& key : keys) {
     if (std::exchange(recent[key.hash % recent.size()], key.hash) != key.hash) coming_keys_.push_back(key);
@@ -69,9 +69,9 @@ void SortedPartitions::prefetch_index(std::size_t rows) {
   table_->prefetch(coming_keys_);
 }
 
-/// A row is first compared with the last one of its partition. Each loop is short, so that the processor overlaps the misses of its turns.
+/// A new row is first compared with the last row of its partition. The loops are short, so that the processor overlaps their cache misses.
 void SortedPartitions::prefetch_last_rows() {
-  constexpr std::size_t kMostRows = 4096;  // a part of the second cache
+  constexpr std::size_t kMostRows = 4096;  // a fraction of the L2 cache
   constexpr std::size_t kMostOfPartition = 16;
   const std::size_t wanted = std::clamp<std::size_t>(kMostRows / (coming_partitions_.size() + 1), 1, kMostOfPartition);
   coming_rows_.clear();
@@ -111,7 +111,7 @@ std::size_t SortedPartitions::place_for(Slot partition, const RowBatch& batch, s
   begin_key(partition, batch, row);
   const std::uint64_t arrival = __builtin_bswap64(order_.ties == RowOrder::Ties::LaterFirst ? ~arrivals_ : arrivals_);
   key_ += bytes_of_head(arrival);
-  // Most rows of a top-n are worse than the last, and most of an OVER are later.
+  // The fast path: most rows of a Top-N rank below the last one, and most rows of an OVER are later than it.
   const std::size_t end = std::min(limit, sequences_[partition].size());
   if (end == 0 || table_->key(sequences_[partition].at(end - 1)).bytes < key_) return end;
   return count_before(partition, key_);
@@ -133,7 +133,7 @@ Slot SortedPartitions::insert(Slot partition, std::size_t position, const RowBat
 }
 
 std::optional<std::size_t> SortedPartitions::find(Slot partition, const RowBatch& batch, std::size_t row) {
-  constexpr std::size_t kFewTies = 16;  // are searched one by one
+  constexpr std::size_t kFewTies = 16;  // this many ties are searched linearly
   begin_key(partition, batch, row);
   value_.clear();
   pack_row(batch.columns, row, value_);

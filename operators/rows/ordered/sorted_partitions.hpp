@@ -1,11 +1,11 @@
-// The rows of many partitions, each in order. A row is an entry of its own, so a checkpoint has only the rows that changed. The order is in
-// memory, and a restore makes it anew from the keys.
+// The rows of many partitions, each in sort order. Every row is an entry of its own, so a checkpoint contains only the rows that changed.
+// The order is kept in memory, and a restore rebuilds it from the keys.
 //
-//   key   := partition sort-key arrival      arrival: 8 bytes, the greatest first, inverted where later rows go first
-//   value := Head row note                   the note is the operator's
+//   key   := partition sort-key arrival      arrival: 8 bytes, big-endian, inverted if later rows sort first
+//   value := Head row note                   the note is for the operator's use
 //
-// Only a restore finds a row by its key, and it does so by the stored hash. So the lower half of a row's hash may be anything.
-// Partitions and rows have slots. Both stay valid until release(). One thread.
+// Only a restore looks a row up by its key, and it uses the stored hash. The lower half of a row's hash can therefore be chosen freely.
+// Partitions and rows have slots, which stay valid until release(). Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -27,48 +27,48 @@ namespace weir::rows {
 class SortedPartitions {
  public:
   struct Head {
-    std::int64_t time = 0;    // the operator's: when the row was written, or when it is due
-    std::int64_t number = 0;  // the operator's
+    std::int64_t time = 0;    // for the operator: when the row was written, or when it is due
+    std::int64_t number = 0;  // for the operator
     std::uint32_t partition_bytes = 0;
     std::uint32_t row_bytes = 0;
   };
-  /// For what an operator keeps beside the rows.
+  /// Hooks for data that an operator keeps next to the rows.
   struct Listener {
     std::function<void(Slot partition, const Head&)> restored;
     std::function<void(Slot partition)> gone;
-    // For partitions that may go to disk, each as one page. Then the operator calls prefetch() before it uses them.
+    // Set it if partitions may spill to disk, each as one page. The operator must then call prefetch() before using them.
     std::optional<RowTable::OnDisk> on_disk = {};
-    std::function<RowTable::Due(Slot partition)> due = {};  // in memory
+    std::function<RowTable::Due(Slot partition)> due = {};  // when a partition in memory is due
   };
 
   explicit SortedPartitions(RowOrder order) : order_(std::move(order)) {}
   void open(OperatorState& state, const Partitioning& partitioning, Listener listener);
 
-  /// Starts to load what the rows of a batch will need.
+  /// Prefetches what the rows of a batch will need.
   void prefetch(std::span<const RowKey> keys);
-  /// Made if there is none.
+  /// Creates the partition if it does not exist.
   Slot partition_of(const RowKey& key);
   const RowTable& table() const { return *table_; }
   const SlotSequence& rows(Slot partition) const { return sequences_[partition]; }
 
-  /// The position that a row would get, or `limit` if that is less.
+  /// Returns the position at which a row would be inserted, or `limit` if that is less.
   std::size_t place_for(Slot partition, const RowBatch& batch, std::size_t row, std::size_t limit);
-  /// Puts the row of the last place_for() there.
+  /// Inserts the row of the last place_for() call.
   Slot insert(Slot partition, std::size_t position, const RowBatch& batch, std::size_t row, Head head);
-  /// The position of an equal row; of several, the first.
+  /// Returns the position of the first equal row.
   std::optional<std::size_t> find(Slot partition, const RowBatch& batch, std::size_t row);
-  /// Where a row is, or was before it was taken.
+  /// Returns the position of a row, or its former position if it has been taken.
   std::size_t position_of(Slot partition, Slot row) const;
 
-  /// Takes a row out of the order.
+  /// Removes a row from the order. It stays readable until release().
   Slot take(Slot partition, std::size_t position);
   void take_all(Slot partition);
-  /// Erases the rows that were taken, and the partitions that have none.
+  /// Erases the rows that were taken, and the partitions that have become empty.
   void release();
 
   const Head& head(Slot row) const { return head_in<Head>(table_->value(row)); }
   Head& edit_head(Slot row) { return head_in<Head>(table_->edit(row)); }
-  /// Stores the time of a write that adds no row in a row that stays, so that a restored partition expires when it would have.
+  /// Records the time of a write that adds no row in one of the remaining rows, so that a restored partition expires at the right time.
   void note_write(Slot partition, std::int64_t time) {
     if (!rows(partition).empty()) edit_head(rows(partition).at(0)).time = time;
   }
@@ -76,7 +76,7 @@ class SortedPartitions {
   std::string_view note(Slot row) const { return table_->value(row).substr(sizeof(Head) + head(row).row_bytes); }
   std::string_view row_and_note(Slot row) const { return table_->value(row).substr(sizeof(Head)); }
   void set_note(Slot row, std::string_view note);
-  /// Within a partition, equal for rows that ORDER BY does not tell apart, and else in their order.
+  /// Within a partition, sort keys are equal for rows that tie in ORDER BY, and otherwise ordered like the rows.
   std::string_view sort_key(Slot row) const { return without_arrival(table_->key(row).bytes); }
 
  private:
@@ -117,7 +117,7 @@ class SortedPartitions {
   RowTable* table_ = nullptr;
   std::unique_ptr<RowTable> partitions_;  // in memory only
   std::vector<SlotSequence> sequences_;   // by partition
-  std::map<Slot, ContentIndex> indexes_;  // of the partitions in which find() has met many rows with one sort key
+  std::map<Slot, ContentIndex> indexes_;  // for the partitions in which find() has met many rows with the same sort key
   std::uint64_t arrivals_ = 0;
   std::uint32_t task_ = 0;
   std::vector<Slot> taken_;
@@ -125,7 +125,7 @@ class SortedPartitions {
   std::string key_;
   std::string value_;
 
-  // Of one prefetch().
+  // Scratch space for prefetch().
   std::vector<RowKey> coming_keys_;
   std::vector<Slot> coming_partitions_;
   std::vector<Slot> coming_rows_;

@@ -7,7 +7,7 @@
 namespace weir::rows {
 namespace {
 
-/// "sent":  partition -> the time of its last row that was sent, 8 bytes
+/// "sent":  partition -> the time of its last emitted row, 8 bytes
 class SortRowsByTime final : public TimeOrderedOperator {
  public:
   SortRowsByTime(Partitioning partitioning, TimeOrder order) : TimeOrderedOperator(std::move(partitioning), std::move(order)) {}
@@ -72,7 +72,7 @@ void TimeOrderedOperator::wait(const RowBatch& in) {
   keys_.assign(in, partitioning().key);
   fetch(keys_.all());
   packed_.assign(in.columns, in.size());
-  // A row that is accepted behind the watermark is due at the next one. The same watermark may be repeated, as after a restore.
+  // A row that is accepted behind the watermark is due at the next watermark. The same watermark may be repeated, as after a restore.
   const std::int64_t next_watermark = (context().watermark() + Duration(1)).ms;
   std::size_t late = 0;
   for (std::size_t row = 0; row < in.size(); ++row) {
@@ -101,7 +101,7 @@ Progress TimeOrderedOperator::on_watermark(EventTime time) {
     passed_.sent(due.times.back());
     RowBatchPtr batch = make_batch(partitioning().input, std::move(due.columns), due.times.size());
     const auto own_times = [&] { return batch->column(*order_.column).values<std::int64_t>().first(batch->size()); };
-    if (!std::ranges::is_sorted(own_times())) batch = batch->gather(order_of(*batch, own_times()));  // late rows are among them
+    if (!std::ranges::is_sorted(own_times())) batch = batch->gather(order_of(*batch, own_times()));  // sorts accepted late rows into place
     consume_in_order(*batch, own_times());
     end_batch();
     if (waiting_.any_due(time.ms)) return Progress::More;
@@ -109,7 +109,7 @@ Progress TimeOrderedOperator::on_watermark(EventTime time) {
   return reach_deadlines(time);
 }
 
-/// Some of these operators accept a row at any distance behind the watermark, if its partition has had no later one.
+/// Some of these operators accept a row arbitrarily far behind the watermark, if its partition has had no later row.
 std::optional<Duration> TimeOrderedOperator::lateness_horizon() const {
   return by_event_time() && !order_.at_end ? std::optional(Duration::max()) : std::nullopt;
 }
@@ -120,7 +120,7 @@ Progress TimeOrderedOperator::reach_deadlines(EventTime time) {
   deadlines_.wake_some(time.ms);
   for (auto due = deadlines_.earliest(); due && *due <= time.ms && reached < kDeadlinesPerStep; due = deadlines_.earliest(), ++reached) {
     const Slot partition = deadlines_.take_due(*due);
-    if (partition == kNoSlot) break;  // the next is on disk
+    if (partition == kNoSlot) break;  // the next partition is on disk
     expire(partition, *due);
   }
   if (reached > 0) expired();

@@ -1,5 +1,5 @@
-// An operator that takes the rows of each partition in order of time. By event time they wait for the watermark; by processing time they are
-// in order as they come. The input must append. One thread.
+// The base of operators that process the rows of each partition in time order. With event time, rows wait for the watermark. With
+// processing time, they are already in order as they arrive. The input must be append-only. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +15,9 @@
 namespace weir::rows {
 
 struct TimeOrder {
-  std::optional<std::uint32_t> column = {};  // of event time, in milliseconds; empty: processing time
-  std::vector<SortColumn> then_by = {};      // among rows of one time, before their arrival
-  bool at_end = false;                       // no watermark counts but the end of time
+  std::optional<std::uint32_t> column = {};  // the event-time column, in milliseconds; empty for processing time
+  std::vector<SortColumn> then_by = {};      // breaks ties in time, before arrival order does
+  bool at_end = false;                       // ignores all watermarks before the end of the input
 
   friend bool operator==(const TimeOrder&, const TimeOrder&) = default;
 };
@@ -35,15 +35,15 @@ class TimeOrderedOperator : public PartitionedOperator {
   TimeOrderedOperator(Partitioning partitioning, TimeOrder order)
       : PartitionedOperator(std::move(partitioning)), order_(std::move(order)) {}
 
-  /// Before rows of these partitions arrive, or are consumed: reads their state from disk.
+  /// Called before rows of these partitions arrive or are consumed, to load their state from disk.
   virtual void fetch(std::span<const RowKey>) {}
 
   enum class Arrival : std::uint8_t { Waits, Late, Needless };
-  /// By event time, what becomes of a row. Unless overridden, it is late if the watermark has reached it.
+  /// For event time, decides what happens to a row. By default it is late if the watermark has reached it.
   virtual Arrival arrive(const RowKey& partition, std::int64_t time);
   bool has_passed(const RowKey& partition, std::int64_t time) const { return passed_.has_passed(time, partition.hash); }
 
-  /// Rows in order. By event time, the rows of one time come in one call.
+  /// Rows in order. With event time, all rows of the same time are passed in one call.
   struct Ordered {
     const RowBatch& batch;
     const RowKeys& keys;
@@ -52,16 +52,17 @@ class TimeOrderedOperator : public PartitionedOperator {
   virtual void consume(const Ordered& rows) = 0;
 
   bool by_event_time() const { return order_.column.has_value(); }
-  /// By the clock, when the current call began.
+  /// The processing time at which the current call began.
   std::int64_t now() const { return now_; }
-  /// expire() comes at this time, of the kind that rows go by, and after the rows up to it. Replaces the partition's earlier one.
+  /// Schedules expire() for this time, in the operator's time domain and after the rows up to it. Replaces the partition's previous
+  /// deadline.
   void set_deadline(Slot partition, std::int64_t time);
   void cancel_deadline(Slot partition);
-  /// Once a table is declared that may go to disk, with the deadlines as its dues.
+  /// Call it once a table is declared that may spill to disk. The deadlines become the due times of its pages.
   void follow_deadlines(const RowTable& table);
-  /// For fetch(): reads the partitions' entries, and expires those that are due by the clock.
+  /// For use in fetch(): loads the partitions' entries, and expires those that are due in processing time.
   void fetch_and_expire(const RowTable& table, std::span<const RowKey> partitions);
-  /// Sends rows in batches of the usual size.
+  /// Emits rows in batches of the normal size.
   void send(Vectors columns, std::size_t size);
 
  private:
@@ -79,7 +80,8 @@ class TimeOrderedOperator : public PartitionedOperator {
   PackedRows packed_;
 };
 
-/// ORDER BY event time. A row is dropped if one of its time or a later one has been sent. State: the rows that the watermark has not reached.
+/// ORDER BY event time. A row is dropped if a row with the same or a later time has been emitted. State: the rows that the watermark has
+/// not reached.
 OperatorFactory sort_by_time(Partitioning partitioning, TimeOrder order);
 
 }  // namespace weir::rows

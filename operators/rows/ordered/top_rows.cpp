@@ -9,7 +9,7 @@
 namespace weir::rows {
 namespace {
 
-/// Applies rows to their partitions, and then sends the difference between the ranks before and after.
+/// Top-N: applies a batch to the sorted partitions, and then emits the difference between the ranks before and after.
 class TopRows final : public PartitionedOperator {
  public:
   explicit TopRows(const RankSpec& spec)
@@ -27,7 +27,7 @@ class TopRows final : public PartitionedOperator {
   }
 
   void process(BatchPtr batch, std::uint32_t input) override {
-    constexpr std::size_t kRowsPerStep = 1 << 16;  // that may have changed, before downstream is asked whether it has room
+    constexpr std::size_t kRowsPerStep = 1 << 16;  // potentially changed rows between checks for room in the output
     const RowBatch& in = rows_of(*batch);
     keys_.assign(in, partitioning().key);
     sorted_.prefetch(keys_.all());
@@ -52,7 +52,7 @@ class TopRows final : public PartitionedOperator {
   struct Changed {
     Slot partition = kNoSlot;
     std::size_t first = 0;   // if numbered: the first position that has changed
-    std::vector<Slot> rows;  // if numbered: those that were sent from there on, the last first; else those that came or went
+    std::vector<Slot> rows;  // if numbered: the rows that were emitted from `first` on, last first; otherwise the rows that entered or left
   };
 
   void add(Slot partition, const RowBatch& in, std::size_t row) {
@@ -66,7 +66,7 @@ class TopRows final : public PartitionedOperator {
     written(partition, now_);
   }
 
-  /// A row that is not there has expired.
+  /// A row that is not found has expired.
   void take_back(Slot partition, const RowBatch& in, std::size_t row) {
     const auto position = sorted_.find(partition, in, row);
     if (!position) return;
@@ -92,7 +92,7 @@ class TopRows final : public PartitionedOperator {
     return changed_[changed_at_[partition]];
   }
 
-  /// Before a row comes to a position or leaves it.
+  /// For numbered output: saves the emitted rows from `position` on. Call it before a row is inserted or removed there.
   void remember_from(Slot partition, std::size_t position) {
     if (position >= ranks_.last) return;
     Changed& change = changed(partition);
@@ -101,12 +101,12 @@ class TopRows final : public PartitionedOperator {
     const auto before = static_cast<std::ptrdiff_t>(change.rows.size());
     sorted_.rows(partition).copy(position, change.first, change.rows);
     std::reverse(change.rows.begin() + before, change.rows.end());
-    // A single partition does not end a step: its rows would be sent again and again.
+    // A single partition does not end a step, since its rows would be emitted repeatedly.
     if (changed_count_ > 1) unsent_ += change.first - position;
     change.first = position;
   }
 
-  /// While the row that comes or goes is at its position: one row crosses each end of the range.
+  /// For unnumbered output: an insertion or a removal moves one row across each end of the range. Call it while the row is at its position.
   void count_crossings(Slot partition, std::size_t position, Sign sign) {
     if (position >= ranks_.last) return;
     const SlotSequence& rows = sorted_.rows(partition);
@@ -167,10 +167,10 @@ class TopRows final : public PartitionedOperator {
   PackedEmitter out_;
   std::int64_t now_ = 0;
   RowKeys keys_;
-  std::vector<Changed> changed_;  // those behind changed_count_ only keep their memory
+  std::vector<Changed> changed_;  // entries from changed_count_ on are kept only for their memory
   std::uint32_t changed_count_ = 0;
   std::vector<std::uint32_t> changed_at_;  // by partition
-  std::vector<Sign> balance_;              // by row: whether it has come into the range or left it since the last rows were sent
+  std::vector<Sign> balance_;              // by row: whether it has entered (+1) or left (-1) the range since the last output
   std::size_t unsent_ = 0;
   std::vector<Slot> current_;
 };

@@ -28,14 +28,14 @@ void ViewHistory::take_back(const RowKey& key) {
 
 std::uint32_t ViewHistory::begin_epoch(CheckpointId checkpoint, ProcessingTime now) {
   for (Slot slot = 0; epoch_ == 0 && slot < table_.slots(); ++slot) {
-    if (table_.is_live(slot) && count_of(slot) == 0) erase(slot);  // restored, and kept for an epoch of an earlier attempt
+    if (table_.is_live(slot) && count_of(slot) == 0) erase(slot);  // a restored entry that was kept for an epoch of an earlier attempt
   }
   epochs_.push_back({checkpoint, ++epoch_, now, checkpoint == 0 ? now + Duration(kLongestQuery) : ProcessingTime()});
   drop_unwanted(now);
   return epoch_;
 }
 
-/// A survey that is under way may learn of this cut from another task.
+/// A query in progress may learn of this checkpoint from another task, so it inherits the current hold.
 void ViewHistory::on_cut(CheckpointId checkpoint) {
   const auto epoch = std::ranges::find(epochs_, checkpoint, &Epoch::checkpoint);
   if (epoch == epochs_.end() || checkpoint <= cut_) return;
@@ -91,7 +91,7 @@ void ViewHistory::erase(Slot slot) {
   table_.erase(slot);
 }
 
-/// The present epoch stays, and so does that of a checkpoint which may yet become a cut.
+/// Drops the epochs that nobody can read. The current epoch stays, as do those of checkpoints that may still complete.
 void ViewHistory::drop_unwanted(ProcessingTime now) {
   for (auto epoch = epochs_.begin(); epoch != epochs_.end() && epoch->number != epoch_;) {
     if (epoch->held_until > now || epoch->checkpoint > complete_ || (cut_ != 0 && epoch->checkpoint == cut_)) {
@@ -103,7 +103,8 @@ void ViewHistory::drop_unwanted(ProcessingTime now) {
   }
 }
 
-/// The epoch before takes the notes on entries that it may show. Other entries go if they have no row and no later note.
+/// The previous epoch inherits the records of the entries that it may show. Other entries are erased if they have no row and no later
+/// record.
 void ViewHistory::pass_notes_back(std::list<Epoch>::iterator epoch) {
   Epoch* const before = epoch == epochs_.begin() ? nullptr : &*std::prev(epoch);
   const std::uint32_t next = std::next(epoch)->number;

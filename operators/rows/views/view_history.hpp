@@ -1,9 +1,9 @@
-// Counts the rows of a materialized view in a table, and can tell the counts of earlier moments.
+// Counts the rows of a materialized view in a table, and can report the counts as of earlier points in time (multiversion reads).
 //
-// An epoch begins at each barrier, and where live rows are read in several pages. The first change of an older entry in an epoch notes its
-// count before, in memory only. An entry stays in its slot for as long as an epoch may show it, so pages go by slots. One that comes and
-// goes within an epoch, as the rows of a busy group do, leaves nothing behind. An epoch that nobody may read joins the one before it, so
-// an old cut costs at most one note for each of its rows. One thread.
+// An epoch begins at each barrier, and whenever a live read needs several pages. The first change to an existing entry in an epoch records
+// its previous count, in memory only. An entry keeps its slot for as long as any epoch may show it, so pages can be addressed by slot. An
+// entry that is added and removed within one epoch, like the rows of a busy group, leaves no record. An epoch that can no longer be read is
+// merged into the previous one, so an old checkpoint costs at most one record per row. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +19,11 @@ namespace weir::rows {
 
 class ViewHistory {
   struct Epoch {
-    CheckpointId checkpoint = 0;  // at which it begins; 0: at a reading of live rows
+    CheckpointId checkpoint = 0;  // the checkpoint at which it begins; 0 if it begins at a live read
     std::uint32_t number = 0;
     ProcessingTime began = {};
     ProcessingTime held_until = {};
-    std::unordered_map<Slot, std::int64_t> counts_before = {};  // of the entries that were there at its beginning and have changed
+    std::unordered_map<Slot, std::int64_t> counts_before = {};  // for the entries that existed at its beginning and have changed since
   };
 
  public:
@@ -31,7 +31,7 @@ class ViewHistory {
   using Moment = std::list<Epoch>::const_iterator;
   static constexpr std::uint32_t kPresent = ~std::uint32_t{0};
 
-  /// Both outlive it.
+  /// Both arguments must outlive this object.
   ViewHistory(RowTable& table, ViewIndexes& indexes) : table_(table), indexes_(indexes) {}
   ViewHistory(const ViewHistory&) = delete;
   ViewHistory& operator=(const ViewHistory&) = delete;
@@ -39,20 +39,20 @@ class ViewHistory {
   void add(const RowKey& key);
   void take_back(const RowKey& key);
 
-  /// Returns its number, which is not 0. Without a checkpoint it is kept for as long as a query may take.
+  /// Returns the epoch's number, which is never 0. An epoch without a checkpoint is kept for as long as a query may take.
   std::uint32_t begin_epoch(CheckpointId checkpoint, ProcessingTime now);
   void on_cut(CheckpointId checkpoint);
   void on_complete(CheckpointId checkpoint, ProcessingTime now);
   /// As KeptView::hold.
   ViewCut hold(ProcessingTime now);
 
-  /// 0 if none is kept.
+  /// Returns 0 if no epoch is kept for the checkpoint.
   std::uint32_t epoch_of(CheckpointId checkpoint) const;
   std::optional<Moment> moment(std::uint32_t epoch) const;
   std::int64_t count_at(Moment moment, Slot slot) const;
 
  private:
-  /// Numbers of epochs; 0 is the time before the first.
+  /// Epoch numbers; 0 is the time before the first epoch.
   struct EntryHistory {
     std::uint32_t added = 0;
     std::uint32_t changed = 0;
@@ -67,7 +67,7 @@ class ViewHistory {
   RowTable& table_;
   ViewIndexes& indexes_;
   std::vector<EntryHistory> entries_;  // by slot
-  std::list<Epoch> epochs_;            // from the oldest that may be read to the present one
+  std::list<Epoch> epochs_;            // from the oldest readable epoch to the current one
   std::uint32_t epoch_ = 0;
   CheckpointId complete_ = 0;
   CheckpointId cut_ = 0;

@@ -12,11 +12,11 @@
 namespace weir::rows {
 namespace {
 
-// A page keeps its task from the stream for about a millisecond.
+// Building a page blocks the task for about a millisecond.
 constexpr std::size_t kPageBytes = 512 << 10;
 constexpr Slot kPageSlots = 32'768;
 
-/// Where a page begins.
+/// The position at which a page begins.
 struct PagePlace {
   std::uint32_t epoch = 0;
   Slot slot = 0;
@@ -66,7 +66,7 @@ class ViewRows final : public ContextOperator, public KeptView {
   const std::string& view_columns() const override { return columns_; }
   ViewCut hold() override { return history_->hold(context().now()); }
 
-  /// Live rows that need a second page begin an epoch, so that all pages show one moment.
+  /// A live read that needs a second page begins an epoch, so that all its pages show the same snapshot.
   std::optional<ViewPage> read(const PageWanted& wanted) override {
     PagePlace place = PagePlace::of(wanted.from);
     if (wanted.from == 0) place.epoch = wanted.checkpoint == 0 ? ViewHistory::kPresent : history_->epoch_of(wanted.checkpoint);
@@ -81,7 +81,7 @@ class ViewRows final : public ContextOperator, public KeptView {
   }
 
  private:
-  /// Returns the slot at which the next page begins, unless this is the last.
+  /// Returns the slot at which the next page begins, or nullopt if this is the last page.
   std::optional<Slot> fill(std::string& rows, const ViewHistory::Moment& moment, const ViewFilter& filter, Slot first) {
     const auto add = [&](Slot slot) {
       if (!table_->is_live(slot) || !filter.passes(table_->key(slot).bytes)) return;
@@ -109,7 +109,7 @@ class ViewRows final : public ContextOperator, public KeptView {
   KeyColumns key_;
   RowKeys keys_;
   RowTable* table_ = nullptr;
-  std::optional<ViewIndexes> indexes_;  // these two are there once it is open
+  std::optional<ViewIndexes> indexes_;  // these two are set by open()
   std::optional<ViewHistory> history_;
 };
 

@@ -1,4 +1,4 @@
-// The sink of a materialized view. It counts how often it has each row, and can show the counts of recent checkpoints (kept_view.hpp).
+// The sink of a materialized view. It counts the copies of each row, and can report the counts as of recent checkpoints (kept_view.hpp).
 //
 //   state   := key: a packed row; value: its count, 8 bytes. A count of 0 stands for no row
 //   page    := (packed count, packed row)*
@@ -16,7 +16,7 @@
 
 namespace weir::rows {
 
-/// How long a query may take, and so for how long a view keeps a checkpoint's rows for it.
+/// The timeout of a query, and therefore how long a view keeps a checkpoint's rows for it.
 inline constexpr std::chrono::seconds kLongestQuery{10};
 
 struct ViewSpec {
@@ -26,7 +26,7 @@ struct ViewSpec {
   ColumnList dealt_by;
 };
 
-/// Takes rows that append, or changes. A row that is taken back without having come is ignored.
+/// Accepts append-only or updating input. The retraction of a row that is not present is ignored.
 OperatorFactory view_rows(ViewSpec spec);
 
 std::string packed_columns(const Fields& fields);

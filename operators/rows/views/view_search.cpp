@@ -8,10 +8,10 @@
 namespace weir::rows {
 namespace {
 
-constexpr std::size_t kMostViewIndexes = 4;  // each takes up to 20 bytes a row, and a cache miss for each change
+constexpr std::size_t kMostViewIndexes = 4;  // each costs up to 20 bytes per row, and a cache miss per change
 constexpr Duration kUnusedIndexLife{600'000};
-constexpr Slot kSlotsIndexedAtOnce = 65'536;   // some milliseconds of the task
-constexpr std::size_t kMostCandidates = 8192;  // each is a cache miss; beyond these, reading all slots in turn is as good
+constexpr Slot kSlotsIndexedAtOnce = 65'536;   // a few milliseconds of the task's time
+constexpr std::size_t kMostCandidates = 8192;  // each is a cache miss; beyond this a full scan is as fast
 
 std::string_view packed_value_at(std::string_view row, const Fields& fields, std::uint32_t column) {
   for (std::uint32_t before = 0; before < column; ++before) take_value(row, fields[before].type);

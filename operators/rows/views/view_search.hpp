@@ -1,5 +1,5 @@
-// Finds the rows of a materialized view that have certain values, in a table whose keys are whole rows. A column gets a hash index when a
-// query first asks for its values, so views that are only read whole pay nothing. Indexes are in memory only. One thread.
+// Finds the rows of a materialized view that have given values, in a table whose keys are whole rows. A column gets a hash index when a
+// query first filters by it, so views that are only scanned pay nothing. Indexes exist only in memory. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace weir::rows {
 
-/// A filter as view_rows.hpp has it. Borrows its bytes and the fields.
+/// A filter in the format of view_rows.hpp. It borrows its bytes and the fields.
 class ViewFilter {
  public:
   struct Wanted {
@@ -35,7 +35,7 @@ struct Candidates {
   enum class Kind : std::uint8_t {
     All,
     These,
-    NotYet,  // an index is being built, a part with each search
+    NotYet,  // an index is still being built; each search adds a part
   };
   Kind kind = Kind::All;
   std::vector<Slot> slots = {};  // ascending
@@ -43,12 +43,12 @@ struct Candidates {
 
 class ViewIndexes {
  public:
-  /// Both outlive it.
+  /// Both arguments must outlive this object.
   ViewIndexes(const RowTable& table, const Fields& fields) : table_(table), fields_(fields) {}
   ViewIndexes(const ViewIndexes&) = delete;
   ViewIndexes& operator=(const ViewIndexes&) = delete;
 
-  /// After the table has got an entry, and before it loses one.
+  /// Call these after an entry is added to the table, and before one is removed.
   void add(Slot slot) {
     for (Index& index : indexes_) link(index, slot);
   }
@@ -60,7 +60,7 @@ class ViewIndexes {
   void drop_unused(ProcessingTime now);
 
  private:
-  /// The slots whose values have one hash are a chain.
+  /// A chained hash table of slots.
   struct Index {
     struct Link {
       Slot previous = kNoSlot;
@@ -68,14 +68,14 @@ class ViewIndexes {
     };
     std::uint32_t column = 0;
     ProcessingTime used = {};
-    std::vector<Slot> chains = {};  // their first slots; a power of two
+    std::vector<Slot> chains = {};  // the first slot of each chain; the size is a power of two
     std::vector<Link> links = {};   // by slot; later slots are not indexed yet
 
     Slot& chain_of(std::string_view value);
   };
 
   Index* index_of(std::uint32_t column);
-  /// Whether it has all slots now.
+  /// Indexes some more slots. Returns true when all are indexed.
   bool build_on(Index& index);
   void link(Index& index, Slot slot);
   void unlink(Index& index, Slot slot);
