@@ -1,7 +1,7 @@
-// For an operator whose every call has a high price, such as a round trip to another process. While batches come full, it joins several
-// before it works on them, and the more the quicker its calls are. A small batch says that the stream is thin, or the work slow, and goes
-// through at once, unless calls have a high fixed cost. No row is held across a watermark, idleness or a barrier, so nothing of this is
-// state. One thread.
+// The base of operators with a high fixed cost per call, such as a round trip to another process. While batches arrive full, it combines
+// several before processing them, and the faster its calls are, the more it combines. A small batch indicates a thin stream or slow work,
+// and is processed at once unless the fixed cost is high. No row is held across a watermark, idleness or a barrier, so the buffer is not
+// state. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -38,13 +38,13 @@ class GatheringOperator : public ContextOperator {
   virtual RowBatchPtr results_of(const RowBatch& in) = 0;
 
  private:
-  static constexpr std::size_t kFullRows = 256;            // a quarter of the engine's largest batch, since a filter may lie between
+  static constexpr std::size_t kFullRows = 256;            // a quarter of the engine's largest batch, since a filter may come before
   static constexpr std::size_t kFewestAmortizingRows = 8;  // fewer may be noise in the times of a function that is slow per row
   static constexpr std::size_t kFewestRows = 8192;
   static constexpr std::size_t kMostRows = 65536;  // columns of numbers still fit into a core's cache
-  static constexpr Duration kQuickCall{2};         // in a longer one the price of calling does not count
+  static constexpr Duration kQuickCall{2};         // in a longer call the fixed cost is negligible
   static constexpr Duration kLongestWait{5};
-  static constexpr Duration kLongestCall{300};  // of gathered rows, unless the fixed cost of a call justifies more
+  static constexpr Duration kLongestCall{300};  // for combined rows, unless the fixed cost of a call justifies more
 
   Progress release() {
     if (const BatchPtr in = std::exchange(held_, nullptr)) {

@@ -34,7 +34,7 @@ void push_number(const std::optional<double>& number, Vector& out) {
 DataType maybe(TypeId id) { return DataType::of(id).or_null(); }
 DataType always(TypeId id) { return DataType::of(id).not_null(); }
 
-/// Stored ids outlive an edit that narrows their column, so they come back in the widest type of their kind.
+/// Stored ids survive an edit that narrows their column, so they are returned in the widest type of their kind.
 DataType type_of_ids(const DataType& column) {
   return always(column.is_text() ? TypeId::VarChar : column.is_integer() ? TypeId::BigInt : column.id);
 }

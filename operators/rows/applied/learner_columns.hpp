@@ -1,5 +1,5 @@
-// Between columns and learners: what a learner reads of a row, and the columns that its predictions become. The planner casts numbers to
-// DOUBLE, so a feature is a DOUBLE, a BOOLEAN or a text. An id or a class is a text, an integer or a BOOLEAN. One thread.
+// Converts columns to the inputs of learners, and their predictions back to columns. The planner casts numbers to DOUBLE, so a feature is a
+// DOUBLE, a BOOLEAN or a string. An id or a class is a string, an integer or a BOOLEAN. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -23,8 +23,8 @@ class LearnerInput {
   void read(std::size_t row, learning::Interaction& interaction) const;
   void read(std::size_t row, double& value) const;
 
-  /// Empty for NULL. Without a column, a number is 1: a click. A number that stands for a boolean must be 0 or 1, or NaN for none;
-  /// another throws PermanentFailure.
+  /// Returns nullopt for NULL. Without a label column, a numeric label is 1, which stands for a click. A number that represents a boolean
+  /// must be 0, 1 or NaN (no label); any other throws PermanentFailure.
   template <class Label>
   std::optional<Label> label(std::size_t row) const;
 
@@ -52,7 +52,7 @@ Fields fields_added_by(const learning::HalfSpaceTrees&, const std::vector<DataTy
 Fields fields_added_by(const learning::Adwin&, const std::vector<DataType>& arguments);
 Fields fields_added_by(const learning::MatrixFactorization&, const std::vector<DataType>& arguments);
 
-/// Adds a prediction to vectors of those columns.
+/// Appends a prediction to the vectors of those columns.
 void push_prediction(const learning::StandardScaler&, const std::vector<double>& scaled, std::span<Vector> out);
 void push_prediction(const learning::LinearRegression&, double value, std::span<Vector> out);
 void push_prediction(const learning::LogisticRegression&, double probability, std::span<Vector> out);

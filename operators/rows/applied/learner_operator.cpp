@@ -10,7 +10,7 @@
 namespace weir::rows {
 namespace {
 
-/// All but what depends on the learner's type.
+/// The part of the operator that does not depend on the learner's type.
 class LearnerOperator : public ContextOperator {
  public:
   LearnerOperator(Applying applying, LearnerSpec spec) : applying_(std::move(applying)), spec_(std::move(spec)) {}
@@ -57,7 +57,7 @@ class LearnerOperator : public ContextOperator {
   LearnerSpec spec_;
   std::optional<KeyedState> state_;
   RowKeys keys_;
-  std::string key_;  // the current one
+  std::string key_;  // the current key
 };
 
 template <class L>

@@ -1,5 +1,5 @@
-// The operator of SQL's learners: each partition has one, as in a C++ job (operators/learning). It adds the prediction to each row, and
-// then learns from the row.
+// The operator for SQL's online learners. Each partition has its own learner, as in a C++ job (operators/learning). It adds the prediction
+// to each row, and then learns from the row.
 #pragma once
 
 #include <variant>
@@ -14,9 +14,9 @@ using AnyLearner = std::variant<learning::StandardScaler, learning::LinearRegres
 
 struct LearnerSpec {
   AnyLearner learner;                         // every partition begins with a copy
-  std::size_t features = 0;                   // so many of the arguments; one more is the label
-  std::string description;                    // of the arguments; stored learners are refused when it changes
-  std::optional<Duration> time_to_live = {};  // of a partition's learner, from when it last learned
+  std::size_t features = 0;                   // the number of feature arguments; one more argument is the label
+  std::string description;                    // describes the arguments; stored learners are rejected if it changes
+  std::optional<Duration> time_to_live = {};  // for a partition's learner, measured from its last update
 };
 
 OperatorFactory learner_operator(Applying applying, LearnerSpec spec);

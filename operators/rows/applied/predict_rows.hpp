@@ -10,13 +10,13 @@ namespace weir::rows {
 
 struct PredictSpec {
   ModelOptions options;
-  Fields inputs;  // the arguments, as the model knows them; model_vectors.hpp has the types
-  /// Which of the added columns has the name of the version, and is no output.
+  Fields inputs;  // the arguments under the model's names; model_vectors.hpp lists the types
+  /// The added column that holds the name of the model version instead of an output.
   std::optional<std::size_t> version_column = {};
-  Fields outputs = {};  // as the model knows them
+  Fields outputs = {};  // under the model's names
 };
 
-/// The rows of input 1, if there is one, have the fields of ModelVersion as texts, in that order; NULL is as empty.
+/// The rows of input 1, if it exists, have the fields of ModelVersion as strings, in that order. NULL counts as an empty string.
 OperatorFactory predict_rows(const PredictSpec& spec, const Applying& applying);
 
 }  // namespace weir::rows

@@ -6,7 +6,7 @@
 //
 //   key := the operator's key, the row      value := how many such rows there are, the size of the operator's key: int64 each
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>

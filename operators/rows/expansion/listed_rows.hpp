@@ -1,4 +1,4 @@
-// VALUES: a source of rows that the plan lists. It has one split, whose position is the number of the next row.
+// VALUES: a source of rows that are listed in the plan. It has one split, whose position is the index of the next row.
 #pragma once
 
 #include <vector>
@@ -9,7 +9,7 @@
 
 namespace weir::rows {
 
-/// Without a name. Each row has an expression without columns for each field, which is computed when the row is read.
+/// Returns an unnamed node. Each row has one expression without column references per field, which is evaluated when the row is read.
 GraphNode listed_rows(std::vector<Expressions> rows, RowTypePtr type);
 
 }  // namespace weir::rows

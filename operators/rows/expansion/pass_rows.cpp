@@ -24,7 +24,7 @@ class PassRows final : public ContextOperator {
       const auto missing = std::ranges::find_if(spec_.required, [&](std::uint32_t column) { return in.column(column).is_null(row); });
       const bool complete = missing == spec_.required.end();
       if (!complete && spec_.drops_nulls) continue;
-      if (!complete && in.sign(row) > 0) fail(in, row, *missing);  // a deletion among upserts may have nothing but its key
+      if (!complete && in.sign(row) > 0) fail(in, row, *missing);  // a deletion among upserts may have only its key
       kept_.push_back(row);
     }
     if (kept_.size() == in.size()) context().emit(0, std::move(batch));

@@ -1,4 +1,5 @@
-// Passes on the batches of all its inputs as those of one type: UNION ALL, and the check of NOT NULL before a sink. It has no state.
+// Forwards the batches of all its inputs under one row type. It implements UNION ALL, and the NOT NULL check before a sink. It has no
+// state.
 #pragma once
 
 #include <string>
@@ -9,9 +10,9 @@
 namespace weir::rows {
 
 struct PassSpec {
-  RowTypePtr output;         // has the values of the inputs' types
+  RowTypePtr output;         // compatible with the types of all inputs
   ColumnList required = {};  // a NULL in one of these columns fails the job
-  bool drops_nulls = false;  // such a row is left out instead
+  bool drops_nulls = false;  // drops such a row instead
   std::string table = {};    // for the message
 };
 

@@ -56,7 +56,7 @@ class UnnestRows final : public ContextOperator {
     if (spec_.ordinal) ordinals_.push_back(ordinal);
   }
 
-  /// Of the rows that are about to be sent.
+  /// Builds the columns of the pending output rows.
   Vectors columns_of_rows(const RowBatch& in) const {
     const Vector& entries = in.column(spec_.list).child();
     const Vector& values = spec_.list_type.id == TypeId::Multiset ? entries.child(0) : entries;
@@ -68,7 +68,7 @@ class UnnestRows final : public ContextOperator {
     return columns;
   }
 
-  /// Under a condition each list ends in a row of NULLs, which stays only if none of its elements does.
+  /// With a condition, each list is followed by a row of NULLs, which is kept only if none of its elements passes.
   void apply_condition(const RowBatch& in) {
     const RowNumbers rows = std::exchange(rows_, {});
     const RowNumbers elements = std::exchange(elements_, {});
@@ -124,8 +124,8 @@ class UnnestRows final : public ContextOperator {
 
   UnnestSpec spec_;
   std::optional<Evaluator> test_;
-  bool has_passed_ = false;  // an element of the list that was tested last
-  // Of each row that is about to be sent. The row of an empty list has kNoRow and 0.
+  bool has_passed_ = false;  // whether an element of the most recently tested list has passed
+  // One entry per pending output row. The row of an empty list has kNoRow and 0.
   RowNumbers rows_;
   RowNumbers elements_;
   std::vector<std::int32_t> ordinals_;

@@ -1,4 +1,4 @@
-// UNNEST: a row for each element of a column of lists. Rows keep their order, times and signs. It has no state.
+// UNNEST: emits one row for each element of a list column. Rows keep their order, times and signs. It has no state.
 #pragma once
 
 #include <optional>
@@ -14,15 +14,15 @@ struct UnnestSpec {
   std::uint32_t list = 0;  // the column
   DataType list_type;      // an ARRAY, a MAP or a MULTISET
   ColumnList kept = {};
-  ColumnList parts = {};                     // numbers among element_fields()
-  bool ordinal = false;                      // the element's place, from 1
-  bool keeps_empty = false;                  // a list that gives no row gives one with NULLs, as in a LEFT JOIN
-  std::optional<Expression> condition = {};  // of a LEFT JOIN, over the output: an element counts only where it is TRUE
+  ColumnList parts = {};                     // indexes into element_fields()
+  bool ordinal = false;                      // adds the element's position, from 1
+  bool keeps_empty = false;                  // a list that produces no row produces one with NULLs, as in a LEFT JOIN
+  std::optional<Expression> condition = {};  // for a LEFT JOIN, over the output: an element counts only if it is TRUE
   RowTypePtr output = {};
 };
 
-/// The columns that an element becomes: the fields of a ROW, the key and value of a MAP, or else the element itself without a name. An
-/// element of a MULTISET comes as often as it is counted. As in Flink, a ROW that is NULL gives no row.
+/// Returns the columns that an element becomes: the fields of a ROW, the key and value of a MAP, or else the unnamed element itself. An
+/// element of a MULTISET is repeated by its count. As in Flink, a NULL ROW produces no row.
 Fields element_fields(const DataType& list_type);
 
 OperatorFactory unnest_rows(UnnestSpec spec);

@@ -1,6 +1,7 @@
-// + - * / % and the sign, of numbers. Integers wrap around, a decimal that does not fit is NULL, and an exact division by zero fails.
+// The arithmetic operators + - * / % and negation. Integers wrap around, a decimal that overflows becomes NULL, and an exact division by
+// zero fails.
 //
-// Integers and floating numbers are cast to their common type. The operands of a decimal stay as they are, each with its own scale.
+// Integers and floating-point numbers are cast to their common type. The operands of a decimal operation keep their own scales.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -25,7 +26,7 @@ Vector wrapped_to_type(Vector result, TypeId type) {
   return result;
 }
 
-/// An operand in the result's storage, times a power of ten. `room` holds it where it had to be converted.
+/// Returns an operand in the result's storage type, multiplied by a power of ten. `room` owns the values if they had to be converted.
 template <class T>
 Entries<T> widened_operand(const Operand& operand, int zeros, std::optional<Vector>& room) {
   const Vector& vector = operand.vector();
@@ -40,7 +41,7 @@ Entries<T> widened_operand(const Operand& operand, int zeros, std::optional<Vect
   return {(room ? *room : vector).template values<T>().data(), operand.mask};
 }
 
-/// Whatever cannot fail: floating numbers, integers that wrap, and decimals whose type has room for every result.
+/// The fast path for operations that cannot fail: floating-point numbers, wrapping integers, and decimals whose type fits every result.
 template <class T>
 Vector compute_freely(const Operands& in) {
   const Expression& call = in.call();
@@ -67,8 +68,8 @@ KernelPtr free_arithmetic_kernel(const Expression&) {
   });
 }
 
-/// A divisor of 2 to 2^32 - 1 divides numbers of 32 bits by a multiplication: Lemire, Kaser and Kurz, "Faster remainder by direct
-/// computation". 0 for any other divisor.
+/// Returns the multiplier with which 32-bit numbers can be divided by a divisor from 2 to 2^32 - 1, or 0 for any other divisor. See Lemire,
+/// Kaser and Kurz, "Faster remainder by direct computation".
 std::uint64_t reciprocal_of(std::int64_t divisor) {
   return divisor > 1 && divisor >> 32 == 0 ? ~std::uint64_t{0} / static_cast<std::uint64_t>(divisor) + 1 : 0;
 }
@@ -104,7 +105,7 @@ Int128 exact_integer_result(char sign, Int128 a, Int128 b) {
   }
 }
 
-/// What remains of a / b, in units of the greater scale.
+/// Returns the remainder of a / b, in units of the larger scale.
 Scaled decimal_remainder(Scaled a, Scaled b) {
   if (a.scale >= b.scale) {
     Int128 divisor = 0;
@@ -120,7 +121,7 @@ Scaled decimal_remainder(Scaled a, Scaled b) {
   return {a.units < 0 ? -static_cast<Int128>(rest) : static_cast<Int128>(rest), b.scale};
 }
 
-/// Most decimals of a wide type are small: then their product or quotient needs no more than 128 bits. Empty for others.
+/// The fast path for wide decimals with small values, whose product or quotient fits in 128 bits. Returns nullopt for other values.
 std::optional<Int128> short_decimal_result(char sign, Scaled a, Scaled b, DecimalType type) {
   if (a.units != static_cast<std::int64_t>(a.units) || b.units != static_cast<std::int64_t>(b.units)) return std::nullopt;
   if (sign == '*' && a.scale + b.scale == type.scale) return a.units * b.units;
@@ -141,7 +142,7 @@ Result<Int128> exact_decimal_result(char sign, Scaled a, Scaled b, DecimalType t
   }
 }
 
-/// Works out each exact result, and looks whether it fits.
+/// Computes each result exactly, and checks that it fits.
 Vector compute_checked(const Operands& in) {
   const Expression& call = in.call();
   const DataType& type = call.type();

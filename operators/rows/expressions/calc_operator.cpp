@@ -8,7 +8,7 @@
 namespace weir::rows {
 namespace {
 
-/// `rows` ascend.
+/// `rows` must be ascending.
 template <class T>
 void keep_rows(std::vector<T>& entries, const RowNumbers& rows) {
   if (entries.empty()) return;

@@ -1,4 +1,4 @@
-// Filters rows and computes new columns of them: WHERE and the list of a SELECT. Rows keep their order, times and signs. It has no state.
+// Filters rows and computes new columns from them: WHERE and the select list. Rows keep their order, times and signs. It has no state.
 #pragma once
 
 #include <weir/dataflow/operator.hpp>
@@ -8,7 +8,7 @@
 namespace weir::rows {
 
 struct CalcSpec {
-  Expression condition;  // TRUE: all rows
+  Expression condition;  // TRUE if there is no filter
   Expressions results;
   RowTypePtr output;  // a field for each result
 };

@@ -43,19 +43,19 @@ Expression make_call(std::string_view name, Expressions arguments, const Session
   if (function == nullptr) throw CallError("there is no function " + std::string(name));
   Call call(*function, std::move(arguments), session, returning);
   const Expression bound = function->bind(call);
-  if (bound.is_call() && &bound.function() == function) function->kernel(bound);  // refuses bad constants now
+  if (bound.is_call() && &bound.function() == function) function->kernel(bound);  // rejects invalid constant arguments now
   return folded(bound);
 }
 
 Expression folded(const Expression& expression) {
-  if (builds_json(expression)) return expression;  // as a constant, a call around it would take it for a string
+  if (builds_json(expression)) return expression;  // an enclosing JSON call would treat a constant as a string
   if (!expression.is_call() || expression.has_columns() || !expression.is_deterministic()) return expression;
   try {
     return Expression::constant(value_of(expression), expression.type().not_null());
   } catch (const CallError&) {
     throw;
   } catch (const PermanentFailure&) {
-    return expression;  // no row may ever reach it
+    return expression;  // possibly no row will ever reach it
   }
 }
 

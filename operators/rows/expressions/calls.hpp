@@ -1,5 +1,5 @@
-// Makes calls with the types that SQL gives them, and with the casts that their arguments need. Each function throws CallError for
-// arguments that do not fit. A call of constants becomes a constant, unless computing it fails: then it fails when a row reaches it.
+// Creates calls with their SQL result types, and adds the casts that their arguments need. Each function throws CallError for unsuitable
+// arguments. A call of constants is folded to a constant. If folding fails, the call is kept, and fails only when a row reaches it.
 #pragma once
 
 #include <optional>
@@ -11,22 +11,22 @@
 
 namespace weir::rows {
 
-/// An operator or a named function, by its name in capitals; null if there is none.
+/// Returns an operator or a named function by its upper-case name, or null.
 const Function* find_function(std::string_view name);
 std::vector<std::string> function_names();
 
-/// Takes the forms of expression.hpp, BETWEEN, IF and their like, and all named functions. A keyword among the arguments is a constant
-/// text. `returning` is the type that follows AS or RETURNING.
+/// Accepts the forms listed in expression.hpp, BETWEEN, IF and similar forms, and all named functions. A keyword argument is passed as a
+/// string constant. `returning` is the type that follows AS or RETURNING.
 Expression make_call(std::string_view name, Expressions arguments, const Session& session, const std::optional<DataType>& returning = {});
 
 Expression null_of(const DataType& type);
 Expression boolean_of(bool value);
-/// Of an integer type, an interval, a date or a time: the entry as data_type.hpp has it.
+/// Returns a constant of an integer, interval, date or time type. `value` is its representation according to data_type.hpp.
 Expression integer_of(std::int64_t value, TypeId type = TypeId::Int);
-/// A CHAR of its length, as a literal is.
+/// Returns a CHAR constant of the value's length, like a literal.
 Expression text_of(std::string_view value);
 
-/// AND and OR of any number of conditions; TRUE and FALSE of none.
+/// AND and OR of any number of conditions. Without conditions they give TRUE and FALSE respectively.
 Expression all_of(Expressions conditions);
 Expression any_of(Expressions conditions);
 Expression negation_of(const Expression& condition);
@@ -38,7 +38,7 @@ Expression equals(const Expression& a, const Expression& b, const Session& sessi
 Expression if_else(const Expression& condition, const Expression& then, const Expression& otherwise, const Session& session = {});
 Expression field_of(const Expression& row, std::size_t index);
 
-/// As CAST. The result is nullable if the value is, whatever `type` says. A value that has the type already is returned.
+/// Like CAST. The result is nullable if the value is, regardless of `type`. A value that already has the type is returned unchanged.
 Expression cast_to(const Expression& value, const DataType& type, const Session& session);
 
 }  // namespace weir::rows

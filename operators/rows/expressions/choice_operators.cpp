@@ -1,4 +1,4 @@
-// CASE and COALESCE, and the forms that come to them. The evaluator sees to it that an arm does not fail for the rows of another.
+// CASE, COALESCE, and the forms that are rewritten to them. The evaluator ensures that a branch cannot fail on the rows of another.
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -153,7 +153,7 @@ Expression bind_coalesce(Call& call) {
   return Expression::call(*find_function("COALESCE"), std::move(parts), std::move(type));
 }
 
-/// Of two times, the first gives the type.
+/// If both results are times, the first determines the type.
 Expression bind_if(Call& call) {
   const DataType type = call.count(3, 3).type(1);
   if ((type.is_timestamp() && call.type(2).is_timestamp()) || (type.id == TypeId::Time && call.type(2).id == type.id)) call.cast(2, type);

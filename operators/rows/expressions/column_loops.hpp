@@ -9,7 +9,7 @@
 
 namespace weir::rows {
 
-/// The unsigned type in which sums and products of T wrap around. Floating types stay.
+/// The unsigned type in which sums and products of T wrap around. Floating-point types are unchanged.
 template <class T>
 struct WrappingOf {
   using Type = T;
@@ -53,7 +53,7 @@ inline Int128 units_of_one(int exponent) {
   return kPowers[static_cast<std::size_t>(exponent)];
 }
 
-/// The low bits of a number, as many as an integer type has.
+/// Truncates a number to the width of an integer type.
 constexpr std::int64_t wrapped_to(TypeId type, std::int64_t value) {
   const int unused = type == TypeId::TinyInt ? 56 : type == TypeId::SmallInt ? 48 : type == TypeId::Int ? 32 : 0;
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(value) << unused) >> unused;
@@ -75,7 +75,7 @@ decltype(auto) with_number_entries(Storage storage, Visit&& visit) {
   return with_exact_entries(storage, visit);
 }
 
-/// function(entry) of each entry.
+/// Applies the function to each entry.
 template <class Out, class In, class F>
 Vector map_entries(const Vector& in, F function) {
   Vector result(kStorageOf<Out>, in.size());
@@ -85,7 +85,7 @@ Vector map_entries(const Vector& in, F function) {
   return result;
 }
 
-/// function(a, b) of each row.
+/// Applies the function to the two operands of each row.
 template <class Out, class In, class F>
 Vector map_pairs(Entries<In> a, Entries<In> b, std::size_t size, F function) {
   Vector result(kStorageOf<Out>, size);

@@ -1,4 +1,4 @@
-// = <> < <= > >=, IS DISTINCT FROM, BETWEEN and IN. Numbers compare as IEEE says, so NaN equals nothing; texts by their bytes.
+// = <> < <= > >=, IS DISTINCT FROM, BETWEEN and IN. Numbers compare according to IEEE 754, so NaN equals nothing. Strings compare by bytes.
 #include <algorithm>
 #include <array>
 #include <unordered_set>
@@ -35,7 +35,7 @@ bool same_maps(const Vector& a, std::size_t a_row, const Vector& b, std::size_t 
   });
 }
 
-/// As fields of rows NULL equals NULL; as elements of arrays and values of maps it does not.
+/// NULL equals NULL as a field of a ROW, but not as an element of an array or a value of a map.
 bool same_entries(const Vector& a, std::size_t a_row, const Vector& b, std::size_t b_row, const DataType& type) {
   if (!type.is_nested() || a.is_null(a_row) || b.is_null(b_row)) return compare(a, a_row, b, b_row) == 0;
   if (type.id == TypeId::Row) {
@@ -109,7 +109,7 @@ class ComparisonKernel final : public Kernel {
   bool sees_nulls_;
 };
 
-/// Up to this many constants are tried one after the other.
+/// Up to this many constants are searched linearly.
 constexpr std::size_t kShortList = 8;
 
 template <class T>
@@ -157,7 +157,7 @@ KernelPtr in_list_kernel(const Expression& call) {
   return with_exact_entries(storage, [&]<class T>(std::type_identity<T>) -> KernelPtr { return std::make_unique<InListKernel<T>>(call); });
 }
 
-/// The constant as a value of the other side's type, if it is one: then that side needs no cast.
+/// Returns the constant in the other side's type if it is representable there, so that the other side needs no cast.
 std::optional<Expression> as_constant_of(const Expression& constant, const DataType& type) {
   const DataType& own = constant.type();
   if (!constant.is_constant() || !((own.is_exact() && type.is_exact()) || (own.is_timestamp() && own.id == type.id))) return std::nullopt;
@@ -166,7 +166,7 @@ std::optional<Expression> as_constant_of(const Expression& constant, const DataT
   return narrowed;
 }
 
-/// A constant text with a `T` or an offset from UTC, which CAST refuses, as a time. Dashboards and drivers write their times so.
+/// Parses a string constant with a `T` or a UTC offset, which CAST rejects, as a time. Dashboards and drivers write times in this form.
 std::optional<Expression> as_iso_time(const Expression& value, const DataType& type) {
   constexpr std::size_t kDateBytes = 10;
   if (!value.is_constant() || value.is_null() || !value.type().is_text() || !(type.is_timestamp() || type.id == TypeId::Date)) return {};
@@ -192,15 +192,15 @@ Expression as_compared(const Expression& value, const DataType& type, const Sess
   return may_not_fit ? rescaled_for_comparison(value, type.scale) : with_entries_of(value, type, session);
 }
 
-/// Of two sides of which one is a TIMESTAMP_LTZ. Flink orders it and a TIMESTAMP in the type that has more digits, or else in the right
-/// side's. That matters only where clocks change.
+/// For a comparison with a TIMESTAMP_LTZ. Flink orders it and a TIMESTAMP in the type with the higher precision, or else in the right
+/// side's type. This matters only around daylight saving transitions.
 TypeId ordering_type_of(const DataType& a, const DataType& b, const Session& session) {
   if (!a.is_timestamp() || !b.is_timestamp() || session.zone.is_fixed()) return TypeId::TimestampLtz;
   return a.precision > b.precision ? a.id : b.id;
 }
 
-/// Both sides with one storage and scale. For = and <> Flink casts both to their common type, even where that rounds one; the other
-/// comparisons lose nothing.
+/// Converts both sides to one storage type and scale. For = and <> Flink casts both to their common type, even if that rounds one of them;
+/// the other comparisons are exact.
 Expressions comparable_sides(const Call& call) {
   const Expression& a = call[0];
   const Expression& b = call[1];
@@ -258,7 +258,7 @@ Expression bind_between(Call& call) {
   return any_of({between(call[1], call[2]), between(call[2], call[1])});
 }
 
-/// Constants that are compared with the same value go into one list; the others are tried with =.
+/// Constants that are compared with the same value are collected in one list. The other items are compared with =.
 Expression bind_in(Call& call) {
   call.count(2, Expression::kLargest);
   std::vector<Expressions> lists;

@@ -14,7 +14,7 @@
 namespace weir::rows {
 namespace {
 
-/// As Java casts a double: cut, at most the greatest T, and 0 for NaN.
+/// Converts a double as Java does: truncated, saturated at the limits of T, and 0 for NaN.
 template <class T>
 T saturated(double value) {
   constexpr auto kLeast = static_cast<double>(std::numeric_limits<T>::min());
@@ -22,7 +22,7 @@ T saturated(double value) {
   return value > kLeast ? static_cast<T>(value) : std::isnan(value) ? 0 : std::numeric_limits<T>::min();
 }
 
-/// Cuts or pads to the length of a type.
+/// Truncates or pads to the length of a type.
 Text fitted_text(std::string_view text, const DataType& type) {
   const auto length = static_cast<std::size_t>(type.precision);
   if (type.id == TypeId::Bytes) return text.substr(0, length);
@@ -63,7 +63,7 @@ std::string_view without_blank_ends(std::string_view text) {
   return text.substr(0, text.find_last_not_of(kBlanks) + 1);
 }
 
-/// By the digits that Java writes for the number.
+/// Converts by way of the digits that Java prints for the number.
 Result<Int128> units_of_real(double real, DecimalType digits) {
   if (std::abs(real) < 0x1p53) return decimal_from_double(real, digits, Rounding::HalfAwayFromZero);
   std::string text;
@@ -121,7 +121,7 @@ Vector Conversion::convert(const Vector& in, const std::uint8_t* skipped) {
   return to_numbers(map_entries<std::int32_t, std::uint8_t>(in, [](std::uint8_t value) { return value; }));
 }
 
-/// The function returns an empty optional for a fault.
+/// `function` returns nullopt for a value that it cannot convert.
 template <class Out, class In, class F>
 Vector Conversion::each(const Vector& in, F function) {
   Vector result(kStorageOf<Out>, in.size());

@@ -1,4 +1,5 @@
-// Converts a column of one type to another, as CAST and TRY_CAST do: casts_explicitly() in type_rules.hpp says which. One thread.
+// Converts a column from one type to another, as CAST and TRY_CAST do. casts_explicitly() in type_rules.hpp says which conversions exist.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +13,14 @@ class Conversion {
  public:
   Conversion(DataType from, DataType to, const Session& session);
 
-  /// An entry for each of `in`. Those that `skipped` flags, if it is not null, are not looked at and may be anything; it must flag NULLs.
+  /// Returns one entry for each entry of `in`. Entries that are flagged in `skipped`, if it is not null, are not read, and their results
+  /// are arbitrary. All NULLs must be flagged.
   Vector convert(const Vector& in, const std::uint8_t* skipped);
 
-  /// After convert(): the rows that have no value of the type, ascending. One whose element or field has none is among them.
+  /// After convert(): the rows that could not be converted, ascending. This includes rows with an element or a field that could not.
   const RowNumbers& faults() const { return faults_; }
 
-  /// Whether a value may be a fault, or NULL though it was not.
+  /// Whether the conversion can fail, and whether it can turn a value into NULL.
   static bool may_fail(const DataType& from, const DataType& to, const Session& session);
   static bool may_give_null(const DataType& from, const DataType& to);
 
@@ -35,7 +37,7 @@ class Conversion {
   Vector to_nested(const Vector& in);
   VectorPtr convert_part(std::size_t index, const VectorPtr& in, std::vector<std::uint8_t> skipped);
   Vector decimals_as_stored(Vector units) const;
-  /// A decimal that does not fit is NULL, or a fault where the session says so.
+  /// A decimal that overflows becomes NULL, or an error if the session says so.
   void overflow(Vector& result, std::size_t row);
 
   DataType from_;

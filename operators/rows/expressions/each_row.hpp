@@ -1,10 +1,10 @@
-// Makes a kernel of a function of single values. The template's arguments are the entries of the result and of the operands:
+// Creates a kernel from a function of single values. The template arguments are the entry types of the result and of the operands:
 //
 //   each_row<Text, Text, std::int32_t>(&repeat)        Text repeat(const Text& text, const std::int32_t& times);
 //
-// The function returns an entry, or an optional one where the result may be NULL, and may throw ValueError. It is not called for rows
-// that are skipped. All function pointers of one signature share one loop, which is for rare functions; a lambda gets a loop of its
-// own, into which it is inlined, and may be mutable.
+// The function returns an entry, or an optional one where the result may be NULL, and may throw ValueError. It is not called for rows that
+// are skipped. All function pointers of one signature share one loop, which suits rarely used functions; a lambda gets a loop of its own,
+// into which it is inlined, and may be mutable.
 #pragma once
 
 #include <memory>

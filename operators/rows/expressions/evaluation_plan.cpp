@@ -33,7 +33,7 @@ class EvaluationPlanner {
     for (const Expression& conjunct : conjuncts_of(condition)) guard = guard_of(guard, place(conjunct, guard), Test::True);
     find_rows(guard);
     plan_.steps.push_back({.kind = Step::Kind::Narrow, .guard = guard});
-    // What was computed for all the rows that are left needs no guard from here on.
+    // A value that was computed for all remaining rows needs no guard from here on.
     std::vector<bool> covers(plan_.guards.size());
     for (; guard != 0; guard = plan_.guards[guard].within) covers[guard] = true;
     for (auto& [expression, places] : placed_) {
@@ -51,7 +51,7 @@ class EvaluationPlanner {
   }
 
  private:
-  /// A part that every arm of a long CASE has is placed once for each. Only the latest places are likely to cover the next.
+  /// A subexpression of every branch of a long CASE is planned once per branch. Only its latest instances are likely to cover the next one.
   static constexpr std::size_t kPlacesTried = 4;
 
   struct Placed {
@@ -59,7 +59,7 @@ class EvaluationPlanner {
     Slot slot;
   };
 
-  /// Parts that all rows need are computed for all rows at once, also where a CASE meets them first.
+  /// Subexpressions that all rows need are computed once for all rows, even if a CASE uses them first.
   void note_unconditional(const Expression& expression) {
     if (!expression.is_guarded() || !expression.is_call()) return;
     if (expression.is_deterministic() && !unconditional_.insert(expression).second) return;
@@ -133,7 +133,7 @@ class EvaluationPlanner {
     return other == 0 || guard == other;
   }
 
-  /// Adds the steps that find the rows of a guard, unless they are there.
+  /// Adds the steps that compute the rows of a guard, unless they already exist.
   void find_rows(GuardId guard) {
     found_.resize(plan_.guards.size());
     const auto first = static_cast<std::ptrdiff_t>(plan_.steps.size());
@@ -163,7 +163,7 @@ class EvaluationPlanner {
   }
 
   EvaluationPlan plan_;
-  std::vector<Step> paths_;  // columns and their fields go first, so that Narrow gathers a field and not its whole row
+  std::vector<Step> paths_;  // columns and their fields come first, so that Narrow gathers a field and not its whole ROW
   std::unordered_map<Expression, std::vector<Placed>, Expression::Hash> placed_;
   std::unordered_set<Expression, Expression::Hash> unconditional_;
   std::map<std::tuple<GuardId, Slot, Test>, GuardId> guard_ids_;

@@ -1,8 +1,9 @@
-// The steps by which an Evaluator computes its expressions. Steps read and write slots, each of which holds a vector and is written once.
+// The compiled form of an Evaluator's expressions: a list of steps. Steps read and write slots, each of which holds a vector and is written
+// once.
 //
-// A guard is the set of rows that have got past some conditions: those of another guard for which one more slot passes a test. Guard 0
-// has all rows. A call that may fail or is dear runs under the guard of its place in the expression, and skips the other rows. With a
-// condition, the step Narrow cuts all slots that are still needed down to the rows of the condition's guard.
+// A guard is a selection of rows: those of a parent guard for which one more slot passes a test. Guard 0 selects all rows. A call that may
+// fail or is expensive runs under the guard of its position in the expression, and skips the other rows. If there is a filter condition,
+// the step Narrow compacts all slots that are still needed to the rows that pass it.
 #pragma once
 
 #include <cstdint>
@@ -25,18 +26,18 @@ struct EvaluationPlan {
 
   struct Step {
     enum class Kind : std::uint8_t {
-      Column,  // result = the column that `call` is
+      Column,  // result = the input column that `call` refers to
       Field,   // result = a child of operands[0]
       Call,    // result = call(operands), under guard
-      Guard,   // finds the rows of guard; operands[0] is what it tests
-      Narrow,  // gathers operands, by guard
+      Guard,   // computes the rows of `guard` by testing operands[0]
+      Narrow,  // compacts the operands to the rows of `guard`
     };
     Kind kind = Kind::Call;
     Expression call = {};
     std::vector<Slot> operands = {};
     GuardId guard = 0;
     Slot result = 0;
-    std::vector<Slot> last_read = {};  // what no later step needs
+    std::vector<Slot> last_read = {};  // the slots that no later step needs
   };
 
   struct Output {
@@ -44,14 +45,14 @@ struct EvaluationPlan {
     DataType type;
   };
 
-  /// For each slot: its one entry if it is a constant, else null.
+  /// For each slot: a vector of one entry if it is a constant, otherwise null.
   Vectors constants;
   std::vector<Guard> guards = {{}};
   std::vector<Step> steps;
   std::vector<Output> outputs;
 };
 
-/// With a step Narrow if there is a condition, even one that is TRUE.
+/// The plan has a Narrow step if there is a condition, even a TRUE one.
 EvaluationPlan plan_evaluation(const Expression* condition, const Expressions& results);
 
 }  // namespace weir::rows

@@ -70,7 +70,8 @@ class Evaluator::Program {
   using Step = EvaluationPlan::Step;
   using Slot = EvaluationPlan::Slot;
 
-  /// Computes the rows one by one, and shows the first that fails. Returns if none does, as with RAND().
+  /// Evaluates the rows one by one, and throws an error that shows the first row that fails. Returns if none fails, as can happen with
+  /// RAND().
   void fail_at_first_row(const Vectors& columns, std::size_t size) {
     Fields fields(columns.size());
     std::vector<std::uint32_t> read;
@@ -134,7 +135,7 @@ class Evaluator::Program {
     return result;
   }
 
-  /// The rows outside the call's guard, and those whose NULL propagates; null if there is none.
+  /// Flags the rows outside the call's guard and those whose NULL propagates. Returns null if there are none.
   const std::uint8_t* find_skipped(const Step& step) {
     const std::uint8_t* skipped = step.guard == 0 ? nullptr : outside_[step.guard].data();
     const bool propagates = step.call.function().nulls == Function::Nulls::Propagate;
@@ -198,7 +199,7 @@ class Evaluator::Program {
   std::size_t size_ = 0;
   Vectors slots_;
   std::vector<RowFlags> outside_;  // by guard
-  Vectors repeated_;               // by output: a constant, as often as the last batch had rows
+  Vectors repeated_;               // by output: a constant, repeated for the size of the last batch
   RowNumbers passed_;
   std::vector<Operand> operands_;
   RowFlags skipped_;

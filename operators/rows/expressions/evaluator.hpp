@@ -1,8 +1,8 @@
-// Computes a list of expressions over the columns of batches, a call at a time for all rows. Equal parts are computed once. What may fail
-// or is dear behind CASE, AND, OR or COALESCE is computed only for the rows that reach it, and a constant costs nothing per row. A
-// result that is just a column, or a field of one, is shared and not copied.
+// Evaluates a list of expressions over the columns of batches, one call at a time for all rows (vectorized evaluation). Common
+// subexpressions are computed once. A call behind CASE, AND, OR or COALESCE that may fail or is expensive is computed only for the rows
+// that reach it, and a constant costs nothing per row. A result that is a plain column, or a field of one, is shared and not copied.
 //
-// One thread: each operator makes its own. A row that cannot be computed throws PermanentFailure, with the call and its values.
+// Not thread-safe: each operator creates its own. A row that cannot be evaluated throws PermanentFailure with the call and its values.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,7 @@ namespace weir::rows {
 
 class Evaluator {
  public:
-  /// Of no expressions.
+  /// An evaluator without expressions.
   Evaluator();
   explicit Evaluator(const Expressions& results);
   /// Computes results only for the rows for which the condition is TRUE.
@@ -27,15 +27,15 @@ class Evaluator {
   Evaluator& operator=(Evaluator&& other) noexcept;
   ~Evaluator();
 
-  /// Call it in Operator::open(): NOW, PROCTIME and CURRENT_WATERMARK ask the task. Borrows the context.
+  /// Call it in Operator::open(), since NOW, PROCTIME and CURRENT_WATERMARK query the task. The context must outlive the evaluator.
   void open(const OperatorContext& task);
 
-  /// A vector for each result, over `size` rows. Columns that no expression names may be null.
+  /// Returns one vector per result, over `size` rows. Columns that no expression uses may be null.
   Vectors evaluate(const Vectors& columns, std::size_t size);
 
   /// After evaluate() with a condition: the rows that passed it, ascending. The results have an entry for each of these.
   const RowNumbers& passed() const;
-  /// evaluate() and passed() in one, for a condition without results.
+  /// Combines evaluate() and passed(), for a condition without results.
   const RowNumbers& filter(const Vectors& columns, std::size_t size);
 
  private:
@@ -43,7 +43,7 @@ class Evaluator {
   std::unique_ptr<Program> program_;
 };
 
-/// The value of an expression that has no columns and does not ask the task.
+/// Evaluates an expression that has no columns and does not query the task.
 Datum value_of(const Expression& expression);
 
 }  // namespace weir::rows

@@ -12,7 +12,7 @@ namespace weir::rows {
 struct Expression::Node {
   Kind kind = Kind::Constant;
   DataType type = {};
-  std::shared_ptr<const Node> typed_as = {};  // has the type in the place of this one; owned as Expression::node_ is
+  std::shared_ptr<const Node> typed_as = {};  // if set, the node whose type this one shares
   std::uint32_t index = 0;
   std::string name = {};
   Datum value = {};
@@ -20,7 +20,7 @@ struct Expression::Node {
   Expressions arguments = {};
   Session session = {};
 
-  // What follows from the above.
+  // Derived from the members above.
   std::uint64_t hash = 0;
   std::size_t size = 1;
   std::size_t depth = 1;

@@ -9,7 +9,7 @@
 namespace weir::rows {
 namespace {
 
-/// How tightly a form holds its operands.
+/// Operator precedence, loosest first.
 enum class Grip : std::uint8_t { Loosest, Or, And, Not, Comparison, Concatenation, Sum, Product, Sign, Whole };
 
 Grip grip_of(const Expression& expression) {
@@ -28,7 +28,7 @@ Grip grip_of(const Expression& expression) {
   return name == "LIKE" && expression.arguments().size() == 2 ? Grip::Comparison : Grip::Whole;
 }
 
-/// In its largest exact unit.
+/// Formats an interval in the largest unit that represents it exactly.
 std::string interval_literal(std::int64_t count, TypeId type) {
   const auto in = [](const std::string& number, std::string_view unit) { return "INTERVAL '" + number + "' " + std::string(unit); };
   if (type == TypeId::IntervalMonths) return count % 12 == 0 ? in(std::to_string(count / 12), "YEAR") : in(std::to_string(count), "MONTH");
@@ -51,7 +51,7 @@ class ExpressionWriter {
   }
 
  private:
-  /// In parentheses unless it holds at least as tightly as `least`.
+  /// Writes the expression, in parentheses unless its precedence is at least `least`.
   void write(const Expression& expression, Grip least) {
     if (expression.is_column()) return write_column(expression);
     if (expression.is_constant()) return write_constant(expression);

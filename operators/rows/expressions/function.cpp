@@ -39,7 +39,7 @@ std::string kind_named(TypeId id) {
   }
 }
 
-/// What a value becomes for a parameter of a kind; empty if it does not fit.
+/// Returns the type to which a value is cast for a parameter of a type family, or nullopt if it does not fit.
 std::optional<DataType> type_as_kind(const DataType& type, TypeId kind) {
   if (type.id == kind || (type.is_text() && kind == TypeId::VarChar)) return type;
   if (kind >= TypeId::Row) return std::nullopt;

@@ -10,7 +10,7 @@
 namespace weir::rows {
 namespace {
 
-/// The result is `decisive` where an operand is; else NULL where an operand is; else the other value.
+/// Three-valued AND and OR: the result is `decisive` if any operand is, otherwise NULL if any operand is, and otherwise the other value.
 Vector connect_conditions(const Operands& in, std::uint8_t decisive) {
   const std::size_t size = in.size();
   Vector result = in.result();
@@ -73,7 +73,7 @@ Expression bind_connective(Call& call) {
   return plain_call(call.function(), std::move(parts), DataType::of(TypeId::Boolean));
 }
 
-/// The comparison that is FALSE where this one is TRUE; empty for other calls. Flink turns comparisons round although NaN makes both FALSE.
+/// Returns the negated comparison, or an empty string for other calls. Like Flink, Weir negates comparisons although NaN makes both FALSE.
 std::string_view opposite_comparison(const Expression& condition) {
   if (!condition.is_call()) return {};
   const std::string_view name = condition.name();

@@ -1,4 +1,4 @@
-// ROW, ARRAY and MAP are built and taken apart. Arrays count from 1, and what is not there is NULL.
+// Constructors and accessors of ROW, ARRAY and MAP. Array indexes start at 1, and a missing element is NULL.
 #include <array>
 #include <unordered_map>
 #include <utility>
@@ -16,7 +16,7 @@ Vector build_rows(const Operands& in) {
   return Vector::rows_of(std::move(fields), in.size());
 }
 
-/// The operands from `first` on, each `step`th, row by row.
+/// Interleaves every `step`th operand from `first` on, row by row.
 VectorPtr interleaved_operands(const Operands& in, std::size_t first, std::size_t step) {
   Vector stacked = in[first].vector().empty_copy();
   for (std::size_t i = first; i < in.count(); i += step) stacked.append(*in.expanded(i));
@@ -87,7 +87,7 @@ Vector pick_values(const Operands& in) {
   return entries_at(entries.child(1), find_map_entries(in, matches));
 }
 
-/// The evaluator takes a field without a kernel; this one says what that means.
+/// The evaluator selects a field without a kernel. This one defines the semantics.
 Vector pick_field(const Operands& in) { return in.expanded(0)->child(static_cast<std::size_t>(in[1].vector().integer(0))).copy(); }
 
 Expression bind_row(Call& call) {
@@ -97,7 +97,7 @@ Expression bind_row(Call& call) {
   return Expression::call(call.function(), call.arguments(), DataType::row(std::move(fields)).not_null());
 }
 
-/// Casts the arguments from `first` on, each `step`th, to their common type, and returns that.
+/// Casts every `step`th argument from `first` on to their common type, and returns that type.
 DataType unify_parts(Call& call, std::size_t first, std::size_t step, std::string_view parts) {
   DataType type = call.type(first);
   for (std::size_t i = first + step; i < call.size(); i += step) {
@@ -117,7 +117,7 @@ Expression bind_array(Call& call) {
   return Expression::call(call.function(), call.arguments(), DataType::array(element).not_null());
 }
 
-/// A key that is written again keeps its place and gets the later value. Keys that only happen to be equal both stay, as in Flink.
+/// A repeated key expression keeps its position and gets the later value. As in Flink, keys that are only equal at run time both remain.
 Expression bind_map(Call& call) {
   if (call.size() == 0 || call.size() % 2 != 0) call.refuse("MAP takes keys and values in pairs, but has " + std::to_string(call.size()));
   const DataType key = unify_parts(call, 0, 2, "the keys of a MAP");

@@ -19,7 +19,7 @@ Expression in_milliseconds(const Expression& time) {
   return cast_to(time, DataType::of(time.type().id, kMillisPrecision), {});
 }
 
-/// WatermarkMaker takes a millisecond off the greatest time that it is told, so it is told each row's watermark and a millisecond.
+/// WatermarkMaker subtracts a millisecond from the largest time that it is given, so it is given each row's watermark plus one.
 class RowEventTime final : public WatermarkMaker {
  public:
   explicit RowEventTime(const RowEventTimeSpec& spec)
@@ -67,7 +67,7 @@ class RowEventTime final : public WatermarkMaker {
     watch_silence(split);
   }
 
-  /// The bound on out-of-orderness is whatever the expression takes off a row's time, and WatermarkMaker knows the times without it.
+  /// The out-of-orderness bound is whatever the expression subtracts from a row's time, which WatermarkMaker does not see.
   void show_figures() override {
     WatermarkMaker::show_figures();
     if (context().metrics() == nullptr) return;
@@ -101,14 +101,14 @@ class RowEventTime final : public WatermarkMaker {
   }
 
  private:
-  /// Silence is counted in looks at the clock, between which the source is polled: a task that was held up has not found a split silent.
+  /// Silence is counted in clock checks, between which the source is polled, so a task that was stalled does not consider a split silent.
   static constexpr int kLooksInStep = 4;
   static constexpr std::int64_t kNoMark = std::numeric_limits<std::int64_t>::min();
 
-  /// A split whose rows have got further than its last step.
+  /// A split whose rows have advanced beyond its last watermark step.
   struct Lag {
     SplitTimes::Entry* split = nullptr;
-    int looks = 0;  // since its last batch
+    int looks = 0;  // clock checks since its last batch
   };
   using Lags = std::map<std::string, Lag>;
 
@@ -124,7 +124,7 @@ class RowEventTime final : public WatermarkMaker {
     return usable_;
   }
 
-  /// Emits the batch, cut before each late row for which the split's watermark has moved. Returns the greatest of the rows' watermarks.
+  /// Emits the batch, split before each late row for which the split's watermark has advanced. Returns the largest of the rows' watermarks.
   EventTime step_through(BatchPtr batch, SplitTimes::Entry& split, const std::int64_t* mark, Duration step) {
     RowBatch& in = rows_of(*batch);
     const std::span<const EventTime> times = in.times;
@@ -195,7 +195,7 @@ class RowEventTime final : public WatermarkMaker {
     return lags_.erase(lag);
   }
 
-  /// A delete in a table of upserts has only its key. It counts as the earliest of rows, since the row that it deletes may be of any age.
+  /// A deletion in an upsert table has only its key. It gets the minimum time, since the row that it deletes may be of any age.
   void assign_times(const Vector& times, RowBatch& batch) const {
     std::ranges::transform(times.values<std::int64_t>(), batch.times.begin(), [](std::int64_t ms) { return EventTime{ms}; });
     if (std::ranges::find(times.nulls(), 1) == times.nulls().end()) return;
@@ -210,7 +210,7 @@ class RowEventTime final : public WatermarkMaker {
     }
   }
 
-  /// The row comes again. It must not be late by its own watermark, and must make a step.
+  /// The row will be read again. It must not be late by its own watermark, and must advance the watermark by a step.
   EventTime time_of_first(const AnyBatch& batch) const override {
     const Vectors values = evaluator_.evaluate(rows_of(batch).slice(0, 1)->columns, 1);
     if (values[0]->is_null(0) || values[1]->is_null(0)) return EventTime::min();
@@ -222,7 +222,7 @@ class RowEventTime final : public WatermarkMaker {
   Duration step_;
   std::int64_t grid_ms_;
   mutable Evaluator evaluator_;
-  double delay_ms_ = 0;  // of a recent row's watermark behind its time
+  double delay_ms_ = 0;  // how far a recent row's watermark was behind its time
   Lags lags_;
   std::vector<std::int64_t> usable_;  // the watermarks of one batch
   std::vector<std::int64_t> capped_;  // likewise

@@ -1,11 +1,12 @@
-// WATERMARK FOR: gives rows the event times of a column, and makes watermarks of an expression, by split as watermark_maker.hpp says.
+// WATERMARK FOR: assigns event times from a column, and generates watermarks from an expression, per split as watermark_maker.hpp
+// describes.
 //
-// As in Flink the watermark moves in steps: to the value that a row has, right behind that row, if that is more than `step` ahead. So which
-// rows are late does not depend on how the input is cut into batches. A split of unbounded input that has been silent for `step` on the
-// clock catches up with its greatest value. That would let pauses decide which rows are late, so with per-split lateness such a split's
-// watermark follows every row instead. It stops a millisecond short of the row's own time, since more rows of that time may follow.
+// As in Flink, the watermark advances in steps: it moves to a row's value, directly after that row, if the value is more than `step` ahead.
+// Which rows are late therefore does not depend on batch boundaries. A split of unbounded input that has been silent for `step` in
+// processing time catches up with its largest value. Pauses could then decide which rows are late, so with per-split lateness the watermark
+// of such a split follows every row instead. It stays one millisecond behind the row's own time, since more rows of that time may follow.
 //
-// Times count in milliseconds, a TIMESTAMP as if it were in UTC. A row without a time fails the job; a watermark that is NULL is ignored.
+// Times are in milliseconds, and a TIMESTAMP is treated as UTC. A row with a NULL time fails the job; a NULL watermark is ignored.
 #pragma once
 
 #include <optional>
@@ -17,13 +18,14 @@
 namespace weir::rows {
 
 struct RowEventTimeSpec {
-  Expression time;       // a column, or any expression, of TIMESTAMP or TIMESTAMP_LTZ
-  Expression watermark;  // the same, over the same columns
+  Expression time;       // a column or any other expression of type TIMESTAMP or TIMESTAMP_LTZ
+  Expression watermark;  // of the same type, over the same columns
   Duration step{0};
   std::optional<Duration> idle_after = {};
   std::optional<Duration> max_drift = {};
-  /// The watermark is sent before each late row and behind each batch. Unless this is 0, it is also sent before the next row whenever it has
-  /// reached the last millisecond before a multiple of this: for operators further on that send rows with older times than their input's.
+  /// The watermark is emitted before each late row and after each batch. Unless `grid` is 0, it is also emitted before the next row
+  /// whenever it has reached the last millisecond before a multiple of `grid`. This serves downstream operators that emit rows with older
+  /// times than their input.
   Duration grid{0};
   bool bounded = false;  // every split ends without waiting for a writer
   Lateness lateness = Lateness::Automatic;

@@ -13,7 +13,7 @@ namespace {
 
 using ExpressionSet = std::unordered_set<Expression, Expression::Hash>;
 
-/// Binding these again drops what cannot count, and needs no session, since their arguments have their casts.
+/// Binding these calls again removes unreachable branches. It needs no session, since their arguments are already cast.
 bool simplifies_by_binding(const Expression& call) {
   const std::string_view name = call.name();
   return name == "AND" || name == "OR" || name == "NOT" || name == "CASE" || name == "COALESCE" || name == "FIELD";
@@ -75,7 +75,7 @@ class Simplifier {
     }
   }
 
-  /// Facts decide conditions only. A column stays a column, since what plans know of it, its keys and times, would be lost.
+  /// Assumptions are applied only to conditions. A column stays a column, since its keys and time attributes would otherwise be lost.
   Expression decided(const Expression& expression) const {
     if (known_.empty() || !expression.is_call() || expression.type().id != TypeId::Boolean) return expression;
     if (const auto known = known_.find(expression); known != known_.end()) return known->second;
@@ -89,10 +89,10 @@ class Simplifier {
   }
 
   std::unordered_map<Expression, Expression, Expression::Hash> known_;  // constants
-  std::unordered_map<Expression, Expression, Expression::Hash> done_;   // NULLIF and BETWEEN have an argument twice
+  std::unordered_map<Expression, Expression, Expression::Hash> done_;   // a cache, since NULLIF and BETWEEN use an argument twice
 };
 
-/// (a AND b) OR (a AND c) is a AND (b OR c). What may fail stays behind what guards it.
+/// Rewrites (a AND b) OR (a AND c) to a AND (b OR c). A conjunct that may fail stays after the conjuncts that guard it.
 Expression with_common_conjuncts_outside(const Expression& alternatives) {
   Expressions common = conjuncts_of(alternatives.argument(0));
   std::erase_if(common, [](const Expression& conjunct) { return conjunct.is_guarded() || !conjunct.is_deterministic(); });

@@ -1,5 +1,5 @@
-// Substituting and pushing filters leave expressions that can be said more simply. The result has the same values for all rows for which
-// the original does not fail.
+// Simplifies the expressions that substitution and filter pushdown leave. The result has the same value for every row on which the original
+// does not fail.
 #pragma once
 
 #include <span>
@@ -8,13 +8,13 @@
 
 namespace weir::rows {
 
-/// Folds constants, drops the arms of CASE, COALESCE, AND and OR that cannot count, and takes fields out of ROW(…).
+/// Folds constants, removes unreachable branches of CASE, COALESCE, AND and OR, and resolves field accesses of ROW(…).
 Expression simplify(const Expression& expression);
 
-/// The same for the rows for which all `facts` are TRUE: under `kind = 2`, CASE WHEN kind = 0 THEN a WHEN kind = 2 THEN b END is b.
+/// The same, assuming that all `facts` are TRUE: given `kind = 2`, CASE WHEN kind = 0 THEN a WHEN kind = 2 THEN b END becomes b.
 Expression simplify(const Expression& expression, std::span<const Expression> facts);
 
-/// For a filter, to which NULL is as good as FALSE. Also takes what all arms of an OR have in common out of it, as conjuncts.
+/// Simplifies a filter condition, for which NULL is equivalent to FALSE. Also factors out the conjuncts that all branches of an OR share.
 Expression simplify_condition(const Expression& condition);
 
 /// Whether a condition cannot be TRUE when all columns from `first` up to `end` are NULL. Such a filter makes an outer join inner.

@@ -6,7 +6,7 @@
 namespace weir::rows {
 namespace {
 
-/// Beyond 38 digits those behind the point give way, but for six.
+/// Beyond 38 digits the scale is reduced, but not below 6.
 DecimalType within_most_digits(int precision, int scale) {
   constexpr int kLeastScale = 6;
   if (precision <= kMaxPrecision) return {precision, scale};

@@ -1,4 +1,4 @@
-// Which types go together, and what comes of them. The rules are Flink's. Any thread.
+// Which types go together, and what comes of them. The rules are Flink's. Thread-safe.
 #pragma once
 
 #include <optional>

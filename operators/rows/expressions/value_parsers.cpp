@@ -1,4 +1,4 @@
-// The texts that CAST takes. Flink reads each type by other rules, and is lenient in odd ways; the grammars say how.
+// Parsers for the strings that CAST accepts. Flink parses each type by different, oddly lenient rules, which the grammars below describe.
 #include <algorithm>
 #include <charconv>
 #include <cstdlib>

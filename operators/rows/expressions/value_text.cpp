@@ -29,8 +29,8 @@ void append_fraction(std::string& out, std::int64_t nanos, int precision) {
   out.resize(out.size() - static_cast<std::size_t>(9 - precision));
 }
 
-/// Java 17 writes a whole number of 10^7 to 2^63 with more digits than are needed: it rounds off only as many as lie wholly below a
-/// quarter of the step between two numbers of the type.
+/// Java 17 prints an integral value from 10^7 to 2^63 with more digits than necessary: it rounds off only the digits that lie entirely
+/// below a quarter of the distance between adjacent values of the type.
 void append_whole_real(std::string& out, double value, int significant_bits) {
   const int spare_bits = std::max(0, std::ilogb(value) - significant_bits - 1);
   std::int64_t unit = 1;

@@ -13,7 +13,7 @@ namespace of_collections {
 using namespace family;
 using enum TypeId;
 
-/// Elements of the lists of one row.
+/// The range of elements of one row's list.
 struct Range {
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
@@ -25,7 +25,7 @@ Range range_of(const Operand& lists, std::size_t row) {
   return {lists.vector().begin_of(lists.at(row)), lists.vector().end_of(lists.at(row))};
 }
 
-/// Makes lists of the elements of the first arguments. Those lie in one pool, so a function only says which numbers its list has.
+/// Builds lists from the elements of the first arguments. All elements are in one pool, so a function only has to select their indexes.
 class ListPicker {
  public:
   ListPicker(const Operands& in, std::size_t lists) : in_(in), pool_(in[0].vector().children()[0]), offsets_(1) {
@@ -40,13 +40,13 @@ class ListPicker {
 
   const Vector& pool() const { return *pool_; }
 
-  /// The numbers of the elements that an argument has in a row.
+  /// Appends the pool indexes of an argument's elements in a row.
   void add(RowNumbers& list, std::size_t argument, std::size_t row) const {
     const Range range = range_of(in_[argument], row);
     for (std::uint32_t i = range.begin; i < range.end; ++i) list.push_back(offsets_[argument] + i);
   }
 
-  /// pick(list, row) changes a list that has the elements of the first argument. The result has their entries in `from`.
+  /// pick(list, row) modifies a list of indexes that starts as the first argument's elements. The result takes those entries of `from`.
   template <class Pick>
   Vector lists_of(const Vector& from, const Pick& pick) const {
     RowNumbers all;
@@ -77,7 +77,7 @@ void sort_by_value(RowNumbers& list, const Vector& values) {
   std::stable_sort(list.begin(), list.end(), [&](std::uint32_t a, std::uint32_t b) { return compare(values, a, values, b) < 0; });
 }
 
-/// Keeps the first of equal values, in the order of the numbers. NULL equals NULL.
+/// Keeps the first of equal values, in index order. NULL equals NULL.
 void keep_distinct(RowNumbers& list, const Vector& values) {
   sort_by_value(list, values);
   list.erase(std::unique(list.begin(), list.end(), [&](std::uint32_t a, std::uint32_t b) { return compare(values, a, values, b) == 0; }),
@@ -131,8 +131,8 @@ Vector extreme_element(const Operands& in) {
   });
 }
 
-/// Gives the elements of the first argument and the second one type. As in Flink, that is the elements' where the value may become one
-/// without a CAST, even if that cuts or rounds it.
+/// Gives the array's elements and the second argument one type. As in Flink, that is the element type if the value can be cast to it
+/// implicitly, even if that truncates or rounds it.
 Call& take_array_and_element(Call& call) {
   const DataType element = take_array(call, 2, 2).type(0).element();
   const bool becomes_element =
@@ -143,7 +143,7 @@ Call& take_array_and_element(Call& call) {
   return call.cast(0, DataType::array(element.nullable ? common->or_null() : common->not_null())).cast(1, *common);
 }
 
-/// NULL only if the array is: a NULL that is looked for is found.
+/// The result is NULL only if the array is, since searching for NULL can succeed.
 Expression nullable_as_array(Call& call, const DataType& type) {
   return call.returns_exactly(call.type(0).nullable ? type.or_null() : type.not_null());
 }
@@ -220,7 +220,7 @@ Vector reversed(const Operands& in) {
 
 Expression bind_slice(Call& call) { return call.returns(default_integer(call.takes({Array, BigInt, BigInt}, 1), 2, -1).type(0)); }
 
-/// Both ends count. 0 is the first element, as 1 is, and -1 the last.
+/// Both ends are inclusive. 0 and 1 both mean the first element, and -1 the last.
 Vector sliced(const Operands& in) {
   const ListPicker picker(in, 1);
   return picker.lists_of(picker.pool(), [&](RowNumbers& list, std::size_t row) {
@@ -257,7 +257,7 @@ Expression bind_join_texts(Call& call) {
   return call.returns(VarChar);
 }
 
-/// NULLs are left out, unless a third argument stands for them.
+/// NULLs are omitted, unless a third argument replaces them.
 Vector joined_texts(const Operands& in) {
   const Vector& elements = in[0].vector().child();
   std::string text;

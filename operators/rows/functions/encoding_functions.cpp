@@ -130,7 +130,7 @@ Expression bind_hex(Call& call) {
   return (call.count(1, 1).type(0).is_integer() ? call.take(0, BigInt) : take_text_or_bytes(call)).returns(VarChar);
 }
 
-/// Of an odd number of digits, Flink makes a byte 0 of the first.
+/// For an odd number of digits, Flink turns the first digit into a zero byte.
 bool unhex(std::string& out, std::string_view text) {
   if (std::ranges::any_of(text, [](char c) { return characters::hex_value(c) < 0; })) return false;
   out.assign(text.size() % 2, '\0');
@@ -218,7 +218,7 @@ bool url_value(std::string& out, std::string_view url, std::string_view part, st
   return found.has_value();
 }
 
-/// Of fewer than four numbers, the last is the address's last byte.
+/// With fewer than four numbers, the last one is the last byte of the address.
 std::optional<std::int64_t> address_number(std::string_view text) {
   std::int64_t address = 0;
   for (int shift = 24; shift >= 0; shift -= 8) {

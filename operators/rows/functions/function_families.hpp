@@ -1,4 +1,4 @@
-// The tables that named_functions() joins, and the few forms in which their rows are written.
+// The function tables that named_functions() concatenates, and the templates with which their entries are written.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@ std::span<const Function> collection_functions();
 
 namespace family {
 
-/// The longest text that a function builds: REPEAT could make gigabytes of one small row.
+/// The longest string that a function may build, since REPEAT could turn one small row into gigabytes.
 inline constexpr std::size_t kMostBuiltBytes = 64 << 20;
 
 /// Throws ValueError above kMostBuiltBytes.
@@ -35,7 +35,7 @@ inline void check_size(std::size_t bytes) {
     throw ValueError("the result would be longer than 64 MiB");
 }
 
-/// A text of `size` bytes, which fill(char*) writes where they stay.
+/// Returns a string of `size` bytes, which fill(char*) writes in place.
 template <class Fill>
 Text filled_text(std::size_t size, const Fill& fill) {
   if (char* const room = size > Text::kInside ? Text::room(size) : nullptr) {
@@ -56,10 +56,10 @@ Text filled_text(std::size_t size, const Fill& fill) {
 Call& default_text(Call& call, std::size_t index, std::string_view value);
 Call& default_integer(Call& call, std::size_t index, std::int64_t value);
 
-/// The characters of an argument that is a constant and not NULL.
+/// Returns the value of an argument that is a non-NULL constant.
 std::optional<std::string_view> constant_text(const Expression& call, std::size_t index);
 
-/// The call, of a type that is nullable whatever the arguments are.
+/// Returns the call with a nullable type, regardless of the arguments.
 inline Expression or_null(Call& call, TypeId type) { return call.returns_exactly(DataType::of(type).or_null()); }
 
 /// For Function::bind: a call of exactly these arguments.
@@ -72,7 +72,7 @@ Expression may_give(Call& call) {
   return or_null(call.takes({Arguments...}), Result);
 }
 
-/// The entry that a parameter is taken from, or that a result becomes.
+/// The entry type that corresponds to a C++ parameter or result type.
 template <class T>
 struct EntryOf
     : std::conditional<std::is_convertible_v<T, std::string_view>, Text, std::conditional_t<std::is_same_v<T, bool>, std::uint8_t, T>> {};
@@ -101,19 +101,19 @@ KernelPtr by_row(const Expression& /*call*/) {
   return kernel_calling(Plain);
 }
 
-/// For Function::kernel: a function of whole columns that keeps nothing.
+/// For Function::kernel: a stateless function of whole columns.
 template <Vector (*Run)(const Operands&)>
 KernelPtr by_batch(const Expression& /*call*/) {
   return kernel_of(Run);
 }
 
-/// For Function::kernel: a class that is made of the call.
+/// For Function::kernel: a kernel class that is constructed from the call.
 template <class SomeKernel>
 KernelPtr by_class(const Expression& call) {
   return std::make_unique<SomeKernel>(call);
 }
 
-/// Calls visit(row) for the rows that count and skip() for the others. A ValueError fails the job with the values of its row.
+/// Calls visit(row) for the rows that are needed, and skip() for the others. A ValueError fails the job with the values of its row.
 template <class Visit, class Skip>
 void for_rows(const Operands& in, const Visit& visit, const Skip& skip) {
   std::size_t row = 0;
@@ -127,7 +127,7 @@ void for_rows(const Operands& in, const Visit& visit, const Skip& skip) {
   }
 }
 
-/// The result, to which add(out, row) adds an entry for each row that counts.
+/// Builds the result by calling add(out, row), which must append one entry, for each row that is needed.
 template <class Add>
 Vector built_by_row(const Operands& in, const Add& add) {
   Vector out(in.call().type());

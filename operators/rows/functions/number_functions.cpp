@@ -20,15 +20,15 @@ namespace of_numbers {
 using namespace family;
 using enum TypeId;
 
-/// What a function does to a number without leaving its kind of type.
+/// The functions that map a number to one of the same type family.
 enum class Change : std::uint8_t { Abs, Sign, Floor, Ceil, Round, Truncate };
 
-/// Rounding to more places than these changes no number, and to fewer than their negative leaves none.
+/// Rounding to more decimal places than this changes no number, and rounding to fewer than its negative always gives 0.
 constexpr std::int64_t kMostPlaces = 400;
 
 Int128 ten_to(std::int64_t power) { return units_of_one(static_cast<int>(power)); }
 
-/// Units without their last `dropped` digits.
+/// Removes the last `dropped` digits of an unscaled decimal.
 Int128 without_digits(Int128 units, std::int64_t dropped, Change change) {
   if (dropped > kMaxPrecision) return 0;
   const Int128 divisor = ten_to(dropped);
@@ -71,7 +71,7 @@ Vector change_exact(const Operands& in, Change change) {
 double round_real(double value, std::int64_t places, Change change) {
   if (!std::isfinite(value)) return value;
   if (places >= 0 && places <= kMaxShortPrecision) {
-    // Far from where the result jumps, the error of one multiplication cannot matter.
+    // The fast path: far from a rounding boundary, the error of one multiplication cannot matter.
     const auto factor = static_cast<double>(static_cast<std::int64_t>(ten_to(places)));
     const double moved = std::abs(value) * factor + (change == Change::Round ? 0.5 : 0);
     const double whole = std::floor(moved);
@@ -172,7 +172,7 @@ Vector extreme(const Operands& in) {
 }
 
 double power(double base, double exponent) {
-  const bool is_undefined = std::isnan(exponent) || (std::isinf(exponent) && std::abs(base) == 1);  // where C says 1
+  const bool is_undefined = std::isnan(exponent) || (std::isinf(exponent) && std::abs(base) == 1);  // where C returns 1
   return is_undefined ? std::numeric_limits<double>::quiet_NaN() : std::pow(base, exponent);
 }
 double logarithm(double base, double x) { return std::log(x) / std::log(base); }
@@ -217,7 +217,7 @@ class JavaRandom {
   std::uint64_t state_;
 };
 
-/// RAND([seed]) and RAND_INTEGER([seed,] bound). A seed from a column starts anew for each row.
+/// RAND([seed]) and RAND_INTEGER([seed,] bound). A seed from a column restarts the generator for each row.
 class RandomKernel final : public Kernel {
  public:
   explicit RandomKernel(const Expression& call) : has_bound_(call.type().id == Int) {

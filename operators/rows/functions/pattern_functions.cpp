@@ -86,7 +86,7 @@ std::optional<std::int32_t> count_matches(Regex& regex, std::string_view text) {
   return regex.is_valid() ? std::optional(count) : std::nullopt;
 }
 
-/// In units of UTF-16, as Flink has it.
+/// Counts in UTF-16 code units, as Flink does.
 std::optional<std::int32_t> place_of_match(Regex& regex, std::string_view text) {
   if (!regex.is_valid()) return std::nullopt;
   if (!regex.find(text)) return 0;
@@ -153,7 +153,7 @@ Expression bind_to_map(Call& call) {
   return call.returns_exactly(DataType::map(DataType::of(VarChar), DataType::of(VarChar)).or_null());
 }
 
-/// The entries come in the order of a java.util.HashMap, which MAP_KEYS and a cast to text show.
+/// The entries are in the iteration order of a java.util.HashMap, which is visible in MAP_KEYS and in a cast to STRING.
 class ToMapKernel final : public Kernel {
  public:
   explicit ToMapKernel(const Expression& call) : between_pairs_(call, 1, &separator), within_pairs_(call, 2, &separator) {}

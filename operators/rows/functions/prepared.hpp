@@ -1,5 +1,5 @@
-// A pattern or the name of a zone is nearly always a constant, but may come from a column. Prepared keeps what a kernel has made of the
-// texts that one argument had, so that neither case compiles for each row. One thread.
+// A pattern or a time zone name is almost always a constant, but may come from a column. Prepared caches the compiled form of each string
+// that an argument has had, so that neither case compiles once per row. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,7 @@ class Prepared {
   /// May throw ValueError.
   using Make = std::function<T(std::string_view text)>;
 
-  /// A constant is prepared at once, so that a bad one is a CallError while the query is planned.
+  /// A constant is compiled immediately, so that an invalid one is a CallError during planning.
   Prepared(
       const Expression& call, std::size_t argument, Make make = [](std::string_view text) { return T(text); })
       : make_(std::move(make)) {
@@ -34,7 +34,7 @@ class Prepared {
   T& operator[](const Text& text) { return newest_ != nullptr && text.view() == newest_->first ? newest_->second : find(text); }
 
  private:
-  /// A column with more different texts than this gains little from any cache.
+  /// A column with more distinct strings than this gains little from any cache.
   static constexpr std::size_t kMostKept = 1000;
 
   T& find(std::string_view text) {

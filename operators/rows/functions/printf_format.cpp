@@ -15,7 +15,7 @@ namespace weir::rows {
 
 namespace {
 
-/// Some text and the conversion behind it, if there is one.
+/// Literal text, and the conversion that follows it, if any.
 struct PrintfPiece {
   std::string text = {};
   char letter = 0;

@@ -19,7 +19,7 @@ using enum TypeId;
 
 std::size_t at_least_zero(std::int64_t count) { return static_cast<std::size_t>(std::max<std::int64_t>(count, 0)); }
 
-/// The type of a part of a text.
+/// Returns the type of a substring.
 DataType varying(const DataType& text) { return DataType::of(VarChar, text.precision); }
 int joined_length(const DataType& a, const DataType& b) {
   return static_cast<int>(std::min<std::int64_t>(std::int64_t{a.precision} + b.precision, kAnyLength));
@@ -134,7 +134,7 @@ Expression bind_end(Call& call) { return call.returns_exactly(varying(call.takes
 std::string_view left(std::string_view text, std::int64_t count) { return characters::first(text, at_least_zero(count)); }
 std::string_view right(std::string_view text, std::int64_t count) { return characters::last(text, at_least_zero(count)); }
 
-/// Flink pads and overlays in units of UTF-16, so that an emoji counts as two. Calls build(out, a, b) with strings of such units.
+/// Flink pads and overlays in UTF-16 code units, so an emoji counts as two. Calls build(out, a, b) with strings of such units.
 template <class Build>
 bool build_in_utf16(std::string& out, std::string_view a, std::string_view b, const Build& build) {
   if (characters::is_ascii(a) && characters::is_ascii(b)) return build(out, a, b);

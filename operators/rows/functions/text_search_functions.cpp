@@ -15,7 +15,7 @@ using namespace family;
 using enum TypeId;
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-/// The place of a byte's character, counted from 1; 0 for nowhere.
+/// Returns the 1-based character position of a byte offset, or 0 if it was not found.
 std::int32_t place_of(std::string_view text, std::size_t at) {
   return at == kNowhere ? 0 : static_cast<std::int32_t>(characters::count(text.substr(0, at))) + 1;
 }
@@ -103,7 +103,7 @@ std::optional<Text> split_index_at_white_space(std::string_view text, std::int64
   return index == 0 ? std::optional<Text>(text.substr(from)) : std::nullopt;
 }
 
-/// Without a separator, each character of white space is one.
+/// Without a separator, every whitespace character is a separator.
 std::optional<Text> split_index(std::string_view text, std::string_view separator, std::int64_t index) {
   if (index < 0 || text.empty()) return std::nullopt;
   if (separator.empty()) return split_index_at_white_space(text, index);
@@ -132,7 +132,7 @@ KernelPtr split_index_kernel(const Expression& call) {
       [](const Text& text, const Text& separator, std::int64_t index) { return split_index(text, separator, index); });
 }
 
-/// Without a separator, the characters.
+/// Without a separator, the string is split into its characters.
 Vector split(const Operands& in) {
   return built_by_row(in, [&](Vector& out, std::size_t row) {
     const std::string_view text = in.entries<Text>(0)[row];

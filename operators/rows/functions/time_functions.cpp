@@ -17,7 +17,7 @@ using enum TypeId;
 
 bool is_point(const DataType& type) { return type.is_timestamp() || type.id == TypeId::Date || type.id == Time; }
 
-/// Has an argument be a timestamp in milliseconds.
+/// Casts an argument to a timestamp with millisecond precision.
 void cast_to_ms(Call& call, std::size_t index, TypeId id) {
   if (!is_point(call.type(index)) && call.type(index).id != Null) call.refuse(index, "a date, a time or a timestamp");
   if (call.type(index).id != id || call.type(index).storage() != Storage::Int64) call.cast(index, DataType::of(id, kMillisPrecision));
@@ -124,14 +124,14 @@ Expression bind_add(Call& call) {
   return make_call("+", {call[2], make_call("*", {one, call[1]}, call.session())}, call.session());
 }
 
-/// Two instants stay instants; other times are read on the session's clocks.
+/// Two instants stay instants; other times are converted to the session's local time.
 void take_two_times(Call& call, std::size_t first) {
   const TypeId type = call.type(first).id == TimestampLtz && call.type(first + 1).id == TimestampLtz ? TimestampLtz : Timestamp;
   cast_to_ms(call, first, type);
   cast_to_ms(call, first + 1, type);
 }
 
-/// Flink counts no finer than whole seconds, and multiplies those. The kernel does so for MILLISECOND.
+/// Flink counts whole seconds at the finest, and multiplies them for smaller units. The kernel does that for MILLISECOND.
 Expression bind_difference(Call& call) {
   if (is_below_ms(call.count(3, 3).word(0))) {
     const Expression seconds = make_call("TIMESTAMPDIFF", {text_of("SECOND"), call[1], call[2]}, call.session());
@@ -143,7 +143,7 @@ Expression bind_difference(Call& call) {
   return call.returns(Int);
 }
 
-/// As Flink counts them: by days, less one if the last day is not complete, which makes a negative count greater in size.
+/// Counts as Flink does: by days, minus one if the last day is incomplete, which increases the magnitude of a negative count.
 std::int64_t flink_months_between(std::int64_t from_ms, std::int64_t to_ms) {
   const std::int64_t from_day = floor_div(from_ms, kMsPerDay);
   const std::int64_t to_day = floor_div(to_ms, kMsPerDay);

@@ -8,7 +8,8 @@ namespace weir::rows {
 
 namespace {
 
-/// To a week, which begins on Sunday, or a longer unit. Rounding up is Flink's: the first days of most quarters and of all decades move on.
+/// Rounds to a week, which begins on Sunday, or to a longer unit. Rounding up follows Flink, which also advances the first day of most
+/// quarters and of all decades.
 std::int64_t round_days(std::int64_t days, const TimeUnit& unit, Toward toward) {
   const bool up = toward == Toward::Future;
   if (unit.months == 0) {
@@ -36,7 +37,7 @@ class TimeRounder {
     return days + (unit_.ms == kMsPerDay && toward_ == Toward::Future ? 1 : 0);
   }
 
-  /// As Flink, it keeps the offset that the zone has at `ms`, whatever it has at the result.
+  /// Like Flink, it keeps the zone's offset at `ms`, even if the offset at the result differs.
   std::int64_t round_ms(std::int64_t ms) {
     const std::int64_t local = clock_.to_local(ms);
     if (!is_short()) return ms + (round_days(local / kMsPerDay, unit_, toward_) - local / kMsPerDay) * kMsPerDay - local % kMsPerDay;

@@ -25,7 +25,7 @@ constexpr std::string_view kUsualPattern = "yyyy-MM-dd HH:mm:ss";
 constexpr std::int64_t kFirstInstantMs = days_of({.year = 0}) * kMsPerDay;
 constexpr std::int64_t kLastInstantMs = days_of({.year = 10000}) * kMsPerDay - 1;
 
-/// Writes times by a pattern. Rows mostly come in the order of time, so it keeps the newest text for as long as that holds.
+/// Formats times by a pattern. Rows mostly arrive in time order, so the latest string is cached for the range of times that it represents.
 class TimeWriter {
  public:
   TimeWriter(std::string_view pattern, Dialect dialect) : pattern_(pattern, dialect) {
@@ -106,7 +106,7 @@ KernelPtr from_unixtime_kernel(const Expression& call) {
   const auto tried_writer = [zone = call.session().zone](std::string_view pattern) {
     TimeWriter writer(pattern, Dialect::Simple);
     ZoneClock clock(zone);
-    writer.write(kLastInstantMs, clock);  // refuses `z` in a zone without letters before a row comes
+    writer.write(kLastInstantMs, clock);  // rejects `z` for a zone without an abbreviation before any row arrives
     return writer;
   };
   return each_row<Text, std::int64_t, Text>([writers = Prepared<TimeWriter>(call, 1, tried_writer), clock = ZoneClock(call.session().zone)](

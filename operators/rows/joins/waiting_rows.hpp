@@ -4,7 +4,7 @@
 //
 //   item := (key group, layout_of() the columns, sign, packed row)
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // A sliding frame subtracts the values that leave it. In floating point that is inexact: a small value that was added beside a large one is
 // lost, and stays lost after the large one has left. This class tracks the largest magnitude in the frame, and reports when the aggregates
-// should be recomputed from the frame's rows. One thread.
+// should be recomputed from the frame's rows. Not thread-safe.
 #pragma once
 
 #include <cstddef>

@@ -3,7 +3,7 @@
 //
 //   "recent":  partition number -> time row      both numbers of 8 bytes
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -3,7 +3,7 @@
 //
 //   "waiting":  group arrival -> time row      group: the upper half of the partition's hash; all three numbers of 8 bytes
 //
-// One thread.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>

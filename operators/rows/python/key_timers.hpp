@@ -1,8 +1,8 @@
-// Timers of which a key may have many, one for each time.
+// Keyed timers. A key may have many, with one per time.
 //
 //   table := key, time (8 bytes) -> nothing
 //
-// Stays at its address once it is open. One thread.
+// The object must not be moved after it is opened. Not thread-safe.
 #pragma once
 
 #include <cstring>
@@ -39,7 +39,7 @@ class KeyTimers {
   }
 
   std::optional<std::int64_t> earliest() { return due_.earliest(); }
-  /// The first timer, if it is at or before `time`.
+  /// Removes and returns the earliest timer, if it is at or before `time`.
   std::optional<Due> take_due(std::int64_t time) {
     while (due_.wake_some(time)) {}
     const Slot slot = due_.take_due(time);

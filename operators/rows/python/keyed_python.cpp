@@ -1,13 +1,13 @@
-// A call is about timers that are due, the rows of a batch, or both. Python gets the state of their keys, and gives it back.
+// A call carries due timers, the rows of a batch, or both. Python receives the state of their keys, and returns the new state.
 //
 //   question := by the clock (0 or 1), until, watermark, clock, keys, the key's columns, value*, timers, rows, [the arguments' columns]
 //   answer   := done, value*, results, the added columns, changes, change[]
 //   timers, rows, results, changes := size, key[], time[]
 //   value    := for each key a byte that says whether it has one, and a column
 //
-// A key is its number in the call, of 4 bytes. Python fires the timers, and those that are set meanwhile for `until` or before, each
-// before the first row that is later. It may stop early: then only `done` rows are done, and the other timers are among the changes.
-// A change is a byte: bit 0 sets the timer, else it is cancelled; bit 1 means the clock's.
+// A key is given by its 4-byte index in the call. Python fires the timers, including those set meanwhile for `until` or earlier, each
+// before the first row with a later time. It may stop early: then only `done` rows are done, and the other timers are among the changes. A
+// change is a byte: bit 0 sets the timer, else it is cancelled; bit 1 selects a processing-time timer.
 #include <weir/rows/python_function.hpp>
 
 #include <algorithm>
@@ -71,7 +71,7 @@ class KeyedPython final : public ContextOperator {
   static constexpr std::uint8_t kOfClock = 2;
   static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::min();
 
-  /// Rows or timers.
+  /// The keys and times of rows or of timers.
   struct Moments {
     RowNumbers keys;
     std::vector<std::int64_t> times;
@@ -85,7 +85,7 @@ class KeyedPython final : public ContextOperator {
   struct Call {
     std::deque<KeyTimers::Due> due;
     std::unordered_map<std::string_view, std::uint32_t> numbers;
-    std::vector<RowKey> keys;  // each once
+    std::vector<RowKey> keys;  // without duplicates
     Vectors key_columns;
     Moments timers;
     Moments rows;
@@ -109,7 +109,7 @@ class KeyedPython final : public ContextOperator {
     if (const auto next = clock_timers_.earliest()) context().wake_at({*next});
   }
 
-  /// Where more are due than a batch has records, the call ends at the time of the first that is left.
+  /// If more timers are due than fit in a batch, the call ends at the time of the first one that is left out.
   void take_due(KeyTimers& timers, std::int64_t until, Call& call) {
     call.by_clock = &timers == &clock_timers_;
     while (call.due.size() < context().batch_records()) {
@@ -121,7 +121,7 @@ class KeyedPython final : public ContextOperator {
     call.until = std::min(until, timers.earliest().value_or(until));
   }
 
-  /// Returns how many of the first rows are done.
+  /// Returns how many leading rows were processed.
   std::size_t process_some(const RowBatch& in) {
     const auto times = time_fields_.empty() ? std::span<const std::int64_t>() : in.column(applying_.kept.back()).values<std::int64_t>();
     Call call;
@@ -150,7 +150,7 @@ class KeyedPython final : public ContextOperator {
     return next && *next <= until ? Progress::More : Progress::Done;
   }
 
-  /// From then on no timer of event time is set: one that sets itself again would keep the job from ending.
+  /// After the end, no event-time timer is set, since one that reschedules itself would keep the job from ending.
   bool has_ended() const { return watermark_ == EventTime::max(); }
 
   MessageWriter question_of(Call& call) const {
@@ -180,7 +180,7 @@ class KeyedPython final : public ContextOperator {
     write_column(question.add(present), column, type);
   }
 
-  /// An entry that is the same as before stays out of the next checkpoint.
+  /// An unchanged entry is not written, so it stays out of the next checkpoint.
   static void store_value(MessageReader& answer, RowTable& table, const DataType& type, const Call& call) {
     const std::string_view present = answer.take_exactly(call.keys.size());
     const Vector column = read_column(answer, type, call.keys.size());

@@ -16,7 +16,7 @@ MessageReader PythonChannel::ask(const MessageWriter& question, const OperatorCo
     send_message(socket_.get(), first);
     wants_events_ = !receive_answer(socket_.get()).at_end();
   }
-  send_message(socket_.get(), question);  // a process that is gone gives no answer either
+  send_message(socket_.get(), question);  // a dead process is detected by its missing answer
   return receive_answer(socket_.get());
 }
 

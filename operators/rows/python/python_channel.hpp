@@ -1,9 +1,9 @@
-// Python's functions run in processes of their own. An operator has a channel to one of them, and asks it once for each batch.
+// Python functions run in separate processes. An operator has a channel to one of them, and sends one request (question) per batch.
 //
 //   first question := the kind of operator, the function's name in the job, fields*
-//   first answer   := "ok", ["events"]                       with "events", Python wants to know of checkpoints and of the end
+//   first answer   := "ok", ["events"]                       with "events", Python is notified of checkpoints and of the end
 //   event          := -1, its name, ...                      a question; no other begins with a negative number
-//   answer         := "ok", what was asked for  |  "raised", a traceback  |  "refused", why trying again is of no use
+//   answer         := "ok", what was asked for  |  "raised", a traceback  |  "refused", the reason for a permanent failure
 #pragma once
 
 #include <memory>
@@ -16,7 +16,7 @@
 
 namespace weir::rows {
 
-/// What has the functions of a job. Any thread.
+/// Provides the processes that run a job's functions. Thread-safe.
 class PythonHost {
  public:
   virtual ~PythonHost() = default;
@@ -24,13 +24,13 @@ class PythonHost {
   virtual Descriptor connect(std::uint32_t task) = 0;
 };
 
-/// A value.
+/// A value type.
 struct PythonCode {
   std::shared_ptr<PythonHost> host;  // owned by the job's definition and its operators
   std::string name;
 };
 
-/// Connects when it is first asked, so that state can be declared without Python. A resource; one thread.
+/// Connects on the first request, so that state can be declared without Python. Not thread-safe.
 class PythonChannel {
  public:
   PythonChannel(PythonCode code, std::string kind, std::vector<Fields> fields);
@@ -48,10 +48,10 @@ class PythonChannel {
   bool wants_events_ = false;
 };
 
-/// The beginning of a question that is an event.
+/// Begins a request that is an event.
 MessageWriter python_event(std::string_view name);
 
-/// What follows the "ok" of the next answer. Throws Failure for any other.
+/// Returns what follows the "ok" of the next answer. Throws Failure for any other answer.
 MessageReader receive_answer(int socket);
 
 }  // namespace weir::rows

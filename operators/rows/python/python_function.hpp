@@ -6,15 +6,15 @@
 
 namespace weir::rows {
 
-/// A function without state. `kind` is "map", which gives a row for each row; "flat map", which gives any number for each; or "transform",
-/// whose rows are its own.
+/// A stateless function. `kind` is "map" for one row per input row, "flat map" for any number per input row, or "transform" for rows that
+/// are independent of the input rows.
 OperatorFactory python_function(Applying applying, PythonCode code, std::string kind);
 
-/// Timers of event time can fire between rows only if these come in order of time.
+/// Event-time timers can fire between rows only if the rows arrive in time order.
 enum class TimerFiring : std::uint8_t { AtWatermarks, BetweenRows };
 
-/// A function with state and timers by key. It keeps the key's columns, and then the event time if there is one. Each of the `values`
-/// has a table of its own, so one can be added or dropped without the others.
+/// A function with keyed state and timers. Its output keeps the key columns, and then the event time if there is one. Each of the `values`
+/// has its own table, so one can be added or dropped independently.
 OperatorFactory keyed_python(Applying applying, PythonCode code, Fields values, TimerFiring firing);
 
 }  // namespace weir::rows

@@ -1,10 +1,10 @@
-// What the engine and Python send each other over a socket. runtime/python/weir/_wire.py is the other end. Both are on one machine, so
-// numbers are as they lie in memory.
+// The messages that the engine and Python exchange over a socket. runtime/python/weir/_wire.py is the other end. Both are on one machine,
+// so numbers are in native byte order.
 //
 //   message := count, bytes, size * count, part * count      numbers of 8 bytes; `bytes` counts what follows it
 //   part    := its bytes, and zeros up to a multiple of 8
 //
-// Values; one thread. Functions throw Failure.
+// Not thread-safe. The functions throw Failure.
 #pragma once
 
 #include <cstdint>
@@ -39,13 +39,13 @@ class MessageReader {
   /// Valid until the reader is moved.
   std::string_view take();
   std::int64_t take_number() { return take_entries<std::int64_t>(1).front(); }
-  /// Of up to 8 bytes each.
+  /// T may have up to 8 bytes.
   template <class T>
   std::span<const T> take_entries(std::size_t count) {
     return {reinterpret_cast<const T*>(take_exactly(count * sizeof(T)).data()), count};
   }
   std::string_view take_exactly(std::size_t bytes);
-  /// A number of rows.
+  /// Reads a row count.
   std::size_t take_count();
 
  private:
@@ -57,7 +57,7 @@ class MessageReader {
 
 [[noreturn]] void fail_python_message();
 
-/// Both block. They give false, or nothing, when the other end is closed.
+/// Both block. They return false or nullopt if the other end is closed.
 bool send_message(int socket, const MessageWriter& message);
 std::optional<MessageReader> receive_message(int socket);
 

@@ -1,5 +1,5 @@
-// Operators and casts with PostgreSQL's results, where Flink's rules would silently give others. They are composed of the ordinary calls, and
-// only queries over views use them: see Dialect. Functions throw rows::CallError.
+// Operators and casts with PostgreSQL's results, where Flink's rules would silently give others. They are composed of the ordinary calls,
+// and only queries over views use them: see Dialect. Functions throw rows::CallError.
 #pragma once
 
 #include <optional>

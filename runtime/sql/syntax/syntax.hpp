@@ -57,8 +57,8 @@ struct TypeName {
 struct Query;
 struct Over;
 
-/// Operators and special syntax are calls. A negated form (NOT IN, NOT LIKE, IS NOT NULL, IS NOT DISTINCT FROM, ...) is NOT around
-/// the plain one. Below, <A|B> is a Symbol. The parser fills in what was left out: the first choice, and NULL for a default.
+/// Operators and special syntax are calls. A negated form (NOT IN, NOT LIKE, IS NOT NULL, IS NOT DISTINCT FROM, ...) is NOT around the
+/// plain one. Below, <A|B> is a Symbol. The parser fills in what was left out: the first choice, and NULL for a default.
 ///
 ///   + - (one argument or two)   * / % || = <> < <= > >=   NOT   AND, OR (two or more)
 ///   IS NULL, IS TRUE, IS FALSE (x)   IS DISTINCT FROM (a, b)   IS JSON (x, <VALUE|SCALAR|ARRAY|OBJECT>)

@@ -153,8 +153,8 @@ void append_valid(std::string& out, std::string_view bytes) {
 
 namespace {
 
-/// Compares only where the first and the last byte fit, and two between them, which it finds 16 places at a time (Muła, "SIMD-friendly
-/// algorithms for substring searching"). The part has two bytes or more.
+/// Compares the whole pattern only where its first and last byte and two bytes between them match, testing 16 positions at a time (Muła,
+/// "SIMD-friendly algorithms for substring searching"). `part` must have at least two bytes.
 std::size_t find_by_ends(std::string_view text, std::string_view part, std::size_t from) {
 #ifdef __SSE2__
   constexpr std::size_t kPlaces = sizeof(__m128i);
@@ -185,7 +185,7 @@ std::size_t find_by_ends(std::string_view text, std::string_view part, std::size
 }  // namespace
 
 std::size_t find(std::string_view text, std::string_view part, std::size_t from) {
-  constexpr std::size_t kShortBytes = 16;  // up to here looking for both ends is faster than what memmem prepares
+  constexpr std::size_t kShortBytes = 16;  // up to this length the SIMD search beats the setup of memmem
   if (part.size() == 1) return text.find(part[0], from);
   if (part.empty() || from >= text.size()) return text.find(part, from);
   if (part.size() <= kShortBytes) return find_by_ends(text, part, from);

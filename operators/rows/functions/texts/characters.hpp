@@ -1,5 +1,5 @@
-// Texts are UTF-8, and SQL counts their characters. Most are ASCII, where a character is a byte, so each function here tries that first.
-// Bytes that are no UTF-8 do no harm: a character is a byte that continues none, with those that continue it.
+// UTF-8 primitives for SQL's string functions, which count characters. Most strings are ASCII, so each function has a fast path for that.
+// Invalid UTF-8 is harmless: a character is any byte that is not a continuation byte, plus the continuation bytes after it.
 #pragma once
 
 #include <cstddef>
@@ -44,7 +44,7 @@ inline std::size_t previous(std::string_view text, std::size_t at) {
   return at;
 }
 
-/// The first, or all but the first, or the last `n` characters, as far as there are any.
+/// Return the first `n` characters, all but the first `n`, or the last `n`. `n` may exceed the length.
 std::string_view first(std::string_view text, std::size_t n);
 inline std::string_view after(std::string_view text, std::size_t n) { return text.substr(first(text, n).size()); }
 std::string_view last(std::string_view text, std::size_t n);
@@ -53,30 +53,30 @@ std::string_view last(std::string_view text, std::size_t n);
 char32_t take(std::string_view& text);
 inline void append(std::string& out, char32_t character) { append_utf8(out, character); }
 
-/// Appends bytes, with kReplacement for those that are no UTF-8.
+/// Appends bytes, replacing invalid UTF-8 by kReplacement.
 void append_valid(std::string& out, std::string_view bytes);
 
 /// As string_view::find, but in linear time.
 std::size_t find(std::string_view text, std::string_view part, std::size_t from = 0);
 
-/// As Java's String.trim: without blanks and control characters at its ends.
+/// Like Java's String.trim: removes spaces and control characters from both ends.
 std::string_view trimmed(std::string_view text);
 
 bool starts_without_case(std::string_view text, std::string_view ascii_start);
 
-/// By Unicode's rules for no particular language: ß becomes SS, and Σ at the end of a word ς.
+/// Uses Unicode's language-independent rules: ß becomes SS, and Σ at the end of a word becomes ς.
 void append_upper(std::string& out, std::string_view text);
 void append_lower(std::string& out, std::string_view text);
 
-/// Below, at or above 0 in the order of Java's strings, which is that of UTF-16.
+/// Three-way comparison in the order of Java's strings, which is that of UTF-16.
 int compare_as_utf16(std::string_view a, std::string_view b);
 
 /// String.hashCode.
 std::uint32_t java_hash(std::string_view text);
 
-/// As Java holds a text.
+/// Converts to Java's representation of a string.
 std::u16string to_utf16(std::string_view text);
-/// A surrogate without its partner becomes `lone`.
+/// An unpaired surrogate becomes `lone`.
 void append_utf16(std::string& out, std::u16string_view units, char32_t lone = '?');
 
 }  // namespace weir::rows::characters

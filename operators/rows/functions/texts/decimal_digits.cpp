@@ -22,7 +22,8 @@ std::string java_text_of_double(double number) {
 DecimalDigits::DecimalDigits(std::string_view number) : is_negative_(number.starts_with('-')) {
   const std::size_t mark = number.find_first_of("eE");
   if (mark != std::string_view::npos) {
-    std::int32_t exponent = (number[mark + 1] == '-' ? -1 : 1) * std::numeric_limits<std::int32_t>::max();  // stays if it is beyond
+    // Kept if the exponent is out of range.
+    std::int32_t exponent = (number[mark + 1] == '-' ? -1 : 1) * std::numeric_limits<std::int32_t>::max();
     std::from_chars(number.data() + mark + (number[mark + 1] == '+' ? 2 : 1), number.data() + number.size(), exponent);
     scale_ = -std::int64_t{exponent};
   }
@@ -53,7 +54,7 @@ void DecimalDigits::round(std::int64_t scale, Cut cut) {
 
 double DecimalDigits::to_double() const {
   const std::string text = digits_ + 'e' + std::to_string(-scale_);
-  double number = exponent() > 0 ? std::numeric_limits<double>::infinity() : 0;  // stays if it is out of range
+  double number = exponent() > 0 ? std::numeric_limits<double>::infinity() : 0;  // kept if the number is out of range
   std::from_chars(text.data(), text.data() + text.size(), number);
   return is_negative_ && !is_zero() ? -number : number;
 }

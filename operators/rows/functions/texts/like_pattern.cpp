@@ -16,7 +16,7 @@ std::string_view take_pattern_character(std::string_view& rest) {
   return character;
 }
 
-/// The character behind an escape.
+/// Consumes the character after an escape character.
 std::string_view take_escaped(std::string_view& rest, std::string_view escape, std::string_view special) {
   const std::string_view character = take_pattern_character(rest);
   if (character != escape && (character.size() != 1 || special.find(character[0]) == std::string_view::npos))
@@ -28,7 +28,7 @@ bool ends_line(std::string_view character) {
   return character == "\n" || character == "\r" || character == "\u0085" || character == "\u2028" || character == "\u2029";
 }
 
-/// Takes a class such as [:DIGIT:], and returns what it is inside a class of Java; else nothing.
+/// Consumes a class such as [:DIGIT:], and returns its equivalent inside a Java character class. Empty if there is no such class.
 std::string_view take_named_class(std::string_view& rest) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kClasses{{{"[:alpha:]", "\\p{Alpha}"},
                                                                                    {"[:upper:]", "\\p{Upper}"},

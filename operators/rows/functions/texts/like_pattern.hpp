@@ -1,4 +1,4 @@
-// The patterns of LIKE and SIMILAR TO. In both, % is any text and _ any character but one that ends a line, as in Flink.
+// The patterns of LIKE and SIMILAR TO. In both, % matches any string and _ any character except a line terminator, as in Flink.
 #pragma once
 
 #include <cstddef>
@@ -8,27 +8,27 @@
 
 namespace weir::rows {
 
-/// Matches without backtracking: the pieces between the %s are searched for one after the other. A value.
+/// Matches without backtracking, by searching for the pieces between the % signs one after the other. A value type.
 class LikePattern {
  public:
-  /// `escape` is one character, or empty for none. Throws ValueError where it stands before anything but %, _ and itself.
+  /// `escape` is one character, or empty for none. Throws ValueError if it precedes anything but %, _ or itself.
   LikePattern(std::string_view pattern, std::string_view escape);
 
   bool matches(std::string_view text) const;
 
  private:
-  /// Texts with one _ between each two.
+  /// Literal strings, separated by one _ each.
   struct Piece {
     std::vector<std::string> texts = {""};
     std::size_t characters = 0;
 
-    /// Where it ends if it begins at `at`; else npos.
+    /// Returns the end of the piece if it matches at `at`, and otherwise npos.
     std::size_t end_from(std::string_view text, std::size_t at) const;
-    /// Where its first match from `at` on ends; else npos.
+    /// Returns the end of its first match from `at` on, or npos.
     std::size_t first_end_from(std::string_view text, std::size_t at) const;
   };
 
-  std::vector<Piece> pieces_;  // with one % between each two
+  std::vector<Piece> pieces_;  // separated by one % each
 };
 
 /// The regular expression, in Java's syntax, that matches the same whole texts. Throws as LikePattern does.

@@ -15,10 +15,10 @@ namespace weir::rows {
 
 namespace {
 
-/// For backtracking. Java's stack ends sooner.
+/// The stack for backtracking, which is larger than Java's.
 constexpr std::size_t kMostRegexStackBytes = 64 << 20;
 
-/// The mistakes that are mistakes in Java too.
+/// The PCRE2 errors for patterns that are also invalid in Java.
 constexpr std::array kRegexMistakes{PCRE2_ERROR_QUANTIFIER_OUT_OF_ORDER,     PCRE2_ERROR_MISSING_SQUARE_BRACKET,
                                     PCRE2_ERROR_CLASS_RANGE_ORDER,           PCRE2_ERROR_QUANTIFIER_INVALID,
                                     PCRE2_ERROR_MISSING_CLOSING_PARENTHESIS, PCRE2_ERROR_UNMATCHED_CLOSING_PARENTHESIS,
@@ -34,7 +34,8 @@ PcreOwner<T> pcre_owned(T* made, void (*free)(T*)) {
 }
 
 std::string pcre_message(int code) {
-  if (code == PCRE2_ERROR_LOOKBEHIND_NOT_FIXED_LENGTH) return "lookbehind assertion is not fixed length";  // its own words vary by version
+  // PCRE2's own wording varies by version.
+  if (code == PCRE2_ERROR_LOOKBEHIND_NOT_FIXED_LENGTH) return "lookbehind assertion is not fixed length";
   std::array<PCRE2_UCHAR, 256> message{};
   pcre2_get_error_message(code, message.data(), message.size());
   return reinterpret_cast<const char*>(message.data());
@@ -68,7 +69,7 @@ struct Regex::Compiled {
   bool is_machine_code = pcre2_jit_compile(code.get(), PCRE2_JIT_COMPLETE) == 0;
   PcreOwner<pcre2_match_data> match = pcre_owned(pcre2_match_data_create_from_pattern(code.get(), nullptr), pcre2_match_data_free);
   PcreOwner<pcre2_match_context> context = pcre_owned(pcre2_match_context_create(nullptr), pcre2_match_context_free);
-  PcreOwner<pcre2_jit_stack> stack{nullptr, pcre2_jit_stack_free};  // made when that of the thread does not suffice
+  PcreOwner<pcre2_jit_stack> stack{nullptr, pcre2_jit_stack_free};  // allocated when the thread's stack is not enough
   const PCRE2_SIZE* offsets = pcre2_get_ovector_pointer(match.get());
   std::size_t groups_set = 0;
   std::string_view subject = {};  // the text as PCRE2 sees it, which must be valid UTF-8

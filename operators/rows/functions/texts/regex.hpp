@@ -1,8 +1,7 @@
-// A regular expression in the syntax of java.util.regex, compiled to machine code by PCRE2. It holds its newest match, so it belongs to
-// one thread.
+// A regular expression in the syntax of java.util.regex, JIT-compiled by PCRE2. It holds its latest match, so it is not thread-safe.
 //
-// Searching backtracks, as in Java. A search that takes more than kMostRegexSteps at one place throws ValueError, where Java would
-// go on for years.
+// Searching backtracks, as in Java. A search that takes more than kMostRegexSteps at one position throws ValueError, whereas Java could run
+// for years.
 #pragma once
 
 #include <cstddef>
@@ -24,16 +23,16 @@ class Regex {
   Regex& operator=(Regex&&) noexcept;
   ~Regex();
 
-  /// False for a pattern that Java refuses. It finds nothing.
+  /// False for a pattern that Java rejects. Such a pattern matches nothing.
   bool is_valid() const { return compiled_ != nullptr; }
   std::size_t groups() const;
 
-  /// Looks for the first match. The text must stay as long as matches are asked for.
+  /// Searches for the first match. The text must stay valid while matches are accessed.
   bool find(std::string_view text) { return find_from(text, 0); }
   /// After a match, looks for the next.
   bool find_next();
 
-  /// Of the newest match, in bytes.
+  /// The byte offsets of the latest match.
   std::size_t begin() const;
   std::size_t end() const;
   /// Group 0 is the whole match. Empty for a group that took no part in it.

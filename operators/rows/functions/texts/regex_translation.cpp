@@ -11,7 +11,7 @@ namespace weir::rows {
 
 namespace {
 
-/// Classes inside classes; PCRE2 takes 250 levels of parentheses.
+/// The limit on nested character classes, since PCRE2 allows 250 levels of parentheses.
 constexpr int kDeepestRegexClass = 50;
 
 /// Java's names of properties, and what they are inside a class of PCRE2.
@@ -152,7 +152,7 @@ class RegexTranslator {
     return "(?:(?<=" + end_of_word + ")(?![" + word + R"(\p{Mn}])|(?=[)" + word + "])(?<!" + end_of_word + "))";
   }
 
-  /// What follows a backslash outside of classes.
+  /// Translates what follows a backslash outside a character class.
   std::string escape() {
     if (take("b")) return word_boundary();
     if (take("B")) return "(?!" + word_boundary() + ')';
@@ -165,7 +165,7 @@ class RegexTranslator {
     return take("X") ? kGrapheme : '\\' + std::string(take_bytes(1));
   }
 
-  /// Those that mean the same inside a class.
+  /// Translates the escapes that mean the same inside a character class.
   std::string plain_escape() {
     if (rest_.empty()) valid_ = false;
     if (take("Q")) return "\\Q" + std::string(take_until("\\E")) + "\\E";
@@ -219,7 +219,7 @@ class RegexTranslator {
     return (is_script ? "\\p{sc:" : "\\p{") + std::string(name) + '}';
   }
 
-  /// What follows an opening bracket. PCRE2 has no classes inside classes, so those become alternatives and looks ahead.
+  /// Translates a character class. PCRE2 has no nested classes, so these become alternatives and lookaheads.
   std::string class_of(int depth) {
     const bool negated = take("^");
     std::string conditions;
@@ -268,7 +268,7 @@ class RegexTranslator {
   bool after_atom_ = false;
   bool has_landmarks_ = true;
   bool is_bounded_ = true;  // nothing so far may repeat
-  std::string run_;         // the newest characters that a match must have side by side
+  std::string run_;         // the latest run of literal characters that a match must contain
   std::optional<std::size_t> most_before_run_;
 };
 

@@ -13,12 +13,12 @@ struct TranslatedRegex {
   std::string pattern;
   bool unicode_classes = false;  ///< (?U)
 
-  /// Text that every match has, if some is known, and how many characters of the match come before it at most, if that is known.
+  /// A literal that every match contains, if one is known, and the maximum number of characters of a match before it, if that is known.
   std::string landmark;
   std::optional<std::size_t> most_before_landmark;
 };
 
-/// Empty for what Java refuses and PCRE2 would take; other mistakes are left for PCRE2 to find.
+/// Returns nullopt for a pattern that Java rejects and PCRE2 would accept. Other errors are left for PCRE2 to find.
 std::optional<TranslatedRegex> translate_regex(std::string_view java_pattern);
 
 }  // namespace weir::rows

@@ -19,7 +19,7 @@ std::optional<std::string_view> cut_url_at(std::string_view& text, char mark) {
   return rest;
 }
 
-/// Of an authority without its user. Empty where the port is no number.
+/// Takes an authority without its user information. Returns nullopt if the port is not a number.
 std::optional<std::string_view> host_before_port(std::string_view text) {
   std::size_t end = text.find(text.starts_with('[') ? ']' : ':');
   if (end == std::string_view::npos) return text.starts_with('[') ? std::nullopt : std::optional(text);

@@ -7,8 +7,8 @@
 
 namespace weir::rows {
 
-/// `part` is PROTOCOL, AUTHORITY, USERINFO, HOST, FILE, PATH, QUERY or REF. Empty for any other, for a part that the URL lacks, and for
-/// a URL that Java refuses, as it does all protocols but http, https, ftp, file and mailto.
+/// `part` is PROTOCOL, AUTHORITY, USERINFO, HOST, FILE, PATH, QUERY or REF. Returns nullopt for any other name, for a part that the URL
+/// lacks, and for a URL that Java rejects, which includes all protocols except http, https, ftp, file and mailto.
 std::optional<std::string_view> part_of_url(std::string_view url, std::string_view part);
 
 /// The first value of a key, as it is written.
